@@ -36,6 +36,7 @@ const threadStartMs = startSeconds * 1_000 + startNanoseconds / 1_000_000 - perf
 
 export class ThreadWorld implements HostWorld {
   readonly host: Host;
+  readonly sharesHeap = false;
   readonly #report: (event: ThreadEvent) => void;
   readonly #state: Int32Array | undefined;
   readonly #clock: ProcessClock;
@@ -88,10 +89,6 @@ export class ThreadWorld implements HostWorld {
       this.#timerAtMs = Number.POSITIVE_INFINITY;
       this.wake();
     }, delayMs);
-  }
-
-  makeBatch(length: number): Uint8Array {
-    return new Uint8Array(length);
   }
 
   post(peer: string, batch: Uint8Array): void {

@@ -73,6 +73,19 @@ export class RunningHash {
     this.#add(this.#words[0] as number, this.#words[1] as number);
   }
 
+  /** Adds plain data: the values in their order, and where each array or object ends. Names of fields do not count. */
+  addData(value: unknown): void {
+    if (typeof value === 'string') this.#add(fnv1a(value), value.length);
+    else if (typeof value === 'number') this.addNumber(value);
+    else if (typeof value !== 'object' || value === null) this.#add(fnv1a(String(value)), -1);
+    else if (value instanceof Uint8Array) this.addBytes(value);
+    else {
+      if (Array.isArray(value)) for (let index = 0; index < value.length; index += 1) this.addData(value[index]);
+      else for (const name in value) this.addData((value as Record<string, unknown>)[name]);
+      this.#add(-1, -1);
+    }
+  }
+
   /** Returns sixteen hexadecimal digits. More data can be added afterwards. */
   digest(): string {
     return hex32(this.#high) + hex32(this.#low);

@@ -1,5 +1,5 @@
 /**
- * The encoding of all messages between actors: msgpack without record structures. The reader of a batch needs no state
+ * The encoding of messages between threads: msgpack without record structures. The reader of a batch needs no state
  * from earlier batches, which would be lost with the link.
  */
 import { Packr, Unpackr } from 'msgpackr';
@@ -9,22 +9,27 @@ import { type Envelope, operation, type RepeatedItem } from './envelope.ts';
 const packer = new Packr({ useRecords: false });
 const unpacker = new Unpackr({ useRecords: false });
 
-type ItemEnvelope = Extract<Envelope, readonly [typeof operation.item, ...unknown[]]>;
+export type ItemEnvelope = Extract<Envelope, readonly [typeof operation.item, ...unknown[]]>;
 
-/** An envelope and its size in the link's window. */
+/** An envelope that belongs to its receiver, and its size in the link's window, in bytes. */
 export interface Decoded {
   readonly envelope: Envelope;
-  readonly bytes: number;
+  readonly length: number;
 }
 
 interface Received {
   readonly envelope: Envelope | RepeatedItem;
-  readonly bytes: number;
+  readonly length: number;
 }
 
 /** Encodes one envelope. The result may share a larger buffer, so copy it before a transfer. */
 export function encodeEnvelope(envelope: Envelope | RepeatedItem): Uint8Array {
   return packer.pack(envelope);
+}
+
+/** Returns the number of bytes of an encoded value. */
+export function encodedLength(value: unknown): number {
+  return packer.pack(value).length;
 }
 
 /** Decodes a batch of envelopes. Byte arrays in the result are views of `batch`. Throws on malformed input. */
@@ -36,7 +41,7 @@ export function decodeBatch(batch: Uint8Array): Decoded[] {
   unpacker.unpackMultiple(batch, (value: unknown, start?: number, end?: number) => {
     const envelope = value as Received['envelope'];
     hasRepeatedItems ||= envelope[0] === operation.repeatedItem;
-    received.push({ envelope, bytes: (end ?? batch.length) - (start ?? 0) });
+    received.push({ envelope, length: (end ?? batch.length) - (start ?? 0) });
   });
   return hasRepeatedItems ? withBodies(batch, received) : (received as Decoded[]);
 }
@@ -45,15 +50,15 @@ export function decodeBatch(batch: Uint8Array): Decoded[] {
 function withBodies(batch: Uint8Array, received: readonly Received[]): Decoded[] {
   let item: Uint8Array | null = null;
   let end = 0;
-  return received.map(({ envelope, bytes }) => {
-    end += bytes;
+  return received.map(({ envelope, length }) => {
+    end += length;
     if (envelope[0] !== operation.repeatedItem) {
-      if (envelope[0] === operation.item) item = batch.subarray(end - bytes, end);
-      return { envelope, bytes };
+      if (envelope[0] === operation.item) item = batch.subarray(end - length, end);
+      return { envelope, length };
     }
     const [, id, sequence] = envelope;
     const [, , , body] = unpacker.unpack(must(item, 'a repeated item follows another item')) as ItemEnvelope;
-    return { envelope: [operation.item, id, sequence, body], bytes };
+    return { envelope: [operation.item, id, sequence, body], length };
   });
 }
 

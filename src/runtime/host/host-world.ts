@@ -2,6 +2,7 @@
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { ClockReading } from '../actor/input.ts';
 import type { LogEntry } from './cell.ts';
+import type { Batch } from './packing.ts';
 
 /** The report of a fault: the actor, the phase, the type of the input, and the error as data. */
 export interface ActorFault {
@@ -26,15 +27,15 @@ export type HostEvent =
 export type EndReason = 'stopped' | 'killed' | 'failed' | 'parentEnded';
 
 export interface HostWorld {
+  /** Whether all threads are in one heap, so that messages to them are copied instead of encoded. */
+  readonly sharesHeap: boolean;
   /** Reads the clocks. Monotonic time never goes back. */
   now(): ClockReading;
   /** Requests a turn after the event loop has done its I/O. Several calls before that turn result in one turn. */
   wake(): void;
   /** Requests a turn at `atMs` or soon after. A later call replaces an earlier one. */
   wakeAt(atMs: MonotonicMs): void;
-  /** Returns an array of this length for a batch. The host fills it completely and posts it. */
-  makeBatch(length: number): Uint8Array;
-  /** Sends a batch to the host of another thread. The host must not use the array any more. */
-  post(peer: string, batch: Uint8Array): void;
+  /** Sends a batch to the host of another thread. The host must not use the batch any more. */
+  post(peer: string, batch: Batch): void;
   report(event: HostEvent): void;
 }

@@ -11,10 +11,11 @@ import { type CancelTimer, TimerQueue } from '../../base/timer-queue.ts';
 import type { Effect, Overflow } from '../actor/effect.ts';
 import type { ClockReading, Input, InputBody } from '../actor/input.ts';
 import { inputsPerShare, inputsPerTurn } from '../actor/limits.ts';
+import { Memo } from '../actor/memo.ts';
 import type { Role } from '../actor/role.ts';
 import { AskTable } from './ask-table.ts';
 import type { ActorSpec, Cell } from './cell.ts';
-import { type Decoded, decodeBatch } from './codec.ts';
+import { decodeBatch } from './codec.ts';
 import { type DeadLetterReason, DeadLetters } from './dead-letters.ts';
 import { type Dispatch, dispatchEnvelope } from './dispatch.ts';
 import { type EffectTables, perform } from './effect-performer.ts';
@@ -29,6 +30,7 @@ import type { Arrival, Kernel } from './kernel.ts';
 import { Lifecycle } from './lifecycle.ts';
 import { noteConsumed } from './mailbox.ts';
 import type { Offer } from './outbound-link.ts';
+import type { Batch } from './packing.ts';
 import { StreamTable } from './stream-table.ts';
 import { Transport } from './transport.ts';
 import { Waits } from './waits.ts';
@@ -41,6 +43,8 @@ export interface HostOptions {
   readonly clusterSeed: number;
   readonly roles: readonly Role[];
   readonly world: HostWorld;
+  /** Default: one for this host alone. */
+  readonly memo?: Memo;
   /** Only in simulation. */
   readonly inspector?: HostInspector | undefined;
 }
@@ -63,7 +67,7 @@ export interface HostReport {
 
 interface Received {
   readonly peer: string;
-  readonly batch: Uint8Array;
+  readonly batch: Batch;
 }
 
 export class Host implements Kernel {
@@ -73,8 +77,7 @@ export class Host implements Kernel {
   readonly metrics = new Map<string, number>();
   readonly #world: HostWorld;
   readonly #inspector: HostInspector | undefined;
-  readonly #makeBatch = (length: number): Uint8Array => this.#world.makeBatch(length);
-  readonly #post = (peer: string, batch: Uint8Array): void => this.#world.post(peer, batch);
+  readonly #post = (peer: string, batch: Batch): void => this.#world.post(peer, batch);
   readonly #clock: HostClock;
   readonly #faults: FaultPlane;
   readonly #disks: FaultyDisks;
@@ -98,7 +101,7 @@ export class Host implements Kernel {
     this.#world = options.world;
     this.#clock = new HostClock(options.world);
     this.#faults = new FaultPlane(new Random(options.clusterSeed, options.thread, 'faults'));
-    this.transport = new Transport(options.thread, this.#faults);
+    this.transport = new Transport(options.thread, this.#faults, options.world.sharesHeap);
     this.#inspector = options.inspector;
     this.transport.inspector = options.inspector ?? null;
     this.#stamp = this.#clock.now();
@@ -110,11 +113,12 @@ export class Host implements Kernel {
     const asks = new AskTable(this);
     const streams = new StreamTable(this);
     const watches = new WatchTable(this);
-    const { clusterSeed, roles, world } = options;
+    const { clusterSeed, roles, world, memo = new Memo() } = options;
     this.#life = new Lifecycle({
       kernel: this,
       clusterSeed,
       roles,
+      memo,
       asks,
       streams,
       watches,
@@ -223,7 +227,7 @@ export class Host implements Kernel {
   }
 
   /** Takes a batch from the thread `peer`. It is handled in the next turn. */
-  receive(peer: string, batch: Uint8Array): void {
+  receive(peer: string, batch: Batch): void {
     this.#received.push({ peer, batch });
     this.#world.wake();
   }
@@ -269,7 +273,7 @@ export class Host implements Kernel {
     this.#fireTimers();
     this.#handleWaiting(budget);
     this.#flushTouched();
-    this.transport.flush(this.#makeBatch, this.#post);
+    this.transport.flush(this.#post);
     this.#sleep();
   }
 
@@ -364,19 +368,21 @@ export class Host implements Kernel {
 
   #takeReceived(): void {
     const received = this.#received;
+    if (received.length === 0) return;
     this.#received = [];
     for (const { peer, batch } of received) {
       if (!this.transport.isConnected(peer)) continue;
       this.#tables.watches.heard(peer);
-      this.#dispatchAll(peer, decodeBatch(batch));
+      this.#dispatchAll(peer, batch);
     }
   }
 
-  #dispatchAll(peer: string, decoded: readonly Decoded[]): void {
+  #dispatchAll(peer: string, batch: Batch): void {
     const link = this.transport.inbound(peer);
     if (link === undefined) return;
+    const decoded = batch instanceof Uint8Array ? decodeBatch(batch) : batch;
     this.#inspector?.arrived?.(peer, decoded);
-    for (const { envelope, bytes } of decoded) dispatchEnvelope(this.#dispatch, link, envelope, bytes);
+    for (const { envelope, length } of decoded) dispatchEnvelope(this.#dispatch, link, envelope, length);
   }
 
   /** Lets actors with inputs handle up to `budget` inputs, in shares. Returns the number of handled inputs. */
@@ -430,6 +436,7 @@ export class Host implements Kernel {
 
   #flushTouched(): void {
     const touched = this.#touched;
+    if (touched.length === 0) return;
     this.#touched = [];
     for (const cell of touched) {
       cell.isTouched = false;

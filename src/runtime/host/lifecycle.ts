@@ -9,7 +9,7 @@ import { Random } from '../../base/random.ts';
 import type { ActorContext } from '../actor/actor.ts';
 import { assertPath } from '../actor/address.ts';
 import { stopGraceMs } from '../actor/limits.ts';
-import { Memo } from '../actor/memo.ts';
+import type { Memo } from '../actor/memo.ts';
 import type { OpenPort } from '../actor/port.ts';
 import type { Role } from '../actor/role.ts';
 import { FaultRecord, restartByDefault } from '../actor/supervision.ts';
@@ -33,6 +33,7 @@ export interface LifecycleOptions {
   readonly clusterSeed: number;
   readonly roles: readonly Role[];
   /** The tables that must be informed when an actor ends. */
+  readonly memo: Memo;
   readonly asks: AskTable;
   readonly streams: StreamTable;
   readonly watches: WatchTable;
@@ -48,7 +49,6 @@ export class Lifecycle {
   readonly #cells = new Map<string, Cell>();
   /** Failed actors that wait for their restart, by path. */
   readonly #failed = new Map<string, Cell>();
-  readonly #memo = new Memo();
   #clusterSeed: number;
 
   constructor(options: LifecycleOptions) {
@@ -143,7 +143,7 @@ export class Lifecycle {
       ...kernel.stamp,
       self: { path, incarnation },
       random: new Random(this.#clusterSeed, path, incarnation),
-      memo: this.#memo,
+      memo: this.#options.memo,
     };
     const cell = new Cell(spec, role, context, faults);
     cell.life = role.start(spec.args, context);

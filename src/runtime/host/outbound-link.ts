@@ -10,22 +10,23 @@ import { assert } from '../../base/assert.ts';
 import type { Overflow } from '../actor/effect.ts';
 import { linkWaitingTellsMax, linkWindowBytes, linkWindowMessages } from '../actor/limits.ts';
 
-interface Waiting {
-  readonly bytes: Uint8Array;
+/** A message that is encoded or copied. `length` is its size in the window, in bytes. */
+export interface Sized {
+  readonly length: number;
+}
+
+interface Waiting<Parcel> {
+  readonly parcel: Parcel;
   /** Null for replies and stream items, whose number is already limited by asks and credit. */
   readonly overflow: Exclude<Overflow, 'reject'> | null;
 }
 
-/** Returns an array of this length. */
-export type MakeBatch = (length: number) => Uint8Array;
-
 export type Offer = 'taken' | 'rejected' | 'replaced';
 
-/** Collects encoded envelopes for one thread, and decides when they can be sent. */
-export class OutboundLink {
-  #batch: Uint8Array[] = [];
-  #batchBytes = 0;
-  #waiting: Waiting[] = [];
+/** Collects the envelopes for one thread, and decides when they can be sent. */
+export class OutboundLink<Parcel extends Sized> {
+  #batch: Parcel[] = [];
+  #waiting: Waiting<Parcel>[] = [];
   #waitingTells = 0;
   #messagesInFlight = 0;
   #bytesInFlight = 0;
@@ -35,28 +36,28 @@ export class OutboundLink {
   }
 
   /** Returns whether an envelope can join the present batch: no other one waits, and there is credit. */
-  mayGo(bytes: Uint8Array): boolean {
-    return this.#waiting.length === 0 && this.#hasCredit(bytes);
+  mayGo(parcel: Parcel): boolean {
+    return this.#waiting.length === 0 && this.#hasCredit(parcel);
   }
 
   /** Adds an envelope that needs no credit. */
-  addControl(bytes: Uint8Array): void {
-    this.#append(bytes);
+  addControl(parcel: Parcel): void {
+    this.#batch.push(parcel);
   }
 
   /** Adds an envelope that must not be dropped, such as a reply or a stream item. It waits for credit. */
-  addBounded(bytes: Uint8Array): void {
-    if (this.mayGo(bytes)) this.#send(bytes);
-    else this.#waiting.push({ bytes, overflow: null });
+  addBounded(parcel: Parcel): void {
+    if (this.mayGo(parcel)) this.#send(parcel);
+    else this.#waiting.push({ parcel, overflow: null });
   }
 
   /**
    * Offers a tell or an ask. `rejected` means that it was not accepted. `replaced` means that it was accepted, and an
    * older message was dropped.
    */
-  offer(bytes: Uint8Array, overflow: Overflow): Offer {
-    if (this.mayGo(bytes)) {
-      this.#send(bytes);
+  offer(parcel: Parcel, overflow: Overflow): Offer {
+    if (this.mayGo(parcel)) {
+      this.#send(parcel);
       return 'taken';
     }
     if (overflow === 'reject') return 'rejected';
@@ -64,7 +65,7 @@ export class OutboundLink {
     if (victim === -1 && this.#waitingTells >= linkWaitingTellsMax) return 'rejected';
     if (victim === -1) this.#waitingTells += 1;
     else this.#waiting.splice(victim, 1);
-    this.#waiting.push({ bytes, overflow });
+    this.#waiting.push({ parcel, overflow });
     return victim === -1 ? 'taken' : 'replaced';
   }
 
@@ -75,8 +76,8 @@ export class OutboundLink {
     assert(this.#messagesInFlight >= 0 && this.#bytesInFlight >= 0, 'more was consumed than sent', { messages, bytes });
     let sent = 0;
     for (const waiting of this.#waiting) {
-      if (!this.#hasCredit(waiting.bytes)) break;
-      this.#send(waiting.bytes);
+      if (!this.#hasCredit(waiting.parcel)) break;
+      this.#send(waiting.parcel);
       if (waiting.overflow !== null) this.#waitingTells -= 1;
       sent += 1;
     }
@@ -84,18 +85,11 @@ export class OutboundLink {
     assert(this.#waitingTells >= 0 && this.#waitingTells <= this.#waiting.length, 'waiting tells are counted');
   }
 
-  /** Returns everything that can be sent now, in one array from `makeBatch`, or null if there is nothing. */
-  takeBatch(makeBatch: MakeBatch): Uint8Array | null {
-    if (this.#batch.length === 0) return null;
-    const batch = makeBatch(this.#batchBytes);
-    let offset = 0;
-    for (const part of this.#batch) {
-      batch.set(part, offset);
-      offset += part.length;
-    }
-    assert(offset === this.#batchBytes, 'a batch is as long as its messages');
+  /** Returns everything that can be sent now, or null if there is nothing. */
+  takeBatch(): readonly Parcel[] | null {
+    const batch = this.#batch;
+    if (batch.length === 0) return null;
     this.#batch = [];
-    this.#batchBytes = 0;
     return batch;
   }
 
@@ -109,19 +103,14 @@ export class OutboundLink {
     );
   }
 
-  #hasCredit(bytes: Uint8Array): boolean {
+  #hasCredit(parcel: Parcel): boolean {
     if (this.#messagesInFlight === 0) return true;
-    return this.#messagesInFlight < linkWindowMessages && this.#bytesInFlight + bytes.length <= linkWindowBytes;
+    return this.#messagesInFlight < linkWindowMessages && this.#bytesInFlight + parcel.length <= linkWindowBytes;
   }
 
-  #send(bytes: Uint8Array): void {
+  #send(parcel: Parcel): void {
     this.#messagesInFlight += 1;
-    this.#bytesInFlight += bytes.length;
-    this.#append(bytes);
-  }
-
-  #append(bytes: Uint8Array): void {
-    this.#batch.push(bytes);
-    this.#batchBytes += bytes.length;
+    this.#bytesInFlight += parcel.length;
+    this.#batch.push(parcel);
   }
 }

@@ -7,12 +7,12 @@ import { must } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { TimerQueue } from '../../base/timer-queue.ts';
 import type { Overflow } from '../actor/effect.ts';
-import { type Decoded, decodeBatch, encodeEnvelope } from './codec.ts';
 import { type Envelope, isControl, operation } from './envelope.ts';
 import type { FaultPlane } from './faults.ts';
 import type { HostInspector } from './inspector.ts';
 import type { InboundLink } from './mailbox.ts';
-import { type MakeBatch, type Offer, OutboundLink } from './outbound-link.ts';
+import { type Offer, OutboundLink, type Sized } from './outbound-link.ts';
+import { type Batch, copying, encoding, type Packing } from './packing.ts';
 
 /** `bounded` is for replies and stream items, which wait for credit. Tells and asks have an overflow policy. */
 export type Handling = 'control' | 'bounded' | Overflow;
@@ -23,14 +23,14 @@ interface Delayed {
    * The link of a delayed message. The message is dropped if the link is replaced, because its ask number has another
    * meaning on the next link. Null for a tell, which is addressed to a path.
    */
-  readonly link: OutboundLink | null;
-  readonly bytes: Uint8Array;
+  readonly link: OutboundLink<Sized> | null;
+  readonly parcel: Sized;
   readonly handling: Handling;
 }
 
 /** Both halves of the open link to one thread. */
 interface Link {
-  readonly outbound: OutboundLink;
+  readonly outbound: OutboundLink<Sized>;
   readonly inbound: InboundLink;
 }
 
@@ -47,19 +47,22 @@ export class Transport {
   /** Only in simulation. */
   inspector: HostInspector | null = null;
   readonly #faults: FaultPlane;
+  readonly #ownPacking: Packing = copying();
+  readonly #othersPacking: Packing;
   readonly #links = new Map<string, Link>();
   /** The links to other threads, in the order of #links. Each turn iterates over them. */
   #others: readonly Link[] = [];
   readonly #routes = new Map<string, string>();
   readonly #delayed = new TimerQueue<Delayed>();
   /** The last item that the present effects have sent. */
-  #lastItem: { readonly peer: string; readonly body: unknown } | null = null;
+  #lastItem: { readonly peer: string; readonly body: unknown; readonly parcel: Sized } | null = null;
   /** The time at which the last delayed message of a pair is sent. Later messages of the pair wait for it. */
   readonly #releaseAtMs = new Map<string, MonotonicMs>();
 
-  constructor(thread: string, faults: FaultPlane) {
+  constructor(thread: string, faults: FaultPlane, sharesHeap: boolean) {
     this.thread = thread;
     this.#faults = faults;
+    this.#othersPacking = sharesHeap ? this.#ownPacking : encoding;
     this.connect(thread, []);
   }
 
@@ -89,28 +92,28 @@ export class Transport {
     return peer !== undefined && this.#links.has(peer) ? peer : undefined;
   }
 
-  /** Encodes and sends one envelope. Fault rules refer to `from` and `to`, which are paths or threads. */
+  /** Packs and sends one envelope. Fault rules refer to `from` and `to`, which are paths or threads. */
   send(peer: string, from: string, to: string, envelope: Envelope, overflow: Overflow, nowMs: MonotonicMs): Offer {
     const planned = this.#faults.judge(from, to, envelope[0] === operation.tell);
     const { copies, delayMs, reorder } = this.inspector?.sends(peer, from, to, envelope, planned) ?? planned;
-    const pair = `${from} ${to}`;
-    const behindMs = this.#releaseAtMs.get(pair) ?? 0;
+    const behindMs = this.#releaseAtMs.size === 0 ? 0 : (this.#releaseAtMs.get(pairOf(from, to)) ?? 0);
     const isLate = delayMs > 0 || behindMs > nowMs;
-    const bytes = copies === 1 && !isLate ? this.#encode(peer, envelope) : encodeEnvelope(envelope);
-    this.observe?.(from, to, envelope, bytes.length);
+    const packing = peer === this.thread ? this.#ownPacking : this.#othersPacking;
+    const parcel = copies === 1 && !isLate ? this.#pack(packing, peer, envelope) : packing.packToKeep(envelope);
+    this.observe?.(from, to, envelope, parcel.length);
     if (copies === 0) return 'taken';
     const handling = handlingOf(envelope, overflow);
+    const twin = copies === 2 ? packing.packToKeep(envelope) : null;
     if (isLate) {
       const atMs = (reorder ? nowMs + delayMs : Math.max(nowMs + delayMs, behindMs)) as MonotonicMs;
-      if (!reorder) this.#releaseAtMs.set(pair, atMs);
+      if (!reorder) this.#releaseAtMs.set(pairOf(from, to), atMs);
       const link = envelope[0] === operation.tell ? null : (this.#links.get(peer)?.outbound ?? null);
-      for (let copy = 0; copy < copies; copy += 1) {
-        this.#delayed.add(atMs, { peer, link, bytes: bytes.slice(), handling });
-      }
+      if (twin !== null) this.#delayed.add(atMs, { peer, link, parcel: twin, handling });
+      this.#delayed.add(atMs, { peer, link, parcel, handling });
       return 'taken';
     }
-    if (copies === 2) this.#hand(peer, bytes, handling);
-    return this.#hand(peer, bytes, handling);
+    if (twin !== null) this.#hand(peer, twin, handling);
+    return this.#hand(peer, parcel, handling);
   }
 
   /**
@@ -125,7 +128,7 @@ export class Transport {
   release(nowMs: MonotonicMs): void {
     for (let due = this.#delayed.takeDue(nowMs); due !== undefined; due = this.#delayed.takeDue(nowMs)) {
       if (due.link === null || due.link === this.#links.get(due.peer)?.outbound)
-        this.#hand(due.peer, due.bytes, due.handling);
+        this.#hand(due.peer, due.parcel, due.handling);
     }
     // Clearing a map allocates a new table, even if the map is empty.
     if (this.#releaseAtMs.size > 0 && this.#delayed.length === 0) this.#releaseAtMs.clear();
@@ -149,45 +152,45 @@ export class Transport {
     return must(this.#links.get(this.thread), 'the own link').outbound.hasBatch();
   }
 
-  /** Returns and clears the messages between actors of this host, decoded, or null if there are none. */
-  takeLocal(): Decoded[] | null {
-    const batch = takeBatch(must(this.#links.get(this.thread), 'the own link'), true, makeLocalBatch);
-    return batch === null ? null : decodeBatch(batch);
+  /** Returns and clears the messages between actors of this host, or null if there are none. */
+  takeLocal(): Batch | null {
+    return takeBatch(must(this.#links.get(this.thread), 'the own link'), true, this.#ownPacking);
   }
 
   /** Passes the batch for each thread to `post`. */
-  flush(makeBatch: MakeBatch, post: (peer: string, batch: Uint8Array) => void): void {
+  flush(post: (peer: string, batch: Batch) => void): void {
     for (const link of this.#others) {
-      const batch = takeBatch(link, false, makeBatch);
+      const batch = takeBatch(link, false, this.#othersPacking);
       if (batch !== null) post(link.inbound.peer, batch);
     }
   }
 
   /**
-   * Encodes an envelope that is sent at once. If an actor emits the same item on several streams to one thread, the
-   * body is sent once.
+   * Packs an envelope that is sent at once. If an actor emits the same item on several streams to one thread, its bytes
+   * are sent once.
    */
-  #encode(peer: string, envelope: Envelope): Uint8Array {
-    if (envelope[0] !== operation.item) return encodeEnvelope(envelope);
-    const [, id, sequence, body] = envelope;
+  #pack(packing: Packing, peer: string, envelope: Envelope): Sized {
+    if (envelope[0] !== operation.item) return packing.pack(envelope);
+    const body = envelope[3];
     if (this.#lastItem?.peer === peer && this.#lastItem.body === body) {
-      const repeated = encodeEnvelope([operation.repeatedItem, id, sequence]);
+      const repeated = packing.packRepeated(envelope, this.#lastItem.parcel);
       if (this.#links.get(peer)?.outbound.mayGo(repeated) === true) return repeated;
     }
-    this.#lastItem = { peer, body };
-    return encodeEnvelope(envelope);
+    const parcel = packing.pack(envelope);
+    this.#lastItem = { peer, body, parcel };
+    return parcel;
   }
 
   #linksChanged(): void {
     this.#others = [...this.#links.values()].filter(({ inbound }) => inbound.peer !== this.thread);
   }
 
-  #hand(peer: string, bytes: Uint8Array, handling: Handling): Offer {
+  #hand(peer: string, parcel: Sized, handling: Handling): Offer {
     const link = this.#links.get(peer)?.outbound;
     if (link === undefined) return 'taken';
-    if (handling === 'control') link.addControl(bytes);
-    else if (handling === 'bounded') link.addBounded(bytes);
-    else return link.offer(bytes, handling);
+    if (handling === 'control') link.addControl(parcel);
+    else if (handling === 'bounded') link.addBounded(parcel);
+    else return link.offer(parcel, handling);
     return 'taken';
   }
 }
@@ -196,18 +199,19 @@ export class Transport {
  * Returns everything that can be sent over a link now. Includes a refill of its window if one is due, or if there are
  * other messages anyway.
  */
-function takeBatch({ outbound, inbound }: Link, refillAlways: boolean, makeBatch: MakeBatch): Uint8Array | null {
+function takeBatch({ outbound, inbound }: Link, refillAlways: boolean, packing: Packing): Batch | null {
   const isDue = inbound.messages >= refillMessages || inbound.bytes >= refillBytes;
   if (inbound.messages > 0 && (isDue || refillAlways || outbound.hasBatch())) {
-    outbound.addControl(encodeEnvelope([operation.consumed, inbound.messages, inbound.bytes]));
+    outbound.addControl(packing.pack([operation.consumed, inbound.messages, inbound.bytes]));
     inbound.messages = 0;
     inbound.bytes = 0;
   }
-  return outbound.takeBatch(makeBatch);
+  const parcels = outbound.takeBatch();
+  return parcels === null ? null : packing.join(parcels);
 }
 
-function makeLocalBatch(length: number): Uint8Array {
-  return new Uint8Array(length);
+function pairOf(from: string, to: string): string {
+  return `${from} ${to}`;
 }
 
 function handlingOf(envelope: Envelope, overflow: Overflow): Handling {

@@ -5,11 +5,11 @@
 
 import { assert, must } from '../../base/assert.ts';
 import type { MonotonicMs, WallMs } from '../../base/brand.ts';
-import type { RunningHash } from '../../base/hash.ts';
+import { fnv1a, type RunningHash } from '../../base/hash.ts';
 import type { ClockReading } from '../actor/input.ts';
 import type { Host } from '../host/host.ts';
 import type { HostEvent, HostWorld } from '../host/host-world.ts';
-import type { ByteSlab } from './byte-slab.ts';
+import type { Batch } from '../host/packing.ts';
 
 /** The parts of the universe that a thread uses. */
 export interface ThreadEnvironment {
@@ -28,8 +28,6 @@ export interface ThreadEnvironment {
   thread(name: string): SimulatedThread | undefined;
   /** Runs something after a delay of virtual time. */
   schedule(delayMs: number, run: () => void): void;
-  /** The memory for the batches of all threads. */
-  readonly batches: ByteSlab;
   latencyMs(from: string, to: string): number;
   turnDelayMs(thread: string): number;
   readonly onReport: (thread: string, event: HostEvent) => void;
@@ -38,11 +36,14 @@ export interface ThreadEnvironment {
 interface SimulatedLink {
   /** Different for each opening, so that the end of an earlier link does not close a later one. */
   readonly id: number;
+  /** Stands for the names of both threads in the trace. */
+  readonly hash: number;
   lastArrivalMs: number;
 }
 
 export class SimulatedThread implements HostWorld {
   readonly name: string;
+  readonly sharesHeap = true;
   isAlive = true;
   isPaused = false;
   readonly #universe: ThreadEnvironment;
@@ -88,19 +89,15 @@ export class SimulatedThread implements HostWorld {
     this.#universe.schedule(this.#universe.untilMs(atMs), () => this.#ring(atMs));
   }
 
-  makeBatch(length: number): Uint8Array {
-    return this.#universe.batches.take(length);
-  }
-
-  post(peer: string, batch: Uint8Array): void {
+  post(peer: string, batch: Batch): void {
     const link = this.#links.get(peer);
     if (link === undefined) return;
     const { nowMs, trace } = this.#universe;
     // A link keeps the order: a batch never arrives before an earlier one.
     link.lastArrivalMs = Math.max(link.lastArrivalMs, nowMs + this.#universe.latencyMs(this.name, peer));
-    trace.addText(`${this.name} ${peer}`);
+    trace.addNumber(link.hash);
     trace.addNumber(nowMs);
-    trace.addBytes(batch);
+    trace.addData(batch);
     const { id } = link;
     this.#universe.schedule(link.lastArrivalMs - nowMs, () =>
       this.#universe.thread(peer)?.batchArrived(this.name, id, batch),
@@ -112,7 +109,7 @@ export class SimulatedThread implements HostWorld {
   }
 
   openLink(peer: string, id: number): void {
-    this.#links.set(peer, { id, lastArrivalMs: 0 });
+    this.#links.set(peer, { id, hash: fnv1a(`${this.name} ${peer}`), lastArrivalMs: 0 });
   }
 
   linkId(peer: string): number {
@@ -123,7 +120,7 @@ export class SimulatedThread implements HostWorld {
     return [...this.#links.keys()];
   }
 
-  batchArrived(peer: string, link: number, batch: Uint8Array): void {
+  batchArrived(peer: string, link: number, batch: Batch): void {
     assert(this.isAlive, 'a dead thread receives nothing');
     if (this.linkId(peer) === link) this.host.receive(peer, batch);
   }

@@ -10,6 +10,7 @@ import type { MonotonicMs, WallMs } from '../../base/brand.ts';
 import { RunningHash } from '../../base/hash.ts';
 import { Random } from '../../base/random.ts';
 import { TimerQueue } from '../../base/timer-queue.ts';
+import { Memo } from '../actor/memo.ts';
 import type { Role } from '../actor/role.ts';
 import type { FaultRule } from '../host/faults.ts';
 import { Host } from '../host/host.ts';
@@ -17,7 +18,6 @@ import { type HostFaults, noHostFaults } from '../host/host-faults.ts';
 import type { HostEvent } from '../host/host-world.ts';
 import type { Inspector } from '../host/inspector.ts';
 import { restMs } from '../host/slow-processor.ts';
-import { ByteSlab } from './byte-slab.ts';
 import { MessageNumbers } from './message-numbers.ts';
 import { SimulatedDisk } from './simulated-disk.ts';
 import { SimulatedThread, type ThreadEnvironment } from './simulated-thread.ts';
@@ -38,13 +38,14 @@ export interface UniverseOptions {
 export class Universe implements ThreadEnvironment {
   readonly random: Random;
   readonly trace = new RunningHash();
-  readonly batches = new ByteSlab();
   readonly messages: MessageNumbers;
   /** Is called with every event of a host, and the name of its thread. */
   onReport: (thread: string, event: HostEvent) => void = () => {};
   readonly #options: Required<Omit<UniverseOptions, 'inspector'>>;
   readonly #inspector: Inspector | undefined;
   readonly #events = new TimerQueue<() => void>();
+  /** All threads are in one heap, so they can share what they have parsed. */
+  readonly #memo = new Memo();
   readonly #threads = new Map<string, SimulatedThread>();
   readonly #disks = new Map<string, SimulatedDisk>();
   #rules: readonly FaultRule[] = [];
@@ -118,7 +119,8 @@ export class Universe implements ThreadEnvironment {
     assert(!this.#threads.has(name), 'the name of a new thread is free', { name });
     const thread: SimulatedThread = new SimulatedThread(name, this);
     const inspector = this.messages.hostInspector(name);
-    thread.host = new Host({ thread: name, clusterSeed: this.#seed, roles, world: thread, inspector });
+    const memo = this.#memo;
+    thread.host = new Host({ thread: name, clusterSeed: this.#seed, roles, world: thread, memo, inspector });
     thread.host.setFaults(this.#rules);
     if (this.#hostFaults !== noHostFaults) thread.host.setHostFaults(this.#hostFaults);
     this.#threads.set(name, thread);

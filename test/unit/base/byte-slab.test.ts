@@ -1,6 +1,6 @@
 /** The parts of a slab do not overlap. */
 import { expect, test } from 'vitest';
-import { ByteSlab } from '../../../src/runtime/sim/byte-slab.ts';
+import { ByteSlab } from '../../../src/base/byte-slab.ts';
 
 test('what is written to one part changes no other', () => {
   const slab = new ByteSlab();

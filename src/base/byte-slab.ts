@@ -1,6 +1,6 @@
 /**
- * Cuts small arrays from large ones. An array with its own memory takes ten times as long to create, and simulated
- * threads create thousands a second. Each part keeps its whole slab in memory, as a view keeps its batch.
+ * Cuts small arrays from large ones. An array with its own memory takes ten times as long to create. Each part keeps
+ * its whole slab in memory, as a view keeps its batch.
  */
 
 const slabBytes = 64 * 1024;
