@@ -18,11 +18,16 @@ interface Kubeconfig {
 
 const run = promisify(execFile);
 
-export async function startByCommand(masters: number, nodes: number): Promise<CommandCluster> {
+export async function startByCommand(
+  masters: number,
+  nodes: number,
+  flags: readonly string[] = [],
+): Promise<CommandCluster> {
   const home = await mkdtemp(join(tmpdir(), 'threemaster-bench-'));
   const env = { ...process.env, THREEMASTER_HOME: home };
-  const command = (line: string) => run(process.execPath, ['dist/command.js', ...line.split(' ')], { env });
-  const { stdout } = await command(`start --masters ${masters} --nodes ${nodes} --detach --output json`);
+  const command = (line: string, more: readonly string[] = []) =>
+    run(process.execPath, ['dist/command.js', ...line.split(' '), ...more], { env });
+  const { stdout } = await command(`start --masters ${masters} --nodes ${nodes} --detach --output json`, flags);
   const { url, pid, kubeconfig } = JSON.parse(stdout) as { url: string; pid: number; kubeconfig: string };
   const [{ user }] = (parse(await readFile(kubeconfig, 'utf8')) as Kubeconfig).users;
   return {

@@ -1,6 +1,7 @@
 /** `npm run bench [-- NAME...]`: runs the named benchmarks, or all. Prints a table and one line of JSON. */
 import { cpus } from 'node:os';
 import { benchApi, benchApiOfCommand, benchApiOnEtcd } from './api.ts';
+import { benchApiPeer } from './api-peer.ts';
 import { benchContainers } from './containers.ts';
 import { benchContention } from './contention.ts';
 import { benchCounts } from './counts.ts';
@@ -33,6 +34,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
   'api-direct': () => benchApi(1, 'master-0/gateway'),
   'api-on-etcd': benchApiOnEtcd,
   'api-command': () => benchApiOfCommand(1),
+  'api-peer': benchApiPeer,
   containers: benchContainers,
   contention: benchContention,
   etcd: benchEtcd,

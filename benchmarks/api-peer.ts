@@ -1,0 +1,64 @@
+/**
+ * Compares the API with kube-apiserver and etcd, in turns and with the same load generator. All servers sync their
+ * disks. Clusters are started by the command and asked through their balancer. KUBEBUILDER_ASSETS names the folder with
+ * the programs `etcd` and `kube-apiserver`. `npm run bench -- api-peer`.
+ */
+import { existsSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type ApiAddress, generateLoad, hasLoadGenerator, type LoadResult } from './api-load.ts';
+import { startByCommand } from './command-cluster.ts';
+import { startKubeApiserver } from './kube-apiserver.ts';
+import { type Figure, median } from './statistics.ts';
+
+type Start = (folder: string) => Promise<ApiAddress & AsyncDisposable>;
+
+const rounds = 3;
+const seconds = 1.5;
+const operations = ['create', 'get', 'patch', 'update', 'list', 'delete'];
+const connections = [1, 16, 64];
+
+export async function benchApiPeer(): Promise<Figure[]> {
+  const assets = process.env['KUBEBUILDER_ASSETS'] ?? '';
+  if (!['etcd', 'kube-apiserver'].every((program) => existsSync(join(assets, program)))) {
+    process.stdout.write('skipped: set KUBEBUILDER_ASSETS to a folder with etcd and kube-apiserver\n');
+    return [];
+  }
+  if (!hasLoadGenerator()) return [];
+  const peer = { start: (folder: string) => startKubeApiserver(assets, folder), results: [] as LoadResult[] };
+  const ours = [1, 3].map((masters) => ({
+    name: masters === 1 ? '1 master' : `${masters} masters`,
+    start: (folder: string) => startByCommand(masters, 0, ['--data-dir', folder]),
+    results: [] as LoadResult[],
+  }));
+  for (let round = 0; round < rounds; round += 1) {
+    for (const { start, results } of [peer, ...ours]) results.push(...(await measure(start)));
+  }
+  return ours.flatMap(({ name, results }) =>
+    operations.flatMap((op) =>
+      connections.map((count) => {
+        const [own, real] = [rateOf(results, op, count), rateOf(peer.results, op, count)];
+        const note = `${Math.round(own)}/s and ${Math.round(real)}/s`;
+        return { name: `${name}, ${op}, ${count} connections`, value: own / real, unit: 'of kube-apiserver', note };
+      }),
+    ),
+  );
+}
+
+async function measure(start: Start): Promise<LoadResult[]> {
+  const folder = await mkdtemp(join(tmpdir(), 'threemaster-peer-'));
+  try {
+    await using server = await start(folder);
+    return await generateLoad(server, ['api'], seconds);
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+/** Returns the median of all rounds. Throws if a request has failed, because failures can be faster than answers. */
+function rateOf(results: readonly LoadResult[], operation: string, count: number): number {
+  const meant = results.filter(({ op, conc }) => op === operation && conc === count);
+  if (meant.some(({ errors = 0 }) => errors > 0)) throw new Error(`requests failed: ${JSON.stringify(meant)}`);
+  return median(meant.map(({ rps = 0 }) => rps));
+}

@@ -1,0 +1,73 @@
+/** The API server of Kubernetes with an etcd that syncs its disk, for comparisons. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { generateKeyPairSync, randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { writeFile } from 'node:fs/promises';
+import { get } from 'node:https';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { freePort } from '../test/free-port.ts';
+import type { ApiAddress } from './api-load.ts';
+
+const startMs = 60_000;
+const lookEveryMs = 100;
+
+/** Starts the programs `etcd` and `kube-apiserver` of the folder `assets`. Their files are written to `folder`. */
+export async function startKubeApiserver(assets: string, folder: string): Promise<ApiAddress & AsyncDisposable> {
+  const [client, peer] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
+  const [port, token] = [await freePort(), randomUUID()];
+  const [tokens, key] = [join(folder, 'tokens.csv'), join(folder, 'accounts.key')];
+  await writeFile(tokens, `${token},admin,admin,system:masters\n`, { mode: 0o600 });
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  await writeFile(key, privateKey.export({ type: 'sec1', format: 'pem' }), { mode: 0o600 });
+  const etcd = run(join(assets, 'etcd'), {
+    'data-dir': join(folder, 'etcd'),
+    'listen-client-urls': client,
+    'advertise-client-urls': client,
+    'listen-peer-urls': peer,
+  });
+  const server = run(join(assets, 'kube-apiserver'), {
+    'etcd-servers': client,
+    'cert-dir': folder,
+    'bind-address': '127.0.0.1',
+    'secure-port': String(port),
+    // It refuses to advertise a loopback address. This one is reserved for documentation, and is never used.
+    'advertise-address': '192.0.2.1',
+    'endpoint-reconciler-type': 'none',
+    'token-auth-file': tokens,
+    'authorization-mode': 'RBAC',
+    'service-account-issuer': 'https://kubernetes.default.svc',
+    'service-account-key-file': key,
+    'service-account-signing-key-file': key,
+    'service-cluster-ip-range': '10.96.0.0/16',
+  });
+  const stop = async (): Promise<void> => void (await Promise.all([server, etcd].map(kill)));
+  const address = { url: `https://127.0.0.1:${port}`, token };
+  for (let waitedMs = 0; !(await isReady(address)); waitedMs += lookEveryMs) {
+    if (waitedMs > startMs || server.exitCode !== null) {
+      await stop();
+      throw new Error(`the kube-apiserver in ${assets} did not become ready`);
+    }
+    await delay(lookEveryMs);
+  }
+  return { ...address, [Symbol.asyncDispose]: stop };
+}
+
+function run(program: string, flags: Readonly<Record<string, string>>): ChildProcess {
+  const words = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
+  return spawn(program, words, { stdio: 'ignore', env: {} });
+}
+
+async function kill(child: ChildProcess): Promise<void> {
+  if (child.kill('SIGKILL')) await once(child, 'exit');
+}
+
+function isReady({ url, token }: ApiAddress): Promise<boolean> {
+  // The server has just signed its own certificate.
+  const options = { rejectUnauthorized: false, headers: { authorization: `Bearer ${token}` } };
+  return new Promise((resolve) => {
+    get(`${url}/readyz`, options, (answer) => resolve(answer.resume().statusCode === 200)).on('error', () =>
+      resolve(false),
+    );
+  });
+}
