@@ -3,15 +3,16 @@
  * length-prefixed bytes. Equal calls give equal bytes. byte-reader.ts reads the result.
  */
 import { assert } from './assert.ts';
+import { newBytes } from './bytes.ts';
 
 /** Writes to a buffer whose size doubles when it is full. */
 export class ByteWriter {
   #buffer: Uint8Array;
   #length = 0;
 
-  constructor(capacity = 256) {
+  constructor(capacity = 256, allocate = newBytes) {
     assert(Number.isSafeInteger(capacity) && capacity > 0, 'writer capacity', { capacity });
-    this.#buffer = new Uint8Array(capacity);
+    this.#buffer = allocate(capacity);
   }
 
   get length(): number {

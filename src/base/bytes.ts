@@ -4,6 +4,12 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 const strictDecoder = new TextDecoder('utf-8', { fatal: true });
 
+/** Returns an unused array of this length. */
+export type Allocate = (length: number) => Uint8Array;
+
+/** Returns an array with memory of its own. */
+export const newBytes: Allocate = (length) => new Uint8Array(length);
+
 export const emptyBytes: Uint8Array = new Uint8Array(0);
 
 /**
@@ -16,8 +22,16 @@ const unitBytesMax = 3;
 
 /** Encodes `text` as UTF-8 in a new array. */
 export function utf8(text: string): Uint8Array {
+  return utf8In(text, newBytes);
+}
+
+/** Encodes `text` as UTF-8. A short text is written to an array from `allocate`. */
+export function utf8In(text: string, allocate: Allocate): Uint8Array {
   if (text.length * unitBytesMax > desk.length) return encoder.encode(text);
-  return desk.slice(0, encoder.encodeInto(text, desk).written);
+  const { written } = encoder.encodeInto(text, desk);
+  const bytes = allocate(written);
+  bytes.set(desk.subarray(0, written));
+  return bytes;
 }
 
 /** Decodes UTF-8. Invalid sequences become U+FFFD. */
@@ -45,9 +59,14 @@ function binaryPart(bytes: Uint8Array): string {
 
 /** Returns a new array with the concatenated `parts`. */
 export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
+  return concatIn(parts, newBytes);
+}
+
+/** Returns an array from `allocate` with the concatenated `parts`. */
+export function concatIn(parts: readonly Uint8Array[], allocate: Allocate): Uint8Array {
   let length = 0;
   for (const part of parts) length += part.length;
-  const result = new Uint8Array(length);
+  const result = allocate(length);
   let offset = 0;
   for (const part of parts) {
     result.set(part, offset);

@@ -5,8 +5,9 @@
  */
 
 import { assert } from '../../base/assert.ts';
-import { utf8, utf8Text } from '../../base/bytes.ts';
+import { utf8Text } from '../../base/bytes.ts';
 import { FailoverList } from '../../base/failover-list.ts';
+import { transientUtf8 } from '../../base/transient-bytes.ts';
 import { type AskOutcome, askAll, type Flow, outcomeOf, sleep } from '../../runtime/actor/flow.ts';
 import { type AskStep, question } from '../../runtime/actor/messages.ts';
 import type { GroupVersionResource } from '../api/group-version.ts';
@@ -155,7 +156,7 @@ export class ApiServerClient {
       name: subject.name ?? '',
       parameters: subject.parameters ?? {},
       output: subject.output ?? 'object',
-      body: body === undefined ? null : { encoding: 'json', patch, bytes: utf8(textOfData(body)) },
+      body: body === undefined ? null : { encoding: 'json', patch, bytes: transientUtf8(textOfData(body)) },
       credentials: this.#identity.credentials,
       userAgent: this.#identity.userAgent,
       fence: subject.fence ?? null,

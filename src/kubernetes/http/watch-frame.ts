@@ -1,5 +1,7 @@
 /** The frames of a watch. Each frame is one line with a JSON document: `{"type":"ADDED","object":{…}}`. */
-import { concatBytes, utf8 } from '../../base/bytes.ts';
+
+import { utf8 } from '../../base/bytes.ts';
+import { transientConcat } from '../../base/transient-bytes.ts';
 
 export type WatchEventType = 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ERROR';
 
@@ -14,7 +16,7 @@ const tail = utf8('}\n');
 
 /** Returns a frame with an object. The object must be encoded as JSON without line breaks. */
 export function watchFrame(type: WatchEventType, object: Uint8Array): Uint8Array {
-  return concatBytes([heads[type], object, tail]);
+  return transientConcat([heads[type], object, tail]);
 }
 
 function headOf(type: string): Uint8Array {

@@ -2,8 +2,10 @@
  * The binary format of a log entry: version (one byte), origin, number of the first command, count, commands. It is
  * deterministic and compact. The version comes first, so that later formats can be distinguished.
  */
+
 import { ByteReader } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';
+import { transientBytes } from '../../base/transient-bytes.ts';
 import type { LeaseId, Revision } from '../mvcc/key-value.ts';
 import type { ReplicaId } from '../raft/message.ts';
 import type { Command, CommandBatch, ProposalNumber, Session } from './command.ts';
@@ -20,7 +22,7 @@ const commandTypes: readonly Command['type'][] = [
 
 /** Encodes one command. Batches are joined from encoded commands, so their size is known while they grow. */
 export function encodeCommand(command: Command): Uint8Array {
-  const writer = new ByteWriter(commandCapacity(command));
+  const writer = new ByteWriter(commandCapacity(command), transientBytes);
   writer.byte(commandTypes.indexOf(command.type));
   switch (command.type) {
     case 'transaction':
@@ -102,7 +104,9 @@ function readCheckpoint(reader: ByteReader): { id: LeaseId; remainingTtlSeconds:
 /** Returns a buffer size that is enough for most commands. */
 function commandCapacity(command: Command): number {
   if (command.type !== 'transaction') return 64;
-  let bytes = 128;
+  let bytes = 64;
+  for (const { range } of command.transaction.compares) bytes += range.start.length + 16;
+  bytes += 128 * command.transaction.failure.length;
   for (const operation of command.transaction.success) {
     bytes += operation.type === 'put' ? operation.key.length + operation.value.length + 32 : 96;
   }

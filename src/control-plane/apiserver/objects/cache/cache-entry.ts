@@ -4,6 +4,7 @@
  * it.
  */
 
+import { newBytes } from '../../../../base/bytes.ts';
 import { freezeJson } from '../../../../kubernetes/api/json/json.ts';
 import { type AnyObject, labelsOf, ownerReferencesOf, type StringMap } from '../../../../kubernetes/api/object-meta.ts';
 import { readObject } from '../../../../kubernetes/api/object-tree.ts';
@@ -44,7 +45,7 @@ export class CacheEntry {
     this.key = keyValue.key;
     this.createRevision = keyValue.createRevision;
     this.revision = keyValue.modRevision;
-    this.bytes = withResourceVersion(keyValue.value, keyValue.modRevision);
+    this.bytes = withResourceVersion(keyValue.value, keyValue.modRevision, newBytes);
   }
 
   get facts(): EntryFacts {

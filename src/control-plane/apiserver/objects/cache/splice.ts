@@ -5,10 +5,12 @@
  *   stored   {"kind":"Pod","apiVersion":"v1","metadata":{"name":"web",…
  *   spliced  {"kind":"Pod","apiVersion":"v1","metadata":{"resourceVersion":"42","name":"web",…
  *
- * metadata always has a name, so a comma always follows.
+ * metadata always has a name, so a comma always follows. Results are transient bytes, unless the caller allocates them.
  */
+
 import { assert } from '../../../../base/assert.ts';
 import { utf8 } from '../../../../base/bytes.ts';
+import { transientBytes } from '../../../../base/transient-bytes.ts';
 
 const metadataOpening = utf8('"metadata":{');
 const versionOpening = utf8('"resourceVersion":"');
@@ -25,13 +27,13 @@ const closeBracket = 0x5d;
 const searchBytesMax = 512;
 
 /** Returns a copy of `bytes` with `revision` as resourceVersion. Replaces an existing resourceVersion. */
-export function withResourceVersion(bytes: Uint8Array, revision: number): Uint8Array {
+export function withResourceVersion(bytes: Uint8Array, revision: number, allocate = transientBytes): Uint8Array {
   const at = metadataStart(bytes);
-  const version = utf8(versionField(revision));
+  const version = versionField(revision);
   const rest = behindVersion(bytes, at);
-  const result = new Uint8Array(at + version.length + bytes.length - rest);
+  const result = allocate(at + version.length + bytes.length - rest);
   result.set(bytes.subarray(0, at), 0);
-  result.set(version, at);
+  for (let index = 0; index < version.length; index += 1) result[at + index] = version.charCodeAt(index);
   result.set(bytes.subarray(rest), at + version.length);
   return result;
 }
@@ -56,7 +58,7 @@ export function withoutManagedFields(bytes: Uint8Array): Uint8Array {
     const end = endOfValue(bytes, behindName + 1);
     if (behindName - at === managedFieldsName.length && startsAt(bytes, at, managedFieldsName)) {
       assert(bytes[at - 1] === comma, 'managedFields come behind the resourceVersion', { at });
-      const result = new Uint8Array(bytes.length - (end - at) - 1);
+      const result = transientBytes(bytes.length - (end - at) - 1);
       result.set(bytes.subarray(0, at - 1), 0);
       result.set(bytes.subarray(end), at - 1);
       return result;
@@ -77,7 +79,7 @@ export function withoutType(bytes: Uint8Array): Uint8Array {
 export function onlyMetadata(bytes: Uint8Array): Uint8Array {
   const start = metadataStart(bytes) - 1;
   const metadata = bytes.subarray(start, endOfValue(bytes, start));
-  const result = new Uint8Array(partialHead.length + metadata.length + 1);
+  const result = transientBytes(partialHead.length + metadata.length + 1);
   result.set(partialHead);
   result.set(metadata, partialHead.length);
   result[result.length - 1] = closeBrace;

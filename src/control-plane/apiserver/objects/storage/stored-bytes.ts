@@ -1,13 +1,13 @@
 /** Encodes objects as they are stored: JSON without resourceVersion. */
 
-import { utf8 } from '../../../../base/bytes.ts';
+import { transientUtf8 } from '../../../../base/transient-bytes.ts';
 import { jsonText } from '../../../../kubernetes/api/json/json-text.ts';
 import type { AnyObject } from '../../../../kubernetes/api/object-meta.ts';
 
-/** Returns the JSON of an object that has no resourceVersion. */
+/** Returns the JSON of an object that has no resourceVersion, as transient bytes. */
 export function storedBytes(object: AnyObject): Uint8Array {
   const text = jsonText(object);
-  return utf8(object.kind === 'ControllerRevision' ? asGoWrites(text) : text);
+  return transientUtf8(object.kind === 'ControllerRevision' ? asGoWrites(text) : text);
 }
 
 /**

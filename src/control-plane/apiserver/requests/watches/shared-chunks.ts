@@ -3,7 +3,7 @@
  * watchers. These watchers get the same item, and the host sends its body only once to each thread.
  */
 import { must } from '../../../../base/assert.ts';
-import { concatBytes } from '../../../../base/bytes.ts';
+import { transientConcat } from '../../../../base/transient-bytes.ts';
 import type { ApiStreamItem } from '../../../../kubernetes/protocol/apiserver.ts';
 
 interface Chunk {
@@ -20,7 +20,7 @@ export class SharedChunks {
     const first = must(frames[0], 'a chunk has a frame');
     const known = this.#byFirst.get(first);
     if (known !== undefined && isSame(known.frames, frames)) return known.item;
-    const item: ApiStreamItem = { type: 'chunk', bytes: frames.length === 1 ? first : concatBytes(frames) };
+    const item: ApiStreamItem = { type: 'chunk', bytes: frames.length === 1 ? first : transientConcat(frames) };
     this.#byFirst.set(first, { frames, item });
     return item;
   }
