@@ -75,10 +75,8 @@ export class KindStrategy {
   }
 
   selectableFields(object: AnyObject): SelectableFields {
-    const common = { 'metadata.name': nameOf(object), 'metadata.namespace': namespaceOf(object) };
-    return this.#behaviour.selectableFields === undefined
-      ? common
-      : { ...common, ...this.#behaviour.selectableFields(object) };
+    const own = this.#behaviour.selectableFields?.(object);
+    return { 'metadata.name': nameOf(object), 'metadata.namespace': namespaceOf(object), ...own };
   }
 
   setDefaults(object: AnyObject): void {

@@ -137,9 +137,13 @@ export class Kubelet {
   /** Returns what has come up since the last call. */
   takeWork(): KubeletWork {
     this.#hasLearnt = false;
+    const { calls, tokens } = this.#calls.take();
+    const { opened, closed } = this.#objects.takeChanges();
     const work = {
-      ...this.#calls.take(),
-      ...this.#objects.takeChanges(),
+      calls,
+      tokens,
+      opened,
+      closed,
       events: this.#events,
       changed: this.#statuses.takeChanged(),
       wantsList: this.#wantsList,

@@ -85,23 +85,26 @@ function readOperation(reader: ByteReader, depth: number): Operation {
   const type = choose(reader, operationTypes);
   switch (type) {
     case 'put': {
-      const put = { type, key: reader.binaryString(), value: reader.ownedBytes(), lease: reader.varint() as LeaseId };
-      const [ignoreValue, ignoreLease, previous] = readFlags(reader, 3);
+      const [key, value, lease] = [reader.binaryString(), reader.ownedBytes(), reader.varint() as LeaseId];
+      const bits = readFlags(reader, 3);
       return {
-        ...put,
-        ignoreValue: ignoreValue === true,
-        ignoreLease: ignoreLease === true,
-        previous: previous === true,
+        type,
+        key,
+        value,
+        lease,
+        ignoreValue: isSet(bits, 0),
+        ignoreLease: isSet(bits, 1),
+        previous: isSet(bits, 2),
       };
     }
     case 'deleteRange': {
       const range = readRange(reader);
-      return { type, range, previous: readFlags(reader, 1)[0] === true };
+      return { type, range, previous: isSet(readFlags(reader, 1), 0) };
     }
     case 'range': {
-      const query = { range: readRange(reader), revision: reader.varint() as Revision, limit: reader.varint() };
-      const [keysOnly, countOnly] = readFlags(reader, 2);
-      return { type, query: { ...query, keysOnly: keysOnly === true, countOnly: countOnly === true } };
+      const [range, revision, limit] = [readRange(reader), reader.varint() as Revision, reader.varint()];
+      const bits = readFlags(reader, 2);
+      return { type, query: { range, revision, limit, keysOnly: isSet(bits, 0), countOnly: isSet(bits, 1) } };
     }
     case 'transaction':
       return { type, transaction: readTransaction(reader, depth + 1) };
@@ -133,10 +136,14 @@ function flags(...values: readonly boolean[]): number {
   return values.reduce((bits, value, index) => (value ? bits | (1 << index) : bits), 0);
 }
 
-function readFlags(reader: ByteReader, count: number): readonly boolean[] {
+function readFlags(reader: ByteReader, count: number): number {
   const bits = reader.byte();
   if (bits >> count !== 0) reader.fail();
-  return Array.from({ length: count }, (_, index) => (bits & (1 << index)) !== 0);
+  return bits;
+}
+
+function isSet(bits: number, index: number): boolean {
+  return (bits & (1 << index)) !== 0;
 }
 
 /** Reads an index into `values`. An invalid index fails the reader and returns the first value. */

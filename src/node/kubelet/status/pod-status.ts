@@ -163,10 +163,11 @@ type Finding = readonly [isTrue: boolean, reason: string, message: string];
 function conditionsOf(view: PodView, former: readonly Condition[] | undefined, wallMs: WallMs): readonly Condition[] {
   const observedGeneration = generationOf(view.pod);
   const conditions: Condition[] = [];
-  const add = (condition: Condition): void => {
-    const { status, lastTransitionTime: sinceThen } = findCondition(former, condition.type) ?? {};
-    const lastTransitionTime = (status === condition.status ? sinceThen : undefined) ?? timestampSeconds(wallMs);
-    conditions.push({ ...condition, lastTransitionTime });
+  const add = (condition: Mutable<Condition>): void => {
+    const before = findCondition(former, condition.type);
+    const sinceThen = before?.status === condition.status ? before.lastTransitionTime : undefined;
+    condition.lastTransitionTime = sinceThen ?? timestampSeconds(wallMs);
+    conditions.push(condition);
   };
   const find = (type: string, [isTrue, reason, message]: Finding): void => {
     const condition: Mutable<Condition> = { type, status: isTrue ? 'True' : 'False', observedGeneration };
@@ -183,7 +184,8 @@ function conditionsOf(view: PodView, former: readonly Condition[] | undefined, w
   const { init, main } = view.containers;
   if ([...init, ...main].some(canStartAllOver)) find(startingOverCondition, startingOver(view));
   const isOver = view.phase === 'Succeeded' || view.phase === 'Failed';
-  if (!isOver) for (const resize of resizeConditions(view.pod, view.pendingResize, [...init, ...main])) add(resize);
+  if (!isOver)
+    for (const resize of resizeConditions(view.pod, view.pendingResize, [...init, ...main])) add({ ...resize });
   const scheduled = findCondition(former, 'PodScheduled');
   if (scheduled?.status === 'True') conditions.push(scheduled);
   else add({ type: 'PodScheduled', status: 'True', observedGeneration });

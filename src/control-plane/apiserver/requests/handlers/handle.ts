@@ -143,7 +143,7 @@ export function* handleResource(environment: RequestEnvironment, request: Resour
   const deprecation = served.custom === null ? deprecationOf(served.info) : served.custom.version.warning;
   const warnings = new Set(deprecation === null ? [] : [deprecation]);
   const isPart = isInternal(request);
-  const handled = handler(environment, isPart ? call : { ...call, warnings });
+  const handled = handler(environment, isPart ? call : { request, served, user, warnings });
   const answer = yield* isWrite(verb) ? rememberingRefusal(environment, call, handled) : handled;
   return withWarnings(whereItRuns(environment, call, answer), warnings);
 }
