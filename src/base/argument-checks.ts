@@ -63,10 +63,10 @@ export function optional(check: Check): Check {
 
 /** Accepts an object whose fields are right. Other fields can have any value. */
 export function fields(checks: Readonly<Record<string, Check>>, expected = 'an object'): Check {
-  const entries = Object.entries(checks);
+  const entries = Object.entries(checks).map(([name, check]) => ({ name, check }));
   return (value) => {
     if (!isObject(value)) return { at: '', expected, value };
-    for (const [name, check] of entries) {
+    for (const { name, check } of entries) {
       const problem = check((value as Readonly<Record<string, unknown>>)[name]);
       if (problem !== null) return { ...problem, at: `.${name}${problem.at}` };
     }

@@ -1,17 +1,19 @@
 /** Base64 with padding (RFC 4648, section 4), because JavaScript itself cannot encode it without a platform API. */
+import { utf8Text } from './bytes.ts';
 
+const paddingCode = '='.charCodeAt(0);
 const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 
 export function encodeBase64(bytes: Uint8Array): string {
-  let result = '';
-  for (let index = 0; index < bytes.length; index += 3) {
+  const digits = new Uint8Array(4 * Math.ceil(bytes.length / 3)).fill(paddingCode);
+  for (let index = 0, at = 0; index < bytes.length; index += 3, at += 4) {
     const count = Math.min(3, bytes.length - index);
     const group = ((bytes[index] ?? 0) << 16) | ((bytes[index + 1] ?? 0) << 8) | (bytes[index + 2] ?? 0);
-    for (let digit = 0; digit < 4; digit += 1) {
-      result += digit > count ? '=' : (alphabet[(group >>> (18 - 6 * digit)) & 63] as string);
+    for (let digit = 0; digit <= count; digit += 1) {
+      digits[at + digit] = alphabet.charCodeAt((group >>> (18 - 6 * digit)) & 63);
     }
   }
-  return result;
+  return utf8Text(digits);
 }
 
 /** Returns the number of bytes that a valid base64 text encodes. */

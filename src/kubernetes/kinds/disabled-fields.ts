@@ -96,17 +96,16 @@ function dropEmpty(object: AnyObject, path: Path): void {
 
 /** Returns the structs that have the field at the end of the path. */
 function holdersOf(object: AnyObject, path: Path): readonly JsonObject[] {
-  let found: readonly Json[] = [treeOf(object)];
-  for (const name of path.slice(0, -1)) {
-    found = found.flatMap((value) =>
-      name === '*' ? valuesOf(value) : isJsonObject(value) ? [value[name] ?? null] : [],
-    );
-    if (found.length === 0) return [];
-  }
-  const last = path.at(-1) as string;
-  return found.filter(isJsonObject).filter((value) => (value[last] ?? null) !== null);
+  const holders: JsonObject[] = [];
+  collectHolders(treeOf(object), path, 0, holders);
+  return holders;
 }
 
-function valuesOf(value: Json): readonly Json[] {
-  return typeof value === 'object' && value !== null ? Object.values(value) : [];
+function collectHolders(value: Json | undefined, path: Path, depth: number, holders: JsonObject[]): void {
+  if (typeof value !== 'object' || value === null) return;
+  const name = path[depth] as string;
+  if (name === '*') for (const item of Object.values(value)) collectHolders(item, path, depth + 1, holders);
+  else if (!isJsonObject(value)) return;
+  else if (depth < path.length - 1) collectHolders(value[name], path, depth + 1, holders);
+  else if ((value[name] ?? null) !== null) holders.push(value);
 }

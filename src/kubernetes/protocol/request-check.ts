@@ -25,11 +25,12 @@ function orNull(check: Check): Check {
 }
 
 const named = fields({ type: text(), user: text(), groups: listOf(text()) });
+const namedType = fields({ type: oneOf('certificate', 'component') });
 const credentials = either(
   'the credentials of a user, such as { type: "component", user: "ann", groups: [] }',
   fields({ type: oneOf('bearer'), token: text() }),
   fields({ type: oneOf('anonymous') }),
-  (value) => fields({ type: oneOf('certificate', 'component') })(value) ?? named(value),
+  (value) => namedType(value) ?? named(value),
 );
 const query = {
   parameters: recordOf(text(), 'an object with texts'),
@@ -71,6 +72,7 @@ const pathRequest = fields({
   ...query,
 });
 const typed = fields({ type: oneOf('resource', 'nonResource') }, 'a request with the type "resource" or "nonResource"');
+const typedAsResource = fields({ type: oneOf('resource') }, 'a request with the type "resource"');
 
 /** Accepts a request for a resource or for a path. */
 export const anyRequest: Check = (value) => {
@@ -80,8 +82,7 @@ export const anyRequest: Check = (value) => {
 };
 
 /** Accepts a request for a resource. */
-export const requestForResource: Check = (value) =>
-  fields({ type: oneOf('resource') }, 'a request with the type "resource"')(value) ?? resourceRequest(value);
+export const requestForResource: Check = (value) => typedAsResource(value) ?? resourceRequest(value);
 
 /** Returns what is wrong with the form of a request, or null. */
 export function requestProblem(request: unknown, check: Check = anyRequest): string | null {

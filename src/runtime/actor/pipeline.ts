@@ -22,8 +22,8 @@ export class Pipeline implements ActorLife {
   readonly #links = new Interactions((effects) => this.#take(effects));
   #args: unknown;
   #now: ClockReading;
-  /** Emitted effects that were not returned yet. There is nearly always only one list. */
-  #emitted: readonly Effect[] = nothing;
+  /** Emitted effects that were not returned yet. */
+  #emitted: Effect[] = [];
   #failure: { readonly error: unknown } | null = null;
   #isFeeding = false;
 
@@ -97,16 +97,15 @@ export class Pipeline implements ActorLife {
     assert(this.#isFeeding, 'a step that ends has begun');
     if (this.#scheduler.isUsed) this.#take(this.#scheduler.timer());
     this.#isFeeding = false;
-    const emitted = this.#emitted;
-    this.#emitted = nothing;
+    const emitted = this.#emitted.length === 0 ? nothing : this.#emitted;
+    if (emitted !== nothing) this.#emitted = [];
     if (this.#failure !== null) this.#throwFailure();
     return emitted;
   }
 
   #take(effects: Effect | readonly Effect[]): void {
-    const list = Array.isArray(effects) ? (effects as readonly Effect[]) : [effects as Effect];
-    if (list.length === 0) return;
-    this.#emitted = this.#emitted.length === 0 ? list : [...this.#emitted, ...list];
+    if (!Array.isArray(effects)) this.#emitted.push(effects as Effect);
+    else for (const effect of effects) this.#emitted.push(effect);
   }
 
   #throwFailure(): void {

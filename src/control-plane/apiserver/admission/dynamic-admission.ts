@@ -18,7 +18,7 @@ import type { CacheEntry } from '../objects/cache/cache-entry.ts';
 import type { Call } from '../objects/calls/call.ts';
 import { inValidatedVersion, toServed, toValidatedVersion } from '../objects/catalog/conversion.ts';
 import { type AdmissionPlugin, isAdmissionOn } from '../objects/flag-settings.ts';
-import type { ServedResource, StoredResource } from '../objects/storage/stored-resource.ts';
+import type { ServedResource } from '../objects/storage/stored-resource.ts';
 import { converting } from '../objects/webhooks/converting.ts';
 import type { AdmissionAttributes, AdmissionOperation } from './attributes.ts';
 import { restrictSubject } from './certificate-subject.ts';
@@ -69,7 +69,7 @@ const registrations = [
   'validatingwebhookconfigurations',
   'mutatingadmissionpolicybindings',
   'validatingadmissionpolicybindings',
-];
+].map((resource) => ({ group: registrationGroup, version: 'v1', resource }));
 
 /**
  * Returns the object after all mutating policies and webhooks. Throws StatusError if one of them refuses the object. A
@@ -165,9 +165,7 @@ export function* admitConnection(
  */
 function isAnybodyAsked({ catalog, cache }: AdmissionEnvironment, { info }: ServedResource): boolean {
   if (info.group === registrationGroup) return false;
-  const storedOf = (resource: string): StoredResource =>
-    catalog.mustServe({ group: registrationGroup, version: 'v1', resource }).stored;
-  return registrations.some((resource) => cache.count(storedOf(resource)) > 0);
+  return registrations.some((name) => cache.count(catalog.mustServe(name).stored) > 0);
 }
 
 function attributesOf(call: Call, { operation, object, oldObject, kind, deletion }: Subject): AdmissionAttributes {

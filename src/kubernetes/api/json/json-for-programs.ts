@@ -3,7 +3,7 @@
  * numbers instead of bigints. The exact values are stored in the object under a symbol, which copies by spread include.
  * So if a program reads an object, changes another field and writes the object back, the exact values are preserved.
  */
-import { isJsonObject, type Json } from './json.ts';
+import { isJsonObject, type Json, type JsonObject, setField } from './json.ts';
 import { jsonText, mayHoldLongNumber, readJson } from './json-text.ts';
 
 const exactNumbers: unique symbol = Symbol('exactNumbers');
@@ -41,19 +41,17 @@ export function forPrograms(value: Json): unknown {
 /** Copies a tree that was read for programs, with the exact values of its numbers. The copy can be changed. */
 export function copyForPrograms<T>(value: T): T {
   if (typeof value !== 'object' || value === null) return value;
-  const copy = Array.isArray(value) ? ([] as unknown[]) : {};
-  const fields = copy as Record<string, unknown>;
-  for (const [name, inner] of Object.entries(value)) {
-    // An assignment to `__proto__` would not create a field.
-    if (name === '__proto__') Object.defineProperty(fields, name, { ...ownField, value: copyForPrograms(inner) });
-    else fields[name] = copyForPrograms(inner);
-  }
+  const copy = Array.isArray(value) ? value.map((item) => copyForPrograms(item)) : copyOfFields(value as JsonObject);
   const remembered = (value as Remembered)[exactNumbers];
   if (remembered !== undefined) (copy as Remembered)[exactNumbers] = remembered;
   return copy as T;
 }
 
-const ownField = { configurable: true, enumerable: true, writable: true };
+function copyOfFields(object: JsonObject): JsonObject {
+  const copy: JsonObject = {};
+  for (const name of Object.keys(object)) setField(copy, name, copyForPrograms(object[name] as Json));
+  return copy;
+}
 
 function exact(value: unknown, remembered?: bigint): unknown {
   if (typeof value === 'number') return remembered !== undefined && Number(remembered) === value ? remembered : value;

@@ -140,14 +140,15 @@ class Walk {
 
   struct(tree: JsonObject, schema: StructSchema, path: string): JsonObject {
     const result: JsonObject = {};
+    const count = Object.keys(tree).length;
     let knownCount = 0;
     for (const field of schema.fields) {
-      const raw = fieldOf(tree, field.name);
+      const raw = knownCount < count ? fieldOf(tree, field.name) : undefined;
       if (raw !== undefined) knownCount += 1;
       const value = this.#field(raw, field, schema, path);
       if (value !== undefined) result[field.name] = value;
     }
-    if (knownCount < Object.keys(tree).length) this.#reportUnknown(tree, schema, path);
+    if (knownCount < count) this.#reportUnknown(tree, schema, path);
     return result;
   }
 
@@ -160,6 +161,8 @@ class Walk {
 
   #field(raw: Json | undefined, field: FieldSchema, owner: StructSchema, path: string): Json | undefined {
     if (raw === undefined || raw === null) return this.#absent(field, path);
+    // Most fields are texts. They cannot be wrong, so their path is not needed.
+    if (typeof raw === 'string' && raw !== '' && field.type.type === 'string') return raw;
     const value = this.#value(raw, field.type, { owner, path: join(path, field.name) });
     const isDropped =
       (field.omitsEmpty && !field.isPointer && isEmpty(value, field.type)) ||
@@ -181,7 +184,9 @@ class Walk {
         return this.struct(raw, this.#structOf(type.name), place.path);
       case 'list':
         if (!Array.isArray(raw)) return this.#mismatch(raw, goName(type), place);
-        return raw.map((item, index) => this.#item(item, type.item, { ...place, path: `${place.path}[${index}]` }));
+        return raw.map((item, index) =>
+          this.#item(item, type.item, { owner: place.owner, path: `${place.path}[${index}]` }),
+        );
       case 'map':
         if (!isJsonObject(raw)) return this.#mismatch(raw, goName(type), place);
         return this.#map(raw, type.value, place);
@@ -219,7 +224,7 @@ class Walk {
   #map(raw: JsonObject, type: FieldType, place: Place): JsonObject {
     const result: JsonObject = {};
     for (const key of Object.keys(raw).sort()) {
-      setField(result, key, this.#item(raw[key] as Json, type, { ...place, path: join(place.path, key) }));
+      setField(result, key, this.#item(raw[key] as Json, type, { owner: place.owner, path: join(place.path, key) }));
     }
     return result;
   }

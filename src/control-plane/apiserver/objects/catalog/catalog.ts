@@ -59,6 +59,8 @@ export class Catalog {
   /** The resource of the definitions themselves. */
   readonly definitions: StoredResource;
   readonly #served = new Map<string, ServedResource>();
+  /** The last results of `mustServe`, by resource. Each request needs a dozen, and this saves joining their keys. */
+  readonly #named = new Map<string, ServedResource>();
   readonly #stored = new Map<string, StoredResource>();
 
   /** `prefixOf` returns the keys of a built-in resource. */
@@ -159,7 +161,11 @@ export class Catalog {
 
   /** Returns the served resource of a built-in name, which must exist. */
   mustServe(name: GroupVersionResource): ServedResource {
-    return must(this.served(name), `resource ${name.resource}`);
+    const known = this.#named.get(name.resource);
+    if (known?.info.group === name.group && known.info.version === name.version) return known;
+    const served = must(this.served(name), `resource ${name.resource}`);
+    if (served.custom === null) this.#named.set(name.resource, served);
+    return served;
   }
 
   stored(): IterableIterator<StoredResource> {
