@@ -30,9 +30,14 @@ export function itemElement(shape: ListShape, item: Json): string {
   for (const key of shape.keys) {
     const value = item[key.name] ?? key.default;
     if (value === undefined) continue;
-    text += `${text === '' ? '' : ','}${JSON.stringify(key.name)}:${sortedJson(value)}`;
+    text += `${text === '' ? '' : ','}${keyText(key.name)}:${keyText(value)}`;
   }
   return `k:{${text}}`;
+}
+
+/** Returns the JSON of a key or its value. Names need no escapes. */
+function keyText(value: Json): string {
+  return typeof value === 'string' && /^[\w./-]*$/.test(value) ? `"${value}"` : sortedJson(value);
 }
 
 /** Parses an element from a client and returns its canonical form. Returns undefined if it is invalid. */
@@ -57,6 +62,8 @@ export function parseElement(text: string): string | undefined {
 }
 
 const ranks: Readonly<Record<string, number>> = { '.': 0, f: 1, k: 2, v: 3, i: 4 };
+/** Matches an item with one key whose value is a text without escapes, such as `k:{"name":"web"}`. Most are. */
+const plainKey = /^k:\{"(\w+)":"([^"\\]*)"\}$/;
 const letterF = 'f'.charCodeAt(0);
 
 /** Compares elements in the order of FieldsV1: fields, then items by keys, by values, and by indexes. */
@@ -67,6 +74,8 @@ export function compareElements(left: string, right: string): number {
   const kind = left.charAt(0);
   const difference = (ranks[kind] as number) - (ranks[right.charAt(0)] as number);
   if (difference !== 0) return difference;
+  const [one, other] = [plainKey.exec(left), plainKey.exec(right)];
+  if (one !== null && one[1] === other?.[1]) return compareTexts(one[2] as string, other?.[2] as string);
   return compareValues(parsed(left.slice(2)) ?? null, parsed(right.slice(2)) ?? null);
 }
 
