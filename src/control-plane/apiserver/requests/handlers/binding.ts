@@ -62,8 +62,8 @@ function checkBinding(binding: Binding): void {
 function bind(call: Call, current: CacheEntry, binding: Binding, wallMs: WallMs): Decision {
   const { name } = call.request;
   const { info } = call.served;
-  const pod = current.decode() as Pod;
-  checkUid(call.served, name, binding.metadata, uidOf(current.object));
+  const pod = current.object as Pod;
+  checkUid(call.served, name, binding.metadata, uidOf(pod));
   const { resourceVersion = '' } = binding.metadata;
   if (resourceVersion !== '' && resourceVersion !== String(current.revision)) {
     const versions = `${resourceVersion}, ResourceVersion in object meta: ${current.revision}`;
@@ -78,21 +78,22 @@ function bind(call: Call, current: CacheEntry, binding: Binding, wallMs: WallMs)
   if ((pod.spec.schedulingGates ?? []).length > 0) {
     throw conflict(info, name, `pod ${name} has non-empty .spec.schedulingGates`);
   }
-  (pod.spec as Mutable<PodSpec>).nodeName = binding.target.name ?? '';
-  const metadata = pod.metadata as Mutable<ObjectMeta>;
+  const spec: Mutable<PodSpec> = { ...pod.spec };
+  spec.nodeName = binding.target.name ?? '';
+  const metadata: Mutable<ObjectMeta> = { ...pod.metadata };
   for (const name of ['annotations', 'labels'] as const) {
     const added = binding.metadata[name] ?? {};
     if (Object.keys(added).length > 0) metadata[name] = { ...metadata[name], ...added };
   }
-  setScheduled(pod, wallMs);
-  return { type: 'write', object: pod };
+  const bound: Pod = { ...pod, metadata, spec, status: scheduledStatus(pod, wallMs) };
+  return { type: 'write', object: bound };
 }
 
-function setScheduled(pod: Pod, wallMs: WallMs): void {
+function scheduledStatus(pod: Pod, wallMs: WallMs): NonNullable<Pod['status']> {
   // The pod is bound, so it does not need a nominated node any more.
   const status: Mutable<NonNullable<Pod['status']>> = { ...pod.status };
   delete status.nominatedNodeName;
   const others = (status.conditions ?? []).filter(({ type }) => type !== 'PodScheduled');
   const scheduled = { type: 'PodScheduled', status: 'True' as const, lastTransitionTime: timestampSeconds(wallMs) };
-  (pod as Mutable<Pod>).status = { ...status, conditions: [...others, scheduled] } as NonNullable<Pod['status']>;
+  return { ...status, conditions: [...others, scheduled] } as NonNullable<Pod['status']>;
 }

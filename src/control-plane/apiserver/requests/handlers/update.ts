@@ -8,7 +8,13 @@ import { must } from '../../../../base/assert.ts';
 import type { WallMs } from '../../../../base/brand.ts';
 import { notTooDeep } from '../../../../kubernetes/api/body.ts';
 import { type FieldError, invalid } from '../../../../kubernetes/api/field-error.ts';
-import { cloneJson, type Json, type JsonObject, type Mutable } from '../../../../kubernetes/api/json/json.ts';
+import {
+  cloneJson,
+  isJsonObject,
+  type Json,
+  type JsonObject,
+  type Mutable,
+} from '../../../../kubernetes/api/json/json.ts';
 import { jsonText } from '../../../../kubernetes/api/json/json-text.ts';
 import { type AnyObject, finalizersOf, type ObjectMeta, uidOf } from '../../../../kubernetes/api/object-meta.ts';
 import { treeOf } from '../../../../kubernetes/api/object-tree.ts';
@@ -120,7 +126,10 @@ export function* handlePatch(environment: RequestEnvironment, call: Call, part: 
   const changed = yield* change(environment, target, function* (current) {
     const tree = yield* converting(environment, () => servedTree(call.served, current));
     const patched = applyPatch(environment, call, type, tree, patch);
-    const decoded = decodePatched(environment, call, patched, options.fieldValidation);
+    const decoded =
+      part === 'status' && keepsSpecOfPod(call.served, tree, patched)
+        ? decodeBesideSpec(environment, call, patched, options.fieldValidation)
+        : decodePatched(environment, call, patched, options.fieldValidation);
     warnings = [...duplicates, ...decoded.warnings];
     checkName(call, decoded.object);
     checkVersionNamed(call, decoded.object);
@@ -168,7 +177,7 @@ export function* decideUpdate(
   }
   const sent = toValidatedVersion(served, object);
   const strategy = strategyOf(served);
-  strategy.setDefaults(sent);
+  if (sent.spec === undefined || sent.spec !== old.spec) strategy.setDefaults(sent);
   const entries = yield* converting(environment, () => entriesAfter(environment, served, old, sent, ownership, part));
   const next = yield* mutated(environment, call, { operation: 'UPDATE', object: sent, oldObject: old });
   if (next !== sent) placeInNamespace(next, served, current.namespace);
@@ -281,6 +290,26 @@ export function applyPatch(
   if (type === 'merge') return applyMergePatch(tree, patch);
   const struct = must(environment.schemas.kind(call.served.info), `schema of ${call.served.info.kind}`);
   return applyStrategicMergePatch(tree, patch, environment.schemas.patchShape(struct));
+}
+
+/**
+ * Returns whether a patch of a pod has left its spec alone, as each report of a kubelet does. A pod has defaults only
+ * in its spec, so such a patch needs none.
+ */
+function keepsSpecOfPod({ info }: ServedResource, tree: JsonObject, patched: Json): patched is JsonObject {
+  return info.group === '' && info.resource === 'pods' && isJsonObject(patched) && patched['spec'] === tree['spec'];
+}
+
+/** Decodes a patched object, except for its spec. The result shares the spec with the stored object. */
+function decodeBesideSpec(
+  environment: RequestEnvironment,
+  call: Call,
+  tree: JsonObject,
+  mode: FieldValidationMode,
+): Decoded<AnyObject> {
+  const decoded = decodePatched(environment, call, { ...tree, spec: null }, mode);
+  treeOf(decoded.object)['spec'] = tree['spec'] ?? {};
+  return decoded;
 }
 
 /** Decodes a patched object. A wrong type in the result is answered with status 422, as in Kubernetes. */
