@@ -5,19 +5,7 @@ import type { WallMs } from './brand.ts';
 
 /** Formats a time like metav1.Time: RFC 3339 in UTC, with whole seconds. */
 export function timestampSeconds(wallMs: WallMs): string {
-  return `${dateAndTime(new Date(wallMs))}Z`;
-}
-
-/** Returns the first 19 characters of `toISOString`, which takes three times as long. */
-function dateAndTime(date: Date): string {
-  const year = date.getUTCFullYear();
-  if (!(year >= 1_000 && year <= 9_999)) return date.toISOString().slice(0, 19);
-  const day = `${year}-${twoDigits(date.getUTCMonth() + 1)}-${twoDigits(date.getUTCDate())}`;
-  return `${day}T${twoDigits(date.getUTCHours())}:${twoDigits(date.getUTCMinutes())}:${twoDigits(date.getUTCSeconds())}`;
-}
-
-function twoDigits(value: number): string {
-  return value < 10 ? `0${value}` : String(value);
+  return `${new Date(wallMs).toISOString().slice(0, 19)}Z`;
 }
 
 /** Formats a time like metav1.MicroTime: RFC 3339 in UTC, with six decimals. */
