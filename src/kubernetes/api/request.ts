@@ -67,9 +67,13 @@ export type PatchType = 'json' | 'merge' | 'strategic' | 'apply';
 
 /**
  * The form of objects in a response. `table` and `metadata` are `as=Table` and `as=PartialObjectMetadata` of
- * Kubernetes. `lean` is the object without its managed fields, for the cluster's own caches.
+ * Kubernetes. `lean` and `leanMetadata` have no managed fields. They are for the cluster's own caches.
  */
-export type OutputForm = 'object' | 'lean' | 'table' | 'metadata';
+export type OutputForm = 'object' | 'lean' | 'table' | 'metadata' | 'leanMetadata';
+
+export function isMetadataForm(form: OutputForm): boolean {
+  return form === 'metadata' || form === 'leanMetadata';
+}
 
 export type IncludeObject = 'Metadata' | 'Object' | 'None';
 

@@ -78,7 +78,7 @@ export interface WatchStart {
 }
 
 /** Caches do not need managedFields. */
-const outputs = { object: 'lean', metadata: 'metadata', whole: 'object' } as const;
+const outputs = { object: 'lean', metadata: 'leanMetadata', whole: 'object' } as const;
 
 /** Returns the request for a watch. A list is a watch that begins with the existing objects (KEP-3157). */
 export function watchRequest(

@@ -56,7 +56,7 @@ const resourceRequest = fields({
   namespace: text(),
   name: text(),
   subpath: optional(text()),
-  output: oneOf('object', 'lean', 'table', 'metadata'),
+  output: oneOf('object', 'lean', 'table', 'metadata', 'leanMetadata'),
   body: orNull(body),
   userAgent: text(),
   fence: orNull(fields({ key: text(), createRevision: number })),

@@ -7,7 +7,7 @@ import { apiVersionOf, type GroupVersionKind } from '../../../../kubernetes/api/
 import { jsonText } from '../../../../kubernetes/api/json/json-text.ts';
 import type { AnyObject, ListMeta } from '../../../../kubernetes/api/object-meta.ts';
 import { readObject } from '../../../../kubernetes/api/object-tree.ts';
-import type { IncludeObject, OutputForm } from '../../../../kubernetes/api/request.ts';
+import { type IncludeObject, isMetadataForm, type OutputForm } from '../../../../kubernetes/api/request.ts';
 import { partialMetadata } from '../../../../kubernetes/api/table.ts';
 import { type WatchEventType, watchFrame } from '../../../../kubernetes/http/watch-frame.ts';
 import { onlyMetadata, withoutManagedFields, withoutType, withResourceVersion } from '../cache/splice.ts';
@@ -45,6 +45,7 @@ export function rendered(environment: ObjectEnvironment, form: Form, bytes: Uint
   if (output === 'object') return wholeObject(served, bytes);
   if (output === 'lean') return withoutManagedFields(wholeObject(served, bytes));
   // Clients that need only metadata, such as the garbage collector, must not wait for a conversion webhook.
+  if (output === 'leanMetadata') return onlyMetadata(withoutManagedFields(bytes));
   if (output === 'metadata' && (served.custom !== null || !served.isConverted)) return onlyMetadata(bytes);
   return summary(environment, form, decodeServed(served, bytes));
 }
@@ -82,8 +83,9 @@ export function renderedList(
     const objects = items.map((bytes) => decodeServed(served, bytes));
     return utf8(jsonText(tableOf(environment, form, objects, metadata)));
   }
-  const kind: GroupVersionKind =
-    output === 'metadata' ? { group: 'meta.k8s.io', version: 'v1', kind: 'PartialObjectMetadata' } : served.info;
+  const kind: GroupVersionKind = isMetadataForm(output)
+    ? { group: 'meta.k8s.io', version: 'v1', kind: 'PartialObjectMetadata' }
+    : served.info;
   const parts: Uint8Array[] = [listHead(kind, metadata)];
   for (const [index, bytes] of items.entries()) {
     if (index > 0) parts.push(comma);

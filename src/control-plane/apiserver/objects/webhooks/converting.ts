@@ -5,6 +5,7 @@
 
 import { assert } from '../../../../base/assert.ts';
 import type { JsonObject } from '../../../../kubernetes/api/json/json.ts';
+import { isMetadataForm } from '../../../../kubernetes/api/request.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import type { Form } from '../calls/form.ts';
@@ -44,7 +45,7 @@ export function* prepareToShow(
   { served: { custom }, output }: Form,
   items: readonly Uint8Array[],
 ): Flow<void> {
-  if (custom === null || output === 'metadata') return;
+  if (custom === null || isMetadataForm(output)) return;
   yield* convertAll(environment, custom, items);
 }
 

@@ -8,6 +8,7 @@
 import { concatBytes, utf8, utf8Text } from '../../../../base/bytes.ts';
 import { fieldOf, isJsonObject, type Json, type JsonObject } from '../../../../kubernetes/api/json/json.ts';
 import { jsonText } from '../../../../kubernetes/api/json/json-text.ts';
+import { isMetadataForm } from '../../../../kubernetes/api/request.ts';
 import { type WatchEventType, watchFrame } from '../../../../kubernetes/http/watch-frame.ts';
 import type { ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
 import { cleanObject } from './clean-answer.ts';
@@ -33,7 +34,7 @@ export type Keep = (object: Json | undefined) => JsonObject | null;
 
 /** Controllers need the metadata only. Programs get the whole object. */
 export function keepOf({ output }: ResourceRequest): Keep {
-  if (output === 'metadata') return cleanObject;
+  if (isMetadataForm(output)) return cleanObject;
   return (object) => (cleanObject(object) === null ? null : (object as JsonObject));
 }
 

@@ -108,12 +108,9 @@ function sentByActor(request: ApiRequest): SentRequest {
 }
 
 function acceptOf({ output, verb }: ResourceRequest): string {
-  const kinds: Readonly<Record<string, string>> = {
-    table: 'Table',
-    metadata: verb === 'list' ? 'PartialObjectMetadataList' : 'PartialObjectMetadata',
-  };
-  const kind = kinds[output];
-  return kind === undefined ? 'application/json' : `application/json;as=${kind};v=v1;g=meta.k8s.io,application/json`;
+  if (output === 'object' || output === 'lean') return 'application/json';
+  const metadataKind = verb === 'list' ? 'PartialObjectMetadataList' : 'PartialObjectMetadata';
+  return `application/json;as=${output === 'table' ? 'Table' : metadataKind};v=v1;g=meta.k8s.io,application/json`;
 }
 
 function targetOf(request: ResourceRequest): string {

@@ -6,6 +6,7 @@
 
 import { emptyBytes } from '../../../../base/bytes.ts';
 import { apiVersionOf } from '../../../../kubernetes/api/group-version.ts';
+import { isMetadataForm } from '../../../../kubernetes/api/request.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
 import { serviceUnavailable } from '../../../../kubernetes/api/status-errors.ts';
 import type { ApiRequest, NonResourceRequest, ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
@@ -155,7 +156,7 @@ function forPart(request: ResourceRequest, user: User, answer: Forwarded): Answe
     return refusal === null ? answer : refused(refusal);
   }
   const isRead = request.verb === 'get' || request.verb === 'list';
-  if (user.name !== controllersUser || (isRead && request.output !== 'metadata')) return answer;
+  if (user.name !== controllersUser || (isRead && !isMetadataForm(request.output))) return answer;
   try {
     return { type: 'complete', response: cleanAnswer(request.verb, response) };
   } catch (error: unknown) {
