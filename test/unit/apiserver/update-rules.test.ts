@@ -132,3 +132,19 @@ test('the settings of an affinity go with it', () => {
   const changed = harness.patch('core/v1/default/services/a', 'merge', { spec: { sessionAffinity: 'None' } }).body;
   expect([changed.spec.sessionAffinity, changed.spec.sessionAffinityConfig]).toEqual(['None', undefined]);
 });
+
+test('a patch of the status of a pod has the same result whether or not it names the spec', () => {
+  const path = 'core/v1/default/pods/a';
+  const status = { message: '', podIP: '10.0.0.1', conditions: [{ type: 'Ready', status: 'True' }], colour: 'red' };
+  const [short, long] = [{ status }, { status, spec: { hostname: 'other' } }].map((patch) => {
+    const harness = new Harness();
+    const created = harness.create('core/v1/default/pods', { metadata, spec: { containers } });
+    const patched = harness.patch(`${path}/status`, 'strategic', patch);
+    expect(patched.body.spec).toEqual(created.body.spec);
+    expect(patched.body.status.podIP).toBe('10.0.0.1');
+    expect(harness.patch(`${path}/status`, 'merge', { status: { podIP: 5 } }).status).toBe(422);
+    return patched;
+  });
+  expect(short?.warnings).toEqual(['unknown field "status.colour"']);
+  expect(JSON.stringify(short)).toBe(JSON.stringify(long));
+});

@@ -343,3 +343,16 @@ test('a watch can be resumed for 75 seconds, however much has changed', () => {
   const watch = harness.open(resourceRequest('watch', maps, { parameters: { resourceVersion } }), 4_000);
   expect(watch.events).toHaveLength(3_000);
 });
+
+test('caches of metadata get no managed fields, and clients of Kubernetes do', () => {
+  const harness = new Harness();
+  const path = 'core/v1/default/configmaps';
+  const watches = (['metadata', 'leanMetadata'] as const).map((output) => harness.watch(path, {}, { output }));
+  const { managedFields, ...lean } = harness.create(path, configMap('a', { b: 'c' })).body.metadata;
+  harness.settle();
+  const [whole, short] = watches.map(({ events }) => events.at(-1).object);
+  const kind = { kind: 'PartialObjectMetadata', apiVersion: 'meta.k8s.io/v1' };
+  expect(managedFields).toHaveLength(1);
+  expect(whole).toEqual({ ...kind, metadata: { ...lean, managedFields } });
+  expect(short).toEqual({ ...kind, metadata: lean });
+});
