@@ -122,7 +122,7 @@ function subjectOf(write: ApiCall, { fence, because }: Writer): RequestSubject {
   if (verb === 'get') return { ...place, output: 'metadata' };
   if (verb === 'list') return place;
   const patch = write.patch === null ? {} : { patch: write.patch };
-  return { ...place, ...patch, body: write.body ?? undefined, fence, ...(because === undefined ? {} : { because }) };
+  return { body: write.body ?? undefined, fence, ...place, ...patch, ...(because === undefined ? {} : { because }) };
 }
 
 /**

@@ -72,7 +72,7 @@ export class Reconciler {
     }
     const failure = this.#failures.get(key) ?? null;
     return this.#learn$(observed).pipe(
-      map((learnt) => controller.reconcile(observed, { ...now(), random, failure, memory: this.#memory, ...learnt })),
+      map((learnt) => controller.reconcile(observed, { random, failure, memory: this.#memory, ...now(), ...learnt })),
       mergeMap((plan) =>
         this.#carryOut$(plan, because).pipe(mergeMap((end) => this.#finish$(key, { plan, because }, end))),
       ),
@@ -82,7 +82,7 @@ export class Reconciler {
   #learn$(observed: unknown): Observable<Learnt> {
     const { controller, client } = this.#parts;
     const { now, run$ } = this.#context;
-    const reads = controller.reads?.(observed, { ...now(), memory: this.#memory }) ?? [];
+    const reads = controller.reads?.(observed, { memory: this.#memory, ...now() }) ?? [];
     const order = controller.orders?.(observed, now().wallMs) ?? null;
     if (reads.length === 0 && order === null) return nothingLearnt$;
     return forkJoin({

@@ -32,7 +32,7 @@ export class PodEvents {
   record(pod: Pod, event: PodEvent): void {
     // Objects of a watch do not always contain their kind, but events need it.
     const object = pod.kind === 'Pod' ? pod : { ...pod, apiVersion: 'v1', kind: 'Pod' };
-    const write = this.#recorder.record({ ...event, object }, this.#context.now().wallMs);
+    const write = this.#recorder.record({ object, ...event }, this.#context.now().wallMs);
     if (write === null) return;
     if (this.#pending.isFull()) this.#pending.shift();
     this.#pending.push(write);

@@ -215,8 +215,7 @@ class HttpsListener {
     if (typeof authority === 'string') headers['host'] ??= authority;
     const lists = listsOf(request);
     const { method = 'GET', url = '/' } = request;
-    const head = { method, target: url, headers, ...(lists === undefined ? {} : { lists }) };
-    return { ...head, body, ...certificateOf(request) };
+    return { method, target: url, headers, body, ...(lists === undefined ? {} : { lists }), ...certificateOf(request) };
   }
 
   #respond(exchange: number, status: number, headers: HttpHeaders, body: Uint8Array): void {
@@ -226,7 +225,7 @@ class HttpsListener {
     if (response === undefined || response.headersSent) return;
     // HTTP/2 does not have this header. Its sessions are closed instead.
     const last = this.#isDraining && response.stream === undefined ? { connection: 'close' } : {};
-    response.writeHead(status, { ...headers, ...last, 'content-length': body.length } as never);
+    response.writeHead(status, Object.assign({}, headers, last, { 'content-length': body.length }) as never);
     response.end(body);
   }
 

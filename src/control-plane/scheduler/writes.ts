@@ -111,7 +111,7 @@ export function* displacePod(writer: Writer, victim: Pod, schedulerName: string,
 export function* recordEvent({ api, fence }: Writer, write: EventWrite): Flow<void> {
   const place = { resource: events, namespace: write.namespace, fence };
   if (write.type === 'create') {
-    yield* persist(() => api.call({ ...place, verb: 'create', body: write.event }, writeTimeoutMs));
+    yield* persist(() => api.call({ verb: 'create', body: write.event, ...place }, writeTimeoutMs));
     return;
   }
   const { name, patch: body } = write;

@@ -27,7 +27,7 @@ export function* recordEvents(api: ApiServerClient, next: () => EventWrite | und
 function* record(api: ApiServerClient, write: EventWrite): Flow<ApiAnswer> {
   const place = { resource: events, namespace: write.namespace };
   if (write.type === 'create')
-    return yield* api.call({ ...place, verb: 'create', body: write.event }, attemptTimeoutMs);
+    return yield* api.call({ verb: 'create', body: write.event, ...place }, attemptTimeoutMs);
   const { name, patch: body } = write;
   return yield* api.call({ ...place, verb: 'patch', patch: 'merge', name, body }, attemptTimeoutMs);
 }

@@ -16,7 +16,7 @@ export function* writeLease(
 ): Flow<ApiAnswer> {
   const { name = '', namespace = '' } = lease.metadata;
   const place = { resource, namespace, name, fence };
-  const patched = yield* api.call({ ...place, verb: 'patch', patch: 'merge', body: lease }, timeoutMs);
+  const patched = yield* api.call({ verb: 'patch', patch: 'merge', body: lease, ...place }, timeoutMs);
   if (patched.type !== 'refused' || patched.status.code !== 404) return patched;
   return yield* api.call({ verb: 'create', resource, namespace, fence, body: lease }, timeoutMs);
 }

@@ -88,7 +88,7 @@ export function patchOptions(query: Query, type: PatchType): PatchOptions {
     errors.push(forbiddenField('force', 'may not be specified for non-apply patch'));
   }
   refuse('PatchOptions', errors);
-  return { ...options, isForced: flagOf(query, 'force') };
+  return { isForced: flagOf(query, 'force'), ...options };
 }
 
 /** Returns the options of a deletion without a body. Throws StatusError BadRequest or Invalid. */

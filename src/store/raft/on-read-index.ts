@@ -10,7 +10,7 @@ import type { RaftState } from './state.ts';
 export function onReadIndex(state: RaftState, message: Extract<Message, { type: 'readIndex' }>): void {
   if (state.role !== 'leader') return;
   for (const context of message.contexts) {
-    assert(context.replica === message.from, 'a read is forwarded by its owner', { ...context, from: message.from });
+    assert(context.replica === message.from, 'a read is forwarded by its owner', { from: message.from, ...context });
     collectRead(state, context);
   }
 }

@@ -205,7 +205,7 @@ export class Graph {
   #infoOf({ apiVersion, kind }: OwnerReference): ServedResource | undefined {
     const groupVersion = parseApiVersion(apiVersion);
     if (groupVersion === undefined) return undefined;
-    return this.#byKind.get(kindKey({ ...groupVersion, kind })) ?? this.#extended.find({ ...groupVersion, kind });
+    return this.#byKind.get(kindKey({ kind, ...groupVersion })) ?? this.#extended.find({ kind, ...groupVersion });
   }
 
   /** Tells whether the kind may be served by an extension API server that has not answered yet. */

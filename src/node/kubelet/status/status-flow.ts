@@ -61,7 +61,7 @@ function* writeStatus(api: ApiServerClient, { pod, status }: DesiredPod): Flow<A
   const body = { metadata: { uid: uidOf(pod) }, status: statusPatchOf(status) };
   const place = { resource: pods, namespace: namespaceOf(pod), name: nameOf(pod), subresource: 'status' };
   const because = causeIn(pod);
-  return yield* api.call({ ...place, verb: 'patch', patch: 'strategic', body, because }, attemptTimeoutMs);
+  return yield* api.call({ verb: 'patch', patch: 'strategic', body, because, ...place }, attemptTimeoutMs);
 }
 
 /**

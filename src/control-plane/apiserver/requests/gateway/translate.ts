@@ -73,13 +73,13 @@ export function readRequest(http: HttpRequest): ParsedTarget & { readonly identi
 /** Returns a request without parameters and body. The answer is an object. */
 export function bareRequest(info: ResourceRequestInfo, http: HttpRequest, identity: Identity): ResourceRequest {
   return {
-    ...info,
     parameters: {},
     output: 'object',
     body: null,
-    ...identity,
     userAgent: http.headers['user-agent'] ?? '',
     fence: null,
+    ...info,
+    ...identity,
   };
 }
 

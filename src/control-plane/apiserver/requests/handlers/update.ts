@@ -77,7 +77,7 @@ import { checkReadable, checkUid, checkVersion, revisionNamed } from './sent-ver
 const strictComplaint = 'strict decoding error';
 
 export function targetOf(call: Call, isDryRun: boolean): ChangeTarget {
-  return { ...unaskedTarget(call, isDryRun), call };
+  return { call, ...unaskedTarget(call, isDryRun) };
 }
 
 /**
