@@ -10,10 +10,11 @@ import { benchDowntime } from './downtime.ts';
 import { benchEtcd } from './etcd.ts';
 import { benchFailover } from './failover.ts';
 import { benchHolders } from './holders.ts';
+import { benchIdle } from './idle.ts';
 import { benchMemory } from './memory.ts';
 import { benchMessages } from './messages.ts';
 import { benchNames } from './names.ts';
-import { benchPods } from './pods.ts';
+import { benchPods, benchPodsAgain } from './pods.ts';
 import { benchPrograms } from './programs.ts';
 import { benchScheduler } from './scheduler.ts';
 import { benchSchedulerCluster } from './scheduler-cluster.ts';
@@ -27,6 +28,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
   counts: benchCounts,
   messages: benchMessages,
   startup: () => benchStartup(),
+  idle: benchIdle,
   failover: () => benchFailover(),
   downtime: benchDowntime,
   api: () => benchApi(3, 'balancer'),
@@ -45,6 +47,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
   memory: () => benchMemory(),
   holders: async () => benchHolders(),
   pods: () => benchPods(100, 1_000),
+  'pods-again': () => benchPodsAgain(100, 1_000),
   'pods-many': () => benchPods(1_000, 10_000),
   programs: benchPrograms,
   names: benchNames,

@@ -7,7 +7,7 @@ import { performance } from 'node:perf_hooks';
 import { Cluster } from '../actors/cluster/index.ts';
 import type { AnyObject } from '../src/kubernetes/api/object-meta.ts';
 import type { Pod } from '../src/kubernetes/kinds/pod/types.ts';
-import { type Figure, quantile } from './statistics.ts';
+import { type Figure, processorMsOf, quantile } from './statistics.ts';
 
 const deployments = 10;
 const idleMs = 10_000;
@@ -31,6 +31,19 @@ export async function benchPods(nodes: number, pods: number): Promise<Figure[]> 
   return figures;
 }
 
+/** Starts the pods in the first cluster of a process, and in a second one on its threads. */
+export async function benchPodsAgain(nodes: number, pods: number): Promise<Figure[]> {
+  const figures: Figure[] = [];
+  for (const order of ['first', 'second']) {
+    await using cluster = await Cluster.start({ masters: 1, nodes, profile: 'kubernetes' });
+    await cluster.sleep(warmUpMs);
+    const seen = new PodWatch(cluster);
+    figures.push(...(await comeUp(cluster, seen, pods, `${pods} pods on ${nodes} nodes, ${order} cluster`)));
+    seen.close();
+  }
+  return figures;
+}
+
 async function idle(cluster: Cluster, nodes: number): Promise<Figure[]> {
   let heartbeats = 0;
   const leases = cluster.api.watch('leases', { namespace: 'kube-node-lease' }).subscribe(({ type }) => {
@@ -38,13 +51,11 @@ async function idle(cluster: Cluster, nodes: number): Promise<Figure[]> {
   });
   await cluster.sleep(warmUpMs);
   heartbeats = 0;
-  const before = process.cpuUsage();
-  await cluster.sleep(idleMs);
-  const { user, system } = process.cpuUsage(before);
+  const processorMs = await processorMsOf(() => cluster.sleep(idleMs));
   leases.unsubscribe();
   const seconds = idleMs / 1_000;
   return [
-    { name: `${nodes} idle nodes, processor`, value: (100 * (user + system)) / 1e6 / seconds, unit: '% of a core' },
+    { name: `${nodes} idle nodes, processor`, value: (100 * processorMs) / idleMs, unit: '% of a core' },
     { name: `${nodes} idle nodes, memory`, value: process.memoryUsage().rss / 1024 / 1024, unit: 'MB' },
     { name: `${nodes} idle nodes, heartbeats`, value: heartbeats / seconds, unit: '/s' },
   ];
@@ -52,14 +63,17 @@ async function idle(cluster: Cluster, nodes: number): Promise<Figure[]> {
 
 async function comeUp(cluster: Cluster, seen: PodWatch, pods: number, title: string): Promise<Figure[]> {
   const startMs = performance.now();
-  for (let index = 0; index < deployments; index += 1) {
-    await cluster.api.create(deployment(index, pods / deployments) as AnyObject);
-  }
-  await seen.until(() => seen.running === pods);
+  const processorMs = await processorMsOf(async () => {
+    for (let index = 0; index < deployments; index += 1) {
+      await cluster.api.create(deployment(index, pods / deployments) as AnyObject);
+    }
+    await seen.until(() => seen.running === pods);
+  });
   const seconds = (performance.now() - startMs) / 1_000;
   const { startUpMs } = seen;
   return [
     { name: `${title}, created to all running`, value: pods / seconds, unit: 'pods/s' },
+    { name: `${title}, processor time of a pod`, value: processorMs / pods, unit: 'ms' },
     { name: `${title}, a pod created to running, p50`, value: quantile(startUpMs, 0.5), unit: 'ms' },
     { name: `${title}, a pod created to running, p99`, value: quantile(startUpMs, 0.99), unit: 'ms' },
     { name: `${title}, of that created to bound, p50`, value: quantile(seen.bindingMs, 0.5), unit: 'ms' },

@@ -9,20 +9,27 @@ import { type Figure, median } from './statistics.ts';
 
 const idleMs = 60_000;
 const busyRounds = 10;
+/** From this cluster of a process on, V8 has optimized the code, as it has for most seeds of a search. */
+const warmCluster = 10;
 const warmRounds = 40;
 const measuredRounds = 40;
 
 export async function benchSimulation(): Promise<Figure[]> {
+  const first = await measureCluster('first cluster');
+  for (let index = 2; index < warmCluster; index += 1) await measureCluster('');
+  return [...first, ...(await measureCluster(`cluster ${warmCluster}`)), ...(await benchForks())];
+}
+
+async function measureCluster(title: string): Promise<Figure[]> {
   const startedMs = performance.now();
   await using cluster = await Cluster.start({ masters: 3, nodes: 3, simulated: { seed: 1 } });
   const startMs = performance.now() - startedMs;
   const idle = await ratio(cluster, () => cluster.sleep(idleMs));
   const busy = await ratio(cluster, () => work(cluster));
   return [
-    { name: 'start of a simulated cluster, 3 masters and 3 nodes', value: startMs, unit: 'ms' },
-    { name: 'simulated seconds a second, idle', value: idle, unit: 'x' },
-    { name: 'simulated seconds a second, Deployments made and scaled', value: busy, unit: 'x' },
-    ...(await benchForks()),
+    { name: `${title}, start of 3 masters and 3 nodes`, value: startMs, unit: 'ms' },
+    { name: `${title}, simulated seconds a second, idle`, value: idle, unit: 'x' },
+    { name: `${title}, the same with Deployments made and scaled`, value: busy, unit: 'x' },
   ];
 }
 

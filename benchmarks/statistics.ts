@@ -21,6 +21,14 @@ export async function medianOf(runs: number, measure: () => Promise<number>): Pr
   return median(samples);
 }
 
+/** Returns the processor time that all threads of this process use while `work` runs. */
+export async function processorMsOf(work: () => Promise<unknown>): Promise<number> {
+  const before = process.cpuUsage();
+  await work();
+  const { user, system } = process.cpuUsage(before);
+  return (user + system) / 1_000;
+}
+
 export function printFigures(title: string, figures: readonly Figure[]): void {
   const width = Math.max(...figures.map(({ name }) => name.length));
   process.stdout.write(`\n${title}\n`);
