@@ -138,6 +138,7 @@ await build({
     'workers/lab': 'actors/lab/again/thread.ts',
     vitest: 'actors/lab/vitest.ts',
     command: 'actors/command/command.ts',
+    standby: 'actors/command/standby/waiting-process.ts',
     'envtest-cluster': 'actors/command/envtest/cluster-process.ts',
   },
   outdir: 'dist',

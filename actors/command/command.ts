@@ -3,6 +3,7 @@
  * The entry of the command `threemaster`. Everybody on the machine can read a token among the arguments. So the
  * arguments are hidden before the program is loaded, which takes half a second.
  */
+import { endWithReader } from './closed-output.ts';
 import { versionProblem } from './node-version.ts';
 
 const problem = versionProblem(process.versions.node);
@@ -11,4 +12,11 @@ if (problem !== null) {
   process.exit(1);
 }
 if (process.argv.some((argument) => /^--(token|certificate-key)/.test(argument))) process.title = 'threemaster';
-await import('./run-command.ts');
+endWithReader();
+const { handOver } = await import('./standby/hand-over.ts');
+process.exitCode = (await handOver()) ?? (await runHere());
+
+async function runHere(): Promise<number> {
+  const { parse, runCommand } = await import('./run-command.ts');
+  return runCommand(parse(process.argv.slice(2)));
+}

@@ -12,6 +12,7 @@ import { runDemo } from './demo.ts';
 import { readEtcdOptions } from './etcd-files.ts';
 import { findPlace, leavePlace } from './free-place.ts';
 import { type Registration, register } from './registration.ts';
+import { beginSuccession, succeedWhenQuiet } from './standby/succession.ts';
 
 const firstName = 'demo';
 
@@ -24,6 +25,7 @@ export async function showDemo(
   const { masters, nodes, runtime, registryMirrors, etcd } = request;
   const obstacle = runtime === 'containers' ? obstacleToContainers() : null;
   if (obstacle !== null) throw new CommandError(obstacle);
+  beginSuccession();
   const place = await findPlace(home, firstName).catch((error: Error) => {
     terminal.warn(`other commands cannot find this cluster: ${error.message}`);
     return null;
@@ -59,6 +61,7 @@ export async function showDemo(
         print(`  ${command} status --name ${name}`);
         print(`  ${command} kill ${summary.leader ?? 'master-0'} --name ${name}`);
       }
+      succeedWhenQuiet();
       await untilStopped(registration);
       print('stopping the cluster');
     }

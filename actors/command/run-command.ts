@@ -1,10 +1,10 @@
-/** Parses the command line, runs the command, and exits with its code. */
+/** Parses the command line, and runs the command. */
 import { readFileSync } from 'node:fs';
 import { parseCommandLine } from '../../src/tools/cli/command-line.ts';
 import type { Invocation } from '../../src/tools/cli/invocation.ts';
-import { endWithReader } from './closed-output.ts';
 import { control, deleteCluster, listClusters, type Surroundings, showStatus, showWhy } from './control.ts';
 import { showDemo } from './demo-cluster.ts';
+import { serveDetached, startDetached } from './detached.ts';
 import { listFaultPlans, runFaultPlan } from './fault-plans.ts';
 import { Home } from './home.ts';
 import { manageImages } from './images.ts';
@@ -13,7 +13,7 @@ import { printLogs } from './logs.ts';
 import { plainMessageOf } from './plain-errors.ts';
 import { pushFolder } from './push.ts';
 import { restoreFromEtcd } from './restore.ts';
-import { serveDetached, startDetached, startHere } from './start.ts';
+import { type Start, startHere, titleOf } from './start.ts';
 import { processTerminal as terminal } from './terminal.ts';
 import { ownCommand } from './typed-command.ts';
 import { watchStatus } from './watch-status.ts';
@@ -27,9 +27,23 @@ const tokenVariable = 'THREEMASTER_TOKEN';
 const manifest = new URL('../examples/shop.yaml', import.meta.url);
 const { version } = JSON.parse(readFileSync(packageFile, 'utf8')) as { version: string };
 
-endWithReader();
+/** `words` are the arguments without the name of the program. */
+export function parse(words: readonly string[]): Invocation {
+  return parseCommandLine(words, version);
+}
 
-async function carryOut(invocation: Invocation): Promise<number> {
+/** Returns the exit code. Errors are printed. `detach` carries out `start --detach`. */
+export async function runCommand(invocation: Invocation, detach: Start = startDetached): Promise<number> {
+  try {
+    return await carryOut(invocation, detach);
+  } catch (error) {
+    const message = plainMessageOf(error, new Home().path) ?? (error as Error).stack ?? String(error);
+    terminal.warn(`threemaster: ${message}`);
+    return 1;
+  }
+}
+
+async function carryOut(invocation: Invocation, detach: Start): Promise<number> {
   const surroundings: Surroundings = { home: new Home(), terminal, command: ownCommand() };
   switch (invocation.type) {
     case 'print':
@@ -38,9 +52,8 @@ async function carryOut(invocation: Invocation): Promise<number> {
     case 'demo':
       return showDemo(surroundings, invocation, manifest);
     case 'start': {
-      // The arguments can contain the token, and everybody on the machine can read the title of a process.
-      process.title = `threemaster start --name ${invocation.name}`;
-      const start = invocation.isDetached ? startDetached : startHere;
+      process.title = titleOf(invocation.name);
+      const start = invocation.isDetached ? detach : startHere;
       const request = { ...tokenOfEnvironment(process.env), ...invocation.request };
       return start(surroundings, { name: invocation.name, request }, invocation.output);
     }
@@ -78,6 +91,10 @@ async function carryOut(invocation: Invocation): Promise<number> {
       const { printPrograms } = await import('./envtest/make-programs.ts');
       return printPrograms(surroundings, version, invocation.output);
     }
+    case 'standby': {
+      const { manageStandby } = await import('./standby/standby-command.ts');
+      return manageStandby(surroundings, invocation.request, invocation.output);
+    }
     case 'delete':
       return deleteCluster(surroundings, invocation.name, invocation.output);
     case 'control': {
@@ -95,15 +112,3 @@ function tokenOfEnvironment(environment: NodeJS.ProcessEnv): { readonly adminTok
   delete environment[tokenVariable];
   return adminToken === '' ? {} : { adminToken };
 }
-
-async function main(): Promise<number> {
-  try {
-    return await carryOut(parseCommandLine(process.argv.slice(2), version));
-  } catch (error) {
-    const message = plainMessageOf(error, new Home().path) ?? (error as Error).stack ?? String(error);
-    terminal.warn(`threemaster: ${message}`);
-    return 1;
-  }
-}
-
-process.exitCode = await main();

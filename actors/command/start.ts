@@ -1,11 +1,4 @@
-/**
- * `threemaster start`: runs a named cluster in this process, or in a separate process with `--detach`. The detached
- * process runs the same program. It gets its options as a message, because other users of the machine can read
- * arguments.
- */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { open } from 'node:fs/promises';
+/** `threemaster start`: runs a named cluster in this process. */
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CniRequest } from '../../src/tools/cli/cni-flags.ts';
@@ -27,12 +20,12 @@ import type { Surroundings } from './control.ts';
 import { EndSignals, exitCodeOf } from './end-signals.ts';
 import { readEtcdOptions } from './etcd-files.ts';
 import type { ClusterRecord, Home, KeptOptions } from './home.ts';
-import { plainMessageOf } from './plain-errors.ts';
 import { asItIs, type Registration, register } from './registration.ts';
-import { printResult, type Terminal } from './terminal.ts';
+import { beginSuccession, succeedWhenQuiet } from './standby/succession.ts';
+import { printResult } from './terminal.ts';
 
 /** The result of a start. `--output json` prints it. */
-interface Started {
+export interface Started {
   readonly name: string;
   readonly ready: true;
   /** The time from the call until the cluster was ready. */
@@ -49,19 +42,21 @@ interface Started {
   readonly dataDirectory: string | null;
 }
 
-/** A message from the detached process to its parent. */
-type ServeReport =
-  | { readonly type: 'progress'; readonly text: string }
-  | { readonly type: 'started'; readonly started: Started }
-  | { readonly type: 'failed'; readonly message: string };
-
-/** The message by which the parent process starts the cluster. */
-interface ServeOrder {
+/** The cluster to start. A detached process gets this as a message. */
+export interface ServeOrder {
   readonly name: string;
   readonly request: StartRequest;
 }
 
-const defaults = { masters: 3, nodes: 3, profile: 'fast' } as const;
+/** A way to carry out `threemaster start`. Returns the exit code. */
+export type Start = (surroundings: Surroundings, order: ServeOrder, output: OutputFormat) => Promise<number>;
+
+export const defaults = { masters: 3, nodes: 3, profile: 'fast' } as const;
+
+/** Returns the title of a process. The arguments can contain the token, and everybody on the machine can read them. */
+export function titleOf(name: string): string {
+  return `threemaster start --name ${name}`;
+}
 
 /** Runs a cluster until it is stopped by a signal or a command. Returns the exit code. */
 export async function startHere(surroundings: Surroundings, order: ServeOrder, output: OutputFormat): Promise<number> {
@@ -75,73 +70,11 @@ export async function startHere(surroundings: Surroundings, order: ServeOrder, o
 }
 
 /** Exits if the start was cancelled. Threads of that cluster may still run and would keep the process alive. */
-function exitIfEnded(code: number): number {
+export function exitIfEnded(code: number): number {
   return code === 0 ? 0 : process.exit(code);
 }
 
-/** Starts a cluster in a separate process, and returns the exit code when the cluster is ready. */
-export async function startDetached(
-  { home, terminal }: Surroundings,
-  order: ServeOrder,
-  output: OutputFormat,
-): Promise<number> {
-  await home.makeFolder(order.name);
-  const log = await open(home.logPath(order.name), 'a', 0o600);
-  const program = process.argv[1];
-  if (program === undefined) throw new CommandError('the path of this program is unknown');
-  const child = spawn(process.execPath, [program, 'serve'], {
-    detached: true,
-    stdio: ['ignore', log.fd, log.fd, 'ipc'],
-  });
-  await log.close();
-  child.send(order);
-  const signals = new EndSignals();
-  const ended = signals.asked.then(async (signal) => {
-    // The child has its own session, so Ctrl-C does not reach it.
-    const exited = once(child, 'exit');
-    child.kill('SIGTERM');
-    await exited;
-    // The child may have ended before it could remove its files.
-    if ((await home.read(order.name)) === null) await home.remove(order.name);
-    return exitCodeOf(signal);
-  });
-  const report = reportOf(child, terminal, home.logPath(order.name));
-  const isEnding = signals.asked.then(() => null);
-  const started = await Promise.race([report, isEnding]);
-  if (started === null) {
-    report.catch(() => {});
-    return ended;
-  }
-  signals.close();
-  child.disconnect();
-  child.unref();
-  printResult(terminal, output, startedText(started), started);
-  return 0;
-}
-
-/** The main function of a detached process. Returns the exit code. */
-export async function serveDetached(surroundings: Surroundings): Promise<number> {
-  const { terminal } = surroundings;
-  if (process.send === undefined) throw new CommandError('only `start --detach` can use the command serve');
-  const tell = (report: ServeReport): void => {
-    // The parent may have ended, so nobody waits for the message to be sent.
-    if (process.connected) process.send?.(report, undefined, {}, () => {});
-  };
-  const [order] = (await once(process, 'message')) as [ServeOrder];
-  process.title = `threemaster start --name ${order.name}`;
-  const progress = (text: string): void => tell({ type: 'progress', text });
-  try {
-    const log: Outlets['log'] = (entry) => terminal.warn(logLine(entry));
-    return exitIfEnded(
-      await serve(surroundings, order, { log, progress }, (started) => tell({ type: 'started', started })),
-    );
-  } catch (error) {
-    tell({ type: 'failed', message: plainMessageOf(error, surroundings.home.path) ?? (error as Error).message });
-    throw error;
-  }
-}
-
-interface Outlets {
+export interface Outlets {
   readonly log: NonNullable<Parameters<typeof Cluster.start>[0]>['log'] & {};
   readonly progress: (text: string) => void;
 }
@@ -163,7 +96,7 @@ async function startUnlessEnded(start: () => Promise<Cluster>, signals: EndSigna
 }
 
 /** Runs a cluster until it is stopped. Returns the exit code. */
-async function serve(
+export async function serve(
   { home }: Surroundings,
   { name, request }: ServeOrder,
   { log, progress }: Outlets,
@@ -177,6 +110,7 @@ async function serve(
     );
   }
   const signals = new EndSignals();
+  beginSuccession();
   const earlier = await home.read(name);
   let isRegistered = false;
   try {
@@ -273,6 +207,7 @@ async function runUntilStopped(
   try {
     registration = await register(home, name, options, cluster);
     onReady(registration.pid);
+    succeedWhenQuiet();
     await Promise.race([signals.asked, registration.askedToStop]);
   } finally {
     await cluster.stop();
@@ -397,28 +332,7 @@ function withPaths(etcd: EtcdRequest | null): EtcdRequest | null {
   };
 }
 
-/** Prints progress until the detached process is ready. Throws CommandError if that process fails or ends. */
-function reportOf(child: ChildProcess, terminal: Terminal, logPath: string): Promise<Started> {
-  return new Promise((done, fail) => {
-    child.on('message', (report: ServeReport) => {
-      if (report.type === 'progress') terminal.warn(report.text);
-      else if (report.type === 'started') done(report.started);
-      else fail(new CommandError(report.message));
-    });
-    child.on('error', (error) =>
-      fail(new CommandError(`the process of the cluster cannot be started: ${error.message}`)),
-    );
-    child.on('exit', (code, signal) =>
-      fail(
-        new CommandError(
-          `the process of the cluster ended with ${signal ?? `exit code ${code}`}; see its log in ${logPath}`,
-        ),
-      ),
-    );
-  });
-}
-
-function startedText({ name, startMs, masters, nodes, kubeconfig, url, registry, etcd }: Started): string {
+export function startedText({ name, startMs, masters, nodes, kubeconfig, url, registry, etcd }: Started): string {
   return [
     `cluster ${name} is ready after ${startMs} ms: ${count(masters, 'master')}, ${count(nodes, 'node')}, ${url}`,
     `  export KUBECONFIG=${kubeconfig}`,

@@ -4,7 +4,7 @@
  */
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
-import { type ResourceLimits, Worker } from 'node:worker_threads';
+import { type ResourceLimits, SHARE_ENV, Worker } from 'node:worker_threads';
 import { type Remote, releaseProxy, transfer, wrap } from 'comlink';
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
 import type { ThreadBirth, ThreadLife, WorkerControl } from './thread-control.ts';
@@ -26,6 +26,8 @@ export interface ControlledWorker {
 interface Spare extends ControlledWorker {
   /** Takes the worker out of the spare ones. */
   readonly remove: () => void;
+  /** Lets the time begin again after which the worker ends. */
+  readonly renew: () => void;
 }
 
 /** The modules of users' actors stay in their threads, so those threads are not used again. Few others are worth it. */
@@ -38,6 +40,24 @@ const idleMs = 10_000;
 
 const require = createRequire(import.meta.url);
 const spares: Spare[] = [];
+/** True while the process only waits for its next cluster. */
+let isHolding = false;
+let sharesEnvironment = false;
+
+/**
+ * Keeps all spare workers until `releaseWorkers`, for a process that waits for a command. That command brings its own
+ * environment variables, so new workers use those of the process instead of a copy.
+ */
+export function holdWorkers(): void {
+  isHolding = true;
+  sharesEnvironment = true;
+}
+
+/** Lets the spare workers end that the next cluster does not need. */
+export function releaseWorkers(): void {
+  isHolding = false;
+  for (const spare of spares) spare.renew();
+}
 
 /** Returns a spare worker or a new one, which works for the cluster that `life` describes. */
 export function employWorker(shape: WorkerShape, life: ThreadLife): ControlledWorker {
@@ -53,9 +73,10 @@ export function employWorker(shape: WorkerShape, life: ThreadLife): ControlledWo
 
 /** Keeps a worker for the next cluster. Returns false if it is not wanted. */
 export function keepWorker(kept: ControlledWorker, entry: string): boolean {
-  if (!reusable.has(entry) || spares.length >= sparesMax) return false;
+  if (!reusable.has(entry) || (spares.length >= sparesMax && !isHolding)) return false;
   const { worker } = kept;
   const expiry = setTimeout(() => {
+    if (isHolding) return;
     remove();
     void worker.terminate();
   }, idleMs);
@@ -64,7 +85,7 @@ export function keepWorker(kept: ControlledWorker, entry: string): boolean {
     worker.off('exit', remove);
     spares.splice(spares.indexOf(spare), 1);
   };
-  const spare: Spare = { ...kept, remove };
+  const spare: Spare = { ...kept, remove, renew: () => void expiry.refresh() };
   // Neither the timer nor the worker keeps the process from ending.
   expiry.unref();
   worker.unref();
@@ -80,6 +101,7 @@ function newWorker({ entry, resourceLimits }: WorkerShape, life: ThreadLife, lik
     workerData,
     transferList: [life.reports],
     resourceLimits,
+    ...(sharesEnvironment ? { env: SHARE_ENV } : {}),
   });
   const control = wrap<WorkerControl>(nodeEndpoint(worker));
   worker.once('exit', () => control[releaseProxy]());
@@ -88,7 +110,7 @@ function newWorker({ entry, resourceLimits }: WorkerShape, life: ThreadLife, lik
   return { worker, control, likeness };
 }
 
-/** A worker has the environment variables of its first day. */
+/** A worker has the environment variables of its first day, unless it shares them. */
 function likenessOf(shape: WorkerShape): string {
-  return JSON.stringify([shape, process.env]);
+  return JSON.stringify([shape, sharesEnvironment ? null : process.env]);
 }

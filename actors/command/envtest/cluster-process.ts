@@ -1,16 +1,21 @@
 /**
  * The process of a cluster for one test. The programs `etcd` and `kube-apiserver` connect with it through a socket.
  * It can be started before a test needs it. When a test takes it, it starts a successor for the next test. It ends
- * with the test, or when no test has taken it for some minutes, so no test ever sees the data of another.
+ * with the test, or when no test has taken it for some minutes, so no test ever sees the data of another. It works in
+ * the folder of the sockets, in which it is started.
  */
+import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { argv, pid } from 'node:process';
 import { readShape } from '../../../src/tools/cli/envtest/cluster-shape.ts';
+import { receive } from '../json-lines.ts';
+import { announce } from '../standby/notices.ts';
+import { ownLikeness } from '../standby/own-likeness.ts';
 import { launch } from './launch.ts';
-import { receive, send, type ToCluster } from './messages.ts';
+import { send, type ToCluster } from './messages.ts';
 import { openScriptPipes, removeScriptPipes } from './script-calls.ts';
 import { attendEtcd, attendServer, type Host, type Visitor } from './script-programs.ts';
-import { enterSocketFolder, keyOf, removeSocket, renamed, takenName, waitingName, waitingSockets } from './sockets.ts';
+import { keyOf, removeSocket, renamed, takenName, waitingName, waitingSockets } from './sockets.ts';
 
 /** A process that no test takes ends after this time. */
 const waitMs = 3 * 60_000;
@@ -20,8 +25,8 @@ const connectMs = 20_000;
 const [, program = '', mode] = argv;
 const shape = readShape(process.env);
 if (typeof shape === 'string') throw new Error(shape);
-const folder = enterSocketFolder();
-const key = keyOf(shape, program);
+const folder = process.cwd();
+const key = keyOf(shape);
 const taken = takenName(pid);
 if (mode === 'waiting' && waitingSockets(key).length > 0) process.exit(0);
 const name = mode === 'waiting' ? waitingName(key, pid) : taken;
@@ -30,7 +35,7 @@ const name = mode === 'waiting' ? waitingName(key, pid) : taken;
 let isUsed = false;
 const use = (): void => {
   isUsed = true;
-  clearTimeout(unused);
+  notice?.withdraw();
 };
 
 const host: Host = {
@@ -58,11 +63,12 @@ process.on('exit', () => {
   removeScriptPipes(pid);
 });
 
-const unused = setTimeout(endUnused, mode === 'waiting' ? waitMs : connectMs);
+const notice = mode === 'waiting' ? announce(folder, ownLikeness(), waitMs, endUnused) : null;
+if (notice === null) setTimeout(endUnlessConnected, connectMs);
 
 /** Ends the process, unless a program has taken it just now. */
 function endUnused(): void {
-  if (mode === 'waiting' && !renamed(name, taken)) setTimeout(endUnlessConnected, connectMs);
+  if (!renamed(name, taken) && existsSync(taken)) setTimeout(endUnlessConnected, connectMs);
   else endUnlessConnected();
 }
 
@@ -76,4 +82,6 @@ const succeed = (): void => {
 };
 
 // Programs can connect while the code of the cluster is being loaded.
-const hosted = import('./hosted-cluster.ts').then(({ HostedCluster }) => new HostedCluster(shape, succeed));
+const hosted = import('./hosted-cluster.ts').then(
+  ({ HostedCluster }) => new HostedCluster(shape, succeed, !isUsed && mode === 'waiting'),
+);

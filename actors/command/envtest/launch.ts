@@ -1,12 +1,7 @@
 /** Starts the process of a cluster for tests, and connects with it. */
-import { spawn } from 'node:child_process';
-import { closeSync, fstatSync, ftruncateSync, openSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
+import { logIn, runInBackground } from '../background.ts';
 import { removeSocket, takenName, takeWaiting } from './sockets.ts';
-
-/** The log of all these processes, in the folder of their sockets. */
-const logName = 'log';
-const logBytesMax = 1_000_000;
 
 const connectPollMs = 10;
 const connectTimeoutMs = 20_000;
@@ -16,12 +11,7 @@ const connectTimeoutMs = 20_000;
  * the caller. It goes on when the caller ends. Returns its id.
  */
 export function launch(program: string, mode: 'waiting' | 'taken'): number {
-  const log = openSync(logName, 'a', 0o600);
-  if (fstatSync(log).size > logBytesMax) ftruncateSync(log);
-  const child = spawn(process.execPath, [program, mode], { detached: true, stdio: ['ignore', log, log] });
-  closeSync(log);
-  child.on('error', () => {});
-  child.unref();
+  const child = runInBackground('.', [program, mode], process.env);
   if (child.pid === undefined) throw new Error(`${process.execPath} cannot be started`);
   return child.pid;
 }
@@ -46,7 +36,7 @@ async function connectTo(name: string): Promise<Socket> {
     if (socket !== null) return socket;
     await new Promise((resolve) => setTimeout(resolve, connectPollMs));
   }
-  throw new Error(`the process of the cluster does not answer: see ${process.cwd()}/${logName}`);
+  throw new Error(`the process of the cluster does not answer: see ${logIn(process.cwd())}`);
 }
 
 /** Returns null if no process listens. */

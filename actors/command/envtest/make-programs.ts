@@ -26,11 +26,11 @@ export async function printPrograms(
   const id = fnv1a([node, program, version].join('\n')).toString(36);
   const sockets = enterSocketFolder();
   const folder = join(sockets, `programs-${id}`);
-  const key = keyOf(usualShape, bundle('envtest-cluster.js'));
+  const key = keyOf(usualShape);
   await mkdir(folder, { recursive: true, mode: 0o700 });
   for (const file of programFiles({ node, program, folder, sockets, key, version })) await write(folder, file);
   printResult(terminal, output, folder, { folder });
-  // The compiler needs some seconds until the first test starts. The cluster for that test is ready by then.
+  // The compiler needs some seconds until the first test starts. The process for that test is warm by then.
   if (process.env['THREEMASTER_STANDBY'] !== 'off') launch(bundle('envtest-cluster.js'), 'waiting');
   return 0;
 }

@@ -15,7 +15,7 @@ const shape = readShape(process.env);
 if (typeof shape === 'string') leave(`${name}: ${shape}\n`, 1);
 try {
   const folder = enterSocketFolder();
-  const place = { program, key: keyOf(shape, program), folder };
+  const place = { program, key: keyOf(shape), folder };
   void (name === 'etcd' ? runEtcd(given, place) : runServer(given, place, typedIn));
 } catch (error) {
   leave(`${name}: ${(error as Error).message}\n`, 1);

@@ -1,10 +1,11 @@
 /** The program `kube-apiserver` for tests. The process of the cluster, which `etcd` has started, serves the API. */
 import { connect, type Socket } from 'node:net';
 import { readServerFlags } from '../../../src/tools/cli/envtest/server-request.ts';
+import { receive } from '../json-lines.ts';
 import { bare, socketPath } from './etcd-answers.ts';
 import { leave, type Place } from './etcd-program.ts';
 import { openCluster, tryConnect } from './launch.ts';
-import { type FromCluster, receive, send } from './messages.ts';
+import { type FromCluster, send } from './messages.ts';
 import { withPaths } from './server-paths.ts';
 
 const askTimeoutMs = 20_000;

@@ -2,21 +2,26 @@
  * The sockets of clusters for tests, in a folder that only the user can read. The name of a socket says whether its
  * process waits for a test. A program takes the process by renaming the socket, which only one program can do.
  *
- *   waiting-KEY-PID   a process that has started a cluster in advance. KEY stands for its version and shape
+ *   waiting-KEY-PID   a process with warm code. KEY stands for its likeness and the shape of its cluster
  *   taken-PID         a process whose cluster belongs to a test
  *
  * The programs work in this folder, because the path of a socket can have about 100 characters only.
  */
-import { chmodSync, mkdirSync, readdirSync, readlinkSync, renameSync, rmSync, statSync } from 'node:fs';
+import { chmodSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fnv1a } from '../../../src/base/hash.ts';
 import type { ClusterShape } from '../../../src/tools/cli/envtest/cluster-shape.ts';
 import { CommandError } from '../command-error.ts';
 import { homePath } from '../home-path.ts';
+import { ownLikeness } from '../standby/own-likeness.ts';
+
+export function socketFolder(): string {
+  return join(homePath(), '.envtest');
+}
 
 /** Makes the folder if it is missing, and works there from now on. Returns its path. */
 export function enterSocketFolder(): string {
-  const folder = join(homePath(), '.envtest');
+  const folder = socketFolder();
   try {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     chmodSync(folder, 0o700);
@@ -28,22 +33,9 @@ export function enterSocketFolder(): string {
   return folder;
 }
 
-/**
- * Returns the key of clusters with a shape. `program` is the file that runs them. A new build has another key, and so
- * has a container with a network of its own, where the ports of the others cannot be reached.
- */
-export function keyOf(shape: ClusterShape, program: string): string {
-  const parts = [shape, program, statSync(program).mtimeMs, process.version, ownNetwork()];
-  return fnv1a(JSON.stringify(parts)).toString(36);
-}
-
-/** Returns the network namespace of this process; empty on systems without namespaces. */
-function ownNetwork(): string {
-  try {
-    return readlinkSync('/proc/self/ns/net');
-  } catch {
-    return '';
-  }
+/** Returns the key of clusters with a shape. Another build has another key, and so has another container. */
+export function keyOf(shape: ClusterShape): string {
+  return fnv1a(JSON.stringify([shape, ownLikeness()])).toString(36);
 }
 
 export function takenName(pid: number): string {
@@ -60,8 +52,17 @@ export function waitingSockets(key: string): readonly string[] {
   return names.filter((name) => {
     const isThere = isRunning(pidOf(name));
     if (!isThere) removeSocket(name);
-    return isThere;
+    return isThere && !isStopped(pidOf(name));
   });
+}
+
+/** Returns whether a process would not answer, because a signal has stopped it. Only Linux tells that. */
+function isStopped(pid: number): boolean {
+  try {
+    return /\) [TtZ] /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
+  } catch {
+    return false;
+  }
 }
 
 export function isRunning(pid: number): boolean {

@@ -16,6 +16,7 @@ import { addJoin } from './machine-commands.ts';
 import { addFaultCommands, addMembershipCommands, type Common, type TakeControl } from './member-commands.ts';
 import { addMirrorFlags, type MirrorFlags, mirrorsRequestOf } from './mirror-flags.ts';
 import { type PublishRequest, readPublishRequest } from './publish-request.ts';
+import { addStandby } from './standby/standby-command.ts';
 import { addWatchingCommands } from './watching-commands.ts';
 
 const nameForm = /^[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?$/;
@@ -101,6 +102,7 @@ export function addCommands(program: Command, version: string, take: Take): void
     .description('print a folder with the programs that envtest starts, for KUBEBUILDER_ASSETS')
     .allowExcessArguments(false)
     .action(({ output }: Common) => take({ type: 'envtest', output }));
+  addStandby(addOutput(program.command('standby')), (request, output) => take({ type: 'standby', output, request }));
   addOutput(program.command('version'))
     .description('print the version')
     .allowExcessArguments(false)

@@ -8,6 +8,7 @@ import type { ImageRequest } from './image-commands.ts';
 import type { LabRequest } from './lab-commands.ts';
 import type { LockRequest } from './lock-command.ts';
 import type { PublishRequest } from './publish-request.ts';
+import type { StandbyRequest } from './standby/standby-command.ts';
 
 export type OutputFormat = 'text' | 'json';
 
@@ -148,6 +149,8 @@ export type Invocation =
   | { readonly type: 'list'; readonly output: OutputFormat }
   /** Prints the folder with the programs that envtest starts. */
   | { readonly type: 'envtest'; readonly output: OutputFormat }
+  /** Shows, starts or ends the processes that wait in the background. */
+  | { readonly type: 'standby'; readonly output: OutputFormat; readonly request: StandbyRequest }
   | { readonly type: 'lab'; readonly request: LabRequest }
   /** Prints a text and exits with the exit code. */
   | { readonly type: 'print'; readonly text: string; readonly exitCode: number };

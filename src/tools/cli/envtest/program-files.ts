@@ -58,10 +58,17 @@ done
 sockets=${quoted(sockets)}
 is_asked=
 
-# Is process $1 running, and are its ports those of this process?
+# Is process $1 running and not stopped, and are its ports and files those of this process?
 is_near() {
   [ -p "$sockets/pipe-$1-${name}-in" ] && kill -0 "$1" 2>/dev/null || return 1
-  [ ! -e /proc/self/ns/net ] || [ "/proc/$1/ns/net" -ef /proc/self/ns/net ]
+  [ -e /proc/self/ns/net ] || return 0
+  for space in net mnt pid; do
+    [ "/proc/$1/ns/$space" -ef "/proc/self/ns/$space" ] || return 1
+  done
+  read -r state <"/proc/$1/stat" || return 1
+  case $state in
+    *') '[TtZ]' '*) return 1 ;;
+  esac
 }
 
 # Gives the arguments to process $1, and prints what it says until this script ends.
@@ -85,15 +92,17 @@ meet() {
   done <"$pipe-out"
 }
 
-${name === 'etcd' ? findWaiting(key) : findEtcd}
+${name === 'etcd' ? findWaiting(key, program) : findEtcd}
 exec ${quoted(node)} ${quoted(program)} ${name} "$@"
 `;
 }
 
-function findWaiting(key: string): string {
+/** A process that is older than `program` has the code from before an upgrade. */
+function findWaiting(key: string, program: string): string {
   return `if [ -z "$THREEMASTER_MASTERS$THREEMASTER_NODES$THREEMASTER_CONTROLLERS$THREEMASTER_NAME" ]; then
   for socket in "$sockets/waiting-${key}-"*; do
     pid=\${socket##*-}
+    [ ${quoted(program)} -nt "$socket" ] && continue
     if is_near "$pid" && mv "$socket" "$sockets/taken-$pid" 2>/dev/null; then meet "$pid" "$@"; fi
   done
 fi`;

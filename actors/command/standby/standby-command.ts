@@ -1,0 +1,89 @@
+/** `threemaster standby`: shows the waiting processes, starts one, or ends all. */
+import { chmodSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { OutputFormat } from '../../../src/tools/cli/invocation.ts';
+import {
+  type StandbyRequest,
+  standbyReport,
+  type WaitingSummary,
+} from '../../../src/tools/cli/standby/standby-command.ts';
+import { isProcessRunning } from '../../cluster/folder/process-identity.ts';
+import { logIn } from '../background.ts';
+import { CommandError } from '../command-error.ts';
+import type { Surroundings } from '../control.ts';
+import { socketFolder } from '../envtest/sockets.ts';
+import { printResult } from '../terminal.ts';
+import { folderInUse, ownObstacle, standbyFolder, switchIn } from './folder.ts';
+import { dismiss, livingNoticesIn, type Notice, noticesIn, socketOf } from './notices.ts';
+import { ownLikeness } from './own-likeness.ts';
+import { launchWaiting } from './succession.ts';
+
+const pollMs = 20;
+const warmTimeoutMs = 60_000;
+const endTimeoutMs = 15_000;
+
+/** Returns the exit code. */
+export async function manageStandby(
+  { terminal }: Surroundings,
+  request: StandbyRequest,
+  output: OutputFormat,
+): Promise<number> {
+  if (request === 'on') await switchOn(standbyFolder());
+  if (request === 'off') await switchOff(standbyFolder());
+  const processes = [...summariesOf('start', standbyFolder()), ...summariesOf('envtest', socketFolder())];
+  const summary = { on: existsSync(switchIn(standbyFolder())), processes };
+  printResult(terminal, output, standbyReport(summary), summary);
+  return 0;
+}
+
+function summariesOf(purpose: WaitingSummary['purpose'], folder: string): readonly WaitingSummary[] {
+  const stateOf = (notice: Notice): WaitingSummary['state'] => {
+    if (notice.likeness !== ownLikeness()) return 'different';
+    // A test can take its process at any time.
+    return purpose === 'envtest' || existsSync(join(folder, socketOf(notice))) ? 'ready' : 'warming';
+  };
+  return livingNoticesIn(folder).map((notice) => ({
+    pid: notice.process.pid,
+    purpose,
+    state: stateOf(notice),
+    leftMs: Math.max(0, notice.endsAtMs - Date.now()),
+  }));
+}
+
+/** Resolves when a process is ready for the next start. */
+async function switchOn(folder: string): Promise<void> {
+  const obstacle = ownObstacle();
+  if (obstacle !== null) throw new CommandError(`standby cannot be switched on: ${obstacle}`);
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  chmodSync(folder, 0o700);
+  writeFileSync(switchIn(folder), '');
+  if (folderInUse() === null) throw new CommandError(`standby cannot be switched on: ${folder} is not yours alone`);
+  const isOfUse = (notice: Notice): boolean => notice.likeness === ownLikeness() && isProcessRunning(notice.process);
+  for (const notice of noticesIn(folder)) if (!isOfUse(notice)) dismiss(folder, notice);
+  const states = (): readonly string[] => summariesOf('start', folder).map(({ state }) => state);
+  const child = states().length === 0 ? launchWaiting(folder) : null;
+  const isWarming = (): boolean =>
+    states().includes('warming') || (child?.exitCode === null && child.signalCode === null);
+  await until(() => states().includes('ready') || !isWarming(), warmTimeoutMs);
+  if (states().includes('ready')) return;
+  throw new CommandError(`standby is on, but its process did not get ready; see ${logIn(folder)}`);
+}
+
+/** Resolves when the waiting processes have ended, also those for envtest. */
+async function switchOff(folder: string): Promise<void> {
+  rmSync(switchIn(folder), { force: true });
+  const dismissed = [folder, socketFolder()].flatMap((each) =>
+    noticesIn(each).filter((notice) => dismiss(each, notice)),
+  );
+  const left = (): Notice | undefined => dismissed.find((notice) => isProcessRunning(notice.process));
+  await until(() => left() === undefined, endTimeoutMs);
+  const pid = left()?.process.pid;
+  if (pid !== undefined) throw new CommandError(`process ${pid} did not end within ${endTimeoutMs / 1_000} s`);
+}
+
+/** Resolves when the condition is met, or when the time is over. */
+async function until(isMet: () => boolean, timeoutMs: number): Promise<void> {
+  const endMs = performance.now() + timeoutMs;
+  while (!isMet() && performance.now() < endMs) await sleep(pollMs);
+}

@@ -1,0 +1,99 @@
+/** Makes the waiting process what the process of a command would have been, and runs the command. */
+import { closeSync, openSync } from 'node:fs';
+import type { Socket } from 'node:net';
+import type { Invocation } from '../../../src/tools/cli/invocation.ts';
+import { visibleText } from '../../../src/tools/cli/visible-text.ts';
+import { releaseWorkers } from '../../threads/spare-workers.ts';
+import { serveReporting } from '../detached.ts';
+import { parse, runCommand } from '../run-command.ts';
+import { type Start, startedText, titleOf } from '../start.ts';
+import { printResult } from '../terminal.ts';
+import { type Call, send } from './messages.ts';
+
+const streams = ['stdout', 'stderr'] as const;
+type StreamName = (typeof streams)[number];
+
+/** Returns null if the command starts no cluster, for example because it has a typing error. */
+export function wantedBy({ argv }: Call): { readonly invocation: Invocation; readonly title: string | null } | null {
+  const invocation = parse(argv.slice(2));
+  if (invocation.type === 'start') return { invocation, title: titleOf(invocation.name) };
+  return invocation.type === 'demo' ? { invocation, title: null } : null;
+}
+
+/** Resolves when the cluster has stopped. */
+export async function takeOver(socket: Socket, call: Call, invocation: Invocation): Promise<void> {
+  adopt(call);
+  releaseWorkers();
+  // The command ends when this process has ended, so the connection must not keep it alive.
+  socket.unref();
+  process.on('exit', (exitCode) => send(socket, { type: 'exit', exitCode }));
+  const leaveForeground = enterForeground(socket);
+  process.title = 'threemaster demo';
+  process.exitCode = await runCommand(invocation, detachedStart(socket, leaveForeground));
+}
+
+function adopt({ argv, folder, variables }: Call): void {
+  process.chdir(folder);
+  process.argv = [...argv];
+  for (const name of Object.keys(process.env)) if (!(name in variables)) delete process.env[name];
+  Object.assign(process.env, variables);
+}
+
+function print(socket: Socket, stream: StreamName, bytes: Buffer): void {
+  send(socket, { type: 'output', stream, bytes: bytes.toString('latin1') });
+}
+
+/** Sends all output to the command, and ends this process if the command is killed. Returns a function that undoes it. */
+function enterForeground(socket: Socket): () => void {
+  const die = (): void => void process.kill(process.pid, 'SIGKILL');
+  // Node.js prints an uncaught error without using `process.stderr`.
+  const report = (error: unknown): void => console.error(error);
+  socket.on('close', die);
+  process.on('uncaughtExceptionMonitor', report);
+  for (const stream of streams) {
+    process[stream]._write = (bytes: Buffer, _encoding, done) => {
+      print(socket, stream, bytes);
+      done();
+    };
+  }
+  return () => {
+    socket.off('close', die);
+    process.off('uncaughtExceptionMonitor', report);
+    for (const stream of streams) Reflect.deleteProperty(process[stream], '_write');
+  };
+}
+
+/** Returns `start --detach` for a process that is in the background already. */
+function detachedStart(socket: Socket, leaveForeground: () => void): Start {
+  const printer = (stream: StreamName) => (line: string) =>
+    print(socket, stream, Buffer.from(`${visibleText(line)}\n`));
+  return async (surroundings, order, output) => {
+    const { home } = surroundings;
+    const terminal = { ...surroundings.terminal, print: printer('stdout'), warn: printer('stderr') };
+    const logPath = home.logPath(order.name);
+    await home.makeFolder(order.name);
+    // An error must reach the command, so the log is tried while the output still goes there.
+    closeSync(openSync(logPath, 'a', 0o600));
+    leaveForeground();
+    writeOutputTo(logPath);
+    send(socket, { type: 'detached', logPath });
+    return serveReporting(surroundings, order, (report) => {
+      if (report.type === 'progress') return terminal.warn(report.text);
+      if (report.type === 'failed') terminal.warn(`threemaster: ${report.message}`);
+      else printResult(terminal, output, startedText(report.started), report.started);
+      send(socket, { type: 'done', exitCode: report.type === 'failed' ? 1 : 0 });
+    });
+  };
+}
+
+/**
+ * Replaces standard output and standard error, so that the log also gets the last words of Node.js itself. Node.js has
+ * no `dup2`, but a new file gets the lowest free descriptor, and no other thread is working yet.
+ */
+function writeOutputTo(path: string): void {
+  for (const descriptor of [1, 2]) {
+    closeSync(descriptor);
+    // The command starts the cluster itself if this process ends before it has printed anything.
+    if (openSync(path, 'a', 0o600) !== descriptor) process.exit(1);
+  }
+}

@@ -1,0 +1,51 @@
+/**
+ * The process that waits for the next `start` or `demo`. It works in the folder `.standby` until a command takes it.
+ * Then it runs the cluster of that command, and no other.
+ */
+import { existsSync } from 'node:fs';
+import { createServer, type Socket } from 'node:net';
+import { receive } from '../json-lines.ts';
+import { switchIn } from './folder.ts';
+import { type FromCommand, send } from './messages.ts';
+import { announce, dismiss, livingNoticesIn, socketOf } from './notices.ts';
+import { ownLikeness } from './own-likeness.ts';
+
+/** A process that no command takes ends after this time. */
+const waitMs = 30 * 60_000;
+
+const leave = (): never => process.exit(0);
+
+process.title = 'threemaster standby';
+const folder = process.cwd();
+const notice = announce(folder, ownLikeness(), waitMs, leave);
+// `standby off` removes the switch before it looks for notices.
+if (!existsSync(switchIn(folder))) leave();
+// Of several processes that were started at the same time, one stays.
+const rivals = livingNoticesIn(folder).toSorted((left, right) => left.process.pid - right.process.pid);
+for (const rival of rivals.slice(0, -1)) dismiss(folder, rival);
+
+const { warmUp } = await import('./warm-up.ts');
+const { takeOver, wantedBy } = await import('./take-over.ts');
+await warmUp();
+
+let isTaken = false;
+const server = createServer(attend).listen(socketOf(notice));
+
+function attend(socket: Socket): void {
+  let begin = (): void => {};
+  socket.on('error', () => {});
+  receive<FromCommand>(socket, (message) => {
+    if (message.type === 'begin') return begin();
+    const wanted = isTaken ? null : wantedBy(message);
+    if (wanted === null) return void socket.destroy();
+    if (!notice.withdraw()) leave();
+    isTaken = true;
+    server.close();
+    socket.on('close', leave);
+    begin = () => {
+      socket.off('close', leave);
+      void takeOver(socket, message, wanted.invocation);
+    };
+    send(socket, { type: 'accepted', title: wanted.title });
+  });
+}
