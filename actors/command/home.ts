@@ -9,6 +9,7 @@
  *
  * Only the owner can read them, because a record contains the token that controls the cluster.
  */
+import { existsSync } from 'node:fs';
 import { chmod, mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { CniRequest } from '../../src/tools/cli/cni-flags.ts';
@@ -101,6 +102,11 @@ export class Home {
 
   logPath(name: string): string {
     return join(this.folder(name), 'log');
+  }
+
+  /** Returns whether a process runs this cluster, or was killed while it did. */
+  hasLock(name: string): boolean {
+    return existsSync(join(this.folder(name), 'lock'));
   }
 
   /** Creates the folder of a cluster, which only its owner can read. */

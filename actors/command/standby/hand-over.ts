@@ -1,4 +1,4 @@
-/** Offers a command to the waiting process. This runs before the rest of the program is loaded, so it imports little. */
+/** Offers a command to the waiting process. This runs before the program is loaded, so it imports little. */
 import { closeSync, openSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { mayHandOver } from '../../../src/tools/cli/standby/rules.ts';

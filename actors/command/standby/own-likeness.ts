@@ -24,7 +24,7 @@ export function ownLikeness(): string {
   });
 }
 
-/** Package managers can set the time of the last modification, but not that of the last change. */
+/** Package managers can set `mtime` to a fixed date, but not `ctime`. */
 function versionOf(path: string): string {
   const { ino, ctimeMs } = statSync(path);
   return `${path} ${ino} ${ctimeMs}`;

@@ -5,6 +5,7 @@ import type { Invocation } from '../../../src/tools/cli/invocation.ts';
 import { visibleText } from '../../../src/tools/cli/visible-text.ts';
 import { releaseWorkers } from '../../threads/spare-workers.ts';
 import { serveReporting } from '../detached.ts';
+import type { Home } from '../home.ts';
 import { parse, runCommand } from '../run-command.ts';
 import { type Start, startedText, titleOf } from '../start.ts';
 import { printResult } from '../terminal.ts';
@@ -13,11 +14,19 @@ import { type Call, send } from './messages.ts';
 const streams = ['stdout', 'stderr'] as const;
 type StreamName = (typeof streams)[number];
 
-/** Returns null if the command starts no cluster, for example because it has a typing error. */
-export function wantedBy({ argv }: Call): { readonly invocation: Invocation; readonly title: string | null } | null {
+/** A command that this process can run, and the title of the command's own process if that changes. */
+interface Wanted {
+  readonly invocation: Invocation;
+  readonly title: string | null;
+}
+
+/** Returns null if the command is to run by itself, for example because it has a typing error. */
+export function wantedBy({ argv }: Call, home: Home): Wanted | null {
   const invocation = parse(argv.slice(2));
-  if (invocation.type === 'start') return { invocation, title: titleOf(invocation.name) };
-  return invocation.type === 'demo' ? { invocation, title: null } : null;
+  if (invocation.type === 'demo') return { invocation, title: null };
+  // A process that has just been killed keeps its locks for a moment. This process would be fast enough to find them.
+  if (invocation.type !== 'start' || home.hasLock(invocation.name)) return null;
+  return { invocation, title: titleOf(invocation.name) };
 }
 
 /** Resolves when the cluster has stopped. */
@@ -43,7 +52,7 @@ function print(socket: Socket, stream: StreamName, bytes: Buffer): void {
   send(socket, { type: 'output', stream, bytes: bytes.toString('latin1') });
 }
 
-/** Sends all output to the command, and ends this process if the command is killed. Returns a function that undoes it. */
+/** Sends all output to the command, and ties the life of this process to it. Returns a function that undoes both. */
 function enterForeground(socket: Socket): () => void {
   const die = (): void => void process.kill(process.pid, 'SIGKILL');
   // Node.js prints an uncaught error without using `process.stderr`.

@@ -4,6 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
+import { dirname } from 'node:path';
 import { receive } from '../json-lines.ts';
 import { switchIn } from './folder.ts';
 import { type FromCommand, send } from './messages.ts';
@@ -24,8 +25,11 @@ if (!existsSync(switchIn(folder))) leave();
 const rivals = livingNoticesIn(folder).toSorted((left, right) => left.process.pid - right.process.pid);
 for (const rival of rivals.slice(0, -1)) dismiss(folder, rival);
 
+// The notice comes first, so that a start can end this process while it loads its code.
 const { warmUp } = await import('./warm-up.ts');
 const { takeOver, wantedBy } = await import('./take-over.ts');
+const { Home } = await import('../home.ts');
+const home = new Home({ THREEMASTER_HOME: dirname(folder) });
 await warmUp();
 
 let isTaken = false;
@@ -36,7 +40,7 @@ function attend(socket: Socket): void {
   socket.on('error', () => {});
   receive<FromCommand>(socket, (message) => {
     if (message.type === 'begin') return begin();
-    const wanted = isTaken ? null : wantedBy(message);
+    const wanted = isTaken ? null : wantedBy(message, home);
     if (wanted === null) return void socket.destroy();
     if (!notice.withdraw()) leave();
     isTaken = true;

@@ -1,15 +1,13 @@
-/** Makes the code of a start warm, by starting clusters that nobody uses. Only their threads remain. */
+/** Makes the code of a start warm. */
 import { Cluster } from '../../cluster/cluster.ts';
 import { holdWorkers } from '../../threads/spare-workers.ts';
+import { parse } from '../run-command.ts';
 import { defaults } from '../start.ts';
 
-/** Further rounds make a start no faster. */
-const rounds = 2;
-
+/** Starts and stops a cluster that nobody uses. Only its threads remain. A second one would make a start no faster. */
 export async function warmUp(): Promise<void> {
+  parse(['start']);
   holdWorkers();
-  for (let round = 0; round < rounds; round += 1) {
-    const cluster = await Cluster.start({ name: 'standby', ...defaults });
-    await cluster.stop();
-  }
+  const cluster = await Cluster.start({ name: 'standby', ...defaults });
+  await cluster.stop();
 }
