@@ -36,6 +36,7 @@ const long = [
   'test/threads/registry.test.ts',
   'test/threads/runtime-agnhost.test.ts',
   'test/threads/runtime-conformance.test.ts',
+  'test/threads/standby.test.ts',
 ];
 
 const onThreads = {

@@ -4,10 +4,13 @@
  */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:http2';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { isProcessRunning } from '../../actors/cluster/folder/process-identity.ts';
+import type { StandbySummary } from '../../src/tools/cli/standby/standby-command.ts';
 import { ask, TestEnvironment, TestPrograms } from './envtest-programs.ts';
 
 const pod = { metadata: { name: 'web' }, spec: { containers: [{ name: 'web', image: 'nginx' }] } };
@@ -73,6 +76,38 @@ test('a cluster ends with its etcd, and the next one begins empty', async () => 
   await expect.poll(() => programs.command('list')).toContain('no clusters');
   await using environment = await TestEnvironment.start(programs);
   expect(await environment.names(pods)).toEqual([]);
+});
+
+/** Resolves with the id of a process that waits for a test, other than `former`. */
+async function waitingPid(programs: TestPrograms, former = 0): Promise<number> {
+  const look = (): number | undefined =>
+    (JSON.parse(programs.command('standby --output json')) as StandbySummary).processes.find(
+      ({ pid }) => pid !== former,
+    )?.pid;
+  return vi.waitUntil(look, { timeout: 20_000 });
+}
+
+test('a process waits for a test without a cluster, is passed over if stopped, and ends with its home', async () => {
+  const temporary = mkdtempSync(join(tmpdir(), 'threemaster-tests-'));
+  onTestFinished(() => rmSync(temporary, { recursive: true, force: true }));
+  let last = 0;
+  {
+    await using programs = new TestPrograms({ TMPDIR: temporary });
+    const first = await waitingPid(programs);
+    // The cluster that warms the code makes its folder, then the certificates, and removes the folder when it stops.
+    await expect.poll(() => existsSync(join(programs.folder, 'home', '.envtest', 'identity.json'))).toBe(true);
+    await expect.poll(() => readdirSync(temporary)).toEqual([]);
+    await using served = await TestEnvironment.start(programs);
+    expect(await served.names('/api/v1/services')).toEqual(['kubernetes']);
+    await expect.poll(() => programs.command('list --output json')).toContain(`"pid":${first},`);
+    const stopped = await waitingPid(programs, first);
+    process.kill(stopped, 'SIGSTOP');
+    onTestFinished(() => void process.kill(stopped, 'SIGKILL'));
+    await using other = await TestEnvironment.start(programs);
+    expect(await other.names('/api/v1/services')).toEqual(['kubernetes']);
+    last = await waitingPid(programs, stopped);
+  }
+  await expect.poll(() => isProcessRunning({ pid: last, started: null })).toBe(false);
 });
 
 test('without a process that waits, everything works, and variables add what envtest cannot do', async () => {
