@@ -1,5 +1,6 @@
 /** A cluster in its own process, started by `threemaster start --detach`, as users of the command have it. */
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,10 +19,40 @@ interface Kubeconfig {
 
 const run = promisify(execFile);
 
-export async function startByCommand(masters: number, nodes: number): Promise<CommandCluster> {
+/** Returns the command with a home folder of its own. */
+async function newHome() {
   const home = await mkdtemp(join(tmpdir(), 'threemaster-bench-'));
   const env = { ...process.env, THREEMASTER_HOME: home };
   const command = (line: string) => run(process.execPath, ['dist/command.js', ...line.split(' ')], { env });
+  const remove = async (): Promise<void> => {
+    await command('standby off');
+    await command('delete');
+    await rm(home, { recursive: true, force: true });
+  };
+  return { env, command, remove };
+}
+
+/** Returns the time from the call of `threemaster start` until it prints that 3 masters and 3 nodes are ready. */
+export async function commandStartMs(way: {
+  readonly isDetached: boolean;
+  readonly hasStandby: boolean;
+}): Promise<number> {
+  const { env, command, remove } = await newHome();
+  if (way.hasStandby) await command('standby on');
+  const words = ['dist/command.js', 'start', ...(way.isDetached ? ['--detach'] : [])];
+  const beganMs = performance.now();
+  const child = spawn(process.execPath, words, { env, stdio: ['ignore', 'pipe', 'ignore'] });
+  const closed = once(child, 'close');
+  const isReady = await Promise.race([once(child.stdout, 'data').then(() => true), closed.then(() => false)]);
+  const startMs = performance.now() - beganMs;
+  if (!isReady) throw new Error(`threemaster start ended with exit code ${child.exitCode}`);
+  await remove();
+  await closed;
+  return startMs;
+}
+
+export async function startByCommand(masters: number, nodes: number): Promise<CommandCluster> {
+  const { command, remove } = await newHome();
   const { stdout } = await command(`start --masters ${masters} --nodes ${nodes} --detach --output json`);
   const { url, pid, kubeconfig } = JSON.parse(stdout) as { url: string; pid: number; kubeconfig: string };
   const [{ user }] = (parse(await readFile(kubeconfig, 'utf8')) as Kubeconfig).users;
@@ -29,9 +60,6 @@ export async function startByCommand(masters: number, nodes: number): Promise<Co
     url,
     token: user.token,
     pid,
-    async [Symbol.asyncDispose]() {
-      await command('delete');
-      await rm(home, { recursive: true, force: true });
-    },
+    [Symbol.asyncDispose]: remove,
   };
 }

@@ -18,7 +18,7 @@ import { benchScheduler } from './scheduler.ts';
 import { benchSchedulerCluster } from './scheduler-cluster.ts';
 import { benchServices } from './services.ts';
 import { benchSimulation } from './simulation.ts';
-import { benchStartup } from './startup.ts';
+import { benchStartup, benchStartupOfCommand } from './startup.ts';
 import { type Figure, printFigures } from './statistics.ts';
 import { benchWebhooks } from './webhooks.ts';
 
@@ -26,6 +26,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
   counts: benchCounts,
   messages: benchMessages,
   startup: () => benchStartup(),
+  'startup-command': () => benchStartupOfCommand(),
   failover: () => benchFailover(),
   downtime: benchDowntime,
   api: () => benchApi(3, 'balancer'),

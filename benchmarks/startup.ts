@@ -1,11 +1,12 @@
 /**
  * Measures the time from `Cluster.start` until the cluster is ready, its processor time, and the time to stop it, for
  * the first and the second cluster of a process. The second one runs on the threads of the first. Each round has its
- * own process. `npm run bench -- startup`.
+ * own process. `npm run bench -- startup`. `startup-command` measures the whole command, with and without standby.
  */
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { commandStartMs } from './command-cluster.ts';
 import { type Figure, median } from './statistics.ts';
 
 interface Start {
@@ -56,4 +57,25 @@ export async function benchStartup(rounds = 10): Promise<Figure[]> {
       ];
     });
   });
+}
+
+/** The ways take turns, so that other work of the machine slows all of them alike. */
+export async function benchStartupOfCommand(rounds = 7): Promise<Figure[]> {
+  const ways = [
+    ['Node.js without a program', async () => emptyProgramMs()],
+    ['start, 3 + 3', () => commandStartMs({ isDetached: false, hasStandby: false })],
+    ['start, 3 + 3, standby on', () => commandStartMs({ isDetached: false, hasStandby: true })],
+    ['start --detach, 3 + 3', () => commandStartMs({ isDetached: true, hasStandby: false })],
+    ['start --detach, 3 + 3, standby on', () => commandStartMs({ isDetached: true, hasStandby: true })],
+  ] as const;
+  const runs = ways.map(([name, measure]) => ({ name, measure, times: [] as number[] }));
+  for (let round = 0; round < rounds; round += 1) for (const { measure, times } of runs) times.push(await measure());
+  return runs.map(({ name, times }) => ({ name, value: median(times), unit: 'ms' }));
+}
+
+/** Each of the other figures contains this time. It is much longer if NODE_EXTRA_CA_CERTS is set. */
+function emptyProgramMs(): number {
+  const beganMs = performance.now();
+  execFileSync(process.execPath, ['--eval', '']);
+  return performance.now() - beganMs;
 }
