@@ -122,8 +122,13 @@ await Promise.all([
     entryPoints: [containerEntry],
   }),
 ]);
-// The programs that tests start again and again.
-await build({ ...asScript, ...small, outdir: 'dist', entryPoints: { envtest: 'actors/command/envtest/program.ts' } });
+// The programs that tests start again and again, and all that a command loads if a waiting process runs it.
+await build({
+  ...asScript,
+  ...small,
+  outdir: 'dist',
+  entryPoints: { envtest: 'actors/command/envtest/program.ts', 'hand-over': 'actors/command/standby/hand-over.ts' },
+});
 await writeFile('dist/descriptions.json.br', compressedDescriptions());
 // Libraries are bundled, so that a program starts without resolving hundreds of files. RxJS is not, so that Observables
 // are instances of the class that the program imports.

@@ -3,6 +3,7 @@
  * The entry of the command `threemaster`. Everybody on the machine can read a token among the arguments. So the
  * arguments are hidden before the program is loaded, which takes half a second.
  */
+import { createRequire } from 'node:module';
 import { endWithReader } from './closed-output.ts';
 import { versionProblem } from './node-version.ts';
 
@@ -13,7 +14,8 @@ if (problem !== null) {
 }
 if (process.argv.some((argument) => /^--(token|certificate-key)/.test(argument))) process.title = 'threemaster';
 endWithReader();
-const { handOver } = await import('./standby/hand-over.ts');
+// This is a script of its own (see scripts/build.ts), which loads in a third of the time of its modules.
+const { handOver } = createRequire(import.meta.url)('./hand-over.cjs') as typeof import('./standby/hand-over.ts');
 process.exitCode = (await handOver()) ?? (await runHere());
 
 async function runHere(): Promise<number> {
