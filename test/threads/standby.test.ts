@@ -96,6 +96,13 @@ test('a command ends as the process of its cluster does, and reports a failed st
   expect(await once(command, 'exit')).toEqual([null, 'SIGKILL']);
 });
 
+test('a detached cluster goes on if nobody reads the output of its command', async () => {
+  await using line = new StandbyLine();
+  const pid = await line.switchOn();
+  await line.type(`${program} start --detach ${small} | true`);
+  expect(await line.json('status')).toMatchObject({ ready: true, pid });
+});
+
 test('of two commands at once, each gets a process of its own', async () => {
   await using line = new StandbyLine();
   const waiting = await line.switchOn();

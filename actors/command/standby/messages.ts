@@ -16,15 +16,20 @@ export type FromCommand =
   /** The process does nothing before this, because a command that has waited too long starts the cluster itself. */
   | { readonly type: 'begin' };
 
+export interface Output {
+  readonly stream: 'stdout' | 'stderr';
+  /** One character for each byte. */
+  readonly bytes: string;
+}
+
 export type ToCommand =
   /** The process belongs to this command. `title` is the title of the command's process, if it changes. */
   | { readonly type: 'accepted'; readonly title: string | null }
-  /** `bytes` has one character for each byte. */
-  | { readonly type: 'output'; readonly stream: 'stdout' | 'stderr'; readonly bytes: string }
+  | ({ readonly type: 'output' } & Output)
   /** From now on, the cluster does not end with the command. */
   | { readonly type: 'detached'; readonly logPath: string }
-  /** The detached cluster is ready, or its start has failed. */
-  | { readonly type: 'done'; readonly exitCode: number }
+  /** The last output of `start --detach`: the cluster is ready, or its start has failed. */
+  | ({ readonly type: 'done'; readonly exitCode: number } & Output)
   /** The process is ending. */
   | { readonly type: 'exit'; readonly exitCode: number };
 

@@ -54,14 +54,15 @@ export function dismiss(folder: string, notice: Notice): boolean {
   return true;
 }
 
+/** Returns false if another process has removed the notice. */
 function remove(folder: string, notice: Notice): boolean {
   try {
+    rmSync(join(folder, socketOf(notice)), { force: true });
     unlinkSync(join(folder, notice.name + ending));
+    return true;
   } catch {
     return false;
   }
-  rmSync(join(folder, socketOf(notice)), { force: true });
-  return true;
 }
 
 export interface OwnNotice {

@@ -44,6 +44,9 @@ export class Relay {
         // After a signal the cluster stops again, and the command waits for that.
         if (this.#signal !== null) return;
         this.#doneCode = message.exitCode;
+        // If nobody reads the output, that must not end the cluster.
+        this.#forgetSignals();
+        process[message.stream].write(message.bytes, 'latin1');
         return void this.#socket.destroy();
       case 'exit':
         this.#exitCode = message.exitCode;
@@ -52,8 +55,7 @@ export class Relay {
 
   /** Is called when the connection has closed. Returns the exit code, or null if the cluster was not started. */
   end(): number | null {
-    this.#leaveTerminal();
-    for (const signal of endSignals) process.off(signal, this.#passOn);
+    this.#forgetSignals();
     if (this.#doneCode !== null) return this.#doneCode;
     const [hasPrinted, logPath, exitCode, signal] = [this.#hasPrinted, this.#logPath, this.#exitCode, this.#signal];
     const ending = endingOf({ hasPrinted, logPath, exitCode, signal });
@@ -69,6 +71,11 @@ export class Relay {
         if (ending.type === 'die') process.kill(process.pid, ending.signal);
         return 128 + constants.signals[ending.signal];
     }
+  }
+
+  #forgetSignals(): void {
+    this.#leaveTerminal();
+    for (const signal of endSignals) process.off(signal, this.#passOn);
   }
 
   #leaveTerminal(): void {

@@ -9,10 +9,9 @@ import type { Home } from '../home.ts';
 import { parse, runCommand } from '../run-command.ts';
 import { type Start, startedText, titleOf } from '../start.ts';
 import { printResult } from '../terminal.ts';
-import { type Call, send } from './messages.ts';
+import { type Call, type Output, send } from './messages.ts';
 
 const streams = ['stdout', 'stderr'] as const;
-type StreamName = (typeof streams)[number];
 
 /** A command that this process can run, and the title of the command's own process if that changes. */
 interface Wanted {
@@ -48,10 +47,6 @@ function adopt({ argv, folder, variables }: Call): void {
   Object.assign(process.env, variables);
 }
 
-function print(socket: Socket, stream: StreamName, bytes: Buffer): void {
-  send(socket, { type: 'output', stream, bytes: bytes.toString('latin1') });
-}
-
 /** Sends all output to the command, and ties the life of this process to it. Returns a function that undoes both. */
 function enterForeground(socket: Socket): () => void {
   const die = (): void => void process.kill(process.pid, 'SIGKILL');
@@ -61,7 +56,7 @@ function enterForeground(socket: Socket): () => void {
   process.on('uncaughtExceptionMonitor', report);
   for (const stream of streams) {
     process[stream]._write = (bytes: Buffer, _encoding, done) => {
-      print(socket, stream, bytes);
+      send(socket, { type: 'output', stream, bytes: bytes.toString('latin1') });
       done();
     };
   }
@@ -74,11 +69,9 @@ function enterForeground(socket: Socket): () => void {
 
 /** Returns `start --detach` for a process that is in the background already. */
 function detachedStart(socket: Socket, leaveForeground: () => void): Start {
-  const printer = (stream: StreamName) => (line: string) =>
-    print(socket, stream, Buffer.from(`${visibleText(line)}\n`));
+  const end = (exitCode: number, last: Output): void => send(socket, { type: 'done', exitCode, ...last });
   return async (surroundings, order, output) => {
     const { home } = surroundings;
-    const terminal = { ...surroundings.terminal, print: printer('stdout'), warn: printer('stderr') };
     const logPath = home.logPath(order.name);
     await home.makeFolder(order.name);
     // An error must reach the command, so the log is tried while the output still goes there.
@@ -87,12 +80,16 @@ function detachedStart(socket: Socket, leaveForeground: () => void): Start {
     writeOutputTo(logPath);
     send(socket, { type: 'detached', logPath });
     return serveReporting(surroundings, order, (report) => {
-      if (report.type === 'progress') return terminal.warn(report.text);
-      if (report.type === 'failed') terminal.warn(`threemaster: ${report.message}`);
-      else printResult(terminal, output, startedText(report.started), report.started);
-      send(socket, { type: 'done', exitCode: report.type === 'failed' ? 1 : 0 });
+      if (report.type === 'progress') return send(socket, { type: 'output', ...lineTo('stderr', report.text) });
+      if (report.type === 'failed') return end(1, lineTo('stderr', `threemaster: ${report.message}`));
+      const print = (line: string): void => end(0, lineTo('stdout', line));
+      printResult({ ...surroundings.terminal, print }, output, startedText(report.started), report.started);
     });
   };
+}
+
+function lineTo(stream: Output['stream'], line: string): Output {
+  return { stream, bytes: Buffer.from(`${visibleText(line)}\n`).toString('latin1') };
 }
 
 /**
