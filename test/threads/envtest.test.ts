@@ -4,9 +4,8 @@
  */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { connect } from 'node:http2';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { isProcessRunning } from '../../actors/cluster/folder/process-identity.ts';
@@ -87,16 +86,11 @@ async function waitingPid(programs: TestPrograms, former = 0): Promise<number> {
   return vi.waitUntil(look, { timeout: 20_000 });
 }
 
-test('a process waits for a test without a cluster, is passed over if stopped, and ends with its home', async () => {
-  const temporary = mkdtempSync(join(tmpdir(), 'threemaster-tests-'));
-  onTestFinished(() => rmSync(temporary, { recursive: true, force: true }));
+test('a process waits for a test, is passed over if stopped, and ends with its home', async () => {
   let last = 0;
   {
-    await using programs = new TestPrograms({ TMPDIR: temporary });
+    await using programs = new TestPrograms();
     const first = await waitingPid(programs);
-    // The cluster that warms the code makes its folder, then the certificates, and removes the folder when it stops.
-    await expect.poll(() => existsSync(join(programs.folder, 'home', '.envtest', 'identity.json'))).toBe(true);
-    await expect.poll(() => readdirSync(temporary)).toEqual([]);
     await using served = await TestEnvironment.start(programs);
     expect(await served.names('/api/v1/services')).toEqual(['kubernetes']);
     await expect.poll(() => programs.command('list --output json')).toContain(`"pid":${first},`);

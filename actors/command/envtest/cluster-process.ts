@@ -82,6 +82,4 @@ const succeed = (): void => {
 };
 
 // Programs can connect while the code of the cluster is being loaded.
-const hosted = import('./hosted-cluster.ts').then(
-  ({ HostedCluster }) => new HostedCluster(shape, succeed, !isUsed && mode === 'waiting'),
-);
+const hosted = import('./hosted-cluster.ts').then(({ HostedCluster }) => new HostedCluster(shape, succeed));

@@ -6,7 +6,6 @@ import { serveAnew, stopServing } from '../../cluster/lifecycle/serve-anew.ts';
 import type { ApiServerOptions } from '../../cluster/options/api-server-options.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { plainLine } from '../../cluster/reports/log-lines.ts';
-import { holdWorkers, releaseWorkers } from '../../threads/spare-workers.ts';
 import { readEtcdOptions } from '../etcd-files.ts';
 import { findPlace, leavePlace, type Place } from '../free-place.ts';
 import { Home, type KeptOptions } from '../home.ts';
@@ -37,46 +36,19 @@ export class HostedCluster implements Host {
   #server: Visitor | undefined;
   #registered: Promise<Registered | null> = Promise.resolve(null);
   #hasServed = false;
-  /** True until the first program comes. */
-  #isEarly: boolean;
-  /** The end of the cluster that has warmed the threads. Null if a test came before that cluster was ready. */
-  #resting: Promise<void> | null = null;
   /** Launches the successor later. Null if that was done, or if no test has used the API yet. */
   #succession: NodeJS.Timeout | null = null;
 
-  /**
-   * `succeed` starts the process for the next test. It is called while this test is running. `isEarly`: no test needs
-   * the cluster yet.
-   */
-  constructor(shape: ClusterShape, succeed: () => void, isEarly: boolean) {
+  /** `succeed` starts the cluster for the next test. It is called while this test is running. */
+  constructor(shape: ClusterShape, succeed: () => void) {
     this.#shape = shape;
     this.#succeed = succeed;
-    this.#isEarly = isEarly;
-    if (isEarly) holdWorkers();
-    this.#cluster = this.#startAfter(Promise.resolve());
-    this.#cluster.then((cluster) => this.#restIfEarly(cluster)).catch(() => {});
-  }
-
-  #startAfter(before: Promise<void>): Promise<Cluster> {
-    const starting = before.then(() => Cluster.start(this.#options(this.#usual)));
+    this.#cluster = Cluster.start(this.#options(this.#usual));
     // The error is reported to the program that needs the cluster.
-    starting.catch(() => {});
-    return starting;
-  }
-
-  /** Stops a cluster that no test needs yet. Its warm threads remain, and have neither ports nor work. */
-  #restIfEarly(cluster: Cluster): void {
-    if (this.#isEarly) this.#resting = cluster.stop().catch(() => {});
-  }
-
-  #wake(): void {
-    this.#isEarly = false;
-    releaseWorkers();
-    if (this.#resting !== null) this.#cluster = this.#startAfter(this.#resting);
+    this.#cluster.catch(() => {});
   }
 
   async take(visitor: Visitor, message: ToCluster): Promise<void> {
-    if (this.#isEarly) this.#wake();
     switch (message.type) {
       case 'hold':
         this.#holder = visitor;
