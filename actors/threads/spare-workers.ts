@@ -24,6 +24,8 @@ export interface ControlledWorker {
 }
 
 interface Spare extends ControlledWorker {
+  /** The name of the thread that it was. Its code is optimized for that work, such as that of a leader. */
+  readonly thread: string;
   /** Takes the worker out of the spare ones. */
   readonly remove: () => void;
   /** Lets the time begin again after which the worker ends. */
@@ -62,7 +64,8 @@ export function releaseWorkers(): void {
 /** Returns a spare worker or a new one, which works for the cluster that `life` describes. */
 export function employWorker(shape: WorkerShape, life: ThreadLife): ControlledWorker {
   const likeness = likenessOf(shape);
-  const spare = spares.find((candidate) => candidate.likeness === likeness);
+  const alike = spares.filter((candidate) => candidate.likeness === likeness);
+  const spare = alike.find(({ thread }) => thread === life.thread) ?? alike[0];
   if (spare === undefined) return newWorker(shape, life, likeness);
   spare.remove();
   spare.worker.ref();
@@ -72,7 +75,7 @@ export function employWorker(shape: WorkerShape, life: ThreadLife): ControlledWo
 }
 
 /** Keeps a worker for the next cluster. Returns false if it is not wanted. */
-export function keepWorker(kept: ControlledWorker, entry: string): boolean {
+export function keepWorker(kept: ControlledWorker, entry: string, thread: string): boolean {
   if (!reusable.has(entry) || (spares.length >= sparesMax && !isHolding)) return false;
   const { worker } = kept;
   const expiry = setTimeout(() => {
@@ -85,7 +88,7 @@ export function keepWorker(kept: ControlledWorker, entry: string): boolean {
     worker.off('exit', remove);
     spares.splice(spares.indexOf(spare), 1);
   };
-  const spare: Spare = { ...kept, remove, renew: () => void expiry.refresh() };
+  const spare: Spare = { ...kept, thread, remove, renew: () => void expiry.refresh() };
   // Neither the timer nor the worker keeps the process from ending.
   expiry.unref();
   worker.unref();

@@ -155,7 +155,7 @@ export class WorkerThread implements Thread {
     const finished = this.call(() => control.finish()).catch(() => false);
     const isFinished = await Promise.race([finished, late]);
     if (this.#hasEnded) return;
-    if (!isFinished || !keepWorker(this.#employed, this.#entry)) return this.kill();
+    if (!isFinished || !keepWorker(this.#employed, this.#entry, this.name)) return this.kill();
     worker.off('error', this.#onError).off('exit', this.#onExit);
     this.#wasKilled = true;
     this.#onExit();
