@@ -1,7 +1,8 @@
 /** Starts the programs of `threemaster envtest` as envtest does: same arguments, same questions, same end. */
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { get as getHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -53,7 +54,8 @@ export class TestPrograms implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    rmSync(this.folder, { recursive: true, force: true, maxRetries: 10 });
+    // A process for the next test may just be making its files. Unlike `rmSync`, `rm` also removes these when it retries.
+    await rm(this.folder, { recursive: true, force: true, maxRetries: 10 });
   }
 }
 
