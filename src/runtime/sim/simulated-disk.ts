@@ -107,8 +107,10 @@ export class SimulatedDisk {
         assert(queue.shift() === command, 'commands complete in order', { id: command.id });
         const event = isBroken ? failed(command.id) : this.#complete(command);
         isBroken ||= event.type === 'failed' && !(command.type === 'replace' && command.isOptional);
+        // `emit` can give a new command. If the queue is empty, that one starts by itself.
+        const hasNext = queue.length > 0;
         emit(event);
-        if (queue.length > 0) runFirst();
+        if (hasNext) runFirst();
       });
     };
     return {

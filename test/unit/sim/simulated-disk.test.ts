@@ -47,6 +47,16 @@ test('a crash tears the write under way at any byte, and leaves what was synced'
   expect([...found].toSorted()).toEqual(['abc', 'abcd', 'abcde', 'abcdef']);
 });
 
+test('a command that is given when the last one completes runs once', () => {
+  const bench = new Bench(1);
+  const port = bench.disk.open((event) => {
+    if (event.type !== 'space' && event.id === 1) port.handle(append(2, 'def'));
+  });
+  port.handle(append(1, 'abc'));
+  bench.run([]);
+  expect(bench.textOf('log')).toBe('abcdef');
+});
+
 test('what was not synced is read while the machine lives, and may go with it', () => {
   const bench = new Bench(3);
   bench.run([append(1, 'abc'), append(2, 'def', false)]);
