@@ -3,6 +3,7 @@
  * that every operation in them is possible. After that, the execution cannot fail, which makes transactions atomic.
  * Follows etcd server/etcdserver/txn (compareToPath, checkTxn).
  */
+import { hasBug } from '../../base/bugs.ts';
 import { compareBytes } from '../../base/bytes.ts';
 import type { MvccFailure } from './failure.ts';
 import { isSingleKey, type KeyRange } from './key-range.ts';
@@ -98,6 +99,8 @@ function holdsFor(compare: Compare, keyValue: KeyValue | null): boolean {
   if (compare.type === 'value') {
     return keyValue !== null && holdsOrder(compare.operator, compareBytes(keyValue.value, compare.operand));
   }
+  BUG: if (hasBug('no-fence') && compare.type === 'createRevision' && compare.operator === '=' && keyValue === null)
+    return true;
   const actual = keyValue === null ? 0 : keyValue[compare.type];
   return holdsOrder(compare.operator, actual - compare.operand);
 }

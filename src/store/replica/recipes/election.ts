@@ -9,7 +9,6 @@
  */
 
 import { assert } from '../../../base/assert.ts';
-import { hasBug } from '../../../base/bugs.ts';
 import { singleKey } from '../../mvcc/key-range.ts';
 import { type KeyValue, type LeaseId, noLease, type Revision } from '../../mvcc/key-value.ts';
 import {
@@ -75,7 +74,6 @@ export function heldCompare(fence: Fence): Compare {
 
 /** Adds the fence to a transaction. Its success branch is executed only while the fence is valid. */
 export function fenced(fence: Fence, transaction: Transaction): Transaction {
-  BUG: if (hasBug('no-fence')) return transaction;
   return { ...transaction, compares: [heldCompare(fence), ...transaction.compares] };
 }
 
