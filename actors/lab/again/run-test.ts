@@ -19,13 +19,17 @@ export async function runTest(test: PlainTest, { inspector, way, onCluster }: Te
   const given = { ...(options as Partial<TestOptions>), simulated: { seed } };
   const complete = await optionsWithModule(module === null ? given : { ...given, module });
   return new Promise<FinishedRun>((resolve, reject) => {
+    const flooded = new AbortController();
     const begin = (cluster: Cluster): void => {
       way.onFlood = ({ number }) => {
-        partsOf(cluster).fabric.afterMessage(number + 1, () => resolve(endFlood(cluster, seed)));
+        partsOf(cluster).fabric.afterMessage(number + 1, () => {
+          resolve(endFlood(cluster, seed));
+          flooded.abort();
+        });
       };
       onCluster(cluster);
     };
-    stressNewCluster(complete, { inspector, placed, onCluster: begin }).then(resolve, reject);
+    stressNewCluster(complete, { inspector, placed, signal: flooded.signal, onCluster: begin }).then(resolve, reject);
   });
 }
 

@@ -1,8 +1,11 @@
 /** The context of a workload: the cluster, a prefix for names, random numbers, and methods that count operations. */
 import { Random } from '../../../src/base/random.ts';
+import { isNotFound } from '../../../src/kubernetes/api/status-errors.ts';
+import { Claim } from '../../../src/tools/lab/stress/claim.ts';
 import type { LongestGap } from '../../../src/tools/lab/stress/longest-gap.ts';
 import type { Meter, OutcomeKind } from '../../../src/tools/lab/stress/meter.ts';
 import type { Finding } from '../../../src/tools/lab/stress/verdict.ts';
+import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { type Cluster, clientOf, runningOf } from '../../cluster/cluster.ts';
 import { type Attempt, attempt } from './attempt.ts';
 import type { Histories } from './histories.ts';
@@ -10,6 +13,8 @@ import type { Histories } from './histories.ts';
 /** How long the final reads and the final state may take. A minute is enough for nodes that are restarted. */
 export const patienceMs = 60_000;
 const retryMs = 50;
+/** The pause between two looks at the final state is this share of the time waited, so that a long wait is cheap. */
+const pauseShare = 0.25;
 
 /** A workload: clients that repeat an operation, and a check when they have ended. */
 export interface Workload {
@@ -22,6 +27,8 @@ export interface Workload {
   operate(client: number): Promise<OutcomeKind>;
   /** Checks the result after all clients have ended. */
   judge(): Promise<readonly Finding[]>;
+  /** Ends watches. Is called at the end of each run, also of one that is not judged. */
+  close?(): void;
   /** Removes the objects of the workload from the cluster. */
   clear?(): Promise<void>;
 }
@@ -38,11 +45,18 @@ export class WorkloadContext {
   readonly signal: AbortSignal;
   /** The time without service. Set when the clients start. */
   gap: LongestGap | null = null;
+  /** Is called when a claim of `claim` is violated. */
+  readonly onViolation: (finding: Finding) => void;
+  readonly #servers = new Map<string, ApiClient>();
+  #isClosed = false;
   readonly #random: readonly Random[];
   readonly #clients = new Map<number, { readonly cluster: Cluster; readonly close: () => void }>();
 
   constructor(
-    given: Pick<WorkloadContext, 'cluster' | 'name' | 'prefix' | 'clients' | 'meter' | 'histories' | 'signal'>,
+    given: Pick<
+      WorkloadContext,
+      'cluster' | 'name' | 'prefix' | 'clients' | 'meter' | 'histories' | 'signal' | 'onViolation'
+    >,
     seed: number,
   ) {
     this.cluster = given.cluster;
@@ -52,6 +66,7 @@ export class WorkloadContext {
     this.meter = given.meter;
     this.histories = given.histories;
     this.signal = given.signal;
+    this.onViolation = given.onViolation;
     this.#random = Array.from({ length: given.clients }, (_, client) => new Random(seed, given.name, client));
   }
 
@@ -65,8 +80,21 @@ export class WorkloadContext {
     return cluster;
   }
 
-  /** Must be called when the run is over. */
-  closeClients(): void {
+  /** Returns a client of the API server of one master. */
+  apiOf(master: string): ApiClient {
+    const api = this.#servers.get(master) ?? this.cluster.apiOf(master);
+    this.#servers.set(master, api);
+    return api;
+  }
+
+  /** Returns a new claim of this workload. */
+  claim(text: string): Claim {
+    return new Claim(text, { about: this.name, nowMs: () => this.cluster.nowMs(), onViolation: this.onViolation });
+  }
+
+  /** Must be called when the run is over. Ends all waits. */
+  close(): void {
+    this.#isClosed = true;
     for (const { close } of this.#clients.values()) close();
   }
 
@@ -86,23 +114,39 @@ export class WorkloadContext {
 
   /** Reads the final state, with repeated attempts for a minute. Null if the cluster did not answer. */
   async read<T>(run: () => Promise<T>): Promise<{ readonly value: T } | null> {
-    const endMs = this.cluster.nowMs() + patienceMs;
+    const startMs = this.cluster.nowMs();
     for (;;) {
       const outcome = await attempt(run);
       if (outcome.type === 'done') return outcome;
       if (outcome.type === 'failed') throw outcome.error;
-      if (this.cluster.nowMs() >= endMs) return null;
-      await this.cluster.sleep(retryMs);
+      if (!(await this.#pause(startMs, patienceMs))) return null;
     }
   }
 
-  /** Waits for up to a minute until there is no fault. Resolves with the last fault, or null. */
-  async settle(faultOf: () => Promise<string | null> | string | null): Promise<string | null> {
-    const endMs = this.cluster.nowMs() + patienceMs;
+  /** Deletes an object if it exists, with repeated attempts for a minute. Resolves with false if that failed. */
+  async remove(reference: string): Promise<boolean> {
+    const removed = await this.read(() =>
+      this.cluster.api.delete(reference).catch((error: unknown) => {
+        if (!isNotFound(error)) throw error;
+      }),
+    );
+    return removed !== null;
+  }
+
+  /** Waits until there is no fault, by default for up to a minute. Resolves with the last fault, or null. */
+  async settle(faultOf: () => Promise<string | null> | string | null, withinMs = patienceMs): Promise<string | null> {
+    const startMs = this.cluster.nowMs();
     for (;;) {
       const fault = await faultOf();
-      if (fault === null || this.cluster.nowMs() >= endMs) return fault;
-      await this.cluster.sleep(retryMs);
+      if (fault === null || !(await this.#pause(startMs, withinMs))) return fault;
     }
+  }
+
+  /** Waits before the next attempt. Resolves with false if the time is over. */
+  async #pause(startMs: number, withinMs: number): Promise<boolean> {
+    const waitedMs = this.cluster.nowMs() - startMs;
+    if (waitedMs >= withinMs || this.#isClosed) return false;
+    await this.cluster.sleep(Math.max(retryMs, Math.min(waitedMs * pauseShare, withinMs - waitedMs)));
+    return true;
   }
 }

@@ -7,13 +7,20 @@ import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { checkOptions, type StressOptions } from './options.ts';
 import { StressRun } from './run.ts';
 
-export type TestOptions = StressOptions & ClusterOptions;
+interface SearchOptions {
+  /** The run ends at its first violation, and leaves its objects behind. For `hunt` and `score`. */
+  readonly endsEarly?: boolean;
+}
+
+export type TestOptions = StressOptions & ClusterOptions & SearchOptions;
 
 export interface Looks {
   /** Sees all messages of a simulated cluster. */
   readonly inspector?: Inspector;
   /** Faults at messages, in addition to those of the options. */
   readonly placed?: FaultPlan | null;
+  /** Ends the run at once. Its verdict then says nothing. */
+  readonly signal?: AbortSignal;
   /** Is called before the clients start. */
   readonly onCluster?: (cluster: Cluster) => void;
 }
@@ -26,13 +33,15 @@ export interface FinishedRun {
 
 /** Rejects with ClusterOptionsError for invalid options, and with FaultPlanError for an invalid plan. */
 export async function stressNewCluster(options: TestOptions, looks: Looks = {}): Promise<FinishedRun> {
-  const { inspector, placed = null, onCluster } = looks;
+  const { inspector, placed = null, signal, onCluster } = looks;
   checkOptions(options);
   const own = clusterOptionsOf(options);
   const cluster = inspector === undefined ? await Cluster.start(own) : await startInspected(own, inspector);
   try {
     onCluster?.(cluster);
-    const verdict = await new StressRun(cluster, options, placed).run();
+    const run = new StressRun(cluster, options, { placed, endsEarly: options.endsEarly ?? false });
+    signal?.addEventListener('abort', () => run.end());
+    const verdict = await run.run();
     return { verdict, trace: partsOf(cluster).fabric.traceHash() };
   } finally {
     await cluster.stop();
@@ -41,7 +50,7 @@ export async function stressNewCluster(options: TestOptions, looks: Looks = {}):
 
 /** Removes the options that `Cluster.start` does not know. */
 function clusterOptionsOf(given: TestOptions): ClusterOptions {
-  const own: Readonly<Record<Exclude<keyof StressOptions, 'seed'>, true>> = {
+  const own: Readonly<Record<Exclude<keyof (StressOptions & SearchOptions), 'seed'>, true>> = {
     workloads: true,
     seconds: true,
     faults: true,
@@ -51,6 +60,7 @@ function clusterOptionsOf(given: TestOptions): ClusterOptions {
     outageMaxMs: true,
     keepHistory: true,
     failureFile: true,
+    endsEarly: true,
   };
   return Object.fromEntries(Object.entries(given).filter(([name]) => !(name in own)));
 }

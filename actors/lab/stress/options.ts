@@ -7,15 +7,24 @@ import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import type { Workload, WorkloadContext } from './context.ts';
 import type { StressFaults } from './faults.ts';
 import { Counters } from './workloads/counters.ts';
+import { Evictions } from './workloads/evictions.ts';
+import { Finalizers } from './workloads/finalizers.ts';
 import { Holders } from './workloads/holders.ts';
+import { Jobs } from './workloads/jobs.ts';
 import { Leases } from './workloads/leases.ts';
 import { LinearizableKeys } from './workloads/linearizable-keys.ts';
 import { ObjectAccess } from './workloads/objects.ts';
+import { Ordinals } from './workloads/ordinals.ts';
 import { Own, type OwnWorkload } from './workloads/own.ts';
 import { Owners } from './workloads/owners.ts';
+import { Pages } from './workloads/pages.ts';
+import { Placements } from './workloads/placements.ts';
 import { Pods } from './workloads/pods.ts';
+import { Quotas } from './workloads/quotas.ts';
 import { RegisterAccess } from './workloads/registers.ts';
+import { Replicas } from './workloads/replicas.ts';
 import { Rollouts } from './workloads/rollouts.ts';
+import { Transfers } from './workloads/transfers.ts';
 import { Watchers } from './workloads/watchers.ts';
 
 interface KnownWorkload {
@@ -36,6 +45,15 @@ const known = {
   pods: { clients: 4, rate: null, make: (context) => new Pods(context) },
   rollouts: { clients: 2, rate: null, make: (context) => new Rollouts(context) },
   watchers: { clients: 20, rate: 50, make: (context) => new Watchers(context) },
+  transfers: { clients: 4, rate: null, make: (context) => new Transfers(context) },
+  replicas: { clients: 1, rate: 1, make: (context) => new Replicas(context) },
+  pages: { clients: 4, rate: null, make: (context) => new Pages(context) },
+  finalizers: { clients: 3, rate: null, make: (context) => new Finalizers(context) },
+  quotas: { clients: 1, rate: 10, make: (context) => new Quotas(context) },
+  jobs: { clients: 2, rate: null, make: (context) => new Jobs(context) },
+  ordinals: { clients: 2, rate: null, make: (context) => new Ordinals(context) },
+  placements: { clients: 2, rate: null, make: (context) => new Placements(context) },
+  evictions: { clients: 1, rate: 1, make: (context) => new Evictions(context) },
 } as const satisfies Readonly<Record<string, KnownWorkload>>;
 
 export type WorkloadName = keyof typeof known;
@@ -45,7 +63,10 @@ export interface WorkloadOptions {
   /** The name in the verdict. Default: the name of the workload. */
   readonly name?: string;
   readonly clients?: number;
-  /** Operations a second of all clients together. Default: no limit, or 50 for `watchers`. */
+  /**
+   * Operations a second of all clients together. Default: no limit, but 50 for `watchers`, 10 for `quotas`, and 1
+   * for `replicas` and `evictions`.
+   */
   readonly rate?: number;
 }
 

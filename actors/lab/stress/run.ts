@@ -1,13 +1,13 @@
 /** One stress run: runs clients and faults at the same time, and checks the findings when all faults have ended. */
 import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
-import { interval } from 'rxjs';
+import { interval, Subscription } from 'rxjs';
 import { namesIn } from '../../../src/tools/lab/again/names.ts';
 import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
 import { oneLeaderATerm } from '../../../src/tools/lab/invariants/built-in.ts';
 import { each, type Invariant, never } from '../../../src/tools/lab/invariants/operators.ts';
 import { LongestGap } from '../../../src/tools/lab/stress/longest-gap.ts';
-import { Meter } from '../../../src/tools/lab/stress/meter.ts';
+import { Meter, type OutcomeKind } from '../../../src/tools/lab/stress/meter.ts';
 import {
   type Finding,
   findingOf,
@@ -20,7 +20,7 @@ import { type Cluster, partsOf } from '../../cluster/cluster.ts';
 import { withinTime } from '../../cluster/fabric/deadline.ts';
 import { schedulerOf } from '../invariants/clock.ts';
 import { leaders$ } from '../invariants/streams.ts';
-import { type InvariantWatch, watchInvariants } from '../invariants/watch-invariants.ts';
+import { type InvariantWatch, type Violation, watchInvariants } from '../invariants/watch-invariants.ts';
 import { attempt } from './attempt.ts';
 import { runClients } from './clients.ts';
 import { patienceMs, type Workload, WorkloadContext } from './context.ts';
@@ -44,66 +44,128 @@ interface Station {
   workedMs: number;
 }
 
+/** How a run on a cluster of its own differs. */
+export interface RunConduct {
+  /** Faults in addition to those of the options. */
+  readonly placed: FaultPlan | null;
+  /** The first violation ends the run, as `end` does. The run leaves its objects behind. */
+  readonly endsEarly: boolean;
+}
+
 export class StressRun {
   readonly #cluster: Cluster;
   readonly #options: StressOptions;
-  readonly #placed: FaultPlan | null;
+  readonly #conduct: RunConduct;
   readonly #checked: readonly CheckedWorkload[];
   readonly #seed: number;
   readonly #durationMs: number;
   readonly #over = new AbortController();
   readonly #findings: Finding[] = [];
   readonly #slowMasters: SlowMasters;
+  readonly #subscriptions = new Subscription();
+  #hasEnded = false;
+  #onEnd = (): void => {};
+  readonly #ended = new Promise<undefined>((resolve) => {
+    this.#onEnd = () => resolve(undefined);
+  });
 
-  /**
-   * Throws ClusterOptionsError for invalid options, and FaultPlanError for an invalid plan. `placed` has further
-   * faults.
-   */
-  constructor(cluster: Cluster, options: StressOptions, placed: FaultPlan | null = null) {
+  /** Throws ClusterOptionsError for invalid options, and FaultPlanError for an invalid plan. */
+  constructor(cluster: Cluster, options: StressOptions, conduct: RunConduct = { placed: null, endsEarly: false }) {
     this.#cluster = cluster;
     this.#slowMasters = new SlowMasters(cluster);
     this.#options = options;
-    this.#placed = placed;
+    this.#conduct = conduct;
     this.#checked = checkOptions(options);
     this.#seed = options.seed ?? partsOf(cluster).options.simulatedSeed ?? randomInt(seedMax);
     this.#durationMs = (options.seconds ?? secondsDefault) * 1_000;
   }
 
   async run(): Promise<StressVerdict> {
-    const cluster = this.#cluster;
     const stations = await this.#begin();
-    const invariants = this.#invariants();
-    const watch = watchInvariants(cluster, invariants);
-    const startMs = cluster.nowMs();
-    for (const { context } of stations) context.gap = new LongestGap(startMs);
-    const progress = this.#tellProgress(stations, startMs);
-    const pace = (rate: number | null) => ({ endMs: startMs + this.#durationMs, rate });
-    const working = stations.map(async (station) => {
-      await runClients(station.workload, station.context, pace(station.checked.rate));
-      station.workedMs = cluster.nowMs() - startMs;
-    });
-    const { faults } = this.#options;
-    const failing = attempt(() => runFaults(faults, this.#placed, cluster, this.#over.signal));
-    await cluster.sleep(this.#durationMs);
-    this.#over.abort();
-    this.#judgeService(stations);
-    const report = await this.#end(stations, working, failing);
-    progress.unsubscribe();
-    await this.#judge(stations);
-    await this.#judgeInvariants(Object.keys(invariants), watch);
+    const report = await Promise.race([this.#work(stations), this.#ended]).finally(() => this.#close(stations));
     const verdict = verdictOf({
       seed: this.#seed,
       seconds: this.#durationMs / 1_000,
       workloads: stations.map((station) => figuresOf(station, station.context.meter.total(station.workedMs))),
-      findings: this.#findings,
+      findings: [...this.#findings],
       slowMasters: this.#slowMasters.found(),
       faults: report,
       history: stations.flatMap(({ context }) => context.histories.kept),
     });
-    for (const { context } of stations) context.closeClients();
     // After a violation, the objects are kept, so that the user can inspect them.
-    if (verdict.ok) for (const { workload } of stations) await attempt(async () => workload.clear?.());
+    const mustClear = verdict.ok && !this.#conduct.endsEarly && !this.#hasEnded;
+    if (mustClear) for (const { workload } of stations) await attempt(async () => workload.clear?.());
     return verdict;
+  }
+
+  /** Ends the run at once, with the findings so far. It does not wait for clients and faults, so stop the cluster. */
+  end(): void {
+    this.#hasEnded = true;
+    this.#onEnd();
+  }
+
+  /** Runs clients and faults, and then the checks. Resolves with the result of the faults. */
+  async #work(stations: readonly Station[]): Promise<unknown> {
+    const cluster = this.#cluster;
+    const invariants = this.#invariants();
+    const watch = watchInvariants(cluster, invariants);
+    this.#subscriptions.add(
+      watch.violations$.subscribe({
+        next: (violation) => this.#violated(invariantFinding(violation.invariant, [violation])),
+        // The verdict reports it.
+        error: () => {},
+      }),
+    );
+    const startMs = cluster.nowMs();
+    for (const { context } of stations) context.gap = new LongestGap(startMs);
+    const progress = this.#tellProgress(stations, startMs);
+    this.#subscriptions.add(progress);
+    const working = stations.map((station) => this.#runClients(station, startMs));
+    const { faults } = this.#options;
+    const failing = attempt(() => runFaults(faults, this.#conduct.placed, cluster, this.#over.signal));
+    await cluster.sleep(this.#durationMs);
+    if (this.#hasEnded) return undefined;
+    this.#over.abort();
+    this.#judgeService(stations);
+    const report = await this.#finish(stations, working, failing);
+    progress.unsubscribe();
+    await this.#judge(stations);
+    if (!this.#hasEnded) await this.#judgeInvariants(Object.keys(invariants), watch);
+    return report;
+  }
+
+  async #runClients(station: Station, startMs: number): Promise<void> {
+    const { workload, context, checked } = station;
+    // The clients of a run that has ended early do nothing more.
+    const operate = (client: number): Promise<OutcomeKind> =>
+      this.#hasEnded ? new Promise(() => {}) : workload.operate(client);
+    const pace = { endMs: startMs + this.#durationMs, rate: checked.rate };
+    try {
+      await runClients({ operate, judge: () => workload.judge() }, context, pace);
+    } catch (error: unknown) {
+      if (!this.#hasEnded) throw error;
+    }
+    station.workedMs = this.#cluster.nowMs() - startMs;
+  }
+
+  #close(stations: readonly Station[]): void {
+    this.#subscriptions.unsubscribe();
+    this.#over.abort();
+    for (const { workload, context } of stations) {
+      workload.close?.();
+      context.close();
+    }
+  }
+
+  /** Takes a violation that was noticed before its claim is judged. */
+  #violated(finding: Finding): void {
+    if (this.#conduct.endsEarly) this.#add(finding);
+  }
+
+  #add(...findings: readonly Finding[]): void {
+    if (this.#hasEnded) return;
+    this.#findings.push(...findings);
+    if (this.#conduct.endsEarly && findings.some(({ outcome }) => outcome === 'violated')) this.end();
   }
 
   async #begin(): Promise<readonly Station[]> {
@@ -114,11 +176,12 @@ export class StressRun {
     const history = { isSimulated, startMs: cluster.nowMs(), file: historyFile, keepsAll: keepHistory };
     // The name is unique: no other run on this cluster begins at the same revision.
     const run = `stress-${await cluster.store.revision()}`;
+    const onViolation = (finding: Finding): void => this.#violated(finding);
     const stations = this.#checked.map((checked, index): Station => {
       const { name, clients } = checked;
       const histories = new Histories(() => cluster.nowMs(), history);
       const given = { cluster, name, clients, histories, meter: new Meter(), signal: this.#over.signal };
-      const context = new WorkloadContext({ ...given, prefix: `${run}-${index}` }, this.#seed);
+      const context = new WorkloadContext({ ...given, prefix: `${run}-${index}`, onViolation }, this.#seed);
       return { checked, context, workload: checked.make(context), workedMs: this.#durationMs };
     });
     for (const { workload } of stations) await workload.begin?.();
@@ -138,7 +201,7 @@ export class StressRun {
     };
   }
 
-  #tellProgress(stations: readonly Station[], startMs: number): { unsubscribe(): void } {
+  #tellProgress(stations: readonly Station[], startMs: number): Subscription {
     const { onProgress } = this.#options;
     return interval(progressMs, schedulerOf(this.#cluster)).subscribe(() => {
       const workloads = stations.map((station) => figuresOf(station, station.context.meter.takeRecent(progressMs)));
@@ -150,24 +213,24 @@ export class StressRun {
   /**
    * Waits until clients and faults have ended and the cluster is ready again. Resolves with the result of the faults.
    */
-  async #end(
+  async #finish(
     stations: readonly Station[],
     working: readonly Promise<void>[],
     failing: ReturnType<typeof attempt<unknown>>,
   ): Promise<unknown> {
     const faults = await this.#inTime(failing);
     const reason = faults === null ? 'they did not end in time' : 'error' in faults ? String(faults.error) : null;
-    if (reason !== null) this.#findings.push(unknownFinding('cluster', 'the faults ended without an error', reason));
+    if (reason !== null) this.#add(unknownFinding('cluster', 'the faults ended without an error', reason));
     // A member that fails again and again keeps a cluster from being ready for ever.
     const ready = await this.#inTime(attempt(() => this.#cluster.ready()));
     if (ready?.type !== 'done') {
       const trouble = ready === null ? 'it was not ready in time' : ready.error.message;
-      this.#findings.push(unknownFinding('cluster', 'it is ready after the run', trouble));
+      this.#add(unknownFinding('cluster', 'it is ready after the run', trouble));
     }
     for (const [index, clients] of working.entries()) {
       const name = stations[index]?.checked.name ?? '';
       if ((await this.#inTime(clients.then(() => true))) === null)
-        this.#findings.push(unknownFinding(name, 'its clients end', 'some clients still wait for an answer'));
+        this.#add(unknownFinding(name, 'its clients end', 'some clients still wait for an answer'));
     }
     return faults?.type === 'done' ? faults.value : undefined;
   }
@@ -180,21 +243,22 @@ export class StressRun {
       const lasted = `nothing succeeded for ${Math.round(gapMs)} ms`;
       if (outageMaxMs !== undefined) {
         const claim = `it is never without service for more than ${outageMaxMs} ms`;
-        this.#findings.push(findingOf(checked.name, claim, gapMs > outageMaxMs ? [lasted] : []));
+        this.#add(findingOf(checked.name, claim, gapMs > outageMaxMs ? [lasted] : []));
       } else if (gapMs > Math.max(this.#durationMs / 2, slowestMs)) {
-        this.#findings.push(unknownFinding(checked.name, 'it was served most of the time', lasted));
+        this.#add(unknownFinding(checked.name, 'it was served most of the time', lasted));
       }
     }
   }
 
   async #judge(stations: readonly Station[]): Promise<void> {
     for (const { workload, context, checked } of stations) {
+      if (this.#hasEnded) return;
       const { name } = checked;
-      this.#findings.push(...(await workload.judge()));
+      this.#add(...(await workload.judge()));
       const linearizable = await context.histories.finish(name);
-      if (linearizable !== null) this.#findings.push(linearizable);
+      if (linearizable !== null) this.#add(linearizable);
       if (context.meter.countOf('done') === 0)
-        this.#findings.push(unknownFinding(name, 'it was tested', 'none of its operations succeeded'));
+        this.#add(unknownFinding(name, 'it was tested', 'none of its operations succeeded'));
     }
   }
 
@@ -202,13 +266,11 @@ export class StressRun {
     const watched = await attempt(() => watch.violations());
     for (const name of names) {
       if (watched.type !== 'done') {
-        this.#findings.push(unknownFinding('cluster', name, watched.error.message));
+        this.#add(unknownFinding('cluster', name, watched.error.message));
         continue;
       }
       const violations = watched.value.filter(({ invariant }) => invariant === name);
-      const texts = violations.map(({ text }) => text);
-      const seen = violations.map(({ atMs, item }) => ({ atMs, names: namesIn(item) }));
-      this.#findings.push({ ...findingOf('cluster', name, texts), ...(seen.length === 0 ? {} : { seen }) });
+      this.#add(invariantFinding(name, violations));
     }
   }
 
@@ -216,6 +278,12 @@ export class StressRun {
   #inTime<T>(promise: Promise<T>): Promise<T | null> {
     return withinTime<T | null>(partsOf(this.#cluster).fabric, promise, patienceMs, null);
   }
+}
+
+function invariantFinding(name: string, violations: readonly Violation[]): Finding {
+  const texts = violations.map(({ text }) => text);
+  const seen = violations.map(({ atMs, item }) => ({ atMs, names: namesIn(item) }));
+  return { ...findingOf('cluster', name, texts), ...(seen.length === 0 ? {} : { seen }) };
 }
 
 function figuresOf({ checked }: Station, reading: Pick<WorkloadFigures, 'rate' | 'outcomes'>): WorkloadFigures {

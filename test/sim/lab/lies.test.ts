@@ -6,6 +6,9 @@ import { filter } from 'rxjs';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Cluster } from '../../../actors/cluster/index.ts';
 import { stress, type WorkloadName } from '../../../actors/lab/index.ts';
+import { paced } from '../../../actors/lab/stress/paced.ts';
+import type { KubernetesObject, NewObject } from '../../../src/kubernetes/api/kubernetes-object.ts';
+import { noLease } from '../../../src/store/mvcc/key-value.ts';
 
 type Lie = (cluster: Cluster) => void;
 
@@ -114,4 +117,96 @@ test.each(lies)('%s is found by %s', async (_lie, workload, lie, detail) => {
   expect(violated).toMatchObject([{ about: workload, outcome: 'violated' }]);
   expect(violated[0]?.details.join()).toContain(detail);
   expect(verdict.ok).toBe(false);
+});
+
+/** Lets the clients of all API servers lie. */
+function atEachServer(lie: (api: Cluster['api']) => void): Lie {
+  return (cluster) =>
+    replace(cluster, 'apiOf', (apiOf) => (master) => {
+      const api = apiOf(master);
+      lie(api);
+      return api;
+    });
+}
+
+/** Stores the objects of a kind with other fields in their spec. */
+function withSpec(kind: string, fields: object): Lie {
+  return ({ api }) => {
+    const changed = (object: NewObject): NewObject =>
+      object.kind === kind ? { ...object, spec: { ...(object['spec'] as object), ...fields } } : object;
+    replace(api, 'create', (create) => ((object: NewObject) => create(changed(object))) as typeof create);
+  };
+}
+
+const oneCompare: Lie = ({ store }) =>
+  replace(store, 'transaction', (run) => (sent) => run({ ...sent, compares: sent.compares.slice(0, 1) }));
+
+const otherReplica: Lie = ({ store }) =>
+  replace(store, 'request', (request) => async (sent, expected, options) => {
+    const reply = await request(sent, expected, options);
+    return sent.type === 'hash' && options?.replica === 'master-1/store' ? { ...reply, digest: 'other' } : reply;
+  });
+
+const lostRenewal: Lie = ({ store }) => replace(store, 'keepLease', () => async () => {});
+
+const keyWithoutLease: Lie = ({ store }) =>
+  replace(store, 'transaction', (run) => (sent) => {
+    const success = sent.success.map((put, index) => (index === 0 ? put : { ...put, lease: noLease }));
+    return run({ ...sent, success });
+  });
+
+const repeatedEvent = atEachServer((api) =>
+  replace(api, 'stream', (stream) => (request) => {
+    const resourceVersion = String(Number(request.parameters['resourceVersion']) - 1);
+    return stream({ ...request, parameters: { ...request.parameters, resourceVersion } });
+  }),
+);
+
+const ignoredFinalizer = atEachServer((api) =>
+  replace(api, 'delete', (remove) => async (reference) => {
+    await api.patch(reference, { metadata: { finalizers: null } });
+    return remove(reference);
+  }),
+);
+
+const ignoredQuota = atEachServer((api) =>
+  replace(api, 'create', (create) => ((object: never) => create(object).catch(() => object)) as typeof create),
+);
+
+const newerPage = atEachServer((api) =>
+  replace(api, 'request', (request) => async (sent) => {
+    const page = await request(sent);
+    const items = page['items'] as readonly KubernetesObject[] | undefined;
+    if (items === undefined) return page;
+    return { ...page, items: await Promise.all(items.map(({ metadata }) => api.get(`configmap/${metadata.name}`))) };
+  }),
+);
+
+const smallPods = withSpec('Pod', { containers: [{ name: 'main', image: 'web' }] });
+const podsAtOnce = withSpec('StatefulSet', { podManagementPolicy: 'Parallel' });
+const patientPods = withSpec('Pod', { tolerations: [{ operator: 'Exists' }] });
+
+const brokenPromises: readonly (readonly [string, WorkloadName, Lie, string])[] = [
+  ['an ignored compare', 'transfers', oneCompare, 'transfers keep the sum of all accounts'],
+  ['a replica that differs', 'replicas', otherReplica, 'all replicas have the same keys at one revision'],
+  ['a lost renewal', 'leases', lostRenewal, 'a key exists while its lease is renewed'],
+  ['a key that survives its lease', 'leases', keyWithoutLease, 'a key is gone when its lease has ended'],
+  ['a repeated event', 'watchers', repeatedEvent, 'each watcher sees every change once, in order'],
+  ['a page with newer objects', 'pages', newerPage, 'all pages of a list show one state'],
+  ['a pod before its turn', 'ordinals', podsAtOnce, 'the pods of a StatefulSet start in order'],
+  ['an ignored finalizer', 'finalizers', ignoredFinalizer, 'an object exists as long as it has a finalizer'],
+  ['an exceeded quota', 'quotas', ignoredQuota, 'a quota is not exceeded'],
+  ['a pod too many', 'jobs', withSpec('Job', { completions: 4 }), 'no Job starts more pods than it needs'],
+  ['a node with too many pods', 'placements', smallPods, 'no node gets more pods than it has room for'],
+  ['a pod that stays on a dead node', 'evictions', patientPods, 'the pods of a dead node are evicted'],
+];
+
+test.each(brokenPromises)('%s is found by %s', async (_lie, workload, lie, claim) => {
+  await using cluster = await Cluster.start({ masters: 2, nodes: 1, simulated: { seed: 31 } });
+  const options = { workloads: paced([workload]), seconds: 2 };
+  expect(await stress(cluster, options)).toMatchObject({ outcome: 'ok' });
+  lie(cluster);
+  const { findings } = await stress(cluster, options);
+  const violated = findings.filter(({ outcome }) => outcome !== 'holds');
+  expect(violated).toMatchObject([{ about: workload, claim, outcome: 'violated' }]);
 });

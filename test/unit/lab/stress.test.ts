@@ -8,7 +8,6 @@ import { Latencies } from '../../../src/tools/lab/latencies.ts';
 import { checkHoldings, type Holding } from '../../../src/tools/lab/stress/holdings.ts';
 import { LongestGap } from '../../../src/tools/lab/stress/longest-gap.ts';
 import { Sightings } from '../../../src/tools/lab/stress/sightings.ts';
-import { Surplus } from '../../../src/tools/lab/stress/surplus.ts';
 import { findingOf, unknownFinding, verdictOf } from '../../../src/tools/lab/stress/verdict.ts';
 
 test('quantiles are right to 5 %, whatever the number of latencies', () => {
@@ -158,35 +157,6 @@ test('the verdict tells what a fault plan did, and leaves what a function gave t
   expect(text).toContain('kill master-1, 0.5 s after the start, prevented: it is gone\n');
   expect(text).toMatch(/\n {10}and 2 more faults$/);
   expect(verdictOf({ ...run, faults: { killed: 3 } }).text).toBe('OK after 2.0 s, seed 1');
-});
-
-test('a pod too many is found, however soon it is deleted again', () => {
-  const surplus = new Surplus(2);
-  const pod = (name: string, { owner = 'web', ends = false, phase = 'Running' } = {}) => ({
-    apiVersion: 'v1',
-    kind: 'Pod',
-    metadata: {
-      name,
-      ownerReferences: [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: owner, uid: owner }],
-      ...(ends ? { deletionTimestamp: '2026-01-01T00:00:00Z' } : {}),
-    },
-    status: { phase },
-  });
-  surplus.take('put', pod('a'), 1);
-  surplus.take('put', pod('b'), 2);
-  surplus.take('put', pod('a', { ends: true }), 3);
-  surplus.take('put', pod('c'), 4);
-  surplus.take('put', pod('b', { phase: 'Failed' }), 5);
-  surplus.take('put', pod('d'), 6);
-  surplus.take('put', pod('e', { owner: 'other' }), 7);
-  expect(surplus.found).toEqual([]);
-  surplus.take('put', pod('f'), 8);
-  surplus.take('delete', pod('f'), 9);
-  surplus.take('put', pod('g'), 10);
-  expect(surplus.found).toEqual([
-    'web got 3 pods instead of 2, the last one at revision 8',
-    'web got 3 pods instead of 2, the last one at revision 10',
-  ]);
 });
 
 test('the longest time without service includes the one that still lasts', () => {

@@ -5,6 +5,7 @@
 import { utf8 } from '../../../../src/base/bytes.ts';
 import { putOperation } from '../../../../src/store/mvcc/transaction.ts';
 import { fenced } from '../../../../src/store/replica/recipes/election.ts';
+import type { Claim } from '../../../../src/tools/lab/stress/claim.ts';
 import { checkHoldings, type Holding } from '../../../../src/tools/lab/stress/holdings.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { type Finding, findingOf } from '../../../../src/tools/lab/stress/verdict.ts';
@@ -28,7 +29,7 @@ export class Holders implements Workload {
   readonly #win: Win;
   readonly #holdings: Holding[] = [];
   #written = 0;
-  readonly #lateWrites: string[] = [];
+  readonly #fenced: Claim;
 
   /** Returns the workload for locks. */
   static locks(context: WorkloadContext): Holders {
@@ -46,6 +47,7 @@ export class Holders implements Workload {
     this.#context = context;
     this.#claim = claim;
     this.#win = win;
+    this.#fenced = context.claim('nobody writes without the lock');
   }
 
   async operate(client: number): Promise<OutcomeKind> {
@@ -70,17 +72,14 @@ export class Holders implements Workload {
     const released = await attempt(() => won.value.release());
     if (released.type === 'done' && this.#context.randomOf(client).chance(lateWriteChance)) {
       const late = await this.#write(holding, won.value, client);
-      if (late !== null) this.#lateWrites.push(`${holding.holder} wrote to ${lock} after it had released the lock`);
+      if (late !== null) this.#fenced.note(`${holding.holder} wrote to ${lock} after it had released the lock`);
     }
     return won.type;
   }
 
   async judge(): Promise<readonly Finding[]> {
     const { name } = this.#context;
-    return [
-      findingOf(name, this.#claim, checkHoldings(this.#holdings)),
-      findingOf(name, 'nobody writes without the lock', this.#lateWrites),
-    ];
+    return [findingOf(name, this.#claim, checkHoldings(this.#holdings)), this.#fenced.finding()];
   }
 
   async clear(): Promise<void> {

@@ -23,7 +23,7 @@ export interface SharedKey {
 export interface KeyAccess {
   /** Chooses the next call. Each written value is unique. */
   draw(key: SharedKey, random: Random): KeyCall;
-  /** `master` is the one that the client should ask for reads. */
+  /** `master` is the one that the client should ask. */
   run(call: KeyCall, master: string): Promise<KeyAnswer>;
   /** Removes all keys. */
   clear(): Promise<void>;
@@ -32,6 +32,8 @@ export interface KeyAccess {
 const clientsPerKey = 4;
 const operationsPerKey = 400;
 const unclearPerKey = 4;
+/** A client that moves can bring news of a write to a master that has missed it. */
+const moveChance = 0.1;
 
 export class LinearizableKeys implements Workload {
   readonly #context: WorkloadContext;
@@ -61,7 +63,8 @@ export class LinearizableKeys implements Workload {
     );
     key.underWay -= 1;
     if (outcome.type === 'done' && call.value !== undefined) key.latest = call.value;
-    if (outcome.type !== 'done') this.#changes[client] = (this.#changes[client] ?? 0) + 1;
+    const moves = outcome.type !== 'done' || this.#context.randomOf(client).chance(moveChance);
+    if (moves) this.#changes[client] = (this.#changes[client] ?? 0) + 1;
     if (outcome.type === 'unclear' && call.op !== 'get') key.unclear += 1;
     const isUsedUp = key.operations >= operationsPerKey || key.unclear >= unclearPerKey;
     if (isUsedUp && this.#keys[index] === key) this.#keys[index] = this.#next();
@@ -79,8 +82,8 @@ export class LinearizableKeys implements Workload {
   }
 
   /**
-   * The clients of a key read from different masters. Otherwise nobody would notice that one of them gives old answers.
-   * After a failure, a client asks the next master.
+   * The clients of a key ask different masters. Otherwise nobody would notice that one of them gives old answers.
+   * After a failure, and now and then, a client asks the next master.
    */
   #masterOf(client: number): string {
     const masters = this.#context.cluster.masters();

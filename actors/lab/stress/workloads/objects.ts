@@ -19,7 +19,6 @@ interface Holder extends KubernetesObject {
 
 export class ObjectAccess implements KeyAccess {
   readonly #context: WorkloadContext;
-  readonly #servers = new Map<string, ApiClient>();
   readonly #random: Random;
 
   constructor(context: WorkloadContext) {
@@ -33,7 +32,7 @@ export class ObjectAccess implements KeyAccess {
   }
 
   async run({ op, key, value = '' }: KeyCall, master: string): Promise<KeyAnswer> {
-    const api = this.#serverOf(master);
+    const api = this.#context.apiOf(master);
     const name = key.replace('/', '-');
     if (op === 'put') return this.#write(api, name, value);
     if (this.#random.chance(listShare)) {
@@ -66,11 +65,5 @@ export class ObjectAccess implements KeyAccess {
       await api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, labels }, data });
     }
     return true;
-  }
-
-  #serverOf(master: string): ApiClient {
-    const api = this.#servers.get(master) ?? this.#context.cluster.apiOf(master);
-    this.#servers.set(master, api);
-    return api;
   }
 }

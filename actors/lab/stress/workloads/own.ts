@@ -3,9 +3,9 @@
  * a finding.
  */
 import type { Random } from '../../../../src/base/random.ts';
-import { namesInText } from '../../../../src/tools/lab/again/names.ts';
+import type { Claim } from '../../../../src/tools/lab/stress/claim.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import { type Finding, findingOf, type Sight } from '../../../../src/tools/lab/stress/verdict.ts';
+import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 import type { KeyAnswer, KeyCall } from '../histories.ts';
@@ -28,18 +28,15 @@ export interface OwnWorkloadContext {
 /** Does one operation and resolves. Errors of the cluster are counted. Any other error is reported as a finding. */
 export type OwnWorkload = (context: OwnWorkloadContext) => Promise<unknown>;
 
-const errorsMax = 100;
-
 export class Own implements Workload {
   readonly #context: WorkloadContext;
   readonly #run: OwnWorkload;
-  readonly #errors: string[] = [];
-  /** When each error came, and what it names. */
-  readonly #seen: Sight[] = [];
+  readonly #claim: Claim;
 
   constructor(context: WorkloadContext, run: OwnWorkload) {
     this.#context = context;
     this.#run = run;
+    this.#claim = context.claim('nothing went wrong');
     context.histories.allowEarlierValues();
   }
 
@@ -57,16 +54,11 @@ export class Own implements Workload {
       }),
     );
     if (outcome.type !== 'failed' || outcome.error.name === 'AbortError') return outcome.type;
-    const text = String(outcome.error);
-    if (this.#errors.length < errorsMax && !this.#errors.includes(text)) {
-      this.#errors.push(text);
-      this.#seen.push({ atMs: cluster.nowMs(), names: namesInText(text) });
-    }
+    this.#claim.note(String(outcome.error));
     return outcome.type;
   }
 
   async judge(): Promise<readonly Finding[]> {
-    const finding = findingOf(this.#context.name, 'nothing went wrong', this.#errors);
-    return [this.#seen.length === 0 ? finding : { ...finding, seen: this.#seen }];
+    return [this.#claim.finding()];
   }
 }

@@ -3,6 +3,7 @@
  * deleted with it, also if a new object gets the name of the owner.
  */
 import type { NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
+import type { Claim } from '../../../../src/tools/lab/stress/claim.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { type Finding, findingOf, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
 import { attempt } from '../attempt.ts';
@@ -10,16 +11,16 @@ import type { Workload, WorkloadContext } from '../context.ts';
 
 const lifeMs = 200;
 const successorChance = 0.3;
-const keptClaim = 'an object exists as long as its owner';
 const deletedClaim = 'an object is deleted with its owner';
 
 export class Owners implements Workload {
   readonly #context: WorkloadContext;
-  readonly #lost: string[] = [];
+  readonly #kept: Claim;
   #made = 0;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
+    this.#kept = context.claim('an object exists as long as its owner');
   }
 
   async operate(client: number): Promise<OutcomeKind> {
@@ -28,20 +29,27 @@ export class Owners implements Workload {
     const name = `${prefix}-${this.#made}`;
     const labels = { stress: prefix };
     const secret: NewObject = { apiVersion: 'v1', kind: 'Secret', metadata: { name, labels } };
-    const { type } = await this.#context.measure(async () => {
-      const owner = await cluster.api.create(secret);
-      const ownerReferences = [{ apiVersion: 'v1', kind: 'Secret', name, uid: owner.metadata.uid ?? '' }];
-      await cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, labels, ownerReferences } });
+    const createOwned = (ownedName: string, uid: string): Promise<unknown> => {
+      const metadata = { name: ownedName, labels, ownerReferences: [{ apiVersion: 'v1', kind: 'Secret', name, uid }] };
+      return cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata });
+    };
+    const made = await this.#context.measure(async () => {
+      const { uid = '' } = (await cluster.api.create(secret)).metadata;
+      await createOwned(name, uid);
+      return uid;
     });
-    if (type === 'done') await this.#look(name);
+    if (made.type === 'done') await this.#look(name);
     const deleted = await attempt(() => cluster.api.delete(`secret/${name}`));
     const hasSuccessor = this.#context.randomOf(client).chance(successorChance);
-    if (deleted.type === 'done' && hasSuccessor) await attempt(() => cluster.api.create(secret));
-    return type;
+    if (deleted.type !== 'done' || !hasSuccessor) return made.type;
+    await attempt(() => cluster.api.create(secret));
+    // A controller with an old cache creates objects for an owner that is gone.
+    if (made.type === 'done') await attempt(() => createOwned(`${name}-late`, made.value));
+    return made.type;
   }
 
   async judge(): Promise<readonly Finding[]> {
-    return [findingOf(this.#context.name, keptClaim, this.#lost), await this.#judgeDeletions()];
+    return [this.#kept.finding(), await this.#judgeDeletions()];
   }
 
   async clear(): Promise<void> {
@@ -55,7 +63,7 @@ export class Owners implements Workload {
     await cluster.sleep(lifeMs);
     const found = await attempt(() => cluster.api.list('configmaps', { selector: `stress=${prefix}` }));
     if (found.type !== 'done' || found.value.some(({ metadata }) => metadata.name === name)) return;
-    this.#lost.push(`${name} is gone, but its owner exists`);
+    this.#kept.note(`${name} is gone, but its owner exists`);
   }
 
   /** Owners whose deletion failed still exist, and so do their objects. */

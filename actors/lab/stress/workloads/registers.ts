@@ -1,4 +1,4 @@
-/** Reads, writes, swaps and deletes keys of the store. Each client reads from a replica of its own. */
+/** Reads, writes, swaps and deletes keys of the store. Each client uses a replica of its own. */
 import { utf8 } from '../../../../src/base/bytes.ts';
 import type { Random } from '../../../../src/base/random.ts';
 import { prefixRange, singleKey } from '../../../../src/store/mvcc/key-range.ts';
@@ -8,8 +8,8 @@ import type { WorkloadContext } from '../context.ts';
 import type { KeyAnswer, KeyCall } from '../histories.ts';
 import { type KeyAccess, type SharedKey, uniqueValue } from './linearizable-keys.ts';
 
-/** How long one replica is asked for a read. */
-const readTimeoutMs = 1_000;
+/** How long one replica is asked. */
+const timeoutMs = 1_000;
 
 export class RegisterAccess implements KeyAccess {
   readonly #context: WorkloadContext;
@@ -29,9 +29,10 @@ export class RegisterAccess implements KeyAccess {
 
   run({ op, key, value = '', expected = null }: KeyCall, master: string): Promise<KeyAnswer> {
     const { store } = this.#context.cluster;
-    if (op === 'get') return store.get(key, { replica: storePath(master), timeoutMs: readTimeoutMs });
-    if (op === 'put') return store.put(key, value);
-    return op === 'delete' ? store.delete(key) : store.transaction(swap(key, expected, value));
+    const options = { replica: storePath(master), timeoutMs };
+    if (op === 'get') return store.get(key, options);
+    if (op === 'put') return store.put(key, value, options);
+    return op === 'delete' ? store.delete(key, options) : store.transaction(swap(key, expected, value), options);
   }
 
   async clear(): Promise<void> {

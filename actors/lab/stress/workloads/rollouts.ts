@@ -2,15 +2,12 @@
  * Updates Deployments: each client has its own Deployment, changes its image, and waits until all of its pods use the
  * new image. A feed follows all pods, because a pod too many is soon deleted again.
  */
-import type { Subscription } from 'rxjs';
 import type { KubernetesObject, NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
-import type { Pod } from '../../../../src/kubernetes/kinds/pod/types.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import { Surplus } from '../../../../src/tools/lab/stress/surplus.ts';
+import { activeAtMost } from '../../../../src/tools/lab/stress/pod-checks.ts';
 import { type Finding, findingOf, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
-import { feedsCaughtUp } from '../../invariants/feed.ts';
-import { objects$ } from '../../invariants/streams.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
+import { PodClaims } from '../pod-claims.ts';
 
 interface Deployment extends KubernetesObject {
   readonly spec: {
@@ -27,28 +24,18 @@ interface Deployment extends KubernetesObject {
 const replicas = 3;
 const rolledOutWithinMs = 60_000;
 const claim = 'the last acknowledged image runs everywhere';
-const surplusClaim = 'no ReplicaSet has more pods than replicas';
 
 export class Rollouts implements Workload {
   readonly #context: WorkloadContext;
   /** The possible final images of each client: the last acknowledged one, and later ones with unclear outcome. */
   readonly #images: string[][];
-  readonly #surplus = new Surplus(replicas);
-  readonly #feed: Subscription;
-  #lostFeed: string | null = null;
+  readonly #claims: PodClaims;
   #made = 0;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
     this.#images = Array.from({ length: context.clients }, () => ['web:0']);
-    this.#feed = objects$<Pod>(context.cluster, 'pods').subscribe({
-      next: ({ type, object, revision }) => {
-        if (object.metadata.name?.startsWith(`${context.prefix}-`)) this.#surplus.take(type, object, revision);
-      },
-      error: (error: unknown) => {
-        this.#lostFeed = String(error);
-      },
-    });
+    this.#claims = new PodClaims(context, { 'no ReplicaSet has more pods than replicas': activeAtMost(replicas) });
   }
 
   async begin(): Promise<void> {
@@ -76,16 +63,7 @@ export class Rollouts implements Workload {
   }
 
   async judge(): Promise<readonly Finding[]> {
-    return [await this.#judgeImages(), await this.#judgeSurplus()];
-  }
-
-  async #judgeSurplus(): Promise<Finding> {
-    const { cluster, name: about } = this.#context;
-    const reached = await this.#context.read(() => feedsCaughtUp(cluster));
-    this.#feed.unsubscribe();
-    if (this.#lostFeed !== null) return unknownFinding(about, surplusClaim, this.#lostFeed);
-    if (reached === null) return unknownFinding(about, surplusClaim, 'the store does not answer');
-    return findingOf(about, surplusClaim, this.#surplus.found);
+    return [await this.#judgeImages(), ...(await this.#claims.findings())];
   }
 
   async #judgeImages(): Promise<Finding> {

@@ -1,0 +1,43 @@
+/** Claims about the pods of a workload. A feed shows each change, because a wrong state often lasts only a moment. */
+import type { Subscription } from 'rxjs';
+import { registryPrefix } from '../../../src/control-plane/apiserver/objects/storage/storage-prefix.ts';
+import type { Pod } from '../../../src/kubernetes/kinds/pod/types.ts';
+import type { Claim } from '../../../src/tools/lab/stress/claim.ts';
+import type { PodCheck } from '../../../src/tools/lab/stress/pod-checks.ts';
+import { type Finding, unknownFinding } from '../../../src/tools/lab/stress/verdict.ts';
+import { feedsCaughtUp, keys$ } from '../invariants/feed.ts';
+import type { WorkloadContext } from './context.ts';
+
+export class PodClaims {
+  readonly #context: WorkloadContext;
+  readonly #claims: readonly (readonly [Claim, PodCheck])[];
+  readonly #feed: Subscription;
+  #lostFeed: string | null = null;
+
+  /** `checks` has a check for each claim. They see the pods whose names begin with the prefix of the workload. */
+  constructor(context: WorkloadContext, checks: Readonly<Record<string, PodCheck>>) {
+    this.#context = context;
+    this.#claims = Object.entries(checks).map(([text, check]) => [context.claim(text), check]);
+    this.#feed = keys$(context.cluster, `${registryPrefix}pods/default/${context.prefix}-`).subscribe({
+      next: ({ type, value, previous, revision }) => {
+        const object = JSON.parse(value ?? previous ?? '{}') as Pod;
+        for (const [claim, check] of this.#claims) claim.note(check({ type, object, revision }));
+      },
+      error: (error: unknown) => {
+        this.#lostFeed = String(error);
+      },
+    });
+  }
+
+  /** Waits for all changes so far, and ends the feed. */
+  async findings(): Promise<readonly Finding[]> {
+    const { cluster, name } = this.#context;
+    const reached = await this.#context.read(() => feedsCaughtUp(cluster));
+    this.#feed.unsubscribe();
+    const doubt = this.#lostFeed ?? (reached === null ? 'the store does not answer' : null);
+    return this.#claims.map(([claim]) => {
+      const finding = claim.finding();
+      return doubt === null || finding.outcome === 'violated' ? finding : unknownFinding(name, claim.text, doubt);
+    });
+  }
+}

@@ -1,0 +1,56 @@
+/** Runs Jobs, waits until they are complete, and deletes them. A Job must not start more pods than it needs. */
+import type { NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
+import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
+import { activeAtMost, usefulAtMost } from '../../../../src/tools/lab/stress/pod-checks.ts';
+import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
+import { attempt } from '../attempt.ts';
+import type { Workload, WorkloadContext } from '../context.ts';
+import { PodClaims } from '../pod-claims.ts';
+
+const completions = 3;
+const parallelism = 2;
+const completeWithinMs = 30_000;
+const withPods = { body: { propagationPolicy: 'Background' } };
+
+export class Jobs implements Workload {
+  readonly #context: WorkloadContext;
+  readonly #claims: PodClaims;
+  #made = 0;
+
+  constructor(context: WorkloadContext) {
+    this.#context = context;
+    this.#claims = new PodClaims(context, {
+      'no Job runs more pods at a time than its parallelism': activeAtMost(parallelism),
+      'no Job starts more pods than it needs': usefulAtMost(completions),
+    });
+  }
+
+  async operate(): Promise<OutcomeKind> {
+    const { cluster, prefix } = this.#context;
+    this.#made += 1;
+    const name = `${prefix}-${this.#made}`;
+    const { type } = await this.#context.measure(async () => {
+      await cluster.api.create(jobOf(name, prefix));
+      await cluster.waitFor(`job/${name}`, 'Complete', { timeoutMs: completeWithinMs });
+    });
+    await attempt(() => cluster.api.delete(`job/${name}`, withPods));
+    return type;
+  }
+
+  judge(): Promise<readonly Finding[]> {
+    return this.#claims.findings();
+  }
+
+  async clear(): Promise<void> {
+    const { api } = this.#context.cluster;
+    for (const { metadata } of await api.list('jobs', { selector: `stress=${this.#context.prefix}` }))
+      await attempt(() => api.delete(`job/${metadata.name}`, withPods));
+  }
+}
+
+function jobOf(name: string, prefix: string): NewObject {
+  const containers = [{ name: 'main', image: 'busybox', command: ['true'] }];
+  const template = { spec: { restartPolicy: 'Never', terminationGracePeriodSeconds: 1, containers } };
+  const metadata = { name, labels: { stress: prefix } };
+  return { apiVersion: 'batch/v1', kind: 'Job', metadata, spec: { completions, parallelism, template } };
+}

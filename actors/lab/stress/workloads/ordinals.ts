@@ -1,0 +1,56 @@
+/** Creates StatefulSets, waits until they are ready, and deletes them. Their pods must start one after another. */
+import type { KubernetesObject, NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
+import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
+import { startedInOrder } from '../../../../src/tools/lab/stress/pod-checks.ts';
+import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
+import { attempt } from '../attempt.ts';
+import type { Workload, WorkloadContext } from '../context.ts';
+import { PodClaims } from '../pod-claims.ts';
+
+interface StatefulSet extends KubernetesObject {
+  readonly status?: { readonly readyReplicas?: number };
+}
+
+const replicas = 3;
+const readyWithinMs = 30_000;
+
+export class Ordinals implements Workload {
+  readonly #context: WorkloadContext;
+  readonly #claims: PodClaims;
+  #made = 0;
+
+  constructor(context: WorkloadContext) {
+    this.#context = context;
+    this.#claims = new PodClaims(context, { 'the pods of a StatefulSet start in order': startedInOrder() });
+  }
+
+  async operate(): Promise<OutcomeKind> {
+    const { cluster, prefix } = this.#context;
+    this.#made += 1;
+    const name = `${prefix}-${this.#made}`;
+    const { type } = await this.#context.measure(async () => {
+      await cluster.api.create(statefulSetOf(name, prefix));
+      const isReady = ({ status }: StatefulSet): boolean => status?.readyReplicas === replicas;
+      await cluster.waitFor<StatefulSet>(`statefulset/${name}`, isReady, { timeoutMs: readyWithinMs });
+    });
+    await attempt(() => cluster.api.delete(`statefulset/${name}`));
+    return type;
+  }
+
+  judge(): Promise<readonly Finding[]> {
+    return this.#claims.findings();
+  }
+
+  async clear(): Promise<void> {
+    const { api } = this.#context.cluster;
+    for (const { metadata } of await api.list('statefulsets', { selector: `stress=${this.#context.prefix}` }))
+      await attempt(() => api.delete(`statefulset/${metadata.name}`));
+  }
+}
+
+function statefulSetOf(name: string, prefix: string): NewObject {
+  const labels = { app: name };
+  const pod = { terminationGracePeriodSeconds: 1, containers: [{ name: 'main', image: 'web' }] };
+  const spec = { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec: pod } };
+  return { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name, labels: { stress: prefix } }, spec };
+}

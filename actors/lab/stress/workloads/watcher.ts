@@ -1,0 +1,138 @@
+/** One watcher of the workload `watchers`, which notes what it sees. */
+import { Subscription, takeWhile } from 'rxjs';
+import { registryPrefix } from '../../../../src/control-plane/apiserver/objects/storage/storage-prefix.ts';
+import type { KubernetesObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
+import type { ResourceInfo } from '../../../../src/kubernetes/kinds/registry.ts';
+import type { Claim } from '../../../../src/tools/lab/stress/claim.ts';
+import { type Sighting, Sightings } from '../../../../src/tools/lab/stress/sightings.ts';
+import type { ApiClient } from '../../../cluster/api/api-client.ts';
+import { buildRequest } from '../../../cluster/api/build-request.ts';
+import { storePath } from '../../../cluster/topology/names.ts';
+import { attempt } from '../attempt.ts';
+import type { WorkloadContext } from '../context.ts';
+
+export interface Note extends KubernetesObject {
+  /** `number` is the version, from 1. `atMs` is the time when it was written. */
+  data: { number: string; atMs: string };
+}
+
+const reopenMs = 20;
+/** The chance that a watcher that moves between API servers does so after an event. */
+const moveChance = 0.2;
+
+export class Watcher {
+  readonly #context: WorkloadContext;
+  readonly #client: number;
+  readonly #claim: Claim;
+  readonly #sightings = new Sightings();
+  readonly #gone = new Set<string>();
+  #subscription = new Subscription();
+  #isOver = false;
+
+  constructor(context: WorkloadContext, client: number, claim: Claim) {
+    this.#context = context;
+    this.#client = client;
+    this.#claim = claim;
+  }
+
+  /** Watches through any replica, and continues with another one if that fails. */
+  openStore(from: number): void {
+    const { cluster, prefix } = this.#context;
+    const keys = `${registryPrefix}configmaps/default/`;
+    let next = from;
+    const again = (): void => this.#soon(() => this.openStore(next));
+    const replica = storePath(this.#anyMaster());
+    this.#subscription = cluster.store.watch(`${keys}${prefix}-`, from, { replica }).subscribe({
+      next: ({ type, keyValue }) => {
+        next = keyValue.modRevision + 1;
+        const key = keyValue.key.slice(keys.length);
+        if (type === 'delete') this.#gone.add(key);
+        else this.#take({ key, number: keyValue.version, isListed: false });
+      },
+      error: again,
+      complete: again,
+    });
+  }
+
+  /** Watches with the library, which continues a watch by itself. */
+  openApi(): void {
+    const { cluster, prefix } = this.#context;
+    this.#subscription = cluster.api.watch<Note>('configmaps', { selector: `stress=${prefix}` }).subscribe((event) => {
+      if (event.type !== 'BOOKMARK') this.#takeEvent(event.type, event.object);
+    });
+  }
+
+  /**
+   * Watches as other clients of Kubernetes do: lists, watches from the version of the list, and often continues at
+   * another API server from the version of the last event. `names` are those of all notes.
+   */
+  async openMoving(info: ResourceInfo, names: readonly string[]): Promise<void> {
+    const parameters = { labelSelector: `stress=${this.#context.prefix}` };
+    const listAgain = (): void => this.#soon(() => void this.openMoving(info, names));
+    const list = await attempt(() => this.#anyServer().request(buildRequest('list', info, {}, { parameters })));
+    if (list.type !== 'done') return listAgain();
+    const notes = list.value['items'] as readonly Note[];
+    for (const note of notes) this.#takeEvent('ADDED', note);
+    for (const name of names) if (!notes.some(({ metadata }) => metadata.name === name)) this.#gone.add(name);
+    const watchFrom = (resourceVersion = ''): void => {
+      let goOn = (): void => this.#soon(() => watchFrom(resourceVersion));
+      const request = buildRequest('watch', info, {}, { parameters: { ...parameters, resourceVersion } });
+      this.#subscription = this.#anyServer()
+        .stream(request)
+        .pipe(takeWhile(() => !this.#context.randomOf(this.#client).chance(moveChance), true))
+        .subscribe({
+          next: (event) => {
+            if (event.type === 'ERROR') goOn = listAgain;
+            else if (event.type !== 'BOOKMARK') {
+              const note = event.object as Note;
+              goOn = () => this.#soon(() => watchFrom(note.metadata.resourceVersion));
+              this.#takeEvent(event.type, note);
+            }
+          },
+          error: () => goOn(),
+          complete: () => goOn(),
+        });
+    };
+    if (!this.#isOver) watchFrom(list.value.metadata.resourceVersion);
+  }
+
+  close(): void {
+    this.#isOver = true;
+    this.#subscription.unsubscribe();
+  }
+
+  /** Returns the difference between the seen and the present state, or null. */
+  difference(present: ReadonlyMap<string, number>): string | null {
+    const difference = this.#sightings.difference(present);
+    return difference === null ? null : `watcher ${this.#client}: ${difference}`;
+  }
+
+  unseenDeletions(names: readonly string[]): string | null {
+    const unseen = names.filter((name) => !this.#gone.has(name));
+    return unseen.length === 0 ? null : `watcher ${this.#client} did not see the deletion of ${unseen.join(', ')}`;
+  }
+
+  #soon(open: () => void): void {
+    void this.#context.cluster.sleep(reopenMs).then(() => this.#isOver || open());
+  }
+
+  #anyMaster(): string {
+    return this.#context.randomOf(this.#client).pick(this.#context.cluster.masters());
+  }
+
+  #anyServer(): ApiClient {
+    return this.#context.apiOf(this.#anyMaster());
+  }
+
+  #takeEvent(type: 'ADDED' | 'MODIFIED' | 'DELETED', { metadata: { name: key = '' }, data }: Note): void {
+    const { cluster, meter } = this.#context;
+    if (type === 'MODIFIED') meter.add('seen', cluster.nowMs() - Number(data.atMs));
+    if (type === 'DELETED') this.#gone.add(key);
+    else this.#take({ key, number: Number(data.number), isListed: type === 'ADDED' });
+  }
+
+  #take(sighting: Sighting): void {
+    const fault = this.#sightings.take(sighting);
+    if (fault !== null) this.#claim.note(`watcher ${this.#client}: ${fault}`);
+  }
+}
