@@ -28,7 +28,7 @@ export interface ScoreOptions {
 }
 
 const seedsDefault = 20;
-/** A bug can cause so many messages that a run does not end. This is ten times as long as other runs take. */
+/** A bug can cause a loop that sends no messages and does not end. This is ten times as long as other runs take. */
 const runMaxMs = 120_000;
 
 /** Rejects with ClusterOptionsError for an unknown bug. */

@@ -1,10 +1,11 @@
-/** Runs `stress` in a simulated cluster that has a known bug, to see whether its checks notice it. */
+/** Runs `stress` in simulated clusters that have a known bug, to see whether its checks notice it. */
 import { type BugName, switchBugs } from '../../../src/base/bugs.ts';
-import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
+import { WayChanger } from '../../../src/tools/lab/again/way-changer.ts';
+import type { FaultStep } from '../../../src/tools/lab/faults/plan.ts';
 import type { Sighting } from '../../../src/tools/lab/score/score-report.ts';
-import type { StressVerdict } from '../../../src/tools/lab/stress/verdict.ts';
-import type { WorkloadName, WorkloadOptions } from '../stress/options.ts';
-import { stress } from '../stress/stress.ts';
+import { runTest } from '../again/run-test.ts';
+import type { TestOptions } from '../stress/new-cluster.ts';
+import { bareCluster, paced, wholeCluster } from '../stress/paced.ts';
 
 export interface SightingTask {
   /** Null for a run without a bug. */
@@ -12,48 +13,52 @@ export interface SightingTask {
   readonly seed: number;
 }
 
-const seconds = 8;
+/** Faults as any cluster can have them: late and lost messages, dead leaders, and a paused one. */
+const storm: readonly FaultStep[] = [
+  { at: '200ms', within: '7s', times: 8, isolate: 'follower', for: '250ms' },
+  { at: '100ms', delay: 'follower', by: '100ms', for: '1500ms' },
+  { at: '1900ms', delay: 'every master', by: ['20ms', '100ms'], for: '4s' },
+  { at: '2s', every: '1300ms', times: 3, kill: 'leader', for: '500ms' },
+  { at: '6s', pause: 'controllers leader', for: '2s' },
+];
 
-/** All workloads, at rates that leave simulated clusters time for everything else. */
-const workloads: readonly WorkloadOptions[] = Object.entries({
-  counters: 40,
-  registers: 100,
-  objects: 60,
-  leases: 10,
-  locks: 20,
-  elections: 10,
-  owners: 20,
-  pods: 10,
-  rollouts: 5,
-  watchers: 20,
-} satisfies Readonly<Record<WorkloadName, number>>).map(([run, rate]) => ({ run: run as WorkloadName, rate }));
+/** A wrong election needs luck. On slow links, and with dozens of elections, it is likely. */
+const elections: readonly FaultStep[] = [
+  { delay: 'every master', by: ['20ms', '100ms'], for: '30s' },
+  { at: '500ms', every: '1s', times: 30, kill: 'leader', for: '300ms' },
+  { at: '31s', every: '1500ms', times: 10, pause: 'leader', for: '1s' },
+  { at: '46s', within: '14s', times: 20, isolate: 'leader', for: '1s' },
+];
+
+/** The runs of one seed. */
+function runsOf(seed: number): readonly TestOptions[] {
+  const light = [{ run: 'registers', clients: 4, rate: 20 }] as const;
+  return [
+    { ...wholeCluster, seconds: 8, workloads: paced(), faults: { seed, steps: storm } },
+    { ...bareCluster, threadsPerMaster: 1, seconds: 60, workloads: light, faults: { seed, steps: elections } },
+  ];
+}
 
 /** Resolves with the first violation, or null. The thread must not run anything else. */
 export async function sightingOf({ bug, seed }: SightingTask): Promise<Sighting | null> {
   switchBugs(bug === null ? [] : [bug]);
   try {
-    const options = { masters: 3, nodes: 2, simulated: { seed }, seconds, workloads, faults: storm(seed) };
-    return violationOf(await stress(options), seed);
+    for (const options of runsOf(seed)) {
+      const test = {
+        seed,
+        module: null,
+        options: { ...options, endsEarly: true },
+        placed: null,
+        changes: [],
+        moments: [],
+      };
+      const way = new WayChanger(test, null);
+      const { verdict } = await runTest(test, { inspector: way, way, onCluster: () => {} });
+      const violated = verdict.findings.find(({ outcome }) => outcome === 'violated');
+      if (violated !== undefined) return { seed, by: violated.about, claim: violated.claim };
+    }
+    return null;
   } finally {
     switchBugs([]);
   }
-}
-
-function violationOf({ findings }: StressVerdict, seed: number): Sighting | null {
-  const violated = findings.find(({ outcome }) => outcome === 'violated');
-  return violated === undefined ? null : { seed, by: violated.about, claim: violated.claim };
-}
-
-/** Faults as any cluster can have them: late and lost messages, dead leaders, and a paused one. */
-function storm(seed: number): FaultPlan {
-  return {
-    seed,
-    steps: [
-      { at: '200ms', within: '7s', times: 8, isolate: 'follower', for: '250ms' },
-      { at: '100ms', delay: 'follower', by: '100ms', for: '1500ms' },
-      { at: '1900ms', delay: 'every master', by: ['20ms', '100ms'], for: '4s' },
-      { at: '2s', every: '1300ms', times: 3, kill: 'leader', for: '500ms' },
-      { at: '6s', pause: 'controllers leader', for: '2s' },
-    ],
-  };
 }
