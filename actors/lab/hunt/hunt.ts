@@ -1,6 +1,6 @@
 /**
- * Searches for failures of a test with all processors. Each run has its own seed and faults, which are placed at
- * messages. Runs that reach new situations are continued with further faults. Each failure is reduced to the smallest
+ * Searches for failures of a test with all processors. Each run has its own seed and faults, and ends at its first
+ * violation. Runs that reach new situations get further faults at messages. Each failure is reduced to the smallest
  * faults that still cause it, and written to a file for `again`.
  */
 import { availableParallelism } from 'node:os';
@@ -63,8 +63,8 @@ export async function hunt(module: string | URL | null, options: HuntOptions = {
   const { threads = availableParallelism(), bugs = [] } = options;
   checkBugs(bugs);
   const path = module === null ? null : pathOfModule(module);
-  const given = path === null ? null : await optionsWithModule({ module: path });
-  const setups = setupsOf(given, { seed: 1, module: path, placed: null, changes: [], moments: [] }, bugs);
+  const given = path === null ? null : { module: path, options: await optionsWithModule({ module: path }) };
+  const setups = setupsOf(given, bugs);
   const runner = new Runner(threads);
   try {
     return await new Hunt(runner, setups, threads, path, options).run();
@@ -81,7 +81,6 @@ class Hunt {
   /** The beginning of the names of files. */
   readonly #name: string;
   readonly #found = new Map<string, Found>();
-  readonly #situations = new Set<number>();
   readonly #rare = new Set<RareSituation>();
   readonly #startedMs = performance.now();
   #newsMs = performance.now();
@@ -126,15 +125,14 @@ class Hunt {
   }
 
   /** A failure is reduced at once, by the thread that has found it. */
-  async #learn(test: PlainTest, { violations, trace, situations, rare, places }: TriedOut): Promise<void> {
-    const before = this.#situations.size;
-    for (const situation of situations) this.#situations.add(situation);
-    for (const situation of rare) this.#rare.add(situation);
-    const news = this.#situations.size - before;
-    if (news > 0) this.#newsMs = performance.now();
+  async #learn(test: PlainTest, tried: TriedOut): Promise<void> {
+    const { violations, trace, rare, places } = tried;
     const [first] = violations;
-    // Further faults would only hide the failure.
-    if (first === undefined) return this.#drawer.learn(test, places, news);
+    for (const situation of rare) this.#rare.add(situation);
+    // Further faults would only hide a failure.
+    const news = this.#drawer.learn(test, { ...tried, places: first === undefined ? places : [] });
+    if (news > 0) this.#newsMs = performance.now();
+    if (first === undefined) return;
     const kind = kindOfClaim(first.claim);
     const known = this.#found.get(kind);
     if (known !== undefined) {
@@ -166,7 +164,7 @@ class Hunt {
       seconds: (nowMs - this.#startedMs) / 1_000,
       threads: this.#threads,
       runs: this.#runs,
-      situations: this.#situations.size,
+      situations: this.#drawer.situations,
       quietSeconds: (nowMs - this.#newsMs) / 1_000,
       rare: this.#rare,
       failures: this.#found.size,

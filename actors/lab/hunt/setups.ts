@@ -1,60 +1,44 @@
 /** The set-ups of a hunt: options that replace those of the test, so that a run is short. */
 import type { BugName } from '../../../src/base/bugs.ts';
-import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
 import type { Setup } from '../../../src/tools/lab/hunt/draw-test.ts';
 import type { TestOptions } from '../stress/new-cluster.ts';
-import type { WorkloadName, WorkloadOptions } from '../stress/options.ts';
+import { bareCluster, paced, wholeCluster } from '../stress/paced.ts';
 
-type Rates = Readonly<Partial<Record<WorkloadName, number>>>;
+const secondsUsual = 4;
 
-/** Operations a second that leave a simulated cluster time for everything else. */
-const ofStore: Rates = {
-  registers: 100,
-  objects: 60,
-  counters: 40,
-  locks: 20,
-  watchers: 20,
-  leases: 10,
-  elections: 10,
-};
-const ofPods: Rates = { owners: 20, pods: 10 };
-const ofControllers: Rates = { rollouts: 5 };
+/** Each group of workloads has only the parts of a cluster that it needs. The cheap ones come first. */
+const builtIn: readonly TestOptions[] = [
+  {
+    ...bareCluster,
+    threadsPerMaster: 1,
+    workloads: paced(['registers', 'transfers', 'locks', 'elections', 'leases', 'replicas']),
+  },
+  { ...bareCluster, workloads: paced(['objects', 'counters', 'pages', 'finalizers', 'watchers']) },
+  // With little load, the same processor time is enough for many more elections.
+  { ...bareCluster, threadsPerMaster: 1, seconds: 12, workloads: [{ run: 'registers', clients: 4, rate: 20 }] },
+  {
+    ...bareCluster,
+    controllers: ['garbage-collector', 'resourcequota-controller'],
+    workloads: paced(['owners', 'quotas']),
+  },
+  { ...wholeCluster, workloads: paced(['rollouts', 'jobs', 'ordinals']) },
+  { ...wholeCluster, workloads: paced(['pods', 'placements', 'evictions']) },
+];
 
-/** Rollouts take three times as much processor time as the others, so they have fewer turns. */
-const turns: readonly Rates[] = [ofStore, ofPods, ofStore, ofControllers];
-
-const secondsUsual = 3;
-
-/** Returns the set-up of a test. Without a test, returns one for each turn of the built-in workloads. */
+/** Returns the set-up of the test in a module. Without a module, returns those of the built-in workloads. */
 export function setupsOf(
-  given: TestOptions | null,
-  test: Omit<PlainTest, 'options'>,
+  given: { readonly module: string; readonly options: TestOptions } | null,
   bugs: readonly BugName[],
 ): readonly Setup[] {
-  const flaws = bugs.length === 0 ? {} : { bugs };
-  if (given !== null) {
-    const { masters = 1, nodes = 1, seconds = secondsUsual } = given;
-    // The hunt chooses the faults itself.
-    return [
-      { test: { ...test, options: { ...flaws, seconds, faults: null } }, members: membersOf(masters, nodes), seconds },
-    ];
-  }
-  const size = { masters: 3, nodes: 2, seconds: secondsUsual };
-  const options = new Map(
-    turns.map((rates) => {
-      const workloads = Object.entries(rates).map(
-        ([run, rate]): WorkloadOptions => ({ run: run as WorkloadName, rate }),
-      );
-      return [rates, { ...flaws, ...size, workloads }];
-    }),
-  );
-  const members = membersOf(size.masters, size.nodes);
-  return turns.map((rates) => ({ test: { ...test, options: options.get(rates) ?? {} }, members, ...size }));
+  // The hunt chooses the faults itself.
+  const common = { ...(bugs.length === 0 ? {} : { bugs }), faults: null, endsEarly: true };
+  if (given !== null) return [{ module: given.module, options: common, ...sizeOf(given.options) }];
+  return builtIn.map((options) => ({ module: null, options: { ...options, ...common }, ...sizeOf(options) }));
 }
 
-function membersOf(masters: number, nodes: number): readonly string[] {
+function sizeOf({ masters = 1, nodes = 1, seconds = secondsUsual }: TestOptions): Pick<Setup, 'members' | 'seconds'> {
   const named = (kind: string, count: number): readonly string[] =>
     Array.from({ length: count }, (_, index) => `${kind}-${index}`);
   // Nodes are less interesting, and there can be many.
-  return [...named('master', masters), ...named('node', Math.min(nodes, 1))];
+  return { members: [...named('master', masters), ...named('node', Math.min(nodes, 1))], seconds };
 }

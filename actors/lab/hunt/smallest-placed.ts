@@ -1,7 +1,7 @@
 /** Leaves out the faults that a failed run does not need. */
 import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
 import { kindOfClaim } from '../../../src/tools/lab/again/violation.ts';
-import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
+import type { FaultStep } from '../../../src/tools/lab/faults/plan.ts';
 import type { Runner } from '../again/runner.ts';
 
 export interface FailedTest {
@@ -11,35 +11,27 @@ export interface FailedTest {
 }
 
 /** Each attempt is a run. The rest of the time is better used for other failures. */
-const runsMax = 30;
+const runsMax = 40;
 
-/** Resolves with a run that fails in the same way, but with fewer faults if possible. */
+/**
+ * Resolves with a run that fails in the same way, but with fewer faults if possible. Leaves out all faults, then each
+ * half, each quarter, and so on. Later faults are left out first, because that keeps more of the run as it was.
+ */
 export async function smallestPlaced(runner: Runner, failed: FailedTest): Promise<FailedTest> {
   let smallest = failed;
   let runs = 0;
-  for (let isSmaller = true; isSmaller; ) {
-    isSmaller = false;
-    for (const placed of smallerPlaced(smallest.test.placed)) {
-      if (runs >= runsMax) return smallest;
+  const stepsNow = (): readonly FaultStep[] => smallest.test.placed?.steps ?? [];
+  for (let size = stepsNow().length; size > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
+    for (let end = stepsNow().length; end > 0 && runs < runsMax; end -= size) {
+      const steps = stepsNow().filter((_, index) => index < end - size || index >= end);
+      // The run without faults was the first attempt.
+      if (steps.length === 0 && runs > 0) continue;
       runs += 1;
-      const test = { ...smallest.test, placed };
+      const test = { ...smallest.test, placed: steps.length === 0 ? null : { ...smallest.test.placed, steps } };
       const tried = await runner.tryOut(test);
-      const isAlike = tried?.violations.some(({ claim }) => kindOfClaim(claim) === kindOfClaim(failed.claim));
-      if (tried === null || isAlike !== true) continue;
-      smallest = { ...failed, test, trace: tried.trace };
-      isSmaller = true;
-      break;
+      if (tried?.violations.some(({ claim }) => kindOfClaim(claim) === kindOfClaim(failed.claim)))
+        smallest = { ...failed, test, trace: tried.trace };
     }
   }
   return smallest;
-}
-
-/** Returns no faults, each fault alone, the last one first, and then all but one. */
-function smallerPlaced(placed: FaultPlan | null): readonly (FaultPlan | null)[] {
-  if (placed === null) return [];
-  const { steps } = placed;
-  const alone = steps.toReversed().map((step) => ({ ...placed, steps: [step] }));
-  const others = steps.map((_, index) => ({ ...placed, steps: steps.toSpliced(index, 1) }));
-  if (steps.length < 3) return [null, ...(steps.length === 1 ? [] : alone)];
-  return [null, ...alone, ...others];
 }

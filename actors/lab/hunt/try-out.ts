@@ -3,17 +3,16 @@ import { Random } from '../../../src/base/random.ts';
 import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
 import { type RunViolation, violationsOf } from '../../../src/tools/lab/again/violation.ts';
 import { WayChanger } from '../../../src/tools/lab/again/way-changer.ts';
+import type { Experience } from '../../../src/tools/lab/hunt/draw-test.ts';
 import type { RareSituation } from '../../../src/tools/lab/hunt/rare-situations.ts';
-import { type Place, SituationLog } from '../../../src/tools/lab/hunt/situations.ts';
+import { SituationLog } from '../../../src/tools/lab/hunt/situations.ts';
 import { type Cluster, runningOf } from '../../cluster/cluster.ts';
 import { runTest } from '../again/run-test.ts';
 
-export interface TriedOut {
+export interface TriedOut extends Experience {
   readonly violations: readonly RunViolation[];
   readonly trace: string;
-  readonly situations: readonly number[];
   readonly rare: readonly RareSituation[];
-  readonly places: readonly Place[];
 }
 
 export async function tryOut(test: PlainTest): Promise<TriedOut> {
@@ -24,6 +23,6 @@ export async function tryOut(test: PlainTest): Promise<TriedOut> {
     runningOf(cluster).reports.events$.subscribe(({ type }) => log.happened(type));
   };
   const { verdict, trace } = await runTest(test, { inspector: log, way, onCluster });
-  const { situations, rare, places } = log;
-  return { violations: violationsOf(verdict), trace: trace ?? '', situations, rare, places };
+  const { messages, situations, rare, places } = log;
+  return { violations: violationsOf(verdict), trace: trace ?? '', messages, situations, rare, places };
 }

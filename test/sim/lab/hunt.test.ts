@@ -1,9 +1,14 @@
-/** A hunt finds a bug that needs a kill at the right message, and reduces the faults to this one. */
+/** A hunt finds a bug that needs a kill at the right message, and reduces the faults. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import type { Runner } from '../../../actors/lab/again/runner.ts';
+import { smallestPlaced } from '../../../actors/lab/hunt/smallest-placed.ts';
 import { again, hunt } from '../../../actors/lab/index.ts';
+import { stressNewCluster } from '../../../actors/lab/stress/new-cluster.ts';
+import { bareCluster } from '../../../actors/lab/stress/paced.ts';
+import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
 
 const module = new URL('seats.mjs', import.meta.url);
 
@@ -13,11 +18,50 @@ test('a hunt finds the moment of a kill, and its file repeats the failure', asyn
     const report = await hunt(module, { minutes: 5, runsMax: 100, failuresMax: 1, threads: 1, folder });
     const [failure] = report.failures;
     expect(failure?.claim).toBe('buy: nothing went wrong');
-    expect(failure?.placed?.steps).toHaveLength(1);
+    // The kill, and perhaps faults that delay the answer until then.
+    expect(failure?.placed?.steps.length).toBeLessThanOrEqual(3);
     expect(report.text).toContain(`again: threemaster lab again ${join(folder, 'seats-1.json')}`);
     using run = await again(failure?.file ?? '');
     expect(run.isSame).toBe(true);
     expect(run.violation?.text).toMatch(/customer-\d+ has seat/);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
+
+test('faults are left out as long as the run fails in the same way', async () => {
+  const steps = Array.from({ length: 12 }, (_, index) => ({ message: index, kill: 'leader', for: '1s' }));
+  const needed = steps.filter(({ message }) => message === 2 || message === 9);
+  const tryOut = async ({ placed }: PlainTest) => {
+    const fails = needed.every((step) => placed?.steps.includes(step));
+    return { trace: 'smaller', violations: [{ claim: fails ? 'seat 7' : 'another claim' }] };
+  };
+  const failed = { test: { placed: { steps } } as unknown as PlainTest, trace: '', claim: 'seat 1' };
+  const smallest = await smallestPlaced({ tryOut } as unknown as Runner, failed);
+  expect(smallest).toMatchObject({ trace: 'smaller', test: { placed: { steps: needed } } });
+});
+
+test('a run of a search ends at its first violation, and its clients do nothing more', async () => {
+  let calls = 0;
+  const failThird = async (): Promise<void> => {
+    calls += 1;
+    if (calls === 3) throw new Error('wrong');
+  };
+  const workloads = [
+    { run: failThird, rate: 10 },
+    { run: 'watchers', clients: 4 },
+  ] as const;
+  const options = { ...bareCluster, simulated: { seed: 1 }, seconds: 60, workloads, endsEarly: true };
+  const { verdict } = await stressNewCluster(options);
+  expect(verdict.findings).toMatchObject([{ about: 'failThird', outcome: 'violated', details: ['Error: wrong'] }]);
+  expect(calls).toBe(3);
+});
+
+test('a hunt with the built-in workloads finds a write without a fence', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'hunt-'));
+  try {
+    const { failures } = await hunt(null, { bugs: ['no-fence'], runsMax: 99, failuresMax: 1, threads: 1, folder });
+    expect(failures).toMatchObject([{ claim: expect.stringContaining('nobody writes without the lock') }]);
   } finally {
     rmSync(folder, { recursive: true });
   }

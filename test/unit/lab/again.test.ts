@@ -1,13 +1,11 @@
-/** The parts of `again` and `hunt` that decide: the story of a violation, changed tests, and drawn tests. */
+/** The parts of `again` and `hunt` that decide: the story of a violation, changed tests, and reports. */
 import { expect, test } from 'vitest';
-import { Random } from '../../../src/base/random.ts';
 import { changesText } from '../../../src/tools/lab/again/change.ts';
 import { changedTest } from '../../../src/tools/lab/again/changed-test.ts';
 import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
 import type { RunMessage } from '../../../src/tools/lab/again/run-message.ts';
 import { storyOf } from '../../../src/tools/lab/again/story.ts';
 import { hasViolation, violationsOf } from '../../../src/tools/lab/again/violation.ts';
-import { TestDrawer } from '../../../src/tools/lab/hunt/draw-test.ts';
 import { huntReport } from '../../../src/tools/lab/hunt/hunt-report.ts';
 import { findingOf } from '../../../src/tools/lab/stress/verdict.ts';
 
@@ -74,24 +72,6 @@ test('faults after a change keep their times, because messages get other numbers
   expect(killed.placed).toEqual({ steps: [{ message: 4, kill: 'master-1', for: 10 }] });
   expect(changesText([{ lose: 3 }, { lose: 4 }])).toBe('messages 3 and 4 are lost');
   expect(changesText([{ late: 3, byMs: 50 }])).toBe('message 3 arrives 50 ms later');
-});
-
-test('a hunt continues runs with news after their last fault, and equal seeds draw equal tests', () => {
-  const setup = { test: plain, members: ['master-0'], seconds: 1 };
-  const draw = (): readonly PlainTest[] => {
-    const drawer = new TestDrawer([setup], new Random(1));
-    const first = drawer.next();
-    const places = [10, 20, 30].map((number) => ({ number, kind: 'append', members: ['master-0'] }));
-    const known = { ...first, placed: { steps: [{ message: 15, kill: 'master-0', for: '1s' }] } };
-    drawer.learn(known, places, 5);
-    return [first, ...Array.from({ length: 20 }, () => drawer.next())];
-  };
-  const [first, ...others] = draw();
-  expect(first?.placed?.steps.every(({ at }) => at !== undefined)).toBe(true);
-  const continued = others.filter(({ seed }) => seed === first?.seed);
-  expect(continued.length).toBeGreaterThan(0);
-  for (const { placed } of continued) expect([20, 30]).toContain(placed?.steps[1]?.message);
-  expect(draw()).toEqual([first, ...others]);
 });
 
 test('the report of a hunt says what was never reached', () => {

@@ -1,18 +1,29 @@
 /**
- * Draws the tests of a hunt. Most of them are an earlier run that reached something new, with one more fault after its
- * last one. The run is the same up to the new fault, so its messages have known numbers.
+ * Draws the tests of a hunt. All set-ups get about the same processor time, measured in messages, and begin with short
+ * runs. Some tests are an earlier run that reached something new, with one more fault. The run is the same up to the
+ * new fault, so its messages have known numbers.
  */
-import { assert } from '../../../base/assert.ts';
+import { assert, must } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
 import type { PlainTest } from '../again/failure.ts';
-import type { FaultAction, FaultStep } from '../faults/plan.ts';
+import type { FaultStep } from '../faults/plan.ts';
+import { drawFault, drawSteps, oneBehind } from './draw-faults.ts';
 import type { Place } from './situations.ts';
 
-/** The first test of a kind. */
-export interface Setup {
-  readonly test: PlainTest;
+/** A kind of test, without seed and faults. */
+export interface Setup extends Pick<PlainTest, 'module' | 'options'> {
   readonly members: readonly string[];
+  /** The length of the longest runs. */
   readonly seconds: number;
+}
+
+/** What a run has shown. */
+export interface Experience {
+  /** The number of messages of the run. It stands for the processor time, and is the same on every machine. */
+  readonly messages: number;
+  readonly situations: readonly number[];
+  /** The messages at which a further fault can be placed. */
+  readonly places: readonly Place[];
 }
 
 /** A run that has ended. */
@@ -25,99 +36,106 @@ interface KnownRun {
   draws: number;
 }
 
-const freshChance = 0.5;
-/** On slow links, decisions overlap: a master stands for election before it hears of another candidate. */
-const slowChance = 0.4;
-/** Most protocols have more to do when their leader fails. */
-const leaderChance = 0.35;
-const stepsMax = 10;
+/** The runs of one set-up. */
+interface Line {
+  readonly setup: Setup;
+  known: KnownRun[];
+  /** How often a fault was placed at each kind of message. */
+  readonly tried: Map<string, number>;
+  begun: number;
+  ended: number;
+  messages: number;
+}
+
+/** The chance that a test is a new one, and not an earlier run with one more fault. */
+const freshChance = 0.6;
+/** Runs get longer in this many steps, up to the length of their set-up. Until then, all of them are new. */
+const lengths = 3;
+/** A short run with a light load has about this many messages. */
+const messagesUsual = 3_000;
+const stepsMax = 25;
 const seedMax = 2 ** 31;
-/** Runs that are kept for further tests. */
-const knownMax = 200;
-const stepsOfFresh = { min: 3, max: 8 } as const;
-/** The last faults of a run need time to have an effect. */
-const faultyPart = 0.85;
+/** The number of runs of a set-up that are kept for further tests. */
+const knownMax = 100;
 
 export class TestDrawer {
   readonly #random: Random;
-  readonly #setups: readonly Setup[];
-  #known: KnownRun[] = [];
-  #drawn = 0;
+  readonly #lines: readonly Line[];
+  readonly #running = new Map<PlainTest, Line>();
+  readonly #situations = new Set<number>();
 
-  /** The set-ups take turns. */
+  /** Earlier set-ups get their first runs sooner. */
   constructor(setups: readonly Setup[], random: Random) {
     assert(setups.length > 0, 'a hunt needs a set-up');
-    this.#setups = setups;
+    this.#lines = setups.map((setup) => ({ setup, known: [], tried: new Map(), begun: 0, ended: 0, messages: 0 }));
     this.#random = random;
   }
 
-  /** Takes a run from which further tests can be drawn. */
-  learn(test: PlainTest, places: readonly Place[], news: number): void {
-    if (places.length === 0) return;
-    this.#known.push({ test, places, news, draws: 0 });
-    if (this.#known.length > knownMax) this.#known = this.#known.toSorted(byWorth).slice(0, knownMax / 2);
+  /** The number of different situations that all runs have reached. */
+  get situations(): number {
+    return this.#situations.size;
   }
 
   next(): PlainTest {
-    const setup = this.#setups[this.#drawn % this.#setups.length] as Setup;
-    this.#drawn += 1;
-    const alike = this.#known.filter(({ test }) => test.options === setup.test.options);
-    if (alike.length === 0 || this.#random.chance(freshChance)) return this.#fresh(setup, alike);
-    return this.#continued(alike.toSorted(byWorth)[0] as KnownRun);
+    const spent = this.#lines.map(spentBy);
+    const line = this.#lines[spent.indexOf(Math.min(...spent))] as Line;
+    line.begun += 1;
+    const [best] = line.known.toSorted(byWorth);
+    const isFresh = best === undefined || line.begun <= lengths || this.#random.chance(freshChance);
+    const test = isFresh ? this.#fresh(line) : this.#continued(line, best);
+    this.#running.set(test, line);
+    return test;
   }
 
-  #fresh({ test, members, seconds }: Setup, alike: readonly KnownRun[]): PlainTest {
-    const random = this.#random;
-    // Another seed has other messages at the same numbers, but at similar times. The first run knows no numbers.
-    const numbers = alike.length === 0 ? [] : random.pick(alike).places.map(({ number }) => number);
-    const steps = Array.from({ length: random.integer(stepsOfFresh.min, stepsOfFresh.max) }, (): FaultStep => {
-      const atMs = random.integer(0, seconds * 1_000 * faultyPart);
-      const place = numbers.length === 0 ? { at: `${atMs}ms` } : { message: random.pick(numbers) };
-      return { ...place, ...this.#fault(random.pick(members)) };
-    });
-    const slow: FaultStep = { delay: 'every master', by: ['20ms', '100ms'], for: `${seconds}s` };
-    const all = random.chance(slowChance) ? [slow, ...steps] : steps;
-    return { ...test, seed: random.integer(1, seedMax), placed: { steps: all } };
+  /** Takes the result of a test of `next`. Returns the number of new situations. */
+  learn(test: PlainTest, { messages, situations, places }: Experience): number {
+    const line = must(this.#running.get(test), 'a test was drawn, and ends once');
+    this.#running.delete(test);
+    line.ended += 1;
+    line.messages += messages;
+    const before = this.#situations.size;
+    for (const situation of situations) this.#situations.add(situation);
+    const news = this.#situations.size - before;
+    if (places.length > 0) line.known.push({ test, places, news, draws: 0 });
+    if (line.known.length > knownMax) line.known = line.known.toSorted(byWorth).slice(0, knownMax / 2);
+    return news;
   }
 
-  #continued(known: KnownRun): PlainTest {
+  #fresh({ setup, begun }: Line): PlainTest {
+    const { module, options, members } = setup;
+    const seconds = Math.ceil((setup.seconds * 10 * Math.min(begun, lengths)) / lengths) / 10;
+    // Many bugs need no failure, and failures would only keep the clients from their work.
+    const steps = begun === 1 ? [oneBehind(seconds)] : drawSteps(members, seconds, this.#random);
+    const seed = this.#random.integer(1, seedMax);
+    return { seed, module, options: { ...options, seconds }, placed: { seed, steps }, changes: [], moments: [] };
+  }
+
+  #continued(line: Line, known: KnownRun): PlainTest {
     known.draws += 1;
     const { test, places } = known;
     const steps = test.placed?.steps ?? [];
-    const kept = steps.length >= stepsMax ? steps.slice(0, this.#random.integer(0, stepsMax - 1)) : steps;
-    const last = Math.max(0, ...kept.map(({ message = 0 }) => message));
+    if (steps.length >= stepsMax) return this.#fresh(line);
+    // A fault before an earlier one at a message would change which message that is.
+    const last = Math.max(0, ...steps.map(({ message = 0 }) => message));
     const later = places.filter(({ number }) => number > last);
+    if (later.length === 0) return this.#fresh(line);
     // The former steps keep their places in the plan, from which their random choices follow.
-    return { ...test, placed: { steps: [...kept, this.#step(later.length > 0 ? later : places)] } };
+    return { ...test, placed: { ...test.placed, steps: [...steps, this.#stepAt(later, line.tried)] } };
   }
 
-  #step(places: readonly Place[]): FaultStep {
-    // First the kind, then one of its messages: otherwise heartbeats would be chosen nearly always.
-    const kind = this.#random.pick([...new Set(places.map((place) => place.kind))]);
-    const { number, members } = this.#random.pick(places.filter((place) => place.kind === kind));
-    return { message: number, ...this.#fault(this.#random.pick(members)) };
+  /** Chooses a kind of message that had the fewest faults. Otherwise it would nearly always be a heartbeat. */
+  #stepAt(places: readonly Place[], tried: Map<string, number>): FaultStep {
+    const countOf = ({ kind }: Place): number => tried.get(kind) ?? 0;
+    const fewest = Math.min(...places.map(countOf));
+    const { number, kind, members } = this.#random.pick(places.filter((place) => countOf(place) === fewest));
+    tried.set(kind, fewest + 1);
+    return { message: number, ...drawFault(members, this.#random) };
   }
+}
 
-  #fault(named: string): FaultAction {
-    const random = this.#random;
-    const member = random.chance(leaderChance) ? 'leader' : named;
-    const lasting = (...choices: readonly number[]): string => `${random.pick(choices)}ms`;
-    switch (random.integer(0, 6)) {
-      case 0:
-      case 1:
-        return { kill: member, for: lasting(100, 300, 1_000) };
-      case 2:
-        return { pause: member, for: lasting(100, 500, 2_000) };
-      case 3:
-        return { isolate: member, for: lasting(100, 300, 1_000) };
-      case 4:
-        return { isolate: member, oneWay: true, for: lasting(100, 300, 1_000) };
-      case 5:
-        return { delay: member, by: lasting(20, 100), for: lasting(500, 2_000) };
-      default:
-        return { delay: 'every master', by: ['1ms', lasting(20, 100)], for: lasting(1_000, 4_000) };
-    }
-  }
+/** Returns the messages of a set-up so far, with an estimate for the runs that have not ended. */
+function spentBy({ begun, ended, messages }: Line, index: number): number {
+  return (ended === 0 ? messagesUsual : messages / ended) * begun + index;
 }
 
 /** Prefers runs that reached something new, and that were used less often. */

@@ -57,9 +57,11 @@ export function failureLines({ claim, runs, placed, file }: Omit<HuntFailure, 't
 }
 
 /** Returns a step as words, such as `kill master-0 for 100ms after message 4709`. */
-function stepText({ message, at, for: duration, ...fault }: FaultStep & { readonly for?: unknown }): string {
+function stepText(step: FaultStep & { readonly for?: unknown }): string {
+  const { message, at, when, times, for: duration, ...fault } = step;
   const [[name, target] = [], ...details] = Object.entries(fault);
   const more = details.map(([field, value]) => ` ${field} ${String(value)}`).join('');
-  const place = message === undefined ? `at ${at ?? 0}` : `after message ${message}`;
+  const time = when === undefined ? `at ${at ?? 0}` : `${at ?? 0} after ${when}, up to ${times ?? 1} times`;
+  const place = message === undefined ? time : `after message ${message}`;
   return `${name} ${String(target)}${more} for ${String(duration)} ${place}`;
 }

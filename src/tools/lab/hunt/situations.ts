@@ -39,11 +39,16 @@ export class SituationLog implements Inspector {
   /** The number of members that are killed or paused. */
   #down = 0;
   #isOpen = false;
+  #messages = 0;
 
   /** `random` chooses the places. */
   constructor(way: Inspector, random: Random) {
     this.#way = way;
     this.#random = random;
+  }
+
+  get messages(): number {
+    return this.#messages;
   }
 
   get situations(): readonly number[] {
@@ -71,6 +76,7 @@ export class SituationLog implements Inspector {
 
   sends(message: SentMessage, planned: Disturbance): Disturbance {
     const { envelope, from, to, atMs } = message;
+    this.#messages = message.number;
     const kind = kindOf(envelope);
     const raft = raftMessageOf(envelope);
     if (raft?.type === 'append' && raft.term > this.#term) {
