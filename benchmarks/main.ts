@@ -10,6 +10,7 @@ import { benchDowntime } from './downtime.ts';
 import { benchEtcd } from './etcd.ts';
 import { benchFailover } from './failover.ts';
 import { benchHolders } from './holders.ts';
+import { benchHunt } from './hunt.ts';
 import { benchIdle } from './idle.ts';
 import { benchMemory } from './memory.ts';
 import { benchMessages } from './messages.ts';
@@ -45,6 +46,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
   webhooks: benchWebhooks,
   definitions: benchDefinitions,
   simulation: benchSimulation,
+  hunt: benchHunt,
   memory: () => benchMemory(),
   holders: async () => benchHolders(),
   pods: () => benchPods(100, 1_000),
