@@ -1,32 +1,45 @@
 /**
- * Goal: `why` also names the cause in clusters on real threads. Method: some of the situations that test/sim/why.test.ts
- * prepares, one of each mechanism.
+ * Goal: `why` also names the cause in clusters on real threads. Method: the situations that test/sim/why.test.ts
+ * prepares, one after another in one cluster. They use the same names, so the cluster also remembers earlier objects
+ * with these names.
  */
-import { afterEach, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { Cluster } from '../../actors/cluster/index.ts';
 import { checkTimes, explained } from '../why-checks.ts';
 import { type Situation, situations } from '../why-situations.ts';
 
-let cluster: Cluster | undefined;
+let cluster: Cluster;
+const killed: string[] = [];
 
-afterEach(async () => {
-  await cluster?.stop();
-  cluster = undefined;
+beforeAll(async () => {
+  cluster = await Cluster.start({ masters: 3, nodes: 2 });
+  cluster.events$.subscribe((event) => event.type === 'killed' && killed.push(event.name));
 });
 
-const names = new Set([
-  'a quota is exceeded',
-  'a ConfigMap is missing',
-  'a liveness probe fails',
-  'a pod is preempted',
-  'a node is dead',
-  'a finalizer is stuck',
-  'no master runs the controllers',
-  'a new image holds a rollout',
-]);
+afterAll(() => cluster.stop());
 
-test.each<Situation>(situations.filter(({ name }) => names.has(name)))('$name', async (situation) => {
-  cluster = await Cluster.start({ masters: 3, nodes: 2 });
+/** Owners come before the objects that they would create again. */
+const prepared = ['validatingwebhookconfigurations', 'resourcequotas', 'deployments', 'replicasets', 'pods'];
+
+afterEach(async () => {
+  const { api } = cluster;
+  for (const name of killed.splice(0)) await cluster.restart(name);
+  for (const node of cluster.nodes()) await api.patch(`node/${node}`, { spec: { taints: null, unschedulable: null } });
+  await cluster.ready();
+  const deleteAll = async (): Promise<number> => {
+    let count = 0;
+    for (const resource of prepared) {
+      for (const { metadata } of await api.list(resource)) {
+        count += 1;
+        await api.delete(`${resource}/${metadata.name}`, { gracePeriodSeconds: 0 }).catch(() => {});
+      }
+    }
+    return count;
+  };
+  await expect.poll(deleteAll).toBe(0);
+});
+
+test.each<Situation>(situations)('$name', async (situation) => {
   await situation.prepare(cluster);
   const why = await explained(cluster, situation);
   checkTimes(why);
