@@ -53,6 +53,8 @@ export class FaultRun {
   /** The faults that have begun, by name, and the names of those that are over. */
   readonly #begun = new Map<string, BegunFault>();
   readonly #over = new Set<string>();
+  /** The indexes of the steps that have given up waiting for their message or event. */
+  readonly #givenUp = new Set<number>();
   /** One promise for each step. It resolves when the last fault of the step has healed. */
   readonly #steps: Promise<void>[] = [];
   /** Ends all waits when it emits. */
@@ -85,6 +87,7 @@ export class FaultRun {
     for (const [step, rounds] of former.#rounds) this.#rounds.set(step, rounds);
     for (const [name, fault] of former.#begun) this.#begun.set(name, fault);
     for (const name of former.#over) this.#over.add(name);
+    for (const step of former.#givenUp) this.#givenUp.add(step);
   }
 
   get plan(): PlannedFaults {
@@ -132,6 +135,7 @@ export class FaultRun {
 
   async #runStep(step: PlannedStep): Promise<void> {
     const { anchor } = step;
+    if (this.#givenUp.has(step.index)) return;
     if (anchor.type === 'moment') return this.#runAtMoments(step, anchor.moment);
     if (anchor.type === 'message') return this.#runAtMessage(step, anchor.number);
     if (anchor.type === 'step') await this.#steps[anchor.step];
@@ -152,8 +156,12 @@ export class FaultRun {
       });
     });
     if (wasSent) return this.#runFaults(step, 0);
-    const prevented = `there was no message ${number}`;
-    this.#note(step, this.#takeNumber(), { targets: [], fromMs: fabric.trueMs(), prevented });
+    this.#giveUp(step, `there was no message ${number}`);
+  }
+
+  #giveUp(step: PlannedStep, prevented: string): void {
+    this.#givenUp.add(step.index);
+    this.#note(step, this.#takeNumber(), { targets: [], fromMs: this.#sources.fabric.trueMs(), prevented });
   }
 
   /**
@@ -172,11 +180,7 @@ export class FaultRun {
       const next = (): unknown => running.push(this.#runFaults(step, running.length));
       moments$.subscribe({ next, error: fail, complete: done });
     });
-    const nowMs = this.#sources.fabric.trueMs();
-    if (running.length === 0) {
-      const prevented = `${moment} did not happen`;
-      this.#note(step, this.#takeNumber(), { targets: [], fromMs: nowMs, prevented });
-    }
+    if (running.length === 0) this.#giveUp(step, `${moment} did not happen`);
     await Promise.all(running);
   }
 

@@ -1,5 +1,7 @@
 /** Forks of a cluster in the middle of a fault plan. The fork runs the rest of the plan, as the original does. */
 import { expect, test } from 'vitest';
+import { partsOf } from '../../../actors/cluster/cluster.ts';
+import type { SimulatedFabric } from '../../../actors/cluster/fabric/simulated-fabric.ts';
 import { Cluster, type FaultPlan } from '../../../actors/cluster/index.ts';
 
 const plan: FaultPlan = {
@@ -60,4 +62,31 @@ test('a fork waits for the events of the plan, and ends the faults if the origin
   await fork.ready();
   expect(await fork.storeStatuses()).toHaveLength(3);
   await fork.stop();
+});
+
+test('a fork has the faults at messages once: those that are over, under way, still to come, or never due', async () => {
+  for (const forkedMs of [10, 4_500]) {
+    await using original = await Cluster.start({ masters: 3, nodes: 0, controllers: [], simulated: { seed: 4 } });
+    const { last } = (partsOf(original).fabric as SimulatedFabric).universe.messages;
+    const startMs = original.nowMs();
+    const steps = [
+      { message: last + 1, kill: 'master-1', for: '1s' },
+      { message: last + 200, at: '100ms', pause: 'leader', for: '300ms' },
+      { name: 'never', message: 1e8, kill: 'master-2', for: '1s' },
+      { after: 'never', isolate: 'master-2', for: '3s' },
+    ] as const;
+    const running = original.faults.run({ patience: '1s', steps });
+    await original.sleep(forkedMs);
+    await using fork = await original.fork();
+    const ending = fork.faults.ended();
+    const future = async (cluster: Cluster): Promise<unknown> => {
+      await cluster.sleep(startMs + 4_600 - cluster.nowMs());
+      return [cluster.nowMs(), cluster.traceHash()];
+    };
+    const [one, other] = await Promise.all([future(original), future(fork)]);
+    expect(other).toEqual(one);
+    const { faults } = await running;
+    expect(faultsOf(await ending)).toEqual([faults]);
+    expect(faults.filter(({ prevented }) => prevented === null)).toHaveLength(3);
+  }
 });
