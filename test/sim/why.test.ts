@@ -79,6 +79,17 @@ test('the chain leads from the edit of the user to the pod, over all API servers
   expect(noNode?.ms).toBeCloseTo((chosen?.afterMs ?? 0) - (created?.afterMs ?? 0), 3);
 });
 
+test('the time of a pod begins with the pod, also if its node has the cause', async () => {
+  const started = await start();
+  await started.sleep(10_000);
+  const createdMs = started.nowMs();
+  const situation = situations.find(({ name }) => name === 'a node is dead') as Situation;
+  await situation.prepare(started);
+  const why = await explained(started, situation);
+  checkTimes(why);
+  expect(why.spent?.wholeMs).toBeLessThanOrEqual(started.nowMs() - createdMs);
+});
+
 test('a write that no API server remembers is not explained', async () => {
   const started = await start();
   await started.apply(manifest);

@@ -23,9 +23,10 @@ interface Turn {
 const rest = 'everything else';
 const partsMax = 3;
 
-/** `focus`: the object that the others wait for, which is a pod if there is one. */
-export function spentTime(evidence: Evidence, focus: Known | null, steps: readonly Step[]): SpentTime | null {
-  const first = beginning(evidence, focus, steps);
+/** `objects`: the object in question, and those that have the cause. The others wait for the last one. */
+export function spentTime(evidence: Evidence, objects: readonly Known[], steps: readonly Step[]): SpentTime | null {
+  const focus = objects.at(-1) ?? null;
+  const first = beginning(evidence, objects, steps);
   if (first === undefined) return null;
   const isPod = focus?.resource === 'pods' && focus.group === '';
   const readyMs = isPod ? readyAt(evidence, focus) : null;
@@ -34,9 +35,12 @@ export function spentTime(evidence: Evidence, focus: Known | null, steps: readon
   return { wholeMs: endMs - first.wallMs, isOver: readyMs !== null, parts: partsOf(turns, first.wallMs, endMs) };
 }
 
-/** Returns the last edit before the object was created, because it asked for the object. */
-function beginning({ timeOf }: Evidence, focus: Known | null, steps: readonly Step[]): Step | undefined {
-  const createdMs = focus === null ? null : timeOf(focus.createRevision);
+/**
+ * Returns the last edit before the newest object was created, because it asked for this object. An older one, such as
+ * the node of a pod, can have a long past.
+ */
+function beginning({ timeOf }: Evidence, objects: readonly Known[], steps: readonly Step[]): Step | undefined {
+  const createdMs = timeOf(Math.max(...objects.map(({ createRevision }) => createRevision)));
   const edits = steps.filter(
     ({ revision, because, who, wallMs }) =>
       revision !== null && because.length === 0 && who !== null && createdMs !== null && wallMs <= createdMs,

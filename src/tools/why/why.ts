@@ -61,8 +61,7 @@ export function explain(evidence: Evidence, place: ObjectPlace, target: Known | 
   const steps = stepsOf(evidence, place, objects);
   const found = target === null ? lastWord(evidence, place) : (problem?.text ?? null);
   const cause = evidence.hasStore ? found : join(noStore, found ?? '');
-  const focus = objects.at(-1) ?? null;
-  const spent = target === null ? null : spentTime(evidence, focus, steps);
+  const spent = target === null ? null : spentTime(evidence, objects, steps);
   const startMs = steps[0]?.wallMs ?? 0;
   const recent = sinceMs === null ? steps : steps.filter((step) => step.wallMs >= evidence.nowMs - sinceMs);
   const shown = recent.map((step): WhyStep => whyStep(step, startMs));
