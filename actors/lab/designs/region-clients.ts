@@ -6,14 +6,13 @@ import type { Random } from '../../../src/base/random.ts';
 import type { Places } from '../../../src/tools/lab/designs/places.ts';
 import type { DesignRun, Operation } from '../../../src/tools/lab/designs/run.ts';
 import { LongestGap } from '../../../src/tools/lab/stress/longest-gap.ts';
+import type { OutcomeKind } from '../../../src/tools/lab/stress/meter.ts';
 import { type Cluster, clientOf, runningOf } from '../../cluster/cluster.ts';
 import { attempt } from '../stress/attempt.ts';
+import { runClient } from '../stress/clients.ts';
 import type { DesignLoad } from './measure-design.ts';
 
 type Measured = Pick<DesignRun, 'lastedMs' | 'operations' | 'failed' | 'withoutServiceMs'>;
-
-/** The pause after a failure. A cluster without a leader refuses at once. */
-const pauseMs = 20;
 
 export class RegionClients {
   readonly #cluster: Cluster;
@@ -58,17 +57,10 @@ export class RegionClients {
     });
     const cluster = clientOf(this.#cluster, client);
     const random = this.#random.fork(`client ${index}`);
-    const endMs = this.#startMs + this.#load.durationMs;
-    const everyMs = 1_000 / this.#load.rate;
+    const pace = { endMs: this.#startMs + this.#load.durationMs, rate: this.#load.rate * count };
+    const operate = () => this.#operate(region, { cluster, client: index, random });
     try {
-      // The clients begin one after another, so that the load is even.
-      await cluster.sleep((everyMs * index) / count);
-      while (cluster.nowMs() < endMs) {
-        const beganMs = cluster.nowMs();
-        await this.#operate(region, { cluster, client: index, random });
-        const hasToWaitMs = beganMs + everyMs - cluster.nowMs();
-        await cluster.sleep(Math.max(0, Math.min(hasToWaitMs, endMs - cluster.nowMs())));
-      }
+      await runClient(cluster, operate, pace, { client: index, clients: count });
     } finally {
       close();
     }
@@ -77,7 +69,7 @@ export class RegionClients {
   async #operate(
     region: string,
     own: { readonly cluster: Cluster; readonly client: number; readonly random: Random },
-  ): Promise<void> {
+  ): Promise<OutcomeKind> {
     const { cluster } = own;
     const beganMs = cluster.nowMs();
     const outcome = await attempt(() =>
@@ -87,10 +79,8 @@ export class RegionClients {
     if (outcome.type === 'done') {
       this.#operations[region]?.push({ atMs: beganMs - this.#startMs, ms: nowMs - beganMs });
       if (nowMs <= this.#startMs + this.#load.durationMs) this.#gap.note(nowMs);
-      return;
-    }
-    if (outcome.type === 'failed') throw outcome.error;
-    this.#failed += 1;
-    await cluster.sleep(pauseMs);
+    } else if (outcome.type === 'failed') throw outcome.error;
+    else this.#failed += 1;
+    return outcome.type;
   }
 }

@@ -2,6 +2,8 @@
  * The clients of a workload. Each does one operation after another until the time is over, without a pause or at a
  * given rate.
  */
+import type { OutcomeKind } from '../../../src/tools/lab/stress/meter.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import type { Workload, WorkloadContext } from './context.ts';
 
 /**
@@ -19,15 +21,17 @@ export interface Pace {
 
 /** Resolves when the last client has ended. */
 export async function runClients(workload: Workload, context: WorkloadContext, pace: Pace): Promise<void> {
-  const { clients } = context;
-  await Promise.all(Array.from({ length: clients }, (_, client) => runClient(workload, context, pace, client)));
+  const { cluster, clients } = context;
+  const run = (client: number) => runClient(cluster, () => workload.operate(client), pace, { client, clients });
+  await Promise.all(Array.from({ length: clients }, (_, client) => run(client)));
 }
 
-async function runClient(
-  workload: Workload,
-  { cluster, clients }: WorkloadContext,
+/** Runs one of several clients, and resolves when it has ended. Rejects like `operate`. */
+export async function runClient(
+  cluster: Cluster,
+  operate: () => Promise<OutcomeKind>,
   { endMs, rate }: Pace,
-  client: number,
+  { client, clients }: { readonly client: number; readonly clients: number },
 ): Promise<void> {
   const everyMs = rate === null ? 0 : (clients * 1_000) / rate;
   // The clients start one after another, so that the rate is even.
@@ -37,7 +41,7 @@ async function runClient(
     if (waitMs > 0) await cluster.sleep(Math.min(waitMs, endMs - cluster.nowMs()));
     if (cluster.nowMs() >= endMs) return;
     const startMs = cluster.nowMs();
-    const outcome = await workload.operate(client);
+    const outcome = await operate();
     const hasFailed = outcome !== 'done' && outcome !== 'conflict';
     const isInstant = cluster.nowMs() - startMs < instantMs;
     nextMs = Math.max(startMs + everyMs, cluster.nowMs() + (hasFailed ? pauseMs : isInstant ? 1 : 0));
