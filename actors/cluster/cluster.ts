@@ -63,6 +63,8 @@ export let clientOf: (cluster: Cluster, client: ProgramClient) => Cluster;
 export let runningOf: (cluster: Cluster) => RunningCluster;
 /** Starts a simulated cluster whose messages are inspected from the first one on. */
 export let startInspected: (options: ClusterOptions, inspector: Inspector) => Promise<Cluster>;
+/** Forks a cluster whose messages an inspector has changed. @internal */
+export let forkInspected: (cluster: Cluster, inspector: Inspector) => Promise<Cluster>;
 
 export class Cluster implements AsyncDisposable {
   static {
@@ -70,6 +72,7 @@ export class Cluster implements AsyncDisposable {
     partsOf = (cluster) => cluster.#running.parts;
     runningOf = (cluster) => cluster.#running;
     startInspected = async (options, inspector) => new Cluster(await startCluster(options, undefined, inspector));
+    forkInspected = async (cluster, inspector) => new Cluster(await forkCluster(cluster.#running, {}, inspector));
   }
 
   readonly name: string;

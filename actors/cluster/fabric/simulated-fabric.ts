@@ -207,6 +207,8 @@ export class SimulatedFabric implements Fabric {
   }
 
   afterMessage(number: number, run: () => void): () => void {
+    const delayMs = this.universe.messages.delayInsteadOf(number);
+    if (delayMs !== null) return this.after(delayMs, run);
     return this.universe.messages.when(number, () => {
       // User code runs after this event, at the same time.
       this.#mustDrain = true;

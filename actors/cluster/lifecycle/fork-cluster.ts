@@ -3,6 +3,7 @@
  * with the same seed, and receives all outside calls that the original received, at the same virtual times. When it has
  * reached the present state of the original, it continues independently.
  */
+import type { Inspector } from '../../../src/runtime/host/inspector.ts';
 import { Bridge } from '../fabric/bridge.ts';
 import type { FabricEvents } from '../fabric/fabric.ts';
 import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
@@ -22,8 +23,15 @@ export interface ForkOptions {
   readonly seed?: number;
 }
 
-/** Resolves with a new cluster in the present state of `original`. Rejects with ForkError or ClusterOptionsError. */
-export async function forkCluster(original: RunningCluster, { seed }: ForkOptions): Promise<RunningCluster> {
+/**
+ * Resolves with a new cluster in the present state of `original`. Rejects with ForkError or ClusterOptionsError. If an
+ * inspector has changed messages of the original, `inspector` must change them in the same way.
+ */
+export async function forkCluster(
+  original: RunningCluster,
+  { seed }: ForkOptions,
+  inspector?: Inspector,
+): Promise<RunningCluster> {
   const { fabric, options } = original.parts;
   if (seed !== undefined && !(Number.isSafeInteger(seed) && seed >= 0)) {
     throw new ClusterOptionsError(`seed must be a whole number from 0 to ${Number.MAX_SAFE_INTEGER}, not ${seed}`);
@@ -37,7 +45,7 @@ export async function forkCluster(original: RunningCluster, { seed }: ForkOption
   const { simulatedSeed } = options;
   return fabric.whileStill(() => {
     checkIsAtRest(original);
-    return copy(original, fabric, simulatedSeed, seed ?? fabric.universe.seed);
+    return copy(original, fabric, simulatedSeed, seed ?? fabric.universe.seed, inspector);
   });
 }
 
@@ -52,7 +60,13 @@ function checkIsAtRest({ isStopping, masters, faultPlans }: RunningCluster): voi
   throw new ForkError('busy', `${busy}, which the program of the original carries out: fork a moment later`);
 }
 
-function copy(original: RunningCluster, from: SimulatedFabric, firstSeed: number, seed: number): RunningCluster {
+function copy(
+  original: RunningCluster,
+  from: SimulatedFabric,
+  firstSeed: number,
+  seed: number,
+  inspector?: Inspector,
+): RunningCluster {
   const { options, roster, importedModules } = original.parts;
   const history = from.history();
   if (history === null) {
@@ -65,7 +79,7 @@ function copy(original: RunningCluster, from: SimulatedFabric, firstSeed: number
   };
   const bridge = new Bridge(bridgePath);
   const modules = new Map(importedModules);
-  const fabric = simulatedFabric(from.simulatedRoles, firstSeed, bridge, events, modules);
+  const fabric = simulatedFabric(from.simulatedRoles, firstSeed, bridge, events, modules, inspector);
   if (!fabric.follow(history, (errand) => cluster?.run(errand))) {
     throw new ForkError(
       'diverged',

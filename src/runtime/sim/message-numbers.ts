@@ -4,7 +4,6 @@ import type { HostInspector, Inspector } from '../host/inspector.ts';
 
 export interface SimulatedTime {
   readonly nowMs: MonotonicMs;
-  schedule(delayMs: number, run: () => void): void;
 }
 
 /** A moment comes after everything else that happens at the same time. */
@@ -26,10 +25,14 @@ export class MessageNumbers {
     return this.#last;
   }
 
+  /** Returns the delay until the time that replaces this message in a changed run, or null. */
+  delayInsteadOf(number: number): number | null {
+    const atMs = this.#inspector?.momentOf(number) ?? null;
+    return atMs === null ? null : atMs - this.#time.nowMs + afterMs;
+  }
+
   /** Calls `run` when the message with this number is sent, unless the returned function is called before. */
   when(number: number, run: () => void): () => void {
-    const atMs = this.#inspector?.momentOf(number) ?? null;
-    if (atMs !== null) return this.#at(atMs, run);
     const waiting = this.#awaited.get(number) ?? new Set();
     this.#awaited.set(number, waiting.add(run));
     return () => waiting.delete(run);
@@ -53,16 +56,6 @@ export class MessageNumbers {
       },
       arrived: (peer, messages) => inspector.arrived(thread, peer, messages),
       handles: (path, input) => inspector.handles(path, input),
-    };
-  }
-
-  #at(atMs: number, run: () => void): () => void {
-    let isCancelled = false;
-    this.#time.schedule(atMs - this.#time.nowMs + afterMs, () => {
-      if (!isCancelled) run();
-    });
-    return () => {
-      isCancelled = true;
     };
   }
 
