@@ -6,7 +6,7 @@ import type { Terminal } from './terminal.ts';
 
 /** Returns 0 if the run passes, as after a correction of the test. */
 export async function repeatFailure(request: AgainRequest, terminal: Terminal): Promise<number> {
-  const { file, changes, about, html, tries } = request;
+  const { file, changes, about, until, html, tries } = request;
   terminal.progress(`repeating the run of ${file}`);
   using original = await again(file);
   const run = changes.length === 0 ? original : await original.change(...changes);
@@ -14,13 +14,19 @@ export async function repeatFailure(request: AgainRequest, terminal: Terminal): 
   if (!original.isSame)
     terminal.warn('This is not the run that failed: the test or its module has changed since the file was written.');
   if (changes.length > 0) terminal.print(`${original.compare(run).text}\n`);
-  terminal.print(about === null ? run.before(run.violation).text : run.about(about).text);
+  terminal.print(storyAsked(run, request));
   if (html !== null) {
     await writeFile(html, run.toHtml());
     terminal.warn(`wrote ${html}`);
   }
-  if (run.violation !== null && tries && changes.length === 0 && about === null) await tryChanges(run, terminal);
+  const isUsual = changes.length === 0 && about === null && until === null;
+  if (run.violation !== null && tries && isUsual) await tryChanges(run, terminal);
   return run.outcome === 'ok' ? 0 : 1;
+}
+
+function storyAsked(run: Run, { about, until }: AgainRequest): string {
+  if (about !== null) return run.about(about, until ?? undefined).text;
+  return (until === null ? run.before(run.violation) : run.until(until)).text;
 }
 
 async function tryChanges(run: Run, terminal: Terminal): Promise<void> {

@@ -40,7 +40,8 @@ export { again, Run } from './again/again.ts';
 export { type ClientNodeConfig, kubeConfigFor } from './client-node/kube-config.ts';
 export { compare } from './compare.ts';
 export type { Controller, ControllerContext } from './crashes/controller-run.ts';
-export { type CrashOptions, type CrashProgress, exploreCrashes } from './crashes/explore-crashes.ts';
+export { exploreCrashes } from './crashes/explore-crashes.ts';
+export type { CrashModuleOptions, CrashOptions, CrashProgress } from './crashes/options.ts';
 export type { Design, DesignOptions, DesignProgress } from './designs/compare-designs.ts';
 export {
   type ComparisonOptions,

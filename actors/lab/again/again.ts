@@ -2,28 +2,31 @@
 import { changedTest, placeOfChange, type RunChange } from '../../../src/tools/lab/again/changed-test.ts';
 import { type Comparison, comparisonOf } from '../../../src/tools/lab/again/comparison.ts';
 import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
+import { type FoundMoment, findMoment } from '../../../src/tools/lab/again/moment.ts';
 import { pageOf } from '../../../src/tools/lab/again/page.ts';
 import type { RunMessage } from '../../../src/tools/lab/again/run-message.ts';
-import { type Story, storyAbout, storyOf } from '../../../src/tools/lab/again/story.ts';
+import { type Story, storyAbout, storyOf, storyUntil } from '../../../src/tools/lab/again/story.ts';
 import { type RunViolation, violationsOf } from '../../../src/tools/lab/again/violation.ts';
 import type { StressVerdict } from '../../../src/tools/lab/stress/verdict.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { clusterAt } from './cluster-at.ts';
 import { readFailure } from './failure-file.ts';
 import { findPreventions, type Prevention, type PreventionOptions } from './preventions.ts';
-import type { Repeated, RunLog } from './repeat.ts';
+import type { Repeated, RepeatTask, RunLog } from './repeat.ts';
 import { Runner } from './runner.ts';
 
 const passed = 'Nothing was violated.';
 
 /**
- * Repeats the run of a file that `stress` has written. Rejects with FailureFileError if the file cannot be used. If the
- * test has changed since, the run can be another one: see `isSame`.
+ * Repeats the run of a file that `stress`, `hunt` or `exploreCrashes` has written. Rejects with FailureFileError if
+ * the file cannot be used. If the test has changed since, the run can be another one: see `isSame`.
  */
 export async function again(file: string): Promise<Run> {
   const failure = readFailure(file);
   const runner = new Runner();
-  const repeated = await runner.repeat({ test: failure, conditions: null, withMessages: true });
-  return new Run(runner, failure, repeated, failure.trace);
+  const task = { test: failure, conditions: null, withMessages: true };
+  return new Run(runner, task, await runner.repeat(task), failure.trace);
 }
 
 export class Run implements Disposable {
@@ -36,13 +39,13 @@ export class Run implements Disposable {
   readonly violation: RunViolation | null;
   readonly violations: readonly RunViolation[];
   readonly #runner: Runner;
-  readonly #test: PlainTest;
+  readonly #task: RepeatTask;
   readonly #log: RunLog;
 
-  constructor(runner: Runner, test: PlainTest, { verdict, trace, log }: Repeated, expected: string | null) {
+  constructor(runner: Runner, task: RepeatTask, { verdict, trace, log }: Repeated, expected: string | null) {
     if (log === null) throw new TypeError('a run needs its messages');
     this.#runner = runner;
-    this.#test = test;
+    this.#task = task;
     this.#log = log;
     this.verdict = verdict;
     this.trace = trace;
@@ -62,12 +65,33 @@ export class Run implements Disposable {
 
   /** Returns the messages that led to a violation, and the faults and elections between them. */
   before(violation: RunViolation | null): Story {
-    return violation === null ? { messages: [], events: [], text: passed } : storyOf(this.#log, violation);
+    return violation === null ? { messages: [], events: [], remarks: [], text: passed } : storyOf(this.#log, violation);
   }
 
-  /** Returns all messages about a key, an object or a value, and the faults and elections between them. */
-  about(name: string): Story {
-    return storyAbout(this.#log, name);
+  /**
+   * Returns the messages that led to a moment; see `at`. They are about the key or object of the moment, or else about
+   * those of the violation. Throws ClusterOptionsError if the run has no such moment.
+   */
+  until(moment: string): Story {
+    const found = this.#find(moment);
+    return storyUntil(this.#log, found, found.names.length > 0 ? found.names : (this.violation?.names ?? []));
+  }
+
+  /**
+   * Returns all messages about a key, an object or a value, and the faults and elections between them. With `until`,
+   * only those up to this moment.
+   */
+  about(name: string, until?: string): Story {
+    return storyAbout(this.#log, name, until === undefined ? undefined : this.#find(until).number);
+  }
+
+  /**
+   * Resolves with a simulated cluster in the state of a moment: `3.040 s`, `message 4711`, `pod/web-1 deleted` or
+   * `master-0 killed`. It is a fork: fault plans continue in it, but the clients of the test do not. Rejects with
+   * ClusterOptionsError if the run has no such moment, and with ForkError.
+   */
+  async at(moment: string): Promise<Cluster> {
+    return clusterAt(this.#task.test, this.#task.conditions, this.#find(moment).atMs);
   }
 
   /** Returns a page with a line for each member, and the messages that led to the violation in colour. */
@@ -81,9 +105,9 @@ export class Run implements Disposable {
    */
   async change(...changes: readonly RunChange[]): Promise<Run> {
     for (const change of changes) this.#check(placeOfChange(change));
-    const test = changedTest(this.#test, changes, this.messages);
-    const { conditions } = this.#log;
-    return new Run(this.#runner, test, await this.#runner.repeat({ test, conditions, withMessages: true }), null);
+    const test = changedTest(this.#task.test, changes, this.messages);
+    const task = { test, conditions: this.#log.conditions, withMessages: true };
+    return new Run(this.#runner, task, await this.#runner.repeat(task), null);
   }
 
   /** Returns the first difference between two runs, and what followed in each. */
@@ -101,13 +125,19 @@ export class Run implements Disposable {
     if (violation === null) return Promise.resolve({ changes: [], runs: 0, text: passed });
     const { messages } = this.before(violation);
     const { conditions } = this.#log;
-    const changed = (changes: readonly RunChange[]): PlainTest => changedTest(this.#test, changes, this.messages);
+    const changed = (changes: readonly RunChange[]): PlainTest => changedTest(this.#task.test, changes, this.messages);
     return findPreventions({ runner: this.#runner, changed, violation, messages, conditions }, options);
   }
 
   /** Ends the threads for changed runs. They also end by themselves when they are idle. */
   [Symbol.dispose](): void {
     this.#runner.close();
+  }
+
+  #find(moment: string): FoundMoment {
+    const found = findMoment(this.#log, String(moment));
+    if (found.type === 'missing') throw new ClusterOptionsError(found.reason);
+    return found;
   }
 
   #check(number: number): void {

@@ -29,7 +29,12 @@ export function checkSavable(given: GivenOptions): void {
     throw new ClusterOptionsError(
       'failureFile needs a simulated run, because only such a run can be repeated: add simulated: { seed: 1 }',
     );
-  const place = functionIn(plainOptions(given), 'options');
+  checkPlain(plainOptions(given));
+}
+
+/** Throws ClusterOptionsError if options cannot be written to a file. */
+export function checkPlain(options: Readonly<Record<string, unknown>>): void {
+  const place = functionIn(options, 'options');
   if (place === null) return;
   const remedy = "export them from a module by default, and pass its name: module: './my-test.mjs'";
   throw new ClusterOptionsError(`failureFile needs options without functions, but ${place} has one; ${remedy}`);
@@ -89,7 +94,8 @@ export function packageVersion(): string {
   return version;
 }
 
-function plainOptions(given: GivenOptions): Readonly<Record<string, unknown>> {
+/** Returns the options that a file needs. */
+export function plainOptions(given: object): Readonly<Record<string, unknown>> {
   return Object.fromEntries(Object.entries(given).filter(([name, value]) => !leftOut.has(name) && value !== undefined));
 }
 

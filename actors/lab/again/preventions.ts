@@ -2,9 +2,9 @@
 import { changesText, type MessageChange, messageOf } from '../../../src/tools/lab/again/change.ts';
 import type { Conditions } from '../../../src/tools/lab/again/conditions.ts';
 import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
+import { isProgram } from '../../../src/tools/lab/again/places.ts';
 import type { RunMessage } from '../../../src/tools/lab/again/run-message.ts';
 import { hasViolation, type RunViolation } from '../../../src/tools/lab/again/violation.ts';
-import { bridgePath } from '../../cluster/topology/names.ts';
 import { type Runner, unlessEndless } from './runner.ts';
 
 export interface PreventionOptions {
@@ -62,7 +62,7 @@ function changesOf(messages: readonly RunMessage[]): readonly (readonly MessageC
   return messages.toReversed().flatMap((message): readonly (readonly MessageChange[])[] => {
     const { number, from } = message;
     // Without the requests of the program there would be no test.
-    if (from === bridgePath) return [[{ first: number }]];
+    if (isProgram(from)) return [[{ first: number }]];
     const copies = messages.filter((other) => isCopy(other, message)).map((copy) => ({ lose: copy.number }));
     // A write is lost only if no other master gets it.
     const together = copies.length > 1 && copies[0]?.lose === number ? [copies] : [];

@@ -33,7 +33,7 @@ export async function repeat({ test, conditions, withMessages }: RepeatTask): Pr
   const way = new WayChanger(test, conditions);
   const log = withMessages ? new MessageLog(way) : null;
   const onCluster = (cluster: Cluster): void => (log === null ? undefined : recordEvents(cluster, log));
-  const { verdict, trace } = await runTest(test, { inspector: log ?? way, way, onCluster });
+  const { verdict, trace } = await runTest(test, { inspector: log ?? way, way, onCluster, log });
   return { verdict: asData(verdict), trace: trace ?? '', log: log === null ? null : logOf(log) };
 }
 

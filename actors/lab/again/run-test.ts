@@ -1,9 +1,11 @@
 /** Runs a test that is given as plain data, and ends it if its cluster floods itself with messages. */
 import type { Inspector } from '../../../src/runtime/host/inspector.ts';
 import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
+import type { MessageLog } from '../../../src/tools/lab/again/message-log.ts';
 import { floodMessages, type WayChanger } from '../../../src/tools/lab/again/way-changer.ts';
 import { findingOf, verdictOf } from '../../../src/tools/lab/stress/verdict.ts';
 import { type Cluster, partsOf } from '../../cluster/cluster.ts';
+import { repeatCrashes } from '../crashes/repeat-crashes.ts';
 import { type FinishedRun, stressNewCluster, type TestOptions } from '../stress/new-cluster.ts';
 import { optionsWithModule } from './test-module.ts';
 
@@ -12,9 +14,13 @@ export interface TestLooks {
   readonly inspector: Inspector;
   readonly way: WayChanger;
   readonly onCluster: (cluster: Cluster) => void;
+  /** Is told what a tested controller does. */
+  readonly log?: MessageLog | null;
 }
 
-export async function runTest(test: PlainTest, { inspector, way, onCluster }: TestLooks): Promise<FinishedRun> {
+export async function runTest(test: PlainTest, looks: TestLooks): Promise<FinishedRun> {
+  if (test.crashes !== undefined) return repeatCrashes(test, looks);
+  const { inspector, way, onCluster } = looks;
   const { module, options, seed, placed } = test;
   const given = { ...(options as Partial<TestOptions>), simulated: { seed } };
   const complete = await optionsWithModule(module === null ? given : { ...given, module });

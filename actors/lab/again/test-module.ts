@@ -10,13 +10,22 @@ export interface TestModule {
   readonly module: string | URL;
 }
 
+/** How the options of one kind of test look. */
+export interface ModuleForm {
+  /** An option that each such test has. */
+  readonly option: string;
+  readonly example: string;
+}
+
+const stressModule: ModuleForm = { option: 'workloads', example: '{ masters: 3, workloads: [buy] }' };
+
 /** The number of imports. Each gives a new module, so that no run sees variables of an earlier one. */
 let imports = 0;
 
 /** Adds the options of the module to the given ones, which take precedence. Rejects with ClusterOptionsError. */
 export async function optionsWithModule(given: Partial<TestModule & TestOptions>): Promise<TestOptions> {
   const { module, ...own } = given;
-  const others = module === undefined ? {} : await importOptions(module);
+  const others = module === undefined ? {} : await importOptions<TestOptions>(module, stressModule);
   const { faults, ...merged } = { workloads: [], ...others, ...own };
   return isNone(faults) ? merged : { ...merged, faults };
 }
@@ -30,7 +39,8 @@ export function pathOfModule(module: string | URL): string {
   return module instanceof URL || module.startsWith('file:') ? fileURLToPath(module) : resolve(module);
 }
 
-async function importOptions(module: string | URL): Promise<Partial<TestOptions>> {
+/** Resolves with the default export of a new instance of the module. Rejects with ClusterOptionsError. */
+export async function importOptions<Options>(module: string | URL, { option, example }: ModuleForm): Promise<Options> {
   const path = pathOfModule(module);
   imports += 1;
   let exported: { readonly default?: unknown };
@@ -40,9 +50,7 @@ async function importOptions(module: string | URL): Promise<Partial<TestOptions>
     throw new ClusterOptionsError(`${path} cannot be imported: ${(cause as Error).message}`);
   }
   const { default: options } = exported;
-  if (typeof options === 'object' && options !== null && 'workloads' in options) return options as TestOptions;
+  if (typeof options === 'object' && options !== null && option in options) return options as Options;
   const came = options === undefined ? 'has no default export' : 'exports something else by default';
-  throw new ClusterOptionsError(
-    `${path} ${came}: it must export the options of a test, such as { masters: 3, workloads: [buy] }`,
-  );
+  throw new ClusterOptionsError(`${path} ${came}: it must export the options of a test, such as ${example}`);
 }

@@ -4,6 +4,8 @@
  */
 import { utf8Text } from '../../../src/base/bytes.ts';
 import type { ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
+import type { MessageLog } from '../../../src/tools/lab/again/message-log.ts';
+import { controllerPath } from '../../../src/tools/lab/again/places.ts';
 import type { Asked, CrashPoint, CrashType } from '../../../src/tools/lab/crashes/crash-point.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { type Cluster, partsOf } from '../../cluster/cluster.ts';
@@ -55,13 +57,16 @@ export class ControllerRun {
   readonly #controller: Controller;
   readonly #points: readonly CrashPoint[];
   readonly #staleReads: StaleReads;
+  readonly #log: MessageLog | null;
   #life: ControllerLife | null = null;
   #activeMs = 0;
   #failures = 0;
   #isDown = false;
   #hits = 0;
 
-  constructor(cluster: Cluster, controller: Controller, points: readonly CrashPoint[]) {
+  /** `log` is told which messages are those of the controller, and what happens to it. */
+  constructor(cluster: Cluster, controller: Controller, points: readonly CrashPoint[], log: MessageLog | null) {
+    this.#log = log;
     this.#cluster = cluster;
     this.#controller = controller;
     this.#points = points;
@@ -89,6 +94,7 @@ export class ControllerRun {
       fabric: partsOf(this.#cluster).fabric,
       onRequest: (request) => this.#noteRequest(request),
       onWatch: (resource) => this.#noteWatch(resource),
+      onSend: (request) => this.#log?.announce(request),
       onCrash: () => this.#startAgain(),
       staleReads: this.#staleReads,
     });
@@ -139,26 +145,32 @@ export class ControllerRun {
     this.#behind.push(behind);
     const number = this.#requests.length;
     this.steps.push(`${String(number).padStart(3)}  ${requestText(request)}`);
-    return this.#troubleAt((point) => {
+    return this.#troubleAt(`request ${number} (${requestText(request)})`, (point) => {
       return point.number === number && point.type !== 'lateWatch' && (point.behind ?? 0) <= behind;
     });
   }
 
   #noteWatch(resource: string): CrashPoint | null {
     this.#watches.push(resource);
-    this.#note(`watch ${resource}`);
-    return this.#troubleAt(({ type, number }) => type === 'lateWatch' && number === this.#watches.length);
+    this.steps.push(`     watch ${resource}`);
+    const { length } = this.#watches;
+    return this.#troubleAt(
+      `watch ${length} (${resource})`,
+      ({ type, number }) => type === 'lateWatch' && number === length,
+    );
   }
 
-  #troubleAt(isHere: (point: CrashPoint) => boolean): CrashPoint | null {
+  #troubleAt(place: string, isHere: (point: CrashPoint) => boolean): CrashPoint | null {
     const point = this.#points.find(isHere);
     if (point === undefined) return null;
     this.#hits += 1;
-    this.#note(troubles[point.type]);
+    this.#note(troubles[point.type], `fault at ${place}: `);
     return point;
   }
 
-  #note(text: string): void {
+  /** `context` is for stories, which do not have a line for each request. */
+  #note(text: string, context = ''): void {
+    this.#log?.tell(this.#cluster.nowMs(), controllerPath, `${context}${text}`);
     this.steps.push(`     ${text}`);
   }
 }

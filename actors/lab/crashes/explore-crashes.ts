@@ -3,73 +3,25 @@
  * each request of the controller, with a crash or a failure at that request. Each run has a new simulated cluster with
  * the same seed, and ends with the user's check. It can also try pairs of faults.
  */
-import type { BugName } from '../../../src/base/bugs.ts';
 import { Random } from '../../../src/base/random.ts';
 import {
-  type Asked,
   type CrashPoint,
   crashPoints,
   parseSchedule,
   pointsAfter,
 } from '../../../src/tools/lab/crashes/crash-point.ts';
-import { type CrashReport, type CrashRun, crashReport } from '../../../src/tools/lab/crashes/crash-report.ts';
+import { type CrashReport, crashReport } from '../../../src/tools/lab/crashes/crash-report.ts';
 import type { ProgramReport } from '../../../src/tools/lab/programs/program-report.ts';
-import { Cluster } from '../../cluster/cluster.ts';
-import { type ClusterOptions, ClusterOptionsError } from '../../cluster/options/options.ts';
+import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { checkPlain, plainOptions } from '../again/failure-file.ts';
 import { exploreProgram, type ProgramCrashOptions } from '../programs/explore-program.ts';
-import { type Controller, ControllerRun } from './controller-run.ts';
-import { whileTakingUncaught } from './uncaught.ts';
-
-export interface CrashOptions {
-  /** The cluster of each run. Default for `simulated`: seed 1. */
-  readonly cluster?: ClusterOptions;
-  /** Known bugs that the cluster has. Would the controller survive them? `score` describes them. */
-  readonly bugs?: readonly BugName[];
-  /** Creates what the controller needs before it starts, such as custom resource definitions. */
-  readonly prepare?: (cluster: Cluster) => unknown;
-  readonly controller: Controller;
-  /** The changes in the cluster while the controller runs. */
-  readonly scenario: (cluster: Cluster) => unknown;
-  /** Throws if the final state of the cluster is wrong. */
-  readonly check: (cluster: Cluster) => unknown;
-  /** Runs only these faults, in the form of the report, such as `crash after request 3`. */
-  readonly only?: string;
-  /** With 2, a controller that has survived every single fault is also tested with pairs of faults. Default: 1. */
-  readonly faultsPerRun?: 1 | 2;
-  /** The largest number of pairs. If there are more, the seed chooses. Default: 500. */
-  readonly pairsMax?: number;
-  /**
-   * How long the controller may take to reach the right state after the scenario, in the time of the cluster. Default:
-   * 10,000.
-   */
-  readonly settleMs?: number;
-  /** Is called before each run except the first. It must not throw. */
-  readonly onProgress?: (progress: CrashProgress) => void;
-}
-
-export interface CrashProgress {
-  /** The number of tested faults, and of all faults. Pairs are counted separately. */
-  readonly done: number;
-  readonly points: number;
-}
-
-/** A controller without requests for this time is done. It is longer than the delay of a late watch. */
-const quietMs = 2_000;
-const checkAgainMs = 1_000;
+import { type CrashModuleOptions, type CrashOptions, completeOptions } from './options.ts';
+import { saveCrashes } from './repeat-crashes.ts';
+import { type Outcome, runOnce } from './run-once.ts';
+import { inTurn } from './uncaught.ts';
 
 const pairsMaxUsual = 500;
 const pairsMaxMost = 1_000_000;
-
-interface Outcome {
-  readonly run: CrashRun;
-  readonly asked: Asked;
-}
-
-/**
- * The current exploration. The next one waits for its end, because uncaught rejections could not be assigned to one of
- * two controllers.
- */
-let latest: Promise<unknown> = Promise.resolve();
 
 /**
  * Resolves with the report. Rejects with ClusterOptionsError for invalid options of the cluster, and with RangeError
@@ -77,16 +29,28 @@ let latest: Promise<unknown> = Promise.resolve();
  * simulation.
  */
 export function exploreCrashes(options: ProgramCrashOptions): Promise<ProgramReport>;
+export function exploreCrashes(options: CrashModuleOptions): Promise<CrashReport>;
 export function exploreCrashes(options: CrashOptions): Promise<CrashReport>;
-export function exploreCrashes(options: CrashOptions | ProgramCrashOptions): Promise<CrashReport | ProgramReport> {
+export function exploreCrashes(
+  options: CrashOptions | CrashModuleOptions | ProgramCrashOptions,
+): Promise<CrashReport | ProgramReport> {
   if ('program' in options) return exploreProgram(options);
-  const report = latest.then(() => explore(options));
-  latest = report.catch(() => {});
-  return report;
+  return inTurn(() => exploreAndSave(options));
 }
 
-async function explore(options: CrashOptions): Promise<CrashReport> {
+async function exploreAndSave(given: CrashOptions | CrashModuleOptions): Promise<CrashReport> {
+  const { failureFile } = given;
+  if (failureFile !== undefined) checkPlain(plainOptions(given));
+  const options = await completeOptions(given);
   const seed = options.cluster?.simulated?.seed ?? 1;
+  const report = await explore(options, seed);
+  const [shortest] = report.failures;
+  if (failureFile === undefined || shortest === undefined || !('module' in given)) return report;
+  await saveCrashes(failureFile, given, shortest.points, seed);
+  return { ...report, text: `${report.text}\nagain: threemaster lab again ${failureFile}` };
+}
+
+async function explore(options: CrashOptions, seed: number): Promise<CrashReport> {
   const { faultsPerRun = 1, pairsMax = pairsMaxUsual } = options;
   if (faultsPerRun !== 1 && faultsPerRun !== 2)
     throw new ClusterOptionsError(`faultsPerRun must be 1 or 2, not ${String(faultsPerRun)}`);
@@ -125,53 +89,4 @@ async function runAll(
     outcomes.push(await runOnce(options, schedule, seed));
   }
   return outcomes;
-}
-
-async function runOnce(options: CrashOptions, points: readonly CrashPoint[], seed: number): Promise<Outcome> {
-  const bugs = options.bugs === undefined ? {} : { bugs: options.bugs };
-  await using cluster = await Cluster.start({ ...options.cluster, ...bugs, simulated: { seed } });
-  await options.prepare?.(cluster);
-  const controller = new ControllerRun(cluster, options.controller, points);
-  const wrong = await whileTakingUncaught(
-    (error) => controller.fail(error),
-    async () => {
-      controller.start();
-      const failure = await failureOf('the scenario failed: ', () => options.scenario(cluster));
-      return failure ?? judge(options, cluster, controller);
-    },
-  );
-  const { asked, isHit, steps } = controller;
-  // Must come before the stop of the cluster, which the controller would notice.
-  controller.end();
-  const run: CrashRun = { point: points[0] ?? null, points, isHit, steps, wrong };
-  return { run, asked };
-}
-
-/**
- * Waits until the controller is done, and returns the error of the check, or null. While the check fails, the
- * controller gets more time.
- */
-async function judge(
-  { check, settleMs = 10_000 }: CrashOptions,
-  cluster: Cluster,
-  controller: ControllerRun,
-): Promise<string | null> {
-  const deadlineMs = cluster.nowMs() + settleMs;
-  for (;;) {
-    while (controller.quietMs < quietMs && cluster.nowMs() < deadlineMs)
-      // Rounds up to whole milliseconds. The clock has fractions, and a very short sleep would not advance it.
-      await cluster.sleep(Math.ceil(quietMs - controller.quietMs));
-    const wrong = await failureOf('', () => check(cluster));
-    if (wrong === null || cluster.nowMs() >= deadlineMs) return wrong;
-    await cluster.sleep(checkAgainMs);
-  }
-}
-
-async function failureOf(prefix: string, run: () => unknown): Promise<string | null> {
-  try {
-    await run();
-    return null;
-  } catch (error: unknown) {
-    return `${prefix}${error instanceof Error ? error.message : String(error)}`;
-  }
 }

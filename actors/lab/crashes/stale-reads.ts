@@ -59,15 +59,22 @@ export class StaleReads {
     return this.#missing(request).length;
   }
 
-  /** Resolves with the answer without the last changes. */
-  async answer(request: ResourceRequest, behind: number): Promise<ApiResponse> {
+  /** Resolves with the answer without the last changes. `onSend` gets the request that is sent for it. */
+  async answer(
+    request: ResourceRequest,
+    behind: number,
+    onSend: (sent: ResourceRequest) => void,
+  ): Promise<ApiResponse> {
     const first = this.#missing(request)[behind - 1];
-    const { api } = this.#cluster;
-    if (first === undefined) return api.send(request);
+    const send = (sent: ResourceRequest): Promise<ApiResponse> => {
+      onSend(sent);
+      return this.#cluster.api.send(sent);
+    };
+    if (first === undefined) return send(request);
     const { name, parameters } = request;
     const at = { resourceVersion: String(first.revision - 1), resourceVersionMatch: 'Exact', limit: '0' };
     const named: Record<string, string> = name === '' ? {} : { fieldSelector: `metadata.name=${name}` };
-    const listed = await api.send({
+    const listed = await send({
       ...request,
       verb: 'list',
       name: '',

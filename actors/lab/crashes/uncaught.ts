@@ -13,3 +13,13 @@ export async function whileTakingUncaught<T>(take: (error: unknown) => void, run
     for (const other of others) process.on('unhandledRejection', other);
   }
 }
+
+/** The current experiment. */
+let latest: Promise<unknown> = Promise.resolve();
+
+/** Runs an experiment after the earlier ones, because uncaught rejections could not be assigned to one of two. */
+export function inTurn<T>(run: () => Promise<T>): Promise<T> {
+  const result = latest.then(run);
+  latest = result.catch(() => {});
+  return result;
+}

@@ -15,6 +15,8 @@ export interface AgainRequest {
   readonly changes: readonly ChangeRequest[];
   /** Lists the messages about this key or object instead of the violation. Null: the violation. */
   readonly about: string | null;
+  /** Ends the story at this moment, such as `pod/web-1 deleted`. Null: at the violation. */
+  readonly until: string | null;
   /** The file for a page with the messages, or null. */
   readonly html: string | null;
   /** Whether to look for messages that would have prevented the violation. */
@@ -27,6 +29,7 @@ interface Given {
   readonly late?: readonly { readonly late: number; readonly byMs: number }[];
   readonly kill?: readonly { readonly member: string; readonly at: number }[];
   readonly about?: string;
+  readonly until?: string;
   readonly html?: string;
   readonly tries: boolean;
 }
@@ -39,16 +42,17 @@ export function addAgainCommand(lab: Command, take: (request: AgainRequest) => v
   lab
     .command('again')
     .description('repeat a failed simulated run, and tell what led to the violation and what would have prevented it')
-    .argument('<file>', 'the file that `lab stress` or `lab hunt` wrote')
+    .argument('<file>', 'the file that `lab stress`, `lab hunt` or `exploreCrashes` wrote')
     .option('--lose <number>', 'repeat it without this message; can be repeated, like all changes', each(number))
     .option('--late <number:ms>', 'let this message arrive later by some milliseconds', each(lateMessage))
     .option('--first <number>', 'let this message arrive at once', each(number))
     .option('--kill <member:number>', 'kill a member when this message has been sent', each(killedMember))
     .option('--about <name>', 'list all messages about a key or an object')
+    .option('--until <moment>', "tell what led to a moment: '3.040 s', 'message 4711' or 'pod/web-1 deleted'")
     .option('--html <file>', 'write a page with a line for each member')
     .option('--no-tries', 'do not try which message would have prevented the violation')
     .allowExcessArguments(false)
-    .action((file: string, { lose = [], late = [], first = [], kill = [], about, html, tries }: Given) =>
+    .action((file: string, { lose = [], late = [], first = [], kill = [], about, until, html, tries }: Given) =>
       take({
         type: 'again',
         file,
@@ -59,6 +63,7 @@ export function addAgainCommand(lab: Command, take: (request: AgainRequest) => v
           ...kill.map((each) => ({ kill: each })),
         ],
         about: about ?? null,
+        until: until ?? null,
         html: html ?? null,
         tries,
       }),

@@ -3,7 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { again, type Run, type StressVerdict, stress } from '../../../actors/lab/index.ts';
+import type { Cluster } from '../../../actors/cluster/index.ts';
+import { again, exploreCrashes, type Run, type StressVerdict, stress } from '../../../actors/lab/index.ts';
 
 const module = new URL('seats.mjs', import.meta.url);
 const folder = mkdtempSync(join(tmpdir(), 'again-'));
@@ -43,7 +44,7 @@ test('the story of a violation has the write without an answer, the kill, and th
   expect(text).toMatch(new RegExp(`killed; the client gets no answer to ${one?.number}\\b[^]* ${other?.number} `));
   const append = messages.find(({ type, names }) => type === 'append' && names.includes(customer));
   expect(append?.cause).toBe(one?.number);
-  expect(run.toHtml()).toContain(`put ${one?.names.join(' ')}`);
+  expect(run.toHtml()).toContain(`put ${one?.names.join(' = ')}`);
 });
 
 test('a run without a change is equal, and with the first write in time the customer has one seat', async () => {
@@ -63,6 +64,65 @@ test('a member is killed when a message was sent', async () => {
   expect(differsAt).toBeGreaterThan(at);
   expect(other.verdict.text).toContain('fault     kill master-2');
   await expect(run.change({ lose: 1e6 })).rejects.toThrow('there is no message 1000000: this run has messages 1 to');
+});
+
+test('a cluster at a moment has the state of the run, and the rest of its faults', async () => {
+  const seats = async (cluster: Cluster) => (await cluster.store.range({ start: 'seat/', end: 'seat0' })).count;
+  const answers = run.messages.filter(({ parts }) =>
+    parts.some(({ type, name }) => type === 'written' && name.startsWith('seat/')),
+  );
+  const { number, atMs } = answers[20] as (typeof answers)[number];
+  await using cluster = await run.at(`message ${number}`);
+  expect(cluster.nowMs()).toBeCloseTo(atMs, 3);
+  const [report] = await cluster.faults.ended();
+  expect(report?.faults.map(({ fault, prevented }) => [fault, prevented])).toEqual([
+    ['delay', null],
+    ['kill', null],
+  ]);
+  // Each of the four clients can have had another purchase on its way. Nobody buys after the moment.
+  expect(await seats(cluster)).toBeGreaterThanOrEqual(21);
+  expect(await seats(cluster)).toBeLessThanOrEqual(25);
+  await expect(run.at('100 s')).rejects.toThrow('this run ends at');
+});
+
+test('a changed run has a cluster at a moment, too, also while a fault begins', async () => {
+  const lose = run.messages.find(({ type, names }) => type === 'append' && names[0]?.startsWith('seat/'))?.number ?? 0;
+  const at = run.messages.findLast(({ atMs }) => atMs < 600)?.number ?? 0;
+  // The second change comes before the kill, which then keeps its time.
+  const killed = await run.change({ kill: { member: 'master-2', at, forMs: 200 } });
+  await using cluster = await (await killed.change({ lose })).at('master-2 killed');
+  await cluster.faults.ended();
+  await cluster.ready();
+  expect(cluster.nowMs()).toBeGreaterThan(800);
+});
+
+test('a story can end at a moment', () => {
+  const [put] = run
+    .before(run.violation)
+    .messages.filter(({ type }) => type === 'put')
+    .toReversed();
+  const seat = put?.names[0] ?? '';
+  const { messages } = run.until(`${seat} created`);
+  expect(messages.at(0)).toEqual(put);
+  expect(messages.at(-1)?.answers).toBe(put?.number);
+  expect(run.about(seat, `message ${put?.number}`).messages).toEqual([put]);
+});
+
+test('the failure of a controller is repeated and explained', async () => {
+  const failureFile = join(folder, 'pages.json');
+  const report = await exploreCrashes({ module: new URL('pages.mjs', import.meta.url), failureFile });
+  expect(report.text).toContain(`again: threemaster lab again ${failureFile}`);
+  using pages = await again(failureFile);
+  expect(pages.isSame).toBe(true);
+  expect(pages.violation).toMatchObject({ claim: "controller: it survives 'crash after request 1'", text: '2 pages' });
+  expect(pages.before(pages.violation).text).toMatch(
+    /fault at request 1 .*crash[^]* controller +> .* create configmaps[^]*started again[^]* controller +> .* create configmaps/,
+  );
+  await using cluster = await pages.at('controller started again');
+  expect(await cluster.api.list('configmaps', { selector: 'type=page' })).toHaveLength(1);
+  const own = { controller() {}, scenario() {}, check() {} };
+  await expect(exploreCrashes({ ...own, failureFile })).rejects.toThrow("module: './my-test.mjs'");
+  await expect(exploreCrashes({ module })).rejects.toThrow('such as { controller, scenario, check }');
 });
 
 test('a file that is changed, of another version or no failure is refused', async () => {

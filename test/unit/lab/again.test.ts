@@ -3,7 +3,8 @@ import { expect, test } from 'vitest';
 import { changesText } from '../../../src/tools/lab/again/change.ts';
 import { changedTest } from '../../../src/tools/lab/again/changed-test.ts';
 import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
-import type { RunMessage } from '../../../src/tools/lab/again/run-message.ts';
+import { findMoment } from '../../../src/tools/lab/again/moment.ts';
+import { mention, type RunMessage } from '../../../src/tools/lab/again/run-message.ts';
 import { storyOf } from '../../../src/tools/lab/again/story.ts';
 import { hasViolation, violationsOf } from '../../../src/tools/lab/again/violation.ts';
 import { huntReport } from '../../../src/tools/lab/hunt/hunt-report.ts';
@@ -12,7 +13,12 @@ import { findingOf } from '../../../src/tools/lab/stress/verdict.ts';
 const plain: PlainTest = { seed: 1, module: null, options: {}, placed: null, changes: [], moments: [] };
 
 function message(number: number, from: string, to: string, type: string, ...names: readonly string[]): RunMessage {
-  return { number, atMs: number, from, to, type, names, cause: 0 };
+  const keys = names.filter((_, index) => index % 2 === 0);
+  const parts = keys.map((key, index) => {
+    const value = names[index * 2 + 1] ?? '';
+    return mention(key, `${key} = ${value}`, [value]);
+  });
+  return { number, atMs: number, from, to, type, names, parts, cause: 0 };
 }
 
 const client = 'main/bridge';
@@ -21,7 +27,7 @@ const messages = [
   message(2, 'master-0/store', 'master-1/store', 'append', 'seat/1', 'ann', 'seat/7', 'bob'),
   message(3, 'master-1/store', 'master-0/store', 'appended'),
   message(4, client, 'master-1/store', 'put', 'seat/2', 'ann'),
-  { ...message(5, 'master-1/store', client, 'answer', 'seat/2', 'ann'), answers: 4 },
+  { ...message(5, 'master-1/store', client, 'answer', 'seat/2', 'ann'), parts: [], answers: 4 },
   message(6, client, 'master-1/store', 'put', 'seat/3', 'ann'),
 ];
 
@@ -31,15 +37,37 @@ test('a story has the messages about the violation, and says who got no answer',
     { after: 3, atMs: 3, about: 'master-0', text: 'kill begins' },
     { after: 3, atMs: 3, about: 'node-0', text: 'paused' },
   ];
-  const violation = { claim: 'cluster: one seat', text: '', atMs: 5.5, names: ['seat/2', 'ann'] };
+  const violation = { claim: 'cluster: one seat', text: 'ann has two', atMs: 5.5, names: ['seat/2', 'ann'] };
   expect(storyOf({ messages, events }, violation).text.split('\n')).toEqual([
-    'VIOLATED  cluster: one seat, at 0.0055 s: seat/2, ann',
-    ' 1  client    > master-0  put seat/1 ann                          0.0010 s',
-    ' 2  master-0  > master-1  append seat/1 ann and 2 more            0.0020 s',
-    '    master-0              killed; the client gets no answer to 1  0.0030 s',
-    ' 4  client    > master-1  put seat/2 ann                          0.0040 s',
-    ' 5  master-1  > client    answer to 4                             0.0050 s',
+    'VIOLATED  cluster: one seat, at 0.0055 s: ann has two',
+    expect.stringContaining('master-N is the store of that master'),
+    ' 1  0.0010 s  client    > master-0  put seat/1 = ann',
+    ' 2  0.0020 s  master-0  > master-1  append seat/1 = ann (and 1 more)',
+    '    0.0030 s  master-0              killed; the client gets no answer to 1',
+    ' 4  0.0040 s  client    > master-1  put seat/2 = ann',
+    ' 5  0.0050 s  master-1  > client    answer to 4',
   ]);
+});
+
+test('a moment is a time, a message, a change of an object or an event of a member', () => {
+  const deletion = {
+    ...mention('apps/deployments/default/web'),
+    type: 'written',
+    revision: 7,
+    action: 'deleted',
+  } as const;
+  const record = {
+    messages: [...messages, { ...message(7, 'master-1/store', client, 'answer'), parts: [deletion] }],
+    events: [{ after: 3, atMs: 3.5, about: 'master-0', text: 'killed' }],
+  };
+  expect(findMoment(record, '0.0025 s')).toMatchObject({ atMs: 2.5, number: 2 });
+  expect(findMoment(record, '4ms')).toMatchObject({ atMs: 4, number: 4 });
+  expect(findMoment(record, 'message 4')).toMatchObject({ atMs: 4, names: ['seat/2'] });
+  expect(findMoment(record, 'deployment/web deleted')).toMatchObject({ number: 7, names: [deletion.name] });
+  expect(findMoment(record, 'master-0 killed')).toMatchObject({ atMs: 3.5, number: 3 });
+  expect(findMoment(record, '1 s')).toEqual({ type: 'missing', reason: 'this run ends at 0.0070 s, before 1.0000 s' });
+  for (const moment of ['pod/web deleted', 'deployment/web created', 'message 8', 'message x', 'noon', ''])
+    expect(findMoment(record, moment)).toMatchObject({ type: 'missing', reason: expect.stringContaining("'3.040 s'") });
 });
 
 test('without names, a story is the chain of causes', () => {

@@ -1,6 +1,7 @@
 /** Compares two runs: the first message in which they differ, and what followed. */
-import type { RunMessage } from './run-message.ts';
-import { concerns, messageLine, type RunRecord, seconds } from './story.ts';
+import { aligned, messageRow, seconds } from './lines.ts';
+import type { RunMessage, RunRecord } from './run-message.ts';
+import { Subject } from './subject.ts';
 
 export interface Comparison {
   /** The number of the first message that differs. Null if the runs are equal. */
@@ -46,12 +47,13 @@ function isSame(one: RunMessage, other: RunMessage | undefined): boolean {
 
 function sideOf(title: string, run: ComparedRun, index: number, names: readonly string[]): readonly string[] {
   const [first, ...later] = run.messages.slice(index);
-  const about = later.filter((message) => concerns(message, names)).slice(0, followingMax);
+  const subject = new Subject(names, run.messages);
+  const about = later.filter((message) => subject.concerns(message)).slice(0, followingMax);
   const shown = first === undefined ? [] : [first, ...about];
   const events = run.events.filter(({ after }) => after >= index).slice(0, 2);
   return [
     `${title}: ${run.outcome}`,
-    ...shown.map((message) => ` ${messageLine(message, names)}`),
+    ...aligned(shown.map((message) => messageRow(message, subject))),
     ...events.map(({ after, about: member, text, atMs }) => `  after ${after}: ${member} ${text}, ${seconds(atMs)}`),
   ];
 }

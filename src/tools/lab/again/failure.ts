@@ -11,8 +11,10 @@ export interface PlainTest {
   readonly seed: number;
   /** The file with further options of the test, because they contain functions. Null if there is none. */
   readonly module: string | null;
-  /** Options of `stress`, without functions. They take precedence over those of the module. */
+  /** Options of the test, without functions. They take precedence over those of the module. */
   readonly options: Readonly<Record<string, unknown>>;
+  /** For a test of `exploreCrashes`: the faults of the controller, as in its report. Absent for `stress`. */
+  readonly crashes?: string;
   /** Faults at messages, in addition to those of the options. */
   readonly placed: FaultPlan | null;
   readonly changes: readonly MessageChange[];

@@ -3,6 +3,7 @@
  * message, because that would change the run. So the log recognizes each message when it arrives.
  */
 import type { MonotonicMs } from '../../../base/brand.ts';
+import type { ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
 import type { InputBody } from '../../../runtime/actor/input.ts';
 import type { Body } from '../../../runtime/actor/protocol.ts';
 import type { Decoded } from '../../../runtime/host/codec.ts';
@@ -10,13 +11,22 @@ import { type Envelope, operation } from '../../../runtime/host/envelope.ts';
 import type { Disturbance } from '../../../runtime/host/faults.ts';
 import type { Inspector, SentMessage } from '../../../runtime/host/inspector.ts';
 import { type Conditions, ConditionsRecorder } from './conditions.ts';
-import { describe } from './describe.ts';
+import { apiRequestIn, describe } from './messages/describe.ts';
+import { controllerPath, isProgram } from './places.ts';
 import type { RunEvent, RunMessage } from './run-message.ts';
 
 /** The port by which the program acts on the cluster. */
 const programPort = 'code';
 
-type Question = Pick<RunMessage, 'number' | 'names'>;
+type Question = Pick<RunMessage, 'number' | 'from' | 'names'> & { readonly body: Body };
+
+/** A request or a watch that is about to be sent. */
+export interface Announcement
+  extends Pick<ResourceRequest, 'verb' | 'resource'>,
+    Partial<Pick<ResourceRequest, 'name' | 'body'>> {
+  /** The controller gets the changes of this watch late. */
+  readonly isLate?: boolean;
+}
 
 export class MessageLog implements Inspector {
   readonly messages: RunMessage[] = [];
@@ -28,9 +38,11 @@ export class MessageLog implements Inspector {
   readonly #numbers = new WeakMap<object, number>();
   /** The last message that each actor has handled, also by the names in it. */
   readonly #handled = new Map<string, number>();
-  /** The questions without an answer. */
+  /** The watches, and the questions without an answer. */
   readonly #asked = new Map<string, Question>();
-  #term = 0;
+  readonly #announced: Announcement[] = [];
+  /** The last term in which each store has led. */
+  readonly #terms = new Map<string, number>();
 
   /** `way` decides about messages and delays. */
   constructor(way: Inspector) {
@@ -46,30 +58,39 @@ export class MessageLog implements Inspector {
     this.events.push({ after: this.messages.length, atMs, about, text });
   }
 
+  /** Takes note that the next such request of the program is one of the tested controller. */
+  announce(request: Announcement): void {
+    this.#announced.push(request);
+  }
+
   sends(message: SentMessage, planned: Disturbance): Disturbance {
     const decided = this.#way.sends(message, planned);
-    const { number, atMs, thread, peer, from, to, envelope } = message;
-    const { type: kind, names: own, leadsTerm } = describe(envelope);
-    const question = this.#questionOf(message, own);
+    const { number, atMs, thread, peer, envelope } = message;
+    const question = this.#questionOf(message);
+    const { type, parts, leadsTerm } = describe(message, question?.body ?? null);
+    const announced = this.#takeAnnouncement(envelope);
+    const from = announced === null ? message.from : controllerPath;
+    const isItem = envelope[0] === operation.item;
+    const own = parts.flatMap(({ name, related }) => (name === '' ? [] : [name, ...related]));
     // An answer concerns what the question named.
-    const names = question === null ? own : [...new Set([...question.names, ...own])];
-    // The value that a client has read is what matters about an answer.
-    const type = question === null ? kind : [kind, ...own].join(' ');
-    const fault = decided.copies === 0 ? 'lost' : decided.delayMs > 0 ? 'late' : null;
-    const cause = this.#causeOf(from, names);
+    const names = [...new Set(question === null || isItem ? own : [...question.names, ...own])];
+    const fault = decided.copies === 0 ? 'lost' : decided.delayMs > 0 || announced?.isLate === true ? 'late' : null;
     this.messages.push({
       number,
       atMs,
       from,
-      to,
+      to: question?.from ?? message.to,
       type,
       names,
-      cause,
-      ...(question === null ? {} : { answers: question.number }),
+      parts,
+      cause: this.#causeOf(message.from, names),
+      ...(question === null ? {} : isItem ? { watch: question.number } : { answers: question.number }),
       ...(fault === null ? {} : { fault }),
     });
-    if (leadsTerm > this.#term) {
-      this.#term = leadsTerm;
+    if (envelope[0] === operation.ask || envelope[0] === operation.subscribe)
+      this.#asked.set(`${thread} ${envelope[0]} ${envelope[4]}`, { number, from, names, body: envelope[6] });
+    if (leadsTerm !== undefined && leadsTerm > (this.#terms.get(from) ?? 0)) {
+      this.#terms.set(from, leadsTerm);
       this.events.push({ after: number - 1, atMs, about: from, text: `leads the store in term ${leadsTerm}` });
     }
     const identity = decided.copies === 0 ? null : identityOf(thread, peer, envelope);
@@ -127,15 +148,27 @@ export class MessageLog implements Inspector {
     return this.#handled.get(from) ?? 0;
   }
 
-  /** Returns the question that a message answers, or null. Remembers questions. */
-  #questionOf({ number, thread, peer, envelope }: SentMessage, names: readonly string[]): Question | null {
-    if (envelope[0] === operation.ask) this.#asked.set(`${thread} ${envelope[4]}`, { number, names });
+  /** Returns the question to which an answer or an item belongs, or null. */
+  #questionOf({ peer, envelope }: SentMessage): Question | null {
+    if (envelope[0] === operation.item) return this.#asked.get(`${peer} ${operation.subscribe} ${envelope[1]}`) ?? null;
     if (envelope[0] !== operation.reply && envelope[0] !== operation.askFailed) return null;
-    const id = `${peer} ${envelope[1]}`;
+    const id = `${peer} ${operation.ask} ${envelope[1]}`;
     const question = this.#asked.get(id) ?? null;
     this.#asked.delete(id);
     return question;
   }
+
+  #takeAnnouncement(envelope: Envelope): Announcement | null {
+    if (envelope[0] !== operation.ask && envelope[0] !== operation.subscribe) return null;
+    const request = isProgram(envelope[2]) ? apiRequestIn(envelope[1], envelope[6]) : null;
+    const index = request?.type === 'resource' ? this.#announced.findIndex((each) => isAnnounced(request, each)) : -1;
+    return index === -1 ? null : (this.#announced.splice(index, 1)[0] ?? null);
+  }
+}
+
+function isAnnounced(request: ResourceRequest, { verb, resource, name, body }: Announcement): boolean {
+  if (request.verb !== verb || request.resource !== resource) return false;
+  return verb === 'watch' || (request.name === name && request.body?.bytes.length === body?.bytes.length);
 }
 
 function bodyOf(envelope: Envelope): unknown {

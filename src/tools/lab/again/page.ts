@@ -3,8 +3,10 @@
  * the story in colour.
  */
 import { escapeHtml, htmlPage, seriesColors } from '../page/html.ts';
-import type { RunEvent, RunMessage } from './run-message.ts';
-import { memberOf, messageText, placeOf, type RunRecord, type Story, seconds } from './story.ts';
+import { messageText, seconds } from './lines.ts';
+import { memberOf, placeOf } from './places.ts';
+import type { RunEvent, RunMessage, RunRecord } from './run-message.ts';
+import type { Story } from './story.ts';
 
 /** Other messages between those of the story. More would make the page slow. */
 const othersMax = 400;
@@ -72,7 +74,7 @@ function rowMark(row: Row, y: number, columns: ReadonlyMap<string, number>): str
   const { message, isTold } = row;
   const [from = left, to = left] = [columns.get(memberOf(message.from)), columns.get(memberOf(message.to))];
   const color = isTold ? seriesColors[1] : seriesColors[6];
-  const label = escapeHtml(`${message.number} ${messageText(message, new Set())}`);
+  const label = escapeHtml(`${message.number} ${messageText(message, null)}`);
   const end = message.fault === 'lost' ? (from + to) / 2 : to;
   const line = `<line x1="${from}" x2="${end}" y1="${y}" y2="${y}" stroke="${color}" stroke-width="${isTold ? 2 : 1}" marker-end="url(#${isTold ? 'told' : 'other'})"><title>${label}</title></line>`;
   if (!isTold) return line;

@@ -1,4 +1,10 @@
-/** A message of a repeated run. */
+/** The messages and events of a repeated run. */
+
+interface Fence {
+  readonly name: string;
+  readonly since: number;
+}
+
 export interface RunMessage {
   /** Counts all messages of the run, from 1. Equal runs have equal numbers. */
   readonly number: number;
@@ -10,12 +16,60 @@ export interface RunMessage {
   readonly type: string;
   /** The keys, objects and short values that the message concerns. */
   readonly names: readonly string[];
+  /** What the message says about each key, object, lease or term. */
+  readonly parts: readonly Part[];
   /** The message that its sender was handling, or 0 if a timer, a disk or the program caused it. */
   readonly cause: number;
   /** The question that this message answers. Absent for others. */
   readonly answers?: number;
+  /** The message that opened the watch to which this one belongs. Absent for others. */
+  readonly watch?: number;
   /** The fate of a message that a fault has lost or delayed. Absent for others. */
   readonly fault?: 'lost' | 'late';
+}
+
+export type Action = 'created' | 'changed' | 'deleted';
+
+/** What a message says about one thing. */
+export type Part = Fact & {
+  /** A key, an object such as `pods/default/web`, or `lease 7`. Empty for the votes and confirmations of Raft. */
+  readonly name: string;
+  /** Short values, the lease of a key, and the owners of an object. */
+  readonly related: readonly string[];
+  readonly text: string;
+};
+
+export type Fact =
+  /** Nothing that other messages could contradict. */
+  | { readonly type: 'mention' }
+  /** A request to write. */
+  | {
+      readonly type: 'write';
+      readonly isDeletion: boolean;
+      /** The revision of the object that the sender has changed, or 0. */
+      readonly basedOn: number;
+      /** The newest revision that a controller names as its reason, or 0. */
+      readonly reactsTo: number;
+      /** The keys that must still exist. */
+      readonly fences: readonly Fence[];
+    }
+  /** The answer that a write is done. */
+  | { readonly type: 'written'; readonly revision: number; readonly action: Action }
+  /** The answer to a read that must return the newest state. It has no change after `revision`. */
+  | { readonly type: 'read'; readonly revision: number }
+  /** A change in a watch. */
+  | { readonly type: 'event'; readonly revision: number; readonly action: Action }
+  /** A write in the entry of the log with this index, and a follower's answer that it has the log up to an index. */
+  | { readonly type: 'entry' | 'confirmation'; readonly index: number }
+  | { readonly type: 'candidacy' | 'vote'; readonly term: number }
+  /** The answer that a lease is granted or renewed. */
+  | { readonly type: 'renewal'; readonly ttlMs: number }
+  /** The end of a lease, as a request or in an entry of the log. */
+  | { readonly type: 'revocation' };
+
+/** Returns a part that only names something. */
+export function mention(name: string, text = name, related: readonly string[] = []): Part {
+  return { type: 'mention', name, related, text };
 }
 
 /** A change of a member, such as a kill or an election, between two messages. */
@@ -25,4 +79,9 @@ export interface RunEvent {
   readonly atMs: number;
   readonly about: string;
   readonly text: string;
+}
+
+export interface RunRecord {
+  readonly messages: readonly RunMessage[];
+  readonly events: readonly RunEvent[];
 }

@@ -1,5 +1,11 @@
 /** Tells what happened to some keys or objects: the messages about them, and the faults and elections between. */
-import type { RunEvent, RunMessage } from './run-message.ts';
+import { aligned, eventRow, messageRow, remarkRow, seconds } from './lines.ts';
+import type { FoundMoment } from './moment.ts';
+import { isProgram, memberOf } from './places.ts';
+import type { Remark } from './remarks/remark.ts';
+import type { RunEvent, RunMessage, RunRecord } from './run-message.ts';
+import { type Selection, select } from './selection.ts';
+import { Subject } from './subject.ts';
 import type { RunViolation } from './violation.ts';
 
 export interface Story {
@@ -7,186 +13,92 @@ export interface Story {
   readonly messages: readonly RunMessage[];
   /** The faults and elections between them. */
   readonly events: readonly RunEvent[];
+  /** What is wrong or notable about some of the messages. */
+  readonly remarks: readonly Remark[];
   readonly text: string;
 }
 
-export interface RunRecord {
-  readonly messages: readonly RunMessage[];
-  readonly events: readonly RunEvent[];
-}
-
-/** More lines would hide the cause. The last ones are the nearest to the violation. */
-const messagesMax = 16;
 const listedMax = 200;
-const namesShown = 3;
+const eventsMax = 10;
+const detailMax = 160;
+/** Faults shortly before the first message belong to the story. */
+const lookBackMs = 500;
+const legend = 'Messages by number and time. master-N is the store of that master. Each write has the next revision.';
 
-/** Confirmations and notices that say nothing new about a key. */
-const noise: ReadonlySet<string> = new Set([
-  'appended',
-  'commit',
-  'events',
-  'item',
-  'heartbeat',
-  'heartbeatReply',
-  'ping',
-  'pong',
-  'watch',
-  'unwatch',
-  'watched',
-  'credit',
-]);
-/** Events of fault plans that other events tell more clearly. */
-const repeatedEvent = /^(kill|pause) (begins|ends)$/;
+/** Events of fault plans that other events or the messages tell more clearly. */
+const repeatedEvent = /^((kill|pause|delay) (begins|ends)|stopped)$/;
+const leading = /^leads the store/;
 
 /** Returns the messages that led to a violation, with a line for each. */
 export function storyOf(record: RunRecord, violation: RunViolation): Story {
-  const { atMs, names } = violation;
-  const before = atMs === null ? record.messages : record.messages.slice(0, countBefore(record.messages, atMs));
-  const about = before.filter((message) => !noise.has(message.type) && concerns(message, names));
-  const chosen = about.length > 0 ? about : causesOf(before);
-  return tell({ ...record, messages: before }, chosen, names, messagesMax, headline(violation));
+  const { claim, text, atMs, names } = violation;
+  const subject = new Subject(names, record.messages);
+  const [, revision] = /\brevision (\d+)/.exec(text) ?? [];
+  const later = atMs === null ? -1 : record.messages.findIndex((message) => message.atMs >= atMs);
+  const ending = { number: later === -1 ? null : later, revision: revision === undefined ? null : Number(revision) };
+  const head = `VIOLATED  ${claim}, ${atMs === null ? 'found at the end' : `at ${seconds(atMs)}`}`;
+  // The messages show the content of a record better.
+  const detail = text.includes('{"') && names.length > 0 ? names.join(', ') : shortened(text);
+  return tell(record, select(record.messages, subject, ending), subject, [`${head}: ${detail}`, legend]);
 }
 
-/** Returns all messages about a key, an object or a value, with a line for each. */
-export function storyAbout(record: RunRecord, name: string): Story {
-  const about = record.messages.filter((message) => concerns(message, [name]));
+function shortened(text: string): string {
+  return text.length <= detailMax ? text : `${text.slice(0, text.lastIndexOf(' ', detailMax))} ...`;
+}
+
+/** Returns the messages about some names that led to a moment, with a line for each. */
+export function storyUntil(record: RunRecord, { number, atMs }: FoundMoment, names: readonly string[]): Story {
+  const subject = new Subject(names, record.messages);
+  const selection = select(record.messages, subject, { number, revision: null });
+  return tell(record, selection, subject, [`Until ${seconds(atMs)}, message ${number}:`]);
+}
+
+/** Returns all messages about a key, an object or a value up to the message `end`, with a line for each. */
+export function storyAbout(record: RunRecord, name: string, end = record.messages.length): Story {
+  const subject = new Subject([name], record.messages);
+  const about = record.messages.slice(0, end).filter((message) => subject.concerns(message));
   const head = about.length === 0 ? `No message is about ${name}.` : `${about.length} messages are about ${name}.`;
-  return tell(record, about, [name], listedMax, head);
+  const leftOut = Math.max(0, about.length - listedMax);
+  return tell(record, { messages: about.slice(-listedMax), remarks: [], end, leftOut }, subject, [head]);
 }
 
-function tell(
-  { messages, events }: RunRecord,
-  about: readonly RunMessage[],
-  names: readonly string[],
-  max: number,
-  head: string,
-): Story {
-  const told = about.slice(-max);
-  const [first] = told;
-  const between = first === undefined ? [] : eventsWithin(events, first.number, messages.length, told);
-  const asked = new Set([...names, ...told.flatMap(keysWith(names))]);
+function tell(record: RunRecord, selection: Selection, subject: Subject, head: readonly string[]): Story {
+  const { messages, remarks, leftOut } = selection;
+  const note = leftOut > 0 ? [`(${leftOut} earlier messages are left out)`] : [];
+  const events = eventsOf(record, selection);
   const lines = [
-    ...told.map((message) => ({ at: message.number, cells: messageCells(message, asked) })),
-    ...between.map((event) => ({ at: event.after + 0.5, cells: eventCells(event, unanswered(told, messages, event)) })),
+    ...messages.map((message) => ({ at: message.number, row: messageRow(message, subject) })),
+    ...remarks.map((remark) => ({ at: remark.about, row: remarkRow(remark) })),
+    ...events.map((event) => ({ at: event.after + 0.5, row: eventRow(withUnanswered(event, messages, record)) })),
   ];
-  const left = about.length - told.length;
-  const note = left > 0 ? [`(${left} earlier messages are left out)`] : [];
-  const ordered = lines.toSorted((one, other) => one.at - other.at).map(({ cells }) => cells);
-  return { messages: told, events: between, text: [head, ...note, ...aligned(ordered)].join('\n') };
+  const rows = lines.toSorted((one, other) => one.at - other.at).map(({ row }) => row);
+  return { messages, events, remarks, text: [...head, ...note, ...aligned(rows)].join('\n') };
 }
 
-function headline({ claim, text, atMs, names }: RunViolation): string {
-  const when = atMs === null ? 'found at the end' : `at ${seconds(atMs)}`;
-  return `VIOLATED  ${claim}, ${when}: ${names.length === 0 ? text : names.join(', ')}`;
-}
-
-export function seconds(ms: number): string {
-  return `${(ms / 1_000).toFixed(4)} s`;
-}
-
-/** Returns a line of a list of messages. */
-export function messageLine(message: RunMessage, names: readonly string[] = []): string {
-  return aligned([messageCells(message, new Set(names))])[0] ?? '';
-}
-
-/** Returns what a message does, such as `put seat/91 customer-398`. Of several names, those in `asked` are shown. */
-export function messageText({ type, names, answers, fault }: RunMessage, asked: ReadonlySet<string>): string {
-  // The path of an object contains its name.
-  const all = [...new Set(names)].filter((name) => !names.some((path) => path.endsWith(`/${name}`)));
-  const known = all.filter((name) => asked.has(name) || asked.has(name.slice(name.lastIndexOf('/') + 1)));
-  const shown = (known.length > 0 ? known : all).slice(0, namesShown);
-  const others = all.length - shown.length;
-  const rest = others > 0 ? ` and ${others} more` : '';
-  const what = answers === undefined ? `${[type, ...shown].join(' ')}${rest}` : `${type} to ${answers}`;
-  return `${what}${fault === undefined ? '' : ` (${fault})`}`;
-}
-
-/** Returns whether a message is about one of the names, or from or to an actor with this name. */
-export function concerns({ from, to, names }: RunMessage, asked: readonly string[]): boolean {
-  return asked.some(
-    (name) => name === from || name === to || names.some((each) => each === name || each.endsWith(`/${name}`)),
-  );
-}
-
-/** A client that writes a value also names its key. The messages between masters then have the key, too. */
-function keysWith(names: readonly string[]) {
-  return (message: RunMessage): readonly string[] =>
-    isClient(message.from) && concerns(message, names) ? message.names : [];
-}
-
-function countBefore(messages: readonly RunMessage[], atMs: number): number {
-  const later = messages.findIndex((message) => message.atMs >= atMs);
-  return later === -1 ? messages.length : later;
-}
-
-/** Without names, the chain is that of the last message: each was sent because of the one before. */
-function causesOf(messages: readonly RunMessage[]): readonly RunMessage[] {
-  const chain: RunMessage[] = [];
-  let message = messages.findLast(({ names }) => names.length > 0);
-  while (message !== undefined && chain.length < messagesMax) {
-    chain.unshift(message);
-    message = messages[message.cause - 1];
-  }
-  return chain;
-}
-
-/** Returns the events that concern a member of the story. */
-function eventsWithin(
-  events: readonly RunEvent[],
-  from: number,
-  to: number,
-  told: readonly RunMessage[],
-): readonly RunEvent[] {
-  const members = new Set(told.flatMap((message) => [memberOf(message.from), memberOf(message.to)]));
-  return events.filter(({ after, about, text }) => {
-    if (after < from - 1 || after > to || repeatedEvent.test(text)) return false;
-    return about === '' || about.split(', ').some((path) => members.has(memberOf(path)));
+/** Returns the leader at the beginning of a story, and the events that concern its members. */
+function eventsOf({ events, messages: all }: RunRecord, { messages, end }: Selection): readonly RunEvent[] {
+  const fromMs = (messages[0]?.atMs ?? 0) - lookBackMs;
+  const untilMs = all[end]?.atMs ?? Number.POSITIVE_INFINITY;
+  if (messages.length === 0) return [];
+  const members = new Set(messages.flatMap(({ from, to }) => [memberOf(from), memberOf(to)]));
+  const told = events.filter(({ atMs, about, text }) => {
+    if (atMs > untilMs || repeatedEvent.test(text)) return false;
+    if (isProgram(about)) return true;
+    const isOfMember = about === '' || about.split(', ').some((path) => members.has(memberOf(path)));
+    return atMs >= fromMs && (isOfMember || leading.test(text) || text === 'killed');
   });
+  const leader = events.findLast(({ atMs, text }) => atMs < fromMs && leading.test(text));
+  const major = told.filter(({ text }) => !/ (begins|ends)$/.test(text));
+  return [...(leader === undefined ? [] : [leader]), ...(told.length > eventsMax ? major : told)];
 }
 
-/** Returns the questions to a member that it had not answered when it was killed. */
-function unanswered(
-  told: readonly RunMessage[],
-  messages: readonly RunMessage[],
-  { after, about, text }: RunEvent,
-): readonly number[] {
-  if (text !== 'killed') return [];
+/** Adds the requests that a member had not answered when it was killed. */
+function withUnanswered(event: RunEvent, told: readonly RunMessage[], { messages }: RunRecord): RunEvent {
+  const { after, about, text } = event;
+  if (text !== 'killed') return event;
   const answered = new Set(messages.slice(0, after).map(({ answers }) => answers));
-  const isOpen = ({ number, from, to, answers }: RunMessage): boolean =>
-    number <= after && isClient(from) && answers === undefined && memberOf(to) === memberOf(about);
-  return told.filter((message) => isOpen(message) && !answered.has(message.number)).map(({ number }) => number);
-}
-
-function messageCells(message: RunMessage, asked: ReadonlySet<string>): readonly string[] {
-  const { number, from, to, atMs } = message;
-  return [String(number), placeOf(from), `> ${placeOf(to)}`, messageText(message, asked), seconds(atMs)];
-}
-
-function eventCells({ about, text, atMs }: RunEvent, open: readonly number[]): readonly string[] {
-  const lost = open.length === 0 ? '' : `; the client gets no answer to ${open.join(', ')}`;
-  return ['', placeOf(about), '', `${text}${lost}`, seconds(atMs)];
-}
-
-function isClient(path: string): boolean {
-  return path === 'main/bridge';
-}
-
-/** Returns the name of an actor for people. The store of a master is named like the master. */
-export function placeOf(path: string): string {
-  return isClient(path) ? 'client' : path.replace(/\/store\b/g, '');
-}
-
-export function memberOf(path: string): string {
-  return path.split('/', 1)[0] ?? '';
-}
-
-/** The first column is aligned to the right. */
-function aligned(rows: readonly (readonly string[])[]): readonly string[] {
-  const widths = [0, 1, 2, 3].map((column) => Math.max(0, ...rows.map((row) => row[column]?.length ?? 0)));
-  return rows.map((row) =>
-    row
-      .map((cell, column) => (column === 0 ? cell.padStart((widths[0] ?? 0) + 1) : cell.padEnd(widths[column] ?? 0)))
-      .join('  ')
-      .trimEnd(),
-  );
+  const isOpen = ({ number, from, to, type }: RunMessage): boolean =>
+    number <= after && isProgram(from) && type !== 'watch' && memberOf(to) === memberOf(about) && !answered.has(number);
+  const open = told.filter(isOpen).map(({ number }) => number);
+  return open.length === 0 ? event : { ...event, text: `${text}; the client gets no answer to ${open.join(', ')}` };
 }

@@ -1,0 +1,54 @@
+/** The options of `exploreCrashes` for a controller in simulation. */
+import type { BugName } from '../../../src/base/bugs.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { ClusterOptions } from '../../cluster/options/options.ts';
+import { importOptions, type ModuleForm, type TestModule } from '../again/test-module.ts';
+import type { Controller } from './controller-run.ts';
+
+export interface CrashOptions {
+  /** The cluster of each run. Default for `simulated`: seed 1. */
+  readonly cluster?: ClusterOptions;
+  /** Known bugs that the cluster has. Would the controller survive them? `score` describes them. */
+  readonly bugs?: readonly BugName[];
+  /** Creates what the controller needs before it starts, such as custom resource definitions. */
+  readonly prepare?: (cluster: Cluster) => unknown;
+  readonly controller: Controller;
+  /** The changes in the cluster while the controller runs. */
+  readonly scenario: (cluster: Cluster) => unknown;
+  /** Throws if the final state of the cluster is wrong. */
+  readonly check: (cluster: Cluster) => unknown;
+  /** Runs only these faults, in the form of the report, such as `crash after request 3`. */
+  readonly only?: string;
+  /** With 2, a controller that has survived every single fault is also tested with pairs of faults. Default: 1. */
+  readonly faultsPerRun?: 1 | 2;
+  /** The largest number of pairs. If there are more, the seed chooses. Default: 500. */
+  readonly pairsMax?: number;
+  /**
+   * How long the controller may take to reach the right state after the scenario, in the time of the cluster. Default:
+   * 10,000.
+   */
+  readonly settleMs?: number;
+  /**
+   * If the controller fails, a file is written here, with which `again` and `threemaster lab again` repeat the shortest
+   * failure. Options with functions must then come from a `module`.
+   */
+  readonly failureFile?: string;
+  /** Is called before each run except the first. It must not throw. */
+  readonly onProgress?: (progress: CrashProgress) => void;
+}
+
+export interface CrashProgress {
+  /** The number of tested faults, and of all faults. Pairs are counted separately. */
+  readonly done: number;
+  readonly points: number;
+}
+
+/** The options that a module exports by default. Other options replace them. */
+export type CrashModuleOptions = TestModule & Partial<CrashOptions>;
+
+const crashModule: ModuleForm = { option: 'controller', example: '{ controller, scenario, check }' };
+
+/** Adds the options of the module, if there is one. Rejects with ClusterOptionsError. */
+export async function completeOptions(given: CrashOptions | CrashModuleOptions): Promise<CrashOptions> {
+  return 'module' in given ? { ...(await importOptions<CrashOptions>(given.module, crashModule)), ...given } : given;
+}

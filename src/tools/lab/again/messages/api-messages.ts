@@ -1,0 +1,164 @@
+/** Describes the requests to API servers, their answers, and the events of their watches. */
+import { utf8Text } from '../../../../base/bytes.ts';
+import type { ObjectMeta } from '../../../../kubernetes/api/object-meta.ts';
+import type {
+  ApiRequest,
+  ApiResponse,
+  ApiStreamItem,
+  ResourceRequest,
+} from '../../../../kubernetes/protocol/apiserver.ts';
+import { type Action, mention, type Part } from '../run-message.ts';
+import { type Description, described } from './description.ts';
+
+/** The fields that are told of any object, list, Status or event. */
+interface Document {
+  readonly metadata?: ObjectMeta;
+  readonly data?: unknown;
+  readonly spec?: { readonly replicas?: number };
+  readonly items?: readonly Document[];
+  readonly reason?: string;
+  readonly type?: string;
+  readonly object?: Document;
+}
+
+const shownMax = 60;
+const uidShown = 4;
+const actions: Readonly<Record<string, Action>> = { ADDED: 'created', MODIFIED: 'changed', DELETED: 'deleted' };
+
+export function ofApiRequest(request: ApiRequest): Description {
+  if (request.type === 'nonResource') return described(`get ${request.path}`);
+  const { verb, subresource, parameters, body } = request;
+  const type = subresource === '' ? verb : `${verb} ${subresource} of`;
+  if (!isWrite(request)) {
+    const { labelSelector: selector = '' } = parameters;
+    const name = pathOf(request, {});
+    return described(type, [mention(name, selector === '' ? name : `${name} with ${selector}`, valuesIn(selector))]);
+  }
+  const text = body?.encoding === 'json' && verb !== 'delete' ? utf8Text(body.bytes) : '';
+  const object = documentOf(text);
+  const name = pathOf(request, object);
+  const basedOn = revisionOf(object);
+  const content = verb === 'patch' ? [shortened(text)] : subresource === '' ? contentOf(object) : [];
+  const told = listed(name, ...content, basedOn === 0 ? '' : `based on revision ${basedOn}`);
+  const reactsTo = Math.max(0, ...(request.because?.revisions ?? []));
+  const write = { type: 'write', isDeletion: verb === 'delete', basedOn, reactsTo, fences: [] } as const;
+  return described(type, [{ ...write, name, related: ownersOf(object), text: told }]);
+}
+
+export function ofApiResponse({ status, bytes }: ApiResponse, request: ApiRequest): Description {
+  if (request.type === 'nonResource') return described(`answer ${status}`);
+  const object = documentOf(utf8Text(bytes));
+  if (status >= 400) return described(`refusal (${status} ${object.reason ?? 'error'})`);
+  return described('answer', isWrite(request) ? [partOfWrite(request, object)] : partsOfRead(request, object));
+}
+
+function partOfWrite(request: ResourceRequest, object: Document): Part {
+  const { verb, subresource, parameters } = request;
+  const name = pathOf(request, object);
+  const revision = revisionOf(object);
+  const related = ownersOf(object);
+  // The answer to a deletion can be the last state of the object. The store's answer tells what was written.
+  if (revision === 0 || verb.startsWith('delete') || parameters.dryRun !== undefined)
+    return mention(name, 'done', related);
+  const action = verb === 'create' && subresource === '' ? 'created' : 'changed';
+  const text = listed(action === 'created' ? `created ${name}, ${uidOf(object)}` : 'written', `revision ${revision}`);
+  return { type: 'written', revision, action, name, related, text };
+}
+
+function partsOfRead(request: ResourceRequest, answer: Document): readonly Part[] {
+  const { resourceVersion = '', continue: page = '', labelSelector = '' } = request.parameters;
+  const partOf = (object: Document, text: string, related: readonly string[]): Part => {
+    const revision = revisionOf(object);
+    const name = pathOf(request, object);
+    const part = mention(name, listed(name, text, `revision ${revision}`), related);
+    return resourceVersion === '' && page === '' && revision > 0 ? { ...part, type: 'read', revision } : part;
+  };
+  const objects = request.verb === 'list' ? answer.items : [answer];
+  // A list can also come as a table.
+  if (!Array.isArray(objects)) return [];
+  if (objects.length === 0) return [partOf(answer, 'no objects', valuesIn(labelSelector))];
+  return objects.map((object: Document) =>
+    partOf(object, listed(...contentOf(object)) || uidOf(object), ownersOf(object)),
+  );
+}
+
+export function ofApiItem(item: ApiStreamItem, request: ApiRequest): Description {
+  if (item.type !== 'chunk' || request.type !== 'resource' || request.verb !== 'watch') return described('item');
+  const events = utf8Text(item.bytes).trimEnd().split('\n').map(documentOf);
+  const parts = events.flatMap(({ type = '', object = {} }): readonly Part[] => {
+    const action = actions[type];
+    if (action === undefined) return [];
+    const [name, revision] = [pathOf(request, object), revisionOf(object)];
+    const text = listed(
+      `${type} ${name}`,
+      action === 'changed' ? '' : uidOf(object),
+      replicasOf(object),
+      `revision ${revision}`,
+    );
+    return [{ type: 'event', revision, action, name, related: ownersOf(object), text }];
+  });
+  return described(parts.length === 0 ? 'item' : 'events', parts);
+}
+
+function isWrite({ verb }: ResourceRequest): boolean {
+  return verb !== 'get' && verb !== 'list' && verb !== 'watch';
+}
+
+/** Returns the key of the object in the store, without its prefix. */
+function pathOf({ group, resource, namespace, name }: ResourceRequest, { metadata = {} }: Document): string {
+  const generated = metadata.generateName === undefined ? '' : `${metadata.generateName}*`;
+  const place = [namespace || (metadata.namespace ?? ''), name || (metadata.name ?? generated)];
+  return [group, resource, ...place].filter((part) => part !== '').join('/');
+}
+
+function contentOf(object: Document): readonly string[] {
+  const { metadata, data } = object;
+  const owners = metadata?.ownerReferences ?? [];
+  return [
+    data === undefined ? '' : shortened(JSON.stringify(data)),
+    replicasOf(object),
+    ...owners.map(({ kind, name, uid }) => `owned by ${kind} ${name} with ${uidOf({ metadata: { uid } })}`),
+    metadata?.deletionTimestamp === undefined ? '' : 'being deleted',
+  ];
+}
+
+function replicasOf({ spec }: Document): string {
+  return spec?.replicas === undefined ? '' : `${spec.replicas} replicas`;
+}
+
+function ownersOf({ metadata }: Document): readonly string[] {
+  return metadata?.ownerReferences?.map(({ name }) => name) ?? [];
+}
+
+function valuesIn(selector: string): readonly string[] {
+  return selector.match(/(?<==)[\w.-]+/g) ?? [];
+}
+
+function revisionOf({ metadata }: Document): number {
+  return Number(metadata?.resourceVersion ?? 0) || 0;
+}
+
+function uidOf({ metadata }: Document): string {
+  return `uid ${String(metadata?.uid).slice(0, uidShown)}`;
+}
+
+function listed(...texts: readonly string[]): string {
+  return texts.filter((text) => text !== '').join(', ');
+}
+
+function shortened(text: string): string {
+  return text.length > shownMax ? `${text.slice(0, shownMax)}...` : text;
+}
+
+/** Returns an empty document for anything but a JSON object with a valid list of owners. Clients can send anything. */
+function documentOf(text: string): Document {
+  if (!text.startsWith('{')) return {};
+  try {
+    const document = JSON.parse(text) as Document;
+    const { metadata = {} } = document;
+    const owners: unknown = metadata?.ownerReferences ?? [];
+    return metadata !== null && Array.isArray(owners) && !owners.includes(null) ? document : {};
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,77 @@
+/** Moments of a run, as people name them. */
+import { parseDurationMs } from '../../../base/duration.ts';
+import { seconds } from './lines.ts';
+import { isStore, placeOf } from './places.ts';
+import type { RunRecord } from './run-message.ts';
+
+export interface FoundMoment {
+  readonly atMs: number;
+  /** The number of the last message that was sent until then. */
+  readonly number: number;
+  /** The key or object that the moment names. */
+  readonly names: readonly string[];
+}
+
+export type MomentSearch =
+  | ({ readonly type: 'found' } & FoundMoment)
+  | { readonly type: 'missing'; readonly reason: string };
+
+const forms = "'3.040 s', 'message 4711', 'pod/web-1 deleted' (or created, changed) or 'master-0 killed'";
+
+/** Finds a time, a message, the first such change of a key or an object, or the first such event of a member. */
+export function findMoment(record: RunRecord, text: string): MomentSearch {
+  const atMs = parseDurationMs(text.replace(' ', ''));
+  if (atMs !== null) return ofTime(record, atMs);
+  const [, name, what] = /^(\S+) (\S.*)$/.exec(text) ?? [];
+  if (name === undefined || what === undefined) return missing(`'${text}' is not a moment; use ${forms}`);
+  const found = name === 'message' ? ofMessage(record, Number(what)) : ofChange(record, name, what);
+  return (
+    found ?? ofEvent(record, name, what) ?? missing(`this run has no moment '${text}'; moments look like ${forms}`)
+  );
+}
+
+function ofTime({ messages }: RunRecord, atMs: number): MomentSearch {
+  const number = messages.findIndex((message) => message.atMs > atMs);
+  if (number !== -1) return { type: 'found', atMs, number, names: [] };
+  return missing(`this run ends at ${seconds(messages.at(-1)?.atMs ?? 0)}, before ${seconds(atMs)}`);
+}
+
+function ofMessage({ messages }: RunRecord, number: number): MomentSearch | null {
+  const message = messages[number - 1];
+  if (message === undefined) return null;
+  return { type: 'found', atMs: message.atMs, number, names: message.parts.map(({ name }) => name).filter(Boolean) };
+}
+
+/** A change has happened when a store tells anybody of it. */
+function ofChange({ messages }: RunRecord, reference: string, action: string): MomentSearch | null {
+  for (const { from, parts, atMs, number } of messages) {
+    const change = parts.find(
+      (part) => 'action' in part && isStore(from) && isAction(part, action) && isReference(reference, part.name),
+    );
+    if (change !== undefined) return { type: 'found', atMs, number, names: [change.name] };
+  }
+  return null;
+}
+
+/** The answer to a put does not say whether the key is new. The first put of a key has created it. */
+function isAction({ type, action }: { readonly type: string; readonly action: string }, asked: string): boolean {
+  return action === asked || (asked === 'created' && type === 'written' && action === 'changed');
+}
+
+/** Returns whether `pod/web`, `pods/web` or the whole path names the object `pods/default/web`. */
+function isReference(reference: string, path: string): boolean {
+  if (reference === path) return true;
+  const [kind = '', name] = reference.toLowerCase().split('/');
+  const segments = path.split('/');
+  const plurals = new Set([kind, `${kind}s`, `${kind}es`, kind.replace(/y$/, 'ies')]);
+  return segments.at(-1) === name && segments.slice(0, 2).some((segment) => plurals.has(segment));
+}
+
+function ofEvent({ events }: RunRecord, member: string, what: string): MomentSearch | null {
+  const event = events.find(({ about, text }) => placeOf(about) === member && text.startsWith(what));
+  return event === undefined ? null : { type: 'found', atMs: event.atMs, number: event.after, names: [] };
+}
+
+function missing(reason: string): MomentSearch {
+  return { type: 'missing', reason };
+}

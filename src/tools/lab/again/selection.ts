@@ -1,0 +1,134 @@
+/** Chooses the few messages of a run that explain a violation. */
+import { isInner, isProgram, isStore } from './places.ts';
+import { type Evidence, type Remark, said, whileAsked } from './remarks/remark.ts';
+import { circumstances } from './remarks/requests.ts';
+import { brokenPromises } from './remarks/rules.ts';
+import type { RunMessage } from './run-message.ts';
+import type { Subject } from './subject.ts';
+
+export interface Selection {
+  /** In order. */
+  readonly messages: readonly RunMessage[];
+  readonly remarks: readonly Remark[];
+  /** The number of the last message before the end of the story. */
+  readonly end: number;
+  /** The number of earlier messages that would belong to the story if it were longer. */
+  readonly leftOut: number;
+}
+
+/** When the story ends. If neither is known, it ends at the first remark or with the run. */
+export interface Ending {
+  /** The number of the last message. */
+  readonly number: number | null;
+  /** The revision of the write that is wrong. */
+  readonly revision: number | null;
+}
+
+/** Requests of the main actors, requests of others, steps of the work on a request, and watches of the store. */
+type Rank = 0 | 1 | 2 | 3;
+
+/** A message of each rank is only told if the story has fewer messages than this. More lines would hide the cause. */
+const limitsAlone = [32, 24, 16, 0] as const;
+/** The same, in addition to the messages that remarks need. */
+const limitsWithRemarks = [6, 0, 0, 0] as const;
+const causesMax = 16;
+
+export function select(messages: readonly RunMessage[], subject: Subject, ending: Ending): Selection {
+  const evidence: Evidence = { messages, matters: (part) => subject.isVague || subject.has(part) };
+  const { remarks, end } = remarksOf(evidence, ending);
+  const needed = new Set(remarks.flatMap((remark) => neededFor(remark, messages, subject)));
+  const about = messages.slice(0, end).filter((message) => subject.concerns(message) && isTelling(message));
+  const others = withoutRepetitions(about, subject).filter((message) => !needed.has(message));
+  const actors = new Set([...needed].filter((message) => !isInner(message)).flatMap(({ from, to }) => [from, to]));
+  const ranked = others.toReversed().toSorted((one, other) => rankOf(one, actors) - rankOf(other, actors));
+  const limits = remarks.length === 0 ? limitsAlone : limitsWithRemarks;
+  const context = ranked.filter((message, index) => index < limits[rankOf(message, actors)]);
+  const chosen = withQuestions([...needed, ...context], messages);
+  const main = remarks.length === 0 ? ranked.filter((message) => rankOf(message, actors) === 0) : [];
+  const leftOut = main.filter((message) => !chosen.includes(message)).length;
+  return { messages: chosen.length > 0 ? chosen : causesOf(messages.slice(0, end)), remarks, end, leftOut };
+}
+
+/** Takes one remark of each rule: the nearest before a known end, or else the first. */
+function remarksOf(evidence: Evidence, { number, revision }: Ending): Pick<Selection, 'remarks' | 'end'> {
+  const write = said(evidence, 'written').findLast((each) => each.revision === revision)?.message;
+  const end = write?.number ?? number;
+  const found = brokenPromises(evidence).map((remarks) =>
+    end === null ? remarks[0] : remarks.findLast(({ about }) => about <= end),
+  );
+  const remarks = [
+    ...found.filter((remark) => remark !== undefined),
+    ...(write === undefined ? [] : circumstances(evidence, write)),
+  ];
+  const last = remarks.length === 0 ? evidence.messages.length : Math.max(...remarks.map(({ about }) => about));
+  return { remarks, end: end ?? last };
+}
+
+/** Returns the messages of a remark, and what the sender of each answer did for it. */
+function neededFor({ about, cites }: Remark, messages: readonly RunMessage[], subject: Subject): RunMessage[] {
+  const named = [about, ...cites].flatMap((number) => messages[number - 1] ?? []);
+  const steps = named.flatMap((answer) =>
+    whileAsked(messages, answer).filter(
+      (step) => step.from === answer.from && step.type === 'append' && subject.concerns(step),
+    ),
+  );
+  // The request of an API server to its store has a request of a client as its cause.
+  const origins = named.flatMap(({ answers = 0 }) => {
+    const request = messages[answers - 1];
+    const origin = request !== undefined && isInner(request) ? messages[request.cause - 1] : undefined;
+    return origin !== undefined && !isInner(origin) ? [origin] : [];
+  });
+  return [...named, ...steps, ...origins];
+}
+
+/** Confirmations and notices say nothing new about a key. */
+function isTelling({ type, names, parts }: RunMessage): boolean {
+  return type !== 'appended' && (names.length > 0 || parts.length > 0);
+}
+
+/**
+ * Leaves out reads whose answer comes again, as when a check waits for a change, and equal events of several watches.
+ * The last one stays.
+ */
+function withoutRepetitions(messages: readonly RunMessage[], subject: Subject): readonly RunMessage[] {
+  const later = new Set<string>();
+  const repeated = new Set<number>();
+  for (const { number, answers = 0, atMs, watch, to, type, parts } of messages.toReversed()) {
+    if (!parts.some((part) => part.type === 'read' || part.type === 'event')) continue;
+    const content = [
+      to,
+      type,
+      watch === undefined ? '' : atMs,
+      ...parts.filter((part) => subject.has(part)).map(({ text }) => text),
+    ].join();
+    if (later.has(content)) repeated.add(number).add(answers);
+    later.add(content);
+  }
+  return messages.filter(({ number }) => !repeated.has(number));
+}
+
+/** The lowest rank is told first. `actors` are those that the remarks are about. */
+function rankOf(message: RunMessage, actors: ReadonlySet<string>): Rank {
+  const { from, to, watch } = message;
+  if (isInner(message)) return watch === undefined ? 2 : 3;
+  // The checks of a test follow everything through watches of the store.
+  if (watch !== undefined && isStore(from) && isProgram(to)) return 3;
+  const asker = watch === undefined && message.answers === undefined ? from : to;
+  return actors.has(asker) || (actors.size === 0 && isProgram(asker)) ? 0 : 1;
+}
+
+function withQuestions(chosen: readonly RunMessage[], messages: readonly RunMessage[]): readonly RunMessage[] {
+  const questions = chosen.flatMap(({ answers = 0 }) => messages[answers - 1] ?? []);
+  return [...new Set([...chosen, ...questions])].toSorted((one, other) => one.number - other.number);
+}
+
+/** Returns the chain of the last message, for a subject without messages. Each was sent because of the one before. */
+function causesOf(messages: readonly RunMessage[]): readonly RunMessage[] {
+  const chain: RunMessage[] = [];
+  let message = messages.findLast(({ names }) => names.length > 0);
+  while (message !== undefined && chain.length < causesMax) {
+    chain.unshift(message);
+    message = messages[message.cause - 1];
+  }
+  return chain;
+}
