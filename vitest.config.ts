@@ -17,6 +17,7 @@ const long = [
   'test/kubectl/storage.test.ts',
   'test/kubectl/streams.test.ts',
   'test/sim/lab/lies.test.ts',
+  'test/sim/lab/stories.test.ts',
   'test/sim/lab/stress.test.ts',
   'test/threads/command.test.ts',
   'test/threads/custom-actors.test.ts',

@@ -1,0 +1,42 @@
+/** For each known bug, a short test that it fails with most seeds. */
+import type { FaultPlan } from '../../../actors/cluster/index.ts';
+import type { BugName, WorkloadName } from '../../../actors/lab/index.ts';
+import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
+
+type Steps = FaultPlan['steps'];
+
+const slowFollower: Steps = [{ delay: 'follower', by: '100ms', for: '1s' }];
+const elections: Steps = [
+  { delay: 'every master', by: ['20ms', '100ms'], for: '4s' },
+  { at: '200ms', every: '1s', times: 4, kill: 'leader', for: '700ms' },
+];
+const lonelyLeader: Steps = [{ at: '300ms', drop: 'leader', to: 'every master', chance: 1, for: '1s' }];
+const noControllers: Steps = [0, 1, 2].map((index) => ({
+  at: '100ms',
+  kill: `master-${index}/controllers`,
+  for: '800ms',
+}));
+
+const plans: Readonly<Record<BugName, readonly [workload: WorkloadName, rate: number, seconds: number, Steps]>> = {
+  'stale-follower': ['registers', 100, 1, slowFollower],
+  'stale-api': ['objects', 100, 1, slowFollower],
+  'own-writes': ['rollouts', 2, 0.3, []],
+  'stuck-lease': ['leases', 2, 1, []],
+  'early-lease': ['leases', 10, 3, []],
+  'no-fence': ['locks', 20, 1, []],
+  'two-leaders': ['registers', 10, 4, elections],
+  'lost-event': ['watchers', 50, 1, []],
+  'unseen-deletion': ['watchers', 5, 0.5, []],
+  'early-answer': ['registers', 50, 1.5, lonelyLeader],
+  'lost-update': ['counters', 400, 0.5, []],
+  'old-owner': ['owners', 20, 1, noControllers],
+};
+
+/** Without `isPlanted`, it is the same test on a correct cluster. */
+export function testFor(bug: BugName, seed: number, isPlanted = true): PlainTest {
+  const [run, rate, seconds, steps] = plans[bug];
+  const cluster = { masters: 3, nodes: run === 'rollouts' ? 1 : 0, bugs: isPlanted ? [bug] : [] };
+  const faults = steps.length === 0 ? null : { seed, steps };
+  const options = { ...cluster, workloads: [{ run, rate }], seconds, faults };
+  return { seed, module: null, options, placed: null, changes: [], moments: [] };
+}
