@@ -38,6 +38,8 @@ export class MessageLog implements Inspector {
   readonly #numbers = new WeakMap<object, number>();
   /** The last message that each actor has handled, also by the names in it. */
   readonly #handled = new Map<string, number>();
+  /** The message that was the last input of each actor, if that was a message. */
+  readonly #handling = new Map<string, number | undefined>();
   /** The watches, and the questions without an answer. */
   readonly #asked = new Map<string, Question>();
   readonly #announced: Announcement[] = [];
@@ -55,7 +57,14 @@ export class MessageLog implements Inspector {
 
   /** Adds an event of the cluster. */
   tell(atMs: number, about: string, text: string): void {
-    this.events.push({ after: this.messages.length, atMs, about, text });
+    const handling = text.startsWith('failed') ? this.#handling.get(about) : undefined;
+    this.events.push({
+      after: this.messages.length,
+      atMs,
+      about,
+      text,
+      ...(handling === undefined ? {} : { handling }),
+    });
   }
 
   /** Takes note that the next such request of the program is one of the tested controller. */
@@ -118,6 +127,7 @@ export class MessageLog implements Inspector {
     if (input.type === 'timer' || (input.type === 'io' && input.port === programPort)) this.#handled.delete(path);
     const body = 'body' in input ? (input.body as unknown) : null;
     const number = typeof body === 'object' && body !== null ? this.#numbers.get(body) : undefined;
+    this.#handling.set(path, number);
     if (number === undefined) return;
     this.#handled.set(path, number);
     for (const name of this.messages[number - 1]?.names ?? []) this.#handled.set(`${path} ${name}`, number);

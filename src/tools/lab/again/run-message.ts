@@ -55,7 +55,7 @@ export type Fact =
     }
   /** The answer that a write is done. */
   | { readonly type: 'written'; readonly revision: number; readonly action: Action }
-  /** The answer to a read that must return the newest state. It has no change after `revision`. */
+  /** The answer to a read that must return the newest state. It has no change after `revision`. 0: not found. */
   | { readonly type: 'read'; readonly revision: number }
   /** A change in a watch. */
   | { readonly type: 'event'; readonly revision: number; readonly action: Action }
@@ -79,6 +79,8 @@ export interface RunEvent {
   readonly atMs: number;
   readonly about: string;
   readonly text: string;
+  /** For an actor that has failed: the message that it was handling. Absent for others. */
+  readonly handling?: number;
 }
 
 export interface RunRecord {

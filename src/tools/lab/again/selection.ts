@@ -1,9 +1,9 @@
 /** Chooses the few messages of a run that explain a violation. */
-import { isInner, isProgram, isStore } from './places.ts';
+import { isInner, isProgram, isStore, placeOf } from './places.ts';
 import { type Evidence, type Remark, said, whileAsked } from './remarks/remark.ts';
 import { circumstances } from './remarks/requests.ts';
 import { brokenPromises } from './remarks/rules.ts';
-import type { RunMessage } from './run-message.ts';
+import type { RunMessage, RunRecord } from './run-message.ts';
 import type { Subject } from './subject.ts';
 
 export interface Selection {
@@ -32,14 +32,20 @@ const limitsAlone = [32, 24, 16, 0] as const;
 /** The same, in addition to the messages that remarks need. */
 const limitsWithRemarks = [6, 0, 0, 0] as const;
 const causesMax = 16;
+/** How many messages are told with the failure of an actor, and how old they can be. */
+const beforeFailureMax = 8;
+const beforeFailureMs = 200;
 
-export function select(messages: readonly RunMessage[], subject: Subject, ending: Ending): Selection {
+export function select(record: RunRecord, subject: Subject, ending: Ending): Selection {
+  const { messages } = record;
   const evidence: Evidence = { messages, matters: (part) => subject.isVague || subject.has(part) };
-  const { remarks, end } = remarksOf(evidence, ending);
+  const { remarks: found, end } = remarksOf(evidence, ending);
+  const remarks = [...found, ...failures(record, subject, end)];
   const needed = new Set(remarks.flatMap((remark) => neededFor(remark, messages, subject)));
   const about = messages.slice(0, end).filter((message) => subject.concerns(message) && isTelling(message));
   const others = withoutRepetitions(about, subject).filter((message) => !needed.has(message));
-  const actors = new Set([...needed].filter((message) => !isInner(message)).flatMap(({ from, to }) => [from, to]));
+  const outer = [...needed].filter((message) => !isInner(message));
+  const actors = remarks.length === 0 ? null : new Set(outer.flatMap(({ from, to }) => [from, to]));
   const ranked = others.toReversed().toSorted((one, other) => rankOf(one, actors) - rankOf(other, actors));
   const limits = remarks.length === 0 ? limitsAlone : limitsWithRemarks;
   const context = ranked.filter((message, index) => index < limits[rankOf(message, actors)]);
@@ -62,6 +68,27 @@ function remarksOf(evidence: Evidence, { number, revision }: Ending): Pick<Selec
   ];
   const last = remarks.length === 0 ? evidence.messages.length : Math.max(...remarks.map(({ about }) => about));
   return { remarks, end: end ?? last };
+}
+
+/** Marks the message at which an actor of the subject failed, with the messages of this kind that it had before. */
+function failures({ messages, events }: RunRecord, subject: Subject, end: number): readonly Remark[] {
+  const failure = events.findLast(
+    ({ about, handling = 0 }) => handling > 0 && handling <= end && subject.hasActor(about),
+  );
+  const last = messages[(failure?.handling ?? 0) - 1];
+  if (failure === undefined || last === undefined) return [];
+  const isAlike = (other: RunMessage): boolean =>
+    [other.from, other.to].includes(last.to) &&
+    other.atMs >= last.atMs - beforeFailureMs &&
+    other.watch === undefined &&
+    isTelling(other) &&
+    isInner(other) === isInner(last);
+  const cites = messages
+    .slice(0, end)
+    .filter(isAlike)
+    .slice(-beforeFailureMax)
+    .map(({ number }) => number);
+  return [{ about: last.number, cites, text: `${placeOf(failure.about)} failed when it handled this message.` }];
 }
 
 /** Returns the messages of a remark, and what the sender of each answer did for it. */
@@ -107,14 +134,14 @@ function withoutRepetitions(messages: readonly RunMessage[], subject: Subject): 
   return messages.filter(({ number }) => !repeated.has(number));
 }
 
-/** The lowest rank is told first. `actors` are those that the remarks are about. */
-function rankOf(message: RunMessage, actors: ReadonlySet<string>): Rank {
+/** The lowest rank is told first. `actors` are those that the remarks are about, or null without remarks. */
+function rankOf(message: RunMessage, actors: ReadonlySet<string> | null): Rank {
   const { from, to, watch } = message;
   if (isInner(message)) return watch === undefined ? 2 : 3;
   // The checks of a test follow everything through watches of the store.
   if (watch !== undefined && isStore(from) && isProgram(to)) return 3;
   const asker = watch === undefined && message.answers === undefined ? from : to;
-  return actors.has(asker) || (actors.size === 0 && isProgram(asker)) ? 0 : 1;
+  return actors?.has(asker) || (actors === null && isProgram(asker)) ? 0 : 1;
 }
 
 function withQuestions(chosen: readonly RunMessage[], messages: readonly RunMessage[]): readonly RunMessage[] {

@@ -39,7 +39,7 @@ export function storyOf(record: RunRecord, violation: RunViolation): Story {
   const head = `VIOLATED  ${claim}, ${atMs === null ? 'found at the end' : `at ${seconds(atMs)}`}`;
   // The messages show the content of a record better.
   const detail = text.includes('{"') && names.length > 0 ? names.join(', ') : shortened(text);
-  return tell(record, select(record.messages, subject, ending), subject, [`${head}: ${detail}`, legend]);
+  return tell(record, select(record, subject, ending), subject, [`${head}: ${detail}`, legend]);
 }
 
 function shortened(text: string): string {
@@ -49,7 +49,7 @@ function shortened(text: string): string {
 /** Returns the messages about some names that led to a moment, with a line for each. */
 export function storyUntil(record: RunRecord, { number, atMs }: FoundMoment, names: readonly string[]): Story {
   const subject = new Subject(names, record.messages);
-  const selection = select(record.messages, subject, { number, revision: null });
+  const selection = select(record, subject, { number, revision: null });
   return tell(record, selection, subject, [`Until ${seconds(atMs)}, message ${number}:`]);
 }
 

@@ -26,10 +26,14 @@ export class Subject {
     return this.#linked.has(part.name) || this.#isNamed(part);
   }
 
+  hasActor(path: string): boolean {
+    return this.#names.includes(path);
+  }
+
   /** Returns whether a message is about the subject, or from or to one of its actors. */
   concerns(message: RunMessage): boolean {
     const { from, to, names } = message;
-    if (this.#names.includes(from) || this.#names.includes(to)) return true;
+    if (this.hasActor(from) || this.hasActor(to)) return true;
     return names.some((name) => this.#linked.has(name) || this.#isIn(name));
   }
 
@@ -43,6 +47,6 @@ export class Subject {
   }
 
   #isOfController({ from, to }: RunMessage): boolean {
-    return (from === controllerPath || to === controllerPath) && this.#names.includes(controllerPath);
+    return (from === controllerPath || to === controllerPath) && this.hasActor(controllerPath);
   }
 }

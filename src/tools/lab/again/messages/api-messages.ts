@@ -48,6 +48,10 @@ export function ofApiRequest(request: ApiRequest): Description {
 export function ofApiResponse({ status, bytes }: ApiResponse, request: ApiRequest): Description {
   if (request.type === 'nonResource') return described(`answer ${status}`);
   const object = documentOf(utf8Text(bytes));
+  if (status === 404 && request.verb === 'get' && request.subresource === '' && isNewest(request)) {
+    const name = pathOf(request, {});
+    return described('answer', [{ type: 'read', revision: 0, name, related: [], text: `${name} does not exist` }]);
+  }
   if (status >= 400) return described(`refusal (${status} ${object.reason ?? 'error'})`);
   return described('answer', isWrite(request) ? [partOfWrite(request, object)] : partsOfRead(request, object));
 }
@@ -66,12 +70,12 @@ function partOfWrite(request: ResourceRequest, object: Document): Part {
 }
 
 function partsOfRead(request: ResourceRequest, answer: Document): readonly Part[] {
-  const { resourceVersion = '', continue: page = '', labelSelector = '' } = request.parameters;
+  const { labelSelector = '' } = request.parameters;
   const partOf = (object: Document, text: string, related: readonly string[]): Part => {
     const revision = revisionOf(object);
     const name = pathOf(request, object);
     const part = mention(name, listed(name, text, `revision ${revision}`), related);
-    return resourceVersion === '' && page === '' && revision > 0 ? { ...part, type: 'read', revision } : part;
+    return isNewest(request) && revision > 0 ? { ...part, type: 'read', revision } : part;
   };
   const objects = request.verb === 'list' ? answer.items : [answer];
   // A list can also come as a table.
@@ -98,6 +102,11 @@ export function ofApiItem(item: ApiStreamItem, request: ApiRequest): Description
     return [{ type: 'event', revision, action, name, related: ownersOf(object), text }];
   });
   return described(parts.length === 0 ? 'item' : 'events', parts);
+}
+
+/** Returns whether a read must get the newest state. */
+function isNewest({ parameters: { resourceVersion = '', continue: page = '' } }: ResourceRequest): boolean {
+  return resourceVersion === '' && page === '';
 }
 
 function isWrite({ verb }: ResourceRequest): boolean {

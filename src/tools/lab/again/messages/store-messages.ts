@@ -95,10 +95,11 @@ function partsOfRead(
   { keyValues, revision }: Extract<StoreReply, { type: 'range' }>,
   { query, serializable }: Extract<StoreRequest, { type: 'range' }>,
 ): readonly Part[] {
-  const isNewest = !serializable && query.revision === 0 && !query.countOnly;
+  const isNewest = !serializable && query.revision === 0;
   const read = (upTo: number) =>
     isNewest ? ({ type: 'read', revision: upTo } as const) : ({ type: 'mention' } as const);
   const name = nameOfRange(query.range);
+  if (query.countOnly) return [];
   if (keyValues.length === 0) return [{ ...read(revision), name, related: [], text: `${name} does not exist` }];
   return keyValues.map((keyValue) => {
     const about = aboutKey(keyValue);

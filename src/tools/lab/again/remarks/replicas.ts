@@ -15,7 +15,8 @@ export function unconfirmedWrites(evidence: Evidence): readonly Remark[] {
     const during = isStore(from) ? whileAsked(messages, message).filter((other) => other.from === from) : [];
     const sent = said({ messages: during, matters: (part) => part.name === name }, 'entry');
     const [first] = sent;
-    if (first === undefined) return [];
+    // The write can have gone to an earlier leader, which has passed it on.
+    if (first === undefined || during.some(({ type }) => type === 'propose')) return [];
     const confirmed = confirmations.find(
       ({ index, message: reply }) => reply.number > first.message.number && reply.to === from && index >= first.index,
     );

@@ -10,10 +10,15 @@ const alikeMax = 4;
 export function oldAnswers(evidence: Evidence): readonly Remark[] {
   const acknowledged = said(evidence, 'written').filter(({ message }) => !isInner(message));
   const writes = byName(acknowledged);
+  const deletions = byName(said(evidence, 'write').filter(({ isDeletion }) => isDeletion));
   return said(evidence, 'read').flatMap(({ name, revision, message }) => {
     const { number, from, answers = 0 } = message;
-    const missed = writes.get(name)?.findLast((write) => write.message.number < answers && write.revision > revision);
-    if (missed === undefined || isInner(message)) return [];
+    const mayBeGone = revision === 0 && deletions.get(name)?.some((each) => each.message.number < number) === true;
+    if (mayBeGone || isInner(message)) return [];
+    // An empty list has the name of its folder.
+    const known = writes.get(name) ?? acknowledged.filter((write) => write.name.startsWith(`${name}/`));
+    const missed = known.findLast((write) => write.message.number < answers && write.revision > revision);
+    if (missed === undefined) return [];
     const write = missed.message.number;
     const newer = `${write} had acknowledged revision ${missed.revision}`;
     const old = `This answer is out of date: ${newer} before the read began.`;
