@@ -56,5 +56,5 @@ export const atSwitch: Readonly<Record<BugName, RegExp>> = {
   'lost-update': /update .* (based on revision \d+)[^]*written.*\n.*was \1, but .* without a conflict/,
   // The decision is to send nothing: the collector sees the object and another owner of the same name.
   'old-owner':
-    /owned by Secret (\S+) with (uid \w{4})[^]*delete secrets\/default\/\1[^]*garbage-collector +watch \d+: ADDED secrets\/default\/\1, (?!\2)/,
+    /^(?=[^]*?owned by Secret (\S+) with (uid \w{4}))[^]*delete secrets\/default\/\1[^]*garbage-collector +watch \d+: ADDED secrets\/default\/\1, (?!\2)/,
 };

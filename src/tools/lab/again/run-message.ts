@@ -50,6 +50,8 @@ export type Fact =
       readonly basedOn: number;
       /** The newest revision that a controller names as its reason, or 0. */
       readonly reactsTo: number;
+      /** The lease of the key, or the names of the owners of the object. */
+      readonly holders: readonly string[];
       /** The keys that must still exist. */
       readonly fences: readonly Fence[];
     }

@@ -5,25 +5,27 @@ import type { Part, RunMessage } from './run-message.ts';
 export class Subject {
   /** True if no key or object is named, so that any of them may matter. */
   readonly isVague: boolean;
+  readonly #messages: readonly RunMessage[];
   readonly #names: readonly string[];
-  /** The leases and owners of the named keys and objects, and the keys of the named values. */
+  /** The keys of the named values, and the leases and owners of the named keys and objects. */
   readonly #linked = new Set<string>();
 
   constructor(names: readonly string[], messages: readonly RunMessage[]) {
+    this.#messages = messages;
     // The name of an object cannot have a slash. A test that uses an object as a key has a dash in its place.
     this.#names = [...new Set(names.flatMap((name) => [name, name.replaceAll('/', '-')]))];
     const parts = messages.flatMap((message) =>
       message.parts.filter((part) => this.#isNamed(part) || this.#isOfController(message)),
     );
-    for (const { type, name, related } of parts) {
-      if (type === 'write' || type === 'written' || type === 'event') this.#linked.add(name);
-      for (const each of related) if (each.startsWith('lease ')) this.#linked.add(each);
+    for (const part of parts) {
+      if (part.type === 'write' || part.type === 'written' || part.type === 'event') this.#linked.add(part.name);
+      if (part.type === 'write') for (const holder of part.holders) this.#linked.add(holder);
     }
     this.isVague = parts.length === 0;
   }
 
   has(part: Part): boolean {
-    return this.#linked.has(part.name) || this.#isNamed(part);
+    return this.#isLinked(part.name) || this.#isNamed(part);
   }
 
   hasActor(path: string): boolean {
@@ -32,9 +34,14 @@ export class Subject {
 
   /** Returns whether a message is about the subject, or from or to one of its actors. */
   concerns(message: RunMessage): boolean {
-    const { from, to, names } = message;
+    const { from, to, parts, answers = 0 } = message;
     if (this.hasActor(from) || this.hasActor(to)) return true;
-    return names.some((name) => this.#linked.has(name) || this.#isIn(name));
+    return [...parts, ...(this.#messages[answers - 1]?.parts ?? [])].some((part) => this.has(part));
+  }
+
+  /** An owner is only known by its name, which is the end of its path. */
+  #isLinked(path: string): boolean {
+    return this.#linked.has(path) || this.#linked.has(path.slice(path.lastIndexOf('/') + 1));
   }
 
   #isNamed({ name, related }: Part): boolean {

@@ -40,9 +40,10 @@ export function ofApiRequest(request: ApiRequest): Description {
   const basedOn = revisionOf(object);
   const content = verb === 'patch' ? [shortened(text)] : subresource === '' ? contentOf(object) : [];
   const told = listed(name, ...content, basedOn === 0 ? '' : `based on revision ${basedOn}`);
+  const holders = ownersOf(object);
   const reactsTo = Math.max(0, ...(request.because?.revisions ?? []));
   const write = { type: 'write', isDeletion: verb === 'delete', basedOn, reactsTo, fences: [] } as const;
-  return described(type, [{ ...write, name, related: ownersOf(object), text: told }]);
+  return described(type, [{ ...write, name, related: holders, holders, text: told }]);
 }
 
 export function ofApiResponse({ status, bytes }: ApiResponse, request: ApiRequest): Description {

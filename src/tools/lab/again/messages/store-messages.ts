@@ -58,12 +58,12 @@ export function partsOfTransaction({ compares, success, failure }: Transaction):
   const fences = compares.flatMap(({ type, range, operator, operand }) =>
     type === 'createRevision' && operator === '=' && operand > 0 ? [{ name: nameOfRange(range), since: operand }] : [],
   );
-  const write = { type: 'write', isDeletion: false, basedOn: 0, reactsTo: 0, fences } as const;
+  const write = { type: 'write', isDeletion: false, basedOn: 0, reactsTo: 0, holders: [], fences } as const;
   const parts = [...success, ...failure].flatMap((step): readonly Part[] => {
     if (step.type === 'transaction')
       return partsOfTransaction({ ...step.transaction, compares: [...compares, ...step.transaction.compares] });
     if (step.type === 'range') return [mention(nameOfRange(step.query.range))];
-    if (step.type === 'put') return [{ ...write, ...aboutKey(step) }];
+    if (step.type === 'put') return [{ ...write, ...aboutKey(step), holders: leasesOf(step) }];
     const name = nameOfRange(step.range);
     return [{ ...write, isDeletion: true, name, related: [], text: name }];
   });
@@ -100,7 +100,8 @@ function partsOfRead(
     isNewest ? ({ type: 'read', revision: upTo } as const) : ({ type: 'mention' } as const);
   const name = nameOfRange(query.range);
   if (query.countOnly) return [];
-  if (keyValues.length === 0) return [{ ...read(revision), name, related: [], text: `${name} does not exist` }];
+  if (keyValues.length === 0)
+    return [{ ...read(revision), name, related: [], text: `${name} does not exist at revision ${revision}` }];
   return keyValues.map((keyValue) => {
     const about = aboutKey(keyValue);
     return { ...read(keyValue.modRevision), ...about, text: `${about.text}, revision ${keyValue.modRevision}` };
@@ -138,7 +139,11 @@ function aboutKey({ key, value, lease }: Pick<KeyValue, 'key' | 'value' | 'lease
   const name = nameOfKey(key);
   const short = key.startsWith(objectsPrefix) ? null : nameOfValue(utf8Text(value));
   const text = `${name}${short === null ? '' : ` = ${short}`}${lease === 0 ? '' : ` with ${leaseName(lease)}`}`;
-  return { name, related: [...(short === null ? [] : [short]), ...(lease === 0 ? [] : [leaseName(lease)])], text };
+  return { name, related: [...(short === null ? [] : [short]), ...leasesOf({ lease })], text };
+}
+
+function leasesOf({ lease }: Pick<KeyValue, 'lease'>): readonly string[] {
+  return lease === 0 ? [] : [leaseName(lease)];
 }
 
 function nameOfKey(key: string): string {

@@ -1,30 +1,34 @@
 /** Remarks about reads and writes. */
 import { isInner, isStore, placeOf } from '../places.ts';
 import type { RunMessage } from '../run-message.ts';
-import { byName, type Evidence, type Remark, said, whileAsked } from './remark.ts';
+import { byName, type Evidence, type Remark, type Said, said, whileAsked } from './remark.ts';
 
 /** The number of earlier writes of the same kind that are shown with a wrong one. */
 const alikeMax = 4;
 
-/** Finds reads that lack a write which was acknowledged before they began. */
+/** Finds reads that lack a write which was acknowledged, or shown by another read, before they began. */
 export function oldAnswers(evidence: Evidence): readonly Remark[] {
   const acknowledged = said(evidence, 'written').filter(({ message }) => !isInner(message));
   const writes = byName(acknowledged);
+  const answered = said(evidence, 'read').filter(({ message }) => !isInner(message));
+  const reads = byName(answered);
   const deletions = byName(said(evidence, 'write').filter(({ isDeletion }) => isDeletion));
-  return said(evidence, 'read').flatMap(({ name, revision, message }) => {
+  return answered.flatMap(({ name, revision, message }) => {
     const { number, from, answers = 0 } = message;
     const mayBeGone = revision === 0 && deletions.get(name)?.some((each) => each.message.number < number) === true;
-    if (mayBeGone || isInner(message)) return [];
+    if (mayBeGone) return [];
     // An empty list has the name of its folder.
     const known = writes.get(name) ?? acknowledged.filter((write) => write.name.startsWith(`${name}/`));
-    const missed = known.findLast((write) => write.message.number < answers && write.revision > revision);
+    const isNewer = (other: Said<'written' | 'read'>): boolean =>
+      other.message.number < answers && other.revision > revision;
+    const missed = known.findLast(isNewer) ?? reads.get(name)?.findLast(isNewer);
     if (missed === undefined) return [];
-    const write = missed.message.number;
-    const newer = `${write} had acknowledged revision ${missed.revision}`;
+    const earlier = missed.message.number;
+    const newer = `${earlier} had ${missed.type === 'read' ? 'shown' : 'acknowledged'} revision ${missed.revision}`;
     const old = `This answer is out of date: ${newer} before the read began.`;
     const hasAsked = whileAsked(evidence.messages, message).some((other) => other.from === from && isCheck(other));
     const alone = hasAsked ? '' : ` ${placeOf(from)} answered from its own copy, and asked nobody for newer data.`;
-    return [{ about: number, cites: [write], text: `${old}${alone}` }];
+    return [{ about: number, cites: [earlier], text: `${old}${alone}` }];
   });
 }
 
