@@ -65,13 +65,13 @@ test('a fork waits for the events of the plan, and ends the faults if the origin
 });
 
 test('a fork has the faults at messages once: those that are over, under way, still to come, or never due', async () => {
-  for (const forkedMs of [10, 4_500]) {
+  for (const forkedMs of [10, 700, 3_500]) {
     await using original = await Cluster.start({ masters: 3, nodes: 0, controllers: [], simulated: { seed: 4 } });
     const { last } = (partsOf(original).fabric as SimulatedFabric).universe.messages;
     const startMs = original.nowMs();
     const steps = [
-      { message: last + 1, kill: 'master-1', for: '1s' },
-      { message: last + 200, at: '100ms', pause: 'leader', for: '300ms' },
+      { message: last + 40, kill: 'master-1', for: '1s' },
+      { message: last + 60, at: '100ms', pause: 'leader', for: '300ms' },
       { name: 'never', message: 1e8, kill: 'master-2', for: '1s' },
       { after: 'never', isolate: 'master-2', for: '3s' },
     ] as const;
@@ -80,7 +80,7 @@ test('a fork has the faults at messages once: those that are over, under way, st
     await using fork = await original.fork();
     const ending = fork.faults.ended();
     const future = async (cluster: Cluster): Promise<unknown> => {
-      await cluster.sleep(startMs + 4_600 - cluster.nowMs());
+      await cluster.sleep(startMs + 3_600 - cluster.nowMs());
       return [cluster.nowMs(), cluster.traceHash()];
     };
     const [one, other] = await Promise.all([future(original), future(fork)]);
