@@ -39,7 +39,7 @@ export type Part = Fact & {
   readonly text: string;
 };
 
-export type Fact =
+type Fact =
   /** Nothing that other messages could contradict. */
   | { readonly type: 'mention' }
   /** A request to write. */
