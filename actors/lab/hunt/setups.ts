@@ -13,7 +13,7 @@ const builtIn: readonly TestOptions[] = [
     threadsPerMaster: 1,
     workloads: paced(['registers', 'transfers', 'locks', 'elections', 'leases', 'replicas']),
   },
-  { ...bareCluster, workloads: paced(['objects', 'counters', 'pages', 'finalizers', 'watchers']) },
+  { ...bareCluster, workloads: paced(['objects', 'counters', 'pages', 'finalizers', 'races', 'watchers']) },
   // With little load, the same processor time is enough for many more elections.
   { ...bareCluster, threadsPerMaster: 1, seconds: 12, workloads: [{ run: 'registers', clients: 4, rate: 20 }] },
   {

@@ -21,6 +21,7 @@ import { Pages } from './workloads/pages.ts';
 import { Placements } from './workloads/placements.ts';
 import { Pods } from './workloads/pods.ts';
 import { Quotas } from './workloads/quotas.ts';
+import { Races } from './workloads/races.ts';
 import { RegisterAccess } from './workloads/registers.ts';
 import { Replicas } from './workloads/replicas.ts';
 import { Rollouts } from './workloads/rollouts.ts';
@@ -50,6 +51,7 @@ const known = {
   pages: { clients: 4, rate: null, make: (context) => new Pages(context) },
   finalizers: { clients: 3, rate: null, make: (context) => new Finalizers(context) },
   quotas: { clients: 1, rate: 10, make: (context) => new Quotas(context) },
+  races: { clients: 1, rate: 10, make: (context) => new Races(context) },
   jobs: { clients: 2, rate: null, make: (context) => new Jobs(context) },
   ordinals: { clients: 2, rate: null, make: (context) => new Ordinals(context) },
   placements: { clients: 2, rate: null, make: (context) => new Placements(context) },
@@ -64,8 +66,8 @@ export interface WorkloadOptions {
   readonly name?: string;
   readonly clients?: number;
   /**
-   * Operations a second of all clients together. Default: no limit, but 50 for `watchers`, 10 for `quotas`, and 1
-   * for `replicas` and `evictions`.
+   * Operations a second of all clients together. Default: no limit, but 50 for `watchers`, 10 for `quotas` and
+   * `races`, and 1 for `replicas` and `evictions`.
    */
   readonly rate?: number;
 }

@@ -15,6 +15,7 @@ const paces: Readonly<Record<WorkloadName, Omit<WorkloadOptions, 'run'>>> = {
   pages: { rate: 3 },
   finalizers: { rate: 3 },
   quotas: { rate: 2 },
+  races: { rate: 3 },
   owners: { rate: 20 },
   pods: { rate: 10 },
   placements: { rate: 2, clients: 1 },

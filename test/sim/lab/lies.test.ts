@@ -169,8 +169,16 @@ const ignoredFinalizer = atEachServer((api) =>
   }),
 );
 
-const ignoredQuota = atEachServer((api) =>
+const ignoredRefusal = atEachServer((api) =>
   replace(api, 'create', (create) => ((object: never) => create(object).catch(() => object)) as typeof create),
+);
+
+const ignoredPrecondition = atEachServer((api) =>
+  replace(api, 'delete', (remove) => (reference, options) => remove(reference, options).catch(() => ({}) as never)),
+);
+
+const notFoundYet = atEachServer((api) =>
+  replace(api, 'patch', (patch) => ((reference: string, body: never) => patch(`${reference}-x`, body)) as typeof patch),
 );
 
 const newerPage = atEachServer((api) =>
@@ -195,7 +203,10 @@ const brokenPromises: readonly (readonly [string, WorkloadName, Lie, string])[] 
   ['a page with newer objects', 'pages', newerPage, 'all pages of a list show one state'],
   ['a pod before its turn', 'ordinals', podsAtOnce, 'the pods of a StatefulSet start in order'],
   ['an ignored finalizer', 'finalizers', ignoredFinalizer, 'an object exists as long as it has a finalizer'],
-  ['an exceeded quota', 'quotas', ignoredQuota, 'a quota is not exceeded'],
+  ['an exceeded quota', 'quotas', ignoredRefusal, 'a quota is not exceeded'],
+  ['a second creation', 'races', ignoredRefusal, 'only one creation of a name succeeds'],
+  ['a server that misses a new object', 'races', notFoundYet, 'an object can be changed as soon as it is created'],
+  ['an ignored precondition', 'races', ignoredPrecondition, 'only one write of a version succeeds'],
   ['a pod too many', 'jobs', withSpec('Job', { completions: 4 }), 'no Job starts more pods than it needs'],
   ['a node with too many pods', 'placements', smallPods, 'no node gets more pods than it has room for'],
   ['a pod that stays on a dead node', 'evictions', patientPods, 'the pods of a dead node are evicted'],

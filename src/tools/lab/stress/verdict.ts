@@ -127,7 +127,7 @@ function figuresText({ workload, rate, outcomes }: Omit<WorkloadFigures, 'client
   const rest = (Object.keys(others) as Exclude<OutcomeKind, 'done'>[]).map(
     (kind) => `, ${others[kind]?.count ?? 0} ${kind}`,
   );
-  return `${workload.padEnd(10)}${done?.count ?? 0} done, ${rate.toFixed(1)} a second${times}${rest.join('')}`;
+  return `${workload.padEnd(9)} ${done?.count ?? 0} done, ${rate.toFixed(1)} a second${times}${rest.join('')}`;
 }
 
 function ms(value: number): string {
