@@ -15,7 +15,7 @@ import { type Figure, median } from './statistics.ts';
 type Start = (folder: string) => Promise<ApiAddress & AsyncDisposable>;
 
 const rounds = 3;
-const seconds = 1.5;
+const seconds = 2;
 const operations = ['create', 'get', 'patch', 'update', 'list', 'delete'];
 const connections = [1, 16, 64];
 
