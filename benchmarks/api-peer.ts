@@ -37,10 +37,12 @@ export async function benchApiPeer(): Promise<Figure[]> {
   }
   return ours.flatMap(({ name, results }) =>
     operations.flatMap((op) =>
-      connections.map((count) => {
+      connections.flatMap((count) => {
         const [own, real] = [rateOf(results, op, count), rateOf(peer.results, op, count)];
+        // The generator deletes what it has created, and may have no objects left for the last row.
+        if (Number.isNaN(own / real)) return [];
         const note = `${Math.round(own)}/s and ${Math.round(real)}/s`;
-        return { name: `${name}, ${op}, ${count} connections`, value: own / real, unit: 'of kube-apiserver', note };
+        return [{ name: `${name}, ${op}, ${count} connections`, value: own / real, unit: 'of kube-apiserver', note }];
       }),
     ),
   );
