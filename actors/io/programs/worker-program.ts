@@ -1,8 +1,10 @@
 /** A program that is a worker thread. If the thread blocks, runs out of memory or throws, others are not affected. */
+
 import { createRequire } from 'node:module';
 import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { type ResourceLimits, Worker } from 'node:worker_threads';
+import { ownBytes } from '../../../src/base/bytes.ts';
 import type { ContainerBirth, FromContainer, ToContainer } from '../../../src/runtime/ports/container-thread.ts';
 import type { RouteChanges } from '../../../src/runtime/ports/routes.ts';
 import { killWaitMs, measureWaitMs, workerHeapMbMin } from './limits.ts';
@@ -72,7 +74,8 @@ export class WorkerProgram implements Program {
   write(bytes: Uint8Array, isEnd: boolean, taken: (isTaken: boolean) => void): void {
     this.#lastInput += 1;
     this.#inputs.set(this.#lastInput, taken);
-    this.#tell({ type: 'input', id: this.#lastInput, bytes, isEnd });
+    // The thread would get the whole buffer of a view, with messages for other pods.
+    this.#tell({ type: 'input', id: this.#lastInput, bytes: ownBytes(bytes), isEnd });
   }
 
   taken(bytes: number): void {
