@@ -1,5 +1,6 @@
 /** The context of a workload: the cluster, a prefix for names, random numbers, and methods that count operations. */
 import { Random } from '../../../src/base/random.ts';
+import type { KubernetesObject } from '../../../src/kubernetes/api/kubernetes-object.ts';
 import { isNotFound } from '../../../src/kubernetes/api/status-errors.ts';
 import { Claim } from '../../../src/tools/lab/stress/claim.ts';
 import type { LongestGap } from '../../../src/tools/lab/stress/longest-gap.ts';
@@ -121,6 +122,11 @@ export class WorkloadContext {
       if (outcome.type === 'failed') throw outcome.error;
       if (!(await this.#pause(startMs, patienceMs))) return null;
     }
+  }
+
+  /** Lists the objects of the workload: those whose label `stress` is its prefix. */
+  listOwn(resource: string): Promise<readonly KubernetesObject[]> {
+    return this.cluster.api.list(resource, { selector: `stress=${this.prefix}` });
   }
 
   /** Deletes an object if it exists, with repeated attempts for a minute. Resolves with false if that failed. */

@@ -61,7 +61,7 @@ export class Finalizers implements Workload {
 
   async clear(): Promise<void> {
     const { api } = this.#context.cluster;
-    for (const { metadata } of await api.list('configmaps', { selector: `stress=${this.#context.prefix}` })) {
+    for (const { metadata } of await this.#context.listOwn('configmaps')) {
       await attempt(() => api.patch(`configmap/${metadata.name}`, withoutFinalizers));
       await attempt(() => api.delete(`configmap/${metadata.name}`));
     }

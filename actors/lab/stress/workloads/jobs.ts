@@ -43,7 +43,7 @@ export class Jobs implements Workload {
 
   async clear(): Promise<void> {
     const { api } = this.#context.cluster;
-    for (const { metadata } of await api.list('jobs', { selector: `stress=${this.#context.prefix}` }))
+    for (const { metadata } of await this.#context.listOwn('jobs'))
       await attempt(() => api.delete(`job/${metadata.name}`, withPods));
   }
 }

@@ -49,8 +49,7 @@ export class ObjectAccess implements KeyAccess {
 
   async clear(): Promise<void> {
     const { api } = this.#context.cluster;
-    const selector = `${runLabel}=${this.#context.prefix}`;
-    for (const { metadata } of await api.list('configmaps', { selector }))
+    for (const { metadata } of await this.#context.listOwn('configmaps'))
       await api.delete(`configmap/${metadata.name}`);
   }
 

@@ -43,7 +43,7 @@ export class Ordinals implements Workload {
 
   async clear(): Promise<void> {
     const { api } = this.#context.cluster;
-    for (const { metadata } of await api.list('statefulsets', { selector: `stress=${this.#context.prefix}` }))
+    for (const { metadata } of await this.#context.listOwn('statefulsets'))
       await attempt(() => api.delete(`statefulset/${metadata.name}`));
   }
 }

@@ -54,7 +54,7 @@ export class Owners implements Workload {
 
   async clear(): Promise<void> {
     const { api } = this.#context.cluster;
-    for (const { metadata } of await api.list('secrets', { selector: `stress=${this.#context.prefix}` }))
+    for (const { metadata } of await this.#context.listOwn('secrets'))
       await attempt(() => api.delete(`secret/${metadata.name}`));
   }
 

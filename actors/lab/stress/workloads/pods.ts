@@ -64,7 +64,7 @@ export class Pods implements Workload {
 
   async clear(): Promise<void> {
     const { api } = this.#context.cluster;
-    for (const { metadata } of await api.list('pods', { selector: `stress=${this.#context.prefix}` }))
+    for (const { metadata } of await this.#context.listOwn('pods'))
       await attempt(() => api.delete(`pod/${metadata.name}`));
   }
 

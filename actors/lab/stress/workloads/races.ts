@@ -45,8 +45,7 @@ export class Races implements Workload {
   }
 
   async clear(): Promise<void> {
-    const selector = `${runLabel}=${this.#context.prefix}`;
-    for (const { metadata } of await this.#context.cluster.api.list('configmaps', { selector }))
+    for (const { metadata } of await this.#context.listOwn('configmaps'))
       await this.#context.remove(`configmap/${metadata.name}`);
   }
 
