@@ -216,11 +216,11 @@ export class WorkerFabric implements Fabric {
   }
 
   sleep(durationMs: number): Promise<void> {
-    return delay(durationMs);
+    return delay(atLeastZero(durationMs));
   }
 
   after(delayMs: number, run: () => void): () => void {
-    const timer = setTimeout(run, delayMs);
+    const timer = setTimeout(run, atLeastZero(delayMs));
     return () => clearTimeout(timer);
   }
 
@@ -275,4 +275,9 @@ export class WorkerFabric implements Fabric {
       undefined,
     );
   }
+}
+
+/** A moment that has passed is now. Newer versions of Node.js print a warning for a negative delay or NaN. */
+function atLeastZero(delayMs: number): number {
+  return delayMs > 0 ? delayMs : 0;
 }
