@@ -11,8 +11,8 @@ import { promisify } from 'node:util';
 const entries = ['actors/cluster/index.d.ts', 'actors/lab/index.d.ts', 'actors/lab/vitest.d.ts'];
 /** Newer compilers load the types of Node.js only if a file refers to them. */
 const nodeTypes = '/// <reference types="node" />\n';
-/** Matches `from './x.ts'`, and `import('./x.ts')`, which the compiler adds for types that the source does not name. */
-const relativeImport = /(?<before>\bfrom |\bimport\()'(?<path>\.{1,2}\/[^']+)\.ts'/g;
+/** Matches `from './x.ts'`, and `import("./x.ts")`, which the compiler adds for types that the source does not name. */
+const relativeImport = /(?<before>\bfrom |\bimport\()['"](?<path>\.{1,2}\/[^'"]+)\.ts['"]/g;
 
 /** Matches imports for side effects. They have no declarations. */
 const effectImport = /^import '[^']+';\n/gm;
