@@ -74,7 +74,8 @@ export class Pipeline implements ActorLife {
         subscriber.next(this.#args);
         return this.#newArgs.subscribe(subscriber);
       }),
-      now: () => this.#now,
+      // During a step, #now is the whole input.
+      now: () => ({ monotonicMs: this.#now.monotonicMs, wallMs: this.#now.wallMs }),
       scheduler: this.#scheduler,
       turnEnds$: this.#turnEnds,
       ask$,

@@ -125,3 +125,15 @@ test('a pipeline that ends leaves the actor alive', () => {
 function fail(): never {
   throw new Error('broken');
 }
+
+test('the time of an actor has no fields of the input, which would replace others where it is spread', () => {
+  const { universe, logged, say } = run((inputs$, { now }) =>
+    inputs$.pipe(
+      ofType('tell'),
+      map(() => log(Object.keys(now()).join())),
+    ),
+  );
+  say('a');
+  universe.runFor(10);
+  expect(logged.map(({ message }) => message)).toEqual(['monotonicMs,wallMs']);
+});
