@@ -22,8 +22,8 @@ test('after a long gap, a watch emits what differs', async () => {
   const { name: other } =
     (await cluster.leader()).name === 'master-1' ? cluster.member('master-2') : cluster.member('master-1');
   const api = cluster.apiOf(other);
-  api.watch('configmaps').subscribe(({ type, object }) => {
-    events.push(`${type} ${object.metadata.name ?? '-'}`);
+  api.watch('configmaps').subscribe(({ type, object, isAfterGap }) => {
+    events.push(`${type} ${object.metadata.name ?? '-'}${isAfterGap ? ' after gap' : ''}`);
     // The objects belong to the program.
     object.metadata.name = 'scribble';
   });
@@ -47,9 +47,8 @@ test('after a long gap, a watch emits what differs', async () => {
   await cluster.api.create(note('last'));
   await cluster.heal();
   await cluster.sleep(30_000);
-  expect(events.toSorted()).toEqual(
-    ['ADDED comes', 'ADDED last', 'ADDED renewed', 'DELETED goes', 'DELETED renewed', 'MODIFIED changes'].toSorted(),
-  );
+  const missed = ['ADDED comes', 'ADDED last', 'ADDED renewed', 'DELETED goes', 'DELETED renewed', 'MODIFIED changes'];
+  expect(events.splice(0).toSorted()).toEqual(missed.map((event) => `${event} after gap`));
   expect(changes.toSorted()).toEqual([
     'added comes old',
     'added last old',
@@ -58,6 +57,9 @@ test('after a long gap, a watch emits what differs', async () => {
     'deleted renewed old',
     'updated changes old > new 2099',
   ]);
+  await cluster.api.delete('configmap/last');
+  await cluster.sleep(1_000);
+  expect(events).toEqual(['DELETED last']);
 });
 
 test('a watch with a wrong selector fails instead of waiting forever', async () => {

@@ -298,7 +298,10 @@ export class ApiClient {
   watch(resource: string, options: WatchOptions = {}): Observable<ApiEvent> {
     return this.#events$(resource, options).pipe(
       // User code can change the objects. The informer keeps the original ones.
-      map(({ type, object }) => ({ type, object: copyForPrograms(object) as KubernetesObject })),
+      map(({ type, object, isAfterGap }) => {
+        const event = { type, object: copyForPrograms(object) as KubernetesObject };
+        return isAfterGap ? { ...event, isAfterGap } : event;
+      }),
     );
   }
 

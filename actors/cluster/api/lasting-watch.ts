@@ -23,6 +23,8 @@ import { administrator } from './build-request.ts';
 export interface ApiEvent<T = KubernetesObject> {
   readonly type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK';
   readonly object: T;
+  /** Set after an interruption whose history is gone. The event can then stand for several changes of the object. */
+  readonly isAfterGap?: true;
 }
 
 /** The last item of a watch that cannot continue. */
@@ -32,11 +34,13 @@ export interface WatchError {
 }
 
 /** An event with a frozen object. */
-export type WatchedEvent =
-  | { readonly type: 'ADDED' | 'DELETED'; readonly object: KubeObject }
-  | { readonly type: 'MODIFIED'; readonly old: KubeObject; readonly object: KubeObject }
-  /** All objects that existed at the beginning have been emitted. */
-  | { readonly type: 'BOOKMARK'; readonly object: KubeObject };
+export type WatchedEvent = Pick<ApiEvent, 'isAfterGap'> &
+  (
+    | { readonly type: 'ADDED' | 'DELETED'; readonly object: KubeObject }
+    | { readonly type: 'MODIFIED'; readonly old: KubeObject; readonly object: KubeObject }
+    /** All objects that existed at the beginning have been emitted. */
+    | { readonly type: 'BOOKMARK'; readonly object: KubeObject }
+  );
 
 export interface LastingWatch {
   readonly bridge: ActorCalls;
@@ -166,13 +170,15 @@ class Watching {
   }
 
   #take(reader: WatchReader, item: ApiStreamItem): void {
+    const isAfterGap = this.#hasListed && this.#informer.isListing;
     let read: Read<KubeObject>;
     try {
       read = reader.read(item);
     } catch (error: unknown) {
       return this.#subscriber.error(error);
     }
-    for (const change of read.changes ?? []) this.#subscriber.next(eventOf(change));
+    for (const change of read.changes ?? [])
+      this.#subscriber.next(isAfterGap ? { ...eventOf(change), isAfterGap } : eventOf(change));
     if (!this.#hasListed && this.#informer.hasSynced) {
       this.#hasListed = true;
       this.#subscriber.next({ type: 'BOOKMARK', object: this.#bookmark() });

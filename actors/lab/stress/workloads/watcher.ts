@@ -58,7 +58,7 @@ export class Watcher {
   openApi(): void {
     const { cluster, prefix } = this.#context;
     this.#subscription = cluster.api.watch<Note>('configmaps', { selector: `stress=${prefix}` }).subscribe((event) => {
-      if (event.type !== 'BOOKMARK') this.#takeEvent(event.type, event.object);
+      if (event.type !== 'BOOKMARK') this.#takeEvent(event.type, event.object, event.isAfterGap);
     });
   }
 
@@ -124,11 +124,15 @@ export class Watcher {
     return this.#context.apiOf(this.#anyMaster());
   }
 
-  #takeEvent(type: 'ADDED' | 'MODIFIED' | 'DELETED', { metadata: { name: key = '' }, data }: Note): void {
+  #takeEvent(
+    type: 'ADDED' | 'MODIFIED' | 'DELETED',
+    { metadata: { name: key = '' }, data }: Note,
+    isAfterGap = false,
+  ): void {
     const { cluster, meter } = this.#context;
     if (type === 'MODIFIED') meter.add('seen', cluster.nowMs() - Number(data.atMs));
     if (type === 'DELETED') this.#gone.add(key);
-    else this.#take({ key, number: Number(data.number), isListed: type === 'ADDED' });
+    else this.#take({ key, number: Number(data.number), isListed: type === 'ADDED' || isAfterGap });
   }
 
   #take(sighting: Sighting): void {

@@ -7,7 +7,7 @@
 export interface Sighting {
   readonly key: string;
   readonly number: number;
-  /** True for the initial state of a watch, which says nothing about earlier versions. */
+  /** True for the state in a list, which says nothing about earlier versions. */
   readonly isListed: boolean;
 }
 
