@@ -3,16 +3,18 @@
  * run on threads of their own, whose code can have these bugs.
  */
 import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 import { type BugName, bugNames } from '../../../src/base/bugs.ts';
 import {
   type BugScore,
+  type ControlFailure,
   type ScoreReport,
-  type Sighting,
   scoreReport,
 } from '../../../src/tools/lab/score/score-report.ts';
 import { checkBugs } from '../../cluster/options/bug-options.ts';
 import { WorkerPool } from '../../io/worker-pool.ts';
-import type { SightingTask } from './sighting.ts';
+import { packageVersion, writeFailure } from '../again/failure-file.ts';
+import type { SeenRun, SightingTask } from './sighting.ts';
 
 export interface ScoreOptions {
   /** The bugs to look for. Default: all. */
@@ -23,6 +25,8 @@ export interface ScoreOptions {
   readonly control?: number;
   /** The number of threads. Default: one for each processor. */
   readonly threads?: number;
+  /** The folder for the files of runs that fail without a bug. Default: the working directory. */
+  readonly folder?: string;
   /** Is called when the result for a bug is known. */
   readonly onProgress?: (score: BugScore) => void;
 }
@@ -36,36 +40,47 @@ export async function score(options: ScoreOptions = {}): Promise<ScoreReport> {
   const { bugs = bugNames, seeds = seedsDefault, control = seedsDefault, onProgress = () => {} } = options;
   checkBugs(bugs);
   const pool = new WorkerPool('#workers/score', options.threads ?? availableParallelism());
-  const run = (task: SightingTask): Promise<Sighting | null> =>
-    pool.run<SightingTask, Sighting | null>('sightingOf', task, runMaxMs).catch((error: Error) => {
+  const run = (task: SightingTask): Promise<SeenRun | null> =>
+    pool.run<SightingTask, SeenRun | null>('sightingOf', task, runMaxMs).catch((error: Error) => {
       if (error.name !== 'AbortError') throw error;
-      return { seed: task.seed, by: 'cluster', claim: 'a run ends' };
+      return { seen: { seed: task.seed, by: 'cluster', claim: 'a run ends' }, failure: null };
     });
   const told = (found: BugScore): BugScore => {
     onProgress(found);
     return found;
   };
   try {
-    const planted = bugs.map(async (bug) => told(await firstSighting(bug, seeds, run)));
-    const clean = control === 0 ? [] : [controlRuns(control, run).then(told)];
-    return scoreReport(await Promise.all([...planted, ...clean]));
+    const [planted, failures] = await Promise.all([
+      Promise.all(bugs.map(async (bug) => told(await firstSighting(bug, seeds, run)))),
+      controlFailures(control, run, options.folder ?? ''),
+    ]);
+    const clean = control === 0 ? [] : [told({ bug: null, seeds: control, seen: failures[0]?.seen ?? null })];
+    return scoreReport([...planted, ...clean], failures);
   } finally {
     pool.close();
   }
 }
 
-type Run = (task: SightingTask) => Promise<Sighting | null>;
+type Run = (task: SightingTask) => Promise<SeenRun | null>;
 
 async function firstSighting(bug: BugName, seeds: number, run: Run): Promise<BugScore> {
   for (let seed = 1; seed <= seeds; seed += 1) {
-    const seen = await run({ bug, seed });
-    if (seen !== null) return { bug, seeds: seed, seen };
+    const found = await run({ bug, seed });
+    if (found !== null) return { bug, seeds: seed, seen: found.seen };
   }
   return { bug, seeds, seen: null };
 }
 
-async function controlRuns(seeds: number, run: Run): Promise<BugScore> {
-  const runs = Array.from({ length: seeds }, (_, index) => run({ bug: null, seed: index + 1 }));
-  const seen = (await Promise.all(runs)).find((sighting) => sighting !== null);
-  return { bug: null, seeds, seen: seen ?? null };
+/** Each file is written as soon as its run has failed, because a thousand seeds take long. */
+async function controlFailures(seeds: number, run: Run, folder: string): Promise<readonly ControlFailure[]> {
+  const failuresOf = async (seed: number): Promise<readonly ControlFailure[]> => {
+    const found = await run({ bug: null, seed });
+    if (found === null) return [];
+    const { seen, failure } = found;
+    if (failure === null) return [{ seen, file: null }];
+    const file = join(folder, `score-${seed}.json`);
+    writeFailure(file, { version: packageVersion(), ...failure });
+    return [{ seen, file }];
+  };
+  return (await Promise.all(Array.from({ length: seeds }, (_, index) => failuresOf(index + 1)))).flat();
 }

@@ -1,5 +1,6 @@
 /** Runs `stress` in simulated clusters that have a known bug, to see whether its checks notice it. */
 import { type BugName, switchBugs } from '../../../src/base/bugs.ts';
+import type { Failure } from '../../../src/tools/lab/again/failure.ts';
 import { WayChanger } from '../../../src/tools/lab/again/way-changer.ts';
 import type { FaultStep } from '../../../src/tools/lab/faults/plan.ts';
 import type { Sighting } from '../../../src/tools/lab/score/score-report.ts';
@@ -11,6 +12,12 @@ export interface SightingTask {
   /** Null for a run without a bug. */
   readonly bug: BugName | null;
   readonly seed: number;
+}
+
+export interface SeenRun {
+  readonly seen: Sighting;
+  /** What repeats the run. Null if the run did not end. */
+  readonly failure: Omit<Failure, 'version'> | null;
 }
 
 /** Faults as any cluster can have them: late and lost messages, dead leaders, and a paused one. */
@@ -40,7 +47,7 @@ function runsOf(seed: number): readonly TestOptions[] {
 }
 
 /** Resolves with the first violation, or null. The thread must not run anything else. */
-export async function sightingOf({ bug, seed }: SightingTask): Promise<Sighting | null> {
+export async function sightingOf({ bug, seed }: SightingTask): Promise<SeenRun | null> {
   switchBugs(bug === null ? [] : [bug]);
   try {
     for (const options of runsOf(seed)) {
@@ -53,9 +60,11 @@ export async function sightingOf({ bug, seed }: SightingTask): Promise<Sighting 
         moments: [],
       };
       const way = new WayChanger(test, null);
-      const { verdict } = await runTest(test, { inspector: way, way, onCluster: () => {} });
+      const { verdict, trace } = await runTest(test, { inspector: way, way, onCluster: () => {} });
       const violated = verdict.findings.find(({ outcome }) => outcome === 'violated');
-      if (violated !== undefined) return { seed, by: violated.about, claim: violated.claim };
+      if (violated === undefined) continue;
+      const { about: by, claim } = violated;
+      return { seen: { seed, by, claim }, failure: { violated: [`${by}: ${claim}`], ...test, trace: trace ?? '' } };
     }
     return null;
   } finally {

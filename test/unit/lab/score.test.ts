@@ -11,15 +11,20 @@ test('a report is ok if each bug was seen, and nothing without one', () => {
   const seen = { seed: 2, by: 'objects', claim: '40 operations are linearizable' };
   const planted = { bug: 'stale-api', seeds: 2, seen } as const;
   const control = { bug: null, seeds: 3, seen: null };
-  const { ok, text } = scoreReport([planted, control]);
+  const { ok, text } = scoreReport([planted, control], []);
   expect(ok).toBe(true);
   expect(text.split('\n').map((line) => line.trim().split(/ {2,}/))).toEqual([
     ['BUG', 'WHAT HAPPENS', 'SEEN BY', 'FIRST SEED'],
     ['stale-api', 'an API server answers from its old cache', 'objects', '2'],
     ['none', 'nobody (3 seeds)'],
   ]);
-  expect(scoreReport([{ ...planted, seen: null }, control]).ok).toBe(false);
-  expect(scoreReport([planted, { ...control, seen }]).ok).toBe(false);
+  expect(scoreReport([{ ...planted, seen: null }, control], []).ok).toBe(false);
+  const failed = scoreReport([planted, { ...control, seen }], [{ seen, file: 'score-2.json' }]);
+  expect(failed.ok).toBe(false);
+  expect(failed.text.split('\n').slice(3)).toEqual([
+    'VIOLATED  objects: 40 operations are linearizable, without a bug, at seed 2',
+    'again: threemaster lab again score-2.json',
+  ]);
 });
 
 test('bugs are off until they are switched on', () => {

@@ -20,14 +20,22 @@ export interface BugScore {
   readonly seen: Sighting | null;
 }
 
+/** A violation in a cluster without a planted bug. */
+export interface ControlFailure {
+  readonly seen: Sighting;
+  /** The file for `again`. Null if the run did not end. */
+  readonly file: string | null;
+}
+
 export interface ScoreReport {
   /** True if each bug was seen, and nothing without a bug. */
   readonly ok: boolean;
   readonly bugs: readonly BugScore[];
+  readonly failures: readonly ControlFailure[];
   readonly text: string;
 }
 
-export function scoreReport(bugs: readonly BugScore[]): ScoreReport {
+export function scoreReport(bugs: readonly BugScore[], failures: readonly ControlFailure[]): ScoreReport {
   const rows = bugs.map(({ bug, seeds, seen }) => [
     bug ?? 'none',
     bug === null ? '' : knownBugs[bug].effect,
@@ -35,5 +43,11 @@ export function scoreReport(bugs: readonly BugScore[]): ScoreReport {
     seen === null ? '' : String(seen.seed),
   ]);
   const ok = bugs.every(({ bug, seen }) => (bug === null) === (seen === null));
-  return { ok, bugs, text: alignedColumns([['BUG', 'WHAT HAPPENS', 'SEEN BY', 'FIRST SEED'], ...rows]) };
+  const table = alignedColumns([['BUG', 'WHAT HAPPENS', 'SEEN BY', 'FIRST SEED'], ...rows]);
+  return { ok, bugs, failures, text: [table, ...failures.flatMap(failureLines)].join('\n') };
+}
+
+function failureLines({ seen: { seed, by, claim }, file }: ControlFailure): readonly string[] {
+  const violated = `VIOLATED  ${by}: ${claim}, without a bug, at seed ${seed}`;
+  return file === null ? [violated] : [violated, `again: threemaster lab again ${file}`];
 }
