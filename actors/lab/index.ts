@@ -31,7 +31,7 @@ export {
   parseHistory,
 } from '../../src/tools/lab/linearizability/history.ts';
 export type { ProgramFailure, ProgramReport } from '../../src/tools/lab/programs/program-report.ts';
-export type { BugScore, ScoreReport, Sighting } from '../../src/tools/lab/score/score-report.ts';
+export type { BugScore, ControlFailure, ScoreReport, Sighting } from '../../src/tools/lab/score/score-report.ts';
 export type { Distribution } from '../../src/tools/lab/statistics.ts';
 export type { MeterReading, OutcomeFigures, OutcomeKind } from '../../src/tools/lab/stress/meter.ts';
 export type { Finding, SlowMaster, StressVerdict, WorkloadFigures } from '../../src/tools/lab/stress/verdict.ts';

@@ -57,7 +57,8 @@ export class ObjectAccess implements KeyAccess {
   async #write(api: ApiClient, name: string, value: string): Promise<boolean> {
     const data = { value };
     try {
-      await api.patch(`configmap/${name}`, { data });
+      // After a timeout, the client would repeat a merge patch. The same value could then be written twice.
+      await api.patch(`configmap/${name}`, [{ op: 'add', path: '/data', value: data }], { type: 'json' });
     } catch (error: unknown) {
       if (!isNotFound(error)) throw error;
       const labels = { [runLabel]: this.#context.prefix, [objectLabel]: name };
