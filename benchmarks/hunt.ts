@@ -5,7 +5,7 @@
  * machine. HUNT_BUGS limits the bugs, and HUNT_ROUNDS sets the number of searches whose median counts (default: 1).
  */
 import { runTest } from '../actors/lab/again/run-test.ts';
-import { setupsOf } from '../actors/lab/hunt/setups.ts';
+import { searchFor } from '../actors/lab/hunt/searches.ts';
 import { tryOut } from '../actors/lab/hunt/try-out.ts';
 import { paced, wholeCluster } from '../actors/lab/stress/paced.ts';
 import { type BugName, bugNames, switchBugs } from '../src/base/bugs.ts';
@@ -14,7 +14,6 @@ import type { Disturbance } from '../src/runtime/host/faults.ts';
 import type { SentMessage } from '../src/runtime/host/inspector.ts';
 import { WayChanger } from '../src/tools/lab/again/way-changer.ts';
 import { readyFaultPlans } from '../src/tools/lab/faults/ready-plans.ts';
-import { TestDrawer } from '../src/tools/lab/hunt/draw-test.ts';
 import { type Figure, median } from './statistics.ts';
 
 /** A search is given up after this number of messages: several random runs. */
@@ -47,11 +46,12 @@ export async function benchHunt(): Promise<Figure[]> {
 }
 
 function hunting(random: Random): NextRun {
-  const drawer = new TestDrawer(setupsOf(null, []), random);
+  const searching = searchFor(null, [], random);
   return async () => {
-    const test = drawer.next();
+    const search = await searching;
+    const test = search.next();
     const tried = await tryOut(test);
-    drawer.learn(test, tried);
+    search.learn(test, tried);
     return { messages: tried.messages, isViolated: tried.violations.length > 0 };
   };
 }

@@ -47,6 +47,9 @@ export async function check({ api }: Cluster): Promise<void> {
   if (pages.length !== 1) throw new Error(`the shop has ${pages.length} pages, not 1`);
 }
 
+/** The test for `threemaster lab hunt`. */
+export default { cluster: { nodes: 0 }, controller: wrong, scenario, check };
+
 function pageOf(site: string, name: { readonly name?: string; readonly generateName?: string }) {
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { ...name, labels: { type: 'page', site } } };
 }

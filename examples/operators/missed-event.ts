@@ -58,6 +58,9 @@ export async function check({ api }: Cluster): Promise<void> {
   if (pages.length > 0) throw new Error(`the site is gone, and ${pages.length} page is left`);
 }
 
+/** The test for `threemaster lab hunt`. */
+export default { cluster: { nodes: 0 }, controller: wrong, scenario, check };
+
 function connect(config: KubeConfig) {
   const core = config.makeApiClient(CoreV1Api);
   const labelSelector = 'type=site';

@@ -67,6 +67,9 @@ export async function check({ api }: Cluster): Promise<void> {
   if (metadata.annotations?.['orders'] !== '7') throw new Error('the orders of the shop are lost');
 }
 
+/** The test for `threemaster lab hunt`. */
+export default { cluster: { nodes: 0 }, controller: wrong, scenario, check };
+
 /** Resolves with null if the request fails with this code. */
 async function ignoring<T>(code: number, request: Promise<T>): Promise<T | null> {
   return request.catch((error: { readonly status?: { readonly code?: number } }) => {

@@ -44,6 +44,9 @@ export async function check({ api }: Cluster): Promise<void> {
   if (names !== 'disk-2') throw new Error(`disk-2 alone is claimed, and there are: ${names || 'none'}`);
 }
 
+/** The test for `threemaster lab hunt`. */
+export default { cluster: { nodes: 0 }, controller: wrong, scenario, check };
+
 /** Emits all objects of a type: once after the initial list, and after each change. */
 function cache$(api: ApiClient, type: string): Observable<V1ConfigMap[]> {
   const none = { objects: new Map<string, V1ConfigMap>(), isComplete: false };

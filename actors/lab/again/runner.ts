@@ -1,8 +1,8 @@
 /** Repeats simulated runs on other threads, as many at a time as there are processors. */
 import { availableParallelism } from 'node:os';
 import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
+import type { TriedOut } from '../../../src/tools/lab/hunt/search.ts';
 import { WorkerPool } from '../../io/worker-pool.ts';
-import type { TriedOut } from '../hunt/try-out.ts';
 import type { Repeated, RepeatTask } from './repeat.ts';
 
 /** A run can take for ever, for example if a workload does not end. Others take a tenth of this time. */

@@ -12,12 +12,12 @@ export interface TestModule {
 
 /** How the options of one kind of test look. */
 export interface ModuleForm {
-  /** An option that each such test has. */
-  readonly option: string;
+  /** Each such test has one of these options. */
+  readonly needed: readonly string[];
   readonly example: string;
 }
 
-const stressModule: ModuleForm = { option: 'workloads', example: '{ masters: 3, workloads: [buy] }' };
+const stressModule: ModuleForm = { needed: ['workloads'], example: '{ masters: 3, workloads: [buy] }' };
 
 /** The number of imports. Each gives a new module, so that no run sees variables of an earlier one. */
 let imports = 0;
@@ -40,7 +40,7 @@ export function pathOfModule(module: string | URL): string {
 }
 
 /** Resolves with the default export of a new instance of the module. Rejects with ClusterOptionsError. */
-export async function importOptions<Options>(module: string | URL, { option, example }: ModuleForm): Promise<Options> {
+export async function importOptions<Options>(module: string | URL, { needed, example }: ModuleForm): Promise<Options> {
   const path = pathOfModule(module);
   imports += 1;
   let exported: { readonly default?: unknown };
@@ -50,7 +50,8 @@ export async function importOptions<Options>(module: string | URL, { option, exa
     throw new ClusterOptionsError(`${path} cannot be imported: ${(cause as Error).message}`);
   }
   const { default: options } = exported;
-  if (typeof options === 'object' && options !== null && option in options) return options as Options;
+  if (typeof options === 'object' && options !== null && needed.some((name) => name in options))
+    return options as Options;
   const came = options === undefined ? 'has no default export' : 'exports something else by default';
   throw new ClusterOptionsError(`${path} ${came}: it must export the options of a test, such as ${example}`);
 }

@@ -46,7 +46,7 @@ export interface CrashProgress {
 /** The options that a module exports by default. Other options replace them. */
 export type CrashModuleOptions = TestModule & Partial<CrashOptions>;
 
-const crashModule: ModuleForm = { option: 'controller', example: '{ controller, scenario, check }' };
+const crashModule: ModuleForm = { needed: ['controller'], example: '{ controller, scenario, check }' };
 
 /** Adds the options of the module, if there is one. Rejects with ClusterOptionsError. */
 export async function completeOptions(given: CrashOptions | CrashModuleOptions): Promise<CrashOptions> {

@@ -1,6 +1,6 @@
 /** Writes the file of a controller's failure, and repeats its run for `again`. */
 import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
-import { type CrashPoint, parseSchedule, scheduleText } from '../../../src/tools/lab/crashes/crash-point.ts';
+import { type CrashPoint, pointsOf, scheduleText } from '../../../src/tools/lab/crashes/crash-point.ts';
 import { crashClaim, crashVerdict } from '../../../src/tools/lab/crashes/crash-verdict.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { packageVersion, plainOptions, writeFailure } from '../again/failure-file.ts';
@@ -33,7 +33,7 @@ export async function saveCrashes(
 }
 
 export async function repeatCrashes(test: PlainTest, looks: CrashLooks): Promise<FinishedRun> {
-  const { module, seed, placed, crashes = '' } = test;
+  const { module, seed, placed } = test;
   const options = await completeOptions({ ...test.options, module: module ?? '' });
   let failing: Promise<unknown> = Promise.resolve();
   const onCluster = (cluster: Cluster): void => {
@@ -42,8 +42,8 @@ export async function repeatCrashes(test: PlainTest, looks: CrashLooks): Promise
     // The plan ends with the cluster. Its error is thrown after the run, and is not the controller's.
     failing.catch(() => {});
   };
-  const points = crashes === '' ? [] : parseSchedule(crashes);
-  const { run, trace, endMs } = await inTurn(() => runOnce(options, points, seed, { ...looks, onCluster }));
+  const points = pointsOf(test);
+  const { run, trace, endMs, asked } = await inTurn(() => runOnce(options, points, seed, { ...looks, onCluster }));
   await failing;
-  return { verdict: crashVerdict(run, seed, endMs), trace };
+  return { verdict: crashVerdict(run, seed, endMs), trace, asked };
 }

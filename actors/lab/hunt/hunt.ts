@@ -1,15 +1,12 @@
 /**
  * Searches for failures of a test with all processors. Each run has its own seed and faults, and ends at its first
- * violation. Runs that reach new situations get further faults at messages. Each failure is reduced to the smallest
- * faults that still cause it, and written to a file for `again`.
+ * violation. Each failure is reduced to the fewest faults that still cause it, and written to a file for `again`.
  */
 import { availableParallelism } from 'node:os';
 import { join, parse } from 'node:path';
 import type { BugName } from '../../../src/base/bugs.ts';
 import { Random } from '../../../src/base/random.ts';
 import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
-import { kindOfClaim, type RunViolation } from '../../../src/tools/lab/again/violation.ts';
-import { type Setup, TestDrawer } from '../../../src/tools/lab/hunt/draw-test.ts';
 import {
   failureLines,
   type HuntFailure,
@@ -17,14 +14,13 @@ import {
   type HuntReport,
   huntReport,
 } from '../../../src/tools/lab/hunt/hunt-report.ts';
-import type { RareSituation } from '../../../src/tools/lab/hunt/rare-situations.ts';
+import type { Search, TriedOut } from '../../../src/tools/lab/hunt/search.ts';
 import { checkBugs } from '../../cluster/options/bug-options.ts';
 import { packageVersion, writeFailure } from '../again/failure-file.ts';
 import { Runner } from '../again/runner.ts';
-import { optionsWithModule, pathOfModule } from '../again/test-module.ts';
-import { setupsOf } from './setups.ts';
-import { smallestPlaced } from './smallest-placed.ts';
-import type { TriedOut } from './try-out.ts';
+import { pathOfModule } from '../again/test-module.ts';
+import { searchFor } from './searches.ts';
+import { type FailedTest, kindOfFailure, smallestFailure } from './smallest-failure.ts';
 
 export interface HuntOptions {
   /** How long to search, in real time. Default: 5. */
@@ -49,25 +45,22 @@ const minutesUsual = 5;
 
 /** A failure that was found, until the end of the hunt. */
 interface Found {
-  readonly number: number;
-  readonly firstRun: number;
   runs: number;
   readonly reduced: Promise<Omit<HuntFailure, 'runs' | 'text'>>;
 }
 
 /**
- * `module` exports the options of a test by default, as for `stress`. Null: the built-in workloads. Rejects with
- * ClusterOptionsError for invalid options.
+ * `module` exports the options of a test by default, as for `stress` or for a controller of `exploreCrashes`. Null:
+ * the built-in workloads. Rejects with ClusterOptionsError for invalid options.
  */
 export async function hunt(module: string | URL | null, options: HuntOptions = {}): Promise<HuntReport> {
   const { threads = availableParallelism(), bugs = [] } = options;
   checkBugs(bugs);
   const path = module === null ? null : pathOfModule(module);
-  const given = path === null ? null : { module: path, options: await optionsWithModule({ module: path }) };
-  const setups = setupsOf(given, bugs);
+  const search = await searchFor(path, bugs, new Random(options.seed ?? 1, 'hunt'));
   const runner = new Runner(threads);
   try {
-    return await new Hunt(runner, setups, threads, path, options).run();
+    return await new Hunt(runner, search, threads, path, options).run();
   } finally {
     runner.close();
   }
@@ -77,39 +70,38 @@ class Hunt {
   readonly #runner: Runner;
   readonly #options: HuntOptions;
   readonly #threads: number;
-  readonly #drawer: TestDrawer;
+  readonly #search: Search;
   /** The beginning of the names of files. */
   readonly #name: string;
   readonly #found = new Map<string, Found>();
-  readonly #rare = new Set<RareSituation>();
   readonly #startedMs = performance.now();
   #newsMs = performance.now();
   #begun = 0;
   #runs = 0;
 
-  constructor(runner: Runner, setups: readonly Setup[], threads: number, path: string | null, options: HuntOptions) {
+  constructor(runner: Runner, search: Search, threads: number, path: string | null, options: HuntOptions) {
     this.#runner = runner;
     this.#threads = threads;
     this.#options = options;
-    this.#drawer = new TestDrawer(setups, new Random(options.seed ?? 1, 'hunt'));
+    this.#search = search;
     this.#name = path === null ? 'hunt' : parse(path).name;
   }
 
   async run(): Promise<HuntReport> {
-    await Promise.all(Array.from({ length: this.#threads }, () => this.#search()));
+    await Promise.all(Array.from({ length: this.#threads }, () => this.#runTests()));
     const failures = await Promise.all(
       Array.from(this.#found.values(), async ({ runs, reduced }): Promise<HuntFailure> => {
         const failure = { ...(await reduced), runs };
         return { ...failure, text: failureLines(failure) };
       }),
     );
-    return huntReport(failures, this.#figures());
+    return huntReport(failures, this.#figures(), this.#search.aims);
   }
 
-  async #search(): Promise<void> {
+  async #runTests(): Promise<void> {
     while (!this.#isOver()) {
       this.#begun += 1;
-      const test = this.#drawer.next();
+      const test = this.#search.next();
       const tried = await this.#runner.tryOut(test);
       this.#runs += 1;
       const learning = tried === null ? null : this.#learn(test, tried);
@@ -126,36 +118,27 @@ class Hunt {
 
   /** A failure is reduced at once, by the thread that has found it. */
   async #learn(test: PlainTest, tried: TriedOut): Promise<void> {
-    const { violations, trace, rare, places } = tried;
-    const [first] = violations;
-    for (const situation of rare) this.#rare.add(situation);
-    // Further faults would only hide a failure.
-    const news = this.#drawer.learn(test, { ...tried, places: first === undefined ? places : [] });
-    if (news > 0) this.#newsMs = performance.now();
-    if (first === undefined) return;
-    const kind = kindOfClaim(first.claim);
+    if (this.#search.learn(test, tried) > 0) this.#newsMs = performance.now();
+    const [violation] = tried.violations;
+    if (violation === undefined) return;
+    const kind = kindOfFailure(test, violation);
     const known = this.#found.get(kind);
     if (known !== undefined) {
       known.runs += 1;
       return;
     }
-    const number = this.#found.size + 1;
-    const reduced = this.#reduce(test, first, trace, number);
-    this.#found.set(kind, { number, firstRun: this.#runs, runs: 1, reduced });
+    const reduced = this.#reduce({ test, violation, trace: tried.trace }, this.#found.size + 1);
+    this.#found.set(kind, { runs: 1, reduced });
     await reduced;
   }
 
-  async #reduce(
-    test: PlainTest,
-    { claim }: RunViolation,
-    trace: string,
-    number: number,
-  ): Promise<Omit<HuntFailure, 'runs' | 'text'>> {
+  async #reduce(failed: FailedTest, number: number): Promise<Omit<HuntFailure, 'runs' | 'text'>> {
     const firstRun = this.#runs;
-    const smallest = await smallestPlaced(this.#runner, { test, trace, claim });
+    const { test, trace, violation } = await smallestFailure(this.#runner, failed);
+    const { claim, text } = violation;
     const file = join(this.#options.folder ?? '', `${this.#name}-${number}.json`);
-    writeFailure(file, { version: packageVersion(), violated: [claim], ...smallest.test, trace: smallest.trace });
-    return { claim, firstRun, placed: smallest.test.placed, file };
+    writeFailure(file, { version: packageVersion(), violated: [claim], ...test, trace });
+    return { claim, firstRun, placed: test.placed, ...(test.crashes === undefined ? {} : { wrong: text }), file };
   }
 
   #figures(): HuntFigures {
@@ -164,9 +147,9 @@ class Hunt {
       seconds: (nowMs - this.#startedMs) / 1_000,
       threads: this.#threads,
       runs: this.#runs,
-      situations: this.#drawer.situations,
+      situations: this.#search.situations,
       quietSeconds: (nowMs - this.#newsMs) / 1_000,
-      rare: this.#rare,
+      rare: this.#search.rare,
       failures: this.#found.size,
     };
   }

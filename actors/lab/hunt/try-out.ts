@@ -1,19 +1,12 @@
 /** One run of a hunt. */
 import { Random } from '../../../src/base/random.ts';
 import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
-import { type RunViolation, violationsOf } from '../../../src/tools/lab/again/violation.ts';
+import { violationsOf } from '../../../src/tools/lab/again/violation.ts';
 import { WayChanger } from '../../../src/tools/lab/again/way-changer.ts';
-import type { Experience } from '../../../src/tools/lab/hunt/draw-test.ts';
-import type { RareSituation } from '../../../src/tools/lab/hunt/rare-situations.ts';
+import type { TriedOut } from '../../../src/tools/lab/hunt/search.ts';
 import { SituationLog } from '../../../src/tools/lab/hunt/situations.ts';
 import { type Cluster, runningOf } from '../../cluster/cluster.ts';
 import { runTest } from '../again/run-test.ts';
-
-export interface TriedOut extends Experience {
-  readonly violations: readonly RunViolation[];
-  readonly trace: string;
-  readonly rare: readonly RareSituation[];
-}
 
 export async function tryOut(test: PlainTest): Promise<TriedOut> {
   const way = new WayChanger(test, null);
@@ -22,7 +15,7 @@ export async function tryOut(test: PlainTest): Promise<TriedOut> {
     log.open();
     runningOf(cluster).reports.events$.subscribe(({ type }) => log.happened(type));
   };
-  const { verdict, trace } = await runTest(test, { inspector: log, way, onCluster });
+  const { verdict, trace, asked } = await runTest(test, { inspector: log, way, onCluster });
   const { messages, situations, rare, places } = log;
-  return { violations: violationsOf(verdict), trace: trace ?? '', messages, situations, rare, places };
+  return { violations: violationsOf(verdict), trace: trace ?? '', messages, situations, rare, places, asked };
 }

@@ -27,7 +27,10 @@ export function addHuntCommand(lab: Command, take: (request: HuntRequest) => voi
   lab
     .command('hunt')
     .description('search for failures with all processors; the exit code is 0 only if there is none')
-    .argument('[module]', 'a file that exports a test: { masters: 3, workloads: [buy] } (default: built-in workloads)')
+    .argument(
+      '[module]',
+      'a file that exports a test: { masters: 3, workloads: [buy] } or { controller, scenario, check } (default: built-in workloads)',
+    )
     .option('--minutes <count>', 'how long to search', wholeNumber(1, 100_000), 5)
     .option('--failures <count>', 'end after this number of different failures', wholeNumber(1, 1_000))
     .option('--seed <number>', 'the seed of the choices', wholeNumber(0, Number.MAX_SAFE_INTEGER), 1)

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Runner } from '../../../actors/lab/again/runner.ts';
-import { smallestPlaced } from '../../../actors/lab/hunt/smallest-placed.ts';
+import { smallestFailure } from '../../../actors/lab/hunt/smallest-failure.ts';
 import { again, hunt } from '../../../actors/lab/index.ts';
 import { stressNewCluster } from '../../../actors/lab/stress/new-cluster.ts';
 import { bareCluster } from '../../../actors/lab/stress/paced.ts';
@@ -29,6 +29,21 @@ test('a hunt finds the moment of a kill, and its file repeats the failure', asyn
   }
 });
 
+test('a hunt finds the fault that a controller does not survive, and its file repeats the failure', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'hunt-'));
+  try {
+    const report = await hunt(new URL('pages.mjs', import.meta.url), { runsMax: 5, threads: 1, folder });
+    // A crash and a lost answer have the same effect, so they are one failure.
+    expect(report.failures).toMatchObject([{ runs: 2, wrong: '2 pages' }]);
+    expect(report.text).toMatch(/it survives '(crash after|lost answer to) request 1' \(2 runs\). In the end: 2 pages/);
+    expect(report.neverReached).toEqual([]);
+    using run = await again(report.failures[0]?.file ?? '');
+    expect(run.isSame).toBe(true);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
+
 test('faults are left out as long as the run fails in the same way', async () => {
   const steps = Array.from({ length: 12 }, (_, index) => ({ message: index, kill: 'leader', for: '1s' }));
   const needed = steps.filter(({ message }) => message === 2 || message === 9);
@@ -36,8 +51,8 @@ test('faults are left out as long as the run fails in the same way', async () =>
     const fails = needed.every((step) => placed?.steps.includes(step));
     return { trace: 'smaller', violations: [{ claim: fails ? 'seat 7' : 'another claim' }] };
   };
-  const failed = { test: { placed: { steps } } as unknown as PlainTest, trace: '', claim: 'seat 1' };
-  const smallest = await smallestPlaced({ tryOut } as unknown as Runner, failed);
+  const failed = { test: { placed: { steps } } as unknown as PlainTest, trace: '', violation: { claim: 'seat 1' } };
+  const smallest = await smallestFailure({ tryOut } as unknown as Runner, failed);
   expect(smallest).toMatchObject({ trace: 'smaller', test: { placed: { steps: needed } } });
 });
 

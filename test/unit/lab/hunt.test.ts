@@ -2,8 +2,10 @@
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
+import { type Asked, crashPoints, pointsOf, scheduleText } from '../../../src/tools/lab/crashes/crash-point.ts';
 import { parseFaultPlan } from '../../../src/tools/lab/faults/parse-plan.ts';
-import { type Setup, TestDrawer } from '../../../src/tools/lab/hunt/draw-test.ts';
+import { ControllerDrawer } from '../../../src/tools/lab/hunt/controller-drawer.ts';
+import { type Setup, WorkloadDrawer } from '../../../src/tools/lab/hunt/workload-drawer.ts';
 
 const places = ['append', 'vote', 'snapshot'].map((kind, index) => ({
   number: index + 1,
@@ -17,10 +19,10 @@ function setupWith(messages: number): Setup {
 }
 
 function drawn(setups: readonly Setup[], count: number): readonly PlainTest[] {
-  const drawer = new TestDrawer(setups, new Random(1));
-  return Array.from({ length: count }, (_, run) => {
+  const drawer = new WorkloadDrawer(setups, new Random(1));
+  return Array.from({ length: count }, () => {
     const next = drawer.next();
-    drawer.learn(next, { messages: Number(next.options['messages']), situations: [run], places });
+    drawer.learn(next, { messages: Number(next.options['messages']), news: 1, hasFailed: false, places });
     return next;
   });
 }
@@ -51,6 +53,50 @@ test('earlier runs get one more fault, at kinds of messages that had none yet', 
 });
 
 test('runs that have not ended count, so that several threads do not all take the same set-up', () => {
-  const drawer = new TestDrawer([setupWith(1), setupWith(2)], new Random(1));
+  const drawer = new WorkloadDrawer([setupWith(1), setupWith(2)], new Random(1));
   expect([drawer.next(), drawer.next()].map(({ options }) => options['messages'])).toEqual([1, 2]);
+});
+
+const plain: Asked = { requests: ['list', 'create', 'update'], watches: ['pods'] };
+/** After a crash, the controller lists again, and can then get an old answer. */
+const restarted: Asked = { requests: [...plain.requests, 'list'], behind: [0, 0, 0, 1], watches: ['pods', 'pods'] };
+
+function drawnForController(count: number, fails: (crashes: string) => boolean = () => false): readonly PlainTest[] {
+  const drawer = new ControllerDrawer({ module: 'operator.mjs', options: {} }, new Random(1));
+  return Array.from({ length: count }, () => {
+    const next = drawer.next();
+    const { crashes = '' } = next;
+    const asked = crashes.includes('crash') ? restarted : plain;
+    drawer.learn(next, { messages: 1, news: 0, hasFailed: fails(crashes), places: [], asked });
+    return next;
+  });
+}
+
+test('a controller runs without faults first, then with each single fault', () => {
+  const singles = crashPoints(plain).map((point) => scheduleText([point]));
+  const [first, ...others] = drawnForController(singles.length + 1).map(({ crashes }) => crashes);
+  expect(first).toBe('');
+  expect(others.toSorted()).toEqual(singles.toSorted());
+});
+
+test('a fault that only another one makes possible is in the first pair', () => {
+  const pair = drawnForController(100).find(
+    (each) => pointsOf(each).length === 2 && !/conflict|late/.test(each.crashes ?? ''),
+  );
+  expect(pair?.crashes).toMatch(/^crash .*, then stale answer to request 4 by 1$/);
+});
+
+test('no test of a controller comes twice, and each extends a run that has passed', () => {
+  const fails = (crashes: string): boolean => crashes.includes('refusal');
+  const tests = drawnForController(500, fails);
+  const seen = new Set<string>();
+  for (const each of tests) {
+    const points = pointsOf(each);
+    const earlier = scheduleText(points.slice(0, -1));
+    if (points.length > 0) expect(seen.has(`${each.seed} ${earlier}`) && !fails(earlier)).toBe(true);
+    seen.add(`${each.seed} ${each.crashes}`);
+  }
+  expect(seen.size).toBe(tests.length);
+  expect(new Set(tests.map((each) => pointsOf(each).length))).toEqual(new Set([0, 1, 2, 3]));
+  expect(new Set(tests.map(({ seed }) => seed)).size).toBeGreaterThan(1);
 });

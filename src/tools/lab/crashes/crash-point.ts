@@ -98,6 +98,11 @@ export function parseSchedule(text: string): readonly CrashPoint[] {
   return text.split(separator).map(parseCrashPoint);
 }
 
+/** Returns the faults of the controller in a test. A run without faults has an empty text. */
+export function pointsOf({ crashes = '' }: { readonly crashes?: string }): readonly CrashPoint[] {
+  return crashes === '' ? [] : parseSchedule(crashes);
+}
+
 /** Parses a text of `crashPointText`. Throws RangeError for other texts. */
 export function parseCrashPoint(text: string): CrashPoint {
   const [, what = '', number, behind] = pointForm.exec(text) ?? [];

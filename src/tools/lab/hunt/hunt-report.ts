@@ -1,6 +1,6 @@
 /** The result of a hunt, for programs and for people. */
 import type { FaultPlan, FaultStep } from '../faults/plan.ts';
-import { type RareSituation, rareSituations } from './rare-situations.ts';
+import type { RareSituation } from './rare-situations.ts';
 
 export interface HuntFailure {
   /** The violated claim, such as `cluster: nobody has two seats`. */
@@ -11,6 +11,8 @@ export interface HuntFailure {
   readonly firstRun: number;
   /** The smallest faults at messages that still cause it. Null if it needs none. */
   readonly placed: FaultPlan | null;
+  /** For a controller: the error of its check. The claim names its faults. */
+  readonly wrong?: string;
   /** The file for `again`. */
   readonly file: string;
   readonly text: string;
@@ -31,14 +33,19 @@ export interface HuntFigures {
   readonly situations: number;
   /** The time since the last run that reached a new situation. */
   readonly quietSeconds: number;
+  /** The rare situations that some run has reached. */
   readonly rare: ReadonlySet<RareSituation>;
   /** The number of different failures so far. */
   readonly failures: number;
 }
 
-export function huntReport(failures: readonly HuntFailure[], figures: HuntFigures): HuntReport {
+export function huntReport(
+  failures: readonly HuntFailure[],
+  figures: HuntFigures,
+  aims: readonly RareSituation[],
+): HuntReport {
   const { runs, situations, rare } = figures;
-  const neverReached = rareSituations.filter((situation) => !rare.has(situation));
+  const neverReached = aims.filter((situation) => !rare.has(situation));
   const found = failures.length === 0 ? ['No failure.'] : failures.map(({ text }) => text);
   const never = neverReached.length === 0 ? [] : [`never reached: ${neverReached.join('; ')}`];
   return { failures, runs, situations, neverReached, text: [progressText(figures), ...never, ...found].join('\n') };
@@ -50,10 +57,11 @@ export function progressText({ seconds, threads, runs, situations, quietSeconds 
   return `${Math.round(seconds)} s, ${threads} ${threads === 1 ? 'thread' : 'threads'}: ${count}, ${reached}`;
 }
 
-export function failureLines({ claim, runs, placed, file }: Omit<HuntFailure, 'text'>): string {
+export function failureLines({ claim, runs, placed, wrong, file }: Omit<HuntFailure, 'text'>): string {
   const often = `${runs} ${runs === 1 ? 'run' : 'runs'}`;
   const plan = placed === null ? 'It needs no fault' : `Smallest plan: ${placed.steps.map(stepText).join(', then ')}`;
-  return `VIOLATED  ${claim} (${often}). ${plan}\nagain: threemaster lab again ${file}`;
+  const cause = wrong === undefined ? plan : `In the end: ${wrong}`;
+  return `VIOLATED  ${claim} (${often}). ${cause}\nagain: threemaster lab again ${file}`;
 }
 
 /** Returns a step as words, such as `kill master-0 for 100ms after message 4709`. */

@@ -1,13 +1,14 @@
 /**
- * Draws the tests of a hunt. All set-ups get about the same processor time, measured in messages, and begin with short
- * runs. Some tests are an earlier run that reached something new, with one more fault. The run is the same up to the
- * new fault, so its messages have known numbers.
+ * Draws the tests of a hunt for workloads. All set-ups get about the same processor time, measured in messages, and
+ * begin with short runs. Some tests are an earlier run that reached something new, with one more fault. The run is the
+ * same up to the new fault, so its messages have known numbers.
  */
 import { assert, must } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
 import type { PlainTest } from '../again/failure.ts';
 import type { FaultStep } from '../faults/plan.ts';
 import { drawFault, drawSteps, oneBehind } from './draw-faults.ts';
+import type { Drawer, Experience } from './drawer.ts';
 import type { Place } from './situations.ts';
 
 /** A kind of test, without seed and faults. */
@@ -15,15 +16,6 @@ export interface Setup extends Pick<PlainTest, 'module' | 'options'> {
   readonly members: readonly string[];
   /** The length of the longest runs. */
   readonly seconds: number;
-}
-
-/** What a run has shown. */
-export interface Experience {
-  /** The number of messages of the run. It stands for the processor time, and is the same on every machine. */
-  readonly messages: number;
-  readonly situations: readonly number[];
-  /** The messages at which a further fault can be placed. */
-  readonly places: readonly Place[];
 }
 
 /** A run that has ended. */
@@ -58,22 +50,16 @@ const seedMax = 2 ** 31;
 /** The number of runs of a set-up that are kept for further tests. */
 const knownMax = 100;
 
-export class TestDrawer {
+export class WorkloadDrawer implements Drawer {
   readonly #random: Random;
   readonly #lines: readonly Line[];
   readonly #running = new Map<PlainTest, Line>();
-  readonly #situations = new Set<number>();
 
   /** Earlier set-ups get their first runs sooner. */
   constructor(setups: readonly Setup[], random: Random) {
     assert(setups.length > 0, 'a hunt needs a set-up');
     this.#lines = setups.map((setup) => ({ setup, known: [], tried: new Map(), begun: 0, ended: 0, messages: 0 }));
     this.#random = random;
-  }
-
-  /** The number of different situations that all runs have reached. */
-  get situations(): number {
-    return this.#situations.size;
   }
 
   next(): PlainTest {
@@ -87,18 +73,13 @@ export class TestDrawer {
     return test;
   }
 
-  /** Takes the result of a test of `next`. Returns the number of new situations. */
-  learn(test: PlainTest, { messages, situations, places }: Experience): number {
+  learn(test: PlainTest, { messages, news, hasFailed, places }: Experience): void {
     const line = must(this.#running.get(test), 'a test was drawn, and ends once');
     this.#running.delete(test);
     line.ended += 1;
     line.messages += messages;
-    const before = this.#situations.size;
-    for (const situation of situations) this.#situations.add(situation);
-    const news = this.#situations.size - before;
-    if (places.length > 0) line.known.push({ test, places, news, draws: 0 });
+    if (!hasFailed && places.length > 0) line.known.push({ test, places, news, draws: 0 });
     if (line.known.length > knownMax) line.known = line.known.toSorted(byWorth).slice(0, knownMax / 2);
-    return news;
   }
 
   #fresh({ setup, begun }: Line): PlainTest {
