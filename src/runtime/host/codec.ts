@@ -12,7 +12,7 @@ const unpacker = new Unpackr({ useRecords: false });
 export type ItemEnvelope = Extract<Envelope, readonly [typeof operation.item, ...unknown[]]>;
 
 /** An envelope that belongs to its receiver, and its size in the link's window, in bytes. */
-export interface Decoded {
+export interface OwnedEnvelope {
   readonly envelope: Envelope;
   readonly length: number;
 }
@@ -33,7 +33,7 @@ export function encodedLength(value: unknown): number {
 }
 
 /** Decodes a batch of envelopes. Byte arrays in the result are views of `batch`. Throws on malformed input. */
-export function decodeBatch(batch: Uint8Array): Decoded[] {
+export function decodeBatch(batch: Uint8Array): OwnedEnvelope[] {
   const received: Received[] = [];
   let hasRepeatedItems = false;
   // The decoder keeps its position in module state. So the callback only collects envelopes, and must not decode
@@ -43,11 +43,11 @@ export function decodeBatch(batch: Uint8Array): Decoded[] {
     hasRepeatedItems ||= envelope[0] === operation.repeatedItem;
     received.push({ envelope, length: (end ?? batch.length) - (start ?? 0) });
   });
-  return hasRepeatedItems ? withBodies(batch, received) : (received as Decoded[]);
+  return hasRepeatedItems ? withBodies(batch, received) : (received as OwnedEnvelope[]);
 }
 
 /** Gives each repeated item a body of its own. Only the byte arrays in these bodies are views of the same bytes. */
-function withBodies(batch: Uint8Array, received: readonly Received[]): Decoded[] {
+function withBodies(batch: Uint8Array, received: readonly Received[]): OwnedEnvelope[] {
   let item: Uint8Array | null = null;
   let end = 0;
   return received.map(({ envelope, length }) => {

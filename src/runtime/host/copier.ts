@@ -1,10 +1,10 @@
 /**
  * Copies messages whose receiver is in the same heap: on the sender's thread, or anywhere in a simulation. The receiver
- * gets what the codec would give it, and shares nothing with the sender that can change. A copy takes a seventh of the
+ * gets what the codec would give it, and shares nothing with the sender that can change. A copy takes an eighth of the
  * time of encoding and decoding. See docs/adr/0030-copied-messages.md.
  */
 import { ByteSlab } from '../../base/byte-slab.ts';
-import { type Decoded, encodedLength, throughCodec } from './codec.ts';
+import { encodedLength, type OwnedEnvelope, throughCodec } from './codec.ts';
 import type { Envelope } from './envelope.ts';
 
 /** The average size of a number, and of the head of a string or a container, in the codec's encoding. */
@@ -17,16 +17,16 @@ export class Copier {
   #sharesBytes = false;
 
   /** Returns a copy. Its length is about that of the encoded envelope. */
-  copy(envelope: Envelope): Decoded {
+  copy(envelope: Envelope): OwnedEnvelope {
     return this.#measured(envelope, false);
   }
 
   /** Copies a copy. Both have views of the same bytes, which do not count again. */
-  copyAgain(envelope: Envelope): Decoded {
+  copyAgain(envelope: Envelope): OwnedEnvelope {
     return this.#measured(envelope, true);
   }
 
-  #measured(original: Envelope, sharesBytes: boolean): Decoded {
+  #measured(original: Envelope, sharesBytes: boolean): OwnedEnvelope {
     this.#length = 0;
     this.#sharesBytes = sharesBytes;
     const envelope = this.#value(original) as Envelope;

@@ -4,7 +4,7 @@
  */
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { InputBody } from '../actor/input.ts';
-import type { Decoded } from './codec.ts';
+import type { OwnedEnvelope } from './codec.ts';
 import type { Envelope } from './envelope.ts';
 import type { Disturbance } from './faults.ts';
 
@@ -13,7 +13,7 @@ export interface HostInspector {
   /** Decides what happens to a message that is being sent. `planned` is the decision of the fault rules. */
   readonly sends: (peer: string, from: string, to: string, envelope: Envelope, planned: Disturbance) => Disturbance;
   /** Is called with the messages that arrived from a thread, before their actors get them. */
-  readonly arrived?: (peer: string, messages: readonly Decoded[]) => void;
+  readonly arrived?: (peer: string, messages: readonly OwnedEnvelope[]) => void;
   /** Is called before an actor handles an input. */
   readonly handles?: (path: string, input: InputBody) => void;
 }
@@ -36,7 +36,7 @@ export interface SentMessage {
 export interface Inspector {
   /** See HostInspector.sends. */
   sends(message: SentMessage, planned: Disturbance): Disturbance;
-  arrived(thread: string, peer: string, messages: readonly Decoded[]): void;
+  arrived(thread: string, peer: string, messages: readonly OwnedEnvelope[]): void;
   handles(path: string, input: InputBody): void;
   /** Decides how long a batch takes to another thread. `drawnMs` is the random number of the simulation. */
   latencyMs(from: string, to: string, nowMs: MonotonicMs, drawnMs: number): number;

@@ -11,11 +11,11 @@ import type { Overflow } from '../actor/effect.ts';
 import { linkWaitingTellsMax, linkWindowBytes, linkWindowMessages } from '../actor/limits.ts';
 
 /** A message that is encoded or copied. `length` is its size in the window, in bytes. */
-export interface Sized {
+export interface Parcel {
   readonly length: number;
 }
 
-interface Waiting<Parcel> {
+interface Waiting {
   readonly parcel: Parcel;
   /** Null for replies and stream items, whose number is already limited by asks and credit. */
   readonly overflow: Exclude<Overflow, 'reject'> | null;
@@ -24,9 +24,9 @@ interface Waiting<Parcel> {
 export type Offer = 'taken' | 'rejected' | 'replaced';
 
 /** Collects the envelopes for one thread, and decides when they can be sent. */
-export class OutboundLink<Parcel extends Sized> {
+export class OutboundLink {
   #batch: Parcel[] = [];
-  #waiting: Waiting<Parcel>[] = [];
+  #waiting: Waiting[] = [];
   #waitingTells = 0;
   #messagesInFlight = 0;
   #bytesInFlight = 0;

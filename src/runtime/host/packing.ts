@@ -3,21 +3,21 @@
  * ways, sender and receiver share no object.
  */
 import { concatBytes } from '../../base/bytes.ts';
-import { type Decoded, encodeEnvelope, type ItemEnvelope } from './codec.ts';
+import { encodeEnvelope, type ItemEnvelope, type OwnedEnvelope } from './codec.ts';
 import { Copier } from './copier.ts';
 import { type Envelope, operation } from './envelope.ts';
-import type { Sized } from './outbound-link.ts';
+import type { Parcel } from './outbound-link.ts';
 
 /** The messages of one turn to one thread. */
-export type Batch = Uint8Array | readonly Decoded[];
+export type Batch = Uint8Array | readonly OwnedEnvelope[];
 
-export interface Packing<Parcel extends Sized = Sized> {
-  pack(envelope: Envelope): Parcel;
+export interface Packing<Packed extends Parcel = Parcel> {
+  pack(envelope: Envelope): Packed;
   /** Packs an envelope that is kept for a while. */
-  packToKeep(envelope: Envelope): Parcel;
+  packToKeep(envelope: Envelope): Packed;
   /** Packs an item with the same body as `last`, which is the item before it in the batch. */
-  packRepeated(item: ItemEnvelope, last: Parcel): Parcel;
-  join(parcels: readonly Parcel[]): Batch;
+  packRepeated(item: ItemEnvelope, last: Packed): Packed;
+  join(parcels: readonly Packed[]): Batch;
 }
 
 /** A batch has memory of its own, so that it can be transferred to the other thread. */
@@ -28,9 +28,9 @@ export const encoding: Packing<Uint8Array> = {
   join: concatBytes,
 };
 
-export function copying(): Packing<Decoded> {
+export function copying(): Packing<OwnedEnvelope> {
   const copier = new Copier();
-  const pack = (envelope: Envelope): Decoded => copier.copy(envelope);
+  const pack = (envelope: Envelope): OwnedEnvelope => copier.copy(envelope);
   return {
     pack,
     packToKeep: pack,

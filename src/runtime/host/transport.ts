@@ -11,7 +11,7 @@ import { type Envelope, isControl, operation } from './envelope.ts';
 import type { FaultPlane } from './faults.ts';
 import type { HostInspector } from './inspector.ts';
 import type { InboundLink } from './mailbox.ts';
-import { type Offer, OutboundLink, type Sized } from './outbound-link.ts';
+import { type Offer, OutboundLink, type Parcel } from './outbound-link.ts';
 import { type Batch, copying, encoding, type Packing } from './packing.ts';
 
 /** `bounded` is for replies and stream items, which wait for credit. Tells and asks have an overflow policy. */
@@ -23,14 +23,14 @@ interface Delayed {
    * The link of a delayed message. The message is dropped if the link is replaced, because its ask number has another
    * meaning on the next link. Null for a tell, which is addressed to a path.
    */
-  readonly link: OutboundLink<Sized> | null;
-  readonly parcel: Sized;
+  readonly link: OutboundLink | null;
+  readonly parcel: Parcel;
   readonly handling: Handling;
 }
 
 /** Both halves of the open link to one thread. */
 interface Link {
-  readonly outbound: OutboundLink<Sized>;
+  readonly outbound: OutboundLink;
   readonly inbound: InboundLink;
 }
 
@@ -55,7 +55,7 @@ export class Transport {
   readonly #routes = new Map<string, string>();
   readonly #delayed = new TimerQueue<Delayed>();
   /** The last item that the present effects have sent. */
-  #lastItem: { readonly peer: string; readonly body: unknown; readonly parcel: Sized } | null = null;
+  #lastItem: { readonly peer: string; readonly body: unknown; readonly parcel: Parcel } | null = null;
   /** The time at which the last delayed message of a pair is sent. Later messages of the pair wait for it. */
   readonly #releaseAtMs = new Map<string, MonotonicMs>();
 
@@ -169,7 +169,7 @@ export class Transport {
    * Packs an envelope that is sent at once. If an actor emits the same item on several streams to one thread, its bytes
    * are sent once.
    */
-  #pack(packing: Packing, peer: string, envelope: Envelope): Sized {
+  #pack(packing: Packing, peer: string, envelope: Envelope): Parcel {
     if (envelope[0] !== operation.item) return packing.pack(envelope);
     const body = envelope[3];
     if (this.#lastItem?.peer === peer && this.#lastItem.body === body) {
@@ -185,7 +185,7 @@ export class Transport {
     this.#others = [...this.#links.values()].filter(({ inbound }) => inbound.peer !== this.thread);
   }
 
-  #hand(peer: string, parcel: Sized, handling: Handling): Offer {
+  #hand(peer: string, parcel: Parcel, handling: Handling): Offer {
     const link = this.#links.get(peer)?.outbound;
     if (link === undefined) return 'taken';
     if (handling === 'control') link.addControl(parcel);

@@ -6,7 +6,7 @@ import type { MonotonicMs } from '../../../base/brand.ts';
 import type { ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
 import type { InputBody } from '../../../runtime/actor/input.ts';
 import type { Body } from '../../../runtime/actor/protocol.ts';
-import type { Decoded } from '../../../runtime/host/codec.ts';
+import type { OwnedEnvelope } from '../../../runtime/host/codec.ts';
 import { type Envelope, operation } from '../../../runtime/host/envelope.ts';
 import type { Disturbance } from '../../../runtime/host/faults.ts';
 import type { Inspector, SentMessage } from '../../../runtime/host/inspector.ts';
@@ -111,7 +111,7 @@ export class MessageLog implements Inspector {
     return decided;
   }
 
-  arrived(thread: string, peer: string, messages: readonly Decoded[]): void {
+  arrived(thread: string, peer: string, messages: readonly OwnedEnvelope[]): void {
     for (const { envelope } of messages) {
       const identity = identityOf(peer, thread, envelope);
       const numbers = identity === null ? undefined : this.#onTheirWay.get(identity);
