@@ -1,52 +1,83 @@
 /**
- * Compares `hunt` with random seeds: how much does each need until a run shows a known bug? A random run has all
- * workloads for the ten seconds that `stress` takes by default, and one of `readyFaultPlans`. Both use this thread,
- * with code that is compiled already, and neither reduces its failure. The number of messages is the same on every
- * machine. HUNT_BUGS limits the bugs, and HUNT_ROUNDS sets the number of searches whose median counts (default: 1).
+ * Compares `hunt` with random seeds: how much processor time does each need until a run shows a known bug, or the bug
+ * of an operator in examples/operators? A random run has one of `readyFaultPlans`. For a known bug it has all workloads,
+ * for the ten seconds that `stress` takes by default. Both use this thread, with code that is compiled already, and
+ * neither reduces its failure. HUNT_BUGS limits the bugs and operators. HUNT_ROUNDS sets the number of hunts whose
+ * median counts. Random searches take much longer, so there are a quarter as many.
  */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { build } from 'esbuild';
 import { runTest } from '../actors/lab/again/run-test.ts';
 import { searchFor } from '../actors/lab/hunt/searches.ts';
 import { tryOut } from '../actors/lab/hunt/try-out.ts';
 import { paced, wholeCluster } from '../actors/lab/stress/paced.ts';
-import { type BugName, bugNames, switchBugs } from '../src/base/bugs.ts';
+import { bugNames, switchBugs } from '../src/base/bugs.ts';
 import { Random } from '../src/base/random.ts';
 import type { Disturbance } from '../src/runtime/host/faults.ts';
 import type { SentMessage } from '../src/runtime/host/inspector.ts';
+import type { PlainTest } from '../src/tools/lab/again/failure.ts';
 import { WayChanger } from '../src/tools/lab/again/way-changer.ts';
 import { readyFaultPlans } from '../src/tools/lab/faults/ready-plans.ts';
-import { type Figure, median } from './statistics.ts';
+import { type Figure, median, processorMsOf } from './statistics.ts';
 
-/** A search is given up after this number of messages: several random runs. */
-const messagesMax = 400_000;
+const operators = ['forgotten-child', 'missed-event', 'reused-name', 'stale-cache'];
+const roundsUsual = 20;
+/** A hunt is given up after this processor time. */
+const huntMaxMs = 30_000;
+/** A random search is given up when it has needed this many times as long as the hunt. */
+const lead = 12;
 
 /** Makes the next run of a search. */
 type NextRun = () => Promise<{ readonly messages: number; readonly isViolated: boolean }>;
 
 interface Cost {
   readonly messages: number;
-  readonly seconds: number;
+  readonly processorMs: number;
   readonly isFound: boolean;
 }
 
 export async function benchHunt(): Promise<Figure[]> {
-  const chosen = process.env['HUNT_BUGS']?.split(',');
-  const rounds = Number(process.env['HUNT_ROUNDS'] ?? 1);
+  const isChosen = (name: string): boolean => process.env['HUNT_BUGS']?.split(',').includes(name) ?? true;
   // These runs only compile the code.
-  await randomRuns(new Random(0))();
-  await hunting(new Random(0))();
+  await randomRuns(null, new Random(0))();
+  await hunting(null, new Random(0))();
   const figures: Figure[] = [];
-  for (const bug of bugNames.filter((name) => chosen?.includes(name) ?? true)) {
-    const hunted = await medianCost(bug, hunting, rounds);
-    const random = await medianCost(bug, randomRuns, rounds);
-    const inTime = `${Math.round((100 * hunted.seconds) / random.seconds)} % of the processor time`;
-    const note = `${inTime}; hunt: ${costText(hunted)}; random: ${costText(random)}`;
-    figures.push({ name: bug, value: (100 * hunted.messages) / random.messages, unit: '% of the messages', note });
+  for (const bug of bugNames.filter(isChosen)) {
+    switchBugs([bug]);
+    figures.push(await compared(bug, null));
+  }
+  switchBugs([]);
+  // The folder is in the repository, so that the operators find their packages.
+  const folder = mkdtempSync(resolve('.run-'));
+  try {
+    for (const name of operators.filter(isChosen)) figures.push(await compared(name, await compiled(name, folder)));
+  } finally {
+    rmSync(folder, { recursive: true });
   }
   return figures;
 }
 
-function hunting(random: Random): NextRun {
-  const searching = searchFor(null, [], random);
+/** Node.js 20 cannot import TypeScript. Resolves with the path of the module. */
+async function compiled(operator: string, folder: string): Promise<string> {
+  const outfile = join(folder, `${operator}.mjs`);
+  await build({ entryPoints: [`examples/operators/${operator}.ts`], outfile, format: 'esm' });
+  return outfile;
+}
+
+async function compared(name: string, module: string | null): Promise<Figure> {
+  const rounds = Number(process.env['HUNT_ROUNDS'] ?? roundsUsual);
+  const randoms = (count: number): Random[] => Array.from({ length: count }, (_, index) => new Random(index + 1, name));
+  const hunts = randoms(rounds).map((random) => hunting(module, random));
+  const hunted = await medianCost(hunts, huntMaxMs);
+  const searches = randoms(Math.ceil(rounds / 4)).map((random) => randomRuns(module, random));
+  const drawn = await medianCost(searches, lead * hunted.processorMs);
+  const note = `hunt: ${costText(hunted)}; random: ${costText(drawn)}`;
+  return { name, value: (100 * hunted.processorMs) / drawn.processorMs, unit: '% of the processor time', note };
+}
+
+function hunting(module: string | null, random: Random): NextRun {
+  const searching = searchFor(module, [], random);
   return async () => {
     const search = await searching;
     const test = search.next();
@@ -56,12 +87,15 @@ function hunting(random: Random): NextRun {
   };
 }
 
-function randomRuns(random: Random): NextRun {
+function randomRuns(module: string | null, random: Random): NextRun {
   return async () => {
     const seed = random.integer(1, 2 ** 31);
     const faults = { ...random.pick(Object.values(readyFaultPlans)), seed };
-    const options = { ...wholeCluster, workloads: paced(), faults };
-    const test = { seed, module: null, options, placed: null, changes: [], moments: [] };
+    const own =
+      module === null
+        ? { options: { ...wholeCluster, workloads: paced(), faults }, placed: null }
+        : { options: { cluster: wholeCluster }, crashes: '', placed: faults };
+    const test: PlainTest = { seed, module, ...own, changes: [], moments: [] };
     const way = new CountingWay(test, null);
     const { verdict } = await runTest(test, { inspector: way, way, onCluster: () => {} });
     return { messages: way.messages, isViolated: verdict.outcome === 'violated' };
@@ -77,32 +111,30 @@ class CountingWay extends WayChanger {
   }
 }
 
-async function medianCost(bug: BugName, search: (random: Random) => NextRun, rounds: number): Promise<Cost> {
-  switchBugs([bug]);
+async function medianCost(searches: readonly NextRun[], limitMs: number): Promise<Cost> {
   const costs: Cost[] = [];
-  for (let round = 1; round <= rounds; round += 1) costs.push(await costOf(search(new Random(round, bug))));
-  switchBugs([]);
+  for (const search of searches) costs.push(await costOf(search, limitMs));
   return {
     messages: median(costs.map(({ messages }) => messages)),
-    seconds: median(costs.map(({ seconds }) => seconds)),
-    isFound: costs.filter(({ isFound }) => isFound).length > rounds / 2,
+    processorMs: median(costs.map(({ processorMs }) => processorMs)),
+    isFound: costs.filter(({ isFound }) => isFound).length > costs.length / 2,
   };
 }
 
-async function costOf(nextRun: NextRun): Promise<Cost> {
-  const before = process.cpuUsage();
-  let messages = 0;
-  let isFound = false;
-  while (!isFound && messages < messagesMax) {
-    const run = await nextRun();
-    messages += run.messages;
-    isFound = run.isViolated;
+async function costOf(nextRun: NextRun, limitMs: number): Promise<Cost> {
+  const cost = { messages: 0, processorMs: 0, isFound: false };
+  while (!cost.isFound && cost.processorMs < limitMs) {
+    const spentMs = await processorMsOf(async () => {
+      const { messages, isViolated } = await nextRun();
+      cost.messages += messages;
+      cost.isFound = isViolated;
+    });
+    cost.processorMs += spentMs;
   }
-  const { user, system } = process.cpuUsage(before);
-  return { messages, seconds: (user + system) / 1e6, isFound };
+  return cost;
 }
 
-function costText({ messages, seconds, isFound }: Cost): string {
-  const cost = `${Math.round(messages).toLocaleString('en')} messages, ${seconds.toFixed(1)} s`;
+function costText({ messages, processorMs, isFound }: Cost): string {
+  const cost = `${Math.round(messages).toLocaleString('en')} messages, ${(processorMs / 1_000).toFixed(2)} s`;
   return isFound ? cost : `not found in ${cost}`;
 }

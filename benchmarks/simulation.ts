@@ -5,7 +5,7 @@
  */
 import { performance } from 'node:perf_hooks';
 import { Cluster } from '../actors/cluster/index.ts';
-import { type Figure, median } from './statistics.ts';
+import { type Figure, median, processorMsOf } from './statistics.ts';
 
 const idleMs = 60_000;
 const busyRounds = 10;
@@ -55,11 +55,12 @@ async function benchForks(): Promise<Figure[]> {
 }
 
 async function processorMs(make: () => Promise<Cluster>): Promise<number> {
-  const before = process.cpuUsage();
-  const cluster = await make();
-  const { user, system } = process.cpuUsage(before);
-  await cluster.stop();
-  return (user + system) / 1_000;
+  let cluster: Cluster | undefined;
+  const spentMs = await processorMsOf(async () => {
+    cluster = await make();
+  });
+  await cluster?.stop();
+  return spentMs;
 }
 
 /** Returns the ratio of simulated time to real time. */

@@ -12,16 +12,16 @@ import { bareCluster, paced, wholeCluster } from '../stress/paced.ts';
 
 const secondsUsual = 4;
 
-/** Each group of workloads has only the parts of a cluster that it needs. The cheap ones come first. */
+/** Each group of workloads has only the parts of a cluster that it needs. Those that test most for their cost come first. */
 const builtIn: readonly TestOptions[] = [
   {
     ...bareCluster,
     threadsPerMaster: 1,
+    // Leases take seconds to end.
+    seconds: 10,
     workloads: paced(['registers', 'transfers', 'locks', 'elections', 'leases', 'replicas']),
   },
   { ...bareCluster, workloads: paced(['objects', 'counters', 'pages', 'finalizers', 'races', 'watchers']) },
-  // With little load, the same processor time is enough for many more elections.
-  { ...bareCluster, threadsPerMaster: 1, seconds: 12, workloads: [{ run: 'registers', clients: 4, rate: 20 }] },
   {
     ...bareCluster,
     controllers: ['garbage-collector', 'resourcequota-controller'],
@@ -29,6 +29,8 @@ const builtIn: readonly TestOptions[] = [
   },
   { ...wholeCluster, workloads: paced(['rollouts', 'jobs', 'ordinals']) },
   { ...wholeCluster, workloads: paced(['pods', 'placements', 'evictions']) },
+  // With little load, the same processor time is enough for many more elections.
+  { ...bareCluster, threadsPerMaster: 1, seconds: 12, workloads: [{ run: 'registers', clients: 4, rate: 20 }] },
 ];
 
 const huntModule: ModuleForm = {

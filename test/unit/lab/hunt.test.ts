@@ -34,7 +34,7 @@ test('equal seeds draw equal tests, whose plans are valid', () => {
 });
 
 test('short runs come first', () => {
-  expect(drawn([setupWith(1_000)], 3).map(({ options }) => options['seconds'])).toEqual([1, 2, 3]);
+  expect(drawn([setupWith(1_000)], 3).map(({ options }) => options['seconds'])).toEqual([0.4, 1.5, 3]);
 });
 
 test('a set-up whose runs cost nine times as much gets a ninth of the runs', () => {

@@ -50,9 +50,9 @@ export function drawSteps(members: readonly string[], seconds: number, random: R
   return [...links, ...steps, { ...timing, ...random.pick(chosen)('leader', random) }];
 }
 
-/** Old answers only show if one master lags behind the others. */
+/** Old answers only show if one master lags behind the others. A slow leader would slow down all of them. */
 export function oneBehind(seconds: number): FaultStep {
-  return { delay: 'random master', to: 'every master', by: '50ms', for: `${seconds}s` };
+  return { delay: 'follower', to: 'every master', by: '50ms', for: `${seconds}s` };
 }
 
 /** On slow links, decisions overlap: a master stands for election before it hears of another candidate. */

@@ -41,8 +41,8 @@ interface Line {
 
 /** The chance that a test is a new one, and not an earlier run with one more fault. */
 const freshChance = 0.6;
-/** Runs get longer in this many steps, up to the length of their set-up. Until then, all of them are new. */
-const lengths = 3;
+/** The first runs of a set-up are new ones, and have these shares of its length. Many bugs show at once. */
+const firstShares = [0.125, 0.5, 1];
 /** A short run with a light load has about this many messages. */
 const messagesUsual = 3_000;
 const stepsMax = 25;
@@ -67,7 +67,7 @@ export class WorkloadDrawer implements Drawer {
     const line = this.#lines[spent.indexOf(Math.min(...spent))] as Line;
     line.begun += 1;
     const [best] = line.known.toSorted(byWorth);
-    const isFresh = best === undefined || line.begun <= lengths || this.#random.chance(freshChance);
+    const isFresh = best === undefined || line.begun <= firstShares.length || this.#random.chance(freshChance);
     const test = isFresh ? this.#fresh(line) : this.#continued(line, best);
     this.#running.set(test, line);
     return test;
@@ -84,7 +84,7 @@ export class WorkloadDrawer implements Drawer {
 
   #fresh({ setup, begun }: Line): PlainTest {
     const { module, options, members } = setup;
-    const seconds = Math.ceil((setup.seconds * 10 * Math.min(begun, lengths)) / lengths) / 10;
+    const seconds = Math.ceil(setup.seconds * 10 * (firstShares[begun - 1] ?? 1)) / 10;
     // Many bugs need no failure, and failures would only keep the clients from their work.
     const steps = begun === 1 ? [oneBehind(seconds)] : drawSteps(members, seconds, this.#random);
     const seed = this.#random.integer(1, seedMax);
