@@ -8,6 +8,7 @@ import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { BugName } from '../../src/base/bugs.ts';
 
 const pages = ['docs/stress.md', 'docs/lab.md', 'docs/operators.md'];
 const programs = pages.flatMap((page) =>
@@ -34,7 +35,15 @@ function writeNamedFiles(page: string): void {
 /** Runs a program with the folder as its own, and returns what it prints. */
 async function run(source: string): Promise<string> {
   const program = resolve(folder, `${source.replace(/.*\/|\.ts$/g, '')}.mjs`);
-  await build({ entryPoints: [source], outfile: program, format: 'esm', target: 'node20.19' });
+  await build({
+    entryPoints: [source],
+    outfile: program,
+    bundle: true,
+    packages: 'external',
+    tsconfigRaw: {},
+    format: 'esm',
+    target: 'node20.19',
+  });
   const { stdout, stderr } = await promisify(execFile)(process.execPath, [program], { cwd: folder });
   expect(stderr).toBe('');
   return stdout;
@@ -48,6 +57,28 @@ test('the example of locks lets one worker print at a time, also when the leadin
   const lines = (await run('examples/locks.ts')).trim().split('\n').toSorted();
   expect(lines).toEqual(
     ['ann', 'bob', 'cho', 'dan'].map((name, n) => `${name} has printed ${10 * (n + 1)} pages: true`),
+  );
+});
+
+test('each known bug has an effect that its witness shows', async () => {
+  const lines = (await run('examples/known-bugs/main.ts')).trim().split(/\n(?! )/);
+  const seen = lines.map((text) => text.split(/\n +with(?: the bug|out it): +/));
+  const effects: Record<BugName, readonly [RegExp, RegExp]> = {
+    'stale-follower': [/is red$/, /is green$/],
+    'stuck-lease': [/exists$/, /is missing$/],
+    'early-lease': [/is missing$/, /exists$/],
+    'no-fence': [/is accepted$/, /is not accepted$/],
+    'two-leaders': [/votes once in a term$/, /no replica stops$/],
+    'lost-event': [/ 9\d of 100/, /100 of 100/],
+    'early-answer': [/is accepted, and its key is missing$/, /is not accepted/],
+    'stale-api': [/is red$/, /is green$/],
+    'own-writes': [/gets ([6-9]|\d\d) pods$/, /gets 5 pods$/],
+    'unseen-deletion': [/ 1\d of 20/, /20 of 20/],
+    'lost-update': [/accepts 2$/, /accepts 1$/],
+    'old-owner': [/kept$/, /deleted$/],
+  };
+  expect(seen).toEqual(
+    Object.entries(effects).map(([bug, both]) => [bug, ...both.map((text) => expect.stringMatching(text))]),
   );
 });
 
