@@ -123,10 +123,10 @@ export class Run implements Disposable {
   preventions(options: PreventionOptions = {}): Promise<Prevention> {
     const { violation } = this;
     if (violation === null) return Promise.resolve({ changes: [], runs: 0, text: passed });
-    const { messages } = this.before(violation);
+    const story = this.before(violation);
     const { conditions } = this.#log;
     const changed = (changes: readonly RunChange[]): PlainTest => changedTest(this.#task.test, changes, this.messages);
-    return findPreventions({ runner: this.#runner, changed, violation, messages, conditions }, options);
+    return findPreventions({ runner: this.#runner, changed, violation, story, conditions }, options);
   }
 
   /** Ends the threads for changed runs. They also end by themselves when they are idle. */

@@ -1,9 +1,12 @@
 /** Finds out which single message would have prevented a violation, by trying. */
-import { changesText, type MessageChange, messageOf } from '../../../src/tools/lab/again/change.ts';
+import { type MessageChange, messageOf } from '../../../src/tools/lab/again/change.ts';
 import type { Conditions } from '../../../src/tools/lab/again/conditions.ts';
 import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
 import { isProgram } from '../../../src/tools/lab/again/places.ts';
+import { bySuspicion, preventionText } from '../../../src/tools/lab/again/prevention-text.ts';
 import type { RunMessage } from '../../../src/tools/lab/again/run-message.ts';
+import type { Story } from '../../../src/tools/lab/again/story.ts';
+import { Subject } from '../../../src/tools/lab/again/subject.ts';
 import { hasViolation, type RunViolation } from '../../../src/tools/lab/again/violation.ts';
 import { type Runner, unlessEndless } from './runner.ts';
 
@@ -18,6 +21,7 @@ export interface Prevention {
   /** Each of these prevents the violation. If there are several changes in one, they are needed together. */
   readonly changes: readonly (readonly MessageChange[])[];
   readonly runs: number;
+  /** Names up to three of the changes: those that most likely point at the cause. */
   readonly text: string;
 }
 
@@ -27,7 +31,7 @@ export interface PreventionTask {
   readonly changed: (changes: readonly MessageChange[]) => PlainTest;
   readonly violation: RunViolation;
   /** The messages that led to the violation. */
-  readonly messages: readonly RunMessage[];
+  readonly story: Story;
   readonly conditions: Conditions;
 }
 
@@ -35,10 +39,10 @@ const runsMaxUsual = 40;
 const lateMs = 100;
 
 export async function findPreventions(
-  { runner, changed, violation, messages, conditions }: PreventionTask,
+  { runner, changed, violation, story, conditions }: PreventionTask,
   { runsMax = runsMaxUsual, onProgress = () => {} }: PreventionOptions,
 ): Promise<Prevention> {
-  const tries = changesOf(messages).slice(0, runsMax);
+  const tries = changesOf(story).slice(0, runsMax);
   let done = 0;
   const results = await Promise.all(
     tries.map(async (changes) => {
@@ -53,13 +57,14 @@ export async function findPreventions(
   );
   const found = results.filter(({ isPrevented }) => isPrevented);
   const changes = withoutMore(found.map((each) => each.changes));
-  const passes = found.length > 0 && found.every(({ isOk }) => isOk);
-  return { changes, runs: tries.length, text: textOf(changes, tries.length, passes) };
+  const subject = new Subject(violation.names, story.messages);
+  return { changes, runs: tries.length, text: preventionText(found, story, subject, tries.length) };
 }
 
-/** The last messages come first, because they are the nearest to the violation. */
-function changesOf(messages: readonly RunMessage[]): readonly (readonly MessageChange[])[] {
-  return messages.toReversed().flatMap((message): readonly (readonly MessageChange[])[] => {
+/** The likeliest causes come first, because the number of runs is limited. */
+function changesOf(story: Story): readonly (readonly MessageChange[])[] {
+  const { messages } = story;
+  return bySuspicion(story).flatMap((message): readonly (readonly MessageChange[])[] => {
     const { number, from } = message;
     // Without the requests of the program there would be no test.
     if (isProgram(from)) return [[{ first: number }]];
@@ -88,15 +93,4 @@ function withoutMore(found: Prevention['changes']): Prevention['changes'] {
 function isCopy(one: RunMessage, other: RunMessage): boolean {
   const isAlike = one.from === other.from && one.type === other.type && one.atMs === other.atMs;
   return isAlike && one.names.join() === other.names.join();
-}
-
-function textOf(changes: Prevention['changes'], runs: number, passes: boolean): string {
-  if (changes.length === 0) return `No change of a single message prevents it (${runs} runs).`;
-  const ordered = changes.toSorted(([one], [other]) => numberOf(one) - numberOf(other));
-  const texts = ordered.map(changesText);
-  return `${passes ? 'It passes' : 'This violation does not happen'} if ${texts.join(', or if ')}.`;
-}
-
-function numberOf(change: MessageChange | undefined): number {
-  return change === undefined ? 0 : messageOf(change);
 }

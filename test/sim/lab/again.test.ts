@@ -4,7 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Cluster } from '../../../actors/cluster/index.ts';
+import { repeatFailure } from '../../../actors/command/lab-again.ts';
+import { repeat } from '../../../actors/lab/again/repeat.ts';
 import { again, exploreCrashes, type Run, type StressVerdict, stress } from '../../../actors/lab/index.ts';
+import { parseCommandLine } from '../../../src/tools/cli/command-line.ts';
+import { storyUntil } from '../../../src/tools/lab/again/story.ts';
 
 const module = new URL('seats.mjs', import.meta.url);
 const folder = mkdtempSync(join(tmpdir(), 'again-'));
@@ -106,6 +110,38 @@ test('a story can end at a moment', () => {
   expect(messages.at(0)).toEqual(put);
   expect(messages.at(-1)?.answers).toBe(put?.number);
   expect(run.about(seat, `message ${put?.number}`).messages).toEqual([put]);
+});
+
+test('lab again --until prints the story up to the moment, and tries no changes', async () => {
+  const { number = 0 } = run.before(run.violation).messages.find(({ type }) => type === 'append') ?? {};
+  const invocation = parseCommandLine(['lab', 'again', file, '--until', `message ${number}`], '1.0.0');
+  if (invocation.type !== 'lab' || invocation.request.type !== 'again')
+    throw new Error('the command is not understood');
+  const lines: string[] = [];
+  const print = (line: string): void => void lines.push(line);
+  expect(await repeatFailure(invocation.request, { print, warn: print, progress() {} })).toBe(1);
+  expect(lines).toEqual([run.until(`message ${number}`).text]);
+  expect(lines[0]).toMatch(new RegExp(`^Until \\S+ s, message ${number}:\n[^]*\n +${number} .* append .* ms late\\)$`));
+});
+
+test('a story says that the client library repeats a write to which it got no answer', async () => {
+  const steps = [
+    { at: '200ms', drop: 'master-0/apiserver', to: 'master-0/store', chance: 1, for: '100ms' },
+    { at: '300ms', kill: 'master-0', for: '100ms' },
+  ];
+  const workloads = [{ run: 'counters', rate: 200 }];
+  const options = { masters: 3, nodes: 0, controllers: [], workloads, seconds: 0.5, faults: { seed: 1, steps } };
+  const plain = { seed: 1, module: null, options, placed: null, changes: [], moments: [] };
+  const { log } = await repeat({ test: plain, conditions: null, withMessages: true });
+  const repeating = log?.messages.filter(({ repeats }) => repeats !== undefined) ?? [];
+  const [second] = repeating;
+  if (log === null || second === undefined) throw new Error('no write was repeated');
+  for (const { repeats = 0, parts } of repeating)
+    expect(log.messages[repeats - 1]).toMatchObject({ to: 'master-0/apiserver', parts });
+  // Several clients send equal updates. Only those with a new attempt count as repeated, and each of them once.
+  expect(new Set(repeating.map(({ repeats }) => repeats)).size).toBe(repeating.length);
+  const { text } = storyUntil(log, second, second.names);
+  expect(text).toMatch(new RegExp(` ${second.repeats} [^]* ${second.number} .*\\(repeats ${second.repeats}, `));
 });
 
 test('the failure of a controller is repeated and explained', async () => {

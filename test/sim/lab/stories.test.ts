@@ -31,10 +31,15 @@ test.for(bugNames)('the story of %s shows what went wrong', async (bug) => {
   expect(story.split('\n').length).toBeLessThan(linesMax);
 });
 
-test.for<BugName>(['stale-api', 'no-fence', 'two-leaders', 'unseen-deletion', 'early-answer', 'lost-update'])(
-  'without %s, the same test has no message with a remark',
-  async (bug) => {
-    const { log } = await runner.repeat({ test: testFor(bug, 1, false), conditions: null, withMessages: true });
-    expect(brokenPromises({ messages: log?.messages ?? [], matters: () => true }).flat()).toEqual([]);
-  },
-);
+test.for<BugName>([
+  'stale-api',
+  'no-fence',
+  'two-leaders',
+  'unseen-deletion',
+  'early-answer',
+  'lost-update',
+  'old-owner',
+])('without %s, the same test has no message with a remark', async (bug) => {
+  const { log } = await runner.repeat({ test: testFor(bug, 1, false), conditions: null, withMessages: true });
+  expect(brokenPromises({ messages: log?.messages ?? [], matters: () => true }).flat()).toEqual([]);
+});

@@ -363,6 +363,7 @@ test('experiments are asked for by numbers of masters, set-ups, or workloads', (
     changes: [{ lose: 3 }, { late: 4, byMs: 50 }, { kill: { member: 'master-0', at: 5 } }],
     tries: false,
   });
+  expect(labOf('again f.json --until 3.04s')).toMatchObject({ until: '3.04s', about: null });
   expect(labOf('hunt --minutes 2 --bugs lost-event')).toMatchObject({ module: null, minutes: 2, bugs: ['lost-event'] });
   expect(labOf('again f.json --late 4')).toMatchObject({ type: 'print', exitCode: 2 });
   expect(labOf('failover --report a.pdf')).toMatchObject({ type: 'print', exitCode: 2 });

@@ -1,11 +1,17 @@
 /** The parts of `again` and `hunt` that decide: the story of a violation, changed tests, and reports. */
 import { expect, test } from 'vitest';
+import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { changesText } from '../../../src/tools/lab/again/change.ts';
 import { changedTest } from '../../../src/tools/lab/again/changed-test.ts';
 import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
+import { Lateness } from '../../../src/tools/lab/again/lateness.ts';
+import { messageText } from '../../../src/tools/lab/again/lines.ts';
 import { findMoment } from '../../../src/tools/lab/again/moment.ts';
+import { preventionText } from '../../../src/tools/lab/again/prevention-text.ts';
+import { withMasterNames } from '../../../src/tools/lab/again/replica-names.ts';
 import { mention, type RunMessage } from '../../../src/tools/lab/again/run-message.ts';
 import { storyOf } from '../../../src/tools/lab/again/story.ts';
+import { Subject } from '../../../src/tools/lab/again/subject.ts';
 import { hasViolation, violationsOf } from '../../../src/tools/lab/again/violation.ts';
 import { huntReport } from '../../../src/tools/lab/hunt/hunt-report.ts';
 import { findingOf } from '../../../src/tools/lab/stress/verdict.ts';
@@ -40,13 +46,59 @@ test('a story has the messages about the violation, and says who got no answer',
   const violation = { claim: 'cluster: one seat', text: 'ann has two', atMs: 5.5, names: ['seat/2', 'ann'] };
   expect(storyOf({ messages, events }, violation).text.split('\n')).toEqual([
     'VIOLATED  cluster: one seat, at 0.0055 s: ann has two',
-    expect.stringContaining('master-N is the store of that master'),
-    ' 1  0.0010 s  client    > master-0  put seat/1 = ann',
-    ' 2  0.0020 s  master-0  > master-1  append seat/1 = ann (and 1 more)',
-    '    0.0030 s  master-0              killed; the client gets no answer to 1',
-    ' 4  0.0040 s  client    > master-1  put seat/2 = ann',
-    ' 5  0.0050 s  master-1  > client    answer to 4',
+    expect.stringContaining('Messages by number and time'),
+    ' 1  0.0010 s  client          > master-0/store  put seat/1 = ann',
+    ' 2  0.0020 s  master-0/store  > master-1/store  append seat/1 = ann (and 1 more)',
+    '    0.0030 s  master-0                          killed; the client gets no answer to 1',
+    ' 4  0.0040 s  client          > master-1/store  put seat/2 = ann',
+    ' 5  0.0050 s  master-1/store  > client          answer to 4',
   ]);
+});
+
+test('a message is late by its own delay, or by its wait behind an earlier one', () => {
+  const lateness = new Lateness();
+  const lateMs = (atMs: number, delayMs: number, reorder = false): number =>
+    lateness.of({ from: 'master-0/store', to: 'b', atMs: atMs as MonotonicMs }, { copies: 1, delayMs, reorder });
+  expect([lateMs(0, 20), lateMs(2, 5), lateMs(3, 0), lateMs(4, 1, true), lateMs(21, 0)]).toEqual([20, 18, 17, 1, 0]);
+  lateMs(30, 1_000);
+  lateness.forget('master-0');
+  expect(lateMs(40, 0)).toBe(0);
+  const late = { ...message(1, 'a', 'b', 'commit'), fault: 'late', lateMs: 18.2 } as const;
+  expect(messageText(late, null)).toBe('commit (18 ms late)');
+});
+
+test.for([
+  ['a replica votes once {"term":4,"votedFor":1,"next":3}', '{"term":4,"votedFor":"master-0","next":"master-2"}'],
+  ['two leaders in one term {"term":2,"id":1,"other":2}', '{"term":2,"id":"master-0","other":"master-1"}'],
+  ['only the leader hands over {"leader":0}', '{"leader":"nobody"}'],
+  ['a segment of replica 2', 'a segment of master-1'],
+  ['progress bounds {"match":3,"next":3}', '{"match":3,"next":3}'],
+  ['entries are compacted {"from":2,"firstIndex":5}', '{"from":2,"firstIndex":5}'],
+  ['a granted lease is new {"id":2}', '{"id":2}'],
+] as const)('only replicas get the names of their masters in: %s', ([error, want]) => {
+  expect(withMasterNames(error)).toContain(want);
+});
+
+test('the three likeliest preventions are told: passing runs, then messages with a remark, then late ones', () => {
+  const story = { messages, remarks: [{ about: 2, cites: [], text: 'wrong' }] };
+  const subject = new Subject(['ann'], messages);
+  const found = [
+    { changes: [{ lose: 6 }], isOk: false },
+    { changes: [{ first: 1 }], isOk: true },
+    { changes: [{ lose: 2 }], isOk: false },
+    { changes: [{ first: 2 }], isOk: true },
+    { changes: [{ first: 4 }], isOk: true },
+    { changes: [{ lose: 5 }], isOk: true },
+  ];
+  expect(preventionText(found, story, subject, 12).split('\n')).toEqual([
+    'It passes if message 2 arrives at once (master-0/store > master-1/store: append seat/1).',
+    'It passes if message 5 is lost (master-1/store > client: answer to put seat/2).',
+    'It passes if message 4 arrives at once (client > master-1/store: put seat/2).',
+    '6 of 12 tried changes prevent this violation. Some may only shift the timing.',
+  ]);
+  expect(preventionText(found.slice(0, 1), story, subject, 12)).toBe(
+    'It fails in another way if message 6 is lost (client > master-1/store: put seat/3).',
+  );
 });
 
 test('a moment is a time, a message, a change of an object or an event of a member', () => {
@@ -58,13 +110,18 @@ test('a moment is a time, a message, a change of an object or an event of a memb
   } as const;
   const record = {
     messages: [...messages, { ...message(7, 'master-1/store', client, 'answer'), parts: [deletion] }],
-    events: [{ after: 3, atMs: 3.5, about: 'master-0', text: 'killed' }],
+    events: [
+      { after: 3, atMs: 3.5, about: 'master-0', text: 'killed' },
+      { after: 4, atMs: 4.5, about: 'master-1/store', text: 'leads the store in term 3' },
+    ],
   };
   expect(findMoment(record, '0.0025 s')).toMatchObject({ atMs: 2.5, number: 2 });
   expect(findMoment(record, '4ms')).toMatchObject({ atMs: 4, number: 4 });
   expect(findMoment(record, 'message 4')).toMatchObject({ atMs: 4, names: ['seat/2'] });
   expect(findMoment(record, 'deployment/web deleted')).toMatchObject({ number: 7, names: [deletion.name] });
   expect(findMoment(record, 'master-0 killed')).toMatchObject({ atMs: 3.5, number: 3 });
+  for (const moment of ['master-1 leads', 'master-1/store leads'])
+    expect(findMoment(record, moment)).toMatchObject({ atMs: 4.5 });
   expect(findMoment(record, '1 s')).toEqual({ type: 'missing', reason: 'this run ends at 0.0070 s, before 1.0000 s' });
   for (const moment of ['pod/web deleted', 'deployment/web created', 'message 8', 'message x', 'noon', ''])
     expect(findMoment(record, moment)).toMatchObject({ type: 'missing', reason: expect.stringContaining("'3.040 s'") });

@@ -1,6 +1,6 @@
 /** The lines of a story: one for each message, event and remark. */
 import { placeOf } from './places.ts';
-import type { Remark } from './remarks/remark.ts';
+import { duration, type Remark } from './remarks/remark.ts';
 import type { RunEvent, RunMessage } from './run-message.ts';
 import type { Subject } from './subject.ts';
 
@@ -14,14 +14,34 @@ export function seconds(ms: number): string {
 }
 
 /** Returns what a message does, such as `put seat/91 = customer-398`. Parts about the subject are shown first. */
-export function messageText({ type, parts, answers, watch, fault }: RunMessage, subject: Subject | null): string {
+export function messageText(message: RunMessage, subject: Subject | null): string {
+  const { type, parts, answers, watch, repeats } = message;
   const known = parts.filter((part) => subject?.has(part));
   const shown = (known.length > 0 ? known : parts).slice(0, partsShown);
   const others = parts.length - shown.length;
   const content = `${shown.map(({ text }) => text).join('; ')}${others > 0 ? ` (and ${others} more)` : ''}`;
   const kind = answers !== undefined ? `${type} to ${answers}` : type === 'events' ? `watch ${watch}` : type;
   const head = kind === type || content === '' ? kind : `${kind}:`;
-  return [head, content, fault === undefined ? '' : `(${fault})`].filter((text) => text !== '').join(' ');
+  const repetition = repeats === undefined ? '' : `(repeats ${repeats}, whose result is unknown)`;
+  return [head, content, repetition, faultText(message)].filter((text) => text !== '').join(' ');
+}
+
+function faultText({ fault, lateMs }: RunMessage): string {
+  if (lateMs !== undefined) return `(${lateMs < 1 ? 'under 1 ms' : duration(lateMs)} late)`;
+  // Without a delay of its own, it is a watch whose events the lab holds back.
+  if (fault === 'late') return '(its events arrive late)';
+  return fault === undefined ? '' : `(${fault})`;
+}
+
+/** Returns a few words on a message, such as `client > master-0/store: put seat/91`. `others` may have its question. */
+export function briefText(message: RunMessage, subject: Subject, others: readonly RunMessage[]): string {
+  const what = ({ type, parts, watch }: RunMessage): string => {
+    const { name = '', text = '' } = parts.find((part) => subject.has(part)) ?? parts[0] ?? {};
+    return `${watch === undefined ? type : 'watch event of'} ${name || text}`.trimEnd();
+  };
+  const question = others.find(({ number }) => number === message.answers);
+  const content = question === undefined ? what(message) : `${message.type} to ${what(question)}`;
+  return `${placeOf(message.from)} > ${placeOf(message.to)}: ${content}`;
 }
 
 export function messageRow(message: RunMessage, subject: Subject): Row {

@@ -11,14 +11,17 @@ import { type Envelope, operation } from '../../../runtime/host/envelope.ts';
 import type { Disturbance } from '../../../runtime/host/faults.ts';
 import type { Inspector, SentMessage } from '../../../runtime/host/inspector.ts';
 import { type Conditions, ConditionsRecorder } from './conditions.ts';
+import { Lateness } from './lateness.ts';
 import { apiRequestIn, describe } from './messages/describe.ts';
-import { controllerPath, isProgram } from './places.ts';
-import type { RunEvent, RunMessage } from './run-message.ts';
+import { controllerPath, isProgram, isStore } from './places.ts';
+import { Repetitions } from './repetitions.ts';
+import { withMasterNames } from './replica-names.ts';
+import type { Part, RunEvent, RunMessage } from './run-message.ts';
 
 /** The port by which the program acts on the cluster. */
 const programPort = 'code';
 
-type Question = Pick<RunMessage, 'number' | 'from' | 'names'> & { readonly body: Body };
+type Question = Pick<RunMessage, 'number' | 'from' | 'to' | 'names'> & { readonly body: Body };
 
 /** A request or a watch that is about to be sent. */
 export interface Announcement
@@ -33,6 +36,8 @@ export class MessageLog implements Inspector {
   readonly events: RunEvent[] = [];
   readonly #way: Inspector;
   readonly #conditions = new ConditionsRecorder();
+  readonly #lateness = new Lateness();
+  readonly #repetitions = new Repetitions();
   /** The numbers of messages that have not arrived, by their identity; see identityOf. */
   readonly #onTheirWay = new Map<string, number[]>();
   readonly #numbers = new WeakMap<object, number>();
@@ -58,11 +63,12 @@ export class MessageLog implements Inspector {
   /** Adds an event of the cluster. */
   tell(atMs: number, about: string, text: string): void {
     const handling = text.startsWith('failed') ? this.#handling.get(about) : undefined;
+    if (text === 'killed') this.#lateness.forget(about);
     this.events.push({
       after: this.messages.length,
       atMs,
       about,
-      text,
+      text: isStore(about) ? withMasterNames(text) : text,
       ...(handling === undefined ? {} : { handling }),
     });
   }
@@ -74,11 +80,13 @@ export class MessageLog implements Inspector {
 
   sends(message: SentMessage, planned: Disturbance): Disturbance {
     const decided = this.#way.sends(message, planned);
-    const { number, atMs, thread, peer, envelope } = message;
+    const { number, atMs, thread, peer, to, envelope } = message;
     const question = this.#questionOf(message);
     const { type, parts, leadsTerm } = describe(message, question?.body ?? null);
-    const announced = this.#takeAnnouncement(envelope);
-    const from = announced === null ? message.from : controllerPath;
+    const repeated = this.#repeatedBy(message, parts, question);
+    const announced = repeated === null ? this.#takeAnnouncement(envelope) : null;
+    const from = repeated?.from ?? (announced === null ? message.from : controllerPath);
+    const lateMs = this.#lateness.of(message, decided);
     const isItem = envelope[0] === operation.item;
     const own = parts.flatMap(({ name, related }) => (name === '' ? [] : [name, ...related]));
     // An answer concerns what the question named.
@@ -88,16 +96,18 @@ export class MessageLog implements Inspector {
       number,
       atMs,
       from,
-      to: question?.from ?? message.to,
+      to: question?.from ?? to,
       type,
       names,
       parts,
       cause: this.#causeOf(message.from, names),
       ...(question === null ? {} : isItem ? { watch: question.number } : { answers: question.number }),
       ...(fault === null ? {} : { fault }),
+      ...(lateMs === 0 ? {} : { lateMs }),
+      ...(repeated === null ? {} : { repeats: repeated.number }),
     });
     if (envelope[0] === operation.ask || envelope[0] === operation.subscribe)
-      this.#asked.set(`${thread} ${envelope[0]} ${envelope[4]}`, { number, from, names, body: envelope[6] });
+      this.#asked.set(`${thread} ${envelope[0]} ${envelope[4]}`, { number, from, to, names, body: envelope[6] });
     if (leadsTerm !== undefined && leadsTerm > (this.#terms.get(from) ?? 0)) {
       this.#terms.set(from, leadsTerm);
       this.events.push({ after: number - 1, atMs, about: from, text: `leads the store in term ${leadsTerm}` });
@@ -166,6 +176,16 @@ export class MessageLog implements Inspector {
     const question = this.#asked.get(id) ?? null;
     this.#asked.delete(id);
     return question;
+  }
+
+  /** Returns the earlier attempt that a write repeats, or null. Must be called for each message. */
+  #repeatedBy({ number, envelope }: SentMessage, parts: readonly Part[], question: Question | null): RunMessage | null {
+    const answered = question === null ? null : apiRequestIn(question.to, question.body);
+    if (question !== null && answered !== null) this.#repetitions.answered(answered, question.number, envelope);
+    if (envelope[0] !== operation.ask || parts[0]?.type !== 'write') return null;
+    const request = apiRequestIn(envelope[1], envelope[6]);
+    const earlier = request === null ? null : this.#repetitions.add(request, number);
+    return earlier === null ? null : (this.messages[earlier - 1] ?? null);
   }
 
   #takeAnnouncement(envelope: Envelope): Announcement | null {

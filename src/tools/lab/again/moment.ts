@@ -68,7 +68,8 @@ function isReference(reference: string, path: string): boolean {
 }
 
 function ofEvent({ events }: RunRecord, member: string, what: string): MomentSearch | null {
-  const event = events.find(({ about, text }) => placeOf(about) === member && text.startsWith(what));
+  const places = new Set([member, `${member}/store`]);
+  const event = events.find(({ about, text }) => places.has(placeOf(about)) && text.startsWith(what));
   return event === undefined ? null : { type: 'found', atMs: event.atMs, number: event.after, names: [] };
 }
 

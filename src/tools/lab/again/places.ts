@@ -18,15 +18,19 @@ export function isApiServer(path: string): boolean {
   return path.endsWith('/apiserver');
 }
 
+export function isCollector(path: string): boolean {
+  return path.endsWith('/garbage-collector');
+}
+
 /** Returns whether a message is between stores and API servers, and so a step of the work on a request. */
 export function isInner({ from, to }: RunMessage): boolean {
   return [from, to].every((path) => isStore(path) || isApiServer(path));
 }
 
-/** Returns the name of an actor for people. The store of a master is named like the master. */
+/** Returns the name of an actor for people. */
 export function placeOf(path: string): string {
   if (isProgram(path)) return path === clientPath ? 'client' : 'controller';
-  return path.replace(/\/store\b/g, '').replace('/controllers/', '/');
+  return path.replace('/controllers/', '/');
 }
 
 export function memberOf(path: string): string {

@@ -1,5 +1,7 @@
 /** The messages and events of a repeated run. */
 
+const uidShown = 4;
+
 interface Fence {
   readonly name: string;
   readonly since: number;
@@ -26,6 +28,10 @@ export interface RunMessage {
   readonly watch?: number;
   /** The fate of a message that a fault has lost or delayed. Absent for others. */
   readonly fault?: 'lost' | 'late';
+  /** The delay by a fault, including the wait behind earlier late messages. Absent for messages without a delay. */
+  readonly lateMs?: number;
+  /** The earlier attempt with an unknown result that a client library repeats with this write. Absent for others. */
+  readonly repeats?: number;
 }
 
 export type Action = 'created' | 'changed' | 'deleted';
@@ -37,6 +43,8 @@ export type Part = Fact & {
   /** Short values, the lease of a key, and the owners of an object. */
   readonly related: readonly string[];
   readonly text: string;
+  /** The uids of an object that an API server shows, and of its owners. Absent for other parts. */
+  readonly uids?: { readonly own: string; readonly owners: readonly string[] };
 };
 
 type Fact =
@@ -72,6 +80,11 @@ type Fact =
 /** Returns a part that only names something. */
 export function mention(name: string, text = name, related: readonly string[] = []): Part {
   return { type: 'mention', name, related, text };
+}
+
+/** The first digits are enough to tell the objects of a story apart. */
+export function shortUid(uid: unknown): string {
+  return `uid ${String(uid).slice(0, uidShown)}`;
 }
 
 /** A change of a member, such as a kill or an election, between two messages. */

@@ -49,7 +49,7 @@ export function select(record: RunRecord, subject: Subject, ending: Ending): Sel
   const ranked = others.toReversed().toSorted((one, other) => rankOf(one, actors) - rankOf(other, actors));
   const limits = remarks.length === 0 ? limitsAlone : limitsWithRemarks;
   const context = ranked.filter((message, index) => index < limits[rankOf(message, actors)]);
-  const chosen = withQuestions([...needed, ...context], messages);
+  const chosen = withAttempts(withQuestions([...needed, ...context], messages), messages.slice(0, end));
   const main = remarks.length === 0 ? ranked.filter((message) => rankOf(message, actors) === 0) : [];
   const leftOut = main.filter((message) => !chosen.includes(message)).length;
   return { messages: chosen.length > 0 ? chosen : causesOf(messages.slice(0, end)), remarks, end, leftOut };
@@ -147,6 +147,18 @@ function rankOf(message: RunMessage, actors: ReadonlySet<string> | null): Rank {
 function withQuestions(chosen: readonly RunMessage[], messages: readonly RunMessage[]): readonly RunMessage[] {
   const questions = chosen.flatMap(({ answers = 0 }) => messages[answers - 1] ?? []);
   return [...new Set([...chosen, ...questions])].toSorted((one, other) => one.number - other.number);
+}
+
+/** Adds the other attempts at each repeated write, and their answers. */
+function withAttempts(chosen: readonly RunMessage[], messages: readonly RunMessage[]): readonly RunMessage[] {
+  const told = new Set(chosen.map(({ number }) => number));
+  const repeating = messages.filter(({ repeats }) => repeats !== undefined);
+  const attempts = new Set<number>();
+  // A write can be repeated several times, so the search goes in both directions.
+  for (const { number, repeats = 0 } of [...repeating, ...repeating.toReversed()])
+    if ([number, repeats].some((each) => told.has(each) || attempts.has(each))) attempts.add(number).add(repeats);
+  const added = messages.filter(({ number, answers = 0 }) => attempts.has(number) || attempts.has(answers));
+  return [...new Set([...chosen, ...added])].toSorted((one, other) => one.number - other.number);
 }
 
 /** Returns the chain of the last message, for a subject without messages. Each was sent because of the one before. */

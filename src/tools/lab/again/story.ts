@@ -23,7 +23,7 @@ const eventsMax = 10;
 const detailMax = 160;
 /** Faults shortly before the first message belong to the story. */
 const lookBackMs = 500;
-const legend = 'Messages by number and time. master-N is the store of that master. Each write has the next revision.';
+const legend = 'Messages by number and time. Each write has the next revision.';
 
 /** Events of fault plans that other events or the messages tell more clearly. */
 const repeatedEvent = /^((kill|pause|delay) (begins|ends)|stopped)$/;

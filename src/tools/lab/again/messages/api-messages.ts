@@ -7,7 +7,7 @@ import type {
   ApiStreamItem,
   ResourceRequest,
 } from '../../../../kubernetes/protocol/apiserver.ts';
-import { type Action, mention, type Part } from '../run-message.ts';
+import { type Action, mention, type Part, shortUid } from '../run-message.ts';
 import { type Description, described } from './description.ts';
 
 /** The fields that are told of any object, list, Status or event. */
@@ -22,7 +22,6 @@ interface Document {
 }
 
 const shownMax = 60;
-const uidShown = 4;
 const actions: Readonly<Record<string, Action>> = { ADDED: 'created', MODIFIED: 'changed', DELETED: 'deleted' };
 
 export function ofApiRequest(request: ApiRequest): Description {
@@ -67,7 +66,7 @@ function partOfWrite(request: ResourceRequest, object: Document): Part {
     return mention(name, 'done', related);
   const action = verb === 'create' && subresource === '' ? 'created' : 'changed';
   const text = listed(action === 'created' ? `created ${name}, ${uidOf(object)}` : 'written', `revision ${revision}`);
-  return { type: 'written', revision, action, name, related, text };
+  return { type: 'written', revision, action, name, related, text, ...uidsOf(object) };
 }
 
 function partsOfRead(request: ResourceRequest, answer: Document): readonly Part[] {
@@ -76,7 +75,7 @@ function partsOfRead(request: ResourceRequest, answer: Document): readonly Part[
     const revision = revisionOf(object);
     const name = pathOf(request, object);
     const part = mention(name, listed(name, text, `revision ${revision}`), related);
-    return isNewest(request) && revision > 0 ? { ...part, type: 'read', revision } : part;
+    return isNewest(request) && revision > 0 ? { ...part, type: 'read', revision, ...uidsOf(object) } : part;
   };
   const objects = request.verb === 'list' ? answer.items : [answer];
   // A list can also come as a table.
@@ -100,7 +99,7 @@ export function ofApiItem(item: ApiStreamItem, request: ApiRequest): Description
       replicasOf(object),
       `revision ${revision}`,
     );
-    return [{ type: 'event', revision, action, name, related: ownersOf(object), text }];
+    return [{ type: 'event', revision, action, name, related: ownersOf(object), text, ...uidsOf(object) }];
   });
   return described(parts.length === 0 ? 'item' : 'events', parts);
 }
@@ -127,7 +126,7 @@ function contentOf(object: Document): readonly string[] {
   return [
     data === undefined ? '' : shortened(JSON.stringify(data)),
     replicasOf(object),
-    ...owners.map(({ kind, name, uid }) => `owned by ${kind} ${name} with ${uidOf({ metadata: { uid } })}`),
+    ...owners.map(({ kind, name, uid }) => `owned by ${kind} ${name} with ${shortUid(uid)}`),
     metadata?.deletionTimestamp === undefined ? '' : 'being deleted',
   ];
 }
@@ -149,7 +148,12 @@ function revisionOf({ metadata }: Document): number {
 }
 
 function uidOf({ metadata }: Document): string {
-  return `uid ${String(metadata?.uid).slice(0, uidShown)}`;
+  return shortUid(metadata?.uid);
+}
+
+function uidsOf({ metadata }: Document): Pick<Part, 'uids'> {
+  if (metadata?.uid === undefined) return {};
+  return { uids: { own: metadata.uid, owners: metadata.ownerReferences?.map(({ uid }) => uid) ?? [] } };
 }
 
 function listed(...texts: readonly string[]): string {

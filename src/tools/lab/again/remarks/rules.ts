@@ -1,5 +1,6 @@
 /** The promises of a cluster that the messages of a story are checked against. */
 import { earlyEnds, overdueLeases } from './leases.ts';
+import { keptObjects } from './owners.ts';
 import type { Evidence, Remark } from './remark.ts';
 import { secondVotes, unconfirmedWrites } from './replicas.ts';
 import { brokenFences, oldAnswers, overwrites } from './requests.ts';
@@ -16,6 +17,7 @@ const rules: readonly ((evidence: Evidence) => readonly Remark[])[] = [
   wrongEvents,
   earlyEnds,
   overdueLeases,
+  keptObjects,
 ];
 
 /** Returns the remarks of each rule. */

@@ -1,0 +1,68 @@
+/** Remarks about objects that outlive their owners. */
+import { isCollector, isStore, placeOf } from '../places.ts';
+import { shortUid } from '../run-message.ts';
+import { byName, duration, type Evidence, type Remark, type Said, said } from './remark.ts';
+
+/** The garbage collector needs milliseconds. The rest is time for elections and repeated requests. */
+const overdueMs = 10_000;
+
+/** The changes of all objects, also of those that do not matter for the story. */
+interface History {
+  readonly writes: readonly Said<'written'>[];
+  readonly events: readonly Said<'event'>[];
+}
+
+interface OwnerEnd {
+  readonly uid: string;
+  readonly creation: Said<'written' | 'event'>;
+  readonly deletion: Said<'written'>;
+}
+
+/**
+ * Finds objects that the garbage collector has seen, and that nobody has asked to delete, although a read shows them
+ * long after the deletion of all their owners.
+ */
+export function keptObjects(evidence: Evidence): readonly Remark[] {
+  const owned = said(evidence, 'read').filter(({ uids }) => uids !== undefined && uids.owners.length > 0);
+  if (owned.length === 0) return [];
+  const all = { ...evidence, matters: () => true };
+  const history = { writes: said(all, 'written'), events: said(all, 'event') };
+  const deletions = byName(said(all, 'write').filter(({ isDeletion }) => isDeletion));
+  const lastReads = [...byName(owned).values()].flatMap((reads) => reads.slice(-1));
+  return lastReads
+    .filter(({ name }) => !deletions.has(name))
+    .flatMap((read) => keptObject(read, history))
+    .toSorted((one, other) => one.about - other.about);
+}
+
+function keptObject({ name, uids, message: read }: Said<'read'>, history: History): readonly Remark[] {
+  const owners = uids?.owners ?? [];
+  const ends = owners.flatMap((uid) => endOf(uid, history));
+  const last = ends.toSorted((one, other) => one.deletion.revision - other.deletion.revision).at(-1);
+  const collected = history.events.filter(({ message }) => isCollector(message.to) && message.fault !== 'lost');
+  const seen = collected.findLast((event) => event.uids?.own === uids?.own && event.message.number < read.number);
+  if (last === undefined || ends.length < owners.length || seen === undefined) return [];
+  const { uid, creation, deletion } = last;
+  const sinceMs = read.atMs - Math.max(seen.message.atMs, deletion.message.atMs);
+  if (sinceMs < overdueMs) return [];
+  const successor = collected.find((event) => event.name === deletion.name && event.revision > deletion.revision);
+  const own = history.writes.find((write) => write.uids?.own === uids?.own);
+  const sentences = [
+    `${placeOf(seen.message.to)} sees ${name} here, but has not deleted it ${duration(sinceMs)} later (${read.number}).`,
+    `Its owner with ${shortUid(uid)} is deleted in ${deletion.message.number}.`,
+    ...(successor === undefined ? [] : [`${successor.message.number} shows another object with the owner's name.`]),
+  ];
+  const cites = [creation, own, deletion, successor].flatMap((part) => part?.message.number ?? []);
+  return [{ about: seen.message.number, cites: [...cites, read.number], text: sentences.join(' ') }];
+}
+
+/** Returns the creation and the deletion of the object with a uid, or nothing if one of them is not known. */
+function endOf(uid: string, { writes, events }: History): readonly OwnerEnd[] {
+  const creation = writes.find(({ uids }) => uids?.own === uid) ?? events.find(({ uids }) => uids?.own === uid);
+  if (creation === undefined) return [];
+  const deletion = writes.find(
+    ({ name, action, revision, message }) =>
+      name === creation.name && action === 'deleted' && revision >= creation.revision && isStore(message.from),
+  );
+  return deletion === undefined ? [] : [{ uid, creation, deletion }];
+}
