@@ -64,6 +64,29 @@ test('a fork waits for the events of the plan, and ends the faults if the origin
   await fork.stop();
 });
 
+// A fork that waits for events sends other messages than its original, so their later times can differ.
+test('a fork has the fault of a step with `when` once: before the event, after it, and during the fault', async () => {
+  const steps = [
+    { at: '100ms', kill: 'leader', for: '200ms' },
+    { when: 'leaderElected', at: '400ms', pause: 'master-2', for: '300ms' },
+  ] as const;
+  for (const forkedMs of [50, 250, 650]) {
+    await using original = await Cluster.start({ masters: 3, nodes: 0, controllers: [], simulated: { seed: 4 } });
+    const running = original.faults.run({ seed: 3, steps });
+    await original.sleep(forkedMs);
+    await using fork = await original.fork();
+    const [faults = []] = faultsOf(await fork.faults.ended());
+    expect(faults.map(({ fault, targets, prevented }) => [fault, targets, prevented])).toEqual([
+      ['kill', ['master-0'], null],
+      ['pause', ['master-2'], null],
+    ]);
+    const [kill, pause] = (await running).faults;
+    expect(faults[1]?.fromMs).toBeGreaterThan((kill?.fromMs ?? 0) + 400);
+    if (forkedMs > 50) expect(faults[1]?.fromMs).toBe(pause?.fromMs);
+    await fork.ready();
+  }
+});
+
 test('a fork has the faults at messages once: those that are over, under way, still to come, or never due', async () => {
   for (const forkedMs of [10, 700, 3_500]) {
     await using original = await Cluster.start({ masters: 3, nodes: 0, controllers: [], simulated: { seed: 4 } });
