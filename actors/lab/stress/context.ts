@@ -129,10 +129,19 @@ export class WorkloadContext {
     return this.cluster.api.list(resource, { selector: `stress=${this.prefix}` });
   }
 
-  /** Deletes an object if it exists, with repeated attempts for a minute. Resolves with false if that failed. */
+  /** Deletes the objects that `listOwn` lists, and the objects that they own. */
+  async removeOwn(resource: string): Promise<void> {
+    for (const { metadata } of await this.listOwn(resource))
+      await this.remove(`${resource}/${metadata.name}`);
+  }
+
+  /**
+   * Deletes an object if it exists, and the objects that it owns, with repeated attempts for a minute. Resolves with
+   * false if that failed.
+   */
   async remove(reference: string): Promise<boolean> {
     const removed = await this.read(() =>
-      this.cluster.api.delete(reference).catch((error: unknown) => {
+      this.cluster.api.delete(reference, { body: { propagationPolicy: 'Background' } }).catch((error: unknown) => {
         if (!isNotFound(error)) throw error;
       }),
     );

@@ -41,10 +41,8 @@ export class Jobs implements Workload {
     return this.#claims.findings();
   }
 
-  async clear(): Promise<void> {
-    const { api } = this.#context.cluster;
-    for (const { metadata } of await this.#context.listOwn('jobs'))
-      await attempt(() => api.delete(`job/${metadata.name}`, withPods));
+  clear(): Promise<void> {
+    return this.#context.removeOwn('jobs');
   }
 }
 

@@ -47,10 +47,8 @@ export class ObjectAccess implements KeyAccess {
     }
   }
 
-  async clear(): Promise<void> {
-    const { api } = this.#context.cluster;
-    for (const { metadata } of await this.#context.listOwn('configmaps'))
-      await api.delete(`configmap/${metadata.name}`);
+  clear(): Promise<void> {
+    return this.#context.removeOwn('configmaps');
   }
 
   /** The first write of an object creates it. If another client was faster, the creation had no effect. */

@@ -41,10 +41,8 @@ export class Ordinals implements Workload {
     return this.#claims.findings();
   }
 
-  async clear(): Promise<void> {
-    const { api } = this.#context.cluster;
-    for (const { metadata } of await this.#context.listOwn('statefulsets'))
-      await attempt(() => api.delete(`statefulset/${metadata.name}`));
+  clear(): Promise<void> {
+    return this.#context.removeOwn('statefulsets');
   }
 }
 

@@ -52,10 +52,8 @@ export class Owners implements Workload {
     return [this.#kept.finding(), await this.#judgeDeletions()];
   }
 
-  async clear(): Promise<void> {
-    const { api } = this.#context.cluster;
-    for (const { metadata } of await this.#context.listOwn('secrets'))
-      await attempt(() => api.delete(`secret/${metadata.name}`));
+  clear(): Promise<void> {
+    return this.#context.removeOwn('secrets');
   }
 
   async #look(name: string): Promise<void> {

@@ -56,10 +56,8 @@ export class Placements implements Workload {
     return this.#claims.findings();
   }
 
-  async clear(): Promise<void> {
-    const { api } = this.#context.cluster;
-    for (const { metadata } of await this.#context.listOwn('pods'))
-      await attempt(() => api.delete(`pod/${metadata.name}`));
+  clear(): Promise<void> {
+    return this.#context.removeOwn('pods');
   }
 
   /** Resolves with the name of a pod that has a node. Null if the pods are gone, or if the run is over. */

@@ -62,10 +62,8 @@ export class Pods implements Workload {
     return [findingOf(about, claim, lost)];
   }
 
-  async clear(): Promise<void> {
-    const { api } = this.#context.cluster;
-    for (const { metadata } of await this.#context.listOwn('pods'))
-      await attempt(() => api.delete(`pod/${metadata.name}`));
+  clear(): Promise<void> {
+    return this.#context.removeOwn('pods');
   }
 
   #podOf(name: string): NewObject {

@@ -44,9 +44,8 @@ export class Races implements Workload {
     return [this.#oneCreation, this.#isFound, this.#oneChange].map((claim) => claim.finding());
   }
 
-  async clear(): Promise<void> {
-    for (const { metadata } of await this.#context.listOwn('configmaps'))
-      await this.#context.remove(`configmap/${metadata.name}`);
+  clear(): Promise<void> {
+    return this.#context.removeOwn('configmaps');
   }
 
   /** Resolves with whether the object was created. */
