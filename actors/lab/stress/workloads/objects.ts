@@ -10,6 +10,8 @@ import { type KeyAccess, type SharedKey, uniqueValue } from './linearizable-keys
 const writeShare = 0.4;
 /** The share of reads that are lists. */
 const listShare = 0.3;
+/** The share of the other reads that are empty patches. A write that changes nothing must see the latest state, too. */
+const patchShare = 0.3;
 const runLabel = 'stress';
 const objectLabel = 'stress-object';
 
@@ -40,7 +42,10 @@ export class ObjectAccess implements KeyAccess {
       return found?.data?.value ?? null;
     }
     try {
-      return (await api.get<Holder>(`configmap/${name}`)).data?.value ?? null;
+      const reference = `configmap/${name}`;
+      const isPatch = this.#random.chance(patchShare);
+      const found = await (isPatch ? api.patch<Holder>(reference, {}) : api.get<Holder>(reference));
+      return found.data?.value ?? null;
     } catch (error: unknown) {
       if (isNotFound(error)) return null;
       throw error;

@@ -7,6 +7,7 @@ import type { Claim } from '../../../../src/tools/lab/stress/claim.ts';
 import { type Sighting, Sightings } from '../../../../src/tools/lab/stress/sightings.ts';
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
 import { buildRequest } from '../../../cluster/api/build-request.ts';
+import type { ApiEvent } from '../../../cluster/api/lasting-watch.ts';
 import { storePath } from '../../../cluster/topology/names.ts';
 import { attempt } from '../attempt.ts';
 import type { WorkloadContext } from '../context.ts';
@@ -64,7 +65,7 @@ export class Watcher {
 
   /**
    * Watches as other clients of Kubernetes do: lists, watches from the version of the list, and often continues at
-   * another API server from the version of the last event. `names` are those of all notes.
+   * another API server from the version of the last event or bookmark. `names` are those of all notes.
    */
   async openMoving(info: ResourceInfo, names: readonly string[]): Promise<void> {
     const parameters = { labelSelector: `stress=${this.#context.prefix}` };
@@ -76,17 +77,18 @@ export class Watcher {
     for (const name of names) if (!notes.some(({ metadata }) => metadata.name === name)) this.#gone.add(name);
     const watchFrom = (resourceVersion = ''): void => {
       let goOn = (): void => this.#soon(() => watchFrom(resourceVersion));
-      const request = buildRequest('watch', info, {}, { parameters: { ...parameters, resourceVersion } });
+      const from = { resourceVersion, allowWatchBookmarks: 'true' };
+      const request = buildRequest('watch', info, {}, { parameters: { ...parameters, ...from } });
+      let reached = Number(resourceVersion);
       this.#subscription = this.#anyServer()
         .stream(request)
         .pipe(takeWhile(() => !this.#context.randomOf(this.#client).chance(moveChance), true))
         .subscribe({
           next: (event) => {
             if (event.type === 'ERROR') goOn = listAgain;
-            else if (event.type !== 'BOOKMARK') {
-              const note = event.object as Note;
-              goOn = () => this.#soon(() => watchFrom(note.metadata.resourceVersion));
-              this.#takeEvent(event.type, note);
+            else {
+              goOn = () => this.#soon(() => watchFrom(event.object.metadata.resourceVersion));
+              reached = this.#takeAfter(reached, event as ApiEvent<Note>);
             }
           },
           error: () => goOn(),
@@ -122,6 +124,21 @@ export class Watcher {
 
   #anyServer(): ApiClient {
     return this.#context.apiOf(this.#anyMaster());
+  }
+
+  /**
+   * Takes an event of a watch that has reached a version, and returns the version of the event. A client that continues
+   * from the reached version would lose a change that is not newer.
+   */
+  #takeAfter(reached: number, { type, object }: ApiEvent<Note>): number {
+    const version = Number(object.metadata.resourceVersion);
+    if (type === 'BOOKMARK') return version;
+    if (version <= reached) {
+      const change = `${object.metadata.name} changed at resourceVersion ${version}`;
+      this.#claim.note(`watcher ${this.#client}: ${change}, but the watch had reached ${reached}`);
+    }
+    this.#takeEvent(type, object);
+    return version;
   }
 
   #takeEvent(
