@@ -3,25 +3,28 @@ import type { Subscription } from 'rxjs';
 import { registryPrefix } from '../../../src/control-plane/apiserver/objects/storage/storage-prefix.ts';
 import type { Pod } from '../../../src/kubernetes/kinds/pod/types.ts';
 import type { Claim } from '../../../src/tools/lab/stress/claim.ts';
-import type { PodCheck } from '../../../src/tools/lab/stress/pod-checks.ts';
+import type { FinalPodCheck, PodCheck } from '../../../src/tools/lab/stress/pod-checks.ts';
 import { type Finding, unknownFinding } from '../../../src/tools/lab/stress/verdict.ts';
 import { feedsCaughtUp, keys$ } from '../invariants/feed.ts';
 import type { WorkloadContext } from './context.ts';
 
 export class PodClaims {
   readonly #context: WorkloadContext;
-  readonly #claims: readonly (readonly [Claim, PodCheck])[];
+  readonly #claims: readonly (readonly [Claim, PodCheck | FinalPodCheck])[];
   readonly #feed: Subscription;
   #lostFeed: string | null = null;
 
   /** `checks` has a check for each claim. They see the pods whose names begin with the prefix of the workload. */
-  constructor(context: WorkloadContext, checks: Readonly<Record<string, PodCheck>>) {
+  constructor(context: WorkloadContext, checks: Readonly<Record<string, PodCheck | FinalPodCheck>>) {
     this.#context = context;
     this.#claims = Object.entries(checks).map(([text, check]) => [context.claim(text), check]);
     this.#feed = keys$(context.cluster, `${registryPrefix}pods/default/${context.prefix}-`).subscribe({
       next: ({ type, value, previous, revision }) => {
         const object = JSON.parse(value ?? previous ?? '{}') as Pod;
-        for (const [claim, check] of this.#claims) claim.note(check({ type, object, revision }));
+        for (const [claim, check] of this.#claims) {
+          if (typeof check === 'function') claim.note(check({ type, object, revision }));
+          else check.take({ type, object, revision });
+        }
       },
       error: (error: unknown) => {
         this.#lostFeed = String(error);
@@ -35,7 +38,8 @@ export class PodClaims {
     const reached = await this.#context.read(() => feedsCaughtUp(cluster));
     this.#feed.unsubscribe();
     const doubt = this.#lostFeed ?? (reached === null ? 'the store does not answer' : null);
-    return this.#claims.map(([claim]) => {
+    return this.#claims.map(([claim, check]) => {
+      if (doubt === null && typeof check !== 'function') for (const text of check.violations()) claim.note(text);
       const finding = claim.finding();
       return doubt === null || finding.outcome === 'violated' ? finding : unknownFinding(name, claim.text, doubt);
     });

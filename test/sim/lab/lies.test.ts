@@ -2,7 +2,7 @@
  * Tests the verdict of `stress`: each cluster here gives one type of wrong response, through the public calls, and
  * exactly that error is reported.
  */
-import { filter } from 'rxjs';
+import { filter, startWith } from 'rxjs';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Cluster } from '../../../actors/cluster/index.ts';
 import { stress, type WorkloadName } from '../../../actors/lab/index.ts';
@@ -49,6 +49,17 @@ const staleObject: Lie = (cluster) => {
     return api;
   });
 };
+
+/** A patch that changes nothing is answered with the first version that such a patch has found. */
+const stalePatch = atEachServer((api) => {
+  const former = new Map<string, unknown>();
+  replace(api, 'patch', (patch) => async (reference: string, body: object, options?: object) => {
+    const found = await patch(reference, body as never, options);
+    if (Object.keys(body).length > 0) return found as never;
+    if (!former.has(reference)) former.set(reference, found);
+    return former.get(reference) as never;
+  });
+});
 
 /** Often enough that one of them is read before somebody writes there again. */
 const lostWrite: Lie = ({ store }) => {
@@ -102,6 +113,7 @@ const lies: readonly (readonly [string, WorkloadName, Lie, string])[] = [
   ['a stale read', 'registers', staleRead, 'nothing explains'],
   ['a lost write', 'registers', lostWrite, 'nothing explains'],
   ['a stale object', 'objects', staleObject, 'nothing explains'],
+  ['a stale answer to an empty patch', 'objects', stalePatch, 'nothing explains'],
   ['a lost update', 'counters', lostUpdate, 'increases were acknowledged'],
   ['a lost pod', 'pods', lostPod, 'was acknowledged at revision'],
   ['a lock with two holders', 'locks', twoHolders, 'had it until'],
@@ -190,6 +202,24 @@ const newerPage = atEachServer((api) =>
   }),
 );
 
+const earlyBookmark = atEachServer((api) =>
+  replace(api, 'stream', (stream) => (request) => {
+    const resourceVersion = String(Number(request.parameters['resourceVersion']) + 5);
+    return stream(request).pipe(startWith({ type: 'BOOKMARK', object: { metadata: { resourceVersion } } } as never));
+  }),
+);
+
+const podCountedTwice: Lie = (cluster) =>
+  replace(cluster, 'waitFor', (waitFor) => async (...given: Parameters<typeof waitFor>) => {
+    return { ...(await waitFor(...given)), status: { succeeded: 4 } } as never;
+  });
+
+const collectedEarly: Lie = ({ api }) =>
+  replace(api, 'delete', (remove) => async (reference) => {
+    await remove(reference.replace('secret/', 'configmap/'));
+    return remove(reference);
+  });
+
 const smallPods = withSpec('Pod', { containers: [{ name: 'main', image: 'web' }] });
 const podsAtOnce = withSpec('StatefulSet', { podManagementPolicy: 'Parallel' });
 const patientPods = withSpec('Pod', { tolerations: [{ operator: 'Exists' }] });
@@ -200,6 +230,9 @@ const brokenPromises: readonly (readonly [string, WorkloadName, Lie, string])[] 
   ['a lost renewal', 'leases', lostRenewal, 'a key exists while its lease is renewed'],
   ['a key that survives its lease', 'leases', keyWithoutLease, 'a key is gone when its lease has ended'],
   ['a repeated event', 'watchers', repeatedEvent, 'each watcher sees every change once, in order'],
+  ['an early bookmark', 'watchers', earlyBookmark, 'each watcher sees every change once, in order'],
+  ['an object that goes first', 'owners', collectedEarly, 'an object exists as long as its owner'],
+  ['a pod that counts twice', 'jobs', podCountedTwice, 'a Job counts each succeeded pod once'],
   ['a page with newer objects', 'pages', newerPage, 'all pages of a list show one state'],
   ['a pod before its turn', 'ordinals', podsAtOnce, 'the pods of a StatefulSet start in order'],
   ['an ignored finalizer', 'finalizers', ignoredFinalizer, 'an object exists as long as it has a finalizer'],

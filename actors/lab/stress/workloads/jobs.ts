@@ -1,8 +1,13 @@
-/** Runs Jobs, waits until they are complete, and deletes them. A Job must not start more pods than it needs. */
+/**
+ * Runs Jobs, waits until they are complete, and deletes them. A Job must not start more pods than it needs, and must
+ * not count more succeeded pods than it had.
+ */
 import type { NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
+import type { Job } from '../../../../src/kubernetes/kinds/job/types.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import { activeAtMost, usefulAtMost } from '../../../../src/tools/lab/stress/pod-checks.ts';
+import { activeAtMost, Successes, usefulAtMost } from '../../../../src/tools/lab/stress/pod-checks.ts';
 import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
+import { feedsCaughtUp } from '../../invariants/feed.ts';
 import { attempt } from '../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 import { PodClaims } from '../pod-claims.ts';
@@ -15,6 +20,7 @@ const withPods = { body: { propagationPolicy: 'Background' } };
 export class Jobs implements Workload {
   readonly #context: WorkloadContext;
   readonly #claims: PodClaims;
+  readonly #successes = new Successes();
   #made = 0;
 
   constructor(context: WorkloadContext) {
@@ -22,7 +28,13 @@ export class Jobs implements Workload {
     this.#claims = new PodClaims(context, {
       'no Job runs more pods at a time than its parallelism': activeAtMost(parallelism),
       'no Job starts more pods than it needs': usefulAtMost(completions),
+      'a Job counts each succeeded pod once': this.#successes,
     });
+  }
+
+  /** A feed that began late could miss a deleted object. */
+  begin(): Promise<void> {
+    return feedsCaughtUp(this.#context.cluster);
   }
 
   async operate(): Promise<OutcomeKind> {
@@ -31,7 +43,7 @@ export class Jobs implements Workload {
     const name = `${prefix}-${this.#made}`;
     const { type } = await this.#context.measure(async () => {
       await cluster.api.create(jobOf(name, prefix));
-      await cluster.waitFor(`job/${name}`, 'Complete', { timeoutMs: completeWithinMs });
+      this.#successes.expect(await cluster.waitFor<Job>(`job/${name}`, 'Complete', { timeoutMs: completeWithinMs }));
     });
     await attempt(() => cluster.api.delete(`job/${name}`, withPods));
     return type;

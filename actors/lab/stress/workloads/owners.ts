@@ -2,25 +2,38 @@
  * Creates pairs of objects, of which one owns the other. The owned object must exist as long as its owner, and must be
  * deleted with it, also if a new object gets the name of the owner.
  */
+
+import { Subscription } from 'rxjs';
+import { registryPrefix } from '../../../../src/control-plane/apiserver/objects/storage/storage-prefix.ts';
 import type { NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
-import type { Claim } from '../../../../src/tools/lab/stress/claim.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { type Finding, findingOf, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
+import { feedsCaughtUp, keys$ } from '../../invariants/feed.ts';
 import { attempt } from '../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 
 const lifeMs = 200;
 const successorChance = 0.3;
+const keptClaim = 'an object exists as long as its owner';
 const deletedClaim = 'an object is deleted with its owner';
 
 export class Owners implements Workload {
   readonly #context: WorkloadContext;
-  readonly #kept: Claim;
+  readonly #feeds = new Subscription();
+  readonly #deletedOwners = new Map<string, number>();
+  readonly #deletedObjects = new Map<string, number>();
+  #lostFeed: string | null = null;
   #made = 0;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
-    this.#kept = context.claim('an object exists as long as its owner');
+    this.#follow('secrets', this.#deletedOwners);
+    this.#follow('configmaps', this.#deletedObjects);
+  }
+
+  /** A feed that began late could miss a deleted object. */
+  begin(): Promise<void> {
+    return feedsCaughtUp(this.#context.cluster);
   }
 
   async operate(client: number): Promise<OutcomeKind> {
@@ -38,7 +51,7 @@ export class Owners implements Workload {
       await createOwned(name, uid);
       return uid;
     });
-    if (made.type === 'done') await this.#look(name);
+    if (made.type === 'done') await cluster.sleep(lifeMs);
     const deleted = await attempt(() => cluster.api.delete(`secret/${name}`));
     const hasSuccessor = this.#context.randomOf(client).chance(successorChance);
     if (deleted.type !== 'done' || !hasSuccessor) return made.type;
@@ -49,19 +62,46 @@ export class Owners implements Workload {
   }
 
   async judge(): Promise<readonly Finding[]> {
-    return [this.#kept.finding(), await this.#judgeDeletions()];
+    const deletions = await this.#judgeDeletions();
+    return [await this.#judgeOrder(), deletions];
+  }
+
+  close(): void {
+    this.#feeds.unsubscribe();
   }
 
   clear(): Promise<void> {
     return this.#context.removeOwn('secrets');
   }
 
-  async #look(name: string): Promise<void> {
-    const { cluster, prefix } = this.#context;
-    await cluster.sleep(lifeMs);
-    const found = await attempt(() => cluster.api.list('configmaps', { selector: `stress=${prefix}` }));
-    if (found.type !== 'done' || found.value.some(({ metadata }) => metadata.name === name)) return;
-    this.#kept.note(`${name} is gone, but its owner exists`);
+  /** Notes the revision at which each name of a resource is deleted for the first time. */
+  #follow(resource: string, deletions: Map<string, number>): void {
+    const folder = `${registryPrefix}${resource}/default/`;
+    const feed = keys$(this.#context.cluster, `${folder}${this.#context.prefix}-`).subscribe({
+      next: ({ type, key, revision }) => {
+        const name = key.slice(folder.length);
+        if (type === 'delete' && !deletions.has(name)) deletions.set(name, revision);
+      },
+      error: (error: unknown) => {
+        this.#lostFeed = String(error);
+      },
+    });
+    this.#feeds.add(feed);
+  }
+
+  /** Compares revisions, so it does not matter how soon the owner was deleted after its object. */
+  async #judgeOrder(): Promise<Finding> {
+    const { cluster, name: about } = this.#context;
+    // The feeds do not advance together, so later deletions are left out.
+    const deleted = [...this.#deletedObjects];
+    const reached = await this.#context.read(() => feedsCaughtUp(cluster));
+    const doubt = this.#lostFeed ?? (reached === null ? 'the store does not answer' : null);
+    if (doubt !== null) return unknownFinding(about, keptClaim, doubt);
+    const early = deleted.filter(
+      ([name, revision]) => revision < (this.#deletedOwners.get(name.replace(/-late$/, '')) ?? Infinity),
+    );
+    const details = early.map(([name, revision]) => `${name} was deleted at revision ${revision}, before its owner`);
+    return findingOf(about, keptClaim, details);
   }
 
   /** Owners whose deletion failed still exist, and so do their objects. */

@@ -1,5 +1,6 @@
 /** Checks of pods, from all their changes. Each function returns a check that remembers what it has seen. */
 import { findCondition } from '../../../kubernetes/kinds/condition.ts';
+import type { Job } from '../../../kubernetes/kinds/job/types.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 
 interface SeenPod {
@@ -11,6 +12,12 @@ interface SeenPod {
 
 /** Returns the violation in a change, or null. */
 export type PodCheck = (seen: SeenPod) => string | null;
+
+/** A check that can be decided only when it has seen all changes. */
+export interface FinalPodCheck {
+  take(seen: SeenPod): void;
+  violations(): readonly string[];
+}
 
 /** Checks that no owner, such as a ReplicaSet, has more than `max` pods, without those that end. */
 export function activeAtMost(max: number): PodCheck {
@@ -38,6 +45,31 @@ export function startedInOrder(): PodCheck {
     if (name.endsWith('-0') || wereReady.has(former)) return null;
     return `${name} exists at revision ${revision}, but ${former} has not been ready`;
   };
+}
+
+/** Checks that a Job does not count more succeeded pods than it has had. */
+export class Successes implements FinalPodCheck {
+  /** The uids of succeeded pods, by the uid of their Job. */
+  readonly #pods = new Map<string, Set<string>>();
+  readonly #counts: { readonly name: string; readonly uid: string; readonly counted: number }[] = [];
+
+  /** Notes the count in the status of a Job. */
+  expect({ metadata: { name = '', uid = '' }, status }: Job): void {
+    this.#counts.push({ name, uid, counted: status?.succeeded ?? 0 });
+  }
+
+  take({ object: { metadata, status } }: SeenPod): void {
+    const job = metadata.ownerReferences?.[0]?.uid;
+    if (job === undefined || status?.phase !== 'Succeeded') return;
+    this.#pods.set(job, (this.#pods.get(job) ?? new Set<string>()).add(metadata.uid ?? ''));
+  }
+
+  violations(): readonly string[] {
+    return this.#counts.flatMap(({ name, uid, counted }) => {
+      const seen = this.#pods.get(uid)?.size ?? 0;
+      return counted > seen ? [`${name} counts ${counted} succeeded pods, but it had ${seen}`] : [];
+    });
+  }
 }
 
 /** `groupOf` returns the group in which a pod counts, or undefined if it does not count. */
