@@ -37,12 +37,24 @@ const elections: readonly FaultStep[] = [
   { at: '46s', within: '14s', times: 20, isolate: 'leader', for: '1s' },
 ];
 
+/**
+ * First, leaders are paused for longer than a lease lasts. No master restarts in this time, so API servers send their
+ * first bookmarks. Then all masters lose power while their disks are behind.
+ */
+const outages: readonly FaultStep[] = [
+  { at: '500ms', every: '2300ms', times: 4, pause: 'leader', for: '1500ms' },
+  { at: '11s', every: '2s', times: 2, slowDisk: 'every master', by: '300ms', for: '400ms' },
+  { at: '11300ms', every: '2s', times: 2, kill: 'every master', for: '200ms' },
+];
+
 /** The runs of one seed. */
 function runsOf(seed: number): readonly TestOptions[] {
   const light = [{ run: 'registers', clients: 4, rate: 20 }] as const;
+  const lasting = [...light, { run: 'leases', clients: 2 }, { run: 'watchers', clients: 4, rate: 6 }] as const;
   return [
     { ...wholeCluster, seconds: 8, workloads: paced(), faults: { seed, steps: storm } },
     { ...bareCluster, threadsPerMaster: 1, seconds: 60, workloads: light, faults: { seed, steps: elections } },
+    { ...bareCluster, threadsPerMaster: 1, seconds: 15, workloads: lasting, faults: { seed, steps: outages } },
   ];
 }
 

@@ -131,8 +131,7 @@ export class WorkloadContext {
 
   /** Deletes the objects that `listOwn` lists, and the objects that they own. */
   async removeOwn(resource: string): Promise<void> {
-    for (const { metadata } of await this.listOwn(resource))
-      await this.remove(`${resource}/${metadata.name}`);
+    for (const { metadata } of await this.listOwn(resource)) await this.remove(`${resource}/${metadata.name}`);
   }
 
   /**
