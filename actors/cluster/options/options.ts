@@ -102,8 +102,11 @@ export interface ClusterOptions {
   readonly bind?: string;
   /** The seed of random choices, such as names and uids. Keys and tokens do not depend on it. */
   readonly seed?: number;
-  /** Settings of the store, such as its quota and how often it takes snapshots. */
-  readonly store?: Partial<ReplicaSettings>;
+  /**
+   * Settings of the store, such as its quota and how often it takes snapshots. The store keeps old revisions for at
+   * least `historyMs`, by default five minutes.
+   */
+  readonly store?: StoreOptions;
   /**
    * The controllers that run, in the form of the flag --controllers of kube-controller-manager: `['*',
    * '-job-controller']` means all but one, `[]` none. Default: all. Without `serviceaccount-controller`, new namespaces
@@ -206,7 +209,7 @@ export interface CheckedOptions {
   /** The number of this machine in its cluster. The first one has 0. */
   readonly machine: number;
   readonly seed: number | null;
-  readonly store: Partial<ReplicaSettings>;
+  readonly store: StoreOptions;
   /** The names of the controllers that run. */
   readonly controllers: readonly string[];
   /** Null if no scheduler runs. */
@@ -316,7 +319,7 @@ export function checkOptions(options: ClusterOptions): CheckedOptions {
     bind: bindOf(options),
     machine: 0,
     seed: options.seed === undefined ? null : integer('seed', options.seed, 0, Number.MAX_SAFE_INTEGER),
-    store: options.store ?? {},
+    store: checkedStore(options.store ?? {}),
     controllers: controllersOf(options.controllers ?? defaultControllers),
     scheduler: schedulerOf(options.scheduler ?? {}),
     apiServer: apiServerOf(options),
@@ -428,6 +431,14 @@ function servesEtcd({ serveEtcd = false, simulated }: ClusterOptions): boolean {
     throw new ClusterOptionsError("a simulated cluster has no sockets: it cannot serve etcd's API");
   }
   return serveEtcd;
+}
+
+type StoreOptions = Partial<ReplicaSettings> & { readonly historyMs?: number };
+
+function checkedStore(store: StoreOptions): StoreOptions {
+  const { historyMs = 1 } = store;
+  if (typeof historyMs === 'number' && historyMs > 0) return store;
+  throw new ClusterOptionsError(`store.historyMs must be a number above 0, not ${String(historyMs)}`);
 }
 
 /** The options that concern the store of the masters themselves. */

@@ -77,7 +77,7 @@ function storeThread(blueprint: BlueprintOptions, master: string): ThreadDesign 
     isDurable: options.dataDirectory !== null,
     // Only at the first start. The user has not agreed to lose data through later damage.
     cutsDamage: options.cutDamagedLog && start === 'first',
-    retentionMs: historyMs,
+    retentionMs: options.store.historyMs ?? historyMs,
     settings: options.store,
   });
   return {
