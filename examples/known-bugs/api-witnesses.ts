@@ -1,6 +1,6 @@
 /** Witnesses for the known bugs of API servers and controllers. Each resolves with what it has seen. */
 import type { V1ConfigMap } from '@kubernetes/client-node';
-import type { Cluster } from 'threemaster';
+import type { Cluster, NewObject } from 'threemaster';
 import { delayFollower } from './late-follower.ts';
 
 export const apiWitnesses = {
@@ -54,7 +54,7 @@ export const apiWitnesses = {
   },
 };
 
-function configMap(name: string, data: Readonly<Record<string, string>> = {}) {
+function configMap(name: string, data: Readonly<Record<string, string>> = {}): NewObject {
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data };
 }
 

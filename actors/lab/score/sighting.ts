@@ -47,6 +47,38 @@ const outages: readonly FaultStep[] = [
   { at: '11300ms', every: '2s', times: 2, kill: 'every master', for: '200ms' },
 ];
 
+/** Members miss more than the store keeps of its history, while a master joins and another one leaves. */
+const absences: readonly FaultStep[] = [
+  { at: '300ms', every: '1200ms', times: 4, isolate: 'follower', for: '800ms' },
+  { at: '500ms', every: '1500ms', times: 3, kill: 'random master', for: '700ms' },
+  { name: 'joined', at: '1s', addMasters: 1 },
+  { after: 'joined', at: '1s', removeMasters: 'random master' },
+];
+
+/** The links are fast, so the controllers get work done between the failures of their leaders and of a node. */
+const handovers: readonly FaultStep[] = [
+  { at: '100ms', within: '2500ms', times: 4, kill: 'controllers leader/controllers', for: '300ms' },
+  { at: '100ms', within: '2500ms', times: 2, kill: 'scheduler leader/scheduler', for: '300ms' },
+  { at: '100ms', within: '2500ms', times: 3, delay: 'controllers leader', by: '30ms', for: '300ms' },
+  { at: '100ms', within: '2500ms', times: 2, kill: 'random node', for: '300ms' },
+];
+
+/** These runs take long, so a seed has only one of them. */
+function alternatingRun(seed: number): TestOptions {
+  if (seed % 2 === 0) {
+    const workloads = [
+      { run: 'rollouts', clients: 1, rate: 1 },
+      { run: 'jobs', clients: 1, rate: 2 },
+      { run: 'owners', rate: 8 },
+      ...paced(['ordinals', 'placements']),
+    ] as const;
+    return { ...wholeCluster, seconds: 3, workloads, faults: { seed, steps: handovers } };
+  }
+  const store = { ...bareCluster.store, historyMs: 200 };
+  const workloads = paced(['objects', 'watchers', 'replicas']);
+  return { ...bareCluster, store, seconds: 5, workloads, faults: { seed, steps: absences } };
+}
+
 /** The runs of one seed. */
 function runsOf(seed: number): readonly TestOptions[] {
   const light = [{ run: 'registers', clients: 4, rate: 20 }] as const;
@@ -55,6 +87,7 @@ function runsOf(seed: number): readonly TestOptions[] {
     { ...wholeCluster, seconds: 8, workloads: paced(), faults: { seed, steps: storm } },
     { ...bareCluster, threadsPerMaster: 1, seconds: 60, workloads: light, faults: { seed, steps: elections } },
     { ...bareCluster, threadsPerMaster: 1, seconds: 15, workloads: lasting, faults: { seed, steps: outages } },
+    alternatingRun(seed),
   ];
 }
 

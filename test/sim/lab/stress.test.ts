@@ -17,6 +17,10 @@ import {
   type StressVerdict,
   stress,
 } from '../../../actors/lab/index.ts';
+import { ObjectAccess } from '../../../actors/lab/stress/workloads/objects.ts';
+import { Random } from '../../../src/base/random.ts';
+import { mayRetry } from '../../../src/kubernetes/client/retry.ts';
+import type { ApiRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
 
 /** Kills the leader again and again; resolves with how often. */
 async function killLeaders(cluster: Cluster, signal: AbortSignal): Promise<number> {
@@ -131,6 +135,39 @@ test('a workload without service for too long is a violation on request', async 
   };
   expect(await outcomeWith(900)).toBe('violated');
   expect(await outcomeWith(1_900)).toBe('holds');
+});
+
+test('watchers that miss more than the store keeps of its history list again, and that is no violation', async () => {
+  const options = { masters: 3, nodes: 0, controllers: [], simulated: { seed: 1 } };
+  await expect(Cluster.start({ ...options, store: { historyMs: 0 } })).rejects.toThrow(
+    'historyMs must be a number above 0, not 0',
+  );
+  await using cluster = await Cluster.start({ ...options, store: { historyMs: 200 } });
+  const first = await cluster.store.put('first', 'write');
+  const steps = cluster
+    .masters()
+    .map((master, index) => ({ at: `${index * 1_500}ms`, isolate: master, for: '1300ms' }));
+  const verdict = await stress(cluster, { workloads: ['watchers'], seconds: 5, faults: { steps } });
+  expect(verdict.text).toMatch(/^OK/);
+  const failed = new Promise((resolve) => void cluster.store.watch('first', first).subscribe({ error: resolve }));
+  await cluster.sleep(100);
+  expect(await failed).toMatchObject({ code: 'compacted' });
+});
+
+test('a value of `objects` is written in a way that the client does not repeat after a timeout', async () => {
+  await using cluster = await Cluster.start({ nodes: 0, controllers: [], simulated: { seed: 1 } });
+  const sent: ApiRequest[] = [];
+  const api = cluster.api.behind({
+    call(request, send) {
+      if (request.type === 'resource' && request.verb === 'patch') sent.push(request);
+      return send();
+    },
+    watch: (_resource, items$) => items$,
+  });
+  const access = new ObjectAccess({ prefix: 'run', apiOf: () => api, randomOf: () => new Random(1) } as never);
+  for (const value of ['a', 'b']) await access.run({ op: 'put', key: 'run/1', value }, 'master-0');
+  expect(await cluster.api.get('configmap/run-1')).toMatchObject({ data: { value: 'b' } });
+  expect(sent.map((request) => mayRetry(request, 'abandoned'))).toEqual([false, false]);
 });
 
 test('wrong options are said in a line', async () => {

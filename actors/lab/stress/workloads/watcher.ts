@@ -3,11 +3,14 @@ import { Subscription, takeWhile } from 'rxjs';
 import { registryPrefix } from '../../../../src/control-plane/apiserver/objects/storage/storage-prefix.ts';
 import type { KubernetesObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
 import type { ResourceInfo } from '../../../../src/kubernetes/kinds/registry.ts';
+import { prefixRange } from '../../../../src/store/mvcc/key-range.ts';
+import type { KeyValue } from '../../../../src/store/mvcc/key-value.ts';
 import type { Claim } from '../../../../src/tools/lab/stress/claim.ts';
 import { type Sighting, Sightings } from '../../../../src/tools/lab/stress/sightings.ts';
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
 import { buildRequest } from '../../../cluster/api/build-request.ts';
 import type { ApiEvent } from '../../../cluster/api/lasting-watch.ts';
+import { StoreRequestError } from '../../../cluster/api/store-client.ts';
 import { storePath } from '../../../cluster/topology/names.ts';
 import { attempt } from '../attempt.ts';
 import type { WorkloadContext } from '../context.ts';
@@ -17,6 +20,7 @@ export interface Note extends KubernetesObject {
   data: { number: string; atMs: string };
 }
 
+const folder = `${registryPrefix}configmaps/default/`;
 const reopenMs = 20;
 /** The chance that a watcher that moves between API servers does so after an event. */
 const moveChance = 0.2;
@@ -25,32 +29,38 @@ export class Watcher {
   readonly #context: WorkloadContext;
   readonly #client: number;
   readonly #claim: Claim;
+  readonly #names: readonly string[];
   readonly #sightings = new Sightings();
   readonly #gone = new Set<string>();
   #subscription = new Subscription();
   #isOver = false;
 
-  constructor(context: WorkloadContext, client: number, claim: Claim) {
+  /** `names` are those of all notes. */
+  constructor(context: WorkloadContext, client: number, claim: Claim, names: readonly string[]) {
+    this.#names = names;
     this.#context = context;
     this.#client = client;
     this.#claim = claim;
   }
 
-  /** Watches through any replica, and continues with another one if that fails. */
+  /**
+   * Watches through any replica, and continues with another one if that fails. If the history is compacted, reads the
+   * present state and continues from there.
+   */
   openStore(from: number): void {
-    const { cluster, prefix } = this.#context;
-    const keys = `${registryPrefix}configmaps/default/`;
     let next = from;
     const again = (): void => this.#soon(() => this.openStore(next));
     const replica = storePath(this.#anyMaster());
-    this.#subscription = cluster.store.watch(`${keys}${prefix}-`, from, { replica }).subscribe({
+    this.#subscription = this.#context.cluster.store.watch(this.#keyPrefix, from, { replica }).subscribe({
       next: ({ type, keyValue }) => {
         next = keyValue.modRevision + 1;
-        const key = keyValue.key.slice(keys.length);
-        if (type === 'delete') this.#gone.add(key);
-        else this.#take({ key, number: keyValue.version, isListed: false });
+        if (type === 'delete') this.#gone.add(nameOf(keyValue));
+        else this.#take({ key: nameOf(keyValue), number: keyValue.version, isListed: false });
       },
-      error: again,
+      error: (error: unknown) => {
+        if (error instanceof StoreRequestError && error.code === 'compacted') void this.#readStore();
+        else again();
+      },
       complete: again,
     });
   }
@@ -65,16 +75,16 @@ export class Watcher {
 
   /**
    * Watches as other clients of Kubernetes do: lists, watches from the version of the list, and often continues at
-   * another API server from the version of the last event or bookmark. `names` are those of all notes.
+   * another API server from the version of the last event or bookmark.
    */
-  async openMoving(info: ResourceInfo, names: readonly string[]): Promise<void> {
+  async openMoving(info: ResourceInfo): Promise<void> {
     const parameters = { labelSelector: `stress=${this.#context.prefix}` };
-    const listAgain = (): void => this.#soon(() => void this.openMoving(info, names));
+    const listAgain = (): void => this.#soon(() => void this.openMoving(info));
     const list = await attempt(() => this.#anyServer().request(buildRequest('list', info, {}, { parameters })));
     if (list.type !== 'done') return listAgain();
     const notes = list.value['items'] as readonly Note[];
     for (const note of notes) this.#takeEvent('ADDED', note);
-    for (const name of names) if (!notes.some(({ metadata }) => metadata.name === name)) this.#gone.add(name);
+    this.#noteMissing(notes.map(({ metadata }) => metadata.name));
     const watchFrom = (resourceVersion = ''): void => {
       let goOn = (): void => this.#soon(() => watchFrom(resourceVersion));
       const from = { resourceVersion, allowWatchBookmarks: 'true' };
@@ -112,6 +122,24 @@ export class Watcher {
   unseenDeletions(names: readonly string[]): string | null {
     const unseen = names.filter((name) => !this.#gone.has(name));
     return unseen.length === 0 ? null : `watcher ${this.#client} did not see the deletion of ${unseen.join(', ')}`;
+  }
+
+  get #keyPrefix(): string {
+    return `${folder}${this.#context.prefix}-`;
+  }
+
+  async #readStore(): Promise<void> {
+    const read = await attempt(() => this.#context.cluster.store.range(prefixRange(this.#keyPrefix)));
+    if (read.type !== 'done') return this.#soon(() => void this.#readStore());
+    const { keyValues, revision } = read.value;
+    for (const each of keyValues) this.#take({ key: nameOf(each), number: each.version, isListed: true });
+    this.#noteMissing(keyValues.map(nameOf));
+    if (!this.#isOver) this.openStore(revision + 1);
+  }
+
+  /** Notes that are not in a list have been deleted. */
+  #noteMissing(listed: readonly (string | undefined)[]): void {
+    for (const name of this.#names) if (!listed.includes(name)) this.#gone.add(name);
   }
 
   #soon(open: () => void): void {
@@ -156,4 +184,8 @@ export class Watcher {
     const fault = this.#sightings.take(sighting);
     if (fault !== null) this.#claim.note(`watcher ${this.#client}: ${fault}`);
   }
+}
+
+function nameOf({ key }: KeyValue): string {
+  return key.slice(folder.length);
 }

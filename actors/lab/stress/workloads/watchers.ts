@@ -33,10 +33,10 @@ export class Watchers implements Workload {
       await cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data });
     }
     for (let client = 0; client < clients; client += 1) {
-      const watcher = new Watcher(this.#context, client, this.#claim);
+      const watcher = new Watcher(this.#context, client, this.#claim, names);
       if (client % 2 === 0) watcher.openStore(from);
       else if (client % 4 === 1) watcher.openApi();
-      else await watcher.openMoving(info, names);
+      else await watcher.openMoving(info);
       this.#watchers.push(watcher);
     }
   }
