@@ -78,6 +78,7 @@ class Hunt {
   #newsMs = performance.now();
   #begun = 0;
   #runs = 0;
+  #endless = 0;
 
   constructor(runner: Runner, search: Search, threads: number, path: string | null, options: HuntOptions) {
     this.#runner = runner;
@@ -104,6 +105,7 @@ class Hunt {
       const test = this.#search.next();
       const tried = await this.#runner.tryOut(test);
       this.#runs += 1;
+      if (tried === null) this.#endless += 1;
       const learning = tried === null ? null : this.#learn(test, tried);
       this.#options.onProgress?.(this.#figures());
       await learning;
@@ -147,6 +149,7 @@ class Hunt {
       seconds: (nowMs - this.#startedMs) / 1_000,
       threads: this.#threads,
       runs: this.#runs,
+      endless: this.#endless,
       situations: this.#search.situations,
       quietSeconds: (nowMs - this.#newsMs) / 1_000,
       rare: this.#search.rare,

@@ -5,6 +5,7 @@ import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
 import { type Asked, crashPoints, pointsOf, scheduleText } from '../../../src/tools/lab/crashes/crash-point.ts';
 import { parseFaultPlan } from '../../../src/tools/lab/faults/parse-plan.ts';
 import { ControllerDrawer } from '../../../src/tools/lab/hunt/controller-drawer.ts';
+import { huntReport } from '../../../src/tools/lab/hunt/hunt-report.ts';
 import { type Setup, WorkloadDrawer } from '../../../src/tools/lab/hunt/workload-drawer.ts';
 
 const places = ['append', 'vote', 'snapshot'].map((kind, index) => ({
@@ -99,4 +100,15 @@ test('no test of a controller comes twice, and each extends a run that has passe
   expect(seen.size).toBe(tests.length);
   expect(new Set(tests.map((each) => pointsOf(each).length))).toEqual(new Set([0, 1, 2, 3]));
   expect(new Set(tests.map(({ seed }) => seed)).size).toBeGreaterThan(1);
+});
+
+test('a report names what no run has reached, and counts the runs that did not end', () => {
+  const rare = new Set(['a refused vote'] as const);
+  const figures = { seconds: 9, threads: 1, runs: 5, endless: 2, situations: 3, quietSeconds: 1, rare, failures: 0 };
+  const { text } = huntReport([], figures, ['a refused vote', 'a stream that lost an item']);
+  expect(text.split('\n').slice(1)).toEqual([
+    'never reached: a stream that lost an item',
+    'not judged: 2 of the runs did not end. The test may contain a loop.',
+    'No failure.',
+  ]);
 });

@@ -30,6 +30,8 @@ export interface HuntFigures {
   readonly seconds: number;
   readonly threads: number;
   readonly runs: number;
+  /** The number of runs that were given up, because they did not end. */
+  readonly endless: number;
   readonly situations: number;
   /** The time since the last run that reached a new situation. */
   readonly quietSeconds: number;
@@ -44,11 +46,14 @@ export function huntReport(
   figures: HuntFigures,
   aims: readonly RareSituation[],
 ): HuntReport {
-  const { runs, situations, rare } = figures;
+  const { runs, endless, situations, rare } = figures;
   const neverReached = aims.filter((situation) => !rare.has(situation));
   const found = failures.length === 0 ? ['No failure.'] : failures.map(({ text }) => text);
   const never = neverReached.length === 0 ? [] : [`never reached: ${neverReached.join('; ')}`];
-  return { failures, runs, situations, neverReached, text: [progressText(figures), ...never, ...found].join('\n') };
+  const unjudged =
+    endless === 0 ? [] : [`not judged: ${endless} of the runs did not end. The test may contain a loop.`];
+  const text = [progressText(figures), ...never, ...unjudged, ...found].join('\n');
+  return { failures, runs, situations, neverReached, text };
 }
 
 export function progressText({ seconds, threads, runs, situations, quietSeconds }: HuntFigures): string {
