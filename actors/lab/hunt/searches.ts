@@ -1,4 +1,4 @@
-/** The search for a module or for the built-in workloads. Its options replace those of the test, so that runs are short. */
+/** The search for a module or for the built-in workloads. Its options replace those of the test. */
 import type { BugName } from '../../../src/base/bugs.ts';
 import type { Random } from '../../../src/base/random.ts';
 import { ControllerDrawer } from '../../../src/tools/lab/hunt/controller-drawer.ts';
@@ -12,7 +12,7 @@ import { bareCluster, paced, wholeCluster } from '../stress/paced.ts';
 
 const secondsUsual = 4;
 
-/** Each group of workloads has only the parts of a cluster that it needs. Those that test most for their cost come first. */
+/** Each group of workloads has only the parts of a cluster that it needs. The most useful come first. */
 const builtIn: readonly TestOptions[] = [
   {
     ...bareCluster,

@@ -1,6 +1,6 @@
 /**
- * Draws the tests of a hunt for a controller. Each test is a run that has passed, with one more fault at a later request
- * or watch. The single faults of the first seed come first. Then runs have other seeds, and up to three faults.
+ * Draws the tests of a hunt for a controller. Each test is a run that has passed, with one more fault at a later
+ * request or watch. The single faults of the first seed come first. Then runs have other seeds, and up to three faults.
  *
  * The type of fault that was tried least often is next. So a fault that only another one makes possible is tried early,
  * such as an old answer after a restart.
@@ -89,7 +89,7 @@ export class ControllerDrawer implements Drawer {
   }
 }
 
-/** Returns the faults that can follow `points`. A fault at an earlier request would change the numbers of later ones. */
+/** Returns the faults that can follow `points`. One at an earlier request would change the later numbers. */
 function furtherPoints(points: readonly CrashPoint[], before: Asked | null, asked: Asked): readonly CrashPoint[] {
   const last = points.at(-1);
   if (last === undefined || before === null) return crashPoints(asked);
