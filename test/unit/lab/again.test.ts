@@ -13,7 +13,6 @@ import { mention, type RunMessage } from '../../../src/tools/lab/again/run-messa
 import { storyOf } from '../../../src/tools/lab/again/story.ts';
 import { Subject } from '../../../src/tools/lab/again/subject.ts';
 import { hasViolation, violationsOf } from '../../../src/tools/lab/again/violation.ts';
-import { huntReport } from '../../../src/tools/lab/hunt/hunt-report.ts';
 import { findingOf } from '../../../src/tools/lab/stress/verdict.ts';
 
 const plain: PlainTest = { seed: 1, module: null, options: {}, placed: null, changes: [], moments: [] };
@@ -157,12 +156,4 @@ test('faults after a change keep their times, because messages get other numbers
   expect(killed.placed).toEqual({ steps: [{ message: 4, kill: 'master-1', for: 10 }] });
   expect(changesText([{ lose: 3 }, { lose: 4 }])).toBe('messages 3 and 4 are lost');
   expect(changesText([{ late: 3, byMs: 50 }])).toBe('message 3 arrives 50 ms later');
-});
-
-test('the report of a hunt says what was never reached', () => {
-  const figures = { seconds: 60, threads: 2, runs: 1_240, situations: 3_871, quietSeconds: 12, failures: 0 };
-  const { text, neverReached } = huntReport([], { ...figures, rare: new Set(['a refused vote'] as const) });
-  expect(text).toContain('60 s, 2 threads: 1,240 runs, 3,871 situations reached, the last new one 12 s ago');
-  expect(neverReached).toContain('a snapshot sent to a follower');
-  expect(neverReached).not.toContain('a refused vote');
 });

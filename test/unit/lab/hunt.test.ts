@@ -104,9 +104,20 @@ test('no test of a controller comes twice, and each extends a run that has passe
 
 test('a report names what no run has reached, and counts the runs that did not end', () => {
   const rare = new Set(['a refused vote'] as const);
-  const figures = { seconds: 9, threads: 1, runs: 5, endless: 2, situations: 3, quietSeconds: 1, rare, failures: 0 };
-  const { text } = huntReport([], figures, ['a refused vote', 'a stream that lost an item']);
-  expect(text.split('\n').slice(1)).toEqual([
+  const figures = {
+    seconds: 60,
+    threads: 2,
+    runs: 1_240,
+    endless: 2,
+    situations: 3,
+    quietSeconds: 12,
+    rare,
+    failures: 0,
+  };
+  const { text, neverReached } = huntReport([], figures, ['a refused vote', 'a stream that lost an item']);
+  expect(neverReached).toEqual(['a stream that lost an item']);
+  expect(text.split('\n')).toEqual([
+    '60 s, 2 threads: 1,240 runs, 3 situations reached, the last new one 12 s ago',
     'never reached: a stream that lost an item',
     'not judged: 2 of the runs did not end. The test may contain a loop.',
     'No failure.',
