@@ -3,7 +3,7 @@
  * have the same future. The tests compare the trace hash, which includes every message between threads.
  */
 import { filter, firstValueFrom } from 'rxjs';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { Cluster, ForkError } from '../../../actors/cluster/index.ts';
 import { web } from './web.ts';
 
@@ -83,6 +83,9 @@ test('what a program had under way stays with the original', async () => {
 
 test('a program that acts from within an event is repeated at the same place', async () => {
   await using original = await Cluster.start({ masters: 3, simulated: { seed: 9 } });
+  // With a subscription, time would pass in the original when the program has left it alone for 20 ms of real time.
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
   let messages = 0;
   const counting = original.messages$.subscribe(() => {
     messages += 1;
