@@ -71,7 +71,7 @@ async function explore(options: CrashOptions, seed: number): Promise<CrashReport
   // The shortest failing schedule is found. Longer ones would fail for the same reason.
   if (faultsPerRun === 1 || runs.some(({ wrong }) => wrong !== null)) return crashReport(runs, seed);
   const pairs = singles.flatMap(({ run: { point, isHit }, asked }) =>
-    point === null || !isHit ? [] : pointsAfter(point, plain.asked, asked).map((second) => [point, second]),
+    point === null || !isHit ? [] : pointsAfter([point], plain.asked, asked).map((second) => [point, second]),
   );
   const chosen = pairs.length <= pairsMax ? pairs : new Random(seed, 'pairs').shuffle(pairs).slice(0, pairsMax);
   const doubles = await runAll(options, chosen, seed);

@@ -40,7 +40,8 @@ test('a read whose answer may lack two changes can be stale in two ways', () => 
 test('the second fault comes after the first, and may be in the next life', () => {
   const plain = { watches: ['pods'], requests: ['list', 'update'] };
   const crashed = { watches: ['pods', 'pods'], requests: ['list', 'update', 'list'] };
-  const after = (text: string, asked = crashed) => pointsAfter(parseCrashPoint(text), plain, asked).map(crashPointText);
+  const after = (text: string, asked = crashed) =>
+    pointsAfter([parseCrashPoint(text)], plain, asked).map(crashPointText);
   expect(after('crash after request 2')).toEqual(['late watch 2', 'crash before request 3', 'refusal of request 3']);
   expect(after('late watch 1', plain)).toHaveLength(7);
   expect(after('late watch 1', plain)).not.toContain('late watch 1');

@@ -64,16 +64,15 @@ export function crashPoints({ requests, behind = [], watches }: Asked): readonly
 }
 
 /**
- * Returns the possible second faults after `first`. `plain` has the requests of a run without faults, and `asked` those
- * of a run with the first fault, including the controller's next life. Each pair is returned once. A late watch comes
- * before a request.
+ * Returns the faults that can follow `points`. `asked` has the requests of a run with these faults, including the
+ * controller's next lives, and `before` those of a run without the last of them. Each combination is returned once. A
+ * late watch comes before a request.
  */
-export function pointsAfter(first: CrashPoint, plain: Asked, asked: Asked): readonly CrashPoint[] {
-  const isLate = first.type === 'lateWatch';
-  return crashPoints(asked).filter(({ type, number }) => {
-    if (type === 'lateWatch') return number > (isLate ? first.number : plain.watches.length);
-    return isLate || number > first.number;
-  });
+export function pointsAfter(points: readonly CrashPoint[], before: Asked, asked: Asked): readonly CrashPoint[] {
+  const last = points.at(-1);
+  const watch = last?.type === 'lateWatch' ? last.number : before.watches.length;
+  const request = points.findLast(({ type }) => type !== 'lateWatch')?.number ?? 0;
+  return crashPoints(asked).filter(({ type, number }) => number > (type === 'lateWatch' ? watch : request));
 }
 
 function typesFor(verb: string): readonly CrashType[] {

@@ -8,17 +8,18 @@
 import { must } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
 import type { PlainTest } from '../again/failure.ts';
-import { type Asked, type CrashPoint, crashPoints, pointsAfter, scheduleText } from '../crashes/crash-point.ts';
+import { type Asked, type CrashPoint, pointsAfter, scheduleText } from '../crashes/crash-point.ts';
 import type { Drawer, Experience } from './drawer.ts';
 
 /** A test that has not ended. */
 interface Candidate {
   readonly seed: number;
   readonly points: readonly CrashPoint[];
-  /** The requests and watches of the run without the last fault. Null for a run without faults. */
-  readonly before: Asked | null;
+  /** The requests and watches of the run without the last fault. Empty for a run without faults. */
+  readonly before: Asked;
 }
 
+const nothingAsked: Asked = { requests: [], watches: [] };
 const faultsMax = 3;
 /** The number of faults of a run is one of these. Zero begins a new seed. */
 const faultCounts = [0, 1, 1, 1, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 3, 3, 3, 3];
@@ -56,7 +57,7 @@ export class ControllerDrawer implements Drawer {
     if (hasFailed || asked === undefined || points.length === faultsMax) return;
     // With several threads, several runs without faults begin at once. One of them is enough for now.
     if (points.length === 0 && (this.#singlesLeft ?? 0) > 0) return;
-    const further = furtherPoints(points, before, asked);
+    const further = pointsAfter(points, before, asked);
     this.#singlesLeft ??= further.length;
     for (const point of further) this.#keep(typeOf(point), { seed, points: [...points, point], before: asked });
   }
@@ -70,7 +71,7 @@ export class ControllerDrawer implements Drawer {
   /** Returns a candidate with this number of faults, or with fewer if there is none. */
   #take(faults: number): Candidate {
     const lists = this.#waiting.slice(0, faults + 1).findLast(({ size }) => size > 0);
-    if (lists === undefined) return { seed: this.#random.integer(1, seedMax), points: [], before: null };
+    if (lists === undefined) return { seed: this.#random.integer(1, seedMax), points: [], before: nothingAsked };
     const countOf = (type: string): number => this.#tried.get(type) ?? 0;
     const fewest = Math.min(...Array.from(lists.keys(), countOf));
     const [type, list] = this.#random.pick([...lists].filter(([each]) => countOf(each) === fewest));
@@ -87,14 +88,6 @@ export class ControllerDrawer implements Drawer {
     if (list.length < candidatesMax) list.push(candidate);
     else list[this.#random.integer(0, candidatesMax - 1)] = candidate;
   }
-}
-
-/** Returns the faults that can follow `points`. One at an earlier request would change the later numbers. */
-function furtherPoints(points: readonly CrashPoint[], before: Asked | null, asked: Asked): readonly CrashPoint[] {
-  const last = points.at(-1);
-  if (last === undefined || before === null) return crashPoints(asked);
-  const request = points.findLast(({ type }) => type !== 'lateWatch')?.number ?? 0;
-  return pointsAfter(last, before, asked).filter(({ type, number }) => type === 'lateWatch' || number > request);
 }
 
 /** Old answers of different ages count as different types. */
