@@ -20,6 +20,9 @@ test('a hunt finds the moment of a kill, and its file repeats the failure', asyn
     expect(failure?.claim).toBe('buy: nothing went wrong');
     // The kill, and perhaps faults that delay the answer until then.
     expect(failure?.placed?.steps.length).toBeLessThanOrEqual(3);
+    // These runs are too short for a snapshot, and the failure needs a kill during a request.
+    expect(report.neverReached).toContain('a snapshot sent to a follower');
+    expect(report.neverReached).not.toContain('a request whose receiver died');
     expect(report.text).toContain(`again: threemaster lab again ${join(folder, 'seats-1.json')}`);
     using run = await again(failure?.file ?? '');
     expect(run.isSame).toBe(true);
