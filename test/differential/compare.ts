@@ -1,0 +1,103 @@
+/** Finds the differences between the responses of two servers, apart from values that each server chooses. */
+import { isDeepStrictEqual } from 'node:util';
+import { isBranch, type Request, type Response, type Tree } from './request.ts';
+
+export interface Difference {
+  readonly request: Request;
+  /** `code`, `contentType`, `warning`, `cause`, or a path in the body such as `.spec.ports[0].name`. */
+  readonly place: string;
+  /** Undefined if this server has nothing there. */
+  readonly real: Tree;
+  readonly ours: Tree;
+  readonly responses: { readonly real: Response; readonly ours: Response };
+}
+
+/** Generators use times of the year 2020, uids without dashes, and addresses and node ports outside of these forms. */
+const chosenByServer: readonly (readonly [RegExp, string])[] = [
+  [/(?!2020-|0001-)\b\d{4}-\d\d-\d\dT[\d:.]+Z/g, '<time>'],
+  [/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g, '<uid>'],
+  [/\b10\.0\.0\.(?!1\b|0\b)\d+/g, '<cluster IP>'],
+  [/\b(?!3000\d)3[0-2]\d{3}\b/g, '<node port>'],
+  [/(generated-)[a-z\d]{5}/g, '$1<suffix>'],
+  [/(ResourceVersion in [a-z ]+[:(] ?|ResourceVersion: |current: )\d+/g, '$1<revision>'],
+  [/"(resourceVersion|continue|token)":"[^"]+"/g, '"$1":"<$1>"'],
+  [/"\d+s( \(x\d+ over [^)]*\))?"/g, '"<age>"'],
+];
+
+/** Returns the response with placeholders for the values that its server has chosen. */
+export function normalized(response: Response): Response {
+  const text = JSON.stringify(response, (name, value) => {
+    if (name === 'managedFields' && Array.isArray(value)) return value.toSorted(byManager);
+    return typeof value === 'number' && /^(?!3000\d)3[0-2]\d{3}$/.test(String(value)) ? '<node port>' : value;
+  });
+  return JSON.parse(chosenByServer.reduce((result, [pattern, name]) => result.replace(pattern, name), text));
+}
+
+/** Entries are sorted by their times in whole seconds, so their order depends on the moment of a request. */
+function byManager(left: Tree, right: Tree): number {
+  const [first, second] = [left, right].map((entry) =>
+    [entry?.manager, entry?.operation, entry?.subresource, entry?.apiVersion].join(),
+  );
+  return String(first).localeCompare(String(second));
+}
+
+export function differences(request: Request, real: Response, ours: Response): Difference[] {
+  const found: Difference[] = [];
+  const add = (place: string, realValue: Tree, ourValue: Tree): void => {
+    found.push({ request, place, real: realValue, ours: ourValue, responses: { real, ours } });
+  };
+  const compareSets = (place: string, realItems: readonly string[], ourItems: readonly string[]): void => {
+    for (const item of new Set(realItems)) if (!ourItems.includes(item)) add(place, item, undefined);
+    for (const item of new Set(ourItems)) if (!realItems.includes(item)) add(place, undefined, item);
+  };
+  const compareTrees = (place: string, left: Tree, right: Tree): void => {
+    if (isDeepStrictEqual(left, right)) return;
+    if (!isBranch(left) || !isBranch(right) || Array.isArray(left) !== Array.isArray(right)) {
+      add(place, left, right);
+      return;
+    }
+    for (const key of new Set([...Object.keys(left), ...Object.keys(right)])) {
+      compareTrees(Array.isArray(left) ? `${place}[${key}]` : `${place}.${key}`, left[key], right[key]);
+    }
+  };
+  if (isValidation(real) || isValidation(ours)) compareSets('cause', causes(real), causes(ours));
+  if (real.code !== ours.code) {
+    if (found.length === 0) add('code', summary(real), summary(ours));
+    return found;
+  }
+  if (real.contentType !== ours.contentType) add('contentType', real.contentType, ours.contentType);
+  compareSets('warning', real.warnings, ours.warnings);
+  compareTrees('', withoutCauses(real), withoutCauses(ours));
+  return found;
+}
+
+/** Returns a text that is equal for differences that probably have the same reason. */
+export function signature({ place, real, ours }: Difference): string {
+  const isText = place === 'cause' || place === 'warning' || place === 'code' || place === '.message';
+  const values = [real, ours].map((value) => (isText || value === undefined ? String(value) : typeof value));
+  return [place, ...values]
+    .join(' | ')
+    .replace(/"(?:[^"\\]|\\.)*"|\{.*\}|\[[^\]]*\]|-?\b\d+\b|\.items|\.object/g, '')
+    .replace(/(spec\.jobTemplate\.)?(spec\.)?template\.|(?<=\.)init(?=C)/g, '')
+    .toLowerCase();
+}
+
+function isValidation({ body }: Response): boolean {
+  return body?.kind === 'Status' && body.reason === 'Invalid' && causes({ body }).length > 0;
+}
+
+function causes({ body }: Pick<Response, 'body'>): string[] {
+  if (body?.reason !== 'Invalid') return [];
+  return (body.details?.causes ?? []).map((cause: Tree) => `${cause.field}: ${cause.message} (${cause.reason})`);
+}
+
+/** The message of a validation error repeats its causes, which are compared as a set. */
+function withoutCauses(response: Response): Tree {
+  const { body } = response;
+  if (!isValidation(response)) return body;
+  return { ...body, message: body.message.split(' is invalid')[0], details: { ...body.details, causes: undefined } };
+}
+
+function summary({ code, body }: Response): string {
+  return code < 300 ? String(code) : `${code} ${body?.message ?? body}`;
+}

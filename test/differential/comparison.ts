@@ -1,0 +1,93 @@
+/** Sends cases to the real kube-apiserver and to Threemaster, and keeps the differences that are not listed. */
+import { type Difference, differences, normalized, signature } from './compare.ts';
+import { listedDifferences } from './listed.ts';
+import { type Case, isBranch, type Response, type Tree } from './request.ts';
+import { Server } from './server.ts';
+
+/** The release of the real programs. */
+export const peerVersion = '1.34';
+
+export interface Finding {
+  /** The case up to the request that shows the difference. */
+  readonly requests: Case;
+  readonly difference: Difference;
+}
+
+export class Comparison implements AsyncDisposable {
+  readonly real: Server;
+  readonly ours: Server;
+  /** The number of requests whose responses were compared. */
+  compared = 0;
+  /** How often each listed difference has excused one. */
+  readonly excused = new Map<string, number>();
+
+  /** Starts both servers with the same `flags`. `variables` are for Threemaster. */
+  static async start(assets: string, flags: readonly string[], variables = {}): Promise<Comparison> {
+    const starts = await Promise.allSettled([
+      Server.start(assets, flags),
+      Server.start(null, [`--emulated-version=${peerVersion}`, ...flags], variables),
+    ]);
+    const [real, ours] = starts.map((start) => (start.status === 'fulfilled' ? start.value : undefined));
+    if (real !== undefined && ours !== undefined) return new Comparison(real, ours);
+    await (real ?? ours)?.[Symbol.asyncDispose]();
+    throw starts.find((start) => start.status === 'rejected')?.reason;
+  }
+
+  private constructor(real: Server, ours: Server) {
+    this.real = real;
+    this.ours = ours;
+  }
+
+  /** Runs a case until its end, or until the servers may hold different objects. */
+  async run(requests: Case): Promise<Finding[]> {
+    const findings: Finding[] = [];
+    for (const [index, request] of requests.entries()) {
+      const responses = await Promise.all([this.real.send(request), this.ours.send(request)]);
+      const [real, ours] = responses.map((response) => rewritten(normalized(response))) as [Response, Response];
+      const found = differences(request, real, ours);
+      this.compared += 1;
+      for (const difference of found) {
+        if (!this.#isExcused(difference)) findings.push({ requests: requests.slice(0, index + 1), difference });
+      }
+      const hasWritten = request.method !== 'GET' && Math.min(real.code, ours.code) < 300;
+      if (hasWritten && found.some(({ place }) => place !== 'warning')) break;
+    }
+    await Promise.all([this.real.clear(), this.ours.clear()]);
+    return findings;
+  }
+
+  /** Runs a case, and returns its finding with the signature `wanted`. */
+  async find(requests: Case, wanted: string): Promise<Finding | undefined> {
+    const { compared } = this;
+    const findings = await this.run(requests);
+    this.compared = compared;
+    return findings.find(({ difference }) => signature(difference) === wanted);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all([this.real[Symbol.asyncDispose](), this.ours[Symbol.asyncDispose]()]);
+  }
+
+  #isExcused(difference: Difference): boolean {
+    const listed = listedDifferences.find(({ matches }) => matches?.(difference) === true);
+    if (listed !== undefined) this.excused.set(listed.title, (this.excused.get(listed.title) ?? 0) + 1);
+    return listed !== undefined;
+  }
+}
+
+const rewrites = listedDifferences.flatMap((listed) => listed.rewrites ?? []);
+
+function rewritten(response: Response): Response {
+  const rewrite = (tree: Tree): Tree => {
+    if (typeof tree === 'string') return rewrites.reduce((text, [from, to]) => text.replace(from, to), tree);
+    if (!isBranch(tree)) return tree;
+    if (Array.isArray(tree)) return tree.map(rewrite);
+    return Object.fromEntries(Object.entries(tree).map(([name, value]) => [name, rewrite(value)]));
+  };
+  const isFailure = response.body?.kind === 'Status' || typeof response.body === 'string';
+  return {
+    ...response,
+    warnings: rewrite(response.warnings),
+    body: isFailure ? rewrite(response.body) : response.body,
+  };
+}
