@@ -147,7 +147,9 @@ function grouped(
 
 /** Returns a line for each kind of change, those that change what a cluster does first. */
 function featureGateChanges(before: readonly Row[], after: readonly Row[]): readonly string[] {
-  const found = differences(before, after, ({ name = '' }) => name);
+  // The states in earlier releases move with each release.
+  const present = (rows: readonly Row[]): readonly Row[] => rows.map((row) => ({ ...row, earlier: '' }));
+  const found = differences(present(before), present(after), ({ name = '' }) => name);
   const kinds: Readonly<Record<string, (old: Row | undefined, now: Row | undefined) => boolean>> = {
     'now on': (old, now) => old?.['default'] === 'off' && now?.['default'] === 'on',
     'now off': (old, now) => old?.['default'] === 'on' && now?.['default'] === 'off',

@@ -3,6 +3,7 @@
  * The syntax of a line is explained at the beginning of the file that reads it: registry.ts, decoding/schema.ts and
  * columns/table.ts in src/kubernetes/kinds.
  */
+import { featureGateSource, lifecycleLines, withFormerResources } from './release-tables.ts';
 import type { Row } from './rows.ts';
 
 /** The tables from which the sources are made. */
@@ -10,6 +11,9 @@ export interface KindRows {
   readonly resources: readonly Row[];
   readonly fields: readonly Row[];
   readonly columns: readonly Row[];
+  readonly release: string;
+  readonly featureGates: readonly Row[];
+  readonly lifecycles: readonly Row[];
 }
 
 /** Marks the fields of an embedded struct that protobuf does not have. */
@@ -64,8 +68,16 @@ const extraRoots = [
 ];
 
 /** Returns the text of each source, by the name of its file. */
-export function kindTables({ resources, fields, columns }: KindRows): Readonly<Record<string, string>> {
+export function kindTables(tables: KindRows): Readonly<Record<string, string>> {
+  const { fields, columns, release, featureGates, lifecycles } = tables;
+  const resources = withFormerResources(tables.resources, lifecycles, release);
   return {
+    'feature-gates.ts': `${head('Read by features/features.ts.')}\n${featureGateSource(featureGates, release)}`,
+    'lifecycles.ts': source(
+      'lifecycleTable',
+      'One version of a kind a line; read by features/lifecycle.ts.',
+      lifecycleLines(lifecycles, release),
+    ),
     'resources.ts': source('resourceTable', 'One resource a line; read by registry.ts.', resources.map(resourceLine)),
     'columns.ts': source(
       'columnTable',
@@ -81,8 +93,11 @@ export function kindTables({ resources, fields, columns }: KindRows): Readonly<R
 function source(name: string, comment: string, lines: readonly string[]): string {
   const text = lines.join('\n');
   if (/[`\\]|\$\{/.test(text)) throw new Error(`${name}: a character needs escaping`);
-  const head = `/** Generated from scripts/kubernetes/tables by \`npm run docs\`; do not edit. ${comment} */`;
-  return `${head}\nexport const ${name} = \`${text}\`;\n`;
+  return `${head(comment)}\nexport const ${name} = \`${text}\`;\n`;
+}
+
+function head(comment: string): string {
+  return `/** Generated from scripts/kubernetes/tables by \`npm run docs\`; do not edit. ${comment} */`;
 }
 
 function groupOf(row: Row): string {

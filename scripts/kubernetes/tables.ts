@@ -5,6 +5,7 @@ import { type Row, rowsOf, tableText } from './rows.ts';
 import { printerColumns } from './source/columns.ts';
 import { featureGateColumns } from './source/feature-gates.ts';
 import { fieldColumns } from './source/fields.ts';
+import { lifecycleColumns } from './source/lifecycles.ts';
 import { resourceColumns } from './source/resources.ts';
 import { ruleColumns } from './source/rules.ts';
 
@@ -15,6 +16,7 @@ export interface Tables {
   readonly fields: readonly Row[];
   readonly columns: readonly Row[];
   readonly featureGates: readonly Row[];
+  readonly lifecycles: readonly Row[];
   readonly rules: readonly Row[];
 }
 
@@ -29,6 +31,7 @@ export function readTables(): Tables {
     fields: rowsOf(read('fields.tsv')),
     columns: rowsOf(read('columns.tsv')),
     featureGates: rowsOf(read('feature-gates.tsv')),
+    lifecycles: rowsOf(read('lifecycles.tsv')),
     rules: rowsOf(read('rules.tsv')),
   };
 }
@@ -41,5 +44,6 @@ export function writeTables(tables: Tables): void {
   write('fields.tsv', tableText(fieldColumns, tables.fields));
   write('columns.tsv', tableText(printerColumns, tables.columns));
   write('feature-gates.tsv', tableText(featureGateColumns, tables.featureGates));
+  write('lifecycles.tsv', tableText(lifecycleColumns, tables.lifecycles));
   write('rules.tsv', tableText(ruleColumns, tables.rules));
 }

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { checkFeatureSettings } from '../../../src/kubernetes/kinds/features/check-settings.ts';
 import type { ServerRequest } from '../../../src/tools/cli/envtest/server-request.ts';
 import type { ApiServerOptions } from '../../cluster/options/api-server-options.ts';
 import { readTextFile } from '../../io/text-file.ts';
@@ -20,6 +21,8 @@ export interface ServingCertificate {
 /** Returns the settings for the API servers. Throws CommandError if a file cannot be read. */
 export async function settingsOf(request: ServerRequest, isAlone: boolean): Promise<ApiServerOptions> {
   const { clientCaFile, tokenKeyFile, acceptedKeyFiles, tokenAuthFile, tokenIssuer, apiAudiences } = request;
+  const problem = checkFeatureSettings(request.features);
+  if (problem !== null) throw new CommandError(problem);
   const serving = await servingFiles(request);
   return {
     isAlone,
@@ -35,6 +38,7 @@ export async function settingsOf(request: ServerRequest, isAlone: boolean): Prom
     refusesAnonymous: request.refusesAnonymous,
     disabledAdmission: request.disabledAdmission as NonNullable<ApiServerOptions['disabledAdmission']>,
     serviceNetwork: request.serviceNetwork,
+    ...request.features,
   };
 }
 

@@ -6,6 +6,7 @@ import type { Tables } from '../tables.ts';
 import { columnRows } from './columns.ts';
 import { featureGateRows } from './feature-gates.ts';
 import { fieldRows } from './fields.ts';
+import { lifecycleRows } from './lifecycles.ts';
 import { coreResourceRows, groupResourceRows } from './resources.ts';
 import { functionRows, markerRows } from './rules.ts';
 
@@ -55,8 +56,9 @@ export function readRelease(folder: string): Tables {
   ];
   const structs = apiPackages(folder);
   const [gatesNow, gatesBefore] = featureGateLists;
+  const release = releaseOf(read(`${staging}/component-base/version/base.go`));
   return {
-    release: releaseOf(read(`${staging}/component-base/version/base.go`)),
+    release,
     resources,
     fields: structs.flatMap(({ name, files }) => files.flatMap(({ text }) => fieldRows(name, text))),
     columns: columnRows({
@@ -65,7 +67,12 @@ export function readRelease(folder: string): Tables {
       apiServices: read(`${staging}/kube-aggregator/pkg/registry/apiservice/etcd/etcd.go`),
       registries: goFiles(folder, 'pkg/registry').map(({ text }) => text),
     }),
-    featureGates: featureGateRows(read(existsSync(join(folder, gatesBefore)) ? gatesBefore : gatesNow)),
+    featureGates: featureGateRows(read(existsSync(join(folder, gatesBefore)) ? gatesBefore : gatesNow), release),
+    lifecycles: structs.flatMap(({ path }) => {
+      const file = `${path}/zz_generated.prerelease-lifecycle.go`;
+      const isBuiltIn = path.startsWith(`${staging}/api/`) && existsSync(join(folder, file));
+      return isBuiltIn ? lifecycleRows(read(`${path}/register.go`), read(file)) : [];
+    }),
     rules: [...functionRules(folder), ...structs.flatMap(({ name, files }) => markerRules(name, files))],
   };
 }
@@ -76,7 +83,13 @@ function releaseOf(text: string): string {
   return release;
 }
 
-function apiPackages(folder: string): readonly { readonly name: string; readonly files: readonly SourceFile[] }[] {
+interface ApiPackage {
+  readonly name: string;
+  readonly path: string;
+  readonly files: readonly SourceFile[];
+}
+
+function apiPackages(folder: string): readonly ApiPackage[] {
   const groups = readdirSync(join(folder, staging, 'api'), { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && entry.name !== 'testdata')
     .map(({ name }) => name)
@@ -89,6 +102,7 @@ function apiPackages(folder: string): readonly { readonly name: string; readonly
   );
   return [...all, ...Object.entries(packages)].map(([name, path]) => ({
     name,
+    path,
     files: goFiles(folder, path).filter((file) => !file.path.slice(path.length + 1).includes('/')),
   }));
 }

@@ -1,6 +1,6 @@
 /**
- * The rules of a single kind, in addition to those in strategy.ts for all kinds. Every member is optional. Models the
- * strategies of apiserver pkg/registry/rest.
+ * The rules of a single kind, in addition to those in strategy.ts for all kinds. Every member is optional. `features`
+ * tells the emulated release and the feature gates. Models the strategies of apiserver pkg/registry/rest.
  */
 
 import type { WallMs } from '../../base/brand.ts';
@@ -8,6 +8,7 @@ import type { FieldError } from '../api/field-error.ts';
 import type { NameCheck } from '../api/names.ts';
 import type { AnyObject, KubeObject } from '../api/object-meta.ts';
 import type { SelectableFields } from '../api/selectors/field-selector.ts';
+import type { Features } from './features/features.ts';
 import type { CreationFacts } from './object-meta-rules.ts';
 
 /**
@@ -59,26 +60,26 @@ export interface KindBehaviour<T extends KubeObject> {
   /** Returns the values of `fieldLabels`. */
   selectableFields?(object: T): SelectableFields;
   /** Sets the defaults of absent fields. It is idempotent. The caller must own `object`. */
-  setDefaults?(object: T): void;
-  prepareForCreate?(object: T, facts: CreationFacts): void;
+  setDefaults?(object: T, features: Features): void;
+  prepareForCreate?(object: T, facts: CreationFacts, features: Features): void;
   /** Called after the status and the generation are set. */
-  prepareForUpdate?(object: T, old: T, wallMs: WallMs): void;
+  prepareForUpdate?(object: T, old: T, wallMs: WallMs, features: Features): void;
   /**
    * Called for a write to the status subresource, after the metadata is set and all other fields are restored from
    * `old`.
    */
-  prepareForStatusUpdate?(object: T, old: T, write: StatusWrite): void;
+  prepareForStatusUpdate?(object: T, old: T, write: StatusWrite, features: Features): void;
   /** Called for new and for changed objects. */
-  validate?(object: T): FieldError[];
+  validate?(object: T, features: Features): FieldError[];
   /** Called for new objects, in addition to `validate`. */
-  validateCreate?(object: T): FieldError[];
+  validateCreate?(object: T, features: Features): FieldError[];
   /** Called for changed objects, in addition to `validate`. */
-  validateUpdate?(object: T, old: T): FieldError[];
+  validateUpdate?(object: T, old: T, features: Features): FieldError[];
   /**
    * Validates the additional rules of this API version. Both objects are in the storage version. `old` is null for new
    * objects.
    */
-  validateServed?(stored: AnyObject, old: AnyObject | null): FieldError[];
+  validateServed?(stored: AnyObject, old: AnyObject | null, features: Features): FieldError[];
   /** Called instead of the methods above, for a write to the status subresource. */
-  validateStatusUpdate?(object: T, old: T, write: StatusWrite): FieldError[];
+  validateStatusUpdate?(object: T, old: T, write: StatusWrite, features: Features): FieldError[];
 }

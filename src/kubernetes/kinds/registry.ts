@@ -114,10 +114,14 @@ export class KindRegistry {
 
 /** Created when it is first needed, because some threads never need it. */
 let stable: KindRegistry | undefined;
+let complete: KindRegistry | undefined;
 
 /** Returns the resources that Kubernetes itself serves, and those that its standard extension API servers serve. */
 export function builtInRegistry(options: { readonly includesUnstable?: boolean } = {}): KindRegistry {
-  if (options.includesUnstable === true) return readRegistry(options);
+  if (options.includesUnstable === true) {
+    complete ??= readRegistry(options);
+    return complete;
+  }
   stable ??= readRegistry(options);
   return stable;
 }

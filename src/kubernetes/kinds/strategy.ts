@@ -18,7 +18,8 @@ import { type AnyObject, nameOf, namespaceOf, type ObjectMeta } from '../api/obj
 import type { SelectableFields } from '../api/selectors/field-selector.ts';
 import type { ClientMetadata, KindBehaviour, StatusWrite } from './behaviour.ts';
 import { behaviourOf } from './behaviours.ts';
-import { dropDisabledFields } from './disabled-fields.ts';
+import { DisabledFields } from './disabled-fields.ts';
+import { defaultFeatures, type Features } from './features/features.ts';
 import { newFaults } from './former-faults.ts';
 import {
   type CreationFacts,
@@ -33,10 +34,18 @@ import { hasStatus, type ResourceInfo } from './registry.ts';
 export class KindStrategy {
   readonly info: ResourceInfo;
   readonly #behaviour: KindBehaviour<AnyObject>;
+  readonly #features: Features;
+  readonly #disabledFields: DisabledFields;
 
-  constructor(info: ResourceInfo, behaviour: KindBehaviour<AnyObject> = behaviourOf(info)) {
+  constructor(
+    info: ResourceInfo,
+    behaviour: KindBehaviour<AnyObject> = behaviourOf(info),
+    features: Features = defaultFeatures,
+  ) {
     this.info = info;
     this.#behaviour = behaviour;
+    this.#features = features;
+    this.#disabledFields = new DisabledFields(info, features);
   }
 
   get checkName(): NameCheck {
@@ -80,7 +89,7 @@ export class KindStrategy {
   }
 
   setDefaults(object: AnyObject): void {
-    this.#behaviour.setDefaults?.(object);
+    this.#behaviour.setDefaults?.(object, this.#features);
   }
 
   prepareForCreate(object: AnyObject, facts: CreationFacts): void {
@@ -90,16 +99,16 @@ export class KindStrategy {
     if (hasStatus(this.info) && this.#behaviour.keepsStatusOnCreate !== true && object.status !== undefined) {
       (object as Mutable<AnyObject>).status = {};
     }
-    dropDisabledFields(this.info, object, null);
-    this.#behaviour.prepareForCreate?.(object, facts);
+    this.#disabledFields.drop(object, null);
+    this.#behaviour.prepareForCreate?.(object, facts, this.#features);
   }
 
   /** Restores the metadata and the status from `old`, and updates the generation. */
   prepareForUpdate(object: AnyObject, old: AnyObject, wallMs: WallMs): void {
     keepMetadata(object, old);
     if (hasStatus(this.info)) takeField(object, old, 'status');
-    dropDisabledFields(this.info, object, old);
-    this.#behaviour.prepareForUpdate?.(object, old, wallMs);
+    this.#disabledFields.drop(object, old);
+    this.#behaviour.prepareForUpdate?.(object, old, wallMs, this.#features);
     this.#countGeneration(object, old);
   }
 
@@ -110,32 +119,36 @@ export class KindStrategy {
       if (name !== 'status' && name !== 'metadata') takeField(object, old, name);
     }
     for (const name of this.keptByStatus) takeField(object.metadata, old.metadata, name);
-    dropDisabledFields(this.info, object, old);
-    this.#behaviour.prepareForStatusUpdate?.(object, old, write);
+    this.#disabledFields.drop(object, old);
+    this.#behaviour.prepareForStatusUpdate?.(object, old, write, this.#features);
   }
 
   validateCreate(object: AnyObject): FieldError[] {
     return this.#validateMetadata(object).concat(
-      this.#behaviour.validate?.(object) ?? [],
-      this.#behaviour.validateCreate?.(object) ?? [],
+      this.#behaviour.validate?.(object, this.#features) ?? [],
+      this.#behaviour.validateCreate?.(object, this.#features) ?? [],
     );
   }
 
   /** Returns the errors that the change causes. Faults that `old` already has do not count. */
   validateUpdate(object: AnyObject, old: AnyObject): FieldError[] {
     return this.#changed(object, old, (next) => [
-      ...(this.#behaviour.validate?.(next) ?? []),
-      ...(this.#behaviour.validateUpdate?.(next, old) ?? []),
+      ...(this.#behaviour.validate?.(next, this.#features) ?? []),
+      ...(this.#behaviour.validateUpdate?.(next, old, this.#features) ?? []),
     ]);
   }
 
   validateStatusUpdate(object: AnyObject, old: AnyObject, write: StatusWrite): FieldError[] {
-    return this.#changed(object, old, (next) => this.#behaviour.validateStatusUpdate?.(next, old, write) ?? []);
+    return this.#changed(
+      object,
+      old,
+      (next) => this.#behaviour.validateStatusUpdate?.(next, old, write, this.#features) ?? [],
+    );
   }
 
   /** Validates the additional rules of a version that is not the storage version; see behaviour.ts. */
   validateServed(stored: AnyObject, old: AnyObject | null): FieldError[] {
-    const check = (next: AnyObject): FieldError[] => this.#behaviour.validateServed?.(next, old) ?? [];
+    const check = (next: AnyObject): FieldError[] => this.#behaviour.validateServed?.(next, old, this.#features) ?? [];
     return old === null ? check(stored) : newFaults(check(stored), stored, old, () => check(old));
   }
 

@@ -77,6 +77,7 @@ test('what envtest passes becomes the settings of an API server', () => {
     refusesAnonymous: false,
     disabledAdmission: ['ServiceAccount'],
     serviceNetwork: '10.1',
+    features: { featureGates: {}, runtimeConfig: {}, refusesPrivileged: true },
     etcd: { servers: ['http://127.0.0.1:2379'], prefix: '/registry' },
   });
   expect(requestOf().allowsAll).toBe(true);

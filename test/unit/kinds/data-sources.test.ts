@@ -1,6 +1,7 @@
 /** The data sources of PersistentVolumeClaims: the two fields are kept equal. */
 import { expect, test } from 'vitest';
 import { formatFieldErrors } from '../../../src/kubernetes/api/field-error.ts';
+import { defaultFeatures } from '../../../src/kubernetes/kinds/features/features.ts';
 import {
   completeDataSources,
   validateDataSources,
@@ -16,7 +17,7 @@ test.each<[string, object, object]>([
   ['a source in another namespace', { dataSourceRef: { ...snapshot, namespace: 'b' } }, {}],
 ])('%s', (_name, sent, completed) => {
   const spec = structuredClone(sent);
-  completeDataSources(spec, null);
+  completeDataSources(spec, null, defaultFeatures);
   expect(spec).toEqual(completed);
   expect(validateDataSources(spec, 'spec')).toEqual([]);
 });
@@ -24,7 +25,7 @@ test.each<[string, object, object]>([
 test('a claim keeps the source that it has', () => {
   const foreign = { dataSourceRef: { ...snapshot, namespace: 'b' } };
   const spec = structuredClone(foreign);
-  completeDataSources(spec, foreign);
+  completeDataSources(spec, foreign, defaultFeatures);
   expect(spec).toEqual(foreign);
 });
 

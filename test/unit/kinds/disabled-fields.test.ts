@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import { equalJson, type Json } from '../../../src/kubernetes/api/json/json.ts';
 import type { AnyObject } from '../../../src/kubernetes/api/object-meta.ts';
-import { dropDisabledFields } from '../../../src/kubernetes/kinds/disabled-fields.ts';
+import { DisabledFields } from '../../../src/kubernetes/kinds/disabled-fields.ts';
+import { defaultFeatures } from '../../../src/kubernetes/kinds/features/features.ts';
 import { builtInRegistry, type ResourceInfo } from '../../../src/kubernetes/kinds/registry.ts';
 
 const podSpec = {
@@ -62,14 +63,14 @@ function infoOf(path: string): ResourceInfo {
 const copyOf = (fields: object): AnyObject => structuredClone({ metadata: { name: 'a' }, ...fields }) as AnyObject;
 
 test.each(cases)('%s', (path, sent, kept) => {
-  const info = infoOf(path);
+  const fields = new DisabledFields(infoOf(path), defaultFeatures);
   const created = copyOf(sent);
-  dropDisabledFields(info, created, null);
+  fields.drop(created, null);
   expect(created).toEqual(copyOf(kept));
   const changed = copyOf(sent);
-  dropDisabledFields(info, changed, copyOf(kept));
+  fields.drop(changed, copyOf(kept));
   expect(equalJson(changed as unknown as Json, created as unknown as Json)).toBe(true);
   const used = copyOf(sent);
-  dropDisabledFields(info, used, copyOf(sent));
+  fields.drop(used, copyOf(sent));
   expect(used).toEqual(copyOf(sent));
 });

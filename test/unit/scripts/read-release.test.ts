@@ -229,7 +229,14 @@ test('columns come from the printer of the kind, or are the usual ones', () => {
 
 test('feature gates have their last stage', () => {
   expect(tables.featureGates).toEqual([
-    { name: 'NightSailing', stage: 'GA', default: 'on', locked: 'locked', since: '1.98' },
+    {
+      name: 'NightSailing',
+      stage: 'GA',
+      default: 'on',
+      locked: 'locked',
+      since: '1.98',
+      earlier: '-,Alpha off,GA on locked',
+    },
   ]);
 });
 

@@ -7,3 +7,8 @@ import type { ApiRequest } from '../../../kubernetes/protocol/apiserver.ts';
 export function isInternal({ credentials }: ApiRequest): boolean {
   return credentials.type === 'component';
 }
+
+/** Returns whether the sender is a controller, the scheduler or a part of a node, and not the user's own code. */
+export function isSystemComponent({ credentials }: ApiRequest): boolean {
+  return credentials.type === 'component' && credentials.user.startsWith('system:');
+}

@@ -7,6 +7,7 @@ import type { Random } from '../../../base/random.ts';
 import type { ColumnTable } from '../../../kubernetes/kinds/columns/table.ts';
 import type { Schemas } from '../../../kubernetes/kinds/decoding/schema.ts';
 import type { KindShapes } from '../../../kubernetes/kinds/decoding/type-shape.ts';
+import type { Features } from '../../../kubernetes/kinds/features/features.ts';
 import type { ClockReading } from '../../../runtime/actor/input.ts';
 import type { ReadBarrier } from './cache/read-barrier.ts';
 import type { WatchCache } from './cache/watch-cache.ts';
@@ -21,6 +22,8 @@ import type { WebhookClient } from './webhooks/client.ts';
 
 export interface ObjectEnvironment {
   readonly settings: ApiServerSettings;
+  /** The emulated release and the feature gates. */
+  readonly features: Features;
   readonly catalog: Catalog;
   readonly schemas: Schemas;
   /** The field types of these kinds, for field ownership. */

@@ -2,6 +2,7 @@
  * Settings that kube-apiserver takes as flags, for clusters that stand in for it. Clusters of this project use the
  * defaults.
  */
+import type { FeatureSettings, Features } from '../../../kubernetes/kinds/features/features.ts';
 
 /** The admission plugins of kube-apiserver that can be disabled here. */
 export const admissionPlugins = [
@@ -26,7 +27,7 @@ export const admissionPlugins = [
 
 export type AdmissionPlugin = (typeof admissionPlugins)[number];
 
-export interface FlagSettings {
+export interface FlagSettings extends FeatureSettings {
   /**
    * The API server creates only the initial objects that kube-apiserver creates. The others are for controllers, nodes
    * and the name server: service accounts, default classes and the Service `kube-dns`.
@@ -45,8 +46,10 @@ export interface FlagSettings {
 
 interface Flagged {
   readonly settings: { readonly flags?: FlagSettings };
+  readonly features: Features;
 }
 
-export function isAdmissionOn({ settings }: Flagged, plugin: AdmissionPlugin): boolean {
+export function isAdmissionOn({ settings, features }: Flagged, plugin: AdmissionPlugin): boolean {
+  if (plugin === 'MutatingAdmissionPolicy' && !features.isEnabled(plugin)) return false;
   return settings.flags?.disabledAdmission?.includes(plugin) !== true;
 }

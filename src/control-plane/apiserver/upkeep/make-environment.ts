@@ -3,7 +3,8 @@
 import type { Random } from '../../../base/random.ts';
 import { ColumnTable } from '../../../kubernetes/kinds/columns/table.ts';
 import { builtInSchemas } from '../../../kubernetes/kinds/decoding/schema.ts';
-import { builtInRegistry } from '../../../kubernetes/kinds/registry.ts';
+import { Features } from '../../../kubernetes/kinds/features/features.ts';
+import { servedRegistry } from '../../../kubernetes/kinds/features/served-registry.ts';
 import type { ClockReading } from '../../../runtime/actor/input.ts';
 import { Rights } from '../access/rbac/rights.ts';
 import { Signatures } from '../access/tokens/signatures.ts';
@@ -30,11 +31,14 @@ import { HealthMetrics } from '../requests/metrics/health-metrics.ts';
 import { RequestMetrics } from '../requests/metrics/request-metrics.ts';
 
 export function makeEnvironment(settings: ApiServerSettings, random: Random, stamp: ClockReading): RequestEnvironment {
-  const catalog = new Catalog(builtInRegistry(), settings.usesEtcd === true ? kubernetesPrefix : storagePrefix);
+  const features = new Features(settings.flags);
+  const prefixOf = settings.usesEtcd === true ? kubernetesPrefix : storagePrefix;
+  const catalog = new Catalog(servedRegistry(settings.flags), prefixOf, features);
   const cache = new WatchCache(catalog);
   const replicas = new ReplicaChoice(settings.replicas);
   const environment: RequestEnvironment = {
     settings,
+    features,
     catalog,
     schemas: builtInSchemas,
     shapes: new ServedShapes(catalog, builtInSchemas),

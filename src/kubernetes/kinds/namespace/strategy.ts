@@ -28,10 +28,10 @@ export const namespaceBehaviour: KindBehaviour<Namespace> = {
     const metadata = namespace.metadata as Mutable<ObjectMeta>;
     metadata.labels = { ...metadata.labels, [nameLabel]: name };
   },
-  prepareForCreate(namespace) {
+  prepareForCreate(namespace, _facts, features) {
     const own = namespace as Mutable<Namespace>;
     // The defaults depend on the name, and a generated name is only known now.
-    namespaceBehaviour.setDefaults?.(namespace);
+    namespaceBehaviour.setDefaults?.(namespace, features);
     const finalizers = own.spec?.finalizers ?? [];
     own.spec = { finalizers: finalizers.includes(ownFinalizer) ? finalizers : [...finalizers, ownFinalizer] };
     own.status = { phase: 'Active' };

@@ -6,21 +6,24 @@
 import { child, type FieldError, invalid, required } from '../../api/field-error.ts';
 import { equalSemantic, type Mutable } from '../../api/json/json.ts';
 import { checkLabel, checkSubdomain } from '../../api/names.ts';
+import type { Features } from '../features/features.ts';
 import { checkedName } from '../field-checks.ts';
 import type { DataSource, PersistentVolumeClaimSpec } from './types.ts';
 
 const snapshotGroup = 'snapshot.storage.k8s.io';
 
 /**
- * Completes the data sources of a new or changed claim. References to other namespaces are dropped, because their
- * feature is off in a kube-apiserver with default settings. `old` is null for a new claim.
+ * Completes the data sources of a new or changed claim. References to other namespaces are dropped while their
+ * feature is off. `old` is null for a new claim.
  */
 export function completeDataSources(
   spec: Mutable<PersistentVolumeClaimSpec>,
   old: PersistentVolumeClaimSpec | null,
+  features: Features,
 ): void {
   const isForeign = (spec.dataSourceRef?.namespace ?? '') !== '';
-  if (isForeign && old?.dataSourceRef === undefined) delete spec.dataSourceRef;
+  if (isForeign && !features.isEnabled('CrossNamespaceVolumeDataSource') && old?.dataSourceRef === undefined)
+    delete spec.dataSourceRef;
   const hadSource = old?.dataSource !== undefined || old?.dataSourceRef !== undefined;
   if (!hadSource && spec.dataSourceRef === undefined && !isClaimOrSnapshot(spec.dataSource)) delete spec.dataSource;
   copyDataSource(spec);

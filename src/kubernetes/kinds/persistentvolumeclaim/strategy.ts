@@ -18,12 +18,12 @@ export const persistentVolumeClaimBehaviour: KindBehaviour<PersistentVolumeClaim
     claim.status ??= {};
     setDefault(claim.status, 'phase', 'Pending');
   },
-  prepareForCreate(claim) {
+  prepareForCreate(claim, _facts, features) {
     (claim as Mutable<PersistentVolumeClaim>).status = { phase: 'Pending' };
-    if (claim.spec !== undefined) completeDataSources(claim.spec, null);
+    if (claim.spec !== undefined) completeDataSources(claim.spec, null, features);
   },
-  prepareForUpdate({ spec }, old) {
-    if (spec !== undefined) completeDataSources(spec, old.spec);
+  prepareForUpdate({ spec }, old, _wallMs, features) {
+    if (spec !== undefined) completeDataSources(spec, old.spec, features);
   },
   validate: ({ spec }) => (spec === undefined ? [required('spec')] : validateClaimSpec(spec, 'spec')),
   validateUpdate: validateClaimUpdate,

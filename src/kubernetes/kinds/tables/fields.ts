@@ -44,6 +44,8 @@ admissionregistration.v1alpha1.ParamKind|apiVersion s o;kind s o
 admissionregistration.v1alpha1.ParamRef|name s o ?;namespace s o ?;selector @meta.v1.LabelSelector p o ?;parameterNotFoundAction s p o ?
 admissionregistration.v1alpha1.Variable|name s;expression s
 admissionregistration.v1beta1.ApplyConfiguration|expression s o
+admissionregistration.v1beta1.AuditAnnotation|key s;valueExpression s
+admissionregistration.v1beta1.ExpressionWarning|fieldRef s #2;warning s
 admissionregistration.v1beta1.JSONPatch|expression s o
 admissionregistration.v1beta1.MatchCondition|name s;expression s
 admissionregistration.v1beta1.MatchResources|namespaceSelector @meta.v1.LabelSelector p o ?;objectSelector @meta.v1.LabelSelector p o ?;resourceRules []@NamedRuleWithOperations o ? Latomic;excludeResourceRules []@NamedRuleWithOperations o ? Latomic;matchPolicy s #7 p o ?
@@ -55,6 +57,13 @@ admissionregistration.v1beta1.Mutation|patchType s #2;applyConfiguration @ApplyC
 admissionregistration.v1beta1.NamedRuleWithOperations|resourceNames []s o ? Latomic;operations []s #2/1 o Latomic;apiGroups []s #2/2/1 o Latomic;apiVersions []s o Latomic;resources []s o Latomic;scope s p o ?
 admissionregistration.v1beta1.ParamKind|apiVersion s o;kind s o
 admissionregistration.v1beta1.ParamRef|name s o;namespace s o ?;selector @meta.v1.LabelSelector p o ?;parameterNotFoundAction s p o
+admissionregistration.v1beta1.TypeChecking|expressionWarnings []@ExpressionWarning o ? Latomic
+admissionregistration.v1beta1.ValidatingAdmissionPolicyBindingSpec|policyName s o !;paramRef @ParamRef p o ?;matchResources @MatchResources p o ?;validationActions []s o ! Lset
+admissionregistration.v1beta1.ValidatingAdmissionPolicyBinding|kind s #- o ?;apiVersion s #- o ?;metadata @meta.v1.ObjectMeta o ?;spec @ValidatingAdmissionPolicyBindingSpec o !
+admissionregistration.v1beta1.ValidatingAdmissionPolicySpec|paramKind @ParamKind p o ?;matchConstraints @MatchResources p o;validations []@Validation o ? Latomic;failurePolicy s p o ?;auditAnnotations []@AuditAnnotation o ? Latomic;matchConditions []@MatchCondition o ? Lmap Kname Smerge kname;variables []@Variable o ? Lmap Kname Smerge kname
+admissionregistration.v1beta1.ValidatingAdmissionPolicyStatus|observedGeneration l o ?;typeChecking @TypeChecking p o ?;conditions []@meta.v1.Condition o ? Lmap Ktype
+admissionregistration.v1beta1.ValidatingAdmissionPolicy|kind s #- o ?;apiVersion s #- o ?;metadata @meta.v1.ObjectMeta o ?;spec @ValidatingAdmissionPolicySpec o;status @ValidatingAdmissionPolicyStatus o ?
+admissionregistration.v1beta1.Validation|expression s;message s o ?;reason s p o ?;messageExpression s o ?
 admissionregistration.v1beta1.Variable|name s;expression s
 apiextensions.v1.CustomResourceColumnDefinition|name s;type s;format s o ?;description s o ?;priority i o ?;jsonPath s
 apiextensions.v1.CustomResourceConversion|strategy s;webhook @WebhookConversion p o ?
@@ -668,6 +677,7 @@ storage.v1.VolumeAttachment|kind s #- o ?;apiVersion s #- o ?;metadata @meta.v1.
 storage.v1.VolumeAttributesClass|kind s #- o ?;apiVersion s #- o ?;metadata @meta.v1.ObjectMeta o ?;driverName s;parameters {}s o
 storage.v1.VolumeError|time t o ?;message s o ?;errorCode i p o ?
 storage.v1.VolumeNodeResources|count i p o ?
+storage.v1alpha1.VolumeAttributesClass|kind s #- o ?;apiVersion s #- o ?;metadata @meta.v1.ObjectMeta o ?;driverName s;parameters {}s o
 storage.v1beta1.VolumeAttributesClass|kind s #- o ?;apiVersion s #- o ?;metadata @meta.v1.ObjectMeta o ?;driverName s;parameters {}s o
 storagemigration.v1beta1.StorageVersionMigrationSpec|resource @meta.v1.GroupResource
 storagemigration.v1beta1.StorageVersionMigrationStatus|conditions []@meta.v1.Condition o ? Lmap Ktype Smerge ktype;resourceVersion s o

@@ -39,6 +39,7 @@ storage.k8s.io|v1|storageclasses|StorageClass|C|storageclass|sc||cdxglpuw|
 storage.k8s.io|v1|volumeattachments|VolumeAttachment|C|volumeattachment|||cdxglpuw|status=storage.k8s.io/v1/VolumeAttachment=gpu
 storage.k8s.io|v1|volumeattributesclasses|VolumeAttributesClass|C|volumeattributesclass|vac||cdxglpuw|
 storage.k8s.io|v1beta1|volumeattributesclasses|VolumeAttributesClass|C|volumeattributesclass|vac||cdxglpuw|
+storage.k8s.io|v1alpha1|volumeattributesclasses|VolumeAttributesClass|C|volumeattributesclass|vac||cdxglpuw|
 admissionregistration.k8s.io|v1|mutatingadmissionpolicies|MutatingAdmissionPolicy|C|mutatingadmissionpolicy||api-extensions|cdxglpuw|
 admissionregistration.k8s.io|v1|mutatingadmissionpolicybindings|MutatingAdmissionPolicyBinding|C|mutatingadmissionpolicybinding||api-extensions|cdxglpuw|
 admissionregistration.k8s.io|v1|mutatingwebhookconfigurations|MutatingWebhookConfiguration|C|mutatingwebhookconfiguration||api-extensions|cdxglpuw|
@@ -47,6 +48,8 @@ admissionregistration.k8s.io|v1|validatingadmissionpolicybindings|ValidatingAdmi
 admissionregistration.k8s.io|v1|validatingwebhookconfigurations|ValidatingWebhookConfiguration|C|validatingwebhookconfiguration||api-extensions|cdxglpuw|
 admissionregistration.k8s.io|v1beta1|mutatingadmissionpolicies|MutatingAdmissionPolicy|C|mutatingadmissionpolicy||api-extensions|cdxglpuw|
 admissionregistration.k8s.io|v1beta1|mutatingadmissionpolicybindings|MutatingAdmissionPolicyBinding|C|mutatingadmissionpolicybinding||api-extensions|cdxglpuw|
+admissionregistration.k8s.io|v1beta1|validatingadmissionpolicies|ValidatingAdmissionPolicy|C|validatingadmissionpolicy||api-extensions|cdxglpuw|status=admissionregistration.k8s.io/v1beta1/ValidatingAdmissionPolicy=gpu
+admissionregistration.k8s.io|v1beta1|validatingadmissionpolicybindings|ValidatingAdmissionPolicyBinding|C|validatingadmissionpolicybinding||api-extensions|cdxglpuw|
 admissionregistration.k8s.io|v1alpha1|mutatingadmissionpolicies|MutatingAdmissionPolicy|C|mutatingadmissionpolicy||api-extensions|cdxglpuw|
 admissionregistration.k8s.io|v1alpha1|mutatingadmissionpolicybindings|MutatingAdmissionPolicyBinding|C|mutatingadmissionpolicybinding||api-extensions|cdxglpuw|
 apiextensions.k8s.io|v1|customresourcedefinitions|CustomResourceDefinition|C|customresourcedefinition|crd,crds|api-extensions|cdxglpuw|status=apiextensions.k8s.io/v1/CustomResourceDefinition=gpu

@@ -24,20 +24,26 @@ export type ReadFlags =
 /** The values of each given flag, in their order. */
 export type FlagValues = ReadonlyMap<string, readonly string[]>;
 
-const booleans = /^(1|t|T|true|TRUE|True|0|f|F|false|FALSE|False)$/;
+/** Reads a boolean as Go does. Returns null for another text. */
+export function parseBoolean(text: string): boolean | null {
+  return /^(1|t|T|true|TRUE|True|0|f|F|false|FALSE|False)$/.test(text) ? /^[1tT]/.test(text) : null;
+}
 
 export function readFlags(table: FlagTable, given: readonly string[]): ReadFlags {
   const values = new Map<string, string[]>();
   const words = [...given];
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
+    // envtest passes an empty argument for a template that gives no flag.
+    if (word === '' && table.dialect === 'pflag') continue;
     if (word === '--' && words.length === 0) break;
     if (!/^-./.test(word) || word === '--') return refusal(table, unexpected(table, word === '--' ? words : [word]));
     const flag = flagOf(table, word);
     if (flag.name === 'help') return { type: 'help' };
     if (table.switches.has(flag.name)) {
       const value = flag.value ?? 'true';
-      if (!booleans.test(value)) return refusal(table, notBoolean(table, flag.name, value));
-      add(values, flag.name, String(/^[1tT]/.test(value)));
+      const isOn = parseBoolean(value);
+      if (isOn === null) return refusal(table, notBoolean(table, flag.name, value));
+      add(values, flag.name, String(isOn));
     } else if (table.valued.has(flag.name)) {
       const value = flag.value ?? words.shift();
       if (value === undefined) return refusal(table, `flag needs an argument: ${dashed(table, flag.name)}`);
@@ -105,7 +111,7 @@ function dashed({ dialect }: FlagTable, name: string): string {
 }
 
 /** Refuses the arguments as the program does: kube-apiserver ends with 1, etcd with 2. */
-export function refusal({ dialect, program }: FlagTable, problem: string): ReadFlags {
+export function refusal({ dialect, program }: FlagTable, problem: string): ReadFlags & { readonly type: 'refused' } {
   if (dialect === 'go')
     return { type: 'refused', text: `${problem}\nUsage: ${program} [flags], see --help\n`, exitCode: 2 };
   return { type: 'refused', text: `Usage:\n  ${program} [flags]\n\nError: ${problem}\n`, exitCode: 1 };

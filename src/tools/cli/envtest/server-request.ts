@@ -1,4 +1,5 @@
 /** What the flags of kube-apiserver ask for. */
+import { type FeatureFlags, readFeatureFlags } from './feature-flags.ts';
 import { serverFlags } from './flag-tables.ts';
 import { type FlagValues, lastOf, listOf, type ReadFlags, readFlags, refusal } from './read-flags.ts';
 
@@ -21,6 +22,7 @@ export interface ServerRequest {
   readonly disabledAdmission: readonly string[];
   /** The first two numbers of the addresses of Services. */
   readonly serviceNetwork: string;
+  readonly features: FeatureFlags;
   readonly etcd: EtcdPlace;
 }
 
@@ -48,12 +50,15 @@ export const effectiveFlags: ReadonlySet<string> = new Set([
   'cert-dir',
   'client-ca-file',
   'disable-admission-plugins',
+  'emulated-version',
   'enable-admission-plugins',
   'etcd-cafile',
   'etcd-certfile',
   'etcd-keyfile',
   'etcd-prefix',
   'etcd-servers',
+  'feature-gates',
+  'runtime-config',
   'secure-port',
   'service-account-issuer',
   'service-account-key-file',
@@ -91,8 +96,10 @@ export function readServerFlags(given: readonly string[]): ReadServerFlags {
   const { values } = read;
   if (lastOf(values, 'version') === 'true') return { type: 'version' };
   const problem = problemOf(values);
-  if (problem !== null) return refusal(serverFlags, problem) as Exclude<ReadFlags, { readonly type: 'flags' }>;
-  return { type: 'serve', request: requestOf(values), warning: warningOf(values) };
+  if (problem !== null) return refusal(serverFlags, problem);
+  const features = readFeatureFlags(values);
+  if (typeof features === 'string') return refusal(serverFlags, features);
+  return { type: 'serve', request: requestOf(values, features), warning: warningOf(values) };
 }
 
 function problemOf(values: FlagValues): string | null {
@@ -118,7 +125,7 @@ function problemOf(values: FlagValues): string | null {
   return null;
 }
 
-function requestOf(values: FlagValues): ServerRequest {
+function requestOf(values: FlagValues, features: FeatureFlags): ServerRequest {
   const text = (name: string): string | undefined => lastOf(values, name);
   const modes = listOf(values, 'authorization-mode');
   const enabled = listOf(values, 'enable-admission-plugins');
@@ -142,6 +149,7 @@ function requestOf(values: FlagValues): ServerRequest {
       (plugin) => usualPlugins.has(plugin) && !enabled.includes(plugin),
     ),
     serviceNetwork: `${first}.${second}`,
+    features,
     etcd: {
       servers: listOf(values, 'etcd-servers'),
       prefix: text('etcd-prefix') ?? '/registry',

@@ -2,7 +2,8 @@
  * Lists the resources that are served, the keys of their objects, and the version in which they are stored. All served
  * versions of a resource share one stored version.
  *
- * Built-in resources are always served. For custom resources, the cache calls `define` with each
+ * The settings decide which built-in resources are served. The cluster's own parts need all stable ones, so those that
+ * are turned off are only hidden from clients. For custom resources, the cache calls `define` with each
  * CustomResourceDefinition that it receives. So all API servers serve the same resources at the same revision.
  */
 
@@ -12,11 +13,13 @@ import {
   type GroupVersion,
   type GroupVersionResource,
 } from '../../../../kubernetes/api/group-version.ts';
+import { behaviourOf } from '../../../../kubernetes/kinds/behaviours.ts';
 import {
   type CustomResourceDefinition,
   storageVersionOf,
 } from '../../../../kubernetes/kinds/customresourcedefinition/types.ts';
-import type { KindRegistry, ResourceInfo } from '../../../../kubernetes/kinds/registry.ts';
+import { defaultFeatures, type Features } from '../../../../kubernetes/kinds/features/features.ts';
+import { builtInRegistry, type KindRegistry, type ResourceInfo } from '../../../../kubernetes/kinds/registry.ts';
 import { KindStrategy } from '../../../../kubernetes/kinds/strategy.ts';
 import { registryPrefix, type StoragePrefix, storagePrefix } from '../storage/storage-prefix.ts';
 import { decodeKeyText, type ServedResource, type StoredResource } from '../storage/stored-resource.ts';
@@ -51,6 +54,7 @@ const storedElsewhere: ReadonlyMap<string, GroupVersionResource> = new Map([
 export class Catalog {
   readonly #builtIn: KindRegistry;
   readonly #prefixOf: StoragePrefix;
+  readonly #features: Features;
   /** Built-in and custom kinds. Computed on first use after a change. */
   #registry: KindRegistry | undefined;
   /** Increases when the served resources change. */
@@ -59,19 +63,20 @@ export class Catalog {
   /** The resource of the definitions themselves. */
   readonly definitions: StoredResource;
   readonly #served = new Map<string, ServedResource>();
+  /** The stable built-in resources that clients cannot use. */
+  readonly #hidden = new Map<string, ServedResource>();
   /** The last results of `mustServe`, by resource. Each request needs a dozen, and this saves joining their keys. */
   readonly #named = new Map<string, ServedResource>();
   readonly #stored = new Map<string, StoredResource>();
 
-  /** `prefixOf` returns the keys of a built-in resource. */
-  constructor(registry: KindRegistry, prefixOf: StoragePrefix = storagePrefix) {
+  /** `registry` has the built-in resources that clients can use. `prefixOf` returns the keys of a built-in resource. */
+  constructor(registry: KindRegistry, prefixOf: StoragePrefix = storagePrefix, features: Features = defaultFeatures) {
     this.#builtIn = registry;
     this.#prefixOf = prefixOf;
-    for (const info of registry.resources) {
-      const stored = this.#storedOf(info);
-      const isConverted = stored.info !== info;
-      const strategy = isConverted ? new KindStrategy(info) : stored.strategy;
-      this.#served.set(keyOf(info), { info, strategy, stored, isConverted, custom: null });
+    this.#features = features;
+    for (const info of registry.resources) this.#served.set(keyOf(info), this.#builtInResource(info));
+    for (const info of builtInRegistry().resources) {
+      if (registry.resource(info) === undefined) this.#hidden.set(keyOf(info), this.#builtInResource(info));
     }
     this.definitions = this.mustServe(definitionName).stored;
   }
@@ -159,11 +164,16 @@ export class Catalog {
     return this.#served.get(keyOf(name));
   }
 
-  /** Returns the served resource of a built-in name, which must exist. */
+  /** Returns a resource even if it is hidden from clients. */
+  known(name: GroupVersionResource): ServedResource | undefined {
+    return this.served(name) ?? this.#hidden.get(keyOf(name));
+  }
+
+  /** Returns the resource of a built-in name, which must exist. It may be hidden from clients. */
   mustServe(name: GroupVersionResource): ServedResource {
     const known = this.#named.get(name.resource);
     if (known?.info.group === name.group && known.info.version === name.version) return known;
-    const served = must(this.served(name), `resource ${name.resource}`);
+    const served = must(this.known(name), `resource ${name.resource}`);
     if (served.custom === null) this.#named.set(name.resource, served);
     return served;
   }
@@ -189,16 +199,26 @@ export class Catalog {
     return slash === -1 ? undefined : { stored, namespace: rest.slice(0, slash), name: rest.slice(slash + 1) };
   }
 
+  #builtInResource(info: ResourceInfo): ServedResource {
+    const stored = this.#storedOf(info);
+    const isConverted = keyOf(stored.info) !== keyOf(info);
+    const strategy = isConverted ? this.#strategy(info) : stored.strategy;
+    return { info, strategy, stored, isConverted, custom: null };
+  }
+
+  #strategy(info: ResourceInfo): KindStrategy {
+    return new KindStrategy(info, behaviourOf(info), this.#features);
+  }
+
+  /** Objects are stored in the best version that exists, whichever are served. So the settings can change. */
   #storedOf(info: ResourceInfo): StoredResource {
-    const elsewhere = storedElsewhere.get(`${info.group}/${info.resource}`);
-    const storedInfo =
-      elsewhere === undefined
-        ? must(this.#builtIn.preferredResource(info), `preferred version of ${info.resource}`)
-        : must(this.#builtIn.resource(elsewhere), `resource ${elsewhere.resource}`);
+    const name = storedElsewhere.get(`${info.group}/${info.resource}`) ?? info;
+    const best = must(builtInRegistry({ includesUnstable: true }).preferredResource(name), `resource ${name.resource}`);
+    const storedInfo = this.#builtIn.resource(best) ?? best;
     const prefix = this.#prefixOf(storedInfo);
     const known = this.#stored.get(prefix);
     if (known !== undefined) return known;
-    const stored = { info: storedInfo, strategy: new KindStrategy(storedInfo), prefix, custom: null };
+    const stored = { info: storedInfo, strategy: this.#strategy(storedInfo), prefix, custom: null };
     this.#stored.set(prefix, stored);
     return stored;
   }

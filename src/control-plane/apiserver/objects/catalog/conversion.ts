@@ -11,12 +11,7 @@ import { treeOf } from '../../../../kubernetes/api/object-tree.ts';
 import type { CacheEntry } from '../cache/cache-entry.ts';
 import type { ServedResource } from '../storage/stored-resource.ts';
 import { autoscalerToV1, autoscalerToV2 } from './autoscaler-versions.ts';
-
-interface Conversion {
-  /** Both functions may change the tree that they receive. */
-  readonly toServed: (tree: JsonObject) => void;
-  readonly toStored: (tree: JsonObject) => void;
-}
+import { type Conversion, claimConversion, claimTemplateConversion, sliceConversion } from './device-versions.ts';
 
 /** The names of Event fields in core/v1 and in events.k8s.io/v1. */
 const eventNames: readonly (readonly [string, string])[] = [
@@ -38,6 +33,9 @@ const conversions: ReadonlyMap<string, Conversion> = new Map([
     },
   ],
   ['autoscaling/v1/horizontalpodautoscalers', { toServed: autoscalerToV1, toStored: autoscalerToV2 }],
+  ['resource.k8s.io/v1beta1/resourceclaims', claimConversion],
+  ['resource.k8s.io/v1beta1/resourceclaimtemplates', claimTemplateConversion],
+  ['resource.k8s.io/v1beta1/resourceslices', sliceConversion],
 ]);
 
 /** Converts a stored object to the served version. Changes the object. */

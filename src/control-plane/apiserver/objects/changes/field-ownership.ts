@@ -106,7 +106,7 @@ export function versionsOf({ catalog, shapes }: ObjectEnvironment, served: Serve
   const find = (apiVersion: string): ServedResource | undefined => {
     if (apiVersion === own) return served;
     const version = parseApiVersion(apiVersion);
-    const found = version === undefined ? undefined : catalog.served({ ...version, resource: served.info.resource });
+    const found = version === undefined ? undefined : catalog.known({ ...version, resource: served.info.resource });
     return found?.stored === served.stored ? found : undefined;
   };
   return {

@@ -19,7 +19,7 @@ export function ownKeys(): Translate {
 
 /** Returns the prefixes of each built-in resource: the own one, and that of Kubernetes. */
 function pairs(): (readonly [string, string])[] {
-  const stored = builtInRegistry().resources.filter(({ group }) => group !== shownElsewhere);
+  const stored = builtInRegistry({ includesUnstable: true }).resources.filter(({ group }) => group !== shownElsewhere);
   return stored.map((info) => [storagePrefix(info), kubernetesPrefix(info)]);
 }
 

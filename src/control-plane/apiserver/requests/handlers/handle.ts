@@ -5,13 +5,13 @@
 
 import { StatusError, statusErrorOf } from '../../../../kubernetes/api/status.ts';
 import { methodNotAllowed, notServed } from '../../../../kubernetes/api/status-errors.ts';
+import { deprecationWarning } from '../../../../kubernetes/kinds/features/lifecycle.ts';
 import { type ResourceInfo, subresourceOf } from '../../../../kubernetes/kinds/registry.ts';
-import { deprecationOf } from '../../../../kubernetes/kinds/warnings/deprecations.ts';
 import type { ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { authorizeRequest } from '../../access/authorization.ts';
 import { identify } from '../../access/impersonation.ts';
-import { isInternal } from '../../access/internal.ts';
+import { isInternal, isSystemComponent } from '../../access/internal.ts';
 import { asSigner } from '../../access/signer-rights.ts';
 import type { Answer } from '../../objects/calls/answer.ts';
 import { type Call, isApply } from '../../objects/calls/call.ts';
@@ -140,7 +140,10 @@ export function* handleResource(environment: RequestEnvironment, request: Resour
     environment.definitionWriteAtMs = environment.stamp.monotonicMs;
   }
   const call = { request, served, user };
-  const deprecation = served.custom === null ? deprecationOf(served.info) : served.custom.version.warning;
+  const deprecation =
+    served.custom === null
+      ? deprecationWarning(served.info, environment.features.binaryMinor)
+      : served.custom.version.warning;
   const warnings = new Set(deprecation === null ? [] : [deprecation]);
   const isPart = isInternal(request);
   const handled = handler(environment, isPart ? call : { request, served, user, warnings });
@@ -188,7 +191,8 @@ function* findServed(environment: RequestEnvironment, request: ResourceRequest):
 function servedNow({ extensions, catalog }: RequestEnvironment, request: ResourceRequest): Served | undefined {
   const extension = extensions.registered.find(request);
   if (extension !== undefined) return extension;
-  return isPublished(request) ? 'publishedMetrics' : catalog.served(request);
+  if (isPublished(request)) return 'publishedMetrics';
+  return isSystemComponent(request) ? catalog.known(request) : catalog.served(request);
 }
 
 function isWrite(verb: ResourceRequest['verb']): boolean {

@@ -41,22 +41,7 @@ import type { RequestEnvironment } from '../environment.ts';
 import { withAggregatedGroups, withDocuments, withGroups, withVersions } from '../extensions/merged-discovery.ts';
 import { metricsPage } from '../metrics/metrics-page.ts';
 import { healthMetrics, healthOf, isHealthPath, plainText } from './health.ts';
-
-const servedVersion = {
-  major: '1',
-  minor: '36',
-  emulationMajor: '1',
-  emulationMinor: '36',
-  minCompatibilityMajor: '1',
-  minCompatibilityMinor: '35',
-  gitVersion: 'v1.36.0',
-  gitCommit: '0000000000000000000000000000000000000000',
-  gitTreeState: 'clean',
-  buildDate: '2026-04-22T00:00:00Z',
-  goVersion: 'go1.26.0',
-  compiler: 'gc',
-  platform: 'linux/amd64',
-};
+import { versionDocument } from './version.ts';
 
 const healthMetricsPath = '/metrics/slis';
 
@@ -189,7 +174,7 @@ export class NonResourcePaths {
   #tree(path: string): object | undefined {
     const registry = this.#registry;
     const { extensions } = this.#environment;
-    if (path === '/version') return servedVersion;
+    if (path === '/version') return versionDocument(this.#environment.features);
     if (path === configurationPath) return issuerConfiguration(this.#environment.settings);
     if (path === keysPath) return keySet(this.#environment.settings.tokenKey);
     if (path === '/')

@@ -25,7 +25,7 @@ import { ensure, type Original, replace } from '../../objects/storage/ensure.ts'
 import { defaultsMark } from '../../objects/storage/stored-defaults.ts';
 import type { RequestEnvironment } from '../../requests/environment.ts';
 import { trustConfigMap, trustName } from '../../requests/extensions/trust.ts';
-import { builtInRegistrations } from '../definitions/registrations.ts';
+import { builtInRegistrations, removeFormerRegistrations } from '../definitions/registrations.ts';
 import { repairAllocations } from './repair-allocations.ts';
 import { repairRights } from './repair-rights.ts';
 import { ensureServices } from './system-services.ts';
@@ -69,6 +69,7 @@ export function* bootstrapRights(environment: RequestEnvironment): Flow<void> {
   environment.rightsRevision = yield* ensure(environment, [...defaultRights(), ...originals, ...flowControl()]);
   // In a new cluster, no role can have been changed yet, and all requests wait for this flow.
   if (!isNew) yield* repairRights(environment, defaultRights());
+  yield* removeFormerRegistrations(environment);
   if (trust !== null) yield* renewTrust(environment, trust);
 }
 

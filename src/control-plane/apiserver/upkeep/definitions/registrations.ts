@@ -52,7 +52,23 @@ export function* updateRegistrations(environment: RequestEnvironment): Flow<void
   const served = environment.catalog.mustServe({ ...registrationResource, version: 'v1' });
   const { missing, stale } = registrationsDue(environment);
   for (const groupVersion of missing) yield* register(environment, served, groupVersion);
-  for (const name of stale) {
+  yield* unregister(environment, stale);
+}
+
+/** Deletes the APIServices of built-in versions that were served at an earlier start, and are turned off now. */
+export function* removeFormerRegistrations(environment: RequestEnvironment): Flow<void> {
+  const { catalog, cache } = environment;
+  const { stored } = catalog.mustServe({ ...registrationResource, version: 'v1' });
+  const wanted = new Set(catalog.builtInRegistry.resources.map(({ group, version }) => `${version}.${group}`));
+  const stale = [...cache.entriesOf(stored)]
+    .filter(({ object }) => labelsOf(object)[managedLabel] === 'onstart' && !wanted.has(nameOf(object)))
+    .map(({ object }) => nameOf(object));
+  yield* unregister(environment, stale);
+}
+
+function* unregister(environment: RequestEnvironment, names: readonly string[]): Flow<void> {
+  const served = environment.catalog.mustServe({ ...registrationResource, version: 'v1' });
+  for (const name of names) {
     try {
       yield* deleteObject(environment, { served, namespace: '', name, fence: null, isDryRun: false }, background);
     } catch (error: unknown) {
