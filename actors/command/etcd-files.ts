@@ -1,5 +1,5 @@
 /** Reads the files with the certificates for an etcd that the command line names. */
-import type { EtcdRequest } from '../../src/tools/cli/etcd-flags.ts';
+import type { EtcdRequest } from '../../src/tools/cli/invocation.ts';
 import type { EtcdOptions } from '../cluster/options/etcd-options.ts';
 import { readTextFile } from '../io/text-file.ts';
 import { CommandError } from './command-error.ts';

@@ -9,58 +9,17 @@
  *
  * Only the owner can read them, because a record contains the token that controls the cluster.
  */
+
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { CniRequest } from '../../src/tools/cli/cni-flags.ts';
-import type { EtcdRequest } from '../../src/tools/cli/etcd-flags.ts';
-import type { PublishRequest } from '../../src/tools/cli/publish-request.ts';
 import type { ClusterState, ClusterSummary } from '../../src/tools/cli/reports.ts';
 import type { EtcdAccess } from '../cluster/folder/access.ts';
 import { readKept, writeKept } from '../cluster/folder/kept-file.ts';
 import { isProcessRunning, type ProcessIdentity } from '../cluster/folder/process-identity.ts';
-import type { NodeGroupOptions } from '../cluster/options/node-group-options.ts';
-import type { ProfileName } from '../cluster/options/timing.ts';
 import { isNoSpace } from '../io/disk/no-space.ts';
-import type { RuntimeHandler } from '../kubelet/runtime-handlers.ts';
 import { homePath } from './home-path.ts';
-
-/** The options of a cluster, for its next start. */
-export interface KeptOptions {
-  readonly masters: number;
-  readonly nodes: number;
-  readonly profile: ProfileName;
-  /** Absent in files of earlier versions. */
-  readonly nodeGroups?: readonly NodeGroupOptions[];
-  /** Absent means all. */
-  readonly controllers?: readonly string[];
-  /** Absent in files of earlier versions, which means simulated. */
-  readonly runtime?: RuntimeHandler;
-  /** The absolute path of the file with its stages, which is read at each start. */
-  readonly stagesFile?: string;
-  /** The port of the registry, or true for any port. Absent if there is no registry. */
-  readonly registry?: true | number;
-  /** The mirror of each registry. Absent if there are none. */
-  readonly registryMirrors?: Readonly<Record<string, string>>;
-  /** The folders for CNI, with absolute paths. Absent for the built-in network. */
-  readonly cni?: CniRequest;
-  /** Absent: etcd's API is not served. */
-  readonly serveEtcd?: true;
-  /** Absent: the kind FaultPlan is not served. */
-  readonly serveFaultPlans?: true;
-  /** The etcd that has the data, with absolute paths. Absent if the masters have a store of their own. */
-  readonly etcd?: EtcdRequest;
-  /** The address for other machines. Absent: the cluster listens on loopback only. */
-  readonly bind?: string;
-  /** The API of the cluster that this machine has joined. Absent if it has started the cluster. */
-  readonly joined?: string;
-  /** Services that are published on ports of this machine. Absent if there are none. */
-  readonly publish?: readonly PublishRequest[];
-  /** The absolute path. Null if the data is lost when the process ends. */
-  readonly dataDirectory: string | null;
-  /** The absolute path of the file that `--kubeconfig` named, or null. */
-  readonly kubeconfigFile: string | null;
-}
+import type { KeptOptions } from './kept-options.ts';
 
 export interface ClusterRecord {
   readonly options: KeptOptions;

@@ -9,7 +9,8 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { addToFile } from '../cluster/folder/kubeconfig-file.ts';
 import { ownProcess } from '../cluster/folder/process-identity.ts';
 import { serveControl } from './control-server.ts';
-import type { Home, KeptOptions } from './home.ts';
+import type { Home } from './home.ts';
+import type { KeptOptions } from './kept-options.ts';
 
 export interface Registration {
   readonly pid: number;

@@ -1,15 +1,15 @@
 /** `threemaster start`: runs a named cluster in this process. */
-import { resolve } from 'node:path';
+
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { CniRequest } from '../../src/tools/cli/cni-flags.ts';
-import type { EtcdRequest } from '../../src/tools/cli/etcd-flags.ts';
 import type { OutputFormat, StartRequest } from '../../src/tools/cli/invocation.ts';
+import { clusterOptions } from '../../src/tools/options/table.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import type { EtcdAccess } from '../cluster/folder/access.ts';
 import { mastersIn } from '../cluster/folder/data-folder.ts';
 import { checkFile } from '../cluster/folder/kubeconfig-file.ts';
 import { ownProcess } from '../cluster/folder/process-identity.ts';
 import { lockFolder } from '../cluster/folder/process-lock.ts';
+import { clusterWideOptions } from '../cluster/lifecycle/machines.ts';
 import { tokenOfFlags } from '../cluster/machines/join-token.ts';
 import type { ClusterOptions } from '../cluster/options/options.ts';
 import { logLine, plainLine, warningSink } from '../cluster/reports/log-lines.ts';
@@ -19,7 +19,8 @@ import { CommandError } from './command-error.ts';
 import type { Surroundings } from './control.ts';
 import { EndSignals, exitCodeOf } from './end-signals.ts';
 import { readEtcdOptions } from './etcd-files.ts';
-import type { ClusterRecord, Home, KeptOptions } from './home.ts';
+import type { Home } from './home.ts';
+import { type KeptOptions, keptOptions, transientOptions } from './kept-options.ts';
 import { asItIs, type Registration, register } from './registration.ts';
 import { beginSuccession, succeedWhenQuiet } from './standby/succession.ts';
 import { printResult } from './terminal.ts';
@@ -50,8 +51,6 @@ export interface ServeOrder {
 
 /** A way to carry out `threemaster start`. Returns the exit code. */
 export type Start = (surroundings: Surroundings, order: ServeOrder, output: OutputFormat) => Promise<number>;
-
-export const defaults = { masters: 3, nodes: 3, profile: 'fast' } as const;
 
 /** Returns the title of a process. The arguments can contain the token, and everybody on the machine can read them. */
 export function titleOf(name: string): string {
@@ -121,13 +120,9 @@ export async function serve(
     progress(`starting cluster ${name}: ${count(options.masters, 'master')}, ${count(options.nodes, 'node')}`);
     const obstacle = options.runtime === 'containers' ? obstacleToContainers() : null;
     if (obstacle !== null) progress(`warning: the pods will not start: ${obstacle}`);
-    const etcd = options.etcd === undefined ? {} : { etcd: await readEtcdOptions(options.etcd) };
-    const read = { ...(await stagesOf(options)), ...etcd };
+    const all = { name, log, progress, ...(await libraryOptions(options)), ...transientOptions(request) };
     await home.writeIfSpace(name, { options, running: null, starting: ownProcess() });
-    const cluster = await startUnlessEnded(
-      () => startOrJoin(request, { ...clusterOptions(name, options, request), ...read, log, progress }),
-      signals,
-    );
+    const cluster = await startUnlessEnded(() => startOrJoin(request, all), signals);
     if (cluster === null) {
       progress(`the start of cluster ${name} was cancelled`);
       return exitCodeOf(await signals.asked);
@@ -166,18 +161,9 @@ export async function serve(
 
 function startOrJoin({ join, adminToken }: StartRequest, options: ClusterOptions): Promise<Cluster> {
   if (join === undefined) return Cluster.start(options);
-  const { masters = 1, nodes = 1, runtime, dataDirectory, bind, log, progress } = options;
-  return Cluster.join({
-    server: join.server,
-    token: tokenOfFlags({ ...join, token: join.token === '' ? (adminToken ?? '') : join.token }),
-    masters,
-    nodes,
-    ...(bind === undefined ? {} : { bind }),
-    ...(runtime === undefined ? {} : { runtime }),
-    ...(dataDirectory === undefined ? {} : { dataDirectory }),
-    ...(log === undefined ? {} : { log }),
-    ...(progress === undefined ? {} : { progress }),
-  });
+  const token = tokenOfFlags({ ...join, token: join.token === '' ? (adminToken ?? '') : join.token });
+  const own = Object.entries(options).filter(([name]) => !clusterWideOptions.some((common) => common === name));
+  return Cluster.join({ server: join.server, token, ...Object.fromEntries(own) });
 }
 
 /** Publishes the Services. Stops the cluster if a port is taken, because the user asked for these ports. */
@@ -216,50 +202,11 @@ async function runUntilStopped(
   }
 }
 
-/** Returns the options of the command line. Missing ones come from the last start, or else from the defaults. */
-function chosenOptions(request: StartRequest, earlier: ClusterRecord['options'] | undefined): KeptOptions {
-  const { dataDirectory, kubeconfigFile, stagesFile = earlier?.stagesFile ?? '' } = request;
-  const registry = request.registry ?? earlier?.registry;
-  const controllers = request.controllers ?? earlier?.controllers;
-  const publish = request.publish ?? earlier?.publish;
-  const registryMirrors = request.registryMirrors ?? earlier?.registryMirrors;
-  const cni = request.cni === undefined ? earlier?.cni : withFolders(request.cni);
-  const serveEtcd = request.serveEtcd ?? earlier?.serveEtcd ?? false;
-  const serveFaultPlans = request.serveFaultPlans ?? earlier?.serveFaultPlans ?? false;
-  const bind = request.bind ?? earlier?.bind;
-  if (earlier?.joined !== undefined && request.join === undefined) {
-    throw new CommandError(
-      `this machine has joined the cluster at ${earlier.joined}: use \`threemaster join\` again, with a token of that cluster`,
-    );
-  }
-  const etcd = request.etcd === undefined ? (earlier?.etcd ?? null) : withPaths(request.etcd);
-  return {
-    ...(controllers === undefined ? {} : { controllers }),
-    ...(publish === undefined ? {} : { publish }),
-    ...(registryMirrors === undefined ? {} : { registryMirrors }),
-    ...(cni === undefined ? {} : { cni }),
-    ...(registry === undefined || registry === false ? {} : { registry }),
-    ...(serveEtcd ? { serveEtcd } : {}),
-    ...(serveFaultPlans ? { serveFaultPlans } : {}),
-    ...(etcd === null ? {} : { etcd }),
-    ...(bind === undefined ? {} : { bind }),
-    ...(request.join === undefined ? {} : { joined: request.join.server }),
-    masters: request.masters ?? earlier?.masters ?? defaults.masters,
-    nodes: request.nodes ?? earlier?.nodes ?? defaults.nodes,
-    nodeGroups: request.nodeGroups ?? earlier?.nodeGroups ?? [],
-    profile: request.profile ?? earlier?.profile ?? defaults.profile,
-    runtime: request.runtime ?? earlier?.runtime ?? 'simulated',
-    ...(stagesFile === '' ? {} : { stagesFile: resolve(stagesFile) }),
-    dataDirectory: dataDirectory === undefined ? (earlier?.dataDirectory ?? null) : resolve(dataDirectory),
-    kubeconfigFile: kubeconfigFile === undefined ? (earlier?.kubeconfigFile ?? null) : resolve(kubeconfigFile),
-  };
-}
-
-/** Returns absolute paths, because the next start can be in another folder. */
-function withFolders(cni: CniRequest | null): CniRequest | undefined {
-  if (cni === null) return undefined;
-  const { confDir, binDir } = cni;
-  return { confDir: resolve(confDir), ...(binDir === undefined ? {} : { binDir: resolve(binDir) }) };
+function chosenOptions(request: StartRequest, earlier: KeptOptions | undefined): KeptOptions {
+  if (earlier?.joined === undefined || request.join !== undefined) return keptOptions(request, earlier);
+  throw new CommandError(
+    `this machine has joined the cluster at ${earlier.joined}: use \`threemaster join\` again, with a token of that cluster`,
+  );
 }
 
 /**
@@ -271,65 +218,23 @@ async function withMastersHeld(options: KeptOptions, { masters }: StartRequest):
   return { ...options, masters: masters ?? held ?? options.masters };
 }
 
-function clusterOptions(
-  name: string,
-  {
-    masters,
-    nodes,
-    profile,
-    controllers,
-    runtime,
-    registry,
-    registryMirrors,
-    cni,
-    serveEtcd,
-    serveFaultPlans,
-    dataDirectory,
-    bind,
-    nodeGroups = [],
-  }: KeptOptions,
-  { port, adminToken, bugs, cutDamagedLog }: StartRequest,
-): NonNullable<Parameters<typeof Cluster.start>[0]> {
+/** Returns the options for `Cluster.start`, with the content of the files that they name. */
+async function libraryOptions(kept: KeptOptions): Promise<ClusterOptions> {
+  const { registry, dataDirectory, etcd, stagesFile, ...others } = kept;
+  const inLibrary = Object.entries(others).filter(([name]) => Object.hasOwn(clusterOptions, name));
   return {
-    name,
-    masters,
-    nodes,
-    profile,
-    nodeGroups,
-    ...(serveEtcd === undefined ? {} : { serveEtcd }),
-    ...(serveFaultPlans === undefined ? {} : { serveFaultPlans }),
-    ...(bind === undefined ? {} : { bind }),
-    ...(controllers === undefined ? {} : { controllers }),
-    ...(runtime === undefined ? {} : { runtime }),
-    ...(registry === undefined ? {} : { registry: registry === true ? true : { port: registry } }),
-    ...(registryMirrors === undefined ? {} : { registryMirrors }),
-    ...(cni === undefined ? {} : { cni }),
+    ...(Object.fromEntries(inLibrary) as typeof others),
+    ...(registry === undefined ? {} : { registry: typeof registry === 'number' ? { port: registry } : registry }),
     ...(dataDirectory === null ? {} : { dataDirectory }),
-    ...(cutDamagedLog === undefined ? {} : { cutDamagedLog }),
-    ...(bugs === undefined ? {} : { bugs }),
-    ...(port === undefined ? {} : { port }),
-    ...(adminToken === undefined ? {} : { adminToken }),
+    ...(etcd === undefined ? {} : { etcd: await readEtcdOptions(etcd) }),
+    ...(stagesFile === undefined ? {} : { stages: await readStages(stagesFile) }),
   };
 }
 
-async function stagesOf({ stagesFile }: KeptOptions): Promise<{ readonly stages?: string }> {
-  if (stagesFile === undefined) return {};
-  const stages = await readTextFile(stagesFile).catch((error: Error) => {
+function readStages(path: string): Promise<string> {
+  return readTextFile(path).catch((error: Error) => {
     throw new CommandError(`the file with stages cannot be read: ${error.message}`);
   });
-  return { stages };
-}
-
-/** Resolves the paths of the files, because a later start can be in another folder. */
-function withPaths(etcd: EtcdRequest | null): EtcdRequest | null {
-  if (etcd === null) return null;
-  const { caFile, certFile, keyFile } = etcd;
-  return {
-    ...etcd,
-    ...(caFile === undefined ? {} : { caFile: resolve(caFile) }),
-    ...(certFile === undefined ? {} : { certFile: resolve(certFile) }),
-    ...(keyFile === undefined ? {} : { keyFile: resolve(keyFile) }),
-  };
 }
 
 export function startedText({ name, startMs, masters, nodes, kubeconfig, url, registry, etcd }: Started): string {

@@ -8,6 +8,10 @@ export interface Problem {
   readonly at: string;
   readonly expected: string;
   readonly value: unknown;
+  /** Present if the field at this place is unknown: the fields that there are. */
+  readonly known?: readonly string[];
+  /** The value must not be shown. */
+  readonly isSecret?: true;
 }
 
 /** Returns what is wrong with a value, or null. */
@@ -22,7 +26,7 @@ const shownCharactersMax = 80;
 /** Messages with more levels cannot be encoded. */
 const levelsMax = 1_000;
 
-function accepting(expected: string, isRight: (value: unknown) => boolean): Check {
+export function accepting(expected: string, isRight: (value: unknown) => boolean): Check {
   return (value) => (isRight(value) ? null : { at: '', expected, value });
 }
 
@@ -36,6 +40,31 @@ export const trueOrFalse: Check = accepting('true or false', (value) => typeof v
 export const callback: Check = accepting('a function', (value) => typeof value === 'function');
 export const bytes: Check = accepting('a Uint8Array', (value) => value instanceof Uint8Array);
 export const anything: Check = () => null;
+export const pathOrUrl: Check = accepting(
+  'a path or a URL',
+  (value) => typeof value === 'string' || Object.prototype.toString.call(value) === '[object URL]',
+);
+
+export function wholeNumber(min: number, max: number): Check {
+  const isInRange = (value: number): boolean => Number.isSafeInteger(value) && value >= min && value <= max;
+  return accepting(`a whole number from ${min} to ${max}`, (value) => isInRange(value as number));
+}
+
+export function numberFrom(min: number): Check {
+  return accepting(`a number of at least ${min}`, (value) => typeof value === 'number' && value >= min);
+}
+
+export function exactly(wanted: boolean | null): Check {
+  return accepting(String(wanted), (value) => value === wanted);
+}
+
+/** Keeps a wrong value out of the message. */
+export function secret(check: Check): Check {
+  return (value) => {
+    const problem = check(value);
+    return problem === null ? null : { isSecret: true, ...problem };
+  };
+}
 
 /** Accepts what actors can send to each other. */
 export const plainData: Check = (value) => {
@@ -49,7 +78,8 @@ export function object(expected = 'an object'): Check {
 
 /** Accepts one of these texts. */
 export function oneOf(...texts: readonly string[]): Check {
-  return accepting(texts.map((each) => JSON.stringify(each)).join(' or '), (value) => texts.includes(value as string));
+  const expected = texts.length > 2 ? `one of ${texts.join(', ')}` : texts.map((each) => `"${each}"`).join(' or ');
+  return accepting(expected, (value) => texts.includes(value as string));
 }
 
 /** Accepts a value that one of the checks accepts. */
@@ -72,6 +102,24 @@ export function fields(checks: Readonly<Record<string, Check>>, expected = 'an o
     }
     return null;
   };
+}
+
+type Checks = Readonly<Record<string, Check>>;
+
+/** Accepts an object with the required fields, any of the optional ones, and no others. */
+export function exactFields(required: Checks, optionals: Checks = {}, expected = 'an object'): Check {
+  const others = Object.entries(optionals).map(([name, check]) => [name, optional(check)]);
+  const check = fields({ ...required, ...Object.fromEntries(others) }, expected);
+  const known = [...Object.keys(required), ...Object.keys(optionals)];
+  return (value) => {
+    const unknown = isObject(value) ? Object.keys(value).find((name) => !known.includes(name)) : undefined;
+    return unknown === undefined ? check(value) : { at: `.${unknown}`, expected, value: undefined, known };
+  };
+}
+
+/** Accepts undefined, and an object with any of these fields and no others. */
+export function options(checks: Checks): Check {
+  return optional(exactFields({}, checks));
 }
 
 /** Accepts an object with any field names. */
@@ -111,15 +159,24 @@ function faultIn(value: unknown, level: number): unknown {
   return null;
 }
 
-/** Returns a sentence such as `options.namespace must be a text, not 5`. */
-export function describeProblem(name: string, { at, expected, value }: Problem): string {
-  return `${name}${at} must be ${expected}, not ${shown(value)}`;
+/** Returns a sentence such as `options.namespace must be a text, not 5`. Without a name, it begins with the field. */
+export function describeProblem(name: string, { at, expected, value, known, isSecret }: Problem): string {
+  const place = name === '' ? at.slice(1) || 'the options' : `${name}${at}`;
+  if (known === undefined) return `${place} must be ${expected}${isSecret ? '' : `, not ${shown(value)}`}`;
+  return `unknown option ${place}; ${known.length === 0 ? 'there are none' : `the options are ${known.join(', ')}`}`;
+}
+
+/** Returns the sentence about what is wrong with a value, or null. */
+export function complaint(name: string, check: Check, value: unknown): string | null {
+  const problem = check(value);
+  return problem === null ? null : describeProblem(name, problem);
 }
 
 /** Returns a short text for any value. */
 export function shown(value: unknown): string {
   if (typeof value === 'function') return 'a function';
   if (typeof value === 'bigint') return `${value}n`;
+  if (typeof value === 'number') return String(value);
   if (typeof value !== 'object' || value === null) return clipped(JSON.stringify(value) ?? String(value));
   try {
     return clipped(JSON.stringify(value));

@@ -23,7 +23,7 @@ for (const options of [{}, { simulated: { seed: 1 } }]) {
 
 await rejects(
   Cluster.start({ bugs: ['lost-sock' as never] }),
-  /there is no bug "lost-sock"; there are stale-follower, /,
+  /bugs\[\d\] must be one of stale-follower, .* not "lost-sock"/,
 );
 const etcd = { endpoints: ['http://127.0.0.1:1'] };
 await rejects(Cluster.start({ bugs: ['lost-update'], etcd }), /bugs and etcd exclude each other/);

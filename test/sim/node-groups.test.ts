@@ -97,7 +97,7 @@ test('a group is kept at its least, and what its options say wrong is refused', 
   await until(cluster, async () => cluster.nodes().join() === 'node-1,node-2', 20_000);
   const start = (group: object): Promise<unknown> =>
     Cluster.start({ simulated: { seed: 1 }, nodeGroups: [group as never] });
-  await expect(start({ name: 'a', min: 3, max: 1 })).rejects.toThrow('0 <= min <= max');
-  await expect(start({ name: 'A', min: 0, max: 1 })).rejects.toThrow('the name of a node group');
-  await expect(start({ name: 'a', min: 0, max: 1, size: 1 })).rejects.toThrow('unknown field size');
+  await expect(start({ name: 'a', min: 3, max: 1 })).rejects.toThrow('must not be above its max');
+  await expect(start({ name: 'A', min: 0, max: 1 })).rejects.toThrow('nodeGroups[0].name must be');
+  await expect(start({ name: 'a', min: 0, max: 1, size: 1 })).rejects.toThrow('unknown option nodeGroups[0].size');
 });

@@ -94,5 +94,5 @@ test('wrong options are refused with what is allowed, before anything starts', a
   await expect(refusal({ masters: 0 })).rejects.toThrow('masters must be a whole number from 1 to 7, not 0');
   await expect(refusal({ mastres: 3 })).rejects.toThrow('unknown option mastres');
   await expect(refusal({ name: 'No Way' })).rejects.toBeInstanceOf(ClusterOptionsError);
-  await expect(refusal({ profile: 'slow' })).rejects.toThrow('profile must be one of fast, kubernetes, not slow');
+  await expect(refusal({ profile: 'slow' })).rejects.toThrow('profile must be "fast" or "kubernetes", not "slow"');
 });

@@ -1,8 +1,10 @@
 /** Checks the documentation: the limits equal those in the sources, and all links work. */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { limitsPage } from '../../scripts/limits.ts';
+import { pagesWithOptionTables } from '../../scripts/option-tables.ts';
 
 const pages = [
   'README.md',
@@ -17,6 +19,10 @@ const pages = [
 
 test('docs/limits.md is what the sources say; otherwise run npm run docs', () => {
   expect(readFileSync('docs/limits.md', 'utf8')).toBe(limitsPage());
+});
+
+test.each([...pagesWithOptionTables()])('%s has the table of options; otherwise run npm run docs', (page, text) => {
+  expect(readFileSync(page, 'utf8')).toBe(text);
 });
 
 test('links between the pages lead somewhere', () => {

@@ -1,27 +1,30 @@
 /** Clusters of several machines. Each machine has masters and nodes of its own, and all share one etcd. */
+import { fields, secret, text } from '../../../src/base/argument-checks.ts';
 import { certificateKeyOf, sharedOf } from '../folder/identity.ts';
 import { invitingObjects } from '../machines/invitation.ts';
 import { formatJoinToken, makeJoinToken, parseJoinToken } from '../machines/join-token.ts';
 import { readInvitation } from '../machines/read-invitation.ts';
-import { type ClusterOptions, ClusterOptionsError } from '../options/options.ts';
+import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../options/options.ts';
+import { requireOption } from '../options/options-error.ts';
 import { balancerPath } from '../topology/names.ts';
 import type { RunningCluster } from './running-cluster.ts';
 import { startCluster } from './start-cluster.ts';
 
 /** What the first machine decides for all. */
-type Common =
-  | 'name'
-  | 'profile'
-  | 'etcd'
-  | 'adminToken'
-  | 'port'
-  | 'learners'
-  | 'serveEtcd'
-  | 'serveFaultPlans'
-  | 'simulated'
-  | 'cutDamagedLog';
+export const clusterWideOptions = [
+  'name',
+  'profile',
+  'etcd',
+  'adminToken',
+  'port',
+  'learners',
+  'serveEtcd',
+  'serveFaultPlans',
+  'simulated',
+  'cutDamagedLog',
+] as const;
 
-export interface JoinOptions extends Omit<ClusterOptions, Common> {
+export interface JoinOptions extends Omit<ClusterOptions, (typeof clusterWideOptions)[number]> {
   /** The URL of the API at any machine of the cluster: `https://10.0.0.1:6443`. */
   readonly server: string;
   /** What `cluster.joinToken()` or `threemaster token` has printed at a machine of the cluster. */
@@ -33,7 +36,10 @@ export interface JoinOptions extends Omit<ClusterOptions, Common> {
 const tokenMs = 24 * 60 * 60 * 1_000;
 
 /** Starts masters and nodes of this machine in the cluster that has made the token. */
-export async function joinCluster({ server, token, ...own }: JoinOptions): Promise<RunningCluster> {
+export async function joinCluster(options: JoinOptions): Promise<RunningCluster> {
+  requireOption('', secret(fields({ server: text('the URL of the API'), token: text('a join token') })), options);
+  const { server, token, ...own } = options;
+  checkAgainstTable(own);
   const { ownAddress, ...invitation } = await readInvitation(server, parseJoinToken(token));
   const { name, profile, etcd } = invitation;
   return startCluster({ ...own, name, profile, etcd, bind: own.bind ?? ownAddress }, invitation);

@@ -18,13 +18,13 @@ import {
   strayStep,
 } from '../../../src/store/replica/member-plan.ts';
 import type { StoreReply, StoreStatus } from '../../../src/store/replica/store-request.ts';
+import { mastersMax } from '../../../src/tools/options/table.ts';
 import { type StoreClient, StoreRequestError } from '../api/store-client.ts';
 import type { ClusterEvent } from '../events.ts';
 import type { Assembly } from '../fabric/assembly.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 import type { Roster } from '../folder/roster.ts';
 import { ClusterOptionsError } from '../options/options.ts';
-import { mastersMax } from '../options/thread-defaults.ts';
 import type { StatusReader } from '../reports/status.ts';
 import { type MasterDesign } from '../topology/masters.ts';
 import { replicaIdOf } from '../topology/names.ts';

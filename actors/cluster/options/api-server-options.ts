@@ -1,8 +1,21 @@
 /** The option `apiServer`: what kube-apiserver takes as flags, for programs that start a cluster in its place. */
+
 import { createPrivateKey, X509Certificate } from 'node:crypto';
+import {
+  type Check,
+  complaint,
+  exactFields,
+  listOf,
+  oneOf,
+  recordOf,
+  secret,
+  text,
+  trueOrFalse,
+} from '../../../src/base/argument-checks.ts';
 import { admissionPlugins, type FlagSettings } from '../../../src/control-plane/apiserver/objects/flag-settings.ts';
 import type { TokenUser } from '../../../src/control-plane/apiserver/objects/settings.ts';
 import type { AcceptedKey, TokenKey } from '../../../src/runtime/ports/crypto-port.ts';
+import { matching } from '../../../src/tools/options/value-types.ts';
 import { readAcceptedKeys, readTokenKey } from './token-keys.ts';
 
 export interface ApiServerOptions extends FlagSettings {
@@ -44,19 +57,39 @@ export interface CheckedApiServer {
   readonly flags: FlagSettings;
 }
 
+const pem = secret(text('the text of a PEM file'));
+
+const fields: Readonly<Record<keyof ApiServerOptions, Check>> = {
+  host: text('an address'),
+  certificate: pem,
+  key: pem,
+  clientAuthorities: pem,
+  tokenKey: pem,
+  acceptedTokenKeys: secret(listOf(pem)),
+  tokens: secret(listOf(exactFields({ token: text(), user: text(), groups: listOf(text()) }))),
+  serviceNetwork: matching(/^\d{1,3}\.\d{1,3}$/, 'the first two numbers of an address, such as 10.0').check,
+  certificateFolder: text('the path of a folder'),
+  isAlone: trueOrFalse,
+  disabledAdmission: listOf(oneOf(...admissionPlugins)),
+  allowsAll: trueOrFalse,
+  refusesAnonymous: trueOrFalse,
+  tokenIssuer: text(),
+  apiAudiences: listOf(text()),
+  emulatedVersion: text(),
+  binaryVersion: text(),
+  featureGates: recordOf(trueOrFalse),
+  runtimeConfig: recordOf(trueOrFalse),
+  refusesPrivileged: trueOrFalse,
+};
+
 /** Returns the settings, or a text that says what is wrong. */
 export function checkApiServerOptions(options: ApiServerOptions): CheckedApiServer | string {
+  const wrong = complaint('apiServer', exactFields({}, fields), options);
+  if (wrong !== null) return wrong;
   const { host, certificate, key, clientAuthorities, tokenKey, acceptedTokenKeys, tokens, ...others } = options;
   const { serviceNetwork, certificateFolder, ...flags } = others;
   if ((certificate === undefined) !== (key === undefined)) {
     return 'apiServer.certificate and apiServer.key belong together: give both or none';
-  }
-  if (serviceNetwork !== undefined && !/^\d{1,3}\.\d{1,3}$/.test(serviceNetwork)) {
-    return `apiServer.serviceNetwork must be the first two numbers of an address, such as 10.0, not ${serviceNetwork}`;
-  }
-  const plugin = flags.disabledAdmission?.find((name) => !admissionPlugins.includes(name));
-  if (plugin !== undefined) {
-    return `apiServer.disabledAdmission can name ${admissionPlugins.join(', ')}, not ${String(plugin)}`;
   }
   try {
     return {
@@ -64,7 +97,9 @@ export function checkApiServerOptions(options: ApiServerOptions): CheckedApiServ
       serving: certificate === undefined || key === undefined ? null : checkedServing(certificate, key),
       clientAuthorities: checkedAuthorities(clientAuthorities ?? ''),
       tokenKey: tokenKey === undefined ? null : named('tokenKey', () => readTokenKey(tokenKey)),
-      acceptedKeys: (acceptedTokenKeys ?? []).flatMap((pem) => named('acceptedTokenKeys', () => readAcceptedKeys(pem))),
+      acceptedKeys: (acceptedTokenKeys ?? []).flatMap((keys) =>
+        named('acceptedTokenKeys', () => readAcceptedKeys(keys)),
+      ),
       tokens: tokens ?? [],
       serviceNetwork: serviceNetwork ?? null,
       certificateFolder: certificateFolder ?? null,
@@ -82,9 +117,9 @@ function checkedServing(certificate: string, key: string): NonNullable<CheckedAp
   return { certificate, key };
 }
 
-function checkedAuthorities(pem: string): string {
-  if (pem !== '') named('clientAuthorities', () => new X509Certificate(pem));
-  return pem;
+function checkedAuthorities(authorities: string): string {
+  if (authorities !== '') named('clientAuthorities', () => new X509Certificate(authorities));
+  return authorities;
 }
 
 /** Runs `read`, and names the option in its error. */

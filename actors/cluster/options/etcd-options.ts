@@ -1,8 +1,10 @@
 /** The option `etcd`: an etcd outside of the cluster that has its data. */
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { anything, complaint, exactFields, secret, text } from '../../../src/base/argument-checks.ts';
 import type { GrpcCredentials } from '../../../src/runtime/ports/grpc-client-port.ts';
 import { defaultEtcdPrefix } from '../../../src/store/etcd/client/key-space.ts';
+import { matching } from '../../../src/tools/options/value-types.ts';
 
 export interface EtcdOptions {
   /** The URLs of the members: `https://10.0.0.1:2379`. The default port is 2379. */
@@ -25,15 +27,18 @@ export interface CheckedEtcd {
   readonly prefix: string;
 }
 
-const known: ReadonlySet<string> = new Set(['endpoints', 'ca', 'cert', 'key', 'prefix']);
+const pem = secret(
+  matching(/^$|-----BEGIN /, 'the text of a PEM file, which has a line that starts with -----BEGIN').check,
+);
+const checkFields = exactFields({ endpoints: anything }, { ca: pem, cert: pem, key: pem, prefix: text() });
 const etcdPort = '2379';
 /** The ports that URLs leave out. */
 const schemePorts: Readonly<Record<string, string>> = { 'http:': '80', 'https:': '443' };
 
 /** Fills in defaults. Returns a text that says what is wrong if something is not allowed. */
 export function checkEtcdOptions(options: EtcdOptions): CheckedEtcd | string {
-  const unknown = Object.keys(options).find((name) => !known.has(name));
-  if (unknown !== undefined) return `unknown option etcd.${unknown}; the options are ${[...known].join(', ')}`;
+  const malformed = complaint('etcd', checkFields, options);
+  if (malformed !== null) return malformed;
   const { endpoints, ca = '', cert = '', key = '', prefix = defaultEtcdPrefix } = options;
   if (!Array.isArray(endpoints) || endpoints.length === 0) {
     return 'etcd.endpoints must be a list of URLs such as https://10.0.0.1:2379';
@@ -43,17 +48,10 @@ export function checkEtcdOptions(options: EtcdOptions): CheckedEtcd | string {
   if (wrong !== -1) {
     return `etcd.endpoints must have URLs such as https://10.0.0.1:2379, not ${JSON.stringify(endpoints[wrong])}`;
   }
-  for (const [name, text] of Object.entries({ ca, cert, key })) {
-    if (typeof text !== 'string' || (text !== '' && !text.includes('-----BEGIN '))) {
-      return `etcd.${name} must be the text of a PEM file, which has a line that starts with -----BEGIN`;
-    }
-  }
   if ((cert === '') !== (key === '')) return 'etcd.cert and etcd.key belong together: give both or none';
   const problem = certificateProblem({ ca, cert, key });
   if (problem !== null) return problem;
-  const parts = String(prefix)
-    .split('/')
-    .filter((part) => part !== '');
+  const parts = prefix.split('/').filter((part) => part !== '');
   if (parts.length === 0 || !/^[!-~]+$/.test(parts.join('/'))) {
     return `etcd.prefix must be a path of visible ASCII characters such as /registry, not ${JSON.stringify(prefix)}`;
   }
@@ -66,7 +64,7 @@ export function checkEtcdOptions(options: EtcdOptions): CheckedEtcd | string {
 
 function certificateProblem({ ca, cert, key }: GrpcCredentials): string | null {
   try {
-    const [, own] = [ca, cert].map((text) => (text === '' ? null : new X509Certificate(text)));
+    const [, own] = [ca, cert].map((each) => (each === '' ? null : new X509Certificate(each)));
     const isWhole = own === null || own?.checkPrivateKey(createPrivateKey(key)) === true;
     return isWhole ? null : 'etcd.key is not the key of etcd.cert';
   } catch (error) {
@@ -75,11 +73,11 @@ function certificateProblem({ ca, cert, key }: GrpcCredentials): string | null {
 }
 
 /** Returns the URL with its port, or null if it is not allowed. */
-function endpointOf(text: unknown): string | null {
-  if (typeof text !== 'string' || !URL.canParse(text)) return null;
-  const { protocol, hostname, port, pathname, search, username } = new URL(text);
+function endpointOf(url: unknown): string | null {
+  if (typeof url !== 'string' || !URL.canParse(url)) return null;
+  const { protocol, hostname, port, pathname, search, username } = new URL(url);
   const schemePort = schemePorts[protocol];
   if (schemePort === undefined || hostname === '' || pathname !== '/' || search !== '' || username !== '') return null;
-  const isNamed = new RegExp(`:${schemePort}/?$`).test(text);
+  const isNamed = new RegExp(`:${schemePort}/?$`).test(url);
   return `${protocol}//${hostname}:${port !== '' ? port : isNamed ? schemePort : etcdPort}`;
 }

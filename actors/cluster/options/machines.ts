@@ -1,4 +1,17 @@
 /** Checks the option `machines`. */
+import {
+  accepting,
+  anything,
+  type Check,
+  complaint,
+  exactFields,
+  listOf,
+  object,
+  oneOf,
+  recordOf,
+  text,
+  trueOrFalse,
+} from '../../../src/base/argument-checks.ts';
 import { parseQuantity } from '../../../src/kubernetes/api/quantity.ts';
 import type { NodeDescription } from '../../../src/node/kubelet/node/node-object.ts';
 import { type RuntimeHandler, runtimeHandlers } from '../../kubelet/runtime-handlers.ts';
@@ -12,44 +25,35 @@ export type MachineProfile = Partial<Omit<NodeDescription, 'name' | 'address'>> 
   readonly runtime?: RuntimeHandler;
 };
 
-const fields: Readonly<Record<keyof Required<MachineProfile>, (value: unknown) => boolean>> = {
-  capacity: isResourceList,
-  allocatable: isResourceList,
-  labels: isTextMap,
-  taints: Array.isArray,
-  architecture: isText,
-  kernelVersion: isText,
-  osImage: isText,
-  zone: isText,
-  isVirtual: (value) => typeof value === 'boolean',
-  staticPods: Array.isArray,
-  runtime: (value) => runtimeHandlers.some((handler) => handler === value),
+const word = accepting('a text that is not empty', (value) => typeof value === 'string' && value !== '');
+
+export const resourceList: Check = recordOf(
+  accepting(
+    'a quantity such as "4" or "16Gi"',
+    (value) => typeof value === 'string' && parseQuantity(value) !== undefined,
+  ),
+);
+
+const taint = exactFields(
+  { key: word, effect: oneOf('NoSchedule', 'PreferNoSchedule', 'NoExecute') },
+  { value: text(), timeAdded: anything },
+);
+
+const fields: Readonly<Record<keyof MachineProfile, Check>> = {
+  capacity: resourceList,
+  allocatable: resourceList,
+  labels: recordOf(text()),
+  taints: listOf(taint),
+  architecture: word,
+  kernelVersion: word,
+  osImage: word,
+  zone: word,
+  isVirtual: trueOrFalse,
+  staticPods: listOf(object('a Pod')),
+  runtime: oneOf(...runtimeHandlers),
 };
 
 /** Returns the first error in the profiles as one line, or null if they are valid. */
-export function checkMachines(machines: unknown): string | null {
-  if (!Array.isArray(machines)) return 'machines must be a list of profiles';
-  for (const [index, machine] of machines.entries()) {
-    if (typeof machine !== 'object' || machine === null) return `machines[${index}] must be an object`;
-    for (const [name, value] of Object.entries(machine)) {
-      if (!Object.hasOwn(fields, name)) {
-        return `unknown field machines[${index}].${name}; the fields are ${Object.keys(fields).join(', ')}`;
-      }
-      const isGood = fields[name as keyof typeof fields](value);
-      if (!isGood) return `machines[${index}].${name} has the wrong type or form: ${JSON.stringify(value)}`;
-    }
-  }
-  return null;
-}
-
-function isText(value: unknown): boolean {
-  return typeof value === 'string' && value !== '';
-}
-
-function isTextMap(value: unknown): boolean {
-  return typeof value === 'object' && value !== null && Object.values(value).every((each) => typeof each === 'string');
-}
-
-function isResourceList(value: unknown): boolean {
-  return isTextMap(value) && Object.values(value as object).every((text) => parseQuantity(text) !== undefined);
+export function checkMachines(machines: readonly MachineProfile[]): string | null {
+  return complaint('machines', listOf(exactFields({}, fields)), machines);
 }

@@ -1,8 +1,10 @@
 /** Checks the option `nodeGroups` and fills in defaults. */
 
+import { complaint, exactFields, listOf, recordOf, text, wholeNumber } from '../../../src/base/argument-checks.ts';
 import { groupLabel, type NodeGroup } from '../../../src/control-plane/controllers/nodeautoscaler/plan-nodes.ts';
-import { parseQuantity } from '../../../src/kubernetes/api/quantity.ts';
 import { defaultNodeCapacity } from '../../../src/node/kubelet/node/node-object.ts';
+import { clusterOptions } from '../../../src/tools/options/table.ts';
+import { resourceList } from './machines.ts';
 
 /** A group of nodes. Nodes are added when pods cannot be scheduled, and removed when they are idle. */
 export interface NodeGroupOptions {
@@ -17,17 +19,22 @@ export interface NodeGroupOptions {
   readonly zone?: string;
 }
 
-const sizeMax = 1_000;
-const fields = new Set(['name', 'min', 'max', 'capacity', 'labels', 'zone']);
+const size = wholeNumber(0, 1_000);
+const checkGroups = listOf(
+  exactFields(
+    { name: clusterOptions.name.check, min: size, max: size },
+    { capacity: resourceList, labels: recordOf(text()), zone: text() },
+  ),
+);
 
 /** Returns the checked groups, or the first error as one line. */
 export function checkNodeGroups(groups: readonly NodeGroupOptions[]): readonly NodeGroup[] | string {
-  if (!Array.isArray(groups)) return 'nodeGroups must be a list of { name, min, max }';
+  const wrong = complaint('nodeGroups', checkGroups, groups);
+  if (wrong !== null) return wrong;
   const checked: NodeGroup[] = [];
-  for (const group of groups) {
-    const problem = problemOf(group, checked);
-    if (problem !== null) return problem;
-    const { name, min, max, capacity, labels, zone } = group;
+  for (const { name, min, max, capacity, labels, zone } of groups) {
+    if (checked.some((each) => each.name === name)) return `there are two node groups ${name}`;
+    if (min > max) return `min of node group ${name} must not be above its max, but ${min} is above ${max}`;
     const zoned = zone === undefined ? {} : { 'topology.kubernetes.io/zone': zone };
     checked.push({
       name,
@@ -38,23 +45,4 @@ export function checkNodeGroups(groups: readonly NodeGroupOptions[]): readonly N
     });
   }
   return checked;
-}
-
-function problemOf(group: NodeGroupOptions, former: readonly NodeGroup[]): string | null {
-  const unknown = Object.keys(group).find((key) => !fields.has(key));
-  if (unknown !== undefined)
-    return `unknown field ${unknown} of a node group; the fields are ${[...fields].join(', ')}`;
-  const { name, min, max, capacity = {} } = group;
-  if (!/^[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?$/.test(name)) {
-    return `the name of a node group must be 1 to 40 lower-case letters, digits or dashes, not ${JSON.stringify(name)}`;
-  }
-  if (former.some((each) => each.name === name)) return `there are two node groups ${name}`;
-  const isSize = (value: number): boolean => Number.isSafeInteger(value) && value >= 0 && value <= sizeMax;
-  if (!isSize(min) || !isSize(max) || min > max) {
-    return `min and max of node group ${name} must be whole numbers with 0 <= min <= max <= ${sizeMax}, not ${min} and ${max}`;
-  }
-  const wrong = Object.entries(capacity).find(([, text]) => parseQuantity(text) === undefined);
-  return wrong === undefined
-    ? null
-    : `capacity of node group ${name}: ${wrong[0]} must be a quantity such as 4 or 16Gi, not ${wrong[1]}`;
 }

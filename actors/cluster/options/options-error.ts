@@ -1,4 +1,5 @@
 /** What all checks of options use. */
+import { type Check, complaint } from '../../../src/base/argument-checks.ts';
 
 /** An invalid option. The message says in one line what is allowed. */
 export class ClusterOptionsError extends Error {
@@ -8,7 +9,8 @@ export class ClusterOptionsError extends Error {
   }
 }
 
-export function integer(name: string, value: number, min: number, max: number): number {
-  if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
-  throw new ClusterOptionsError(`${name} must be a whole number from ${min} to ${max}, not ${String(value)}`);
+/** Throws ClusterOptionsError if the value of an option fails the check. */
+export function requireOption(name: string, check: Check, value: unknown): void {
+  const message = complaint(name, check, value);
+  if (message !== null) throw new ClusterOptionsError(message);
 }

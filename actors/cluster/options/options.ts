@@ -1,26 +1,27 @@
 /** The options of `Cluster.start`, and the checks of them. */
 
-import { isIPv4 } from 'node:net';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { exactFields, object, wholeNumber } from '../../../src/base/argument-checks.ts';
 import type { BugName } from '../../../src/base/bugs.ts';
 import { chooseControllers, defaultControllers } from '../../../src/control-plane/controllers/choose-controllers.ts';
 import type { NodeGroup } from '../../../src/control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import { mirrorProblem, type RegistryMirrors } from '../../../src/node/images/mirrors.ts';
 import type { ReplicaSettings } from '../../../src/store/replica/replica-options.ts';
-import { type RuntimeHandler, runtimeHandlers } from '../../kubelet/runtime-handlers.ts';
+import { collect, type Row } from '../../../src/tools/options/row.ts';
+import { clusterOptions } from '../../../src/tools/options/table.ts';
+import type { RuntimeHandler } from '../../kubelet/runtime-handlers.ts';
 import type { LogEntry } from '../events.ts';
 import { type ApiServerOptions, type CheckedApiServer, checkApiServerOptions } from './api-server-options.ts';
-import { bugsOf } from './bug-options.ts';
 import { type CniOptions, checkCniOptions } from './cni-options.ts';
 import { type CheckedEtcd, checkEtcdOptions, type EtcdOptions } from './etcd-options.ts';
 import { checkMachines, type MachineProfile } from './machines.ts';
 import { checkNodeGroups, type NodeGroupOptions } from './node-group-options.ts';
-import { ClusterOptionsError, integer } from './options-error.ts';
+import { ClusterOptionsError, requireOption } from './options-error.ts';
 import { type CheckedScheduler, checkSchedulerOptions, type SchedulerOptions } from './scheduler-options.ts';
 import { type CheckedStages, checkStages } from './stage-options.ts';
-import { mastersMax, masterThreadsOf, nodesWithOwnThreads, startsAtOnceFor, threadsFor } from './thread-defaults.ts';
-import { type ProfileName, type TimingOptions, type TimingProfile, timingOf, timingProfiles } from './timing.ts';
+import { masterThreadsOf, startsAtOnceFor, usualNodesPerThread } from './thread-defaults.ts';
+import { type ProfileName, type TimingOptions, type TimingProfile, timingOf } from './timing.ts';
 
 export { ClusterOptionsError };
 
@@ -187,299 +188,111 @@ export interface RegistryOptions {
   readonly users?: Readonly<Record<string, string>>;
 }
 
-export interface CheckedOptions {
-  readonly masters: number;
-  readonly learners: number;
-  readonly nodes: number;
+/** The compiler checks that the table has a row for each option. */
+const rows: Readonly<Record<keyof ClusterOptions, Row>> = clusterOptions;
+const checkRows = exactFields(
+  {},
+  collect(rows, ({ check }) => check),
+);
+const defaults = collect(rows, (row) => row.default ?? null);
+
+/** The options with their defaults. One that has no default is null. */
+type WithDefaults = {
+  readonly [Name in keyof ClusterOptions]-?:
+    | NonNullable<ClusterOptions[Name]>
+    | ((typeof clusterOptions)[Name] extends { default: unknown } ? never : null);
+};
+
+/** What is computed from options, or has another form than the option. */
+interface Derived {
   readonly threadsPerMaster: number;
-  readonly mastersPerThread: number;
   readonly nodesPerThread: number;
   /** How many containers of a node can start at the same time. */
   readonly startsAtOnce: number;
-  readonly machines: readonly MachineProfile[];
-  readonly name: string;
-  readonly profile: ProfileName;
   readonly timing: TimingProfile;
-  readonly dataDirectory: string | null;
-  readonly cutDamagedLog: boolean;
-  readonly bugs: readonly BugName[];
-  readonly port: number | null;
-  readonly adminToken: string | null;
-  readonly bind: string | null;
   /** The number of this machine in its cluster. The first one has 0. */
   readonly machine: number;
-  readonly seed: number | null;
-  readonly store: StoreOptions;
   /** The names of the controllers that run. */
   readonly controllers: readonly string[];
   /** Null if no scheduler runs. */
   readonly scheduler: CheckedScheduler | null;
   readonly apiServer: CheckedApiServer;
   readonly nodeGroups: readonly NodeGroup[];
-  readonly runtime: RuntimeHandler;
   /** `file:` URLs by image name. */
   readonly images: Readonly<Record<string, string>>;
   readonly stages: CheckedStages;
   /** Null if there is no registry. Port 0 means any free port. */
-  readonly registry: { readonly port: number; readonly users: Readonly<Record<string, string>> } | null;
-  readonly registryMirrors: RegistryMirrors;
-  /** Null for the built-in network. */
-  readonly cni: CniOptions | null;
-  readonly serveEtcd: boolean;
-  readonly serveFaultPlans: boolean;
+  readonly registry: Required<RegistryOptions> | null;
   /** Null if the masters have a store of their own. */
   readonly etcd: CheckedEtcd | null;
   readonly simulatedSeed: number | null;
-  readonly log: ((entry: LogEntry) => void) | null;
-  readonly progress: (text: string) => void;
 }
 
-const nodesMax = 5_000;
-
-const known = new Set([
-  'masters',
-  'learners',
-  'nodes',
-  'threadsPerMaster',
-  'mastersPerThread',
-  'nodesPerThread',
-  'machines',
-  'name',
-  'profile',
-  'timing',
-  'dataDirectory',
-  'cutDamagedLog',
-  'bugs',
-  'port',
-  'adminToken',
-  'bind',
-  'seed',
-  'store',
-  'controllers',
-  'scheduler',
-  'apiServer',
-  'nodeGroups',
-  'runtime',
-  'images',
-  'stages',
-  'registry',
-  'registryMirrors',
-  'cni',
-  'serveEtcd',
-  'serveFaultPlans',
-  'etcd',
-  'simulated',
-  'log',
-  'progress',
-]);
-
-/** Fills in defaults. Throws ClusterOptionsError for anything that is not allowed. */
-export function checkOptions(options: ClusterOptions): CheckedOptions {
-  for (const key of Object.keys(options)) {
-    if (!known.has(key))
-      throw new ClusterOptionsError(`unknown option ${key}; the options are ${[...known].join(', ')}`);
-  }
-  const profile = options.profile ?? 'fast';
-  if (!(profile in timingProfiles)) {
-    throw new ClusterOptionsError(
-      `profile must be one of ${Object.keys(timingProfiles).join(', ')}, not ${String(profile)}`,
-    );
-  }
-  const name = options.name ?? 'default';
-  if (!/^[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?$/.test(name)) {
-    throw new ClusterOptionsError(
-      `name must be 1 to 40 lower-case letters, digits or dashes, not ${JSON.stringify(name)}`,
-    );
-  }
-  if (options.adminToken !== undefined && !/^[!-~]{8,256}$/.test(options.adminToken)) {
-    throw new ClusterOptionsError('adminToken must be 8 to 256 visible ASCII characters');
-  }
-  if (options.simulated !== undefined && options.dataDirectory !== undefined) {
-    throw new ClusterOptionsError('a simulated cluster has no dataDirectory: its disks are simulated too');
-  }
-  const nodes = integer('nodes', options.nodes ?? 1, 0, nodesMax);
-  const shared = nodes <= nodesWithOwnThreads(options) ? 1 : Math.ceil(nodes / threadsFor(nodes, options));
-  const masters = integer('masters', options.masters ?? 1, 1, mastersMax);
-  return {
-    masters,
-    learners: integer('learners', options.learners ?? 0, 0, masters - 1),
-    nodes,
-    ...masterThreadsOf(options),
-    machines: machinesOf(options),
-    nodesPerThread: integer('nodesPerThread', options.nodesPerThread ?? shared, 1, nodesMax),
-    startsAtOnce: startsAtOnceFor(nodes),
-    name,
-    profile,
-    timing: checkedTiming(profile, options.timing ?? {}),
-    dataDirectory: options.dataDirectory ?? null,
-    cutDamagedLog: options.cutDamagedLog ?? false,
-    bugs: bugsOf(options),
-    port: options.port === undefined ? null : integer('port', options.port, 1, 65_535),
-    adminToken: options.adminToken ?? null,
-    bind: bindOf(options),
-    machine: 0,
-    seed: options.seed === undefined ? null : integer('seed', options.seed, 0, Number.MAX_SAFE_INTEGER),
-    store: checkedStore(options.store ?? {}),
-    controllers: controllersOf(options.controllers ?? defaultControllers),
-    scheduler: schedulerOf(options.scheduler ?? {}),
-    apiServer: apiServerOf(options),
-    nodeGroups: groupsOf(options.nodeGroups ?? []),
-    runtime: runtimeOf(options),
-    images: imagesOf(options.images ?? {}),
-    stages: stagesOf(options.stages ?? []),
-    registry: registryOf(options),
-    registryMirrors: mirrorsOf(options.registryMirrors ?? {}),
-    cni: cniOf(options),
-    serveEtcd: servesEtcd(options),
-    serveFaultPlans: servesFaultPlans(options),
-    etcd: etcdOf(options),
-    log: options.log ?? null,
-    progress: options.progress ?? (() => {}),
-    simulatedSeed:
-      options.simulated === undefined
-        ? null
-        : integer('simulated.seed', options.simulated.seed, 0, Number.MAX_SAFE_INTEGER),
-  };
-}
-
-function checkedTiming(profile: ProfileName, asked: TimingOptions): TimingProfile {
-  const timing = timingOf(profile, asked);
-  if (typeof timing === 'string') throw new ClusterOptionsError(timing);
-  return timing;
-}
-
-function groupsOf(asked: readonly NodeGroupOptions[]): CheckedOptions['nodeGroups'] {
-  const groups = checkNodeGroups(asked);
-  if (typeof groups === 'string') throw new ClusterOptionsError(groups);
-  return groups;
-}
-
-function machinesOf({ machines = [], simulated }: ClusterOptions): readonly MachineProfile[] {
-  const problem = checkMachines(machines);
-  if (problem !== null) throw new ClusterOptionsError(problem);
-  for (const { runtime } of machines) if (runtime !== undefined) checkRuntime(runtime, simulated);
-  return machines;
-}
-
-function controllersOf(asked: readonly string[]): readonly string[] {
-  const isList = Array.isArray(asked) && asked.every((each) => typeof each === 'string');
-  const chosen = isList ? chooseControllers(asked) : 'controllers must be a list of strings';
-  if (typeof chosen === 'string') throw new ClusterOptionsError(chosen);
-  return chosen;
-}
-
-function schedulerOf(asked: SchedulerOptions | false): CheckedOptions['scheduler'] {
-  const scheduler = asked === false ? null : checkSchedulerOptions(asked);
-  if (typeof scheduler === 'string') throw new ClusterOptionsError(scheduler);
-  return scheduler;
-}
-
-function apiServerOf({ apiServer = {} }: ClusterOptions): CheckedApiServer {
-  const checked = checkApiServerOptions(apiServer);
-  if (typeof checked === 'string') throw new ClusterOptionsError(checked);
-  return checked;
-}
-
-function runtimeOf({ runtime = 'simulated', simulated }: ClusterOptions): RuntimeHandler {
-  if (!runtimeHandlers.includes(runtime)) {
-    throw new ClusterOptionsError(`runtime must be one of ${runtimeHandlers.join(', ')}, not ${String(runtime)}`);
-  }
-  checkRuntime(runtime, simulated);
-  return runtime;
-}
-
-function checkRuntime(runtime: RuntimeHandler, simulated: ClusterOptions['simulated']): void {
-  if (simulated !== undefined && runtime !== 'simulated') {
-    throw new ClusterOptionsError('a simulated cluster runs simulated containers only');
-  }
-  if (runtime === 'containers' && process.platform !== 'linux') {
-    throw new ClusterOptionsError(
-      'the runtime "containers" needs Linux: use "worker", which runs JavaScript images and stand-ins for common images',
-    );
-  }
-}
-
-function cniOf({ cni }: ClusterOptions): CniOptions | null {
-  const checked = cni === undefined ? null : checkCniOptions(cni);
-  if (typeof checked === 'string') throw new ClusterOptionsError(checked);
-  return checked;
-}
-
-function stagesOf(given: NonNullable<ClusterOptions['stages']>): CheckedStages {
-  const stages = checkStages(given);
-  if (typeof stages === 'string') throw new ClusterOptionsError(stages);
-  return stages;
-}
-
-function imagesOf(images: Readonly<Record<string, string | URL>>): Readonly<Record<string, string>> {
-  return Object.fromEntries(
-    Object.entries(images).map(([name, place]) => {
-      const text = String(place);
-      return [name, text.startsWith('file:') ? text : pathToFileURL(resolve(text)).href];
-    }),
-  );
-}
-
-function servesFaultPlans({ serveFaultPlans = false, simulated }: ClusterOptions): boolean {
-  if (serveFaultPlans && simulated !== undefined)
-    throw new ClusterOptionsError('a simulated cluster cannot have serveFaultPlans: call cluster.faults.run');
-  return serveFaultPlans;
-}
-
-function servesEtcd({ serveEtcd = false, simulated }: ClusterOptions): boolean {
-  if (serveEtcd && simulated !== undefined) {
-    throw new ClusterOptionsError("a simulated cluster has no sockets: it cannot serve etcd's API");
-  }
-  return serveEtcd;
-}
+export type CheckedOptions = Omit<WithDefaults, keyof Derived | 'simulated'> & Derived;
 
 type StoreOptions = Partial<ReplicaSettings> & { readonly historyMs?: number };
 
-function checkedStore(store: StoreOptions): StoreOptions {
-  const { historyMs = 1 } = store;
-  if (typeof historyMs === 'number' && historyMs > 0) return store;
-  throw new ClusterOptionsError(`store.historyMs must be a number above 0, not ${String(historyMs)}`);
+/** Fills in defaults. Throws ClusterOptionsError for anything that is not allowed. */
+export function checkOptions(options: ClusterOptions): CheckedOptions {
+  const given = checkAgainstTable(options);
+  const { simulated, ...all } = { ...defaults, ...given } as WithDefaults;
+  const { masters, nodes, scheduler, registry, cni, etcd } = all;
+  requireOption('learners', wholeNumber(0, masters - 1), all.learners);
+  refuse(checkMachines(all.machines));
+  refuse(mirrorProblem(all.registryMirrors)?.replace(/^/, 'registryMirrors: ') ?? null);
+  for (const { runtime = 'simulated' } of [all, ...all.machines]) refuse(runtimeProblem(runtime, simulated !== null));
+  return {
+    ...all,
+    threadsPerMaster: masterThreadsOf(given),
+    nodesPerThread: all.nodesPerThread ?? usualNodesPerThread(nodes, given),
+    startsAtOnce: startsAtOnceFor(nodes),
+    timing: refuse(timingOf(all.profile, all.timing)),
+    machine: 0,
+    controllers: refuse(chooseControllers(all.controllers ?? defaultControllers)),
+    scheduler: scheduler === false ? null : refuse(checkSchedulerOptions(scheduler)),
+    apiServer: refuse(checkApiServerOptions(all.apiServer)),
+    nodeGroups: refuse(checkNodeGroups(all.nodeGroups)),
+    images: Object.fromEntries(Object.entries(all.images).map(([name, place]) => [name, fileUrl(String(place))])),
+    stages: refuse(checkStages(all.stages)),
+    registry: registry === false ? null : withRegistryDefaults(registry === true ? {} : registry),
+    cni: cni && refuse(checkCniOptions(cni)),
+    etcd: etcd && refuse(checkEtcdOptions(etcd)),
+    simulatedSeed: simulated?.seed ?? null,
+  };
 }
 
-/** The options that concern the store of the masters themselves. */
-const ownStoreOptions = ['learners', 'store', 'cutDamagedLog', 'serveEtcd', 'simulated'] as const;
-
-function etcdOf(options: ClusterOptions): CheckedEtcd | null {
-  if (options.etcd === undefined) return null;
-  const etcd = checkEtcdOptions(options.etcd);
-  if (typeof etcd === 'string') throw new ClusterOptionsError(etcd);
-  const other = ownStoreOptions.find((name) => Boolean(options[name]));
-  if (other === undefined) return etcd;
-  throw new ClusterOptionsError(
-    `${other} and etcd exclude each other: with an etcd, the masters have no store of their own`,
+/** Checks each option alone, and those that exclude each other. Drops options that are undefined or null. */
+export function checkAgainstTable(options: ClusterOptions): ClusterOptions {
+  requireOption('', object(), options);
+  const given = Object.fromEntries(
+    Object.entries(options).filter(([, value]) => value !== undefined && value !== null),
   );
-}
-
-function bindOf({ bind, simulated }: ClusterOptions): string | null {
-  if (bind === undefined) return null;
-  if (simulated !== undefined) throw new ClusterOptionsError('a simulated cluster has no sockets, and so no bind');
-  // The cluster itself listens at 127.0.0.1.
-  if (isIPv4(bind) && bind !== '0.0.0.0' && bind !== '127.0.0.1') return bind;
-  const wanted = 'an IPv4 address at which other machines reach this one, such as 10.0.0.1';
-  throw new ClusterOptionsError(`bind must be ${wanted}, not ${bind}`);
-}
-
-function registryOf({ registry = false, simulated }: ClusterOptions): CheckedOptions['registry'] {
-  if (registry === false) return null;
-  if (simulated !== undefined) throw new ClusterOptionsError('a simulated cluster has no HTTP, and so no registry');
-  const { port = 0, users = {} } = registry === true ? {} : registry;
-  for (const [name, password] of Object.entries(users)) {
-    if (name === '' || name.includes(':') || typeof password !== 'string' || password === '') {
-      throw new ClusterOptionsError(
-        'registry.users must map user names without colons to passwords that are not empty',
-      );
-    }
+  requireOption('', checkRows, given);
+  const isUsed = (name: string): boolean =>
+    Array.isArray(given[name]) ? given[name].length > 0 : Boolean(given[name]);
+  for (const [name, { excludes = {} }] of Object.entries(rows)) {
+    const other = isUsed(name) ? Object.keys(excludes).find(isUsed) : undefined;
+    if (other !== undefined) refuse(`${name} and ${other} exclude each other: ${excludes[other]}`);
   }
-  return { port: integer('registry.port', port, 0, 65_535), users };
+  return given;
 }
 
-function mirrorsOf(mirrors: RegistryMirrors): RegistryMirrors {
-  const problem = mirrorProblem(mirrors);
-  if (problem !== null) throw new ClusterOptionsError(`registryMirrors: ${problem}`);
-  return mirrors;
+/** Throws the result of a check if it is a message, and returns it otherwise. */
+function refuse<Result>(result: Result | string): Result {
+  if (typeof result === 'string') throw new ClusterOptionsError(result);
+  return result;
+}
+
+function runtimeProblem(runtime: RuntimeHandler, isSimulated: boolean): string | null {
+  if (isSimulated && runtime !== 'simulated') return 'a simulated cluster runs simulated containers only';
+  if (runtime !== 'containers' || process.platform === 'linux') return null;
+  return 'the runtime "containers" needs Linux: use "worker", which runs JavaScript images and stand-ins for common images';
+}
+
+function fileUrl(place: string): string {
+  return place.startsWith('file:') ? place : pathToFileURL(resolve(place)).href;
+}
+
+function withRegistryDefaults({ port = 0, users = {} }: RegistryOptions): Required<RegistryOptions> {
+  return { port, users };
 }

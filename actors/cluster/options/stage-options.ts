@@ -16,7 +16,6 @@ export interface CheckedStages {
 export function checkStages(given: string | readonly object[]): CheckedStages | string {
   const manifests = typeof given === 'string' ? parsed(given) : given;
   if (typeof manifests === 'string') return manifests;
-  if (!Array.isArray(manifests)) return 'stages must be a YAML string or a list of Stage objects';
   // Drops values that JSON cannot hold, such as functions. They could not be sent to a node.
   const plain = JSON.parse(JSON.stringify(manifests)) as unknown[];
   const read = readStages(plain);

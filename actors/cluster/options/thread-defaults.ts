@@ -3,8 +3,8 @@
  * processors of the machine. In a simulated cluster they must not, so that a seed gives the same run everywhere.
  */
 import { availableParallelism } from 'node:os';
-import type { CheckedOptions, ClusterOptions } from './options.ts';
-import { ClusterOptionsError, integer } from './options-error.ts';
+import type { ClusterOptions } from './options.ts';
+import { ClusterOptionsError } from './options-error.ts';
 
 /**
  * The number of nodes up to which each node has its own thread. A real thread takes 26 MB and compiles all code itself.
@@ -16,18 +16,16 @@ const sharedThreadsMax = 4;
 /** The heap of one thread holds this many nodes with their pods. */
 const sharingNodesMax = 1_000;
 
-/** More than 7 masters make each write slower and the cluster no safer. */
-export const mastersMax = 7;
-
-/** How masters share threads. Throws ClusterOptionsError if the options contradict each other. */
-export function masterThreadsOf(
-  options: ClusterOptions,
-): Pick<CheckedOptions, 'threadsPerMaster' | 'mastersPerThread'> {
-  const mastersPerThread = integer('mastersPerThread', options.mastersPerThread ?? 1, 1, mastersMax);
-  const usual = mastersPerThread === 1 ? usualThreads(options) : 1;
-  const threadsPerMaster = integer('threadsPerMaster', options.threadsPerMaster ?? usual, 1, 3);
-  if (mastersPerThread === 1 || threadsPerMaster === 1) return { threadsPerMaster, mastersPerThread };
+/** Returns the number of threads of a master. Throws ClusterOptionsError if the options contradict each other. */
+export function masterThreadsOf(options: ClusterOptions): number {
+  const { mastersPerThread = 1, threadsPerMaster } = options;
+  if (mastersPerThread === 1) return threadsPerMaster ?? usualThreads(options);
+  if ((threadsPerMaster ?? 1) === 1) return 1;
   throw new ClusterOptionsError('masters that share a thread have no others: leave out threadsPerMaster');
+}
+
+export function usualNodesPerThread(nodes: number, options: ClusterOptions): number {
+  return nodes <= nodesWithOwnThreads(options) ? 1 : Math.ceil(nodes / threadsFor(nodes, options));
 }
 
 /** Returns the default of `threadsPerMaster`. It must not depend on the machine in a simulated cluster. */
@@ -45,7 +43,7 @@ export function startsAtOnceFor(nodes: number): number {
 }
 
 /** Returns the maximum number of nodes that do not share threads by default. */
-export function nodesWithOwnThreads({ simulated }: ClusterOptions): number {
+function nodesWithOwnThreads({ simulated }: ClusterOptions): number {
   if (simulated !== undefined) return simulatedThreadsMax;
   return hasFewProcessors() ? 1 : ownThreadsMax;
 }
@@ -58,7 +56,7 @@ function hasFewProcessors(): boolean {
  * Returns the number of threads for nodes that share threads. More threads than processors would only cost time, and
  * one processor is left to the masters.
  */
-export function threadsFor(nodes: number, { simulated }: ClusterOptions): number {
+function threadsFor(nodes: number, { simulated }: ClusterOptions): number {
   const free = simulated === undefined ? Math.max(1, availableParallelism() - 1) : sharedThreadsMax;
   return Math.max(Math.min(sharedThreadsMax, free), Math.ceil(nodes / sharingNodesMax));
 }

@@ -2,6 +2,7 @@
  * Timing profiles. `fast` suits tests and laptops. `kubernetes` has the real defaults (Kubernetes 1.36, etcd 3.6).
  * TimingOptions replaces the timings that decide how long a failover takes.
  */
+import { type Check, complaint, exactFields, number } from '../../../src/base/argument-checks.ts';
 import type { NodeGroupTiming } from '../../../src/control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import type { AutoscalerTiming } from '../../../src/control-plane/controllers/podautoscaler/reconcile.ts';
 import { fastKubeletLimits, kubeletLimits } from '../../../src/node/kubelet/limits.ts';
@@ -105,24 +106,25 @@ const electionMsMax = 60_000;
 const secondsMax = 3_600;
 /** The minimum that etcd demands. With fewer heartbeats, one or two late ones would cause an election. */
 const heartbeatsPerElection = 5;
-const known: ReadonlySet<string> = new Set<keyof TimingOptions>([
-  'heartbeatMs',
-  'electionTimeoutMs',
-  'roleLeaseSeconds',
-  'nodeGraceMs',
-  'evictionSeconds',
-]);
+const fields: Readonly<Record<keyof TimingOptions, Check>> = {
+  heartbeatMs: number,
+  electionTimeoutMs: number,
+  roleLeaseSeconds: number,
+  nodeGraceMs: number,
+  evictionSeconds: number,
+};
 
 /** Returns the timings of a profile, some of them replaced, or the first error as one line. */
 export function timingOf(name: ProfileName, options: TimingOptions): TimingProfile | string {
-  const unknown = Object.keys(options).find((key) => !known.has(key));
-  if (unknown !== undefined) return `unknown timing.${unknown}; the fields are ${[...known].join(', ')}`;
+  const malformed = complaint('timing', exactFields({}, fields), options);
+  if (malformed !== null) return malformed;
   const profile = timingProfiles[name];
   const { tickMs, raft } = profile;
   const { heartbeatMs = raft.heartbeatTicks * tickMs } = options;
   const leastElectionMs = heartbeatsPerElection * heartbeatMs;
   const { electionTimeoutMs = Math.max(raft.electionTicks * tickMs, leastElectionMs) } = options;
-  const { roleLeaseSeconds, nodeGraceMs, evictionSeconds } = { ...profile, ...options };
+  const { roleLeaseSeconds = profile.roleLeaseSeconds, nodeGraceMs = profile.nodeGraceMs } = options;
+  const { evictionSeconds = profile.evictionSeconds } = options;
   const renewMs = (name === 'fast' ? fastKubeletLimits : kubeletLimits).leaseRenewMs;
   const problem =
     problemOf('heartbeatMs', heartbeatMs, tickMsMin, electionMsMax / heartbeatsPerElection, tickMsMin) ??

@@ -8,7 +8,8 @@ import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { plainLine } from '../../cluster/reports/log-lines.ts';
 import { readEtcdOptions } from '../etcd-files.ts';
 import { findPlace, leavePlace, type Place } from '../free-place.ts';
-import { Home, type KeptOptions } from '../home.ts';
+import { Home } from '../home.ts';
+import type { KeptOptions } from '../kept-options.ts';
 import { plainMessageOf } from '../plain-errors.ts';
 import { type Registration, register } from '../registration.ts';
 import { leaveCertificate, settingsOf } from './api-server-settings.ts';
@@ -80,12 +81,8 @@ export class HostedCluster implements Host {
   }
 
   #options(apiServer: ApiServerOptions): ClusterOptions {
-    const { name, masters, nodes, controllers } = this.#shape;
     return {
-      name,
-      masters,
-      nodes,
-      controllers,
+      ...this.#shape,
       ...(this.#isAlone ? { scheduler: false } : {}),
       apiServer: { ...apiServer, certificateFolder: process.cwd() },
       log: (entry) => {
@@ -133,15 +130,8 @@ export class HostedCluster implements Host {
 
   /** Lets `threemaster status` and the other commands find the cluster. The test goes on if this fails. */
   async #register(cluster: Cluster): Promise<Registered | null> {
-    const { name, masters, nodes, controllers } = this.#shape;
-    const kept: KeptOptions = {
-      masters,
-      nodes,
-      controllers,
-      profile: 'fast',
-      dataDirectory: null,
-      kubeconfigFile: null,
-    };
+    const { name, ...shape } = this.#shape;
+    const kept: KeptOptions = { profile: 'fast', dataDirectory: null, kubeconfigFile: null, ...shape };
     try {
       const place = await findPlace(this.#home, name);
       const registration = await register(this.#home, place.name, kept, cluster);

@@ -1,8 +1,8 @@
 /** Makes the code of a start warm. */
 import { Cluster } from '../../cluster/cluster.ts';
 import { holdWorkers } from '../../threads/spare-workers.ts';
+import { defaults } from '../kept-options.ts';
 import { parse } from '../run-command.ts';
-import { defaults } from '../start.ts';
 
 /** Starts and stops a cluster that nobody uses. Only its threads remain. A second one would make a start no faster. */
 export async function warmUp(): Promise<void> {

@@ -15,7 +15,8 @@ import {
   huntReport,
 } from '../../../src/tools/lab/hunt/hunt-report.ts';
 import type { Search, TriedOut } from '../../../src/tools/lab/hunt/search.ts';
-import { checkBugs } from '../../cluster/options/bug-options.ts';
+import { clusterOptions } from '../../../src/tools/options/table.ts';
+import { requireOption } from '../../cluster/options/options-error.ts';
 import { packageVersion, writeFailure } from '../again/failure-file.ts';
 import { Runner } from '../again/runner.ts';
 import { pathOfModule } from '../again/test-module.ts';
@@ -55,7 +56,7 @@ interface Found {
  */
 export async function hunt(module: string | URL | null, options: HuntOptions = {}): Promise<HuntReport> {
   const { threads = availableParallelism(), bugs = [] } = options;
-  checkBugs(bugs);
+  requireOption('bugs', clusterOptions.bugs.check, bugs);
   const path = module === null ? null : pathOfModule(module);
   const search = await searchFor(path, bugs, new Random(options.seed ?? 1, 'hunt'));
   const runner = new Runner(threads);

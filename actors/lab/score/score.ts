@@ -11,7 +11,8 @@ import {
   type ScoreReport,
   scoreReport,
 } from '../../../src/tools/lab/score/score-report.ts';
-import { checkBugs } from '../../cluster/options/bug-options.ts';
+import { clusterOptions } from '../../../src/tools/options/table.ts';
+import { requireOption } from '../../cluster/options/options-error.ts';
 import { WorkerPool } from '../../io/worker-pool.ts';
 import { packageVersion, writeFailure } from '../again/failure-file.ts';
 import type { SeenRun, SightingTask } from './sighting.ts';
@@ -38,7 +39,7 @@ const runMaxMs = 120_000;
 /** Rejects with ClusterOptionsError for an unknown bug. */
 export async function score(options: ScoreOptions = {}): Promise<ScoreReport> {
   const { bugs = bugNames, seeds = seedsDefault, control = seedsDefault, onProgress = () => {} } = options;
-  checkBugs(bugs);
+  requireOption('bugs', clusterOptions.bugs.check, bugs);
   const pool = new WorkerPool('#workers/score', options.threads ?? availableParallelism());
   const run = (task: SightingTask): Promise<SeenRun | null> =>
     pool.run<SightingTask, SeenRun | null>('sightingOf', task, runMaxMs).catch((error: Error) => {

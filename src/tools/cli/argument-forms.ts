@@ -1,7 +1,11 @@
 /** Parsers for arguments and options. Each throws InvalidArgumentError with the expected form. */
+
 import { InvalidArgumentError } from 'commander';
-import { type BugName, bugNames } from '../../base/bugs.ts';
+import type { BugName } from '../../base/bugs.ts';
 import { parseDurationMs } from '../../base/duration.ts';
+import { clusterOptions } from '../options/table.ts';
+import { count } from '../options/value-types.ts';
+import { parser } from './option-flags.ts';
 
 export function duration(text: string): number {
   const durationMs = parseDurationMs(text);
@@ -10,11 +14,7 @@ export function duration(text: string): number {
 }
 
 export function wholeNumber(min: number, max: number): (text: string) => number {
-  return (text) => {
-    const value = Number(text);
-    if (/^\d+$/.test(text) && value >= min && value <= max) return value;
-    throw new InvalidArgumentError(`Must be a whole number from ${min} to ${max}.`);
-  };
+  return parser(count(min, max));
 }
 
 /** Takes a probability such as `0.2` or `20%`. */
@@ -26,10 +26,4 @@ export function probability(text: string): number {
 }
 
 /** Takes known bugs of the laboratory, separated by commas. */
-export function bugs(text: string): readonly BugName[] {
-  return text.split(',').map((name) => {
-    const bug = bugNames.find((known) => known === name);
-    if (bug === undefined) throw new InvalidArgumentError(`Must be one or more of ${bugNames.join(',')}.`);
-    return bug;
-  });
-}
+export const bugs: (text: string) => readonly BugName[] = parser(clusterOptions.bugs);

@@ -1,25 +1,20 @@
 /** Parses the command line. Returns the command, or the error as one line. It is pure: it does not print or exit. */
 
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
-import type { BugName } from '../../base/bugs.ts';
-import { bugs, wholeNumber } from './argument-forms.ts';
-import { addCniFlags, type CniFlags, cniRequestOf } from './cni-flags.ts';
+import { startOptions } from '../options/table.ts';
+import { wholeNumber } from './argument-forms.ts';
 import { addCompletionCommands } from './completion-commands.ts';
 import type { PlainCommand } from './control.ts';
 import { addDemo } from './demo-command.ts';
-import { addEtcdFlags, type EtcdFlags, etcdRequestOf } from './etcd-flags.ts';
 import { addImageCommands } from './image-commands.ts';
-import type { Invocation, NodeGroupRequest, StartRequest } from './invocation.ts';
+import type { Invocation } from './invocation.ts';
 import { addLabCommands } from './lab-commands.ts';
 import { addLockCommand } from './lock-command.ts';
 import { addJoin } from './machine-commands.ts';
 import { addFaultCommands, addMembershipCommands, type Common, type TakeControl } from './member-commands.ts';
-import { addMirrorFlags, type MirrorFlags, mirrorsRequestOf } from './mirror-flags.ts';
-import { type PublishRequest, readPublishRequest } from './publish-request.ts';
+import { addOptionFlags, parser } from './option-flags.ts';
 import { addStandby } from './standby/standby-command.ts';
 import { addWatchingCommands } from './watching-commands.ts';
-
-const nameForm = /^[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?$/;
 
 /** Parses the arguments, without the name of the program. */
 export function parseCommandLine(argumentsGiven: readonly string[], version: string): Invocation {
@@ -120,6 +115,7 @@ interface RestoreCommandOptions extends Common {
 }
 
 function addSnapshot(program: Command, take: TakeControl, takeRestore: Take): void {
+  const { masters } = startOptions;
   const snapshot = program.command('snapshot').description('move the data of a cluster to a real etcd, and back');
   common(snapshot.command('save'))
     .description('save the data as a file for `etcdctl snapshot restore`; then start with --etcd-servers')
@@ -129,11 +125,11 @@ function addSnapshot(program: Command, take: TakeControl, takeRestore: Take): vo
     .description('make a data directory from a file of `etcdctl snapshot save`; then start with --data-dir')
     .argument('<file>', 'the file to read')
     .requiredOption('--data-dir <folder>', 'the new data directory')
-    .option('--masters <count>', 'number of masters, 1 to 7', wholeNumber(1, 7), 3)
+    .option('--masters <count>', masters.help, parser(masters), masters.flag.default)
     .option('--etcd-prefix <path>', 'the beginning of all keys of the cluster in the etcd', '/registry')
     .allowExcessArguments(false)
-    .action((path: string, { output, dataDir, masters, etcdPrefix: prefix }: RestoreCommandOptions) =>
-      takeRestore({ type: 'restoreSnapshot', output, path, dataDirectory: dataDir, masters, prefix }),
+    .action((path: string, { output, dataDir, masters: count, etcdPrefix: prefix }: RestoreCommandOptions) =>
+      takeRestore({ type: 'restoreSnapshot', output, path, dataDirectory: dataDir, masters: count, prefix }),
     );
 }
 
@@ -156,122 +152,17 @@ function addFaults(program: Command, take: Take): void {
     .action(({ output }: Common) => take({ type: 'listFaults', output }));
 }
 
-interface StartOptions extends Common, EtcdFlags, MirrorFlags, CniFlags {
-  readonly masters?: number;
-  readonly nodes?: number;
-  readonly dataDir?: string;
-  readonly cutDamagedLog?: true;
-  readonly bug?: readonly BugName[];
-  readonly kubeconfig?: string;
-  readonly port?: number;
-  readonly token?: string;
-  readonly profile?: 'fast' | 'kubernetes';
-  readonly nodeGroup?: readonly NodeGroupRequest[];
-  readonly controllers?: readonly string[];
-  readonly runtime?: NonNullable<StartRequest['runtime']>;
-  readonly stages?: string;
-  readonly registry?: boolean | number;
-  readonly serveEtcd?: boolean;
-  readonly serveFaultPlans?: boolean;
-  readonly bind?: string;
-  readonly publish?: readonly PublishRequest[];
-  readonly detach: boolean;
-}
-
 function addStart(program: Command, take: Take): void {
-  addCniFlags(addMirrorFlags(addEtcdFlags(common(program.command('start')))))
+  const start = common(program.command('start'));
+  const request = addOptionFlags(start, startOptions);
+  start
     .description(
       'start a cluster and run until Ctrl-C, or with --detach, return when it is ready. A cluster that ran before starts with the same options as last time',
     )
-    .option('--masters <count>', 'number of masters, 1 to 7 (default: 3)', wholeNumber(1, 7))
-    .option('--nodes <count>', 'number of worker nodes, 0 to 5000 (default: 3)', wholeNumber(0, 5_000))
-    .option(
-      '--node-group <name:min:max>',
-      'a group of nodes that are added when pods cannot be scheduled, and removed when they are idle; can be repeated',
-      nodeGroup,
-    )
-    .option('--data-dir <folder>', 'keep all data in this folder (default: the data is lost when the cluster stops)')
-    .option('--cut-damaged-log', 'start a single master whose log is damaged, with all data that can be read')
-    .option('--kubeconfig <file>', 'also add the cluster to this kubeconfig file, and make it the current context')
-    .option(
-      '--port <port>',
-      'port of the API on loopback (default: the same as last time, or a free port)',
-      wholeNumber(1, 65_535),
-    )
-    .option('--token <token>', "the administrator's bearer token (default: the same as last time, or a random one)")
-    .addOption(
-      new Option(
-        '--profile <timing>',
-        'fast detects failures within seconds; kubernetes uses the timings of Kubernetes',
-      ).choices(['fast', 'kubernetes']),
-    )
-    .option(
-      '--controllers <list>',
-      "the controllers that run, separated by commas: '*' (default) for all, NAME for one, -NAME to leave one out",
-      (text: string) => text.split(','),
-    )
-    .addOption(
-      new Option(
-        '--runtime <handler>',
-        'how pods without a RuntimeClass run: simulated (default), as worker threads, as processes of this machine, or as Linux containers',
-      ).choices(['simulated', 'worker', 'process', 'containers']),
-    )
-    .option('--stages <file>', 'a YAML file with Stage objects of KWOK, which define the behaviour of simulated pods')
-    .option(
-      '--registry [port]',
-      'serve an image registry on loopback, at this port or any free port',
-      wholeNumber(1, 65_535),
-    )
-    .option('--no-registry', 'stop serving the image registry of earlier starts')
-    .option('--serve-etcd', "serve etcd's API on loopback, for etcdctl and other clients of etcd")
-    .option('--no-serve-etcd', "no longer serve etcd's API")
-    .option('--serve-fault-plans', 'serve the kind FaultPlan, so that kubectl and other clients can run fault plans')
-    .option('--no-serve-fault-plans', 'no longer serve the kind FaultPlan')
-    .option(
-      '--bind <address>',
-      'also listen at this IPv4 address, for other machines; with --etcd-servers they can join the cluster',
-    )
-    .option(
-      '--publish <port:service:port>',
-      'publish a Service on a port of 127.0.0.1, as [address:]port:[namespace/]service[:port]; can be repeated',
-      publishRequest,
-    )
-    .option('--bug <names>', 'give the masters these known bugs, as `threemaster lab score` names them', bugs)
     .option('--detach', 'return when the cluster is ready, and keep it running in the background', false)
-    .action((options: StartOptions, command: Command) => {
-      const { name, output, detach } = options;
-      const etcd = etcdRequestOf(options);
-      if (typeof etcd === 'string') command.error(`error: ${etcd}`);
-      const request = { ...startRequestOf(options), ...(etcd === undefined ? {} : { etcd }) };
-      take({ type: 'start', name, output, isDetached: detach, request });
-    });
-}
-
-function startRequestOf(options: StartOptions): StartRequest {
-  const { masters, nodes, dataDir, kubeconfig, port, token, profile, runtime, stages, registry, nodeGroup } = options;
-  const { controllers, bug, cutDamagedLog, serveEtcd, serveFaultPlans, bind, publish } = options;
-  return {
-    ...(cutDamagedLog === undefined ? {} : { cutDamagedLog }),
-    ...(bug === undefined ? {} : { bugs: bug }),
-    ...(masters === undefined ? {} : { masters }),
-    ...(nodes === undefined ? {} : { nodes }),
-    ...(dataDir === undefined ? {} : { dataDirectory: dataDir }),
-    ...(kubeconfig === undefined ? {} : { kubeconfigFile: kubeconfig }),
-    ...(port === undefined ? {} : { port }),
-    ...(token === undefined ? {} : { adminToken: token }),
-    ...(profile === undefined ? {} : { profile }),
-    ...(nodeGroup === undefined ? {} : { nodeGroups: nodeGroup }),
-    ...(controllers === undefined ? {} : { controllers }),
-    ...(runtime === undefined ? {} : { runtime }),
-    ...(stages === undefined ? {} : { stagesFile: stages }),
-    ...(registry === undefined ? {} : { registry }),
-    ...(serveEtcd === undefined ? {} : { serveEtcd }),
-    ...(serveFaultPlans === undefined ? {} : { serveFaultPlans }),
-    ...(bind === undefined ? {} : { bind }),
-    ...(publish === undefined ? {} : { publish }),
-    ...mirrorsRequestOf(options),
-    ...cniRequestOf(options),
-  };
+    .action(({ name, output, detach }: Common & { readonly detach: boolean }) =>
+      take({ type: 'start', name, output, isDetached: detach, request: request() }),
+    );
 }
 
 interface PushOptions extends Common {
@@ -311,13 +202,9 @@ function variable(text: string, former: Readonly<Record<string, string>> = {}): 
 }
 
 function common(command: Command): Command {
+  const { name } = startOptions;
   return addOutput(command)
-    .option(
-      '--name <name>',
-      'name of the cluster: 1 to 40 lower-case letters, digits or dashes',
-      clusterName,
-      'default',
-    )
+    .option('--name <name>', `name of the cluster: ${name.form}`, parser(name), name.default)
     .allowExcessArguments(false);
 }
 
@@ -334,28 +221,4 @@ function withCommand(given: readonly string[]): string[] {
   const [first = '--help', ...others] = given;
   const isWhole = !first.startsWith('-') || ['--help', '-h', '--version', '-v'].includes(first);
   return isWhole ? [first, ...others] : ['demo', first, ...others];
-}
-
-/** Collects the values of a repeated option. */
-function nodeGroup(text: string, former: readonly NodeGroupRequest[] = []): readonly NodeGroupRequest[] {
-  const [, name, min, max] =
-    /^([a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?):(\d{1,4}):(\d{1,4})$/.exec(text)?.filter((_part, index) => index !== 2) ??
-    [];
-  const group = { name: name ?? '', min: Number(min), max: Number(max) };
-  if (name === undefined || group.min > group.max) {
-    throw new InvalidArgumentError('Must be NAME:MIN:MAX, such as workers:0:5.');
-  }
-  return [...former, group];
-}
-
-/** Collects the values of a repeated option. */
-function publishRequest(text: string, former: readonly PublishRequest[] = []): readonly PublishRequest[] {
-  const request = readPublishRequest(text);
-  if (request !== null) return [...former, request];
-  throw new InvalidArgumentError('Must be PORT:SERVICE or PORT:SERVICE:PORT, such as 8080:web:80.');
-}
-
-function clusterName(text: string): string {
-  if (nameForm.test(text)) return text;
-  throw new InvalidArgumentError('Must be 1 to 40 lower-case letters, digits or dashes.');
 }

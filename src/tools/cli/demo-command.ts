@@ -1,8 +1,9 @@
 /** `threemaster demo`. */
-import { type Command, Option } from 'commander';
-import { wholeNumber } from './argument-forms.ts';
-import { addEtcdFlags, type EtcdFlags, type EtcdRequest, etcdRequestOf } from './etcd-flags.ts';
-import { addMirrorFlags, type MirrorFlags, mirrorsRequestOf } from './mirror-flags.ts';
+import type { Command } from 'commander';
+import { startOptions } from '../options/table.ts';
+import { choice, count } from '../options/value-types.ts';
+import type { EtcdRequest } from './invocation.ts';
+import { addOptionFlags } from './option-flags.ts';
 
 /** The arguments of `threemaster demo`. */
 export interface DemoRequest {
@@ -16,15 +17,25 @@ export interface DemoRequest {
   readonly etcd: EtcdRequest | null;
 }
 
-interface DemoOptions extends EtcdFlags, MirrorFlags {
-  readonly once: boolean;
-  readonly masters: number;
-  readonly nodes: number;
-  readonly runtime: DemoRequest['runtime'];
-}
+const demoOptions = {
+  masters: startOptions.masters,
+  nodes: { ...startOptions.nodes, ...count(0, 1_000), help: 'the number of worker nodes, 0 to 1000' },
+  runtime: {
+    ...startOptions.runtime,
+    ...choice(['worker', 'containers']),
+    default: 'worker',
+    help: 'how the pods run: as worker threads, or as Linux containers with nginx, Redis and Node.js from docker.io',
+  },
+  etcd: startOptions.etcd,
+  registryMirrors: startOptions.registryMirrors,
+} as const;
 
 export function addDemo(program: Command, take: (request: DemoRequest) => void): void {
-  addMirrorFlags(addEtcdFlags(program.command('demo')))
+  const demo = program.command('demo');
+  const given = addOptionFlags(demo, demoOptions);
+  const { masters, nodes, runtime } = demoOptions;
+  const usual = { masters: masters.flag.default, nodes: nodes.flag.default, runtime: runtime.default };
+  demo
     .description(
       'start a cluster, kill its leading master under load, check that nothing was lost, and run until Ctrl-C',
     )
@@ -33,22 +44,8 @@ export function addDemo(program: Command, take: (request: DemoRequest) => void):
       'exit after the checks, and print a JSON summary as the last line; the exit code is 0 only if all checks passed',
       false,
     )
-    .option('--masters <count>', 'number of masters, 1 to 7', wholeNumber(1, 7), 3)
-    .option('--nodes <count>', 'number of worker nodes, 0 to 1000', wholeNumber(0, 1000), 3)
-    .addOption(
-      new Option(
-        '--runtime <handler>',
-        'how the pods run: as worker threads, or as Linux containers with nginx, Redis and Node.js from docker.io',
-      )
-        .choices(['worker', 'containers'])
-        .default('worker'),
-    )
     .allowExcessArguments(false)
-    .action((options: DemoOptions, command: Command) => {
-      const { once, masters, nodes, runtime } = options;
-      const etcd = etcdRequestOf(options);
-      if (typeof etcd === 'string') command.error(`error: ${etcd}`);
-      const { registryMirrors = {} } = mirrorsRequestOf(options);
-      take({ once, masters, nodes, runtime, registryMirrors, etcd: etcd ?? null });
-    });
+    .action(({ once }: { readonly once: boolean }) =>
+      take({ once, ...usual, registryMirrors: {}, etcd: null, ...given() }),
+    );
 }

@@ -1,13 +1,11 @@
 /** The commands of the command line, with their arguments. */
-import type { BugName } from '../../base/bugs.ts';
-import type { CniRequest } from './cni-flags.ts';
+import type { FlagValues } from '../options/row.ts';
+import type { startOptions } from '../options/table.ts';
 import type { PlainCommand } from './control.ts';
 import type { DemoRequest } from './demo-command.ts';
-import type { EtcdRequest } from './etcd-flags.ts';
 import type { ImageRequest } from './image-commands.ts';
 import type { LabRequest } from './lab-commands.ts';
 import type { LockRequest } from './lock-command.ts';
-import type { PublishRequest } from './publish-request.ts';
 import type { StandbyRequest } from './standby/standby-command.ts';
 
 export type OutputFormat = 'text' | 'json';
@@ -16,46 +14,13 @@ export type OutputFormat = 'text' | 'json';
  * The options of `threemaster start`. An undefined field has the value of the last start of that cluster, or else the
  * default.
  */
-export interface StartRequest {
-  readonly masters?: number;
-  readonly nodes?: number;
-  readonly dataDirectory?: string;
-  /** Applies to this start only: if the log of the only master is damaged, uses the readable part. */
-  readonly cutDamagedLog?: true;
-  /** Applies to this start only: known bugs that the masters have. */
-  readonly bugs?: readonly BugName[];
-  /** A kubeconfig file to which the cluster is added. Other entries of the file are kept. */
-  readonly kubeconfigFile?: string;
-  readonly port?: number;
-  readonly adminToken?: string;
-  readonly profile?: 'fast' | 'kubernetes';
-  /** Groups of nodes that are added and removed automatically. An empty list removes all groups. */
-  readonly nodeGroups?: readonly NodeGroupRequest[];
-  /** The controllers that run, in the form of kube-controller-manager. */
-  readonly controllers?: readonly string[];
-  /** How pods without a RuntimeClass run. */
-  readonly runtime?: 'simulated' | 'worker' | 'process' | 'containers';
-  /** A file with Stage objects of KWOK. An empty string removes the stages. */
-  readonly stagesFile?: string;
-  /** An image registry on loopback: `true` for any port, or the port. `false` removes the registry. */
-  readonly registry?: boolean | number;
-  /** The mirror of each registry. An empty object removes all. */
-  readonly registryMirrors?: Readonly<Record<string, string>>;
-  /** Null for the built-in network of Linux containers. */
-  readonly cni?: CniRequest | null;
-  /** Serves etcd's API on loopback; `false`: no more. */
-  readonly serveEtcd?: boolean;
-  /** Serves the kind FaultPlan; `false`: no more. */
-  readonly serveFaultPlans?: boolean;
-  /** The etcd that has the data of the cluster. Null: the masters have a store of their own again. */
-  readonly etcd?: EtcdRequest | null;
-  /** An address of this machine at which others reach the cluster. */
-  readonly bind?: string;
+export type StartRequest = FlagValues<typeof startOptions> & {
   /** The cluster that this machine joins. An empty token is read from the environment. */
   readonly join?: JoinRequest;
-  /** Services that are published on ports of this machine. An empty list removes all. */
-  readonly publish?: readonly PublishRequest[];
-}
+};
+
+/** The etcd that has the data. Files are PEM files. */
+export type EtcdRequest = NonNullable<StartRequest['etcd']>;
 
 /** The cluster to join, and what `threemaster token` has printed there. */
 interface JoinRequest {
@@ -92,12 +57,6 @@ export interface LogsRequest {
   readonly follow: boolean;
   /** The number of last lines. Null for all. */
   readonly tail: number | null;
-}
-
-export interface NodeGroupRequest {
-  readonly name: string;
-  readonly min: number;
-  readonly max: number;
 }
 
 /** A parsed command line. Commands with a `name` apply to the cluster of that name. */

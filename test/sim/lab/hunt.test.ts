@@ -86,6 +86,8 @@ test('a hunt with the built-in workloads finds a write without a fence', async (
 });
 
 test('a hunt refuses unknown bugs, and modules without a test', async () => {
-  await expect(hunt(null, { bugs: ['nosuch' as 'lost-event'] })).rejects.toThrow('there is no bug "nosuch"; there are');
+  await expect(hunt(null, { bugs: ['nosuch' as 'lost-event'] })).rejects.toThrow(
+    'bugs[0] must be one of stale-follower,',
+  );
   await expect(hunt('no-such-file.mjs')).rejects.toThrow('cannot be imported');
 });

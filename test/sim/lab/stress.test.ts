@@ -140,7 +140,7 @@ test('a workload without service for too long is a violation on request', async 
 test('watchers that miss more than the store keeps of its history list again, and that is no violation', async () => {
   const options = { masters: 3, nodes: 0, controllers: [], simulated: { seed: 1 } };
   await expect(Cluster.start({ ...options, store: { historyMs: 0 } })).rejects.toThrow(
-    'historyMs must be a number above 0, not 0',
+    'historyMs must be a number of at least 1, not 0',
   );
   await using cluster = await Cluster.start({ ...options, store: { historyMs: 200 } });
   const first = await cluster.store.put('first', 'write');

@@ -123,7 +123,7 @@ test.each<readonly [Record<string, string>, ClusterShape | string]>([
   [{ THREEMASTER_MASTERS: 'three' }, 'THREEMASTER_MASTERS must be a whole number from 1 to 7, not "three"'],
   [
     { THREEMASTER_NAME: 'My test' },
-    'THREEMASTER_NAME must have 1 to 37 lower-case letters, digits or dashes, not "My test"',
+    'THREEMASTER_NAME must be 1 to 40 lower-case letters, digits or dashes, not "My test"',
   ],
 ])('the variables %j', (variables, shape) => {
   expect(readShape(variables)).toEqual(shape);

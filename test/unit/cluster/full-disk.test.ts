@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { persistentFolder } from '../../../actors/cluster/folder/data-folder.ts';
-import { Home, type KeptOptions } from '../../../actors/command/home.ts';
+import { Home } from '../../../actors/command/home.ts';
+import type { KeptOptions } from '../../../actors/command/kept-options.ts';
 
 const isLinux = process.platform === 'linux';
 let folder = '';

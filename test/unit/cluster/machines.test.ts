@@ -8,10 +8,10 @@ import { nodeObjectOf } from '../../../src/node/kubelet/node/node-object.ts';
 const wrong: readonly (readonly [unknown, string])[] = [
   [{}, 'machines must be a list of profiles'],
   [[1], 'machines[0] must be an object'],
-  [[{ cpu: 4 }], 'unknown field machines[0].cpu'],
-  [[{ capacity: { cpu: 'many' } }], 'machines[0].capacity has the wrong type or form'],
-  [[{ runtime: 'docker' }], 'machines[0].runtime has the wrong type or form'],
-  [[{}, { isVirtual: 'yes' }], 'machines[1].isVirtual has the wrong type or form'],
+  [[{ cpu: 4 }], 'unknown option machines[0].cpu'],
+  [[{ capacity: { cpu: 'many' } }], 'machines[0].capacity["cpu"] must be a quantity'],
+  [[{ runtime: 'docker' }], 'machines[0].runtime must be'],
+  [[{}, { isVirtual: 'yes' }], 'machines[1].isVirtual must be'],
 ];
 test.each(wrong)('%j are no machines', (machines, complaint) => {
   expect(() => checkOptions({ machines: machines as [] })).toThrow(complaint);

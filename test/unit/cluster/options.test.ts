@@ -69,7 +69,10 @@ test.each<[TimingOptions, string]>([
   [{ heartbeatMs: 15 }, 'timing.heartbeatMs must be a multiple of 10 from 10 to 12000, not 15'],
   [{ electionTimeoutMs: 100 }, 'timing.electionTimeoutMs must be a multiple of 10 from 200 to 60000, not 100'],
   [{ nodeGraceMs: 1_000 }, 'timing.nodeGraceMs must be a whole number from 2000 to'],
-  [{ election: 300 } as TimingOptions, 'unknown timing.election; the fields are heartbeatMs, electionTimeoutMs,'],
+  [
+    { election: 300 } as TimingOptions,
+    'unknown option timing.election; the options are heartbeatMs, electionTimeoutMs,',
+  ],
 ])('timings %j are refused', (timing, message) => {
   expect(() => checkOptions({ timing })).toThrow(message);
 });

@@ -15,9 +15,9 @@ test.each([
 
 test.each([
   [{ registry: { port: 70_000 } }, 'registry.port must be a whole number from 0 to 65535'],
-  [{ registry: { users: { 'a:b': 'c' } } }, 'registry.users must map user names'],
-  [{ registry: { users: { a: '' } } }, 'registry.users must map user names'],
-  [{ registry: true, simulated: { seed: 1 } }, 'and so no registry'],
+  [{ registry: { users: { 'a:b': 'c' } } }, 'registry.users must be an object with a password'],
+  [{ registry: { users: { a: '' } } }, 'registry.users must be an object with a password'],
+  [{ registry: true, simulated: { seed: 1 } }, 'registry and simulated exclude each other'],
 ])('%j is refused', (options, complaint) => {
   expect(() => checkOptions(options)).toThrow(complaint);
 });

@@ -4,6 +4,7 @@
  */
 
 import { quoted } from '../shell-word.ts';
+import { shapeVariables } from './cluster-shape.ts';
 import { etcdFlags, serverFlags } from './flag-tables.ts';
 import type { FlagTable } from './read-flags.ts';
 import { effectiveFlags } from './server-request.ts';
@@ -99,7 +100,7 @@ exec ${quoted(node)} ${quoted(program)} ${name} "$@"
 
 /** A process that is older than `program` has the code from before an upgrade. */
 function findWaiting(key: string, program: string): string {
-  return `if [ -z "$THREEMASTER_MASTERS$THREEMASTER_NODES$THREEMASTER_CONTROLLERS$THREEMASTER_NAME" ]; then
+  return `if [ -z "${shapeVariables.map((name) => `$${name}`).join('')}" ]; then
   for socket in "$sockets/waiting-${key}-"*; do
     pid=\${socket##*-}
     [ ${quoted(program)} -nt "$socket" ] && continue

@@ -12,10 +12,10 @@ export interface PublishRequest {
 
 const form = /^(?:(\d+\.\d+\.\d+\.\d+):)?(\d{1,5}):(?:([a-z0-9-]+)\/)?([a-z0-9-]+)(?::([a-z0-9-]+))?$/;
 
-/** Parses `[ADDRESS:]PORT:[NAMESPACE/]SERVICE[:PORT]`. Returns null for any other text. */
-export function readPublishRequest(text: string): PublishRequest | null {
+/** Parses `[ADDRESS:]PORT:[NAMESPACE/]SERVICE[:PORT]`. Returns undefined for any other text. */
+export function readPublishRequest(text: string): PublishRequest | undefined {
   const [, address, port, namespace, service, servicePort] = form.exec(text) ?? [];
-  if (service === undefined || Number(port) > 65_535) return null;
+  if (service === undefined || Number(port) > 65_535) return undefined;
   return {
     port: Number(port),
     service,

@@ -1,0 +1,59 @@
+/** Writes the tables of options in the manual. A test checks that they are up to date. `npm run docs`. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { helpText, type Row, type Rows } from '../src/tools/options/row.ts';
+import { clusterOptions, startOptions } from '../src/tools/options/table.ts';
+
+type Line = readonly [name: string, meaning: string];
+
+function line(name: string, help: string, page?: string): Line {
+  return [`\`${name}\``, page === undefined ? help : `${help}. [Details](${page})`];
+}
+
+/** Aligns the columns, as the formatter does. */
+function markdownTable(title: string, lines: readonly Line[]): string {
+  const [left = 0, right = 0] = [0, 1].map((column) => Math.max(...lines.map((each) => each[column]?.length ?? 0)));
+  const all: readonly Line[] = [[title, 'meaning'], ['-'.repeat(left), '-'.repeat(right)], ...lines];
+  return all.map(([name, meaning]) => `| ${name.padEnd(left)} | ${meaning.padEnd(right)} |\n`).join('');
+}
+
+function flagLines(rows: Rows, page?: string): readonly Line[] {
+  return Object.values(rows).flatMap((row, index) => {
+    const { flag, fieldFlags } = row;
+    if (fieldFlags !== undefined) return flagLines(fieldFlags, row.page);
+    if (flag === undefined) return [];
+    const notes = [
+      helpText(row, flag),
+      ...(flag.isRepeatable ? ['You can repeat it'] : []),
+      ...(flag.isTransient ? ['For this start only'] : []),
+      ...(flag.negation === undefined ? [] : [`\`--no-${flag.usage.slice(2).split(' ')[0]}\` ${flag.negation.help}`]),
+    ];
+    return [line(flag.usage, notes.join('. '), index === 0 ? (page ?? row.page) : row.page)];
+  });
+}
+
+const rows = Object.entries<Row>(clusterOptions);
+const tables = [
+  { page: 'docs/library.md', title: 'option', lines: rows.map(([name, row]) => line(name, helpText(row), row.page)) },
+  { page: 'docs/command.md', title: 'flag', lines: flagLines(startOptions) },
+  {
+    page: 'docs/go-operators.md',
+    title: 'variable',
+    lines: rows.flatMap(([, row]) => (row.variable ? [line(row.variable.name, helpText(row, row.variable))] : [])),
+  },
+];
+
+/** Returns the text of each page with its table up to date. The title of the first column identifies the table. */
+export function pagesWithOptionTables(): ReadonlyMap<string, string> {
+  return new Map(
+    tables.map(({ page, title, lines }) => {
+      const text = readFileSync(page, 'utf8');
+      const table = new RegExp(`^\\| ${title} +\\|.*\\n(\\|.*\\n)+`, 'm');
+      if (!table.test(text)) throw new Error(`${page} has no table whose first column is "${title}"`);
+      return [page, text.replace(table, () => markdownTable(title, lines))];
+    }),
+  );
+}
+
+if (process.argv[1]?.endsWith('option-tables.ts')) {
+  for (const [page, text] of pagesWithOptionTables()) writeFileSync(page, text);
+}
