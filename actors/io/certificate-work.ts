@@ -5,6 +5,7 @@ import {
   BasicConstraintsExtension,
   cryptoProvider,
   ExtendedKeyUsageExtension,
+  Extension,
   KeyUsagesExtension,
   PemConverter,
   Pkcs10CertificateRequest,
@@ -18,6 +19,7 @@ import type {
   CertificateSubject,
   IssuedCertificate,
 } from '../../src/runtime/ports/certificate-port.ts';
+import { keyIdentifiers } from './key-identifiers.ts';
 
 export interface IssueTask {
   readonly authority: Authority;
@@ -53,10 +55,16 @@ export async function issue({ authority, order }: IssueTask): Promise<IssuedCert
       new BasicConstraintsExtension(false, undefined, true),
       ...(order.keyUsage === 0 ? [] : [new KeyUsagesExtension(order.keyUsage, true)]),
       ...(order.extendedKeyUsage.length === 0 ? [] : [new ExtendedKeyUsageExtension([...order.extendedKeyUsage])]),
-      ...(alternative === undefined ? [] : [alternative]),
+      ...(alternative === undefined ? [] : [namesExtension(request, alternative)]),
+      ...(await keyIdentifiers(request.publicKey, issuer)),
     ],
   });
   return { type: 'issued', certificate: `${certificate.toString('pem')}\n`, subject: subjectOf(request, alternative) };
+}
+
+/** Marks the alternative names as critical if the subject is empty (RFC 5280, 4.2.1.6). */
+function namesExtension({ subject }: Pkcs10CertificateRequest, names: SubjectAlternativeNameExtension): Extension {
+  return new Extension(names.type, subject === '', names.value);
 }
 
 function subjectOf(

@@ -1,5 +1,5 @@
 /** Creates self-signed certificates for built-in servers. Models X.509 (RFC 5280) in DER. */
-import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
+import { createHash, generateKeyPairSync, randomBytes, sign } from 'node:crypto';
 import { isIPv4 } from 'node:net';
 import type { Container } from '../container/container.ts';
 import type { ServerIdentity } from './http-serving.ts';
@@ -21,6 +21,10 @@ const time = (ms: number): Buffer =>
 const commonName = identifier('550403');
 const alternativeNames = identifier('551d11');
 const basicConstraints = identifier('551d13');
+const subjectKeyIdentifier = identifier('551d0e');
+const keyUsage = identifier('551d0f');
+/** The bits digitalSignature and keyCertSign. */
+const signing = tagged(0x03, Buffer.from([2, 0x84]));
 const ecdsaWithSha256 = sequence(identifier('2a8648ce3d040302'));
 const isTrue = tagged(0x01, Buffer.from([0xff]));
 
@@ -32,9 +36,12 @@ export function selfSigned({ hostname, address }: Pick<Container, 'hostname' | '
     .filter(isIPv4)
     .map((each) => tagged(0x87, Buffer.from(each.split('.').map(Number))));
   const names = ['localhost', hostname].map((each) => tagged(0x82, Buffer.from(each)));
+  const keyInfo = publicKey.export({ type: 'spki', format: 'der' });
   const extensions = sequence(
     sequence(alternativeNames, octets(sequence(...names, ...addresses))),
     sequence(basicConstraints, isTrue, octets(sequence(isTrue))),
+    sequence(keyUsage, isTrue, octets(signing)),
+    sequence(subjectKeyIdentifier, octets(octets(createHash('sha1').update(keyInfo).digest()))),
   );
   const now = Date.now();
   const serial = Buffer.concat([Buffer.from([1]), randomBytes(8)]);
@@ -45,7 +52,7 @@ export function selfSigned({ hostname, address }: Pick<Container, 'hostname' | '
     name,
     sequence(time(now - yearMs), time(now + 10 * yearMs)),
     name,
-    publicKey.export({ type: 'spki', format: 'der' }),
+    keyInfo,
     tagged(0xa3, extensions),
   );
   const certificate = sequence(body, ecdsaWithSha256, tagged(0x03, Buffer.from([0]), sign('sha256', body, privateKey)));

@@ -25,6 +25,7 @@ import { apiServerAddress, defaultServiceNetwork } from '../../../src/base/servi
 import type { FrontProxy } from '../../../src/control-plane/apiserver/objects/settings.ts';
 import { frontProxyName } from '../../../src/control-plane/apiserver/requests/extensions/trust.ts';
 import { machinePrefix } from '../../../src/control-plane/controllers/certificatesigning/signers.ts';
+import { keyIdentifiers } from '../../io/key-identifiers.ts';
 
 /** PEM texts of the certificate authority and the serving certificate. */
 export interface ClusterCertificates {
@@ -65,7 +66,7 @@ export async function makeCertificates(address = defaultApiServerAddress): Promi
   const authority = await makeAuthority('CN=threemaster-ca', authorityKeys);
   const server = await X509CertificateGenerator.create({
     ...validity(),
-    serialNumber: '02',
+    serialNumber: serialNumber(),
     subject: 'CN=kube-apiserver',
     issuer: authority.subject,
     signingAlgorithm: algorithm,
@@ -78,6 +79,7 @@ export async function makeCertificates(address = defaultApiServerAddress): Promi
         ...serverNames,
         ...(address === defaultApiServerAddress ? [] : [{ type: 'ip' as const, value: address }]),
       ]),
+      ...(await keyIdentifiers(serverKeys.publicKey, authority)),
     ],
   });
   return {
@@ -86,6 +88,31 @@ export async function makeCertificates(address = defaultApiServerAddress): Promi
     server: pem(server),
     serverKey: await pemKey(serverKeys.privateKey),
   };
+}
+
+/**
+ * Adds key identifiers to certificates that have none. Names and keys stay the same, so clients that have the former
+ * CA certificate accept the new serving certificate, and their client certificates remain valid.
+ */
+export async function withKeyIdentifiers(certificates: ClusterCertificates): Promise<ClusterCertificates> {
+  cryptoProvider.set(webcrypto as never);
+  const signingKey = await importKey(certificates.authorityKey);
+  const reissue = async (text: string, issuer?: X509Certificate): Promise<X509Certificate> => {
+    const { notBefore, notAfter, subjectName, issuerName, publicKey, extensions } = new X509Certificate(text);
+    return X509CertificateGenerator.create({
+      notBefore,
+      notAfter,
+      serialNumber: serialNumber(),
+      subject: subjectName,
+      issuer: issuerName,
+      signingAlgorithm: algorithm,
+      signingKey: signingKey as never,
+      publicKey,
+      extensions: [...extensions, ...(await keyIdentifiers(publicKey, issuer))],
+    });
+  };
+  const authority = await reissue(certificates.authority);
+  return { ...certificates, authority: pem(authority), server: pem(await reissue(certificates.server, authority)) };
 }
 
 /**
@@ -180,38 +207,45 @@ async function makeSigned(
 ): Promise<KeyedCertificate> {
   cryptoProvider.set(webcrypto as never);
   const keys = await makeKeys();
-  const signingKey = await webcrypto.subtle.importKey(
-    'pkcs8',
-    PemConverter.decodeFirst(authorityKey),
-    algorithm,
-    false,
-    ['sign'],
-  );
+  const issuer = new X509Certificate(authority);
   const certificate = await X509CertificateGenerator.create({
     ...validity(),
-    serialNumber: randomBytes(16).toString('hex'),
+    serialNumber: serialNumber(),
     subject,
-    issuer: new X509Certificate(authority).subject,
+    issuer: issuer.subject,
     signingAlgorithm: algorithm,
-    signingKey: signingKey as never,
+    signingKey: (await importKey(authorityKey)) as never,
     publicKey: keys.publicKey,
-    extensions: [...extensions, new KeyUsagesExtension(KeyUsageFlags.digitalSignature, true)],
+    extensions: [
+      ...extensions,
+      new KeyUsagesExtension(KeyUsageFlags.digitalSignature, true),
+      ...(await keyIdentifiers(keys.publicKey, issuer)),
+    ],
   });
   return { certificate: pem(certificate), key: await pemKey(keys.privateKey) };
 }
 
-function makeAuthority(name: string, keys: webcrypto.CryptoKeyPair): Promise<X509Certificate> {
+async function makeAuthority(name: string, keys: webcrypto.CryptoKeyPair): Promise<X509Certificate> {
   return X509CertificateGenerator.createSelfSigned({
     ...validity(),
-    serialNumber: '01',
+    serialNumber: serialNumber(),
     name,
     signingAlgorithm: algorithm,
     keys,
     extensions: [
       new BasicConstraintsExtension(true, undefined, true),
       new KeyUsagesExtension(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign | KeyUsageFlags.digitalSignature, true),
+      ...(await keyIdentifiers(keys.publicKey)),
     ],
   });
+}
+
+function serialNumber(): string {
+  return randomBytes(16).toString('hex');
+}
+
+function importKey(key: string): Promise<webcrypto.CryptoKey> {
+  return webcrypto.subtle.importKey('pkcs8', PemConverter.decodeFirst(key), algorithm, false, ['sign']);
 }
 
 function validity(): { readonly notBefore: Date; readonly notAfter: Date } {

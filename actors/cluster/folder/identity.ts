@@ -38,6 +38,8 @@ export interface SharedIdentity extends Omit<ClusterIdentity, 'certificates' | '
 /** The fields that all versions have written. */
 type KeptIdentity = Pick<ClusterIdentity, 'certificates' | 'adminToken' | 'ports'>;
 
+/** The object identifier 2.5.29.14 in DER. */
+const subjectKeyIdentifier = Buffer.from('0603551d0e', 'hex');
 const fileName = 'identity.json';
 const renewal =
   'remove it: then the cluster gets a new authority and new tokens, and every kubeconfig of before is refused';
@@ -82,7 +84,8 @@ export async function loadIdentity(
     remedy: `Put it back from a copy of the data directory, or ${renewal}`,
   });
   if (kept !== null) checkCertificates(path, kept.certificates);
-  if (kept !== null && 'tokenKey' in kept && 'frontProxy' in kept) return kept;
+  if (kept !== null && 'tokenKey' in kept && 'frontProxy' in kept && hasKeyIdentifier(kept.certificates.authority))
+    return kept;
   if (kept === null) onMade(path);
   const identity = kept === null ? await makeIdentity(address) : await completed(kept);
   await saveIdentity(folder, identity);
@@ -90,13 +93,24 @@ export async function loadIdentity(
 }
 
 /**
- * Adds the parts that earlier versions did not save: the key for service account tokens, and the front proxy
- * certificate.
+ * Adds the parts that earlier versions did not save: the key for service account tokens, the front proxy certificate,
+ * and key identifiers. The key of the front proxy's CA is not saved, so that CA is replaced.
  */
 async function completed(kept: Partial<ClusterIdentity> & KeptIdentity): Promise<ClusterIdentity> {
-  const { makeFrontProxy } = await import('./certificates.ts');
-  const { tokenKey = makeTokenKey(), frontProxy = await makeFrontProxy() } = kept;
-  return { ...kept, tokenKey, frontProxy };
+  const { makeFrontProxy, withKeyIdentifiers } = await import('./certificates.ts');
+  const { certificates, tokenKey = makeTokenKey(), frontProxy } = kept;
+  return {
+    ...kept,
+    certificates: hasKeyIdentifier(certificates.authority) ? certificates : await withKeyIdentifiers(certificates),
+    tokenKey,
+    frontProxy:
+      frontProxy !== undefined && hasKeyIdentifier(frontProxy.authority) ? frontProxy : await makeFrontProxy(),
+  };
+}
+
+/** Looks for the extension in the DER bytes, because loading a parser would slow down each start. */
+function hasKeyIdentifier(certificate: string): boolean {
+  return new X509Certificate(certificate).raw.includes(subjectKeyIdentifier);
 }
 
 /**
