@@ -14,7 +14,15 @@ import { builtInRegistry, type KindRegistry, type ResourceInfo } from '../../kub
 import type { Cache, Caches, DynamicWatches, Watched } from './controller.ts';
 
 /** The properties of a built-in or custom resource that these controllers need. */
-export type ServedResource = Pick<ResourceInfo, 'group' | 'version' | 'resource' | 'kind' | 'isNamespaced'>;
+export type ServedResource = Pick<ResourceInfo, 'group' | 'version' | 'resource' | 'kind' | 'isNamespaced'> & {
+  /** All served versions of a custom resource. */
+  readonly versions?: readonly string[];
+};
+
+/** Returns the names by which an owner reference can name a kind. */
+export function spellings(kind: string): readonly string[] {
+  return [kind, kind.toLowerCase()];
+}
 
 const definitionResource: GroupVersionResource = {
   group: 'apiextensions.k8s.io',
@@ -70,14 +78,16 @@ export function customResources(definitions: Cache | undefined): readonly Served
   for (const object of definitions?.values() ?? []) {
     const definition = object as CustomResourceDefinition;
     const { spec, status } = definition;
-    const [preferred] = spec.versions
+    const versions = spec.versions
       .filter(({ served }) => served)
       .map(({ name }) => name)
       .sort(compareVersions);
+    const [preferred] = versions;
     if (preferred === undefined || !hasCondition(definition, 'Established')) continue;
     found.push({
       group: spec.group,
       version: preferred,
+      versions,
       resource: spec.names.plural,
       kind: status?.acceptedNames?.kind ?? spec.names.kind,
       isNamespaced: spec.scope === 'Namespaced',

@@ -271,7 +271,8 @@ test('a success policy ends a job early', () => {
   expect(status(plan)?.conditions).toMatchObject([
     { type: 'SuccessCriteriaMet', reason: 'SuccessPolicy', message: 'Matched rules at index 0' },
   ]);
-  expect(changes(plan)).toEqual(['delete pods a']);
+  // Without its finalizer, the pod does not count as failed.
+  expect(changes(plan)).toEqual(['patch pods a', 'delete pods a']);
 });
 
 test('a job without completions ends when one pod has succeeded and no other runs', () => {

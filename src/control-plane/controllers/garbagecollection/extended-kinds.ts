@@ -3,11 +3,11 @@
  * pkg/controller/garbagecollector garbagecollector.go Sync. Only kinds that can be listed, watched and deleted are
  * collected; objects of the others can still be owners.
  */
-import { compareVersions, type GroupKind, type GroupVersion } from '../../../kubernetes/api/group-version.ts';
+import { compareVersions, type GroupVersion, type GroupVersionKind } from '../../../kubernetes/api/group-version.ts';
 import type { KubeObject } from '../../../kubernetes/api/object-meta.ts';
 import type { Watched } from '../controller.ts';
 import type { Discovery, ExtendedResource } from '../extended-resources.ts';
-import { bareResource, cacheName, type ServedResource } from '../served-resources.ts';
+import { bareResource, cacheName, type ServedResource, spellings } from '../served-resources.ts';
 
 const collectedVerbs = ['list', 'watch', 'delete'];
 
@@ -44,8 +44,9 @@ export class ExtendedKinds {
   }
 
   /** Returns a known kind, even if it is not collected. */
-  find({ group, kind }: GroupKind): ServedResource | undefined {
-    return this.#all().find((resource) => resource.group === group && resource.kind === kind);
+  find({ group, version, kind }: GroupVersionKind): ServedResource | undefined {
+    const served = this.#known.get(`${version}.${group}`)?.find((resource) => spellings(resource.kind).includes(kind));
+    return served && (this.collected().find((resource) => cacheName(resource) === cacheName(served)) ?? served);
   }
 
   watches(indexes: Watched['indexes']): Readonly<Record<string, Watched>> {

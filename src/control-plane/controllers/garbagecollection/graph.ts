@@ -3,7 +3,7 @@
  * of each object.
  */
 import { hasBug } from '../../../base/bugs.ts';
-import { apiVersionOf, type GroupKind, parseApiVersion } from '../../../kubernetes/api/group-version.ts';
+import { apiVersionOf, type GroupVersionKind, parseApiVersion } from '../../../kubernetes/api/group-version.ts';
 import { equalJson } from '../../../kubernetes/api/json/json.ts';
 import { byOwnerUid, byUid } from '../../../kubernetes/api/object-index.ts';
 import {
@@ -15,7 +15,7 @@ import {
   ownerReferencesOf,
   uidOf,
 } from '../../../kubernetes/api/object-meta.ts';
-import type { ResourceInfo } from '../../../kubernetes/kinds/registry.ts';
+import { builtInRegistry, type ResourceInfo } from '../../../kubernetes/kinds/registry.ts';
 import { type Cache, type CacheChange, type Caches, sidesOf, type Watched } from '../controller.ts';
 import { type Discovery, extendedVersion, registrationCache, registrationWatch } from '../extended-resources.ts';
 import {
@@ -26,6 +26,7 @@ import {
   definitionCache,
   definitionWatch,
   type ServedResource,
+  spellings,
 } from '../served-resources.ts';
 import { ExtendedKinds } from './extended-kinds.ts';
 import {
@@ -90,7 +91,18 @@ export class Graph {
   #know(): void {
     const all = [...this.#extended.collected(), ...this.#builtIn, ...this.#custom];
     this.#byCache = new Map(all.map((info) => [cacheName(info), info]));
-    this.#byKind = new Map(all.map((info) => [kindKey(info), info]));
+    this.#byKind = new Map();
+    for (const info of [...this.#builtIn, ...this.#custom]) {
+      for (const version of this.#versions(info)) {
+        for (const kind of spellings(info.kind)) this.#byKind.set(kindKey({ ...info, version, kind }), info);
+      }
+    }
+  }
+
+  #versions(info: ServedResource): readonly string[] {
+    const registry = builtInRegistry();
+    const builtIn = registry.versions(info.group).filter((version) => registry.resource({ ...info, version }));
+    return info.versions ?? [info.version, ...builtIn];
   }
 
   keys(change: CacheChange<GarbageKinds>, caches: Caches<GarbageKinds>): readonly string[] {
@@ -201,7 +213,10 @@ export class Graph {
     return found;
   }
 
-  /** Finds the resource of an owner, even if the reference has another version. */
+  /**
+   * Finds the resource of an owner. As in client-go's RESTMapper, the kind may be in small letters, and the version must
+   * be served.
+   */
   #infoOf({ apiVersion, kind }: OwnerReference): ServedResource | undefined {
     const groupVersion = parseApiVersion(apiVersion);
     if (groupVersion === undefined) return undefined;
@@ -222,8 +237,8 @@ function mayServeMore({ cache, old, object }: CacheChange<GarbageKinds>): boolea
   return extendedVersion(object ?? undefined) !== undefined && extendedVersion(old ?? undefined) === undefined;
 }
 
-function kindKey({ group, kind }: GroupKind): string {
-  return `${kind}.${group}`;
+function kindKey({ group, version, kind }: GroupVersionKind): string {
+  return `${kind}.${version}.${group}`;
 }
 
 /**

@@ -83,7 +83,7 @@ function reconcileJob(job: Job, claimed: Claim<Pod>, context: ReconcileContext, 
   const groups: readonly (readonly ApiCall[])[] = [
     [...claims, ...(isSame ? [] : [update(jobResource, { ...job, status } as Job, 'status')])],
     tally.released.map(untrack),
-    target === null ? change.deletions.filter(isTracked).map(untrackUnchanged) : [],
+    uncountedPods(view, change, target).filter(isTracked).map(untrackUnchanged),
     change.deletions.map((pod) => remove(podResource, pod)),
     ...slowlyStarted(made.map((pod) => create(podResource, pod))),
   ];
@@ -92,6 +92,12 @@ function reconcileJob(job: Job, claimed: Claim<Pod>, context: ReconcileContext, 
     events: eventsOf(job, status.conditions ?? [], change, made, context),
     ...(target !== null || waitMs === Number.POSITIVE_INFINITY ? {} : { requeueAfterMs: waitMs }),
   });
+}
+
+/** Returns the pods that are deleted without counting as failed: those of a Job that continues, or that has succeeded. */
+function uncountedPods({ active }: PodView, { deletions }: PodChange, target: JobTarget | null): readonly Pod[] {
+  if (target === null) return deletions;
+  return target.type === 'SuccessCriteriaMet' ? active : [];
 }
 
 function changeOf(
