@@ -104,8 +104,8 @@ export interface ContainerConfig {
   readonly args: readonly string[];
   readonly workingDirectory: string;
   /**
-   * Whether this is an init container or a container of a Job. If it is simulated and has no given duration, it ends at
-   * once.
+   * Whether this is an init container or a container of a Job or of a Helm hook. If it is simulated and has no given
+   * duration, it ends at once.
    */
   readonly isExpectedToEnd: boolean;
   readonly env: readonly { readonly name: string; readonly value: string }[];

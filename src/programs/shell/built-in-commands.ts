@@ -1,5 +1,7 @@
 /** The commands that change the shell itself. */
+
 import { attempt } from './files.ts';
+import { applyShellOptions } from './shell-options.ts';
 import { readText } from './streams.ts';
 import { ended, type Task } from './tasks.ts';
 import { Leave, openReader, type Shell } from './tool.ts';
@@ -102,18 +104,8 @@ function* setOptions({ state, streams }: Shell, args: readonly string[]): Task<n
     for (const [name, value] of [...state.variables].toSorted()) yield* streams.stdout.write(`${name}='${value}'\n`);
     return 0;
   }
-  for (const [index, arg] of args.entries()) {
-    const isFlag = /^[-+][a-z]+$/.test(arg);
-    if (!isFlag) {
-      state.args = args.slice(arg === '--' ? index + 1 : index);
-      return 0;
-    }
-    if (arg.includes('o')) return 0;
-    for (const letter of arg.slice(1)) {
-      if (arg.startsWith('-')) state.options.add(letter);
-      else state.options.delete(letter);
-    }
-  }
+  const index = applyShellOptions(args, state.options);
+  if (index < args.length) state.args = args.slice(args[index] === '--' ? index + 1 : index);
   return 0;
 }
 

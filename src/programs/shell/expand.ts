@@ -264,10 +264,11 @@ export function* keyOf(expander: Expander, name: string, index: Word): Task<stri
 }
 
 /** Evaluates an arithmetic expression, which can set variables. */
-export function sumOf({ state }: Expander, text: string): number {
+export function sumOf(expander: Expander, text: string): number {
+  const { state } = expander;
   return calculate(
     text,
-    (name) => state.get(name) ?? '',
+    (name) => variable(expander, name) ?? '',
     (name, value) => state.set(name, String(value)),
   );
 }
@@ -289,7 +290,7 @@ function variable(expander: Expander, name: string): string | undefined {
     case '@':
       return state.args.join(' ');
     case '-':
-      return [...state.options].join('');
+      return [...state.options].filter((option) => option.length === 1).join('');
     case 'RANDOM':
       return state.get(name) ?? String(expander.random());
     default:

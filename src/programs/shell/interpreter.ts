@@ -168,7 +168,8 @@ export class Interpreter implements Expander, Shell {
         jobs.push(tasks.start(this.#runBetween(command, pipes[index - 1], pipes[index])));
       }
       for (const job of jobs) yield* tasks.join(job);
-      return jobs.at(-1)?.result() ?? 0;
+      const codes = jobs.map((job) => job.result() ?? 0);
+      return (this.state.options.has('pipefail') ? codes.findLast((code) => code !== 0) : codes.at(-1)) ?? 0;
     } finally {
       for (const job of jobs) job.cancel();
       tasks.memory.closePipes(pipes.length);

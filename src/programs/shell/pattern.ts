@@ -24,8 +24,11 @@ export function matchesPattern(text: string, pattern: string): boolean {
   return signs.slice(position).every((sign) => sign === '*');
 }
 
+/** A bracket that is not closed is an ordinary character, as in the command `[`. */
 export function hasWildcard(pattern: string): boolean {
-  return /[*?[]/.test(pattern.replaceAll(/\\./gs, ''));
+  const plain = pattern.replaceAll(/\\./gs, '_');
+  const bracket = plain.indexOf('[');
+  return /[*?]/.test(plain) || (bracket >= 0 && plain.includes(']', bracket + 2));
 }
 
 /** Escapes all special characters of patterns in a text. */

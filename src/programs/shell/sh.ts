@@ -1,6 +1,7 @@
 /** The command `sh`. It runs a script from `-c`, a file or the standard input. In a terminal, it is interactive. */
 import { openCommandCharactersMax } from './limits.ts';
-import { parseLines } from './parser.ts';
+import { parseLines, parseScript } from './parser.ts';
+import { applyShellOptions } from './shell-options.ts';
 import { ShellState } from './shell-state.ts';
 import { readLine, readText } from './streams.ts';
 import type { Task } from './tasks.ts';
@@ -15,7 +16,7 @@ export function isBash(name: string): boolean {
 
 /** Runs the shell. Returns its exit code. */
 export function* sh(call: ToolCall): Task<number> {
-  const { options, script, name, args, isFile } = argumentsOf(call);
+  const { options, script, name, args, isFile } = shellArguments(call.name, call.args);
   const state = new ShellState(call.env, call.files, name, args);
   state.isBash = isBash(call.name);
   for (const option of options) state.options.add(option);
@@ -25,8 +26,13 @@ export function* sh(call: ToolCall): Task<number> {
   if (state.atExit === null) return code;
   const last = state.atExit;
   state.atExit = null;
-  yield* shell.runText(last);
-  return code;
+  state.lastStatus = code;
+  try {
+    yield* shell.run(parseScript(last, state.isBash));
+    return code;
+  } catch (error) {
+    return yield* shell.left(error);
+  }
 }
 
 function* runIn(shell: Shell, call: ToolCall, script: string | null, isFile: boolean): Task<number> {
@@ -104,18 +110,23 @@ interface ShellArguments {
   readonly args: readonly string[];
 }
 
-function argumentsOf({ args, name }: ToolCall): ShellArguments {
-  const options: string[] = [];
-  let index = 0;
-  for (; index < args.length && /^[-+][a-z]+$/.test(args[index] ?? ''); index += 1) {
-    const letters = (args[index] ?? '').slice(1);
-    if (letters.includes('o')) index += 1;
-    for (const letter of letters) if ('eux'.includes(letter)) options.push(letter);
-    if (!letters.includes('c')) continue;
-    const [script = '', own = name, ...rest] = args.slice(index + 1);
+/** Reads the arguments of the shell with the name `name`. Long options, such as `--noprofile`, have no effect. */
+export function shellArguments(name: string, words: readonly string[]): ShellArguments {
+  const args = words.slice(
+    Math.max(
+      0,
+      words.findIndex((word) => !/^--[a-z]+$/.test(word)),
+    ),
+  );
+  const given = new Set<string>();
+  const index = applyShellOptions(args, given);
+  const options = ['e', 'u', 'x', 'pipefail'].filter((option) => given.has(option));
+  const operands = args.slice(args[index] === '--' ? index + 1 : index);
+  if (given.has('c')) {
+    const [script = '', own = name, ...rest] = operands;
     return { options, script, isFile: false, name: own, args: rest };
   }
-  const [file, ...rest] = args.slice(index);
+  const [file, ...rest] = operands;
   if (file === undefined || file === '-') return { options, script: null, isFile: false, name, args: rest };
   return { options, script: file, isFile: true, name: file, args: rest };
 }

@@ -87,10 +87,7 @@ test.each([
   [['sh', '-c', 'cat /dev/zero > /dev/null'], {}],
   [['cat', '/dev/zero'], {}],
   [['sh', '-c', 'seq 1000000000000 > /tmp/a'], {}],
-  [
-    ['cp', '--into-space', 'a', 'b'],
-    { remark: 'cp: unrecognized option: --into-space; the container lives as its defaults say' },
-  ],
+  [['cp', '--into-space', 'a', 'b'], { remark: 'cp: unrecognized option: --into-space' }],
   [
     ['sh', '-c', 'echo a; echo a1 | grep -oP "a\\K."'],
     { remark: expect.stringContaining('bad regular expression'), firstLines: ['a'] },
@@ -101,7 +98,35 @@ test.each([
   [['nginx', '-g', 'daemon off;'], {}],
   [[], {}],
 ])('the command %j lives as people expect', (words, life) => {
-  expect(dryRun(words, [{ name: 'NAME', value: 'x' }])).toEqual(life);
+  expect({ ...dryRun(words, [{ name: 'NAME', value: 'x' }]), unknown: undefined }).toEqual(life);
+});
+
+test.each([
+  ['sh', '-c', 'if [ "$NAME" = x ]; then exit 7; fi'],
+  ['sh', '-c', 'i=0; while [ $i -lt 7 ]; do i=$((i + 1)); done; exit $i'],
+  ['sh', '-e', '-c', '(exit 7); true'],
+  ['sh', '-ce', '(exit 7); true'],
+  ['sh', '-c', '--', 'exit 7'],
+  ['bash', '--noprofile', '-Eeuo', 'pipefail', '-c', '(exit 7) | true; true'],
+  ['sh', '-c', 'set -o errexit -o pipefail; (exit 7) | true; true'],
+  ['sh', '-c', 'trap "exit 7" EXIT; true'],
+  ['sh', '-c', 'trap "true" EXIT; exit 7'],
+  ['sh', '-c', 'echo "$(date) $(hostname) failed"; exit 7'],
+  ['sh', '-c', 'start=$(date +%s); sleep 7; exit $(($(date +%s) - start))'],
+])('a script that fails does not succeed: %s %s %s', (...command) => {
+  const job = config({ command, isExpectedToEnd: true, env: [{ name: 'NAME', value: 'x' }] });
+  expect(containerProfileOf(job, {}, {}, 'web-0', 5_000 as WallMs)).toMatchObject({ exitCode: 7, remark: '' });
+});
+
+test.each([
+  ['migrate || exit 7', 'the command depends on the program migrate'],
+  ['[ -f /ready ] || exit 7', 'the command depends on the file /ready'],
+  ['exit $((RANDOM % 2))', 'the command depends on chance'],
+  ['if then', 'the script cannot be read'],
+])('a Job says why its script %j was not run', (script, cause) => {
+  const command = ['sh', '-c', script];
+  expect(containerProfileOf(config({ command, isExpectedToEnd: true }), {}, {}).remark).toContain(cause);
+  expect(containerProfileOf(config({ command }), {}, {}).remark).toBe('');
 });
 
 test('a command knows the name of its pod and its working directory', () => {

@@ -6,11 +6,11 @@
  */
 import type { WallMs } from '../../../base/brand.ts';
 import { concatBytes, utf8Text } from '../../../base/bytes.ts';
-import type { FileStats, Files, OpenFile } from '../../../programs/shell/files.ts';
+import type { Files, OpenFile } from '../../../programs/shell/files.ts';
 import { Interpreter } from '../../../programs/shell/interpreter.ts';
 import { parseScript } from '../../../programs/shell/parser.ts';
 import { baseName } from '../../../programs/shell/paths.ts';
-import { isBash } from '../../../programs/shell/sh.ts';
+import { isBash, shellArguments } from '../../../programs/shell/sh.ts';
 import { ShellState } from '../../../programs/shell/shell-state.ts';
 import { bytesOf, Source, type Writer } from '../../../programs/shell/streams.ts';
 import { ShellSyntaxError } from '../../../programs/shell/syntax.ts';
@@ -25,6 +25,8 @@ export interface CommandPlace {
   /** The working directory. */
   readonly folder: string;
   readonly user: ShellUser;
+  /** The time at which the command starts. Absent if it is unknown. */
+  readonly startMs?: WallMs;
 }
 
 const root: CommandPlace = { hostname: '', folder: '/', user: rootUser };
@@ -52,16 +54,20 @@ export interface DryRun {
   readonly isLastLineOpen?: boolean;
   /** The part of the command that could not be simulated. */
   readonly remark?: string;
+  /** Why the end of the command is unknown, if that is no fault of the command. */
+  readonly unknown?: string;
 }
 
 /** Runs the command of a container without any time passing. */
-export function dryRun(
-  words: readonly string[],
-  env: Env = [],
-  { hostname, folder, user }: CommandPlace = root,
-): DryRun {
+export function dryRun(words: readonly string[], env: Env = [], place: CommandPlace = root): DryRun {
   const [program] = words;
-  if (program === undefined || !canInterpret(words)) return {};
+  if (program === undefined) return {};
+  if (shells.has(baseName(program))) {
+    if (!isScript(words)) return {};
+    const problem = syntaxProblem(words);
+    if (problem !== null) return { unknown: problem };
+  }
+  const { hostname, folder } = place;
   const output: Uint8Array[] = [];
   let outputBytes = 0;
   const tasks = new Tasks(0);
@@ -75,19 +81,20 @@ export function dryRun(
       output.push(bytes);
     },
   };
-  const streams = { stdin: new Source(unpredictable), stdout: writer, stderr: writer };
+  const streams = { stdin: new Source(dependsOn('its input')), stdout: writer, stderr: writer };
   const variables = shellVariables(env, hostname, folder);
   let remark = '';
-  const machine = machineOf(tasks, user, (error) => (remark = `${error}; the container lives as its defaults say`));
+  const machine = machineOf(tasks, place, (error) => (remark = error));
   const shell = new Interpreter(new ShellState(variables, unknownFiles(folder), 'sh', []), machine, streams);
   const job = tasks.start(shell.runAlone(words));
   const runMs = runToEnd(tasks, job, writesTooMuch);
   const firstLines = utf8Text(concatBytes(output)).split('\n');
   const ending = firstLines.at(-1) === '' ? {} : { isLastLineOpen: true };
   if (firstLines.at(-1) === '') firstLines.pop();
-  if (runMs !== null) return { runMs, exitCode: (job.isOver ? job.result() : 0) ?? 0, firstLines, ...ending };
+  if (typeof runMs === 'number')
+    return { runMs, exitCode: (job.isOver ? job.result() : 0) ?? 0, firstLines, ...ending };
   return {
-    ...(remark === '' ? {} : { remark }),
+    ...(remark === '' ? { unknown: runMs } : { remark }),
     ...(firstLines.length > 0 && job.isOver ? { firstLines, ...ending } : {}),
   };
 }
@@ -104,78 +111,93 @@ export function outputOfCommand(
   return { exitCode, stdout: firstLines.join('\n') + end, durationMs: runMs };
 }
 
-/**
- * Returns whether a dry run is possible. It is not if a shell reads its commands from the standard input, or if a
- * script has unsupported syntax.
- */
-function canInterpret([program = '', flag = '', script = '']: readonly string[]): boolean {
-  if (!shells.has(baseName(program))) return true;
-  if (!/^-[a-z]*c$/.test(flag)) return false;
+/** Returns whether the command is a shell with a script in its arguments. */
+export function isScript([program = '', ...args]: readonly string[]): boolean {
+  if (!shells.has(baseName(program))) return false;
+  const { script, isFile } = shellArguments(program, args);
+  return script !== null && !isFile;
+}
+
+/** Returns why the shell cannot read the script of a command, or null. */
+function syntaxProblem([program = '', ...args]: readonly string[]): string | null {
   try {
-    parseScript(script, isBash(program));
-    return true;
+    parseScript(shellArguments(program, args).script ?? '', isBash(program));
+    return null;
   } catch (error) {
-    if (error instanceof ShellSyntaxError) return false;
+    if (error instanceof ShellSyntaxError) return `the script cannot be read: ${error.message}`;
     throw error;
   }
 }
 
 /**
  * Advances a virtual clock until the job has ended, and returns that time. Returns infinity if the job waits forever,
- * and null if the result is unknown.
+ * and the reason if the result is unknown.
  */
-function runToEnd(tasks: Tasks, job: Job<number>, writesTooMuch: () => boolean): number | null {
+function runToEnd(tasks: Tasks, job: Job<number>, writesTooMuch: () => boolean): number | string {
   let nowMs = 0;
   for (let step = 0; step < dryRunStepsMax && !writesTooMuch(); step += 1) {
     const goesOn = tasks.run(nowMs, 1);
-    if (job.isOver) return isKnown(job) ? nowMs : null;
+    if (job.isOver) return whyUnknown(job) ?? nowMs;
     if (goesOn) continue;
     nowMs = tasks.dueAtMs;
     if (nowMs === Number.POSITIVE_INFINITY) return nowMs;
   }
-  return null;
+  return 'the command takes too many steps or prints too much';
 }
 
-class Unpredictable extends Interrupted {}
+class Unpredictable extends Interrupted {
+  readonly reason: string;
 
-function isKnown(job: Job<number>): boolean {
+  constructor(reason: string) {
+    super();
+    this.reason = reason;
+  }
+}
+
+function whyUnknown(job: Job<number>): string | null {
   try {
     job.result();
-    return true;
+    return null;
   } catch (error) {
-    if (error instanceof Unpredictable) return false;
+    if (error instanceof Unpredictable) return error.reason;
     throw error;
   }
 }
 
-function unpredictable(): never {
-  throw new Unpredictable();
+/** Returns a function that ends the dry run. */
+function dependsOn(what: string): () => never {
+  return () => {
+    throw new Unpredictable(`the command depends on ${what}`);
+  };
 }
 
 /**
- * Returns a machine for the shell. If a command uses it, the result of the dry run is unknown. The same applies to
- * unsupported options of tools.
+ * Returns a machine for the shell. If a command uses what is not known about it, the result of the dry run is unknown.
+ * The same applies to unsupported options of tools.
  */
-function machineOf(tasks: Tasks, user: ShellUser, unsupported: (error: string) => void): Machine {
-  const other: Tool = unpredictable;
+function machineOf(
+  tasks: Tasks,
+  { hostname, user, startMs }: CommandPlace,
+  unsupported: (error: string) => void,
+): Machine {
   return {
     get hostname(): string {
-      return unpredictable();
+      return hostname === '' ? dependsOn('the host name')() : hostname;
     },
     get address(): string {
-      return unpredictable();
+      return dependsOn('the address of the pod')();
     },
     command: [],
     tty: false,
     release: 'threemaster simulated',
     user,
     tasks,
-    wallMs: (): WallMs => unpredictable(),
-    random: unpredictable,
-    tool: () => other,
+    wallMs: startMs === undefined ? dependsOn('the time') : (): WallMs => (startMs + tasks.nowMs) as WallMs,
+    random: dependsOn('chance'),
+    tool: (name): Tool => dependsOn(`the program ${name}`),
     unsupported: (error) => {
       unsupported(error);
-      unpredictable();
+      throw new Unpredictable(error);
     },
     onTerminate: () => {},
   };
@@ -183,22 +205,23 @@ function machineOf(tasks: Tasks, user: ShellUser, unsupported: (error: string) =
 
 /** Returns files that can be written. If a command reads them, the result of the dry run is unknown. */
 function unknownFiles(folder: string): Files {
-  const file: OpenFile = { read: unpredictable, write: () => {}, close: () => {} };
+  const unknown = (path: string): never => dependsOn(`the file ${path}`)();
   return {
     folder,
     at: unknownFiles,
     absolute: (path) => path,
-    open: (_path, flags) => (flags === 'r' ? unpredictable() : file),
-    names: unpredictable,
-    stat: (): FileStats => unpredictable(),
-    lstat: (): FileStats => unpredictable(),
+    open: (path, flags): OpenFile =>
+      flags === 'r' ? unknown(path) : { read: () => unknown(path), write: () => {}, close: () => {} },
+    names: (path) => dependsOn(`the files in ${path === '.' ? folder : path}`)(),
+    stat: unknown,
+    lstat: unknown,
     mkdir: () => {},
-    remove: (_path, { force }) => (force ? undefined : unpredictable()),
-    removeFolder: unpredictable,
-    rename: unpredictable,
-    copy: unpredictable,
+    remove: (path, { force }) => (force ? undefined : unknown(path)),
+    removeFolder: unknown,
+    rename: unknown,
+    copy: unknown,
     symlink: () => {},
-    readlink: unpredictable,
+    readlink: unknown,
     chmod: () => {},
     touch: () => {},
   };

@@ -20,9 +20,10 @@
  *   cpu-millis, memory-bytes   the resource usage: a number, or a curve over time (usage-curve.ts)
  */
 
+import type { WallMs } from '../../../base/brand.ts';
 import type { ContainerConfig } from '../../../kubernetes/protocol/runtime.ts';
 import { userOf } from '../user.ts';
-import { dryRun } from './command.ts';
+import { dryRun, isScript } from './command.ts';
 import { parseUsageCurve, steady, type UsageCurve } from './usage-curve.ts';
 
 export interface ContainerProfile {
@@ -115,16 +116,23 @@ export function containerProfileOf(
   profiles: ImageProfiles,
   annotations: Readonly<Record<string, string>>,
   hostname = '',
+  startMs?: WallMs,
 ): ContainerProfile {
   const folder = config.workingDirectory === '' ? '/' : config.workingDirectory;
-  const place = { hostname, folder, user: userOf(config.rights) };
+  const place = { hostname, folder, user: userOf(config.rights), ...(startMs === undefined ? {} : { startMs }) };
+  const words = [...config.command, ...config.args];
+  const { unknown, ...run } = dryRun(words, config.env, place);
+  const given = { ...annotated(annotations, ''), ...annotated(annotations, `.${config.name}`) };
+  // A script that succeeds without having run would mislead. For other programs, the defaults are expected.
+  const isGuessed = config.isExpectedToEnd && isScript(words) && given.exitCode === undefined;
+  const problem = run.remark ?? (isGuessed ? unknown : undefined);
   return {
     ...defaultContainerProfile,
     ...(config.isExpectedToEnd ? { runMs: 0 } : {}),
     ...namedProfile(config.image, profiles),
-    ...dryRun([...config.command, ...config.args], config.env, place),
-    ...annotated(annotations, ''),
-    ...annotated(annotations, `.${config.name}`),
+    ...run,
+    ...given,
+    remark: problem === undefined ? '' : `${problem}; the container lives as its defaults say`,
   };
 }
 

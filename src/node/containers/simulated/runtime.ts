@@ -314,7 +314,13 @@ export class SimulatedRuntime {
     }
     const unset = config.mounts.find(({ volume }) => this.#volumes.content(uid, volume) === undefined);
     if (unset !== undefined) return this.#fail(request, 'notFound', `no volume ${unset.volume}`);
-    const profile = containerProfileOf(config, this.#profiles, sandbox.config.annotations, sandbox.config.hostname);
+    const profile = containerProfileOf(
+      config,
+      this.#profiles,
+      sandbox.config.annotations,
+      sandbox.config.hostname,
+      this.#wallMs,
+    );
     const id = this.#containers.newId();
     const container = new SimulatedContainer(id, sandboxId, sandbox.config.uid, config, profile, this.#wallMs);
     this.#containers.add(container);
@@ -398,7 +404,7 @@ export class SimulatedRuntime {
     const { env, workingDirectory, rights } = container.config;
     const hostname = this.#sandboxes.get(container.sandboxId)?.config.hostname ?? '';
     const folder = workingDirectory === '' ? '/' : workingDirectory;
-    const output = outputOfCommand(command, env, { hostname, folder, user: userOf(rights) });
+    const output = outputOfCommand(command, env, { hostname, folder, user: userOf(rights), startMs: this.#wallMs });
     if (output !== null && output.durationMs > timeoutMs) {
       this.#after(timeoutMs, () => this.#fail(request, 'timedOut', `command "${command.join(' ')}" timed out`));
       return;

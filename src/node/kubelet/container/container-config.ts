@@ -2,7 +2,7 @@
  * Makes the configuration by which the runtime creates a container: command, environment, limits, mounts.
  * Models kubernetes pkg/kubelet/kubelet_pods.go GenerateRunContainerOptions and third_party/forked/golang/expansion.
  */
-import { controllerOf } from '../../../kubernetes/api/object-meta.ts';
+import { annotationsOf, controllerOf } from '../../../kubernetes/api/object-meta.ts';
 import { milliValueOf, parseQuantity, type Quantity, valueOf } from '../../../kubernetes/api/quantity.ts';
 import type { Container, Pod, ResourceRequirements, VolumeMount } from '../../../kubernetes/kinds/pod/types.ts';
 import type { Volume } from '../../../kubernetes/kinds/pod/volume-types.ts';
@@ -44,6 +44,12 @@ export function settingsOf(spec: Container, scope: PodScope, files?: EnvFiles): 
   return typeof mounts === 'string' ? { type: 'missing', message: mounts } : { type: 'made', values, mounts };
 }
 
+/** Returns whether a pod belongs to a Job, or is a hook of Helm, which waits for the end of such a pod. */
+function runsOnce(pod: Pod): boolean {
+  if (controllerOf(pod)?.kind === 'Job') return true;
+  return pod.spec.restartPolicy !== 'Always' && annotationsOf(pod)['helm.sh/hook'] !== undefined;
+}
+
 /** Builds the configuration of instance `attempt` of a container. */
 export function containerConfigOf(
   { spec, role }: Pick<ContainerRecord, 'spec' | 'role'>,
@@ -66,7 +72,7 @@ export function containerConfigOf(
     command: expanded(spec.command),
     args: expanded(spec.args),
     workingDirectory: spec.workingDir ?? '',
-    isExpectedToEnd: role === 'init' || (role === 'main' && controllerOf(scope.pod)?.kind === 'Job'),
+    isExpectedToEnd: role === 'init' || (role === 'main' && runsOnce(scope.pod)),
     env: [...values].map(([name, value]) => ({ name, value })),
     ...limitsOf(spec.resources ?? {}),
     ...(cpuRequestMillis === 0 ? {} : { cpuRequestMillis }),
