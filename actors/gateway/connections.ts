@@ -27,8 +27,8 @@ import type { Exchanges } from '../../src/runtime/actor/exchanges.ts';
 import { question, subscription, tell } from '../../src/runtime/actor/messages.ts';
 import type { HttpRequest } from '../../src/runtime/ports/listener-port.ts';
 import { http, respond } from './listener-effects.ts';
-import { LogSockets } from './log-sockets.ts';
 import { PassedUpgrades } from './passed-upgrades.ts';
+import { StreamSockets } from './stream-sockets.ts';
 
 /** The number of output chunks that a session may send before the client has read the first one. */
 const outputCredit = 8;
@@ -77,7 +77,7 @@ export class Connections {
   readonly #connections = new Map<number, Connection>();
   readonly #sessions = new Set<Session>();
   readonly #passed: PassedUpgrades;
-  readonly #logs: LogSockets;
+  readonly #streams: StreamSockets;
   #sessionCount = 0;
 
   constructor(apiServer: ApiServerRef, prefix: string, exchanges: Exchanges) {
@@ -85,7 +85,7 @@ export class Connections {
     this.#prefix = prefix;
     this.#exchanges = exchanges;
     this.#passed = new PassedUpgrades(apiServer, exchanges);
-    this.#logs = new LogSockets(apiServer, exchanges);
+    this.#streams = new StreamSockets(apiServer, exchanges);
   }
 
   has(exchange: number): boolean {
@@ -96,7 +96,7 @@ export class Connections {
   open(exchange: number, http: HttpRequest): readonly Effect[] {
     const translation = translateUpgrade(http);
     if (translation.type === 'refuse') return [respond(exchange, translation.response)];
-    if (translation.type === 'stream') return this.#logs.open(exchange, translation.request, translation.handshake);
+    if (translation.type === 'stream') return this.#streams.open(exchange, translation.request, translation.upgrade);
     if (translation.type === 'elsewhere') return this.#passed.open(exchange, translation.request);
     const { request, upgrade } = translation;
     const handshake = handshakeOf(exchange, upgrade.handshake);
@@ -133,14 +133,15 @@ export class Connections {
 
   received(exchange: number, bytes: Uint8Array): readonly Effect[] {
     const connection = this.#connections.get(exchange);
-    if (connection === undefined || !connection.isOpen || connection.isEnding) return [];
+    if (connection === undefined) return this.#streams.received(exchange);
+    if (!connection.isOpen || connection.isEnding) return [];
     connection.owedMessages += 1;
     return [...this.#handle(connection, connection.wire.receive(bytes)), ...allow(connection)];
   }
 
   written(exchange: number): readonly Effect[] {
     const connection = this.#connections.get(exchange);
-    if (connection === undefined) return this.#logs.written(exchange);
+    if (connection === undefined) return this.#streams.written(exchange);
     const number = connection.leaving.shift() ?? null;
     return number === null ? [] : creditOf(connection, number, 1);
   }
@@ -148,11 +149,16 @@ export class Connections {
   /** Ends the sessions of a client that has disconnected. */
   closed(exchange: number): readonly Effect[] {
     const connection = this.#connections.get(exchange);
-    if (connection === undefined) return [...this.#passed.closed(exchange), ...this.#logs.closed(exchange)];
+    if (connection === undefined) return [...this.#passed.closed(exchange), ...this.#streams.closed(exchange)];
     this.#connections.delete(exchange);
     return [...this.#sessions]
       .filter((session) => session.connection === connection)
       .flatMap((session) => this.#leave(session));
+  }
+
+  /** Ends all watches and logs. */
+  endStreams(): readonly Effect[] {
+    return this.#streams.endAll();
   }
 
   #item(session: Session, item: ApiSessionItem): readonly Effect[] {

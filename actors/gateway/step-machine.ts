@@ -79,7 +79,7 @@ function step(state: GatewayState, input: GatewayInput): readonly Effect[] {
     case 'stop':
       // As in kube-apiserver, calls are still answered, and watches are ended. Their clients continue at another
       // master.
-      return [...state.requests.endStreams(), http({ type: 'drain' })];
+      return [...state.requests.endStreams(), ...state.connections.endStreams(), http({ type: 'drain' })];
     default:
       return [];
   }

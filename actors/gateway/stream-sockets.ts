@@ -1,12 +1,9 @@
-/**
- * Sends logs over a WebSocket. Each chunk is one message without a channel. The connection is upgraded when the API
- * server has started to answer. Models apiserver pkg/util/wsstream/stream.go.
- */
+/** Sends watches and logs over WebSockets. The connection is upgraded when the API server has started to answer. */
 
-import { emptyBytes, ownBytes } from '../../src/base/bytes.ts';
+import { ownBytes } from '../../src/base/bytes.ts';
 import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/answer.ts';
 import { serviceUnavailable } from '../../src/kubernetes/api/status-errors.ts';
-import type { Handshake } from '../../src/kubernetes/http/upgrade.ts';
+import type { StreamUpgrade } from '../../src/kubernetes/http/upgrade.ts';
 import type { ApiServerRef, ApiStreamItem, ResourceRequest } from '../../src/kubernetes/protocol/apiserver.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Exchanges, SubscribeEffect } from '../../src/runtime/actor/exchanges.ts';
@@ -16,29 +13,36 @@ import { http, respond } from './listener-effects.ts';
 /** The number of chunks that may be sent to a client before it has read the first one. */
 const streamCredit = 16;
 
-export class LogSockets {
+interface Stream {
+  /** The id of the subscription. */
+  readonly id: number;
+  /** For each item that is being written, the number of its messages that have not been sent yet. */
+  readonly unsent: number[];
+}
+
+export class StreamSockets {
   readonly #apiServer: ApiServerRef;
   readonly #exchanges: Exchanges;
-  /** The ids of open streams, by the number of their HTTP exchange. */
-  readonly #streams = new Map<number, number>();
+  /** The open streams, by the number of their HTTP exchange. */
+  readonly #streams = new Map<number, Stream>();
 
   constructor(apiServer: ApiServerRef, exchanges: Exchanges) {
     this.#apiServer = apiServer;
     this.#exchanges = exchanges;
   }
 
-  open(exchange: number, request: ResourceRequest, handshake: Handshake): readonly Effect[] {
+  open(exchange: number, request: ResourceRequest, upgrade: StreamUpgrade): readonly Effect[] {
     let head: Extract<ApiStreamItem, { readonly type: 'head' }> | null = null;
     const opened = subscription(this.#apiServer, 'open', request, streamCredit);
     const subscribing: SubscribeEffect = this.#exchanges.subscribe(opened, {
       item: (item) => {
         if (item.type === 'head') {
           head = item;
-          return item.status === 200
-            ? begin(exchange, handshake)
-            : [{ type: 'credit', id: subscribing.id, messages: 1 }];
+          if (item.status !== 200) return send(exchange, stream, []);
+          const switching = http({ type: 'switch', exchange, ...upgrade.handshake });
+          return [switching, ...this.received(exchange), ...send(exchange, stream, upgrade.greeting)];
         }
-        if (head?.status === 200) return [http({ type: 'write', exchange, bytes: item.bytes })];
+        if (head?.status === 200) return send(exchange, stream, upgrade.messages(item.bytes));
         this.#streams.delete(exchange);
         const { status = 500, contentType = '', headers = {} } = head ?? {};
         return [respond(exchange, { status, contentType, headers, bytes: ownBytes(item.bytes), warnings: [] })];
@@ -49,27 +53,43 @@ export class LogSockets {
         return [respond(exchange, errorResponse(serviceUnavailable('the API server is not running', 1)))];
       },
     });
-    this.#streams.set(exchange, subscribing.id);
+    const stream: Stream = { id: subscribing.id, unsent: [] };
+    this.#streams.set(exchange, stream);
     return [subscribing];
   }
 
+  /** Ignores a message of the client. The listener must go on reading, to answer pings and to notice the end. */
+  received(exchange: number): readonly Effect[] {
+    return this.#streams.has(exchange) ? [http({ type: 'receive', exchange, messages: 1 })] : [];
+  }
+
+  /** Returns the credit of an item when the last of its messages has been sent. */
   written(exchange: number): readonly Effect[] {
-    const id = this.#streams.get(exchange);
-    return id === undefined ? [] : [{ type: 'credit', id, messages: 1 }];
+    const stream = this.#streams.get(exchange);
+    const count = stream?.unsent.shift();
+    if (stream === undefined || count === undefined) return [];
+    if (count === 1) return [{ type: 'credit', id: stream.id, messages: 1 }];
+    stream.unsent.unshift(count - 1);
+    return [];
   }
 
   /** Ends the stream of a client that has disconnected. */
   closed(exchange: number): readonly Effect[] {
-    const id = this.#streams.get(exchange);
+    const id = this.#streams.get(exchange)?.id;
     this.#streams.delete(exchange);
     return id !== undefined && this.#exchanges.close(id) ? [{ type: 'unsubscribe', id }] : [];
   }
+
+  endAll(): readonly Effect[] {
+    return [...this.#streams.values()].flatMap(({ id }) => [
+      { type: 'unsubscribe', id },
+      ...this.#exchanges.take({ type: 'ended', id, reason: 'completed' }),
+    ]);
+  }
 }
 
-/**
- * Upgrades the connection and sends an empty message, which tells the client that there is an answer. When this message
- * has been written, the credit of the head is returned.
- */
-function begin(exchange: number, handshake: Handshake): readonly Effect[] {
-  return [http({ type: 'switch', exchange, ...handshake }), http({ type: 'write', exchange, bytes: emptyBytes })];
+function send(exchange: number, { id, unsent }: Stream, messages: readonly Uint8Array[]): readonly Effect[] {
+  if (messages.length === 0) return [{ type: 'credit', id, messages: 1 }];
+  unsent.push(messages.length);
+  return messages.map((bytes) => http({ type: 'write', exchange, bytes }));
 }

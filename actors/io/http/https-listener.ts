@@ -16,6 +16,7 @@ import type { PeerCertificate, TLSSocket } from 'node:tls';
 import { unreachable } from '../../../src/base/assert.ts';
 import { emptyBytes } from '../../../src/base/bytes.ts';
 import { forwardTargetOf } from '../../../src/kubernetes/http/forwarding.ts';
+import { bearerHeaders } from '../../../src/kubernetes/http/upgrade.ts';
 import type { Port } from '../../../src/runtime/actor/port.ts';
 import type {
   HttpHeaders,
@@ -189,6 +190,8 @@ class HttpsListener {
   #upgrade(request: IncomingMessage, socket: Socket, head: Buffer): void {
     this.#lastExchange += 1;
     const exchange = this.#lastExchange;
+    // Before anything else reads the headers, so that the token is not passed on to another server.
+    Object.assign(request.headers, bearerHeaders(request.headers['sec-websocket-protocol']));
     if (forwardTargetOf(request.url ?? '') !== null) {
       this.#forwards.set(exchange, new ForwardedUpgrade(exchange, request, socket, head, this.#emit));
       socket.on('error', () => {});

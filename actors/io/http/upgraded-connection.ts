@@ -30,6 +30,7 @@ export class UpgradedConnection {
   #webSocket: WebSocket | null = null;
   #elsewhere: ServerUpgrade | null = null;
   #isSwitched = false;
+  #isText = false;
   #credit = 0;
 
   constructor(
@@ -63,7 +64,10 @@ export class UpgradedConnection {
       this.#elsewhere = new ServerUpgrade(this.#request, this.#socket, this.#head, command.order, failed);
       return undefined;
     }
-    if (command.to === 'websocket') return this.#openWebSocket(command.subprotocol);
+    if (command.to === 'websocket') {
+      this.#isText = command.isText;
+      return this.#openWebSocket(command.subprotocol);
+    }
     writeRawHead(this.#socket, 101, command.headers);
     const socket = this.#socket;
     socket.pause();
@@ -83,7 +87,7 @@ export class UpgradedConnection {
   write(bytes: Uint8Array): void {
     const written = (): void => this.#emit({ type: 'written', exchange: this.#exchange });
     if (this.#webSocket === null) this.#socket.write(bytes, written);
-    else this.#webSocket.send(bytes, { binary: true }, written);
+    else this.#webSocket.send(bytes, { binary: !this.#isText }, written);
   }
 
   end(): void {

@@ -1,6 +1,9 @@
 /** Chooses the protocol of an upgraded connection from those that the client offers, and creates its wire. */
+import { decodeBase64, encodeBase64 } from '../../base/base64.ts';
+import { emptyBytes, utf8, utf8Text } from '../../base/bytes.ts';
 import type { Query } from '../api/request.ts';
 import { badRequest } from '../api/status-errors.ts';
+import { Base64Wire } from './base64-wire.ts';
 import { ChannelCommandWire, ChannelForwardWire } from './channel-wire.ts';
 import { flagOf, valuesOf } from './query.ts';
 import { SpdyCommandWire, SpdyForwardWire } from './spdy-wire.ts';
@@ -8,7 +11,7 @@ import type { Wire } from './wire.ts';
 
 export type Handshake =
   /** `subprotocol` is empty if the client offers none. */
-  | { readonly to: 'websocket'; readonly subprotocol: string }
+  | { readonly to: 'websocket'; readonly subprotocol: string; readonly isText: boolean }
   /** The headers of the answer with status 101. */
   | { readonly to: 'bytes'; readonly headers: Readonly<Record<string, string>> };
 
@@ -17,6 +20,17 @@ export interface Upgrade {
   readonly wire: Wire;
 }
 
+/** A WebSocket on which the client only reads. Its messages have no channels. */
+export interface StreamUpgrade {
+  readonly handshake: Handshake;
+  /** The messages that are sent at once. */
+  readonly greeting: readonly Uint8Array[];
+  /** Splits a chunk of the stream into messages. */
+  readonly messages: (chunk: Uint8Array) => readonly Uint8Array[];
+}
+
+const lineFeed = 0x0a;
+const bearerPrefix = 'base64url.bearer.authorization.k8s.io.';
 const commandProtocols = [
   'v5.channel.k8s.io',
   'v4.channel.k8s.io',
@@ -24,7 +38,8 @@ const commandProtocols = [
   'v2.channel.k8s.io',
   'channel.k8s.io',
 ];
-const forwardChannels = ['v4.channel.k8s.io', 'channel.k8s.io'];
+const base64Channels = ['v4.base64.channel.k8s.io', 'base64.channel.k8s.io'];
+const forwardChannels = ['v4.channel.k8s.io', 'channel.k8s.io', ...base64Channels];
 const forwardProtocol = 'portforward.k8s.io';
 const tunnelProtocol = `SPDY/3.1+${forwardProtocol}`;
 
@@ -52,36 +67,85 @@ export function chooseUpgrade(headers: Readonly<Record<string, string>>, subreso
 }
 
 /**
- * Chooses the protocol for connections on which the client only reads, such as logs. Their messages have no channels.
- * Throws StatusError BadRequest. Models apiserver pkg/util/wsstream/stream.go.
+ * Chooses the protocol for a log. An empty message tells the client that there is an answer. Throws StatusError
+ * BadRequest. Models apimachinery pkg/util/httpstream/wsstream/stream.go.
  */
-export function chooseForReading(headers: Readonly<Record<string, string>>): Handshake {
-  if ((headers['upgrade'] ?? '').toLowerCase() !== 'websocket') throw badRequest('no upgrade is possible');
-  const offered = listOf(headers['sec-websocket-protocol']);
-  return { to: 'websocket', subprotocol: chooseSubprotocol(offered, ['binary.k8s.io']) };
-}
-
-function commandByWebSocket(offered: readonly string[], query: Query): Upgrade {
-  const chosen = chooseSubprotocol(offered, commandProtocols);
-  const wire = new ChannelCommandWire(versionOf(chosen), streamsOf(query));
-  return { handshake: { to: 'websocket', subprotocol: chosen }, wire };
-}
-
-function forwardByWebSocket(offered: readonly string[], query: Query): Upgrade {
-  if (offered.includes(tunnelProtocol)) {
-    return { handshake: { to: 'websocket', subprotocol: tunnelProtocol }, wire: new SpdyForwardWire() };
-  }
-  const subprotocol = chooseSubprotocol(offered, forwardChannels);
-  return { handshake: { to: 'websocket', subprotocol }, wire: new ChannelForwardWire(portsOf(query)) };
+export function chooseLogUpgrade(headers: Readonly<Record<string, string>>): StreamUpgrade {
+  const handshake = webSocket(
+    chooseSubprotocol(offeredByWebSocket(headers), ['binary.k8s.io', 'base64.binary.k8s.io']),
+  );
+  return {
+    handshake,
+    greeting: [emptyBytes],
+    messages: (chunk) => [handshake.isText ? utf8(encodeBase64(chunk)) : chunk],
+  };
 }
 
 /**
- * Returns the best supported subprotocol that the client offers; empty if it offers none. Throws StatusError BadRequest
- * if it offers only unsupported ones.
+ * Chooses the protocol for a watch. Each event is one text message, and any subprotocol is accepted. Throws StatusError
+ * BadRequest. Models apiserver pkg/endpoints/handlers/watch.go HandleWS.
+ */
+export function chooseWatchUpgrade(headers: Readonly<Record<string, string>>): StreamUpgrade {
+  const [subprotocol = ''] = offeredByWebSocket(headers);
+  return { handshake: { to: 'websocket', subprotocol, isText: true }, greeting: [], messages: splitLines };
+}
+
+/**
+ * Returns the headers to replace if a token is among the subprotocols of a WebSocket; browsers have no other way to send
+ * one. Models apiserver pkg/authentication/request/websocket.
+ */
+export function bearerHeaders(protocols: string | undefined): Readonly<Record<string, string>> {
+  const offered = listOf(protocols);
+  const bearer = offered.find((protocol) => protocol.startsWith(bearerPrefix));
+  if (bearer === undefined) return {};
+  const token = decodeBase64(bearer.slice(bearerPrefix.length).replaceAll('-', '+').replaceAll('_', '/'));
+  return {
+    authorization: `Bearer ${utf8Text(token)}`,
+    'sec-websocket-protocol': offered.filter((protocol) => !protocol.startsWith(bearerPrefix)).join(', '),
+  };
+}
+
+function offeredByWebSocket(headers: Readonly<Record<string, string>>): readonly string[] {
+  if ((headers['upgrade'] ?? '').toLowerCase() !== 'websocket') throw badRequest('no upgrade is possible');
+  return listOf(headers['sec-websocket-protocol']);
+}
+
+function splitLines(chunk: Uint8Array): readonly Uint8Array[] {
+  const lines: Uint8Array[] = [];
+  for (let start = 0; start < chunk.length; ) {
+    const end = chunk.indexOf(lineFeed, start) + 1 || chunk.length;
+    if (end - start > 1) lines.push(chunk.subarray(start, end));
+    start = end;
+  }
+  return lines;
+}
+
+function commandByWebSocket(offered: readonly string[], query: Query): Upgrade {
+  const chosen = chooseSubprotocol(offered, [...commandProtocols, ...base64Channels]);
+  return overChannels(chosen, new ChannelCommandWire(versionOf(chosen), streamsOf(query)));
+}
+
+function forwardByWebSocket(offered: readonly string[], query: Query): Upgrade {
+  if (offered.includes(tunnelProtocol)) return { handshake: webSocket(tunnelProtocol), wire: new SpdyForwardWire() };
+  return overChannels(chooseSubprotocol(offered, forwardChannels), new ChannelForwardWire(portsOf(query)));
+}
+
+function overChannels(subprotocol: string, wire: Wire): Upgrade {
+  const handshake = webSocket(subprotocol);
+  return { handshake, wire: handshake.isText ? new Base64Wire(wire) : wire };
+}
+
+function webSocket(subprotocol: string): Extract<Handshake, { readonly to: 'websocket' }> {
+  return { to: 'websocket', subprotocol, isText: subprotocol.includes('base64.') };
+}
+
+/**
+ * Returns the first offered subprotocol that is supported; empty if the client offers none. Throws StatusError
+ * BadRequest if it offers only unsupported ones.
  */
 function chooseSubprotocol(offered: readonly string[], supported: readonly string[]): string {
   if (offered.length === 0) return '';
-  const chosen = supported.find((protocol) => offered.includes(protocol));
+  const chosen = offered.find((protocol) => supported.includes(protocol));
   if (chosen === undefined) throw badRequest(`unable to upgrade: unsupported subprotocols ${offered.join(', ')}`);
   return chosen;
 }

@@ -49,10 +49,16 @@ export type ListenerCommand =
     }
   | { readonly type: 'begin'; readonly exchange: number; readonly status: number; readonly headers: HttpHeaders }
   /**
-   * Upgrades the connection. For a WebSocket, `subprotocol` is the chosen one or empty. For bytes, `headers` are those
-   * of the answer 101.
+   * Upgrades the connection. For a WebSocket, `subprotocol` is the chosen one or empty, and `isText` selects text
+   * messages instead of binary ones. For bytes, `headers` are those of the answer 101.
    */
-  | { readonly type: 'switch'; readonly exchange: number; readonly to: 'websocket'; readonly subprotocol: string }
+  | {
+      readonly type: 'switch';
+      readonly exchange: number;
+      readonly to: 'websocket';
+      readonly subprotocol: string;
+      readonly isText: boolean;
+    }
   | { readonly type: 'switch'; readonly exchange: number; readonly to: 'bytes'; readonly headers: HttpHeaders }
   /**
    * Forwards the request. `target` and `headers` are for the port. `prefix` is the path under which the client sees the

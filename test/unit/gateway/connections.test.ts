@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { Connections } from '../../../actors/gateway/connections.ts';
 import { concatBytes, utf8, utf8Text } from '../../../src/base/bytes.ts';
+import { bearerHeaders } from '../../../src/kubernetes/http/upgrade.ts';
 import type { ApiSessionItem } from '../../../src/kubernetes/protocol/apiserver.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import { Exchanges } from '../../../src/runtime/actor/exchanges.ts';
@@ -118,4 +119,57 @@ test('a client that goes takes its sessions and its asks along', () => {
     { type: 'unsubscribe', id },
   ]);
   expect(connections.has(exchange)).toBe(false);
+});
+
+const head = { type: 'head', status: 200, contentType: 'application/json', headers: {} };
+
+function textsOf(effects: readonly Effect[]): readonly string[] {
+  return (commandsOf(effects) as readonly { bytes?: Uint8Array }[]).flatMap(({ bytes }) =>
+    bytes ? utf8Text(bytes) : [],
+  );
+}
+
+test.each(['/api/v1/pods', '/apis/example.com/v1/lamps'])(
+  'a watch of %s sends each event as a text message',
+  (list) => {
+    const connections = new Connections('master-0/apiserver', 'gateway/1/', exchanges);
+    const id = idOf(connections.open(exchange, requestOf(`${list}?watch=true`, { upgrade: 'websocket' })));
+    expect(commandsOf(exchanges.take({ type: 'item', id, body: head }))).toMatchObject([
+      { type: 'switch', to: 'websocket', isText: true },
+      { type: 'receive' },
+    ]);
+    const events = exchanges.take({ type: 'item', id, body: { type: 'chunk', bytes: utf8('{"a":1}\n{"b":2}\n') } });
+    expect(textsOf(events)).toEqual(['{"a":1}\n', '{"b":2}\n']);
+    expect(connections.written(exchange)).toEqual([]);
+    expect(connections.written(exchange)).toEqual([{ type: 'credit', id, messages: 1 }]);
+    expect(commandsOf(connections.received(exchange, utf8('ignored')))).toMatchObject([{ type: 'receive' }]);
+    expect(commandsOf(connections.endStreams())).toEqual([{ type: 'end', exchange }]);
+  },
+);
+
+test('logs and channels can be in base64', () => {
+  const connections = new Connections('master-0/apiserver', 'gateway/1/', exchanges);
+  const open = (target: string, protocol: string): number =>
+    idOf(connections.open(exchange, requestOf(path + target, { ...webSocket, 'sec-websocket-protocol': protocol })));
+  const log = open('/log', 'base64.binary.k8s.io');
+  exchanges.take({ type: 'item', id: log, body: head });
+  expect(textsOf(exchanges.take({ type: 'item', id: log, body: { type: 'chunk', bytes: utf8('hi') } }))).toEqual([
+    'aGk=',
+  ]);
+  connections.closed(exchange);
+  const id = open('/exec?command=cat&stdin=true&stdout=true', 'v4.base64.channel.k8s.io, v5.channel.k8s.io');
+  expect(commandsOf(itemOf(id, { type: 'accepted' }))[0]).toMatchObject({
+    subprotocol: 'v4.base64.channel.k8s.io',
+    isText: true,
+  });
+  expect(connections.received(exchange, utf8('0aGk='))[0]).toMatchObject({ body: { request: { bytes: utf8('hi') } } });
+  expect(textsOf(itemOf(id, { type: 'stdout', bytes: utf8('hi') }))).toEqual(['1aGk=']);
+});
+
+test('a token among the subprotocols becomes a header', () => {
+  expect(bearerHeaders('base64url.bearer.authorization.k8s.io.YT4-Yg, base64.binary.k8s.io')).toEqual({
+    authorization: 'Bearer a>>b',
+    'sec-websocket-protocol': 'base64.binary.k8s.io',
+  });
+  expect(bearerHeaders('v5.channel.k8s.io')).toEqual({});
 });

@@ -6,7 +6,13 @@ import { badRequest, methodNotServed } from '../../../../kubernetes/api/status-e
 import { encodingOf, patchTypeOf } from '../../../../kubernetes/http/content-type.ts';
 import { negotiate, plainObject } from '../../../../kubernetes/http/negotiation.ts';
 import { isKnownMethod, type ParsedTarget, parseTarget } from '../../../../kubernetes/http/path.ts';
-import { chooseForReading, chooseUpgrade, type Handshake, type Upgrade } from '../../../../kubernetes/http/upgrade.ts';
+import {
+  chooseLogUpgrade,
+  chooseUpgrade,
+  chooseWatchUpgrade,
+  type StreamUpgrade,
+  type Upgrade,
+} from '../../../../kubernetes/http/upgrade.ts';
 import type {
   ApiRequest,
   ApiResponse,
@@ -36,7 +42,7 @@ export type Translation =
 export type UpgradeTranslation =
   | { readonly type: 'session'; readonly request: ResourceRequest; readonly upgrade: Upgrade }
   /** The answer is a stream, which is sent as messages of a WebSocket. */
-  | { readonly type: 'stream'; readonly request: ResourceRequest; readonly handshake: Handshake }
+  | { readonly type: 'stream'; readonly request: ResourceRequest; readonly upgrade: StreamUpgrade }
   /** This API server has no upgrade for the request, but an extension API server may have one. */
   | { readonly type: 'elsewhere'; readonly request: ResourceRequest }
   | Refused;
@@ -169,15 +175,15 @@ function bodyOf(http: HttpRequest): RequestBody | null {
 export function translateUpgrade(http: HttpRequest): UpgradeTranslation {
   return orRefused(() => {
     const { info, identity } = readRequest(http);
-    if (info.type === 'resource' && isExtensible(info.group)) {
+    if (info.type === 'resource' && info.verb !== 'watch' && isExtensible(info.group)) {
       return { type: 'elsewhere', request: { ...bareRequest(info, http, identity), ...sentOf(info, http) } };
     }
     const translation = translate(http);
-    if (translation.type === 'open' && translation.request.subresource === 'log') {
-      return { type: 'stream', request: translation.request, handshake: chooseForReading(http.headers) };
+    if (translation.type === 'open') {
+      const choose = translation.request.verb === 'watch' ? chooseWatchUpgrade : chooseLogUpgrade;
+      return { type: 'stream', request: translation.request, upgrade: choose(http.headers) };
     }
-    if (translation.type !== 'call' || translation.request.type !== 'resource')
-      throw badRequest('no upgrade is possible');
+    if (translation.request.type !== 'resource') throw badRequest('no upgrade is possible');
     const { request } = translation;
     if (!upgradable.has(`${request.resource}/${request.subresource}`)) throw badRequest('no upgrade is possible');
     return { type: 'session', request, upgrade: chooseUpgrade(http.headers, request.subresource, request) };
