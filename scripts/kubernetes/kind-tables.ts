@@ -10,6 +10,7 @@ import type { Row } from './rows.ts';
 export interface KindRows {
   readonly resources: readonly Row[];
   readonly fields: readonly Row[];
+  readonly enums: readonly Row[];
   readonly columns: readonly Row[];
   readonly release: string;
   readonly featureGates: readonly Row[];
@@ -69,7 +70,7 @@ const extraRoots = [
 
 /** Returns the text of each source, by the name of its file. */
 export function kindTables(tables: KindRows): Readonly<Record<string, string>> {
-  const { fields, columns, release, featureGates, lifecycles } = tables;
+  const { fields, enums, columns, release, featureGates, lifecycles } = tables;
   const resources = withFormerResources(tables.resources, lifecycles, release);
   return {
     'feature-gates.ts': `${head('Read by features/features.ts.')}\n${featureGateSource(featureGates, release)}`,
@@ -87,7 +88,25 @@ export function kindTables(tables: KindRows): Readonly<Record<string, string>> {
     'fields.ts': source('fieldTable', 'One struct a line, reachable from a served kind; read by decoding/schema.ts.', [
       ...structLines(resources, fields).values(),
     ]),
+    'enums.ts': source(
+      'enumTable',
+      'The values of one field a line; read by openapi/openapi-schema.ts.',
+      enumLines(resources, fields, enums),
+    ),
   };
+}
+
+/** Returns lines such as `core.v1.ContainerPort.protocol|SCTP|TCP|UDP`. In a list or a map, the values are its items. */
+function enumLines(resources: readonly Row[], fields: readonly Row[], enums: readonly Row[]): readonly string[] {
+  const values = new Map(enums.map((row) => [`${packageOf(row)}.${row['type']}`, JSON.parse(row['values'] ?? '')]));
+  const structs = structsByName(fields);
+  return [...structLines(resources, fields).keys()].flatMap((name) =>
+    flatten(structs, name, '').flatMap((row) => {
+      const goType = (row['goType'] ?? '').replace(/^(\*|\[\]|map\[[\w.]+\])+/, '');
+      const own = values.get(structName(values, goType, `${packageOf(row)}.${row['struct']}`));
+      return own === undefined ? [] : [[`${name}.${row['json']}`, ...own].join('|')];
+    }),
+  );
 }
 
 function source(name: string, comment: string, lines: readonly string[]): string {
@@ -146,13 +165,7 @@ function columnLine(row: Row): string {
 
 /** Returns the line of each struct that a served kind contains, by the name of the struct, such as `core.v1.Pod`. */
 export function structLines(resources: readonly Row[], rows: readonly Row[]): ReadonlyMap<string, string> {
-  const structs = new Map<string, Row[]>();
-  for (const row of rows) {
-    const name = `${packageOf(row)}.${row['struct']}`;
-    const fields = structs.get(name);
-    if (fields === undefined) structs.set(name, [row]);
-    else fields.push(row);
-  }
+  const structs = structsByName(rows);
   const lines = new Map<string, string>();
   const queue = [...resources.map(rootOf), ...extraRoots];
   for (let name = queue.shift(); name !== undefined; name = queue.shift()) {
@@ -163,6 +176,17 @@ export function structLines(resources: readonly Row[], rows: readonly Row[]): Re
     lines.set(name, `${name}|${fields.join(';')}`);
   }
   return new Map([...lines].sort(([, left], [, right]) => (left < right ? -1 : 1)));
+}
+
+function structsByName(rows: readonly Row[]): ReadonlyMap<string, readonly Row[]> {
+  const structs = new Map<string, Row[]>();
+  for (const row of rows) {
+    const name = `${packageOf(row)}.${row['struct']}`;
+    const fields = structs.get(name);
+    if (fields === undefined) structs.set(name, [row]);
+    else fields.push(row);
+  }
+  return structs;
 }
 
 function packageOf(row: Row): string {

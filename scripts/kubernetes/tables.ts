@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Row, rowsOf, tableText } from './rows.ts';
 import { printerColumns } from './source/columns.ts';
+import { enumColumns } from './source/enums.ts';
 import { featureGateColumns } from './source/feature-gates.ts';
 import { fieldColumns } from './source/fields.ts';
 import { lifecycleColumns } from './source/lifecycles.ts';
@@ -14,6 +15,7 @@ export interface Tables {
   readonly release: string;
   readonly resources: readonly Row[];
   readonly fields: readonly Row[];
+  readonly enums: readonly Row[];
   readonly columns: readonly Row[];
   readonly featureGates: readonly Row[];
   readonly lifecycles: readonly Row[];
@@ -29,6 +31,7 @@ export function readTables(): Tables {
     release: read('release.txt').trim(),
     resources: rowsOf(read('resources.tsv')),
     fields: rowsOf(read('fields.tsv')),
+    enums: rowsOf(read('enums.tsv')),
     columns: rowsOf(read('columns.tsv')),
     featureGates: rowsOf(read('feature-gates.tsv')),
     lifecycles: rowsOf(read('lifecycles.tsv')),
@@ -42,6 +45,7 @@ export function writeTables(tables: Tables): void {
   write('release.txt', `${tables.release}\n`);
   write('resources.tsv', tableText(resourceColumns, tables.resources));
   write('fields.tsv', tableText(fieldColumns, tables.fields));
+  write('enums.tsv', tableText(enumColumns, tables.enums));
   write('columns.tsv', tableText(printerColumns, tables.columns));
   write('feature-gates.tsv', tableText(featureGateColumns, tables.featureGates));
   write('lifecycles.tsv', tableText(lifecycleColumns, tables.lifecycles));

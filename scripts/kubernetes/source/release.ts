@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Row } from '../rows.ts';
 import type { Tables } from '../tables.ts';
 import { columnRows } from './columns.ts';
+import { enumRows } from './enums.ts';
 import { featureGateRows } from './feature-gates.ts';
 import { fieldRows } from './fields.ts';
 import { lifecycleRows } from './lifecycles.ts';
@@ -55,12 +56,14 @@ export function readRelease(folder: string): Tables {
     ...coreResourceRows(read('api/discovery/api__v1.json')),
   ];
   const structs = apiPackages(folder);
+  const texts = new Map(structs.map(({ name, files }) => [name, files.map(({ text }) => text).join('\n')]));
   const [gatesNow, gatesBefore] = featureGateLists;
   const release = releaseOf(read(`${staging}/component-base/version/base.go`));
   return {
     release,
     resources,
     fields: structs.flatMap(({ name, files }) => files.flatMap(({ text }) => fieldRows(name, text))),
+    enums: [...texts].flatMap(([name, text]) => enumRows(name, text, texts.get('api.core.v1') ?? '')),
     columns: columnRows({
       resources,
       printers: read('pkg/printers/internalversion/printers.go'),

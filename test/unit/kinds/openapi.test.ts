@@ -124,3 +124,18 @@ test('what is said of kinds and fields stands in the schemas; a field that refer
     openapiHashes(registry, builtInSchemas).get('apis/apps/v1'),
   );
 });
+
+test('fields name their allowed values', () => {
+  const { schemas } = core.components;
+  expect(schemas['io.k8s.api.core.v1.ContainerPort'].properties.protocol.enum).toEqual(['SCTP', 'TCP', 'UDP']);
+  expect(schemas['io.k8s.api.core.v1.ServiceSpec'].properties.ipFamilies.items.enum).toEqual(['', 'IPv4', 'IPv6']);
+});
+
+test.each([
+  ['get', '/namespaces/{namespace}/deployments/{name}', 'readAppsV1NamespacedDeployment'],
+  ['put', '/namespaces/{namespace}/deployments/{name}/scale', 'replaceAppsV1NamespacedDeploymentScale'],
+  ['delete', '/namespaces/{namespace}/deployments', 'deleteAppsV1CollectionNamespacedDeployment'],
+  ['get', '/deployments', 'listAppsV1DeploymentForAllNamespaces'],
+])('%s %s has the operationId of Kubernetes', (method, path, operationId) => {
+  expect(apps.paths[`/apis/apps/v1${path}`][method].operationId).toBe(operationId);
+});

@@ -59,7 +59,7 @@ export function customDocument(
 export function customHash(versions: readonly CustomVersion[]): string {
   const hash = new RunningHash();
   for (const { info, epoch, isTerminating } of versions) {
-    hash.addText(`${info.resource} ${info.kind} ${epoch} ${isTerminating} 2;`);
+    hash.addText(`${info.resource} ${info.kind} ${epoch} ${isTerminating} 3;`);
   }
   return hash.digest().toUpperCase();
 }

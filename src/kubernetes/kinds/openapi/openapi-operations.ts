@@ -8,7 +8,7 @@
 import type { GroupVersion, GroupVersionKind } from '../../api/group-version.ts';
 import type { JsonObject } from '../../api/json/json.ts';
 import type { Verb } from '../../api/request.ts';
-import type { ResourceInfo, SubresourceInfo } from '../registry.ts';
+import type { ResourceInfo } from '../registry.ts';
 import { componentOfKind, kindEntry, reference } from './openapi-schema.ts';
 
 type Target = 'collection' | 'object';
@@ -20,6 +20,12 @@ interface Operation {
   readonly action: string;
 }
 
+/** The words of an operationId before and after the kind, such as `Namespaced` and `Status`. */
+interface Naming {
+  readonly scope: string;
+  readonly suffix: string;
+}
+
 const operations: readonly Operation[] = [
   { verb: 'list', method: 'get', target: 'collection', action: 'list' },
   { verb: 'create', method: 'post', target: 'collection', action: 'post' },
@@ -29,6 +35,18 @@ const operations: readonly Operation[] = [
   { verb: 'patch', method: 'patch', target: 'object', action: 'patch' },
   { verb: 'delete', method: 'delete', target: 'object', action: 'delete' },
 ];
+const idVerbs: Readonly<Partial<Record<Verb, string>>> = { get: 'read', update: 'replace', deletecollection: 'delete' };
+const selection = 'continue fieldSelector labelSelector limit resourceVersion resourceVersionMatch timeoutSeconds';
+const deletion = 'dryRun gracePeriodSeconds orphanDependents propagationPolicy';
+const writing = 'dryRun fieldManager fieldValidation';
+const parameterNames: Readonly<Partial<Record<Verb, string>>> = {
+  list: `allowWatchBookmarks ${selection} sendInitialEvents watch`,
+  create: writing,
+  update: writing,
+  patch: `${writing} force`,
+  delete: deletion,
+  deletecollection: `${selection} ${deletion}`,
+};
 const writes: ReadonlySet<string> = new Set(['post', 'put', 'patch']);
 export const customPatchTypes: readonly string[] = [
   'application/json-patch+json',
@@ -64,13 +82,38 @@ export function pathsOf(
     const root = rootOf(groupVersion);
     const scope = info.isNamespaced ? `${root}/namespaces/{namespace}` : root;
     const collection = `${scope}/${info.resource}`;
-    addPath(paths, collection, operationsAt(info, info, info.verbs, 'collection', patchTypes));
-    if (info.isNamespaced)
-      addPath(paths, `${root}/${info.resource}`, operationsAt(info, info, ['list'], 'collection', patchTypes));
-    addPath(paths, `${collection}/{name}`, operationsAt(info, info, info.verbs, 'object', patchTypes));
-    for (const subresource of info.subresources) {
-      if (!hasSchema(subresource.kind)) continue;
-      addPath(paths, `${collection}/{name}/${subresource.name}`, operationsOn(info, subresource, patchTypes));
+    const naming = { scope: info.isNamespaced ? 'Namespaced' : '', suffix: '' };
+    const add = (path: string, kind: GroupVersionKind, found: readonly Operation[], own: Naming): void => {
+      const entries = found.map((each) => [each.method, operationOf(info, kind, each, own, patchTypes)]);
+      addPath(paths, path, Object.fromEntries(entries));
+    };
+    const served = operations.filter(({ verb }) => info.verbs.includes(verb));
+    add(
+      collection,
+      info,
+      served.filter(({ target }) => target === 'collection'),
+      naming,
+    );
+    if (info.isNamespaced) {
+      add(
+        `${root}/${info.resource}`,
+        info,
+        served.filter(({ verb }) => verb === 'list'),
+        { scope: '', suffix: 'ForAllNamespaces' },
+      );
+    }
+    add(
+      `${collection}/{name}`,
+      info,
+      served.filter(({ target }) => target === 'object'),
+      naming,
+    );
+    for (const { name, kind, verbs } of info.subresources) {
+      // To create a subresource, a client sends a POST to the path below the object.
+      const own = operations.filter(
+        ({ verb, target }) => verbs.includes(verb) && (target === 'object' || verb === 'create'),
+      );
+      if (hasSchema(kind)) add(`${collection}/{name}/${name}`, kind, own, { ...naming, suffix: capitalized(name) });
     }
   }
   return paths;
@@ -87,43 +130,23 @@ function addPath(paths: JsonObject, path: string, found: JsonObject): void {
   paths[path] = { ...found, ...(named.length === 0 ? {} : { parameters: named }) };
 }
 
-function operationsAt(
-  info: ResourceInfo,
-  kind: GroupVersionKind,
-  verbs: readonly Verb[],
-  at: Target,
-  patchTypes: readonly string[],
-): JsonObject {
-  const found = operations.filter(
-    ({ verb, target }) => target === at && verbs.includes(verb) && info.verbs.includes(verb),
-  );
-  return Object.fromEntries(
-    found.map((operation) => [operation.method, operationOf(info, kind, operation, patchTypes)]),
-  );
-}
-
-/** Returns the operations of a subresource. To create one, a client sends a POST to the path below the object. */
-function operationsOn(info: ResourceInfo, { kind, verbs }: SubresourceInfo, patchTypes: readonly string[]): JsonObject {
-  const found = operations.filter(
-    ({ verb, target }) => verbs.includes(verb) && (target === 'object' || verb === 'create'),
-  );
-  return Object.fromEntries(
-    found.map((operation) => [operation.method, operationOf(info, kind, operation, patchTypes)]),
-  );
-}
-
 function operationOf(
   info: ResourceInfo,
   kind: GroupVersionKind,
   { verb, method, action }: Operation,
+  { scope, suffix }: Naming,
   patchTypes: readonly string[],
 ): JsonObject {
   const isWrite = writes.has(method);
   const schema = reference(verb === 'list' ? `${componentOfKind(kind)}List` : componentOfKind(kind));
   const answer = verb.startsWith('delete') ? {} : { content: { 'application/json': { schema } } };
+  const subject = `${verb === 'deletecollection' ? 'Collection' : ''}${scope}${info.kind}${suffix}`;
+  const parameters = parameterNames[verb]?.split(' ').map(query);
   return {
-    tags: [tagOf(info)],
-    ...(isWrite ? { parameters: writeParameters(method), requestBody: requestBody(method, schema, patchTypes) } : {}),
+    tags: [`${groupName(info)}_${info.version}`],
+    operationId: `${idVerbs[verb] ?? verb}${capitalized(groupName(info))}${capitalized(info.version)}${subject}`,
+    ...(parameters === undefined ? {} : { parameters }),
+    ...(isWrite ? { requestBody: requestBody(method, schema, patchTypes) } : {}),
     responses: { [method === 'post' ? '201' : '200']: { description: 'OK', ...answer } },
     'x-kubernetes-action': action,
     'x-kubernetes-group-version-kind': kindEntry(kind),
@@ -136,18 +159,18 @@ function requestBody(method: string, schema: JsonObject, patchTypes: readonly st
   return { content: Object.fromEntries(patchTypes.map((type) => [type, anything])), required: true };
 }
 
-function writeParameters(method: string): JsonObject[] {
-  const names = ['dryRun', 'fieldManager', 'fieldValidation'];
-  const parameters: JsonObject[] = names.map((name) => query(name, 'string'));
-  return method === 'patch' ? [...parameters, query('force', 'boolean')] : parameters;
-}
-
-function query(name: string, type: string): JsonObject {
+function query(name: string): JsonObject {
+  const isFlag = /^(allowWatchBookmarks|force|orphanDependents|sendInitialEvents|watch)$/.test(name);
+  const type = isFlag ? 'boolean' : /^limit$|Seconds$/.test(name) ? 'integer' : 'string';
   return { name, in: 'query', schema: { type, uniqueItems: true } };
 }
 
-/** Returns the tag of a group version: `apps_v1`, `core_v1`, `rbacAuthorization_v1`. */
-function tagOf({ group, version }: GroupVersion): string {
-  const [first = '', ...rest] = group === '' ? ['core'] : group.replace(/\.k8s\.io$/, '').split('.');
-  return `${first}${rest.map((word) => word.charAt(0).toUpperCase() + word.slice(1)).join('')}_${version}`;
+/** Returns a group as a word for tags and operationIds: `apps`, `core`, `rbacAuthorization`. */
+function groupName({ group }: GroupVersion): string {
+  const [first = '', ...rest] = group === '' ? ['core'] : group.replace(/\.k8s\.io$/, '').split(/[.-]/);
+  return first + rest.map(capitalized).join('');
+}
+
+function capitalized(word: string): string {
+  return word.charAt(0).toUpperCase() + word.slice(1);
 }

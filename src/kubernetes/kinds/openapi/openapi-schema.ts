@@ -12,6 +12,7 @@ import type { GroupVersionKind } from '../../api/group-version.ts';
 import type { JsonObject } from '../../api/json/json.ts';
 import { type FieldSchema, type FieldType, packageOf, type ScalarType, type Schemas } from '../decoding/schema.ts';
 import { aggregatedResourceTable } from '../tables/aggregated.ts';
+import { enumTable } from '../tables/enums.ts';
 import { resourceTable } from '../tables/resources.ts';
 import { type Descriptions, noDescriptions } from './descriptions.ts';
 
@@ -44,6 +45,14 @@ const plainScalars: Readonly<Partial<Record<ScalarType, JsonObject>>> = {
   bytes: { type: 'string', format: 'byte' },
   json: { 'x-kubernetes-preserve-unknown-fields': true },
 };
+
+/** The allowed values by struct and field, such as `core.v1.ContainerPort.protocol`. */
+const enums: ReadonlyMap<string, readonly string[]> = new Map(
+  enumTable.split('\n').map((line) => {
+    const [field = '', ...values] = line.split('|');
+    return [field, values];
+  }),
+);
 
 /** Returns the name of a struct in OpenAPI documents: `core.v1.Pod` is `io.k8s.api.core.v1.Pod`. */
 export function componentName(struct: string): string {
@@ -91,7 +100,9 @@ export class ComponentSchemas {
     // It is added before its fields are processed, because structs can contain themselves.
     this.#components.set(name, component);
     const { fields } = must(this.#schemas.struct(struct), `struct ${struct}`);
-    component['properties'] = Object.fromEntries(fields.map((field) => [field.name, this.#property(field, texts)]));
+    component['properties'] = Object.fromEntries(
+      fields.map((field) => [field.name, this.#property(struct, field, texts)]),
+    );
     const required = fields.filter(isRequired).map((field) => field.name);
     if (required.length > 0) component['required'] = required;
     if (kinds.length > 0) component['x-kubernetes-group-version-kind'] = kinds.map(kindEntry);
@@ -124,10 +135,11 @@ export class ComponentSchemas {
     return Object.fromEntries([...this.#components].sort(([left], [right]) => (left < right ? -1 : 1)));
   }
 
-  #property(field: FieldSchema, texts: Readonly<Record<string, string>>): JsonObject {
+  #property(struct: string, field: FieldSchema, texts: Readonly<Record<string, string>>): JsonObject {
     const { type } = field;
     const ofStruct = type.type === 'struct' ? this.#descriptions[type.name]?.[0] : undefined;
-    const property = { ...described(texts[field.name] ?? ofStruct ?? ''), ...this.#type(type, field.isPointer) };
+    const own = this.#type(type, field.isPointer, enums.get(`${struct}.${field.name}`));
+    const property = { ...described(texts[field.name] ?? ofStruct ?? ''), ...own };
     if (field.default !== undefined) property['default'] = field.default;
     if (field.listType !== undefined) property['x-kubernetes-list-type'] = field.listType;
     if (field.listMapKeys.length > 0) property['x-kubernetes-list-map-keys'] = [...field.listMapKeys];
@@ -137,19 +149,19 @@ export class ComponentSchemas {
     return property;
   }
 
-  #type(type: FieldType, isPointer: boolean): JsonObject {
+  #type(type: FieldType, isPointer: boolean, choices?: readonly string[]): JsonObject {
     switch (type.type) {
       case 'list':
-        return { type: 'array', items: this.#type(type.item, false) };
+        return { type: 'array', items: this.#type(type.item, false, choices) };
       case 'map':
-        return { type: 'object', additionalProperties: this.#type(type.value, false) };
+        return { type: 'object', additionalProperties: this.#type(type.value, false, choices) };
       case 'struct':
         this.add(type.name);
         return { ...(isPointer ? {} : { default: {} }), allOf: [reference(componentName(type.name))] };
       case 'either':
         return this.#scalar('json');
       default:
-        return this.#scalar(type.type);
+        return { ...this.#scalar(type.type), ...(choices === undefined ? {} : { enum: [...choices] }) };
     }
   }
 

@@ -58,6 +58,7 @@ function writePath(out: ProtobufWriter, item: Json): void {
 function writeOperation(out: ProtobufWriter, operation: Json): void {
   if (!isJsonObject(operation)) return;
   out.texts(1, itemsOf(operation['tags']).map(String));
+  out.text(5, String(operation['operationId'] ?? ''));
   out.texts(6, itemsOf(operation['produces']).map(String)).texts(7, itemsOf(operation['consumes']).map(String));
   for (const each of itemsOf(operation['parameters'])) out.message(8, () => writeParameter(out, each));
   out.message(9, () => {

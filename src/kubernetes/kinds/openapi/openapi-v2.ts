@@ -129,13 +129,14 @@ function pathOf(item: Json): JsonObject {
 
 function operationOf(operation: Json): JsonObject {
   if (!isJsonObject(operation)) return {};
-  const { tags = [], parameters, requestBody, responses } = operation;
+  const { tags = [], operationId = '', parameters, requestBody, responses } = operation;
   const [[type = '*/*', media] = []] = entriesOf(
     isJsonObject(requestBody ?? null) ? contentOf(requestBody) : undefined,
   );
   const body = media === undefined ? [] : [{ in: 'body', name: 'body', required: true, schema: mediaSchema(media) }];
   return {
     tags,
+    operationId,
     ...(media === undefined ? {} : { consumes: [type] }),
     produces: ['application/json'],
     parameters: [...body, ...itemsOf(parameters).map(parameterOf)],
