@@ -171,3 +171,15 @@ test('a namespace that stays for a finalizer of its own says that nothing is lef
   expect(status?.conditions?.filter((condition) => condition.status !== 'False')).toEqual([]);
   expect(status?.conditions).toHaveLength(5);
 });
+
+test('the kind of an owner may be in small letters, and its version must be served', () => {
+  const cluster = new SimulatedCluster(1, 9);
+  const parent = cluster.create(configMapResource, owned('parent', []));
+  const [reference] = owned('', [parent]).metadata.ownerReferences ?? [];
+  for (const [name, type] of Object.entries({ small: { kind: 'configmap' }, unserved: { apiVersion: 'v7' } })) {
+    cluster.create(configMapResource, owned(name, [], { ownerReferences: [{ ...reference, ...type }] }));
+  }
+  cluster.remove(configMapResource, 'parent', 'default', { propagationPolicy: 'Background' });
+  cluster.universe.runFor(2_000);
+  expect(names(cluster)).toEqual(['unserved']);
+});
