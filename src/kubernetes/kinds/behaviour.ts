@@ -17,6 +17,8 @@ import type { CreationFacts } from './object-meta-rules.ts';
 export interface StatusWrite {
   readonly part: 'status' | 'approval';
   readonly wallMs: WallMs;
+  /** Receives warnings for the client. */
+  readonly warnings?: Set<string> | undefined;
 }
 
 /** Metadata that clients can set. */
@@ -73,8 +75,8 @@ export interface KindBehaviour<T extends KubeObject> {
   validate?(object: T, features: Features): FieldError[];
   /** Called for new objects, in addition to `validate`. */
   validateCreate?(object: T, features: Features): FieldError[];
-  /** Called for changed objects, in addition to `validate`. */
-  validateUpdate?(object: T, old: T, features: Features): FieldError[];
+  /** Called for changed objects, in addition to `validate`. `warnings` receives those for the client. */
+  validateUpdate?(object: T, old: T, features: Features, warnings?: Set<string>): FieldError[];
   /**
    * Validates the additional rules of this API version. Both objects are in the storage version. `old` is null for new
    * objects.

@@ -131,10 +131,10 @@ export class KindStrategy {
   }
 
   /** Returns the errors that the change causes. Faults that `old` already has do not count. */
-  validateUpdate(object: AnyObject, old: AnyObject): FieldError[] {
+  validateUpdate(object: AnyObject, old: AnyObject, warnings?: Set<string>): FieldError[] {
     return this.#changed(object, old, (next) => [
       ...(this.#behaviour.validate?.(next, this.#features) ?? []),
-      ...(this.#behaviour.validateUpdate?.(next, old, this.#features) ?? []),
+      ...(this.#behaviour.validateUpdate?.(next, old, this.#features, warnings) ?? []),
     ]);
   }
 

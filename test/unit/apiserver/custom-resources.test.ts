@@ -212,8 +212,8 @@ describe('a definition', () => {
       reason: 'InstanceDeletionInProgress',
     });
     const refused = api.create(crontabs, crontab('late'));
-    expect(refused.status).toBe(405);
-    expect(refused.body.message).toBe('create not allowed while custom resource definition is terminating');
+    expect(refused.status).toBe(403);
+    expect(refused.body.message).toContain('create not allowed while custom resource definition is terminating');
     expect(api.patch(`${crontabs}/held`, 'merge', { metadata: { finalizers: null } }).status).toBe(200);
     api.settle(600);
     expect(api.get(`${definitions}/crontabs.stable.example.com`).status).toBe(404);

@@ -121,3 +121,25 @@ test('a null where none may be is nothing, as it is to Kubernetes', () => {
   const api = served();
   expect(api.create(old, cup('n', 'v1beta1', { size: null, legacy: 'y' })).body.spec).toEqual({ legacy: 'y' });
 });
+
+test('a manager keeps its fields in a version that is not served, and blocks applies if the version is removed', () => {
+  const api = served();
+  const apply = (fieldManager: string, size: string): Tree =>
+    api.patch(`${late}/c`, 'apply', cup('c', 'v1', { size }), { parameters: { fieldManager } });
+  const change = (operation: Tree, subresource = ''): void => {
+    expect(api.patch(`${definitions}/cups.example.com${subresource}`, 'json', [operation]).status).toBe(200);
+    api.settle(50);
+  };
+  api.create(old, cup('c', 'v1beta1', { size: 'S' }));
+  storeLate(api);
+  change({ op: 'remove', path: '/spec/versions/1/schema/openAPIV3Schema/properties/spec/properties/handles/default' });
+  change({ op: 'replace', path: '/spec/versions/0/served', value: false });
+  expect(apply('other', 'M').status).toBe(409);
+  expect(apply('other', 'S').status).toBe(200);
+  change({ op: 'replace', path: '/status/storedVersions', value: ['v1'] }, '/status');
+  change({ op: 'remove', path: '/spec/versions/0' });
+  expect(apply('other', 'S').body.message).toBe(
+    'request to convert CR to an invalid group/version: example.com/v1beta1',
+  );
+  expect(api.patch(`${late}/c`, 'merge', { spec: { size: 'M' } }).body.metadata.managedFields).toBeUndefined();
+});

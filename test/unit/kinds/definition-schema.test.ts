@@ -89,7 +89,7 @@ const table: readonly (readonly [name: string, schema: JsonObject, ...want: stri
   [
     'a default of another type',
     field({ ...text, default: 5 }),
-    's.properties[f].default: Invalid value: "integer": s.properties[f].default in body must be of type string: "integer"',
+    's.properties[f].default: Invalid value: "integer":  in body must be of type string: "integer"',
   ],
   [
     'a default with unknown fields',

@@ -137,3 +137,14 @@ test('a pattern that would backtrack for ever takes no time', () => {
   const evil = rule('!self.name.matches("^(a+)+$")');
   expect(complaints(evil, { name: `${'a'.repeat(10_000)}!` })).toEqual([]);
 });
+
+test.each(['atomic', 'set'])('a rule for the items of an unchanged list of the type %s only warns', (type) => {
+  const items = { type: 'string', 'x-kubernetes-validations': [{ rule: "self != 'wolf'", message: 'no wolves' }] };
+  const properties = { doors: { type: 'integer' }, list: { type: 'array', 'x-kubernetes-list-type': type, items } };
+  const schema = structuralSchema({ type: 'object', properties });
+  const warnings = new Set<string>();
+  const check = (value: Json) => new RuleChecker().check(value, schema, { list: ['wolf'] }, '', { warnings });
+  expect(check({ list: ['wolf'], doors: 2 })).toEqual([]);
+  expect([...warnings]).toEqual(['list[0]: Invalid value: "wolf": no wolves']);
+  expect(check({ list: ['wolf', 'cow'] }).map(formatFieldError)).toEqual([...warnings]);
+});

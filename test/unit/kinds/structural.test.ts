@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { formatFieldError } from '../../../src/kubernetes/api/field-error.ts';
 import { cloneJson, type Json, type JsonObject } from '../../../src/kubernetes/api/json/json.ts';
 import { applyDefaults } from '../../../src/kubernetes/kinds/structural/default.ts';
+import { validateListTypes } from '../../../src/kubernetes/kinds/structural/list-types.ts';
 import { pruneObject } from '../../../src/kubernetes/kinds/structural/prune.ts';
 import { structuralSchema } from '../../../src/kubernetes/kinds/structural/schema.ts';
 import { validateValue } from '../../../src/kubernetes/kinds/structural/validate-value.ts';
@@ -10,7 +11,8 @@ import { validateValue } from '../../../src/kubernetes/kinds/structural/validate
 /** What is wrong with `value` in the field `f`. */
 function complaints(schema: JsonObject, value: Json, old?: Json): readonly string[] {
   const root = structuralSchema({ type: 'object', properties: { f: schema } });
-  return validateValue({ f: value }, root, '', old === undefined ? undefined : { f: old }).map(formatFieldError);
+  const errors = validateValue({ f: value }, root, '', old === undefined ? undefined : { f: old });
+  return [...errors, ...validateListTypes({ f: value }, root)].map(formatFieldError);
 }
 
 const text = { type: 'string' };
@@ -33,7 +35,13 @@ const table: readonly (readonly [name: string, schema: JsonObject, value: Json, 
   ['null is nothing', text, null, 'f: Invalid value: "null": f in body must be of type string: "null"'],
   ['null where it may be', { ...text, nullable: true }, null],
   ['a whole number is a number', { type: 'number' }, 5],
-  ['a fraction is no integer', integer, 1.5, 'f: Invalid value: "number": f in body must be of type integer: "number"'],
+  [
+    'a fraction is no integer',
+    integer,
+    1.5,
+    'f: Invalid value: "number": f in body must be of type integer: "number"',
+    '<nil>: Invalid value: "": Checked value must be of type integer (default format) in f',
+  ],
   ['an integer or a text', intOrString, '50%'],
   ['neither', intOrString, true, 'f: Invalid value: "boolean": f in body must be of type integer,string: "boolean"'],
   ['a bound', { ...integer, maximum: 3 }, 4, 'f: Invalid value: 4: f in body should be less than or equal to 3'],
@@ -63,10 +71,49 @@ const table: readonly (readonly [name: string, schema: JsonObject, value: Json, 
   ['an item', texts, ['a', 1], 'f[1]: Invalid value: "integer": f[1] in body must be of type string: "integer"'],
   ['a set', { ...texts, 'x-kubernetes-list-type': 'set' }, ['a', 'b', 'a'], 'f[2]: Duplicate value: "a"'],
   [
-    'a map by keys, of which one is by default',
+    'a map by two keys',
     keyed,
-    [{ name: 'a' }, { name: 'a', port: 80 }, { name: 'a', port: 81 }],
+    [
+      { name: 'a', port: 80 },
+      { name: 'a', port: 80 },
+      { name: 'a', port: 81 },
+    ],
     'f[1]: Duplicate value: {"name":"a","port":80}',
+  ],
+  [
+    'the alternative that has passed the most checks',
+    {
+      type: 'object',
+      properties: { a: text, b: text },
+      oneOf: [{ required: ['b'] }, { properties: { a: { format: 'email' } } }],
+    },
+    { a: 'roof' },
+    '<nil>: Invalid value: "": "f" must validate one and only one schema (oneOf). Found none valid',
+    'f.a: Invalid value: "roof": f.a in body must be of type email: "roof"',
+  ],
+  [
+    'only the first fault of a string',
+    { ...text, minLength: 3, pattern: '^b' },
+    'a',
+    'f: Invalid value: "a": f in body should be at least 3 chars long',
+  ],
+  [
+    'null is no choice',
+    { ...text, nullable: true, enum: ['a', null] },
+    null,
+    'f: Unsupported value: null: supported values: "a", "null"',
+  ],
+  [
+    'a number for a format',
+    { ...text, format: 'date' },
+    1,
+    'f: Invalid value: "int64": f in body must be of type date: "int64"',
+  ],
+  [
+    'no further fields',
+    { type: 'object', additionalProperties: false },
+    { a: 1 },
+    'f: Invalid value: "a": f.a in body is a forbidden property',
   ],
   ['a required field', { type: 'object', required: ['g'], properties: { g: text } }, {}, 'f.g: Required value'],
   [
@@ -85,29 +132,29 @@ const table: readonly (readonly [name: string, schema: JsonObject, value: Json, 
     'one of several, none of which fits',
     { ...integer, oneOf: [{ minimum: 10 }, { maximum: 0 }] },
     5,
-    'f: Invalid value: "": "f" must validate one and only one schema (oneOf). Found none valid',
+    '<nil>: Invalid value: "": "f" must validate one and only one schema (oneOf). Found none valid',
     'f: Invalid value: 5: f in body should be greater than or equal to 10',
   ],
   [
     'one of several, of which two fit',
     { ...integer, oneOf: [{ minimum: 1 }, { maximum: 9 }] },
     5,
-    'f: Invalid value: "": "f" must validate one and only one schema (oneOf). Found 2 valid alternatives',
+    '<nil>: Invalid value: "": "f" must validate one and only one schema (oneOf). Found 2 valid alternatives',
   ],
   [
     'any of several',
     { ...integer, anyOf: [{ minimum: 10 }, { maximum: 0 }] },
     5,
-    'f: Invalid value: "": "f" must validate at least one schema (anyOf)',
+    '<nil>: Invalid value: "": "f" must validate at least one schema (anyOf)',
     'f: Invalid value: 5: f in body should be greater than or equal to 10',
   ],
-  ['none', { ...integer, not: { minimum: 1 } }, 5, 'f: Invalid value: "": "f" must not validate the schema (not)'],
+  ['none', { ...integer, not: { minimum: 1 } }, 5, '<nil>: Invalid value: "": "f" must not validate the schema (not)'],
   [
     'all',
     { ...integer, allOf: [{ minimum: 1 }, { maximum: 4 }] },
     5,
-    'f: Invalid value: "": "f" must validate all the schemas (allOf)',
     'f: Invalid value: 5: f in body should be less than or equal to 4',
+    '<nil>: Invalid value: "": "f" must validate all the schemas (allOf)',
   ],
 ];
 
@@ -171,12 +218,12 @@ test('pruning drops unknown fields wherever they are and says where', () => {
   };
   expect(pruneObject(object, schema).unknown).toEqual([
     'extra',
-    'spec.unknown',
-    'spec.open.inner.dropped',
-    'spec.map.k.b',
     'spec.list[1].b',
-    'spec.template.status',
+    'spec.map.k.b',
+    'spec.open.inner.dropped',
     'spec.template.spec.b',
+    'spec.template.status',
+    'spec.unknown',
   ]);
   expect(object).toEqual({
     apiVersion: 'v1',

@@ -21,6 +21,9 @@ export function* admitContent(
   namespace: string,
   name: string,
 ): Flow<void> {
+  if (served.custom?.version.isTerminating === true) {
+    throw forbidden(served.info, name, 'create not allowed while custom resource definition is terminating');
+  }
   if (!served.info.isNamespaced || !isAdmissionOn(environment, 'NamespaceLifecycle')) return;
   const found = yield* readThrough(environment, namespaceName, '', namespace);
   if (found === undefined) throw notFound(namespaceName, namespace);

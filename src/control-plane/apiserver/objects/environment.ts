@@ -6,12 +6,14 @@
 import type { Random } from '../../../base/random.ts';
 import type { ColumnTable } from '../../../kubernetes/kinds/columns/table.ts';
 import type { Schemas } from '../../../kubernetes/kinds/decoding/schema.ts';
-import type { KindShapes } from '../../../kubernetes/kinds/decoding/type-shape.ts';
+
 import type { Features } from '../../../kubernetes/kinds/features/features.ts';
+
 import type { ClockReading } from '../../../runtime/actor/input.ts';
 import type { ReadBarrier } from './cache/read-barrier.ts';
 import type { WatchCache } from './cache/watch-cache.ts';
 import type { Catalog } from './catalog/catalog.ts';
+import type { ServedShapes } from './catalog/served-shapes.ts';
 import type { ApiServerSettings } from './settings.ts';
 import type { EventLease } from './storage/event-lease.ts';
 import type { ReplicaChoice } from './storage/replica-choice.ts';
@@ -27,7 +29,7 @@ export interface ObjectEnvironment {
   readonly catalog: Catalog;
   readonly schemas: Schemas;
   /** The field types of these kinds, for field ownership. */
-  readonly shapes: KindShapes;
+  readonly shapes: ServedShapes;
   readonly columns: ColumnTable;
   readonly cache: WatchCache;
   readonly barrier: ReadBarrier;

@@ -4,12 +4,14 @@
  */
 
 import { type FieldError, invalid } from '../../api/field-error.ts';
-import type { Mutable } from '../../api/json/json.ts';
+import { fieldOf, type JsonObject, type Mutable } from '../../api/json/json.ts';
 import type { AnyObject } from '../../api/object-meta.ts';
 import { treeOf } from '../../api/object-tree.ts';
 import { clientMetadata, type KindBehaviour } from '../behaviour.ts';
 import { validateEmbedded } from '../structural/embedded.ts';
+import { validateListTypes } from '../structural/list-types.ts';
 import { validateValue } from '../structural/validate-value.ts';
+import { validateScaleFields } from './scale-fields.ts';
 import type { CustomVersion } from './version.ts';
 
 export function customBehaviour(version: CustomVersion): KindBehaviour<AnyObject> {
@@ -27,8 +29,8 @@ export function customBehaviour(version: CustomVersion): KindBehaviour<AnyObject
       if (version.hasStatus) delete (object as Mutable<AnyObject>).status;
     },
     validateCreate: (object) => validateAgainst(version, object),
-    validateUpdate: (object, old) => validateAgainst(version, object, old),
-    validateStatusUpdate: (object, old) => validateAgainst(version, object, old),
+    validateUpdate: (object, old, _features, warnings) => validateAgainst(version, object, old, warnings),
+    validateStatusUpdate: (object, old, { warnings }) => validateStatus(version, object, old, warnings),
   };
 }
 
@@ -36,14 +38,53 @@ export function customBehaviour(version: CustomVersion): KindBehaviour<AnyObject
  * Validates an object against its schema. The metadata is validated as for every kind, but the schema can restrict the
  * name.
  */
-function validateAgainst(version: CustomVersion, object: AnyObject, old?: AnyObject): FieldError[] {
-  const { schema } = version;
+function validateAgainst(
+  version: CustomVersion,
+  object: AnyObject,
+  old?: AnyObject,
+  warnings?: Set<string>,
+): FieldError[] {
+  const { schema, scale } = version;
   const tree = treeOf(object);
   const former = old === undefined ? undefined : treeOf(old);
-  const errors = [...validateValue(tree, schema, '', former), ...validateEmbedded(tree, schema, '')];
+  const errors = [
+    ...validateValue(tree, schema, '', former),
+    ...validateScaleFields(scale, 'object', tree, former),
+    ...validateEmbedded(tree, schema, ''),
+  ];
+  return withListsAndRules(errors, version, tree, former, warnings);
+}
+
+function validateStatus(
+  version: CustomVersion,
+  object: AnyObject,
+  old: AnyObject,
+  warnings?: Set<string>,
+): FieldError[] {
+  const [tree, former] = [treeOf(object), treeOf(old)];
+  const status = fieldOf(tree, 'status');
+  const schema = version.schema.properties.get('status');
+  const errors = [
+    ...(status === undefined || schema === undefined ? [] : validateValue(status, schema, 'status', former['status'])),
+    ...validateScaleFields(version.scale, 'status', tree, former),
+  ];
+  return withListsAndRules(errors, version, tree, former, warnings);
+}
+
+/** An object that already has duplicates in any list can have more of them. */
+function withListsAndRules(
+  found: readonly FieldError[],
+  { schema, rules }: CustomVersion,
+  tree: JsonObject,
+  former: JsonObject | undefined,
+  warnings: Set<string> | undefined,
+): FieldError[] {
+  const duplicates = validateListTypes(tree, schema);
+  const isKnown = duplicates.length > 0 && former !== undefined && validateListTypes(former, schema).length > 0;
+  const errors = found.concat(isKnown ? [] : duplicates);
   if (!schema.hasRules) return errors;
   if (errors.some(({ reason }) => structural.has(reason))) return [...errors, invalid('<nil>', null, unchecked)];
-  return errors.concat(version.rules.check(tree, schema, former));
+  return errors.concat(rules.check(tree, schema, former, '', { warnings }));
 }
 
 /** Rules are not evaluated if the object has one of these faults, because they rely on its structure. */

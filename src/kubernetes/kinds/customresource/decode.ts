@@ -66,7 +66,7 @@ export function decodeCustom(
  * caller must own the tree. Returns whether anything except the apiVersion has changed.
  */
 export function coerceStored(object: JsonObject, { schema }: CustomVersion): boolean {
-  const pruned = pruneObject(object, schema);
+  const pruned = pruneObject(object, schema, true);
   const embedded = coerceEmbedded(object, schema, '', { schemas: builtInSchemas, dropsMalformed: true });
   return applyDefaults(object, schema) || pruned.isChanged || embedded.isChanged;
 }

@@ -38,7 +38,7 @@ function othersOf(
   asObject: AsObject,
 ): TypeShape | undefined {
   if (additionalProperties === true) return deducedShape;
-  if (additionalProperties !== undefined) return shapeOf(additionalProperties, asObject);
+  if (typeof additionalProperties === 'object') return shapeOf(additionalProperties, asObject);
   return preservesUnknownFields ? deducedShape : undefined;
 }
 

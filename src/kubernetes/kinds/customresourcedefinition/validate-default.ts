@@ -64,7 +64,8 @@ export function validateDefault(tree: JsonObject, path: string, surroundings: Su
 /** Evaluates the rules for a default. It must be valid in a new object, and in an update that does not change it. */
 function brokenRules(value: Json, schema: StructuralSchema, path: string): FieldError[] {
   const checker = new RuleChecker();
-  return [...checker.check(value, schema, undefined, path), ...checker.check(value, schema, value, path)];
+  const errors = checker.check(value, schema, value, path, { isOff: true });
+  return errors.length > 0 ? errors : checker.check(value, schema, undefined, path);
 }
 
 /** The schema of an object about which nothing else is known. */

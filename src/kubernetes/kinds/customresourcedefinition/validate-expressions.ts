@@ -46,7 +46,7 @@ class Walk {
       const own = isJsonObject(properties) ? fieldOf(properties, name) : undefined;
       this.#enter(own, inner, { occurrences, uncorrelated, path: at(child(path, 'properties'), name) });
     }
-    if (schema.additionalProperties !== undefined && schema.additionalProperties !== true) {
+    if (typeof schema.additionalProperties === 'object') {
       const inner = { occurrences, uncorrelated, path: child(path, 'additionalProperties') };
       this.#enter(fieldOf(tree, 'additionalProperties'), schema.additionalProperties, inner);
     }

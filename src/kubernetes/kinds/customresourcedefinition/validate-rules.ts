@@ -4,7 +4,8 @@
  */
 import { at, child, type FieldError, invalid, notSupported, required } from '../../api/field-error.ts';
 import { fieldOf, isJsonObject, type JsonObject } from '../../api/json/json.ts';
-import { type StructuralSchema, structuralSchema } from '../structural/schema.ts';
+import { findField } from '../structural/field-path.ts';
+import { structuralSchema } from '../structural/schema.ts';
 
 const reasons: readonly string[] = [
   'FieldValueDuplicate',
@@ -38,7 +39,8 @@ function validateRule(rule: JsonObject, path: string, tree: JsonObject): FieldEr
   const place = child(path, 'fieldPath');
   if (fieldPath.trim() === '') errors.push(invalid(place, fieldPath, emptyComplaint));
   if (lineBreak.test(fieldPath)) errors.push(invalid(place, fieldPath, breakComplaint));
-  if (!leadsToField(fieldPath, structuralSchema(tree))) errors.push(invalid(place, fieldPath, 'must be a valid path'));
+  if (findField(fieldPath, structuralSchema(tree)).type === 'invalid')
+    errors.push(invalid(place, fieldPath, 'must be a valid path'));
   return errors;
 }
 
@@ -49,24 +51,6 @@ function validateMessage(rule: string, message: string, path: string): FieldErro
   if (lineBreak.test(message.trim())) return [invalid(place, message, breakComplaint)];
   if (!lineBreak.test(rule) || message !== '') return [];
   return [required(place, 'message must be specified if rule contains line breaks')];
-}
-
-/** Returns whether a path such as `.spec.name` or `['odd name'].x` leads to a field of the schema. */
-function leadsToField(text: string, schema: StructuralSchema): boolean {
-  const steps = [...text.matchAll(/\.([^.[\]]+)|\['((?:[^'\\]|\\.)*)'\]/gy)];
-  if (steps.reduce((length, [step]) => length + step.length, 0) < text.length) return false;
-  let place = schema;
-  for (const [, name, quoted = ''] of steps) {
-    const next = schemaOf(name ?? quoted.replace(/\\(.)/g, '$1'), place);
-    if (next === undefined) return false;
-    place = next;
-  }
-  return true;
-}
-
-function schemaOf(name: string, { properties, additionalProperties }: StructuralSchema): StructuralSchema | undefined {
-  const isMap = properties.size === 0 && additionalProperties !== true;
-  return properties.get(name) ?? (isMap ? additionalProperties : undefined);
 }
 
 function textOf(rule: JsonObject, name: string): string {

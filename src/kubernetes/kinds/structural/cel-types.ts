@@ -58,7 +58,7 @@ export function celTypeOf(schema: StructuralSchema, isRoot: boolean): SizedType 
     return { ...listOf(item), sizeMax, bytesMin: 2 };
   }
   if (type === 'object' || isRoot) {
-    if (additionalProperties === undefined || additionalProperties === true) return objectTypeOf(schema, isRoot);
+    if (typeof additionalProperties !== 'object') return objectTypeOf(schema, isRoot);
     const value = celTypeOf(additionalProperties, additionalProperties.isEmbeddedResource);
     if (value === undefined) return undefined;
     // Each entry needs two quotes, a colon, a comma, and at least two characters for the key.

@@ -7,7 +7,7 @@ import { decodeBase64 } from '../../../base/base64.ts';
 import { parseDuration, parseTime } from '../../api/cel/times.ts';
 import { type CelValue, isMap, KeyedList } from '../../api/cel/values.ts';
 import { isJsonObject, type Json, type JsonObject } from '../../api/json/json.ts';
-import type { StructuralSchema } from './schema.ts';
+import { fieldSchema, type StructuralSchema } from './schema.ts';
 
 /** Converts a JSON value to a CEL value. */
 export function celValueOf(value: Json, schema: StructuralSchema | undefined): CelValue {
@@ -35,11 +35,9 @@ function objectValue(object: JsonObject, schema: StructuralSchema | undefined): 
   const fields = new Map<CelValue, CelValue>();
   for (const [name, inner] of Object.entries(object)) {
     const own = schema?.properties.get(name);
-    const additional = schema?.additionalProperties;
     // A field that is null counts as absent. In a map, null is a value.
     if (inner === null && (own !== undefined || !isOfMap(schema))) continue;
-    const known = own ?? (additional === true ? undefined : additional);
-    const value = celValueOf(inner, known);
+    const value = celValueOf(inner, schema === undefined ? undefined : fieldSchema(schema, name));
     const names = own === undefined ? [] : namesOf(name);
     // Fields whose names cannot be escaped are kept, too, because they matter in comparisons.
     for (const each of names.length === 0 ? [name] : names) fields.set(each, value);

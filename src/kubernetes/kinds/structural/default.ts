@@ -4,36 +4,41 @@
  * Models apiextensions-apiserver pkg/apiserver/schema/defaulting/algorithm.go and prune.go.
  */
 import { cloneJson, fieldOf, isJsonObject, type Json, type JsonObject, setField } from '../../api/json/json.ts';
-import type { StructuralSchema } from './schema.ts';
+import { fieldSchema, type StructuralSchema } from './schema.ts';
 
 /** Sets defaults in an object that the caller owns. Returns whether anything has changed. */
 export function applyDefaults(value: Json, schema: StructuralSchema): boolean {
   if (!schema.hasDefaults) return false;
-  if (Array.isArray(value)) {
-    const { items } = schema;
-    if (items === undefined) return false;
-    return value.reduce((isChanged: boolean, item) => applyDefaults(item, items) || isChanged, false);
-  }
+  if (Array.isArray(value)) return schema.items !== undefined && fillItems(value, schema.items);
   return isJsonObject(value) && fillFields(value, schema);
+}
+
+function fillItems(list: Json[], schema: StructuralSchema): boolean {
+  let isChanged = false;
+  for (const [index, item] of list.entries()) {
+    const filled = orDefault(item, schema) ?? null;
+    if (filled !== item) list[index] = filled;
+    if (applyDefaults(filled, schema) || filled !== item) isChanged = true;
+  }
+  return isChanged;
 }
 
 function fillFields(object: JsonObject, schema: StructuralSchema): boolean {
   let isChanged = false;
-  for (const [name, property] of schema.properties) {
-    if (!property.hasDefaults) continue;
+  const isMap = typeof schema.additionalProperties === 'object';
+  for (const name of isMap ? Object.keys(object) : schema.properties.keys()) {
+    const own = fieldSchema(schema, name);
+    if (own?.hasDefaults !== true) continue;
     const value = fieldOf(object, name);
-    const isAbsent = value === undefined || (value === null && !property.isNullable);
-    if (isAbsent && property.default !== undefined && (property.default !== null || property.isNullable)) {
-      setField(object, name, cloneJson(property.default));
-      isChanged = true;
-    }
-    const present = fieldOf(object, name);
-    if (present !== undefined && applyDefaults(present, property)) isChanged = true;
-  }
-  const { additionalProperties } = schema;
-  if (additionalProperties === undefined || additionalProperties === true) return isChanged;
-  for (const [name, value] of Object.entries(object)) {
-    if (!schema.properties.has(name) && applyDefaults(value, additionalProperties)) isChanged = true;
+    const filled = orDefault(value, own);
+    if (filled === undefined) continue;
+    if (filled !== value) setField(object, name, filled);
+    if (applyDefaults(filled, own) || filled !== value) isChanged = true;
   }
   return isChanged;
+}
+
+function orDefault(value: Json | undefined, schema: StructuralSchema): Json | undefined {
+  const isAbsent = value === undefined || (value === null && !schema.isNullable);
+  return isAbsent && schema.default !== undefined ? cloneJson(schema.default) : value;
 }

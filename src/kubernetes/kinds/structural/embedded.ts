@@ -6,7 +6,7 @@
  */
 
 import { must } from '../../../base/assert.ts';
-import { at, child, type FieldError, invalid, required } from '../../api/field-error.ts';
+import { child, type FieldError, invalid, required } from '../../api/field-error.ts';
 import { parseApiVersion } from '../../api/group-version.ts';
 import {
   equalJson,
@@ -22,7 +22,7 @@ import type { ObjectMeta } from '../../api/object-meta.ts';
 import { decodePart } from '../decoding/decode.ts';
 import type { Schemas } from '../decoding/schema.ts';
 import { validateMetadata } from '../object-meta-rules.ts';
-import type { StructuralSchema } from './schema.ts';
+import { membersOf, type StructuralSchema } from './schema.ts';
 
 export interface Coerced {
   /** Texts for warnings about unknown fields, as from decodePart. */
@@ -153,21 +153,4 @@ function validateKind(kind: string, path: string): FieldError[] {
 
 function mismatch(value: Json): string {
   return `json: cannot unmarshal ${jsonTypeOf(value)} into Go value of type v1.ObjectMeta`;
-}
-
-/** Returns the direct members of a value, each with its schema and path. */
-function* membersOf(value: Json, schema: StructuralSchema, path: string): Generator<[Json, StructuralSchema, string]> {
-  const { items, properties, additionalProperties } = schema;
-  if (Array.isArray(value)) {
-    if (items !== undefined) for (const [index, item] of value.entries()) yield [item, items, at(path, index)];
-    return;
-  }
-  if (!isJsonObject(value)) return;
-  for (const [name, inner] of Object.entries(value)) {
-    const property = properties.get(name);
-    if (property !== undefined) yield [inner, property, child(path, name)];
-    else if (additionalProperties !== undefined && additionalProperties !== true) {
-      yield [inner, additionalProperties, at(path, name)];
-    }
-  }
 }

@@ -1,51 +1,156 @@
 /**
- * The string formats that are checked. Other formats are only documentation. Models kube-openapi pkg/validation/strfmt.
+ * The formats that are checked. Other formats are only documentation. Models kube-openapi pkg/validation/strfmt and
+ * apiextensions-apiserver pkg/apiserver/validation/formats.go.
  */
 
 import { parseTimestamp } from '../../../base/time.ts';
-import { isAddressV4, isAddressV6 } from '../../api/names.ts';
+import { checkLabel, checkSubdomain, isAddressV4, isAddressV6 } from '../../api/names.ts';
 
 type FormatCheck = (text: string) => boolean;
 
-const uuidPattern = (version: string): FormatCheck => {
-  const pattern = new RegExp(`^[0-9a-f]{8}-?[0-9a-f]{4}-?${version}[0-9a-f]{3}-?[0-9a-f]{4}-?[0-9a-f]{12}$`, 'i');
-  return (text) => pattern.test(text);
-};
-const isHostname: FormatCheck = (text) =>
-  text.length <= 255 &&
-  /^([a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)(\.[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)*\.?$/.test(text);
-/** Durations in the format of Go, or with words: `1h30m`, `5 days`. */
-const durationPattern =
-  /^[-+]?(?:0|(?:\d+(?:\.\d*)?|\.\d+)\s*(?:ns|us|\u00b5s|\u03bcs|ms|s|m|h|d|w|nanoseconds?|nanos?|microseconds?|micros?|milliseconds?|millis?|seconds?|secs?|minutes?|mins?|hours?|hrs?|days?|weeks?)\s*)+$/;
+const matches =
+  (pattern: RegExp): FormatCheck =>
+  (text) =>
+    pattern.test(text);
 
-const checks: Readonly<Record<string, FormatCheck>> = {
-  'date-time': (text) => /^\d{4}-\d\d-\d\d[Tt ]/.test(text) && parseTimestamp(text.replace(' ', 'T')) !== undefined,
-  datetime: (text) => parseTimestamp(text) !== undefined,
-  date: (text) => /^\d{4}-\d\d-\d\d$/.test(text) && parseTimestamp(`${text}T00:00:00Z`) !== undefined,
-  duration: (text) => durationPattern.test(text),
-  byte: (text) => /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/.test(text),
-  ipv4: isAddressV4,
-  ipv6: isAddressV6,
-  ip: (text) => isAddressV4(text) || isAddressV6(text),
-  cidr: (text) => {
-    const [address = '', bits = '', ...rest] = text.split('/');
-    const bitsMax = isAddressV4(address) ? 32 : isAddressV6(address) ? 128 : -1;
-    return rest.length === 0 && /^\d{1,3}$/.test(bits) && Number(bits) <= bitsMax;
-  },
-  mac: (text) => /^[0-9a-f]{2}([:-][0-9a-f]{2}){5}$/i.test(text),
-  email: (text) => /^[^\s@]+@[^\s@]+$/.test(text),
-  hostname: isHostname,
-  uri: (text) => /^[a-zA-Z][a-zA-Z0-9+.-]*:[^\s]+$/.test(text) || /^\/[^\s]*$/.test(text),
-  uuid: uuidPattern('[0-9a-f]'),
-  uuid3: uuidPattern('3'),
-  uuid4: uuidPattern('4'),
-  uuid5: uuidPattern('5'),
-  hexcolor: (text) => /^#?([0-9a-f]{3}|[0-9a-f]{6})$/i.test(text),
-  isbn: (text) => /^(?:\d[- ]?){9}[\dXx]$|^(?:\d[- ]?){13}$/.test(text),
-};
+const uuid = (version: string, variant: string): FormatCheck =>
+  matches(new RegExp(`^[\\da-f]{8}-?[\\da-f]{4}-?${version}[\\da-f]{3}-?${variant}[\\da-f]{3}-?[\\da-f]{12}$`, 'i'));
+
+/** By the names without hyphens: `date-time` and `datetime` are the same format. */
+const stringFormats: ReadonlyMap<string, FormatCheck> = new Map(
+  Object.entries<FormatCheck>({
+    bsonobjectid: matches(/^[\da-f]{24}$/i),
+    byte: (text) => text.length % 4 === 0 && /^[A-Za-z\d+/]+={0,2}$/.test(text),
+    cidr: isCidr,
+    creditcard: isCreditCard,
+    date: isDate,
+    datetime: isDateTime,
+    duration: isDuration,
+    email: isEmail,
+    hexcolor: matches(/^#?([\da-f]{3}|[\da-f]{6})$/i),
+    hostname: isHostname,
+    ipv4: (text) => text.includes('.') && addressBits(text) > 0,
+    ipv6: isAddressV6,
+    isbn: (text) => isIsbn10(text) || isIsbn13(text),
+    isbn10: isIsbn10,
+    isbn13: isIsbn13,
+    k8slongname: (text) => checkSubdomain(text).length === 0,
+    k8sshortname: (text) => checkLabel(text).length === 0,
+    mac: isMac,
+    password: () => true,
+    rgbcolor: isRgbColor,
+    ssn: matches(/^\d{3}[- ]\d\d[- ]\d{4}$/),
+    uri: isRequestUri,
+    uuid: uuid('[\\da-f]', '[\\da-f]'),
+    uuid3: uuid('3', '[\\da-f]'),
+    uuid4: uuid('4', '[89ab]'),
+    uuid5: uuid('5', '[89ab]'),
+  }),
+);
+
+/** Returns whether a format has an effect on values of a type. `type` is undefined if the schema names none. */
+export function isKnownFormat(format: string, type: string | undefined): boolean {
+  if (type === 'integer') return format === 'int32' || format === 'int64';
+  if (type === 'number') return format === 'float' || format === 'double';
+  return (type ?? 'string') === 'string' && stringFormats.has(format.replaceAll('-', ''));
+}
 
 /** Returns whether `text` has the format. Every text is valid for an unknown format. */
 export function hasFormat(text: string, format: string): boolean {
-  const check = Object.hasOwn(checks, format) ? checks[format] : undefined;
-  return check === undefined || check(text);
+  return stringFormats.get(format.replaceAll('-', ''))?.(text) ?? true;
+}
+
+function isDate(text: string): boolean {
+  return /^\d{4}-\d\d-\d\d$/.test(text) && parseTimestamp(`${text}T00:00:00Z`) !== undefined;
+}
+
+function isDateTime(text: string): boolean {
+  const [date = '', time = ''] = text.toLowerCase().split('t');
+  return isDate(date) && /^([01]\d|2[0-3]):[0-5]\d:[0-5]\d(.\d+)?(z|[+-]\d\d:\d\d)$/.test(time);
+}
+
+/** A duration of Go, or any text with a number before a unit, such as `5 days`. */
+function isDuration(text: string): boolean {
+  const withUnit =
+    /\d\.?\s*(([nu\u00b5\u03bcm]?s|[mhdw]|hr|wk)(?![a-z\u00b5])|nano|micro|milli|sec|min|hour|day|week)/i;
+  return /^[-+]?0$/.test(text) || withUnit.test(text);
+}
+
+/** An address of RFC 5322, alone or in angle brackets after a name. */
+function isEmail(text: string): boolean {
+  const address = /<([^<>]*)>$/.exec(text.trim())?.[1] ?? text.trim();
+  const split = address.lastIndexOf('@');
+  const isAtoms = (part: string): boolean => part.split('.').every(matches(/^[^\s()<>[\]:;@\\,"]+$/));
+  const local = address.slice(0, Math.max(0, split));
+  return (isAtoms(local) || /^"[^"]+"$/.test(local)) && isAtoms(address.slice(split + 1));
+}
+
+/** A single label can have a hyphen only as its second character. The last of several labels has only letters. */
+function isHostname(text: string): boolean {
+  const labels = text.split('.');
+  const last = labels.pop() ?? '';
+  if (text.length > 255 || last.length > 63) return false;
+  if (labels.length === 0) return /^[\d\p{S}\p{L}]-?[\d\p{S}\p{L}]*$/u.test(last);
+  return /^\p{L}{2,}$/u.test(last) && labels.every(matches(/^(?!-)[-\d\p{S}\p{L}]{1,63}(?<!-)$/u));
+}
+
+/** Returns the length of an address, or 0 if it is none. Leading zeros are allowed. */
+function addressBits(text: string): number {
+  const plain = text.replace(/(?<![\da-f])0+(?=\d)/gi, '');
+  return isAddressV4(plain) ? 32 : isAddressV6(plain) ? 128 : 0;
+}
+
+function isCidr(text: string): boolean {
+  const [address = '', length = '', ...rest] = text.split('/');
+  const bits = addressBits(address);
+  return rest.length === 0 && bits > 0 && /^\d+$/.test(length) && Number(length) <= bits;
+}
+
+function isMac(text: string): boolean {
+  const isGrouped = /^[\da-f]{2}([:-])[\da-f]{2}(\1[\da-f]{2})+$|^[\da-f]{4}(\.[\da-f]{4})+$/i.test(text);
+  return isGrouped && [12, 16, 40].includes(text.replace(/[:.-]/g, '').length);
+}
+
+/** An absolute URI or an absolute path, as in the first line of an HTTP request. */
+function isRequestUri(text: string): boolean {
+  const [beforeQuery = ''] = text.split('?');
+  if (/\p{Cc}/u.test(text) || /%(?![\da-f]{2})/i.test(beforeQuery)) return false;
+  const host = /^[a-z][a-z\d+.-]*:\/\/(?:[^/]*@)?([^/]*)/i.exec(beforeQuery)?.[1];
+  if (host !== undefined) return /^(\[[^\]]*\]|[^ #\\^`{|}:]*)(:\d*)?$/.test(host);
+  return text === '*' || /^(\/|[a-z][a-z\d+.-]*:)/i.test(text);
+}
+
+function isRgbColor(text: string): boolean {
+  const parts = /^rgb\((.*)\)$/s.exec(text)?.[1]?.split(',') ?? [];
+  return parts.length === 3 && parts.every((part) => /^(0|[1-9]\d*)$/.test(part.trim()) && Number(part) < 256);
+}
+
+function checksum(digits: string, weigh: (digit: number, index: number) => number): number {
+  return [...digits].reduce((sum, digit, index) => sum + weigh(digit === 'X' ? 10 : Number(digit), index), 0);
+}
+
+function isIsbn10(text: string): boolean {
+  const digits = text.replace(/[\s-]/g, '');
+  return /^\d{9}[\dX]$/.test(digits) && checksum(digits, (digit, index) => digit * (index + 1)) % 11 === 0;
+}
+
+function isIsbn13(text: string): boolean {
+  const digits = text.replace(/[\s-]/g, '');
+  return (
+    /^\d{13}$/.test(digits) && checksum(digits, (digit, index) => (index % 2 === 0 ? digit : 3 * digit)) % 10 === 0
+  );
+}
+
+/** The number of a known issuer, with the check digit of Luhn's algorithm. */
+function isCreditCard(text: string): boolean {
+  const digits = text.replace(/\D/g, '');
+  const issuers: Readonly<Record<number, RegExp>> = {
+    13: /^4/,
+    14: /^3(0[0-5]|[68])/,
+    15: /^(3[47]|2131|1800)/,
+    16: /^(4|5[1-5]|6011|65|35)/,
+  };
+  const weigh = (digit: number, index: number): number =>
+    (digits.length - index) % 2 === 0 ? 2 * digit - (digit > 4 ? 9 : 0) : digit;
+  return issuers[digits.length]?.test(digits) === true && checksum(digits, weigh) % 10 === 0;
 }

@@ -5,9 +5,10 @@
  * Models apiextensions-apiserver pkg/apiserver/schema/pruning/algorithm.go and defaulting/prunenulls.go.
  */
 import { fieldOf, isJsonObject, type Json, type JsonObject } from '../../api/json/json.ts';
-import type { StructuralSchema } from './schema.ts';
+import { type StructuralSchema, structuralSchema } from './schema.ts';
 
 const unknownFieldsMax = 100;
+const noSchema = structuralSchema({});
 const rootFields: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
 
 export interface Pruned {
@@ -16,52 +17,63 @@ export interface Pruned {
   isChanged: boolean;
 }
 
-/** Prunes an object that the caller owns. */
-export function pruneObject(object: JsonObject, schema: StructuralSchema): Readonly<Pruned> {
-  const pruned: Pruned = { unknown: [], isChanged: false };
-  pruneValue(object, schema, true, '', pruned);
-  return pruned;
+interface Pruning extends Pruned {
+  readonly isStored: boolean;
+}
+
+/**
+ * Prunes an object that the caller owns. `additionalProperties: true` keeps fields, but not the fields inside of them,
+ * except in a stored object.
+ */
+export function pruneObject(object: JsonObject, schema: StructuralSchema, isStored = false): Readonly<Pruned> {
+  const pruning: Pruning = { unknown: [], isChanged: false, isStored };
+  pruneFields(object, schema, '', pruning, { isRoot: true, preserves: schema.preservesUnknownFields });
+  return { unknown: pruning.unknown.sort(), isChanged: pruning.isChanged };
 }
 
 /** Does the same as `pruneObject` for a value that is not a whole object, such as a default. */
 export function pruneDefault(value: Json, schema: StructuralSchema): readonly string[] {
-  const pruned: Pruned = { unknown: [], isChanged: false };
-  pruneValue(value, schema, schema.isEmbeddedResource, '', pruned);
-  return pruned.unknown;
+  const pruning: Pruning = { unknown: [], isChanged: false, isStored: false };
+  pruneValue(value, schema, '', pruning);
+  return pruning.unknown;
 }
 
-function pruneValue(value: Json, schema: StructuralSchema, isRoot: boolean, path: string, pruned: Pruned): void {
+/** A list passes `x-kubernetes-preserve-unknown-fields` on to its items. */
+function pruneValue(value: Json, schema: StructuralSchema, path: string, pruning: Pruning, inherited = false): void {
+  const preserves = inherited || schema.preservesUnknownFields;
   if (Array.isArray(value)) {
-    const { items } = schema;
-    if (items === undefined) return;
     for (const [index, item] of value.entries()) {
-      pruneValue(item, items, items.isEmbeddedResource, `${path}[${index}]`, pruned);
+      pruneValue(item, schema.items ?? noSchema, `${path}[${index}]`, pruning, preserves);
     }
-  } else if (isJsonObject(value)) pruneFields(value, schema, isRoot, path, pruned);
+  } else if (isJsonObject(value)) {
+    pruneFields(value, schema, path, pruning, { isRoot: schema.isEmbeddedResource, preserves });
+  }
 }
 
 function pruneFields(
   object: JsonObject,
   schema: StructuralSchema,
-  isRoot: boolean,
   path: string,
-  pruned: Pruned,
+  pruning: Pruning,
+  { isRoot, preserves }: { readonly isRoot: boolean; readonly preserves: boolean },
 ): void {
-  const { additionalProperties } = schema;
   for (const name of Object.keys(object)) {
     if (isRoot && rootFields.has(name)) continue;
     const inner = path === '' ? name : `${path}.${name}`;
-    const known = schema.properties.get(name) ?? additionalProperties;
-    if (known === true) continue;
+    const known = schema.properties.get(name) ?? schema.additionalProperties;
     const value = fieldOf(object, name) as Json;
+    if (typeof known === 'boolean') {
+      if (!pruning.isStored) pruneValue(value, noSchema, inner, pruning);
+      continue;
+    }
     if (known === undefined) {
-      if (schema.preservesUnknownFields) continue;
-      if (pruned.unknown.length < unknownFieldsMax) pruned.unknown.push(inner);
+      if (preserves) continue;
+      if (pruning.unknown.length < unknownFieldsMax) pruning.unknown.push(inner);
     } else if (value !== null || known.isNullable || known.default !== undefined) {
-      pruneValue(value, known, known.isEmbeddedResource, inner, pruned);
+      pruneValue(value, known, inner, pruning);
       continue;
     }
     delete object[name];
-    pruned.isChanged = true;
+    pruning.isChanged = true;
   }
 }

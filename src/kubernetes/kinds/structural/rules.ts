@@ -14,17 +14,20 @@ import {
   duplicateWhole,
   type FieldError,
   forbiddenField,
+  formatFieldError,
   invalid,
   invalidWhole,
   required,
 } from '../../api/field-error.ts';
-import { equalJson, fieldOf, isJsonObject, type Json } from '../../api/json/json.ts';
+import { isJsonObject, type Json } from '../../api/json/json.ts';
 import { celValueOf } from './cel-values.ts';
-import type { StructuralSchema, ValidationRule } from './schema.ts';
-import { itemKey } from './validate-value.ts';
+import { type Correlation, correlate } from './correlation.ts';
+import { findField } from './field-path.ts';
+import { fieldSchema, type StructuralSchema, type ValidationRule } from './schema.ts';
 
 /** The maximum cost of all rules for one object, as in Kubernetes. This takes about a second. */
 const ruleBudget = 10_000_000;
+const messageLengthMax = 5 * 1024;
 const outOfBudget = 'validation failed due to running out of cost budget, no further validation rules will be run';
 /** The types are `dyn`, because the rules were type-checked when the CustomResourceDefinition was validated. */
 const variables = new Map([
@@ -32,17 +35,23 @@ const variables = new Map([
   ['oldSelf', dyn],
 ]);
 
+/** In an update, a rule without `oldSelf` cannot refuse an unchanged value, or an item of an unchanged list. */
+interface Ratcheting {
+  /** Receives the errors that do not count. Without it, such rules are not evaluated. */
+  readonly warnings?: Set<string> | undefined;
+  readonly isOff?: boolean;
+}
+
 /** Compiles the rules of a CustomResourceDefinition and evaluates them. Compiled rules are cached. */
 export class RuleChecker {
   readonly #programs = new Map<string, CelProgram | null>();
 
-  /**
-   * Returns the errors that the rules find. `old` is the value before an update, and `path` is the path of the value.
-   */
-  check(value: Json, schema: StructuralSchema, old?: Json, path = ''): FieldError[] {
+  /** Returns the errors that the rules find. `old` is the value before an update, and `path` is the path of the value. */
+  check(value: Json, schema: StructuralSchema, old?: Json, path = '', ratcheting: Ratcheting = {}): FieldError[] {
     if (!schema.hasRules) return [];
-    const walk = new Walk(this);
-    walk.visit(value, schema, path, old);
+    const walk = new Walk(this, ratcheting);
+    const own = correlate(value, old, schema);
+    walk.visit(value, schema, path, { own, nearest: own });
     return walk.errors;
   }
 
@@ -57,62 +66,66 @@ export class RuleChecker {
   }
 }
 
+/** `nearest` is the correlation of the value, or else of the nearest value around it that has one. */
+interface Before {
+  readonly own: Correlation | undefined;
+  readonly nearest: Correlation | undefined;
+}
+
 class Walk {
   readonly errors: FieldError[] = [];
   readonly #checker: RuleChecker;
+  readonly #ratcheting: Ratcheting;
   /** True if no more rules are evaluated. */
   #isOver = false;
   readonly #budget: Budget = { units: ruleBudget };
   /** Converted objects and lists, because several rules can use the same value. */
   readonly #values = new Map<Json, CelValue>();
 
-  constructor(checker: RuleChecker) {
+  constructor(checker: RuleChecker, ratcheting: Ratcheting) {
     this.#checker = checker;
+    this.#ratcheting = ratcheting;
   }
 
-  /** `old` is undefined if the value is new or cannot be matched with an old value. */
-  visit(value: Json, schema: StructuralSchema, path: string, old: Json | undefined): void {
+  visit(value: Json, schema: StructuralSchema, path: string, before: Before): void {
     if (!schema.hasRules || value === null || this.#isOver) return;
-    for (const rule of schema.rules) this.#apply(rule, value, schema, path, old);
-    if (Array.isArray(value)) this.#visitItems(value, schema, path, old);
-    else if (isJsonObject(value)) {
-      const former = isJsonObject(old) ? old : undefined;
-      for (const [name, inner] of Object.entries(value)) {
-        const property = schema.properties.get(name);
-        const own = property ?? schema.additionalProperties;
-        if (own === undefined || own === true) continue;
-        const place = property === undefined ? at(path, name) : child(path, name);
-        this.visit(inner, own, place, former === undefined ? undefined : fieldOf(former, name));
-      }
+    for (const rule of schema.rules) this.#apply(rule, value, schema, path, before);
+    const below = (step: string | number): Before => {
+      const own = before.own?.child(step);
+      const isTypeName = path === '' && (step === 'kind' || step === 'apiVersion');
+      return { own, nearest: isTypeName ? undefined : (own ?? before.nearest) };
+    };
+    const { items, properties } = schema;
+    if (Array.isArray(value) && items?.hasRules === true) {
+      for (const [index, item] of value.entries()) this.visit(item, items, at(path, index), below(index));
+    }
+    for (const [name, inner] of isJsonObject(value) ? Object.entries(value) : []) {
+      const own = fieldSchema(schema, name);
+      if (own?.hasRules === true) this.visit(inner, own, (properties.has(name) ? child : at)(path, name), below(name));
     }
   }
 
-  #visitItems(list: readonly Json[], schema: StructuralSchema, path: string, old: Json | undefined): void {
-    const { items, listType } = schema;
-    if (items === undefined) return;
-    const former =
-      listType === 'map' && Array.isArray(old) ? new Map(old.map((item) => [itemKey(schema, item), item])) : undefined;
-    for (const [index, item] of list.entries()) {
-      this.visit(item, items, at(path, index), former?.get(itemKey(schema, item)));
-    }
-  }
-
-  #apply(rule: ValidationRule, value: Json, schema: StructuralSchema, path: string, old: Json | undefined): void {
-    if (this.#isOver) return;
-    const program = this.#checker.program(rule.rule);
-    if (program === null) return;
-    if (program.usesOldSelf ? old === undefined && !rule.optionalOldSelf : old !== undefined && equalJson(value, old)) {
-      return;
-    }
-    const before = !program.usesOldSelf || old === undefined ? undefined : this.#valueOf(old, schema);
-    const oldSelf = rule.optionalOldSelf ? new Optional(before) : before;
+  #apply(rule: ValidationRule, value: Json, schema: StructuralSchema, path: string, before: Before): void {
+    const program = this.#isOver ? null : this.#checker.program(rule.rule);
+    const old = before.own?.old ?? undefined;
+    if (program === null || (program.usesOldSelf && old === undefined && !rule.optionalOldSelf)) return;
+    const { warnings, isOff = false } = this.#ratcheting;
+    const isRatcheted = !isOff && !program.usesOldSelf && before.nearest?.isUnchanged === true;
+    if (isRatcheted && warnings === undefined) return;
+    const isNeeded = program.usesOldSelf || rule.messageExpression !== '';
+    const oldSelf = isNeeded && old !== undefined ? this.#valueOf(old, schema) : undefined;
     const known = { self: this.#valueOf(value, schema), ...(oldSelf === undefined ? {} : { oldSelf }) };
-    const outcome = program.evaluate(known, this.#budget);
+    const given = rule.optionalOldSelf ? { ...known, oldSelf: new Optional(oldSelf) } : known;
+    const outcome = program.evaluate(given, this.#budget);
     if (outcome.type === 'value' && outcome.value === true) return;
-    const place = path + (rule.fieldPath.startsWith('.') && path === '' ? rule.fieldPath.slice(1) : rule.fieldPath);
     const type = schema.type ?? '';
     if (outcome.type === 'value') {
-      this.errors.push(complaint(rule, place === '' ? '<nil>' : place, value, this.#words(rule, known)));
+      const field = findField(rule.fieldPath, schema);
+      const place = field.type === 'found' && field.path !== '' ? child(path, field.path) : path;
+      const isWhole = type === 'object' || type === 'array';
+      const error = complaint(rule, place || '<nil>', isWhole ? undefined : value, this.#words(rule, known));
+      if (isRatcheted) warnings?.add(formatFieldError(error));
+      else this.errors.push(error);
       return;
     }
     this.#isOver = outcome.type === 'exhausted';
@@ -133,7 +146,7 @@ class Walk {
     if (messageExpression !== '') {
       const outcome = this.#checker.program(messageExpression)?.evaluate(known, this.#budget);
       const text = outcome?.type === 'value' && typeof outcome.value === 'string' ? outcome.value.trim() : '';
-      if (text !== '' && !text.includes('\n')) return text;
+      if (text !== '' && !text.includes('\n') && text.length <= messageLengthMax) return text;
     }
     return message.trim() === '' ? `failed rule: ${rule.trim()}` : message.trim();
   }
@@ -148,8 +161,8 @@ function failure({ type, message }: Exclude<CelOutcome, { readonly type: 'value'
   return `'${message}': call arguments did not match a supported operator, function or macro signature for rule: ${words}`;
 }
 
-function complaint({ reason }: ValidationRule, path: string, value: Json, detail: string): FieldError {
-  const isWhole = typeof value === 'object';
+function complaint({ reason }: ValidationRule, path: string, value: Json | undefined, detail: string): FieldError {
+  const isWhole = value === undefined;
   switch (reason) {
     case 'FieldValueForbidden':
       return forbiddenField(path, detail);

@@ -5,8 +5,10 @@
  * The members of allOf, anyOf, oneOf and not have the same form, but only contain restrictions of values.
  * Models apiextensions-apiserver pkg/apiserver/schema/structural.go.
  */
+import { at, child } from '../../api/field-error.ts';
 import { goPattern, type Pattern } from '../../api/go-pattern.ts';
 import { fieldOf, isJsonObject, type Json, type JsonObject } from '../../api/json/json.ts';
+import { isKnownFormat } from './formats.ts';
 
 type StructuralType = 'object' | 'array' | 'string' | 'integer' | 'number' | 'boolean';
 
@@ -30,13 +32,15 @@ export interface StructuralSchema {
   readonly hasEmbedded: boolean;
   readonly preservesUnknownFields: boolean;
   readonly properties: ReadonlyMap<string, StructuralSchema>;
-  /** The schema of values with any other name. `true` means that every value is allowed. */
-  readonly additionalProperties: StructuralSchema | true | undefined;
+  /** The schema of values with any other name. `true` allows every value, and `false` none. */
+  readonly additionalProperties: StructuralSchema | boolean | undefined;
   readonly items: StructuralSchema | undefined;
   readonly default: Json | undefined;
   /** True if this schema, or any schema inside of it, has a default. */
   readonly hasDefaults: boolean;
   readonly listType: 'atomic' | 'set' | 'map' | undefined;
+  /** True if this value, or any value inside of it, is a list of the type `set` or `map`. */
+  readonly hasUniqueItems: boolean;
   readonly listMapKeys: readonly string[];
   readonly mapType: 'atomic' | 'granular' | undefined;
   readonly rules: readonly ValidationRule[];
@@ -47,6 +51,7 @@ export interface StructuralSchema {
 
 /** The restrictions of a value. The limits for numbers are inclusive, unless `exclusive…` is set. */
 interface ValueChecks {
+  /** Empty if the format has no effect. */
   readonly format: string;
   readonly maximum: number | undefined;
   readonly exclusiveMaximum: boolean;
@@ -74,11 +79,16 @@ interface ValueChecks {
 export function structuralSchema(tree: JsonObject): StructuralSchema {
   const properties = mapOf(tree, 'properties');
   const additional = fieldOf(tree, 'additionalProperties');
-  const additionalProperties = additional === true ? true : schemaOf(additional);
+  const additionalProperties = typeof additional === 'boolean' ? additional : schemaOf(additional);
   const items = schemaOf(fieldOf(tree, 'items'));
-  const own = fieldOf(tree, 'default');
+  const own = fieldOf(tree, 'default') ?? undefined;
+  const listType: StructuralSchema['listType'] = choiceOf(tree, 'x-kubernetes-list-type');
   const rules = listOf(tree, 'x-kubernetes-validations').filter(isJsonObject).map(ruleOf);
-  const inner = [...properties.values(), items, additionalProperties === true ? undefined : additionalProperties];
+  const inner = [
+    ...properties.values(),
+    items,
+    typeof additionalProperties === 'boolean' ? undefined : additionalProperties,
+  ];
   const isIntOrString = fieldOf(tree, 'x-kubernetes-int-or-string') === true;
   const isEmbeddedResource = fieldOf(tree, 'x-kubernetes-embedded-resource') === true;
   return {
@@ -94,13 +104,38 @@ export function structuralSchema(tree: JsonObject): StructuralSchema {
     items,
     default: own,
     hasDefaults: own !== undefined || inner.some((each) => each?.hasDefaults === true),
-    listType: choiceOf(tree, 'x-kubernetes-list-type'),
+    listType,
+    hasUniqueItems: listType === 'set' || listType === 'map' || inner.some((each) => each?.hasUniqueItems === true),
     listMapKeys: textsOf(tree, 'x-kubernetes-list-map-keys'),
     mapType: choiceOf(tree, 'x-kubernetes-map-type'),
     rules,
     hasRules: rules.length > 0 || inner.some((each) => each?.hasRules === true),
     checks: checksOf(tree),
   };
+}
+
+/** Returns the schema of a field; undefined if there is none. */
+export function fieldSchema(
+  { properties, additionalProperties }: StructuralSchema,
+  name: string,
+): StructuralSchema | undefined {
+  return properties.get(name) ?? (typeof additionalProperties === 'boolean' ? undefined : additionalProperties);
+}
+
+/** Returns the direct members of a value that have a schema, each with its schema and path. */
+export function* membersOf(
+  value: Json,
+  schema: StructuralSchema,
+  path: string,
+): Generator<[Json, StructuralSchema, string]> {
+  const { items, properties } = schema;
+  if (Array.isArray(value) && items !== undefined) {
+    for (const [index, item] of value.entries()) yield [item, items, at(path, index)];
+  }
+  for (const [name, inner] of isJsonObject(value) ? Object.entries(value) : []) {
+    const own = fieldSchema(schema, name);
+    if (own !== undefined) yield [inner, own, properties.has(name) ? child(path, name) : at(path, name)];
+  }
 }
 
 const noChecks: ValueChecks = Object.freeze({
@@ -130,10 +165,11 @@ const checkNames = Object.keys(noChecks).filter((name) => name !== 'compiledPatt
 /** Returns the restrictions. Most schemas have none, and share one empty value. */
 function checksOf(tree: JsonObject): ValueChecks {
   if (!checkNames.some((name) => Object.hasOwn(tree, name))) return noChecks;
+  const format = textOf(tree, 'format');
   const pattern = textOf(tree, 'pattern');
   const choices = fieldOf(tree, 'enum');
   return {
-    format: textOf(tree, 'format'),
+    format: isKnownFormat(format, choiceOf(tree, 'type')) ? format : '',
     maximum: numberOf(tree, 'maximum'),
     exclusiveMaximum: fieldOf(tree, 'exclusiveMaximum') === true,
     minimum: numberOf(tree, 'minimum'),

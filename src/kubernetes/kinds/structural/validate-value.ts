@@ -1,237 +1,127 @@
 /**
  * Validates values against a structural schema, with the error messages of Kubernetes. In an update, errors in
- * unchanged values are not reported (ratcheting, see CRDValidationRatcheting). Properties are matched by name, and the
- * items of a list of the type `map` by their keys.
- * Models k8s.io/kube-openapi pkg/validation/validate, apiextensions-apiserver pkg/apiserver/validation and
- * pkg/apiserver/schema/listtype.
+ * unchanged values are not reported (ratcheting, see correlation.ts).
+ * Models k8s.io/kube-openapi pkg/validation/validate and apiextensions-apiserver pkg/apiserver/validation.
  */
-import {
-  at,
-  child,
-  duplicate,
-  type FieldError,
-  invalid,
-  notSupported,
-  required,
-  tooLong,
-  tooMany,
-  typeInvalid,
-} from '../../api/field-error.ts';
-import { equalJson, fieldOf, isJsonObject, type Json, type JsonObject, sortedJson } from '../../api/json/json.ts';
-import { jsonText } from '../../api/json/json-text.ts';
-import { hasFormat } from './formats.ts';
-import type { StructuralSchema } from './schema.ts';
-
-/** Returns the errors in `value`. `old` is the value before an update. `path` is empty for the root. */
-export function validateValue(value: Json, schema: StructuralSchema, path: string, old?: Json): FieldError[] {
-  if (old !== undefined && equalJson(value, old)) return [];
-  const mistyped = typeError(value, schema, path);
-  if (mistyped !== undefined) return [mistyped];
-  if (value === null) return [];
-  return [...validateOwn(value, schema, path, old), ...validateJunctors(value, schema, path)];
-}
-
-function validateOwn(value: Json, schema: StructuralSchema, path: string, old: Json | undefined): FieldError[] {
-  const errors = validateChoice(value, schema, path);
-  if (Array.isArray(value)) errors.push(...validateList(value, schema, path, old));
-  else if (isJsonObject(value)) errors.push(...validateFields(value, schema, path, old));
-  else if (typeof value === 'string') errors.push(...validateText(value, schema, path));
-  else if (typeof value === 'number' || typeof value === 'bigint') errors.push(...validateNumber(value, schema, path));
-  return errors;
-}
-
-function typeError(value: Json, { type, isNullable, isIntOrString }: StructuralSchema, path: string) {
-  if (value === null && isNullable) return undefined;
-  const actual = typeName(value);
-  const wanted = isIntOrString ? ['integer', 'string'] : type === undefined ? [] : [type];
-  if (wanted.length === 0 || wanted.includes(actual as 'string')) return undefined;
-  if (actual === 'integer' && type === 'number') return undefined;
-  const detail = `${path} in body must be of type ${wanted.join(',')}: ${JSON.stringify(actual)}`;
-  return typeInvalid(path, actual, detail);
-}
-
-function typeName(value: Json): string {
-  if (value === null) return 'null';
-  if (Array.isArray(value)) return 'array';
-  if (typeof value === 'bigint') return 'integer';
-  // In Kubernetes, a double above 2^53 is never an integer.
-  if (typeof value === 'number') return Number.isSafeInteger(value) ? 'integer' : 'number';
-  return typeof value;
-}
-
-function validateChoice(value: Json, { checks }: StructuralSchema, path: string): FieldError[] {
-  const { enum: choices } = checks;
-  if (choices === undefined || choices.some((choice) => equalJson(choice, value))) return [];
-  return [
-    notSupported(
-      path,
-      value,
-      choices.map((choice) => (typeof choice === 'string' ? choice : jsonText(choice))),
-    ),
-  ];
-}
-
-function validateText(text: string, { checks }: StructuralSchema, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  const { maxLength, minLength, pattern, compiledPattern, format } = checks;
-  const length = maxLength === undefined && minLength === undefined ? 0 : lengthOf(text);
-  if (maxLength !== undefined && length > maxLength) errors.push(tooLong(path, maxLength));
-  if (minLength !== undefined && length < minLength) {
-    errors.push(invalid(path, text, `${path} in body should be at least ${minLength} chars long`));
-  }
-  if (compiledPattern !== undefined && !compiledPattern.test(text)) {
-    errors.push(invalid(path, text, `${path} in body should match '${pattern}'`));
-  }
-  if (format !== '' && !hasFormat(text, format)) {
-    errors.push(invalid(path, text, `${path} in body must be of type ${format}: ${JSON.stringify(text)}`));
-  }
-  return errors;
-}
-
-/** Counts characters, not UTF-16 units. */
-function lengthOf(text: string): number {
-  return text.length - (text.match(/[\uD800-\uDBFF][\uDC00-\uDFFF]/g)?.length ?? 0);
-}
-
-const integerBounds: Readonly<Record<string, readonly [number, number]>> = {
-  int32: [-(2 ** 31), 2 ** 31 - 1],
-};
-
-function validateNumber(value: number | bigint, { checks, type }: StructuralSchema, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  const { maximum, exclusiveMaximum, minimum, exclusiveMinimum, multipleOf, format } = checks;
-  const complain = (detail: string): number => errors.push(invalid(path, value, `${path} in body ${detail}`));
-  if (maximum !== undefined && (exclusiveMaximum ? value >= maximum : value > maximum)) {
-    complain(`should be less than ${exclusiveMaximum ? '' : 'or equal to '}${maximum}`);
-  }
-  if (minimum !== undefined && (exclusiveMinimum ? value <= minimum : value < minimum)) {
-    complain(`should be greater than ${exclusiveMinimum ? '' : 'or equal to '}${minimum}`);
-  }
-  if (multipleOf !== undefined && multipleOf > 0 && !isMultiple(value, multipleOf)) {
-    complain(`should be a multiple of ${multipleOf}`);
-  }
-  const bounds = type === 'integer' && Object.hasOwn(integerBounds, format) ? integerBounds[format] : undefined;
-  if (bounds !== undefined && (value < bounds[0] || value > bounds[1])) {
-    complain(`must be of type ${format}: ${JSON.stringify(String(value))}`);
-  }
-  return errors;
-}
+import { at, child, type FieldError, formatFieldError, invalid, required, tooMany } from '../../api/field-error.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../api/json/json.ts';
+import { type Correlation, correlate } from './correlation.ts';
+import { fieldSchema, type StructuralSchema } from './schema.ts';
+import { checkEnum, checkNumber, checkString, checkType, fieldPath, type Place } from './value-checks.ts';
 
 /**
- * Returns whether a value is a multiple. The quotient is rounded, because a double cannot represent decimal fractions
- * exactly.
+ * Returns the errors in `value`. `old` is the value before an update. `path` is the path of the value, and empty for a
+ * whole object. The names in the messages begin below it.
  */
-function isMultiple(value: number | bigint, factor: number): boolean {
-  if (typeof value === 'bigint') return Number.isSafeInteger(factor) && value % BigInt(factor) === 0n;
-  const quotient = value / factor;
-  return Math.abs(quotient - Math.round(quotient)) < 1e-9 * Math.max(1, Math.abs(quotient));
+export function validateValue(value: Json, schema: StructuralSchema, path: string, old?: Json): FieldError[] {
+  const { errors } = new Validation().visit(value, schema, { root: path, name: '' }, correlate(value, old, schema));
+  return errors.length < 2 ? errors : [...new Map(errors.map((error) => [formatFieldError(error), error])).values()];
 }
 
-function validateList(list: readonly Json[], schema: StructuralSchema, path: string, old: Json | undefined) {
-  const errors: FieldError[] = [];
-  const { items, checks } = schema;
-  const { maxItems, minItems } = checks;
-  if (maxItems !== undefined && list.length > maxItems) errors.push(tooMany(path, list.length, maxItems));
-  if (minItems !== undefined && list.length < minItems) {
-    errors.push(invalid(path, list.length, `${path} in body should have at least ${minItems} items`));
-  }
-  errors.push(...validateListType(list, schema, path));
-  if (items === undefined) return errors;
-  const former = schema.listType === 'map' ? formerItems(schema, old) : undefined;
-  for (const [index, item] of list.entries()) {
-    errors.push(...validateValue(item, items, at(path, index), former?.get(itemKey(schema, item))));
-  }
-  return errors;
-}
+class Validation {
+  readonly errors: FieldError[] = [];
+  /**
+   * How many checks were made and passed, counted as in Kubernetes. If no alternative of anyOf or oneOf fits, the errors
+   * of the one with the highest count are reported.
+   */
+  matches = 0;
 
-function validateListType(list: readonly Json[], schema: StructuralSchema, path: string): FieldError[] {
-  if (schema.listType !== 'set' && schema.listType !== 'map') return [];
-  const seen = new Set<string>();
-  const errors: FieldError[] = [];
-  for (const [index, item] of list.entries()) {
-    const key = schema.listType === 'map' ? itemKey(schema, item) : sortedJson(item);
-    if (seen.has(key)) {
-      errors.push(duplicate(at(path, index), schema.listType === 'map' ? keyFields(schema, item) : item));
+  visit(value: Json, schema: StructuralSchema, place: Place, before?: Correlation): this {
+    const { errors } = this;
+    const start = errors.length;
+    const isTyped = value === null || schema.type !== undefined || schema.isIntOrString || schema.checks.format !== '';
+    if (isTyped) {
+      checkType(value, schema, place, errors);
+      this.matches += (value === null ? 0 : 1) + (errors.length === start ? 1 : 0);
     }
-    seen.add(key);
+    if (value !== null) this.#junctors(value, schema, place);
+    if (typeof value === 'string') {
+      checkString(value, schema, place, errors);
+      this.matches += schema.checks.format === '' ? 1 : 2;
+    } else if (typeof value === 'number' || typeof value === 'bigint') {
+      checkNumber(value, schema, place, errors);
+      this.matches += 2;
+    } else if (Array.isArray(value)) this.#list(value, schema, place, before);
+    checkEnum(value, schema, place, errors);
+    if (isJsonObject(value)) this.#object(value, schema, place, before);
+    if (value !== null) this.matches += 4;
+    if (errors.length > start && before?.isUnchanged === true) errors.length = start;
+    return this;
   }
-  return errors;
-}
 
-function formerItems(schema: StructuralSchema, old: Json | undefined): ReadonlyMap<string, Json> | undefined {
-  return Array.isArray(old) ? new Map(old.map((item) => [itemKey(schema, item), item])) : undefined;
-}
-
-/** Returns the values of an item's keys, which identify it in a list of the type `map`. */
-export function itemKey(schema: StructuralSchema, item: Json): string {
-  return sortedJson(keyFields(schema, item));
-}
-
-function keyFields({ listMapKeys, items }: StructuralSchema, item: Json): Json {
-  if (!isJsonObject(item)) return item;
-  const pairs = listMapKeys.map((key) => [key, fieldOf(item, key) ?? items?.properties.get(key)?.default ?? null]);
-  return Object.fromEntries(pairs);
-}
-
-function validateFields(object: JsonObject, schema: StructuralSchema, path: string, old: Json | undefined) {
-  const errors: FieldError[] = [];
-  const { checks, properties, additionalProperties } = schema;
-  const { maxProperties, minProperties } = checks;
-  const names = Object.keys(object);
-  if (maxProperties !== undefined && names.length > maxProperties) {
-    errors.push(tooMany(path, names.length, maxProperties));
-  }
-  if (minProperties !== undefined && names.length < minProperties) {
-    errors.push(invalid(path, names.length, `${path} in body should have at least ${minProperties} properties`));
-  }
-  for (const name of checks.required) if (!Object.hasOwn(object, name)) errors.push(required(child(path, name)));
-  const former = isJsonObject(old) ? old : undefined;
-  for (const name of names) {
-    const inner = properties.get(name) ?? additionalProperties;
-    if (inner === undefined || inner === true) continue;
-    const before = former === undefined ? undefined : fieldOf(former, name);
-    errors.push(...validateValue(fieldOf(object, name) as Json, inner, child(path, name), before));
-  }
-  return errors;
-}
-
-/** Validates allOf, anyOf, oneOf and not. Ratcheting does not apply to them, because they restrict the whole value. */
-function validateJunctors(value: Json, { checks }: StructuralSchema, path: string): FieldError[] {
-  const { allOf, anyOf, oneOf, not } = checks;
-  const errors: FieldError[] = [];
-  const complain = (detail: string): number =>
-    errors.push(invalid(path === '' ? '<nil>' : path, '', `${JSON.stringify(path)} ${detail}`));
-  if (anyOf.length > 0) {
-    const failures = anyOf.map((schema) => validateValue(value, schema, path));
-    if (failures.every((found) => found.length > 0)) {
-      complain('must validate at least one schema (anyOf)');
-      errors.push(...fewest(failures));
+  #list(list: readonly Json[], { items, checks }: StructuralSchema, place: Place, before?: Correlation): void {
+    const { root, name } = place;
+    if (items !== undefined) {
+      for (const [index, item] of list.entries()) {
+        this.visit(item, items, { root, name: at(name, index) }, before?.child(index));
+      }
     }
+    this.#count(list.length, checks.minItems, checks.maxItems, 'items', place);
+    this.matches += 2;
   }
-  if (oneOf.length > 0) {
-    const failures = oneOf.map((schema) => validateValue(value, schema, path));
-    const valid = failures.filter((found) => found.length === 0).length;
-    if (valid !== 1) {
-      const found = valid === 0 ? 'Found none valid' : `Found ${valid} valid alternatives`;
-      complain(`must validate one and only one schema (oneOf). ${found}`);
-      if (valid === 0) errors.push(...fewest(failures));
+
+  #object(object: JsonObject, schema: StructuralSchema, place: Place, before?: Correlation): void {
+    const { root, name } = place;
+    const { checks } = schema;
+    const keys = Object.keys(object);
+    this.#count(keys.length, checks.minProperties, checks.maxProperties, 'properties', place);
+    for (const key of keys) {
+      const own = fieldSchema(schema, key);
+      if (own !== undefined) {
+        const isTypeName = name === '' && (key === 'kind' || key === 'apiVersion');
+        const inner = { root, name: schema.properties.has(key) ? child(name, key) : `${name}.${key}` };
+        this.visit(object[key] as Json, own, inner, isTypeName ? undefined : before?.child(key));
+      } else if (schema.additionalProperties === false) {
+        this.errors.push(invalid(fieldPath(place), key, `${name}.${key} in body is a forbidden property`));
+      }
     }
-  }
-  if (allOf.length > 0) {
-    const failures = allOf.map((schema) => validateValue(value, schema, path));
-    const isNone = failures.every((found) => found.length > 0);
-    if (failures.some((found) => found.length > 0)) {
-      complain(`must validate all the schemas (allOf)${isNone ? '. None validated' : ''}`);
-      errors.push(...failures.flat());
+    for (const key of checks.required) {
+      if (!Object.hasOwn(object, key)) this.errors.push(required(fieldPath({ root, name: child(name, key) })));
     }
+    this.matches += 1;
   }
-  if (not !== undefined && validateValue(value, not, path).length === 0) {
-    complain('must not validate the schema (not)');
+
+  #count(count: number, min: number | undefined, max: number | undefined, what: string, place: Place): void {
+    if (min !== undefined && count < min) {
+      this.errors.push(invalid(fieldPath(place), count, `${place.name} in body should have at least ${min} ${what}`));
+    }
+    if (max !== undefined && count > max) this.errors.push(tooMany(fieldPath(place), count, max));
   }
-  return errors;
+
+  /** Validates anyOf, oneOf, allOf and not. Ratcheting does not apply inside of them. */
+  #junctors(value: Json, { checks: { anyOf, oneOf, allOf, not } }: StructuralSchema, place: Place): void {
+    if (anyOf.length + oneOf.length + allOf.length === 0 && not === undefined) return;
+    const attempt = (schema: StructuralSchema): Validation => new Validation().visit(value, schema, place);
+    const complain = (detail: string): void => {
+      this.errors.push(invalid(fieldPath({ ...place, name: '' }), '', `${JSON.stringify(place.name)} ${detail}`));
+    };
+    const any = anyOf.map(attempt);
+    if (any.length > 0 && !any.some(isValid)) complain('must validate at least one schema (anyOf)');
+    this.#merge(any.find(isValid) ?? closest(any));
+    const one = oneOf.map(attempt);
+    const valid = one.filter(isValid);
+    if (one.length > 0 && valid.length !== 1) {
+      const found = valid.length === 0 ? 'none valid' : `${valid.length} valid alternatives`;
+      complain(`must validate one and only one schema (oneOf). Found ${found}`);
+    }
+    if (valid.length < 2) this.#merge(valid[0] ?? closest(one));
+    const all = allOf.map(attempt);
+    for (const each of all) this.#merge(each);
+    if (!all.every(isValid))
+      complain(`must validate all the schemas (allOf)${all.some(isValid) ? '' : '. None validated'}`);
+    if (not !== undefined && isValid(attempt(not))) complain('must not validate the schema (not)');
+  }
+
+  #merge(other: Validation | undefined): void {
+    for (const error of other?.errors ?? []) this.errors.push(error);
+    this.matches += other?.matches ?? 0;
+  }
 }
 
-/** Returns the errors of the alternative with the fewest errors, because it is the most likely one. */
-function fewest(failures: readonly FieldError[][]): readonly FieldError[] {
-  return failures.reduce((best, found) => (found.length < best.length ? found : best));
+function isValid({ errors }: Validation): boolean {
+  return errors.length === 0;
+}
+
+function closest(attempts: readonly Validation[]): Validation | undefined {
+  return attempts.toSorted((left, right) => right.matches - left.matches)[0];
 }

@@ -12,6 +12,9 @@ const [first, second] = ['v1', 'v2'].map((version) => `${group}/${version}/defau
 
 /** Version 1 has `spec.hostPort`, version 2 has `spec.host` and `spec.port`. */
 function convert(object: Tree, apiVersion: string): Tree {
+  // Server-side apply also converts parts of objects.
+  if (object.spec?.hostPort === undefined && object.spec?.host === undefined)
+    return { metadata: {}, ...object, apiVersion };
   const { hostPort, host, port, ...spec } = object.spec;
   if (apiVersion.endsWith('v1')) return { ...object, apiVersion, spec: { ...spec, hostPort: `${host}:${port}` } };
   const [newHost, newPort] = hostPort.split(':');
@@ -245,4 +248,15 @@ test('a webhook may change labels and annotations, and no other metadata', () =>
   const { metadata } = harness.get(`${second}/a`).body;
   expect(metadata).toMatchObject({ labels: { added: 'yes' }, generation: 1 });
   expect(metadata.finalizers).toBeUndefined();
+});
+
+test('a manager applies in a new version, and loses the fields that it no longer sends', () => {
+  const harness = serverWith(converter([]));
+  const apply = (path: string, version: string, spec: object): Tree => {
+    const object = { ...web('a', version, spec), metadata: { name: 'a', labels: { team: 'wind' } } };
+    return harness.patch(`${path}/a`, 'apply', object, { parameters: { fieldManager: 'me' } }).body;
+  };
+  apply(first, 'v1', { hostPort: 'h:1', note: 'old' });
+  const { spec, metadata } = apply(second, 'v2', { host: 'h', port: '2' });
+  expect([spec, metadata.labels]).toEqual([{ host: 'h', port: '2' }, { team: 'wind' }]);
 });

@@ -92,7 +92,7 @@ export class StoredCustom implements StoredResource {
   convertAndPrune(object: AnyObject, to: CustomVersion): boolean {
     const { apiVersion, kind } = object;
     this.convert(object, to.info);
-    if (object.apiVersion !== apiVersion) pruneObject(treeOf(object), to.schema);
+    if (object.apiVersion !== apiVersion) pruneObject(treeOf(object), to.schema, true);
     return object.apiVersion !== apiVersion || object.kind !== kind;
   }
 
@@ -103,7 +103,8 @@ export class StoredCustom implements StoredResource {
   convert(object: AnyObject, to: ResourceInfo): void {
     const own = object as Mutable<AnyObject>;
     const apiVersion = apiVersionOf(to);
-    if (own.apiVersion !== apiVersion && this.conversion !== null) {
+    const isEmpty = (): boolean => Object.keys(own).every((name) => name === 'apiVersion' || name === 'kind');
+    if (own.apiVersion !== apiVersion && this.conversion !== null && !isEmpty()) {
       const tree = treeOf(object);
       const converted = this.#conversions.get(conversionKey(tree, apiVersion));
       if (converted === undefined) throw new ConversionNeeded(this, tree, to);
@@ -130,7 +131,13 @@ export class StoredCustom implements StoredResource {
    * version any more.
    */
   #versionOf({ apiVersion = '' }: AnyObject): CustomVersion {
-    return this.#versions.get(apiVersion.slice(apiVersion.indexOf('/') + 1)) ?? this.storage;
+    return this.version(apiVersion) ?? this.storage;
+  }
+
+  /** Returns a version of the definition, even if it is not served. */
+  version(apiVersion: string): CustomVersion | undefined {
+    const found = this.#versions.get(apiVersion.slice(apiVersion.indexOf('/') + 1));
+    return found !== undefined && apiVersionOf(found.info) === apiVersion ? found : undefined;
   }
 }
 

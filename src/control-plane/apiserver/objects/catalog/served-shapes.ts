@@ -23,7 +23,10 @@ export class ServedShapes implements KindShapes {
 
   kind(kind: GroupVersionKind): MapShape {
     const version = this.#customVersion(kind);
-    if (version === undefined) return this.#builtIn.kind(kind);
+    return version === undefined ? this.#builtIn.kind(kind) : this.custom(version);
+  }
+
+  custom(version: CustomVersion): MapShape {
     const known = this.#custom.get(version);
     if (known !== undefined) return known;
     const asObject = (own: MapShape): MapShape => this.#builtIn.object(own);

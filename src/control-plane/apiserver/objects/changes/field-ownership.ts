@@ -39,6 +39,7 @@ import type { Call } from '../calls/call.ts';
 import { relabelled, toServed } from '../catalog/conversion.ts';
 import type { ObjectEnvironment } from '../environment.ts';
 import type { ServedResource } from '../storage/stored-resource.ts';
+import { customVersions, UnusableVersion } from './custom-versions.ts';
 
 /** The part of the object that a write can change. */
 export type Part = 'object' | 'status' | 'approval';
@@ -102,6 +103,7 @@ function trackedOf({ info, strategy }: ServedResource, part: Part): TrackedField
 
 /** Returns the versions of the object that entries in managedFields may refer to. */
 export function versionsOf({ catalog, shapes }: ObjectEnvironment, served: ServedResource): Versions {
+  if (served.stored.custom !== null) return customVersions(shapes, served.stored.custom);
   const own = apiVersionOf(served.info);
   const find = (apiVersion: string): ServedResource | undefined => {
     if (apiVersion === own) return served;
@@ -134,7 +136,7 @@ export function entriesOfNew(
   const managers = ownership.isReset ? nobody : (parseManagers(object.metadata.managedFields ?? []) ?? nobody);
   const writer = writerOf(environment, served, ownership.manager, ownership.subresource, 'object');
   const change = { before: environment.shapes.empty(served.info), after: asServed(served, object) };
-  return entriesOf(updateManagers(managers, change, writer, versionsOf(environment, served)));
+  return entriesOf(orNobody(() => updateManagers(managers, change, writer, versionsOf(environment, served))));
 }
 
 /**
@@ -156,8 +158,18 @@ export function entriesAfter(
   if (managers.size === 0) return [];
   const writer = writerOf(environment, served, ownership.manager, ownership.subresource, part);
   const change = { before: asServed(served, old), after: asServed(served, next) };
-  const updated = updateManagers(managers, change, writer, versionsOf(environment, served));
+  const updated = orNobody(() => updateManagers(managers, change, writer, versionsOf(environment, served)));
   return updated === managers && given === undefined ? former : entriesOf(updated);
+}
+
+/** A write other than an apply succeeds even if its owners cannot be determined. The object then has none. */
+function orNobody(update: () => Managers): Managers {
+  try {
+    return update();
+  } catch (error: unknown) {
+    if (error instanceof UnusableVersion) return nobody;
+    throw error;
+  }
 }
 
 /** Returns the entries that the client has changed; undefined if it has not changed them or they are malformed. */

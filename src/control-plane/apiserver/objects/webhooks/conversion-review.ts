@@ -6,6 +6,7 @@
 
 import { must } from '../../../../base/assert.ts';
 import { formatFieldErrors } from '../../../../kubernetes/api/field-error.ts';
+import { goType } from '../../../../kubernetes/api/json/go-values.ts';
 import {
   cloneJson,
   equalJson,
@@ -97,14 +98,15 @@ function refusalOf(
 
 /** Returns the checked object, or an error message. */
 function checked(original: JsonObject, converted: Json, apiVersion: string): JsonObject | string {
-  if (!isJsonObject(converted)) return `invalid type ${goTypeOf(converted)}`;
+  if (!isJsonObject(converted)) return `invalid type ${goType(converted)}`;
   const { apiVersion: actual = '', kind = '' } = converted;
   if (actual !== apiVersion) return `invalid groupVersion (expected ${apiVersion}, received ${actual})`;
   if (kind !== original['kind']) return `invalid kind (expected ${original['kind']}, received ${kind})`;
   const metadata = fieldOf(converted, 'metadata');
   if (metadata === undefined) return 'missing metadata in converted object';
-  if (!isJsonObject(metadata)) return `invalid metadata of type ${goTypeOf(metadata)} in converted object`;
-  const own = cloneJson(original['metadata'] as JsonObject);
+  if (!isJsonObject(metadata)) return `invalid metadata of type ${goType(metadata)} in converted object`;
+  // Server-side apply also converts parts of objects, which may have no metadata.
+  const own = cloneJson((original['metadata'] ?? {}) as JsonObject);
   for (const [name, title] of identity) {
     const [before = '', after = ''] = [own[name], metadata[name]];
     if (before !== after) return `must have the same ${title}: ${before} != ${after}`;
@@ -126,10 +128,10 @@ const identity = [
 ] as const;
 
 function complaintOfTexts(texts: Json, before: Json | undefined, name: string): string | null {
-  if (!isJsonObject(texts)) return `invalid metadata.${name} of type ${goTypeOf(texts)} in converted object`;
+  if (!isJsonObject(texts)) return `invalid metadata.${name} of type ${goType(texts)} in converted object`;
   const odd = Object.entries(texts).find(([, value]) => typeof value !== 'string');
   if (odd !== undefined) {
-    return `metadata.${name}[${odd[0]}] must be a string, but is ${goTypeOf(odd[1])} in converted object`;
+    return `metadata.${name}[${odd[0]}] must be a string, but is ${goType(odd[1])} in converted object`;
   }
   if (equalJson(texts, before)) return null;
   const errors =
@@ -137,11 +139,4 @@ function complaintOfTexts(texts: Json, before: Json | undefined, name: string): 
       ? validateLabels(texts as StringMap, 'metadata.labels')
       : validateAnnotations(texts as StringMap, 'metadata.annotation');
   return errors.length === 0 ? null : formatFieldErrors(errors);
-}
-
-function goTypeOf(value: Json): string {
-  if (value === null) return '<nil>';
-  if (Array.isArray(value)) return '[]interface {}';
-  const names = { string: 'string', boolean: 'bool', object: 'map[string]interface {}' } as const;
-  return names[typeof value as keyof typeof names] ?? (Number.isInteger(value) ? 'int64' : 'float64');
 }

@@ -217,13 +217,8 @@ function checkScope(request: ResourceRequest, isNamespaced: boolean): void {
 }
 
 function checkVerb({ info, custom }: ServedResource, { subresource, verb }: ResourceRequest): void {
-  if (custom?.version.isTerminating === true) {
-    // Existing objects can still be changed, so that their finalizers can be removed.
-    if (verb !== 'create') return checkSubresource(info, subresource);
-    const error = methodNotAllowed(info, verb);
-    const message = `${verb} not allowed while custom resource definition is terminating`;
-    throw new StatusError(405, 'MethodNotAllowed', message, error.status.details);
-  }
+  // Existing objects can still be changed, so that their finalizers can be removed. Admission refuses new ones.
+  if (custom?.version.isTerminating === true) return checkSubresource(info, subresource);
   if (subresource === '') {
     if (!info.verbs.includes(verb)) throw methodNotAllowed(info, verb);
     return;

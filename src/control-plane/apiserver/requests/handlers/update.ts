@@ -183,11 +183,11 @@ export function* decideUpdate(
   if (next !== sent) placeInNamespace(next, served, current.namespace);
   const { wallMs } = environment.stamp;
   if (part === 'object') {
-    prepareUpdate(served, next, old, wallMs, () => admitChange(environment, served, next, old));
+    prepareUpdate(served, next, old, wallMs, () => admitChange(environment, served, next, old), call?.warnings);
     const complaints = yield* complaintsOfParameters(environment, served, call, next, old);
     if (complaints.length > 0) refuseInvalid(served, next, old, complaints);
   } else {
-    const write: StatusWrite = { part, wallMs };
+    const write: StatusWrite = { part, wallMs, warnings: call?.warnings };
     strategy.prepareForStatusUpdate(next, old, write);
     const complaints = yield* complaintsOfStatus(environment, served, call, next, old);
     refuseInvalid(served, next, old, [...complaints, ...strategy.validateStatusUpdate(next, old, write)]);
@@ -213,11 +213,12 @@ function prepareUpdate(
   old: AnyObject,
   wallMs: WallMs,
   admit: () => void,
+  warnings: Set<string> | undefined,
 ): void {
   const strategy = strategyOf(served);
   strategy.prepareForUpdate(next, old, wallMs);
   admit();
-  refuseInvalid(served, next, old, strategy.validateUpdate(next, old));
+  refuseInvalid(served, next, old, strategy.validateUpdate(next, old, warnings));
 }
 
 function refuseInvalid(served: ServedResource, next: AnyObject, old: AnyObject, errors: readonly FieldError[]): void {

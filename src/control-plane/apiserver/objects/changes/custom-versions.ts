@@ -1,0 +1,40 @@
+/**
+ * The versions of a custom kind, in which managers own fields. Models apimachinery
+ * pkg/util/managedfields/internal/versionconverter.go and apiextensions-apiserver pkg/apiserver/conversion.
+ */
+import { cloneJson } from '../../../../kubernetes/api/json/json.ts';
+import { checkConfiguration, formatFindings } from '../../../../kubernetes/api/managed-fields/check-configuration.ts';
+import type { Versions } from '../../../../kubernetes/api/managed-fields/update.ts';
+import { objectOf } from '../../../../kubernetes/api/object-tree.ts';
+import { StatusError } from '../../../../kubernetes/api/status.ts';
+import type { CustomVersion } from '../../../../kubernetes/kinds/customresource/version.ts';
+import type { StoredCustom } from '../catalog/custom-resources.ts';
+import type { ServedShapes } from '../catalog/served-shapes.ts';
+
+/** The version of a manager has been removed from the definition, or its schema does not fit the converted object. */
+export class UnusableVersion extends StatusError {
+  constructor(message: string) {
+    super(500, '', message);
+  }
+}
+
+/** The functions of the result throw UnusableVersion and ConversionNeeded. */
+export function customVersions(shapes: ServedShapes, stored: StoredCustom): Versions {
+  const find = (apiVersion: string): CustomVersion => {
+    const version = stored.version(apiVersion);
+    if (version !== undefined) return version;
+    throw new UnusableVersion(`request to convert CR to an invalid group/version: ${apiVersion}`);
+  };
+  return {
+    shape: (apiVersion) => shapes.custom(find(apiVersion)),
+    empty: (apiVersion) => shapes.empty(find(apiVersion).info),
+    convert: (object, apiVersion) => {
+      const to = find(apiVersion);
+      const converted = cloneJson(object);
+      stored.convert(objectOf(converted), to.info);
+      const findings = checkConfiguration(shapes.custom(to), converted);
+      if (findings.length > 0) throw new UnusableVersion(formatFindings(findings));
+      return converted;
+    },
+  };
+}
