@@ -6,6 +6,7 @@ const fast = ['unit', 'script', 'paper', 'property', 'tidy'];
 const threads = ['test/threads/**/*.test.ts', 'test/kubectl/**/*.test.ts'];
 /** Whole clusters, one after another, for a minute a file. */
 const long = [
+  'test/clients/*.test.ts',
   'test/kubectl/autoscaling.test.ts',
   'test/kubectl/cni.test.ts',
   'test/kubectl/commands.test.ts',

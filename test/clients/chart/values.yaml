@@ -1,0 +1,3 @@
+replicas: 1
+state: open
+migration: fine
