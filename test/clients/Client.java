@@ -23,7 +23,8 @@ public class Client {
       public void eventReceived(Action action, ConfigMap object) { seen.add(action.name()); }
       public void onClose(WatcherException error) { seen.add(error.toString()); }
     })) {
-      client.resource("{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}}").inNamespace("default").create();
+      client.resource(new ConfigMapBuilder().withNewMetadata().withName("settings").endMetadata().build())
+          .inNamespace("default").create();
       settings.edit(object -> object.edit().addToData("color", "red").build());
       settings.delete();
       System.out.println("watched: " + String.join(" ", next(seen), next(seen), next(seen)));

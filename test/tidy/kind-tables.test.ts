@@ -6,7 +6,14 @@ import { readTables } from '../../scripts/kubernetes/tables.ts';
 
 test('the tables of kinds are up to date; otherwise run npm run docs', () => {
   const made = Object.entries(kindTables(readTables()));
-  expect(made.map(([file]) => file)).toEqual(['resources.ts', 'columns.ts', 'fields.ts', 'enums.ts']);
+  expect(made.map(([file]) => file)).toEqual([
+    'feature-gates.ts',
+    'lifecycles.ts',
+    'resources.ts',
+    'columns.ts',
+    'fields.ts',
+    'enums.ts',
+  ]);
   const old = made.filter(([file, text]) => readFileSync(`src/kubernetes/kinds/tables/${file}`, 'utf8') !== text);
   expect(old.map(([file]) => file)).toEqual([]);
 });
