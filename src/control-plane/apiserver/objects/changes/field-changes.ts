@@ -85,21 +85,28 @@ function compareLists(
   name: string,
   found: FieldChange[],
 ): void {
-  const key = names.find((each) => isTree(next[0] ?? old[0]) && each in ((next[0] ?? old[0]) as Tree));
-  if (key === undefined) {
+  const key = names.find((each) => areKeyedBy(each, next) && areKeyedBy(each, old));
+  if (key === undefined || old.length + next.length === 0) {
     add(old, next, path, name, found);
     return;
   }
-  const former = old as readonly Tree[];
-  for (const each of next as readonly Tree[]) {
+  // Of items with the same key, the first one counts.
+  const former = new Map((old as readonly Tree[]).toReversed().map((item) => [item[key], item]));
+  for (const item of next as readonly Tree[]) {
     if (found.length >= fieldChangesMax) return;
-    const before = former.find((other) => other[key] === each[key]) ?? { [key]: each[key] };
-    if (!equalJson(before, each)) compareTrees(before, each, `${path}[${String(each[key])}]`, found);
+    const before = former.get(item[key]) ?? { [key]: item[key] };
+    if (!equalJson(before, item)) compareTrees(before, item, `${path}[${item[key]}]`, found);
   }
-  for (const gone of former) {
-    if (found.length >= fieldChangesMax || next.some((each) => (each as Tree)[key] === gone[key])) continue;
-    found.push({ path: `${path}[${String(gone[key])}]`, to: null });
+  const kept = new Set((next as readonly Tree[]).map((item) => item[key]));
+  for (const item of old as readonly Tree[]) {
+    if (found.length >= fieldChangesMax) return;
+    if (!kept.has(item[key])) found.push({ path: `${path}[${item[key]}]`, to: null });
   }
+}
+
+/** The lists of custom objects can have any items, and a field that is called `name` can have any value. */
+function areKeyedBy(key: string, items: readonly unknown[]): boolean {
+  return items.every((item) => isTree(item) && (typeof item[key] === 'string' || typeof item[key] === 'number'));
 }
 
 function add(old: unknown, next: unknown, path: string, name: string, found: FieldChange[]): void {
