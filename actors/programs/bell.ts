@@ -1,5 +1,4 @@
-/** The maximum delay of a timer. */
-const timerMsMax = 0x7fff_ffff;
+import { timerMsMax } from '../../src/base/timer-limit.ts';
 
 /** Wakes tasks that wait for an event. */
 export class Bell {

@@ -1,9 +1,9 @@
 /** `curl`, with the options that are frequent in probes, hooks and tests. */
 import { posix } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { type Options, optionTable, readOptions } from '../../src/programs/shell/options.ts';
 import { UsageError } from '../../src/programs/shell/tool.ts';
 import type { AsyncCall, AsyncTool } from './async-tool.ts';
+import { delay } from './delay.ts';
 import { type Fetch, fetchUrl, headersOf, headOf, reasonOf } from './network-tools.ts';
 
 const curlOptions =
@@ -60,7 +60,7 @@ async function transfer(call: AsyncCall, options: Options, address: string): Pro
       const isWorthIt = code !== 'ECONNREFUSED' || options.has('retry-connrefused', 'retry-all-errors');
       if (tries >= retries || !isWorthIt) return await fail(call, options, error, asked.timeoutMs);
     }
-    await delay(Number(options.value('retry-delay') ?? Math.min(2 ** tries, 600)) * 1_000, undefined, {
+    await delay(Number(options.value('retry-delay') ?? Math.min(2 ** tries, 600)) * 1_000, {
       signal: call.over,
     });
   }

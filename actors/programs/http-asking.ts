@@ -1,8 +1,10 @@
 /** Functions for HTTP requests of built-in programs. */
+
 import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage, type RequestOptions } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { isIPv4 } from 'node:net';
 import { buffer } from 'node:stream/consumers';
+import { timerDelayMs } from '../../src/base/timer-limit.ts';
 import type { Container } from '../container/container.ts';
 
 export interface Question {
@@ -52,7 +54,7 @@ function open(container: Container, url: URL, question: Question = {}): Promise<
         method,
         headers: { Host: url.host, ...lengthOf(body), ...headers } as Record<string, string>,
         ...(ca === undefined ? {} : { ca }),
-        ...(timeoutMs === undefined ? {} : { signal: AbortSignal.timeout(timeoutMs) }),
+        ...(timeoutMs === undefined ? {} : { signal: AbortSignal.timeout(Math.ceil(timerDelayMs(timeoutMs))) }),
       },
       resolve,
     );

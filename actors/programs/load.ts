@@ -5,8 +5,8 @@
  */
 import { request as httpRequest } from 'node:http';
 import { performance } from 'node:perf_hooks';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Container } from '../container/container.ts';
+import { delay } from './delay.ts';
 import { option } from './http-serving.ts';
 
 interface Tally {

@@ -2,9 +2,11 @@
  * `nc`: connects to a port or listens at one. Models busybox nc, and also supports options of other versions: `nc -l
  * 8080`, `-N`, `-q`, `-c SCRIPT`.
  */
+
 import { createSocket, type Socket as Datagrams, type RemoteInfo } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
+import { timerDelayMs } from '../../src/base/timer-limit.ts';
 import { type Options, optionTable, readOptions } from '../../src/programs/shell/options.ts';
 import { UsageError } from '../../src/programs/shell/tool.ts';
 import type { AsyncCall, AsyncTool } from './async-tool.ts';
@@ -60,7 +62,9 @@ function portOf(text: string | undefined): number {
 async function dial(call: AsyncCall, plan: Plan, host: string, port: number): Promise<number> {
   const socket = connect({ host, port, ...ownEnd(call.container, host), allowHalfOpen: true });
   const limit =
-    plan.timeoutMs > 0 ? setTimeout(() => socket.destroy(new Error('timed out')), plan.timeoutMs) : undefined;
+    plan.timeoutMs > 0
+      ? setTimeout(() => socket.destroy(new Error('timed out')), timerDelayMs(plan.timeoutMs))
+      : undefined;
   try {
     await once(socket, 'connect', { signal: call.over });
   } finally {
@@ -113,7 +117,7 @@ async function listen(call: AsyncCall, plan: Plan, port: number): Promise<number
 async function converse(call: AsyncCall, { command, timeoutMs }: Plan, socket: Socket): Promise<void> {
   const end = (): void => void socket.destroy();
   call.over.addEventListener('abort', end);
-  if (timeoutMs > 0) socket.setTimeout(timeoutMs, end);
+  if (timeoutMs > 0) socket.setTimeout(timerDelayMs(timeoutMs), end);
   const send = async (bytes: Uint8Array): Promise<void> => {
     if (!socket.writable || socket.write(bytes)) return;
     await Promise.race([once(socket, 'drain'), once(socket, 'close')]);
@@ -187,7 +191,7 @@ async function exchange(
   let touch = (): void => {};
   const silence = new Promise<void>((resolve) => {
     if (timeoutMs <= 0) return;
-    const timer = setTimeout(resolve, timeoutMs);
+    const timer = setTimeout(resolve, timerDelayMs(timeoutMs));
     touch = () => void timer.refresh();
   });
   const failure = once(socket, 'error').then(([error]) => Promise.reject(error as Error));

@@ -1,7 +1,9 @@
 /** Connects the host of a real thread with its environment: clocks, event loop, timers, and links to other threads. */
+
 import { performance } from 'node:perf_hooks';
 import type { MessagePort } from 'node:worker_threads';
 import type { MonotonicMs, WallMs } from '../../src/base/brand.ts';
+import { timerDelayMs } from '../../src/base/timer-limit.ts';
 import type { ClockReading } from '../../src/runtime/actor/input.ts';
 import { bodyTypeOf, type Envelope } from '../../src/runtime/host/envelope.ts';
 import { Host, type HostOptions } from '../../src/runtime/host/host.ts';
@@ -20,8 +22,6 @@ export interface ThreadWorldOptions extends Omit<HostOptions, 'world'> {
 
 /** A timer that is due this much too early is left, because a new one in each turn would cost more than one turn. */
 const earlyMs = 10;
-/** The maximum delay of a Node.js timer. For a later deadline, another timer follows. */
-const timerMaxMs = 0x7fff_ffff;
 
 /**
  * Returns the time of a clock that is equal on all threads of the process. `performance.now` counts from the start of
@@ -82,7 +82,7 @@ export class ThreadWorld implements HostWorld {
     // Whole milliseconds, as in Node.js. Otherwise the timer would fire a little too early, and once more.
     const sinceMs = Math.floor(this.#turnAtMs === 0 ? nowMs : this.#turnAtMs);
     const dueMs = nowMs + atMs - this.#clock.read(nowMs);
-    const delayMs = Math.min(timerMaxMs, Math.max(0, Math.ceil(dueMs - sinceMs)));
+    const delayMs = timerDelayMs(Math.ceil(dueMs - sinceMs));
     this.#alarmMs = sinceMs + delayMs;
     this.#timer = setTimeout(() => {
       this.#timer = undefined;

@@ -6,6 +6,7 @@ import type { Observable } from 'rxjs';
 import { must } from '../../../src/base/assert.ts';
 import type { WallMs } from '../../../src/base/brand.ts';
 import type { BugName } from '../../../src/base/bugs.ts';
+import { timerDelayMs, timerMsMax } from '../../../src/base/timer-limit.ts';
 import type { Role } from '../../../src/runtime/actor/role.ts';
 import type { ActorSpec } from '../../../src/runtime/host/cell.ts';
 import type { FaultRule } from '../../../src/runtime/host/faults.ts';
@@ -216,11 +217,13 @@ export class WorkerFabric implements Fabric {
   }
 
   sleep(durationMs: number): Promise<void> {
-    return delay(atLeastZero(durationMs));
+    return new Promise((resolve) => void this.after(durationMs, resolve));
   }
 
   after(delayMs: number, run: () => void): () => void {
-    const timer = setTimeout(run, atLeastZero(delayMs));
+    const wait = (leftMs: number): NodeJS.Timeout =>
+      setTimeout(leftMs > timerMsMax ? () => (timer = wait(leftMs - timerMsMax)) : run, timerDelayMs(leftMs));
+    let timer = wait(delayMs);
     return () => clearTimeout(timer);
   }
 
@@ -275,9 +278,4 @@ export class WorkerFabric implements Fabric {
       undefined,
     );
   }
-}
-
-/** A moment that has passed is now. Newer versions of Node.js print a warning for a negative delay or NaN. */
-function atLeastZero(delayMs: number): number {
-  return delayMs > 0 ? delayMs : 0;
 }

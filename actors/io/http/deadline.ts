@@ -2,6 +2,7 @@
  * A timeout for responses, outside of actors. If this thread itself was stopped, for example because the process was
  * paused, the response may have arrived without being read. Then the timeout is extended by that time.
  */
+import { timerDelayMs } from '../../../src/base/timer-limit.ts';
 
 /** Shorter delays are normal for a busy thread. */
 const standstillMinMs = 50;
@@ -27,6 +28,6 @@ export class Deadline {
       if (lateMs < standstillMinMs || this.#extensions === extensionsMax) return passed();
       this.#extensions += 1;
       return this.#wait(Math.min(lateMs, afterMs), afterMs, passed);
-    }, leftMs);
+    }, timerDelayMs(leftMs));
   }
 }

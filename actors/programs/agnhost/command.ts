@@ -1,8 +1,8 @@
 /** The types and functions from which commands of agnhost are made. */
 import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:http';
-import { setTimeout as delay } from 'node:timers/promises';
 import { joinHostPort } from '../../../src/base/host-port.ts';
 import type { AsyncCall } from '../async-tool.ts';
+import { delay } from '../delay.ts';
 import type { Handler, ServerIdentity } from '../http-serving.ts';
 import type { Log } from '../log.ts';
 import { escaped } from '../static-files.ts';

@@ -2,8 +2,10 @@
  * `agnhost connect`: tries to connect and prints one word with the reason for a failure. Models
  * test/images/agnhost/connect.
  */
+
 import { createSocket } from 'node:dgram';
 import { connect } from 'node:net';
+import { timerDelayMs } from '../../../src/base/timer-limit.ts';
 import type { Container } from '../../container/container.ts';
 import { connectDatagrams } from '../datagrams.ts';
 import { command } from './command.ts';
@@ -63,7 +65,7 @@ function exchange(
   const socket = createSocket(host.includes(':') ? 'udp6' : 'udp4');
   let timer: NodeJS.Timeout | undefined;
   return new Promise<string | null>((resolve) => {
-    if (timeoutMs > 0) timer = setTimeout(() => resolve('TIMEOUT'), timeoutMs);
+    if (timeoutMs > 0) timer = setTimeout(() => resolve('TIMEOUT'), timerDelayMs(timeoutMs));
     socket.once('message', () => resolve(null));
     socket.on('error', (error) => resolve(reasonOf(error)));
     const sent = connectDatagrams(container, socket, host, port).then(() => socket.send(`${data}\n`));
@@ -82,7 +84,7 @@ function reasonOf({ code = '', message }: NodeJS.ErrnoException): string {
 function attempt(place: Place, timeoutMs: number): Promise<string | null> {
   const socket = connect(place);
   return new Promise<string | null>((resolve) => {
-    if (timeoutMs > 0) socket.setTimeout(timeoutMs, () => resolve('TIMEOUT'));
+    if (timeoutMs > 0) socket.setTimeout(timerDelayMs(timeoutMs), () => resolve('TIMEOUT'));
     socket.once('connect', () => resolve(null));
     socket.on('error', (error) => resolve(reasonOf(error)));
   }).finally(() => socket.destroy());

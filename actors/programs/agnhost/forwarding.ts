@@ -4,8 +4,8 @@
  */
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { AsyncCall } from '../async-tool.ts';
+import { delay } from '../delay.ts';
 import { ownEnd } from '../http-asking.ts';
 import { answer, bodyOf, serve, serveUntilEnd } from '../http-serving.ts';
 import { command, refuse } from './command.ts';
@@ -105,7 +105,7 @@ const runners: Readonly<Record<string, Runner>> = {
     note('Client connected');
     socket.end();
     note(`Server sent FIN, waiting ${Number(seconds)} seconds`);
-    await delay(Number(seconds) * 1_000, undefined, { signal: call.over });
+    await delay(Number(seconds) * 1_000, { signal: call.over });
     socket.destroy();
     note('Done');
   },
@@ -128,7 +128,7 @@ const runners: Readonly<Record<string, Runner>> = {
     const [data] = (await Promise.race([once(socket, 'data'), once(socket, 'end')])) as [Buffer | undefined];
     if (data !== undefined) throw new Error('Got data but expected EOF');
     note(`Server has half-closed the connection, waiting ${Number(seconds)} seconds`);
-    await delay(Number(seconds) * 1_000, undefined, { signal: call.over });
+    await delay(Number(seconds) * 1_000, { signal: call.over });
     if (leaks !== true) socket.destroy();
     note('Done');
   },

@@ -2,9 +2,10 @@
  * `agnhost guestbook`: an application with a primary and replicas that copy its data. Models
  * test/images/agnhost/guestbook.
  */
-import { setTimeout as delay } from 'node:timers/promises';
+
 import { joinHostPort } from '../../../src/base/host-port.ts';
 import type { AsyncCall } from '../async-tool.ts';
+import { delay } from '../delay.ts';
 import { ask } from '../http-asking.ts';
 import { answer, type Handler, serve, serveUntilEnd } from '../http-serving.ts';
 import type { Log } from '../log.ts';
@@ -53,7 +54,7 @@ async function register(book: Book, primary: string): Promise<number> {
       return await new Promise(() => {});
     } catch (error) {
       log.print(`encountered error while registering to primary: ${(error as Error).message}. Retrying in 1s.`);
-      await delay(pauseMs, undefined, { signal: call.over });
+      await delay(pauseMs, { signal: call.over });
     }
   }
   log.print('Timed out while registering to primary.');

@@ -2,9 +2,10 @@
  * `agnhost mounttest`: creates files and prints their properties. Models test/images/agnhost/mounttest. Tests depend on
  * the order of its output.
  */
-import { setTimeout as delay } from 'node:timers/promises';
+
 import { tmpfsType } from '../../container/container-files.ts';
 import type { AsyncCall } from '../async-tool.ts';
+import { delay } from '../delay.ts';
 import { command } from './command.ts';
 import { bool, int, text } from './flags.ts';
 import { quoted } from './go.ts';
@@ -109,7 +110,7 @@ async function readInLoop(call: AsyncCall, path: string, seconds: number, endsWh
     );
     if (endsWhenExpected && line === `content of file ${quoted(path)}: ${content}\n`) return true;
     if (endsWhenExpected && isRead) await call.stdout.write(`Unexpected content. Expected: ${content}. Retrying\n`);
-    await delay(pauseMs, undefined, { signal: call.over });
+    await delay(pauseMs, { signal: call.over });
   }
   return isRead;
 }

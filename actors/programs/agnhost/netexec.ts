@@ -3,9 +3,9 @@
  * test/images/agnhost/netexec.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { setTimeout as delay } from 'node:timers/promises';
 import { goDuration, parseGoDuration } from '../../../src/base/go-duration.ts';
 import type { AsyncCall } from '../async-tool.ts';
+import { delay } from '../delay.ts';
 import { answer, type Handler, serve, serveUntilEnd } from '../http-serving.ts';
 import type { Log } from '../log.ts';
 import { addressOf, command, endingLater, identityOf, redirectTo, refuse, route } from './command.ts';

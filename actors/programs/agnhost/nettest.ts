@@ -2,9 +2,10 @@
  * `agnhost nettest`: sends requests to all pods of its Service and counts those that it receives. Models
  * test/images/agnhost/nettest.
  */
-import { setTimeout as delay } from 'node:timers/promises';
+
 import { joinHostPort } from '../../../src/base/host-port.ts';
 import type { AsyncCall } from '../async-tool.ts';
+import { delay } from '../delay.ts';
 import { ask } from '../http-asking.ts';
 import { answer, bodyOf, serve, serveUntilEnd } from '../http-serving.ts';
 import { command, endingLater, route } from './command.ts';
@@ -86,7 +87,7 @@ async function contactOthers(call: AsyncCall, state: State, path: string, peers:
     if (status !== 200) note(`Unable to read the endpoints: ${body.toString('utf8')}`);
     return status === 200 ? targetsIn(body.toString('utf8')) : [];
   };
-  const wait = (): Promise<void> => delay(pauseMs, undefined, { signal: call.over });
+  const wait = (): Promise<void> => delay(pauseMs, { signal: call.over });
   const endMs = performance.now() + patienceMs;
   for (let found = await find(); found.length < peers && performance.now() < endMs; found = await find()) {
     note(

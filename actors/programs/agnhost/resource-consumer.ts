@@ -3,8 +3,8 @@
  * controller.
  */
 import type { IncomingMessage } from 'node:http';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { AsyncCall } from '../async-tool.ts';
+import { delay } from '../delay.ts';
 import { ask } from '../http-asking.ts';
 import { answer, bodyOf, type Handler, serve, serveUntilEnd } from '../http-serving.ts';
 import type { Log } from '../log.ts';
@@ -73,7 +73,7 @@ interface Wish {
 }
 
 async function consume({ over }: AsyncCall, use: Use, { pathname, amount, seconds, metric }: Wish): Promise<void> {
-  const wait = (): Promise<void> => delay(seconds * 1_000, undefined, { signal: over }).catch(() => {});
+  const wait = (): Promise<void> => delay(seconds * 1_000, { signal: over }).catch(() => {});
   if (pathname === '/BumpMetric') {
     use.metrics.set(metric, (use.metrics.get(metric) ?? 0) + amount);
     await wait();

@@ -3,8 +3,8 @@
  * openidmetadata.
  */
 import { createHash, createPublicKey, type JsonWebKey, verify } from 'node:crypto';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { AsyncCall } from '../async-tool.ts';
+import { delay } from '../delay.ts';
 import type { Log } from '../log.ts';
 import { command } from './command.ts';
 import { int, text } from './flags.ts';
@@ -18,7 +18,7 @@ export const inClusterClient = command({
     log.info('main.go:61', 'started');
     const access = await accessOf(call);
     for (;;) {
-      await delay(seconds * 1_000, undefined, { signal: call.over });
+      await delay(seconds * 1_000, { signal: call.over });
       log.info('main.go:81', 'calling /healthz');
       // A digest shows whether the token has changed, without revealing it.
       const mark = createHash('sha256')

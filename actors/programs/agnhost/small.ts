@@ -1,6 +1,6 @@
 /** The commands of agnhost that use neither the network nor files. */
 import { randomInt } from 'node:crypto';
-import { setTimeout as delay } from 'node:timers/promises';
+import { delay } from '../delay.ts';
 import { type Command, command } from './command.ts';
 import { duration, int } from './flags.ts';
 
@@ -56,7 +56,7 @@ export const logsGenerator = command({
     for (let line = 0; line < total; line += 1) {
       log.info('logs_generator.go:76', `${line} ${lineOfLog()}`);
       const waitMs = startedMs + ((line + 1) * totalMs) / total - performance.now();
-      if (waitMs > 0) await delay(waitMs, undefined, { signal: over });
+      if (waitMs > 0) await delay(waitMs, { signal: over });
     }
     return 0;
   },

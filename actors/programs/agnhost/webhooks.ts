@@ -3,7 +3,7 @@
  * Models test/images/agnhost.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { setTimeout as delay } from 'node:timers/promises';
+import { delay } from '../delay.ts';
 import { answer, bodyOf, type Handler, serve, serveUntilEnd } from '../http-serving.ts';
 import type { Log } from '../log.ts';
 import { type AdmissionDecision, type AdmissionRequest, admissionRules, type Rule } from './admission-rules.ts';
