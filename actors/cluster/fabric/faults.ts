@@ -68,7 +68,7 @@ export class Faults {
   inherit(former: Faults): void {
     this.#partition = former.#partition;
     this.#disturbances = former.#disturbances;
-    for (const [name, targets] of former.#paused) this.#paused.set(name, targets);
+    for (const [name, targets] of former.#paused) if (!former.clients.has(name)) this.#paused.set(name, targets);
     for (const [name, faults] of former.#slow) this.#slow.set(name, faults);
     for (const rules of former.#added) this.#added.add(rules);
     for (const faults of former.#hostFaults) this.#hostFaults.add(faults);
@@ -105,12 +105,14 @@ export class Faults {
 
   async resume(name: string): Promise<void> {
     if (name === wholeCluster) {
+      this.#paused.delete(name);
       this.#fabric.resumeAll();
       this.#emit({ type: 'resumed', wallMs: this.#fabric.wallMs(), name });
       return;
     }
     const client = this.clients.get(name);
     if (client !== undefined) {
+      this.#paused.delete(name);
       client.resume();
       this.#emit({ type: 'resumed', wallMs: this.#fabric.wallMs(), name });
       return;
@@ -166,6 +168,7 @@ export class Faults {
   }
 
   #pauseClient(name: string, client: PausableClient, forMs: number | undefined): void {
+    this.#paused.set(name, []);
     client.pause();
     this.#emit({ type: 'paused', wallMs: this.#fabric.wallMs(), name });
     // Forks do not get this task, because the program stays with the original.
@@ -173,6 +176,7 @@ export class Faults {
   }
 
   #pauseAll(forMs: number | undefined): void {
+    this.#paused.set(wholeCluster, []);
     this.#fabric.pauseAll();
     this.#emit({ type: 'paused', wallMs: this.#fabric.wallMs(), name: wholeCluster });
     if (forMs !== undefined)
@@ -277,6 +281,24 @@ export class Faults {
     const threads = target.type === 'actors' ? [target.thread] : target.threads;
     const isUp = threads.every((thread) => this.#assembly.isUp(thread.name) && !this.#fabric.isPaused(thread.name));
     return isUp && !this.partsOf(name).some((path) => this.#assembly.isActorDown(path));
+  }
+
+  /** Returns whether an actor is killed or paused on purpose. A crash does not count. */
+  isStopped(path: string): boolean {
+    const target = this.target(path);
+    const threads = target.type === 'actors' ? [target.thread] : target.threads;
+    return !this.isRunning(path) && !threads.some(({ name }) => this.isMissing(name));
+  }
+
+  /** Returns whether the disk of a store is full or fails. */
+  hasUselessDisk(store: string): boolean {
+    const disks = [...this.#hostFaults].flatMap((faults) => faults.disks ?? []);
+    return disks.some(({ of, isFull, failure = 0 }) => of === store && (isFull || failure > 0));
+  }
+
+  /** True while the whole cluster, or the program that uses it, is paused. */
+  get stopsClients(): boolean {
+    return this.#paused.has(wholeCluster) || this.#paused.has(wholeProgram);
   }
 
   /** Resolves with true if an actor has ended permanently, without being killed, while its thread runs. */

@@ -83,7 +83,8 @@ export interface StressOptions {
   readonly invariants?: (cluster: Cluster) => Readonly<Record<string, Invariant>>;
   /**
    * The longest time that a workload may be without a successful operation, in milliseconds. Default: no limit, but the
-   * outcome is `unknown` if nothing succeeded for more than half of the time.
+   * outcome is `unknown` if nothing succeeded for more than half of the time, although a majority of the masters was
+   * available.
    */
   readonly outageMaxMs?: number;
   /** The seed of the workloads' random choices. Default: the seed of a simulated cluster, or a random one. */

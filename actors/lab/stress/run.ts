@@ -1,4 +1,5 @@
 /** One stress run: runs clients and faults at the same time, and checks the findings when all faults have ended. */
+
 import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { interval, Subscription } from 'rxjs';
@@ -16,8 +17,9 @@ import {
   verdictOf,
   type WorkloadFigures,
 } from '../../../src/tools/lab/stress/verdict.ts';
-import { type Cluster, partsOf } from '../../cluster/cluster.ts';
+import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
 import { withinTime } from '../../cluster/fabric/deadline.ts';
+import { isOutageForced } from '../../cluster/faults/forced-outage.ts';
 import { schedulerOf } from '../invariants/clock.ts';
 import { leaders$ } from '../invariants/streams.ts';
 import { type InvariantWatch, type Violation, watchInvariants } from '../invariants/watch-invariants.ts';
@@ -205,9 +207,17 @@ export class StressRun {
     const { onProgress } = this.#options;
     return interval(progressMs, schedulerOf(this.#cluster)).subscribe(() => {
       const workloads = stations.map((station) => figuresOf(station, station.context.meter.takeRecent(progressMs)));
+      if (this.#isOutageForced()) for (const { context } of stations) context.gap?.excuse(progressMs);
       void this.#slowMasters.look().catch(() => {});
       onProgress?.({ seconds: (this.#cluster.nowMs() - startMs) / 1_000, workloads });
     });
+  }
+
+  #isOutageForced(): boolean {
+    const { faults, parts } = runningOf(this.#cluster);
+    const { roster, options } = parts;
+    const voters = roster.members().filter((master) => !roster.joinsAsLearner(master));
+    return isOutageForced(faults, roster.members(), options.etcd === null ? voters : null);
   }
 
   /**
@@ -235,7 +245,7 @@ export class StressRun {
     return faults?.type === 'done' ? faults.value : undefined;
   }
 
-  /** A cluster that did not serve cannot show that it keeps its promises. */
+  /** A cluster that did not serve cannot show that it keeps its promises, unless the faults left it no way. */
   #judgeService(stations: readonly Station[]): void {
     const { outageMaxMs } = this.#options;
     for (const { context, checked } of stations) {
@@ -244,7 +254,7 @@ export class StressRun {
       if (outageMaxMs !== undefined) {
         const claim = `it is never without service for more than ${outageMaxMs} ms`;
         this.#add(findingOf(checked.name, claim, gapMs > outageMaxMs ? [lasted] : []));
-      } else if (gapMs > Math.max(this.#durationMs / 2, slowestMs)) {
+      } else if ((context.gap?.avoidableUpTo(this.#cluster.nowMs()) ?? 0) > Math.max(this.#durationMs / 2, slowestMs)) {
         this.#add(unknownFinding(checked.name, 'it was served most of the time', lasted));
       }
     }

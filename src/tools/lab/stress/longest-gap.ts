@@ -2,6 +2,9 @@
 export class LongestGap {
   #lastMs: number;
   #longestMs = 0;
+  /** The part of the present gap in which no operation could have succeeded. */
+  #excusedMs = 0;
+  #avoidableMs = 0;
 
   constructor(startMs: number) {
     this.#lastMs = startMs;
@@ -10,7 +13,19 @@ export class LongestGap {
   /** An operation succeeded. */
   note(nowMs: number): void {
     this.#longestMs = this.upTo(nowMs);
+    this.#avoidableMs = this.avoidableUpTo(nowMs);
     this.#lastMs = nowMs;
+    this.#excusedMs = 0;
+  }
+
+  /** For this time, the faults left no way to serve. */
+  excuse(durationMs: number): void {
+    this.#excusedMs += durationMs;
+  }
+
+  /** Like `upTo`, but without the excused time of each gap. */
+  avoidableUpTo(nowMs: number): number {
+    return Math.max(this.#avoidableMs, nowMs - this.#lastMs - this.#excusedMs);
   }
 
   /** Returns the longest gap, including the one that lasts until now. */
