@@ -78,6 +78,8 @@ export class FaultPlans {
   #lastNumber = 0;
   /** The number of plans that are about to begin. */
   #beginning = 0;
+  /** The number of calls of `run` that have not returned. */
+  #calls = 0;
 
   constructor(sources: FaultPlanSources) {
     this.#sources = sources;
@@ -96,7 +98,12 @@ export class FaultPlans {
     const planned = parseFaultPlan(typeof plan === 'string' ? planOf(plan) : plan);
     this.#checkNames(planned);
     this.#checkMessages(planned);
-    return this.#run(planned, options);
+    this.#calls += 1;
+    try {
+      return await this.#run(planned, options);
+    } finally {
+      this.#calls -= 1;
+    }
   }
 
   /**
@@ -177,6 +184,11 @@ export class FaultPlans {
     const running = { run, report, follow };
     this.#running.set(number, running);
     return running;
+  }
+
+  /** True while a plan runs. */
+  get isRunning(): boolean {
+    return this.#calls > 0 || this.#running.size > 0;
   }
 
   /** True while a plan is about to begin, or a fault of a plan is being injected or healed. */

@@ -191,14 +191,16 @@ export class FaultRun {
     const beganMs = rounds[round] ?? this.#sources.fabric.trueMs();
     if (rounds[round] === undefined) this.#rounds.set(step.index, [...rounds, beganMs]);
     this.#setBusy(1);
-    const faults = beginsOf(step, random).map(async (delayMs, index) => {
+    const faults: Promise<unknown>[] = [];
+    // Only the next fault has a timer, so that faults cost no memory before they begin.
+    for (const [index, delayMs] of beginsOf(step, random).entries()) {
       const own = random.fork('fault');
       const name = `${step.index}/${round}/${index}`;
-      if (this.#over.has(name)) return;
+      if (this.#over.has(name)) continue;
       if (!this.#begun.has(name)) await this.#wait(`${name} begins`, beganMs + delayMs);
-      if (!this.#isAborted || this.#begun.has(name)) await this.#runFault(step, name, own);
-      this.#over.add(name);
-    });
+      if (this.#isAborted && !this.#begun.has(name)) continue;
+      faults.push(this.#runFault(step, name, own).then(() => this.#over.add(name)));
+    }
     await Promise.all(faults);
     this.#setBusy(-1);
   }

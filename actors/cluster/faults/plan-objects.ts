@@ -60,8 +60,11 @@ export class PlanObjects {
     await api.apply(faultPlanDefinition());
     await waitForObject(api, fabric, definitionName, 'Established');
     this.#watch = api.watch$<PlanObject>(faultPlanResource).subscribe((change) => {
-      if (change.type === 'added') this.#take(change.object);
-      else if (change.type === 'deleted') this.#running.get(uidOf(change.object))?.abort();
+      // After a gap in the watch, a plan that was deleted and created again can arrive as an update.
+      const isReplaced = change.type === 'updated' && uidOf(change.old) !== uidOf(change.object);
+      if (isReplaced || change.type === 'deleted')
+        this.#running.get(uidOf(isReplaced ? change.old : change.object))?.abort();
+      if (isReplaced || change.type === 'added') this.#take(change.object);
     });
   }
 
@@ -131,7 +134,7 @@ export class PlanObjects {
   }
 
   #writerOf(plan: PlanObject): StatusWriter {
-    return new StatusWriter(this.#sources, `${faultPlanResource}/${nameOf(plan)}`, () => this.#isOver);
+    return new StatusWriter(this.#sources, `${faultPlanResource}/${nameOf(plan)}`, uidOf(plan), () => this.#isOver);
   }
 
   /** Events are lost if the cluster cannot write them. The status has the same facts. */

@@ -1,6 +1,7 @@
 /**
  * Writes the status of an object whenever it changes. If it changes while a write is on its way, only the latest status
- * is written afterwards. While the cluster cannot write, the writer tries again.
+ * is written afterwards. While the cluster cannot write, the writer tries again. An object that was created again
+ * under the same name is left alone.
  */
 import { isNotFound } from '../../../src/kubernetes/api/status-errors.ts';
 import type { ApiClient } from '../api/api-client.ts';
@@ -9,22 +10,25 @@ import type { Fabric } from '../fabric/fabric.ts';
 const retryMs = 500;
 
 export class StatusWriter {
-  readonly #api: Pick<ApiClient, 'patch'>;
+  readonly #api: Pick<ApiClient, 'get' | 'patch'>;
   readonly #fabric: Pick<Fabric, 'sleep'>;
   readonly #reference: string;
+  readonly #uid: string;
   readonly #isOver: () => boolean;
   #next: object | null = null;
   #writing: Promise<void> = Promise.resolve();
   #isWriting = false;
 
   constructor(
-    { api, fabric }: { readonly api: Pick<ApiClient, 'patch'>; readonly fabric: Pick<Fabric, 'sleep'> },
+    { api, fabric }: { readonly api: Pick<ApiClient, 'get' | 'patch'>; readonly fabric: Pick<Fabric, 'sleep'> },
     reference: string,
+    uid: string,
     isOver: () => boolean,
   ) {
     this.#api = api;
     this.#fabric = fabric;
     this.#reference = reference;
+    this.#uid = uid;
     this.#isOver = isOver;
   }
 
@@ -44,7 +48,9 @@ export class StatusWriter {
       const status = this.#next;
       this.#next = null;
       try {
-        await this.#api.patch(this.#reference, { status }, { subresource: 'status' });
+        const { uid, resourceVersion } = (await this.#api.get(this.#reference)).metadata;
+        if (uid !== this.#uid) break;
+        await this.#api.patch(this.#reference, { metadata: { resourceVersion }, status }, { subresource: 'status' });
       } catch (error: unknown) {
         if (isNotFound(error)) break;
         this.#next ??= status;

@@ -1,6 +1,8 @@
 /** Checks a fault plan, and converts it into a form that can be run. */
+
 import { assert } from '../../../base/assert.ts';
 import type { Form } from './forms.ts';
+import { planFaultsMax } from './limits.ts';
 import type { FaultMoment } from './plan.ts';
 import { FaultPlanError, shown } from './plan-error.ts';
 import type { PodChoice } from './pod-targets.ts';
@@ -92,10 +94,13 @@ export function parseFaultPlan(plan: unknown): PlannedFaults {
   const fields = readFields(rest, '', planFields, [...Object.keys(planFields), 'steps']);
   if (!Array.isArray(steps) || steps.length === 0) throw new FaultPlanError('steps', 'a list of steps', shown(steps));
   const names = steps.map((step: unknown) => (step as Values | null)?.['name']);
+  const planned = steps.map((step: unknown, index) => parseStep(objectAt(step, `steps[${index}]`), index, names));
+  const faults = planned.reduce((sum, { times }) => sum + times, 0);
+  if (faults > planFaultsMax) throw new FaultPlanError('steps', `at most ${planFaultsMax} faults`, String(faults));
   return {
     seed: (fields['seed'] as number | undefined) ?? 1,
     patienceMs: (fields['patience'] as number | undefined) ?? patienceMsDefault,
-    steps: steps.map((step: unknown, index) => parseStep(objectAt(step, `steps[${index}]`), index, names)),
+    steps: planned,
   };
 }
 
@@ -192,7 +197,7 @@ function anchorOf(
 ): Anchor {
   if (when !== undefined) return { type: 'moment', moment: when };
   if (after === undefined) return { type: 'start' };
-  const step = names.slice(0, index).lastIndexOf(after);
+  const step = index === 0 ? -1 : names.lastIndexOf(after, index - 1);
   if (step !== -1) return { type: 'step', step };
   throw new FaultPlanError(`${path}.after`, 'the name of a step before it', shown(after));
 }

@@ -1,7 +1,9 @@
 /**
  * The fields that a step of a fault plan can have, by its fault. The parser and the JSON schema use the same tables.
  */
+
 import * as forms from './forms.ts';
+import { stepTimesMax } from './limits.ts';
 import type { FaultAction } from './plan.ts';
 
 type KeysOf<Union> = Union extends unknown ? keyof Union : never;
@@ -18,7 +20,6 @@ export interface FaultForm {
   readonly may: Fields;
 }
 
-const timesMax = 1_000;
 const mastersMax = 6;
 const messagesMax = 1_000_000_000;
 
@@ -29,7 +30,7 @@ export const timingFields = {
   when: forms.happening,
   message: forms.count(messagesMax),
   after: forms.text,
-  times: forms.count(timesMax),
+  times: forms.count(stepTimesMax),
   every: forms.duration,
   within: forms.duration,
 } satisfies Fields;
