@@ -11,7 +11,8 @@ import type { ClusterStatus } from '../../src/tools/cli/cluster-status.ts';
 import type { Why } from '../../src/tools/why/why.ts';
 import { checkCalls } from '../custom/checked-calls.ts';
 import type { ImageContent } from '../io/images/image-push.ts';
-import type { ApiClient, Applied, Reference } from './api/api-client.ts';
+import type { ApiClient } from './api/api-client.ts';
+import type { Applied, ApplyOptions } from './api/apply-manifest.ts';
 import {
   acquireLock,
   type CoordinationOptions,
@@ -131,7 +132,7 @@ export class Cluster implements AsyncDisposable {
   // --- The Kubernetes API --------------------------------------------------------------------------------------------
 
   /** Creates or changes the objects of a manifest; see ApiClient.apply. */
-  apply(manifest: Manifest, options?: Reference): Promise<Applied[]> {
+  apply(manifest: Manifest, options?: ApplyOptions): Promise<Applied[]> {
     return this.api.apply(manifest, options);
   }
 

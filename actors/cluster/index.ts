@@ -163,7 +163,6 @@ export type { RuntimeHandler } from '../kubelet/runtime-handlers.ts';
 export {
   type ApiClient,
   type ApiEvent,
-  type Applied,
   type DeleteOptions,
   type EvictionOptions,
   type ListOptions,
@@ -176,6 +175,7 @@ export {
   type WatchError,
   type WatchOptions,
 } from './api/api-client.ts';
+export type { Applied, ApplyOptions } from './api/apply-manifest.ts';
 export type { CoordinationOptions, Held } from './api/coordination.ts';
 export type { SpawnOptions } from './api/custom-actors.ts';
 export type { MetricPublisher, MetricReference, MetricValue } from './api/metric-publisher.ts';

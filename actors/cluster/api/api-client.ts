@@ -5,20 +5,15 @@
  */
 
 import { catchError, defer, EMPTY, map, mergeMap, Observable, of, switchMap } from 'rxjs';
-import { utf8Text } from '../../../src/base/bytes.ts';
 import { FailoverList } from '../../../src/base/failover-list.ts';
 import type { Random } from '../../../src/base/random.ts';
 import { apiVersionOf } from '../../../src/kubernetes/api/group-version.ts';
 import type { Json, JsonObject } from '../../../src/kubernetes/api/json/json.ts';
-import { copyForPrograms, readForPrograms, textOfProgram } from '../../../src/kubernetes/api/json/json-for-programs.ts';
-import { readJson } from '../../../src/kubernetes/api/json/json-text.ts';
+import { copyForPrograms } from '../../../src/kubernetes/api/json/json-for-programs.ts';
 import type { KubernetesObject, NewObject, TypedObject } from '../../../src/kubernetes/api/kubernetes-object.ts';
-import type { AnyObject } from '../../../src/kubernetes/api/object-meta.ts';
-import { objectOf, treeOf } from '../../../src/kubernetes/api/object-tree.ts';
-import { makeMergePatch } from '../../../src/kubernetes/api/patch/merge-patch.ts';
 import type { PatchType } from '../../../src/kubernetes/api/request.ts';
-import { type Status, StatusError, statusErrorOf } from '../../../src/kubernetes/api/status.ts';
-import { badRequest, isConflict, isNotFound } from '../../../src/kubernetes/api/status-errors.ts';
+import { StatusError } from '../../../src/kubernetes/api/status.ts';
+import { badRequest, isConflict } from '../../../src/kubernetes/api/status-errors.ts';
 import { newUid } from '../../../src/kubernetes/api/uid.ts';
 import { Attempts, retryDelayMs } from '../../../src/kubernetes/client/attempts.ts';
 import { type DiscoveryDocument, discoveryRequest } from '../../../src/kubernetes/client/discovered-kinds.ts';
@@ -47,7 +42,8 @@ import type { Fabric } from '../fabric/fabric.ts';
 import { type Manifest, manifestText, parseManifest } from '../options/manifest.ts';
 import { apiCalls } from './api-calls.ts';
 import { type ApiGate, openGate } from './api-gate.ts';
-import { buildRequest, pathDefaults, requestDefaults } from './build-request.ts';
+import { type Applied, type ApplyOptions, applyObject } from './apply-manifest.ts';
+import { buildRequest, objectIn, pathDefaults, requestDefaults } from './build-request.ts';
 import { KnownKinds } from './known-kinds.ts';
 import { type ApiEvent, eventsFrom, type WatchError, type WatchedEvent, watchOver } from './lasting-watch.ts';
 
@@ -90,12 +86,6 @@ export interface DeleteOptions extends Reference {
   readonly body?: JsonObject;
 }
 
-/** An object of a manifest, and what `apply` did to it. */
-export interface Applied {
-  readonly object: KubernetesObject;
-  readonly change: 'created' | 'configured' | 'unchanged';
-}
-
 export interface EvictionOptions extends Reference {
   /** Evicts the pod only if it has this uid. */
   readonly uid?: string;
@@ -106,7 +96,6 @@ export interface NamedKind extends NamedResource {
   readonly apiVersion: string;
 }
 
-const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 /** As DefaultBackoff of client-go: five attempts, each pause five times as long as the one before. */
 const conflictAttempts = 5;
 const conflictDelayMs = 10;
@@ -280,10 +269,12 @@ export class ApiClient {
    * one does not have are removed. A manifest is YAML or JSON with one or more documents, given as the path of a file,
    * its text or its bytes. Resolves with a result for each object, in order. Rejects at the first error.
    */
-  async apply(manifest: Manifest, options: Reference = {}): Promise<Applied[]> {
+  async apply(manifest: Manifest, options: ApplyOptions = {}): Promise<Applied[]> {
     const applied: Applied[] = [];
-    for (const object of parseManifest(await manifestText(manifest)))
-      applied.push(await this.#applyOne(object, options));
+    const client = { send: (request: ApiRequest) => this.send(request), newUid: () => newUid(this.#parts.random) };
+    for (const object of parseManifest(await manifestText(manifest))) {
+      applied.push(await applyObject(object, { info: await this.#kinds.find(findKindOf, object), ...client }, options));
+    }
     return applied;
   }
 
@@ -342,10 +333,7 @@ export class ApiClient {
 
   /** Sends any typed request. Resolves with the object in the response, or rejects with StatusError. */
   async request(request: ApiRequest): Promise<KubernetesObject> {
-    const response = await this.send(request);
-    const body = readForPrograms(utf8Text(response.bytes)) as KubernetesObject;
-    if (response.status >= 400) throw statusErrorOf(body as Status);
-    return body;
+    return objectIn(await this.send(request));
   }
 
   /** Sends any typed request and resolves with the response, also if it is an error. */
@@ -370,32 +358,6 @@ export class ApiClient {
 
   #server(): ApiServerRef | undefined {
     return this.#servers.among(this.#running());
-  }
-
-  async #applyOne(object: AnyObject, options: Reference): Promise<Applied> {
-    const info = await this.#kinds.find(findKindOf, object);
-    const namespace = object.metadata.namespace ?? options.namespace ?? 'default';
-    const reference = `${info.resource}.${info.version}.${info.group}/${object.metadata.name ?? ''}`;
-    const text = textOfProgram(object);
-    const wanted = objectOf(readJson(text));
-    const remembered = {
-      ...wanted,
-      metadata: {
-        ...wanted.metadata,
-        annotations: { ...wanted.metadata.annotations, [lastApplied]: `${text}\n` },
-      },
-    };
-    const current = await this.get(reference, { namespace }).catch((error: unknown) => {
-      if (isNotFound(error)) return null;
-      throw error;
-    });
-    if (current === null) return { object: await this.create(remembered, { namespace }), change: 'created' };
-    const before = current.metadata.annotations?.[lastApplied];
-    const removed = before === undefined ? {} : (makeMergePatch(readJson(before), treeOf(wanted)) as JsonObject);
-    const patch = mergePatches(removed, treeOf(remembered));
-    const changed = await this.patch(reference, patch, { namespace });
-    const isSame = changed.metadata.resourceVersion === current.metadata.resourceVersion;
-    return { object: changed, change: isSame ? 'unchanged' : 'configured' };
   }
 
   #events$(resource: string, options: WatchOptions): Observable<WatchedEvent> {
@@ -456,20 +418,6 @@ function versionOf({ resourceVersion }: ReadOptions): Readonly<Record<string, st
 function placeOf({ metadata }: TypedObject, options: Reference): Reference {
   const namespace = metadata?.namespace ?? options.namespace;
   return namespace === undefined ? {} : { namespace };
-}
-
-/** Merges two merge patches. If both set a field, the value of `over` is used. */
-function mergePatches(under: JsonObject, over: JsonObject): JsonObject {
-  const merged: JsonObject = { ...under, ...over };
-  for (const [name, value] of Object.entries(over)) {
-    const below = under[name];
-    if (isObject(value) && isObject(below)) merged[name] = mergePatches(below, value);
-  }
-  return merged;
-}
-
-function isObject(value: Json | undefined): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 checkCalls(ApiClient, badRequest, apiCalls);

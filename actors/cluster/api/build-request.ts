@@ -1,10 +1,13 @@
 /** Builds typed requests to API servers, in the name of the cluster's administrator. */
 
-import { utf8 } from '../../../src/base/bytes.ts';
+import { utf8, utf8Text } from '../../../src/base/bytes.ts';
+import { readForPrograms } from '../../../src/kubernetes/api/json/json-for-programs.ts';
 import { textOfData } from '../../../src/kubernetes/api/json/plain-data.ts';
+import type { KubernetesObject } from '../../../src/kubernetes/api/kubernetes-object.ts';
 import type { OutputForm, PatchType, Verb } from '../../../src/kubernetes/api/request.ts';
+import { type Status, statusErrorOf } from '../../../src/kubernetes/api/status.ts';
 import type { ResourceInfo } from '../../../src/kubernetes/kinds/registry.ts';
-import type { ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
+import type { ApiResponse, ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
 
 /** The sender of requests of user code. */
 export const administrator = {
@@ -65,4 +68,11 @@ export function buildRequest(
     fence: null,
     ...(uid === undefined ? {} : { uid }),
   };
+}
+
+/** Returns the object in a response. Throws StatusError if the response is an error. */
+export function objectIn({ status, bytes }: ApiResponse): KubernetesObject {
+  const body = readForPrograms(utf8Text(bytes)) as KubernetesObject;
+  if (status >= 400) throw statusErrorOf(body as Status);
+  return body;
 }
