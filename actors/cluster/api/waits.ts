@@ -1,7 +1,9 @@
 /** Waits for the state of an object, like `kubectl wait`. The wait continues at another API server when one fails. */
+
 import { filter, firstValueFrom, map, Observable, race } from 'rxjs';
 import type { KubernetesObject } from '../../../src/kubernetes/api/kubernetes-object.ts';
 import type { KubeObject } from '../../../src/kubernetes/api/object-meta.ts';
+import { redactSecret } from '../../../src/kubernetes/api/redaction.ts';
 import { isNotFound } from '../../../src/kubernetes/api/status-errors.ts';
 import { settlingResources, unsettled } from '../../../src/kubernetes/kinds/unsettled.ts';
 import type { Fabric } from '../fabric/fabric.ts';
@@ -16,7 +18,7 @@ export type WaitCondition<T = KubernetesObject> = string | ((object: T) => boole
 
 /** The awaited condition was not met in time. */
 export class WaitTimeoutError extends Error {
-  /** The last known state of the object, or undefined if it was never seen. */
+  /** The last known state of the object, or undefined if it was never seen. A Secret has no values here. */
   readonly last: KubernetesObject | undefined;
 
   constructor(what: string, timeoutMs: number, last: KubernetesObject | undefined) {
@@ -24,7 +26,7 @@ export class WaitTimeoutError extends Error {
       `${what} did not come true within ${timeoutMs} ms; last status: ${JSON.stringify((last as { status?: unknown } | undefined)?.status ?? null)}`,
     );
     this.name = 'WaitTimeoutError';
-    this.last = last;
+    this.last = redactSecret(last);
   }
 }
 

@@ -5,6 +5,7 @@ import { concatBytes, utf8Text } from '../../../src/base/bytes.ts';
 import { textOfProgram } from '../../../src/kubernetes/api/json/json-for-programs.ts';
 import { readJson } from '../../../src/kubernetes/api/json/json-text.ts';
 import type { KubernetesObject, ObjectMetadata } from '../../../src/kubernetes/api/kubernetes-object.ts';
+import { redactSecret } from '../../../src/kubernetes/api/redaction.ts';
 import { writeYaml } from '../../../src/kubernetes/api/yaml/write-yaml.ts';
 import {
   type DiscoveryDocument,
@@ -85,12 +86,12 @@ export class DashboardObjects {
     };
   }
 
-  /** Resolves with an object as YAML, without `managedFields`. */
+  /** Resolves with an object as YAML, without `managedFields`, and without the values of a Secret. */
   async yaml(asked: URLSearchParams): Promise<string> {
     const reference = `${asked.get('resource') ?? ''}/${asked.get('name') ?? ''}`;
     const object = await this.#cluster.api.get(reference, { namespace: asked.get('namespace') ?? 'default' });
     const metadata = Object.entries(object.metadata).filter(([field]) => field !== 'managedFields');
-    return writeYaml(readJson(textOfProgram({ ...object, metadata: Object.fromEntries(metadata) })));
+    return writeYaml(readJson(textOfProgram(redactSecret({ ...object, metadata: Object.fromEntries(metadata) }))));
   }
 
   /** Resolves with the chain of causes of an object. */

@@ -14,6 +14,7 @@ export type GivenOptions = Partial<TestModule & TestOptions>;
 const leftOut: ReadonlySet<string> = new Set([
   'module',
   'simulated',
+  'adminToken',
   'failureFile',
   'historyFile',
   'keepHistory',

@@ -1,5 +1,7 @@
 /** Watches claims about a running cluster, and reports violations. */
+
 import { EMPTY, lastValueFrom, map, merge, type Observable, ReplaySubject, Subject, take, toArray } from 'rxjs';
+import { redacted, redactSecret } from '../../../src/kubernetes/api/redaction.ts';
 import { operation } from '../../../src/runtime/host/envelope.ts';
 import type { Breach, Invariant } from '../../../src/tools/lab/invariants/operators.ts';
 import { type Cluster, partsOf } from '../../cluster/cluster.ts';
@@ -75,8 +77,16 @@ function describe(item: unknown): string {
     const { namespace = '', name = '' } = item.object.metadata;
     return `${item.type} of ${[namespace, name].filter((part) => part !== '').join('/')} at revision ${item.revision}`;
   }
-  const text = JSON.stringify(item) ?? String(item);
+  const text = JSON.stringify(item, withoutSecrets) ?? String(item);
   return text.length > describedMax ? `${text.slice(0, describedMax)}…` : text;
+}
+
+/** Replaces the values of Secrets, also where they are the value of a key in the store. */
+function withoutSecrets(_name: string, value: unknown): unknown {
+  const { key } = (value ?? {}) as { readonly key?: unknown };
+  return typeof key === 'string' && key.startsWith('/registry/secrets/')
+    ? { key, value: redacted }
+    : redactSecret(value);
 }
 
 function isMessage(item: unknown): item is ObservedMessage {

@@ -3,7 +3,9 @@
  * want. Times, uids, versions, the status and the random ends of names do not count, nor does anything that also
  * differs between two runs without faults.
  */
+
 import { type Json, type JsonObject, sortedJson } from '../../../kubernetes/api/json/json.ts';
+import { redacted } from '../../../kubernetes/api/redaction.ts';
 import { contentOf, metadataOf, type ObjectChange, type ObjectState } from './object-history.ts';
 
 /** Objects with the same name, but for its random end. */
@@ -119,6 +121,10 @@ function entryDifferences(name: string, usual: Entry, found: Entry): readonly Di
 }
 
 function fieldText(name: string, path: string, value: string, expected: string): string {
+  if (name.startsWith('secret/') && path.startsWith('data.')) {
+    const told = (text: string, present: string): string => (text === 'absent' ? text : present);
+    return `${path} of ${name} is ${told(value, redacted)}; it is ${told(expected, value === 'absent' ? 'present' : 'different')} if nothing goes wrong`;
+  }
   if (path !== deletion)
     return `${path} of ${name} is ${shortened(value)}; it is ${shortened(expected)} if nothing goes wrong`;
   return value === 'true'

@@ -43,7 +43,7 @@ test('missing objects, other counts and other fields are reported', () => {
     'there are 2 secret/key-*; there are 1 if nothing goes wrong',
   ]);
   expect(textsOf(usual, [...usual, [1, 'volume', { data: { size: 2 } }]])).toEqual([
-    'data.size of secret/volume is 2; it is 1 if nothing goes wrong',
+    'data.size of secret/volume is <redacted>; it is different if nothing goes wrong',
   ]);
 });
 

@@ -3,10 +3,12 @@
  * the chain of causes of an object from the memories of all API servers. Nothing of this is in the objects or the
  * store, so it is lost with the API server.
  */
+
 import { must } from '../../../../base/assert.ts';
 import { RingBuffer } from '../../../../base/ring-buffer.ts';
 import type { Mutable } from '../../../../kubernetes/api/json/json.ts';
 import type { AnyObject } from '../../../../kubernetes/api/object-meta.ts';
+import { hasConfidentialValues, redactedMessage, withoutPatchedObject } from '../../../../kubernetes/api/redaction.ts';
 import type { Status, StatusError } from '../../../../kubernetes/api/status.ts';
 import type { ResourceInfo } from '../../../../kubernetes/kinds/registry.ts';
 import type {
@@ -91,6 +93,7 @@ export class WriteMemory {
   refused(call: Call, { status }: StatusError, revision: number, wallMs: number): void {
     const { info } = call.served;
     if (isFrequent(info)) return;
+    const refusal = hasConfidentialValues(info) ? redactedMessage(status) : refusalOf(withoutPatchedObject(status));
     if (this.#refusals.isFull()) this.#refusals.shift();
     this.#refusals.push({
       revision,
@@ -105,7 +108,7 @@ export class WriteMemory {
       userAgent: call.request.userAgent,
       changes: [],
       because: call.request.because ?? nothing,
-      refusal: refusalOf(status).slice(0, refusalLengthMax),
+      refusal: refusal.slice(0, refusalLengthMax),
       verb: call.request.verb,
     });
   }
@@ -116,8 +119,9 @@ export class WriteMemory {
     const writes = [...this.#writes, ...this.#refusals].filter(
       (write) => (write.action !== 'refused' && wanted.has(write.revision)) || keys.has(writeKey(write)),
     );
+    const found = new Set(writes);
     const reactions = [...this.#refusals].filter(
-      (write) => !writes.includes(write) && write.because.revisions.some((revision) => wanted.has(revision)),
+      (write) => !found.has(write) && write.because.revisions.some((revision) => wanted.has(revision)),
     );
     return [...writes, ...reactions];
   }

@@ -3,6 +3,7 @@
  * answer.ts converts into a response.
  */
 
+import { hasConfidentialValues, withoutPatchedObject } from '../../../../kubernetes/api/redaction.ts';
 import { StatusError, statusErrorOf } from '../../../../kubernetes/api/status.ts';
 import { methodNotAllowed, notServed } from '../../../../kubernetes/api/status-errors.ts';
 import { deprecationWarning } from '../../../../kubernetes/kinds/features/lifecycle.ts';
@@ -145,8 +146,8 @@ export function* handleResource(environment: RequestEnvironment, request: Resour
       ? deprecationWarning(served.info, environment.features.binaryMinor)
       : served.custom.version.warning;
   const warnings = new Set(deprecation === null ? [] : [deprecation]);
-  const isPart = isInternal(request);
-  const handled = handler(environment, isPart ? call : { request, served, user, warnings });
+  const ignoresWarnings = isInternal(request) && request.parameters['fieldValidation'] === undefined;
+  const handled = handler(environment, ignoresWarnings ? call : { request, served, user, warnings });
   const answer = yield* isWrite(verb) ? rememberingRefusal(environment, call, handled) : handled;
   return withWarnings(whereItRuns(environment, call, answer), warnings);
 }
@@ -158,11 +159,12 @@ function* rememberingRefusal(environment: RequestEnvironment, call: Call, handle
   try {
     return yield* handled;
   } catch (error: unknown) {
-    if (error instanceof StatusError && !passing.has(error.status.code)) {
-      const { memory, cache, stamp } = environment;
-      memory.refused(call, error, cache.revision, stamp.wallMs);
-    }
-    throw error;
+    if (!(error instanceof StatusError) || passing.has(error.status.code)) throw error;
+    const { memory, cache, stamp } = environment;
+    memory.refused(call, error, cache.revision, stamp.wallMs);
+    // The errors of controllers, custom actors and workloads end up in logs, events and reports.
+    const isRepeated = isInternal(call.request) && hasConfidentialValues(call.served.info);
+    throw isRepeated ? statusErrorOf(withoutPatchedObject(error.status)) : error;
   }
 }
 

@@ -37,7 +37,8 @@ export function ofApiRequest(request: ApiRequest): Description {
   const object = documentOf(text);
   const name = pathOf(request, object);
   const basedOn = revisionOf(object);
-  const content = verb === 'patch' ? [shortened(text)] : subresource === '' ? contentOf(object) : [];
+  const content =
+    verb === 'patch' ? [isSecret(name) ? '' : shortened(text)] : subresource === '' ? contentOf(object, name) : [];
   const told = listed(name, ...content, basedOn === 0 ? '' : `based on revision ${basedOn}`);
   const holders = ownersOf(object);
   const reactsTo = Math.max(0, ...(request.because?.revisions ?? []));
@@ -82,7 +83,7 @@ function partsOfRead(request: ResourceRequest, answer: Document): readonly Part[
   if (!Array.isArray(objects)) return [];
   if (objects.length === 0) return [partOf(answer, 'no objects', valuesIn(labelSelector))];
   return objects.map((object: Document) =>
-    partOf(object, listed(...contentOf(object)) || uidOf(object), ownersOf(object)),
+    partOf(object, listed(...contentOf(object, pathOf(request, object))) || uidOf(object), ownersOf(object)),
   );
 }
 
@@ -120,11 +121,15 @@ function pathOf({ group, resource, namespace, name }: ResourceRequest, { metadat
   return [group, resource, ...place].filter((part) => part !== '').join('/');
 }
 
-function contentOf(object: Document): readonly string[] {
+function isSecret(path: string): boolean {
+  return path.startsWith('secrets/');
+}
+
+function contentOf(object: Document, path: string): readonly string[] {
   const { metadata, data } = object;
   const owners = metadata?.ownerReferences ?? [];
   return [
-    data === undefined ? '' : shortened(JSON.stringify(data)),
+    data === undefined || isSecret(path) ? '' : shortened(JSON.stringify(data)),
     replicasOf(object),
     ...owners.map(({ kind, name, uid }) => `owned by ${kind} ${name} with ${shortUid(uid)}`),
     metadata?.deletionTimestamp === undefined ? '' : 'being deleted',
