@@ -1,0 +1,145 @@
+/**
+ * Records what users can rely on in test/public-surface.txt: the exports with their members, the commands with their
+ * flags, and the environment variables. `npm run docs` adds new lines and never removes one. A test fails if the
+ * sources lose a recorded line.
+ */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { Command } from 'commander';
+import { API, type Checker, SymbolFlags, type Type, type Symbol as TypeSymbol } from 'typescript/unstable/sync';
+import { addCommands } from '../src/tools/cli/command-line.ts';
+import { addCompletionCommands } from '../src/tools/cli/completion-commands.ts';
+
+const surfaceFile = 'test/public-surface.txt';
+const entries = {
+  threemaster: 'actors/cluster/index.ts',
+  'threemaster/lab': 'actors/lab/index.ts',
+  'threemaster/vitest': 'actors/lab/vitest.ts',
+};
+/** How far the members of members are followed, if their types have no export of their own. */
+const depthMax = 2;
+
+type Extent = 'recorded' | 'reachable';
+
+export function recordedSurface(): readonly string[] {
+  return readFileSync(surfaceFile, 'utf8').split(/\r?\n/).filter(Boolean);
+}
+
+/**
+ * Returns the lines. `recorded` has each member once. `reachable` also follows the types that have lines of their own, so
+ * that a line does not vanish when its type gets an export.
+ */
+export function publicSurface(extent: Extent): readonly string[] {
+  const program = new Command('threemaster');
+  addCommands(program, '', () => {});
+  addCompletionCommands(program, () => {});
+  return [
+    ...new Set([...exportLines(extent), ...commandLines(program, 'command threemaster'), ...variableLines()]),
+  ].sort();
+}
+
+function commandLines(command: Command, path: string): readonly string[] {
+  const flags = command.options.flatMap(({ long, short, argChoices = [] }) => [
+    ...[long, short].filter((flag) => flag !== undefined),
+    ...argChoices.map((choice) => `${long} ${choice}`),
+  ]);
+  const below = command.commands.flatMap((each) =>
+    [each.name(), ...each.aliases()].flatMap((name) => commandLines(each, `${path} ${name}`)),
+  );
+  return [path, ...flags.map((flag) => `${path} ${flag}`), ...below];
+}
+
+function variableLines(): readonly string[] {
+  const files = ['src', 'actors'].flatMap((folder) =>
+    readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((file) => join(folder, file)),
+  );
+  return files
+    .filter((file) => file.endsWith('.ts'))
+    .flatMap((file) => readFileSync(file, 'utf8').match(/(?<=')THREEMASTER_\w+(?=')|THREEMASTER_\w+(?=:)/g) ?? [])
+    .map((name) => `variable ${name}`);
+}
+
+function exportLines(extent: Extent): readonly string[] {
+  const api = new API({ cwd: process.cwd() });
+  try {
+    const [project] = api.updateSnapshot({ openProjects: [resolve('tsconfig.build.json')] }).getProjects();
+    if (project === undefined) throw new Error('tsconfig.build.json cannot be read');
+    const { checker, program } = project;
+    const exported = Object.entries(entries).flatMap(([entry, file]) => {
+      const source = program.getSourceFile(resolve(file));
+      const module = source && checker.getSymbolAtLocation(source);
+      const namespace = module && checker.getTypeOfSymbol(module);
+      if (module === undefined || namespace === undefined) return [];
+      // A class that is exported as a type is no value of the module.
+      const values = new Set(checker.getPropertiesOfType(namespace).map(({ name }) => name));
+      return checker.getExportsOfModule(module).map((symbol) => ({
+        isValue: values.has(symbol.name),
+        name: `${entry} ${symbol.name}`,
+        symbol: symbol.flags & SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol,
+      }));
+    });
+    const walker = new TypeWalker(
+      checker,
+      extent === 'recorded' ? new Set(exported.map(({ symbol }) => symbol)) : null,
+    );
+    return exported.flatMap(({ name, symbol, isValue }) => [
+      ...(isValue ? walker.lines(`value ${name}`, checker.getTypeOfSymbol(symbol), 1) : []),
+      ...(symbol.flags & SymbolFlags.Type ? walker.lines(`type ${name}`, checker.getDeclaredTypeOfSymbol(symbol)) : []),
+    ]);
+  } finally {
+    api.close();
+  }
+}
+
+class TypeWalker {
+  readonly #checker: Checker;
+  readonly #exported: ReadonlySet<TypeSymbol> | null;
+
+  /** Without `exported`, all members are followed. */
+  constructor(checker: Checker, exported: ReadonlySet<TypeSymbol> | null) {
+    this.#checker = checker;
+    this.#exported = exported;
+  }
+
+  /** Returns a line for the path, for each text that it can have, and for each of its members. */
+  lines(path: string, type: Type | undefined, depth = depthMax): readonly string[] {
+    if (type === undefined || depth === 0) return [path];
+    const parts = type.isUnionType() ? (type.getTypes() ?? []) : [type];
+    return [path, ...parts.flatMap((part) => this.#partLines(path, part, depth))];
+  }
+
+  #partLines(path: string, type: Type, depth: number): readonly string[] {
+    if (type.isStringLiteralType()) return [`${path} = '${type.value}'`];
+    if (!type.isObjectType() && !type.isIntersectionType()) return [];
+    return this.#checker
+      .getPropertiesOfType(type)
+      .filter((member) => this.#isPublic(member))
+      .flatMap((member) => {
+        const inner = this.#checker.getTypeOfSymbol(member);
+        const isFollowed =
+          this.#exported === null || !(this.#isExported(inner) || isDeclaredIn(member, '/src/kubernetes/'));
+        return this.lines(`${path}.${member.name}`, inner, isFollowed ? depth - 1 : 0);
+      });
+  }
+
+  #isExported(type: Type | undefined): boolean {
+    const own = type && this.#checker.getNonNullableType(type);
+    return [own?.getAliasSymbol(), own?.getSymbol()].some((symbol) => symbol && this.#exported?.has(symbol));
+  }
+
+  #isPublic(member: TypeSymbol): boolean {
+    if (/^(#|__|prototype$)/.test(member.name) || isDeclaredIn(member, '/node_modules/')) return false;
+    return !member.getJsDocTags(this.#checker).some(({ name }) => name === 'internal');
+  }
+}
+
+function isDeclaredIn({ declarations }: TypeSymbol, folder: string): boolean {
+  return declarations.some(({ path }) => path.includes(folder));
+}
+
+if (process.argv[1]?.endsWith('public-surface.ts')) {
+  writeFileSync(
+    surfaceFile,
+    `${[...new Set([...recordedSurface(), ...publicSurface('recorded')])].sort().join('\n')}\n`,
+  );
+}
