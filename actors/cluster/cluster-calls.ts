@@ -1,39 +1,72 @@
 /** The arguments of the methods of a cluster, its store, its members and its actors. */
 import {
+  accepting,
   anything,
+  bytes,
   type Check,
   callback,
   either,
+  exactFields,
+  exactly,
   fields,
   listOf,
   number,
+  numberFrom,
   object,
   optional,
+  pathOrUrl,
   plainData,
   recordOf,
+  secret,
   text,
   trueOrFalse,
+  wholeNumber,
 } from '../../src/base/argument-checks.ts';
-import { emits, rejects, rejectsEach, throws } from '../custom/checked-calls.ts';
-
-const options = (checks: Readonly<Record<string, Check>>): Check =>
-  optional(fields(Object.fromEntries(Object.entries(checks).map(([name, check]) => [name, optional(check)]))));
+import { emits, callOptions as options, rejects, rejectsEach, throws } from '../custom/checked-calls.ts';
 
 const member = text('the name of a member such as "master-0"');
 const reference = text('a reference such as "deployment/web"');
-const path = either('a path or a URL', text(), (value) =>
-  value instanceof URL ? null : { at: '', expected: '', value },
-);
-const signal = fields({ throwIfAborted: callback }, 'an AbortSignal');
+export const signal: Check = fields({ throwIfAborted: callback }, 'an AbortSignal');
 const turn = { name: text('the name of a lock or an election') };
 const turnOptions = options({ ttlSeconds: number, signal });
-const optionalNumbers = Object.fromEntries(
-  ['drop', 'delayMinMs', 'delayMaxMs', 'duplicate', 'reorder'].map((name) => [name, optional(number)]),
+const chance = accepting('a probability from 0 to 1', (value) => typeof value === 'number' && value >= 0 && value <= 1);
+export const faultRule: Check = exactFields(
+  { from: member, to: member },
+  {
+    except: listOf(member),
+    drop: chance,
+    delayMinMs: numberFrom(0),
+    delayMaxMs: numberFrom(0),
+    duplicate: chance,
+    reorder: chance,
+  },
 );
+const layer = {
+  files: recordOf(either('a text or a Uint8Array', text(), bytes)),
+  directory: text(),
+  removed: listOf(text()),
+};
+const imageContent = exactFields(
+  {},
+  {
+    ...layer,
+    layers: listOf(exactFields({}, layer)),
+    entrypoint: listOf(text()),
+    command: listOf(text()),
+    env: recordOf(text()),
+    workingDirectory: text(),
+    user: text(),
+    stopSignal: text(),
+    credentials: secret(exactFields({ username: text(), password: text() })),
+  },
+  'the content of an image',
+);
+const port = wholeNumber(0, 65_535);
 const waiting = options({ namespace: text(), timeoutMs: number });
 const pausing = options({ forMs: number });
-const slowness = fields(
-  { runMs: number, ofMs: number, forMs: optional(number) },
+const slowness = exactFields(
+  { runMs: number, ofMs: number },
+  { forMs: number },
   'times such as { runMs: 10, ofMs: 200 }',
 );
 
@@ -51,19 +84,19 @@ export const clusterCalls = {
   ready: rejects({ progress: optional(callback) }),
   pushImage: rejects({
     name: text('the name of an image such as "shop:v1"'),
-    content: object('the content of an image'),
+    content: imageContent,
   }),
   publish: rejects({
     service: text('the name of a Service'),
     options: options({
-      port: number,
+      port,
       address: text(),
       servicePort: either('a port as a number or name', text(), number),
       namespace: text(),
     }),
   }),
   saveSnapshot: rejects({ path: text('the path of a file') }),
-  dashboard: rejects({ options: options({}) }),
+  dashboard: rejects({ options: options({ port }) }),
   member: throws({ name: member }),
   waitForNewLeader: rejects({ former: either('a member or its name', text(), fields({ name: text() })) }),
   kill: rejects({ name: member }),
@@ -73,22 +106,19 @@ export const clusterCalls = {
   restart: rejects({ name: member }),
   partition: rejectsEach('a group', listOf(member, 'a list of members such as ["master-0"]')),
   isolate: rejects({ name: member }),
-  disturb: rejectsEach(
-    'a rule',
-    fields({ from: member, to: member, except: optional(listOf(member)), ...optionalNumbers }),
-  ),
+  disturb: rejectsEach('a rule', faultRule),
   addMaster: rejects({ options: options({ learner: trueOrFalse }) }),
   promoteMaster: rejects({ name: member }),
   removeMaster: rejects({ name: member }),
   addNode: rejects({ options: options({ group: text() }) }),
   removeNode: rejects({ name: member }),
-  spawn: rejects({ name: text('the name of an actor'), module: path, options: options({}) }),
+  spawn: rejects({ name: text('the name of an actor'), module: pathOrUrl, options: options({ args: anything }) }),
   actor: throws({ name: text('the name of an actor') }),
   acquireLock: rejects({ ...turn, options: turnOptions }),
   tryLock: rejects({ ...turn, options: turnOptions }),
   winElection: rejects({ ...turn, candidate: text('the name of a candidate'), options: turnOptions }),
   leaderOf$: emits(turn),
-  fork: rejects({ options: options({}) }),
+  fork: rejects({ options: options({ seed: number }) }),
   sleep: rejects({ durationMs: number }),
 } as const;
 
@@ -105,20 +135,14 @@ export const actorCalls = {
 const requestOptions = options({ timeoutMs: number, replica: text('the path of a replica such as "master-0/store"') });
 const key = text('a key');
 const lease = number;
-const range = fields({ start: text(), end: either('a text or null', text(), isNull) }, 'a range { start, end }');
-
-function isNull(value: unknown) {
-  return value === null ? null : { at: '', expected: '', value };
-}
+const range = fields({ start: text(), end: either('a text or null', text(), exactly(null)) }, 'a range { start, end }');
 
 export const storeCalls = {
   get: rejects({ key, options: requestOptions }),
   range: rejects({ range, options: requestOptions }),
   put: rejects({
     key,
-    value: either('a text or a Uint8Array', text(), (value) =>
-      value instanceof Uint8Array ? null : { at: '', expected: '', value },
-    ),
+    value: either('a text or a Uint8Array', text(), bytes),
     options: requestOptions,
   }),
   delete: rejects({ key, options: requestOptions }),
@@ -135,16 +159,13 @@ export const storeCalls = {
   request: rejects({ request: object(), expected: anything, options: requestOptions }),
 } as const;
 
-const metric = {
-  name: text('the name of a metric'),
-  of: optional(reference),
-  namespace: optional(text()),
-  labels: optional(recordOf(text())),
-};
+const metricName = text('the name of a metric');
+const metricPlace = { of: reference, namespace: text(), labels: recordOf(text()) };
+const quantity = either('a quantity such as "15"', text(), number);
 
 export const metricCalls = {
-  publish: rejects({ metric: fields({ value: either('a quantity such as "15"', text(), number), ...metric }) }),
-  withdraw: rejects({ metric: fields(metric) }),
+  publish: rejects({ metric: exactFields({ value: quantity, name: metricName }, metricPlace) }),
+  withdraw: rejects({ metric: exactFields({ name: metricName }, { ...metricPlace, value: anything }) }),
 } as const;
 
 export const planCalls = {
@@ -153,6 +174,9 @@ export const planCalls = {
 
 /** The methods of `cluster.webhooks` and `cluster.extensions`. */
 export const serverCalls = {
-  install: rejects({ files: either('paths or objects', text(), object(), listOf(anything)), options: options({}) }),
+  install: rejects({
+    files: either('paths or objects', text(), object(), listOf(anything)),
+    options: options({ host: text(), port, certificateDirectory: text() }),
+  }),
   handle: throws({ url: text('the URL of the server'), handler: either('a function', callback, object()) }),
 } as const;

@@ -1,4 +1,5 @@
 /** The commands for clusters in other processes, running or not. */
+
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterStatus } from '../../src/tools/cli/cluster-status.ts';
@@ -15,6 +16,7 @@ import { ClusterOptionsError } from '../cluster/options/options.ts';
 import { CommandError } from './command-error.ts';
 import type { ClusterRecord, Home } from './home.ts';
 import { printResult, type Terminal } from './terminal.ts';
+import { asTyped } from './typed-command.ts';
 
 /** The arguments that all commands need. */
 export interface Surroundings {
@@ -62,7 +64,7 @@ export async function showStatus(
     return 1;
   }
   const status = (await send(name, record.running, { type: 'status' })) as ClusterStatus;
-  printResult(terminal, output, statusReport({ ...summary, status }), {
+  printResult(terminal, output, asTyped(statusReport({ ...summary, status })), {
     ...summary,
     ...status,
     masters: status.masters,

@@ -3,8 +3,8 @@
  * removed at the end. If the home folder cannot be written, the demo runs without a name.
  */
 import { once } from 'node:events';
+import { quoted } from '../../src/base/shell-word.ts';
 import type { DemoRequest } from '../../src/tools/cli/demo-command.ts';
-import { quoted } from '../../src/tools/cli/shell-word.ts';
 import { obstacleToContainers } from '../io/linux/node-namespaces.ts';
 import { CommandError } from './command-error.ts';
 import type { Surroundings } from './control.ts';

@@ -48,7 +48,7 @@ async function carryOut(
   }
   if (own === null) {
     throw new CommandError(
-      `cluster ${name} does not run, or has no registry: start it with \`threemaster start --registry\``,
+      `cluster ${name} does not run, or has no registry: start it with \`threemaster start --name ${name} --registry\``,
     );
   }
   if (request.type === 'load') {

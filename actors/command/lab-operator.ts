@@ -1,9 +1,11 @@
 /** Runs `threemaster lab operator`: tests a program with faults, and prints the report. */
+
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { quoted } from '../../src/base/shell-word.ts';
 import type { OperatorRequest } from '../../src/tools/cli/lab-operator.ts';
 import { progressLine } from '../../src/tools/cli/progress-line.ts';
-import { quoted } from '../../src/tools/cli/shell-word.ts';
+import { parseFaults } from '../../src/tools/lab/programs/program-fault.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { exploreProgram } from '../lab/programs/explore-program.ts';
 import { CommandError } from './command-error.ts';
@@ -13,6 +15,7 @@ import { ownCommand } from './typed-command.ts';
 /** Returns 0 only if the program survives. Ctrl-C ends the test after the current run, with a report until then. */
 export async function testOperator(request: OperatorRequest, terminal: Terminal): Promise<number> {
   const { masters, nodes, bugs, only } = request;
+  if (only !== null) checkFaults(only);
   const files = (await Promise.all(request.prepare.map(manifestsAt))).flat();
   const interrupt = new AbortController();
   process.once('SIGINT', () => interrupt.abort());
@@ -41,6 +44,14 @@ export async function testOperator(request: OperatorRequest, terminal: Terminal)
   terminal.progress('');
   terminal.print(report.text);
   return report.ok ? 0 : 1;
+}
+
+function checkFaults(only: string): void {
+  try {
+    parseFaults(only);
+  } catch (error) {
+    throw new CommandError(`--only: ${(error as Error).message}`);
+  }
 }
 
 /** Returns the files with manifests in a folder, or the file itself. */

@@ -1,9 +1,11 @@
 /** Runs `threemaster lab`: experiments with separate clusters. Prints a report, and writes report files. */
+
 import type { FailoverRequest, LabRequest, StressRequest } from '../../src/tools/cli/lab-commands.ts';
 import type { LabSetup } from '../../src/tools/cli/lab-setup.ts';
 import { progressLine } from '../../src/tools/cli/progress-line.ts';
 import type { Regions } from '../../src/tools/lab/failover/regions.ts';
 import type { ClusterOptions } from '../cluster/options/options.ts';
+import { prepareOutputFile } from '../io/output-file.ts';
 import { compare } from '../lab/compare.ts';
 import { type ComparisonOptions, measureFailover, type Setup } from '../lab/failover/measure-failover.ts';
 import type { StressProgress, WorkloadName } from '../lab/stress/options.ts';
@@ -16,11 +18,15 @@ import { testOperator } from './lab-operator.ts';
 import { writeReports } from './lab-reports.ts';
 import { runScore } from './lab-score.ts';
 import type { Terminal } from './terminal.ts';
+import { asTyped } from './typed-command.ts';
 
 /** The number of nodes of each cluster in a comparison. */
 const nodes = 2;
 
-export function runLab(request: LabRequest, terminal: Terminal): Promise<number> {
+export async function runLab(request: LabRequest, plain: Terminal): Promise<number> {
+  const terminal = { ...plain, print: (text: string) => plain.print(asTyped(text)) };
+  for (const file of 'reports' in request ? request.reports : []) prepareOutputFile(file);
+  if (request.type === 'again' && request.html !== null) prepareOutputFile(request.html);
   if (request.type === 'operator') return testOperator(request, terminal);
   if (request.type === 'score') return runScore(request, terminal);
   if (request.type === 'designs') return runDesigns(request, terminal);

@@ -1,9 +1,19 @@
 /** Errors that the user can correct. They are printed in one line, without a stack. */
 import { tmpdir } from 'node:os';
-import { FailureFileError } from '../../src/tools/lab/again/failure.ts';
-import { ClusterOptionsError } from '../cluster/options/options.ts';
-import { CommandError } from './command-error.ts';
 
+/** By name, because the errors of other threads lose their class. */
+const plainErrors: ReadonlySet<string> = new Set([
+  'ArgumentError',
+  'ClusterOptionsError',
+  'CommandError',
+  'FailureFileError',
+  'FaultPlanError',
+  'ForkError',
+  'MembershipError',
+  'StatusError',
+  'TextFileError',
+  'WaitTimeoutError',
+]);
 const forbidden: ReadonlySet<string> = new Set(['EACCES', 'EPERM', 'EROFS', 'ENOTDIR', 'EEXIST']);
 
 /**
@@ -11,7 +21,7 @@ const forbidden: ReadonlySet<string> = new Set(['EACCES', 'EPERM', 'EROFS', 'ENO
  * is the folder of all clusters.
  */
 export function plainMessageOf(error: unknown, homePath: string): string | null {
-  const { message, code = '', path = '', syscall } = error as NodeJS.ErrnoException;
+  const { name, message, code = '', path = '', syscall } = error as NodeJS.ErrnoException;
   if (syscall !== undefined && forbidden.has(code)) {
     if (path.startsWith(homePath)) {
       return `${homePath} cannot be written (${code}): set THREEMASTER_HOME to another folder`;
@@ -25,6 +35,6 @@ export function plainMessageOf(error: unknown, homePath: string): string | null 
     const reason = message.includes('EACCES') ? 'is not allowed for this user' : 'is taken by another program';
     return `${address} ${reason}: choose another port with ${option}`;
   }
-  const isPlain = [ClusterOptionsError, CommandError, FailureFileError].some((type) => error instanceof type);
-  return isPlain ? message : null;
+  // Any other failure of a file or a socket is the machine's, too.
+  return syscall !== undefined || plainErrors.has(name) ? message : null;
 }

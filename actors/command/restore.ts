@@ -1,7 +1,7 @@
 /** `threemaster snapshot restore`: makes a data directory from a snapshot of an etcd. */
 import { resolve } from 'node:path';
+import { quoted } from '../../src/base/shell-word.ts';
 import type { OutputFormat } from '../../src/tools/cli/invocation.ts';
-import { quoted } from '../../src/tools/cli/shell-word.ts';
 import type { RestoreOptions } from '../cluster/lifecycle/restore-snapshot.ts';
 import type { Surroundings } from './control.ts';
 import { printResult } from './terminal.ts';

@@ -15,7 +15,7 @@ import { pushFolder } from './push.ts';
 import { restoreFromEtcd } from './restore.ts';
 import { type Start, startHere, titleOf } from './start.ts';
 import { processTerminal as terminal } from './terminal.ts';
-import { ownCommand } from './typed-command.ts';
+import { asTyped, ownCommand } from './typed-command.ts';
 import { watchStatus } from './watch-status.ts';
 
 const packageFile = new URL('../package.json', import.meta.url);
@@ -38,7 +38,7 @@ export async function runCommand(invocation: Invocation, detach: Start = startDe
     return await carryOut(invocation, detach);
   } catch (error) {
     const message = plainMessageOf(error, new Home().path) ?? (error as Error).stack ?? String(error);
-    terminal.warn(`threemaster: ${message}`);
+    terminal.warn(`threemaster: ${asTyped(message)}`);
     return 1;
   }
 }

@@ -1,6 +1,7 @@
 /** `threemaster start`: runs a named cluster in this process. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { quoted } from '../../src/base/shell-word.ts';
 import type { OutputFormat, StartRequest } from '../../src/tools/cli/invocation.ts';
 import { clusterOptions } from '../../src/tools/options/table.ts';
 import { Cluster } from '../cluster/cluster.ts';
@@ -240,7 +241,7 @@ function readStages(path: string): Promise<string> {
 export function startedText({ name, startMs, masters, nodes, kubeconfig, url, registry, etcd }: Started): string {
   return [
     `cluster ${name} is ready after ${startMs} ms: ${count(masters, 'master')}, ${count(nodes, 'node')}, ${url}`,
-    `  export KUBECONFIG=${kubeconfig}`,
+    `  export KUBECONFIG=${quoted(kubeconfig)}`,
     '  kubectl get nodes',
     ...(registry === null ? [] : [`The image registry is at ${registry}`]),
     ...(etcd === null ? [] : etcdText(etcd)),
@@ -250,7 +251,7 @@ export function startedText({ name, startMs, masters, nodes, kubeconfig, url, re
 function etcdText({ endpoints, caFile, certFile, keyFile }: EtcdAccess): readonly string[] {
   return [
     `  export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=${endpoints.join(',')}`,
-    `  export ETCDCTL_CACERT=${caFile} ETCDCTL_CERT=${certFile} ETCDCTL_KEY=${keyFile}`,
+    `  export ETCDCTL_CACERT=${quoted(caFile)} ETCDCTL_CERT=${quoted(certFile)} ETCDCTL_KEY=${quoted(keyFile)}`,
     '  etcdctl endpoint status',
   ];
 }

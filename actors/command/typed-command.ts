@@ -1,7 +1,7 @@
 /** How people can type this command, for the commands that messages suggest. */
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative } from 'node:path';
-import { quoted } from '../../src/tools/cli/shell-word.ts';
+import { quoted } from '../../src/base/shell-word.ts';
 
 interface Place {
   /** The search path of the shell. */
@@ -18,6 +18,11 @@ const name = 'threemaster';
 export function ownCommand(): string {
   const { PATH = '', INIT_CWD: folder = process.cwd() } = process.env;
   return typedCommand({ searchPath: PATH, folder, file: process.argv[1] ?? name });
+}
+
+/** Makes the commands that a text suggests, such as `again: threemaster lab again FILE`, work as they are typed. */
+export function asTyped(text: string, command: () => string = ownCommand): string {
+  return text.replaceAll(/(?<=`|: |&& )threemaster(?= [a-z])/g, command);
 }
 
 /**

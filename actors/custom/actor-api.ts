@@ -29,7 +29,7 @@ import { builtInRegistry, type KindRegistry, type ResourceInfo } from '../../src
 import type { Fence } from '../../src/kubernetes/protocol/apiserver.ts';
 import { isFenceRefusal } from '../../src/kubernetes/protocol/fence-refusal.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
-import { checkCalls, emits } from './checked-calls.ts';
+import { checkCalls, emits, textOptions } from './checked-calls.ts';
 
 export interface ActorReference {
   /** Default: `default`. A watch without a namespace covers all namespaces. */
@@ -228,21 +228,19 @@ function placeOf({ metadata }: TypedObject, options: ActorReference): ActorRefer
 
 const reference = text('a reference such as "deployment/web"');
 const typedObject = fields({ metadata: optional(object()) }, 'an object with apiVersion, kind and metadata');
-const texts = (...names: readonly string[]) =>
-  optional(fields(Object.fromEntries(names.map((name) => [name, optional(text())])), 'an object with options'));
 
 checkCalls(ActorApi, badRequest, {
   watch$: emits({
     resource: text('a resource such as "pods"'),
-    options: texts('namespace', 'selector', 'fieldSelector'),
+    options: textOptions('namespace', 'selector', 'fieldSelector'),
   }),
-  get$: emits({ reference, options: texts('namespace') }),
-  create$: emits({ object: typedObject, options: texts('namespace') }),
+  get$: emits({ reference, options: textOptions('namespace') }),
+  create$: emits({ object: typedObject, options: textOptions('namespace') }),
   patch$: emits({
     reference,
     patch: either('an object or a list', object(), listOf(anything)),
-    options: texts('namespace', 'type', 'subresource'),
+    options: textOptions('namespace', 'type', 'subresource'),
   }),
-  apply$: emits({ object: typedObject, options: texts('namespace', 'fieldManager') }),
-  delete$: emits({ reference, options: texts('namespace') }),
+  apply$: emits({ object: typedObject, options: textOptions('namespace', 'fieldManager') }),
+  delete$: emits({ reference, options: textOptions('namespace') }),
 });

@@ -4,7 +4,7 @@
  * the Observable, or an exception.
  */
 import { throwError } from 'rxjs';
-import { type Check, describeProblem } from '../../src/base/argument-checks.ts';
+import { anything, type Check, describeProblem, options, text } from '../../src/base/argument-checks.ts';
 
 export interface CallChecks {
   readonly fails: 'rejects' | 'emits' | 'throws';
@@ -32,6 +32,23 @@ export function emits(checks: CallChecks['checks']): CallChecks {
 /** The method returns its result directly. */
 export function throws(checks: CallChecks['checks']): CallChecks {
   return { fails: 'throws', checks };
+}
+
+/**
+ * Accepts the options of a call, and refuses unknown ones. Programs pass one object with `namespace` and `timeoutMs` to
+ * several calls, so these two are never refused.
+ */
+export function callOptions(checks: CallChecks['checks']): Check {
+  const tolerant = options({ namespace: anything, timeoutMs: anything, ...checks });
+  return (value) => {
+    const problem = tolerant(value);
+    return problem?.known === undefined ? problem : { ...problem, known: Object.keys(checks) };
+  };
+}
+
+/** Accepts options of these names, which are texts. */
+export function textOptions(...names: readonly string[]): Check {
+  return callOptions(Object.fromEntries(names.map((name) => [name, text()])));
 }
 
 type MethodsOf<Instance> = {

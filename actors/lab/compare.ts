@@ -18,5 +18,5 @@ export async function compare(
 }
 
 function isSetup(value: Setup | Readonly<Record<string, Design>>): value is Setup {
-  return typeof value.name === 'string';
+  return typeof value?.name === 'string';
 }

@@ -1,6 +1,10 @@
 /** Finds the smallest fault plan that still causes a failure. */
+
+import { callback } from '../../src/base/argument-checks.ts';
+import { parseFaultPlan } from '../../src/tools/lab/faults/parse-plan.ts';
 import type { FaultPlan } from '../../src/tools/lab/faults/plan.ts';
 import { smallerPlans } from '../../src/tools/lab/shrinking/smaller-plans.ts';
+import { checkArguments } from './lab-calls.ts';
 
 /**
  * Resolves with a plan that fails, but no longer fails if any step is removed or any of its times is halved. `fails`
@@ -11,6 +15,8 @@ export async function shrink(
   plan: FaultPlan,
   fails: (plan: FaultPlan) => boolean | Promise<boolean>,
 ): Promise<FaultPlan> {
+  checkArguments({ fails: [fails, callback] });
+  parseFaultPlan(plan);
   if (!(await fails(plan))) throw new RangeError('this plan does not fail, so there is no smaller plan that fails');
   let smallest = plan;
   for (;;) {

@@ -1,4 +1,5 @@
 /** Records the events of a cluster, as text, as a diagram, or for a trace viewer. */
+
 import { Subscription } from 'rxjs';
 import { operation } from '../../src/runtime/host/envelope.ts';
 import { type TimelineEntry, timelineText } from '../../src/tools/lab/timeline/entry.ts';
@@ -6,6 +7,7 @@ import { mermaidOf } from '../../src/tools/lab/timeline/mermaid.ts';
 import { perfettoOf } from '../../src/tools/lab/timeline/perfetto.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { type Happening, happeningsOf } from '../cluster/reports/happenings.ts';
+import { checkArguments, runningCluster, timelineOptions } from './lab-calls.ts';
 
 export interface TimelineOptions {
   /** Also records every message between actors. This is costly: there are thousands a second. Default: false. */
@@ -22,7 +24,9 @@ export class Timeline implements Disposable {
   readonly #entriesMax: number;
   #entries: TimelineEntry[] = [];
 
-  constructor(cluster: Cluster, { messages = false, entriesMax = 100_000 }: TimelineOptions = {}) {
+  constructor(cluster: Cluster, options: TimelineOptions = {}) {
+    checkArguments({ cluster: [cluster, runningCluster], options: [options, timelineOptions] });
+    const { messages = false, entriesMax = 100_000 } = options;
     this.#cluster = cluster;
     this.#entriesMax = entriesMax;
     this.#subscription.add(happeningsOf(cluster).subscribe((happening) => this.#add(happening)));

@@ -5,9 +5,13 @@
  *   const test = clusterTest({ masters: 3, simulated: { seed: 1 } });
  *   test('another master takes over', async ({ cluster }) => { ... });
  */
+
 import { type TestAPI, test, vi } from 'vitest';
+import { exactFields, numberFrom, oneOf } from '../../src/base/argument-checks.ts';
+import { timerDelayMs } from '../../src/base/timer-limit.ts';
 import { Cluster } from '../cluster/cluster.ts';
-import type { ClusterOptions } from '../cluster/options/options.ts';
+import { type ClusterOptions, checkAgainstTable } from '../cluster/options/options.ts';
+import { requireOption } from '../cluster/options/options-error.ts';
 import { Timeline } from './timeline.ts';
 
 export interface ClusterFixtures {
@@ -30,11 +34,15 @@ export interface ClusterTestOptions {
 const timeoutMsDefault = 60_000;
 const timeoutMsOfVitest = 5_000;
 
-/** Returns Vitest's `test` with a running cluster in its context. */
+/** Returns Vitest's `test` with a running cluster in its context. Throws ClusterOptionsError for invalid options. */
 export function clusterTest(
   options: ClusterOptions = {},
-  { scope = 'test', timeoutMs = configuredTimeoutMs() }: ClusterTestOptions = {},
+  testOptions: ClusterTestOptions = {},
 ): TestAPI<ClusterFixtures> {
+  checkAgainstTable(options);
+  requireOption('', exactFields({}, { scope: oneOf('test', 'file'), timeoutMs: numberFrom(0) }), testOptions);
+  const { scope = 'test', timeoutMs: wantedMs = configuredTimeoutMs() } = testOptions;
+  const timeoutMs = timerDelayMs(wantedMs);
   vi.setConfig({ testTimeout: timeoutMs, hookTimeout: timeoutMs });
   return test.extend<ClusterFixtures>({
     cluster: [

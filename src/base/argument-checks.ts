@@ -172,6 +172,12 @@ export function complaint(name: string, check: Check, value: unknown): string | 
   return problem === null ? null : describeProblem(name, problem);
 }
 
+/** Throws ArgumentError if a value fails its check. */
+export function requireArgument(name: string, check: Check, value: unknown): void {
+  const message = complaint(name, check, value);
+  if (message !== null) throw new ArgumentError(message);
+}
+
 /** Returns a short text for any value. */
 export function shown(value: unknown): string {
   if (typeof value === 'function') return 'a function';

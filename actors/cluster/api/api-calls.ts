@@ -7,38 +7,40 @@ import {
   listOf,
   number,
   object,
+  oneOf,
   optional,
   text,
 } from '../../../src/base/argument-checks.ts';
 import { requestForResource } from '../../../src/kubernetes/protocol/request-check.ts';
-import { emits, rejects } from '../../custom/checked-calls.ts';
+import { callOptions, emits, rejects, textOptions } from '../../custom/checked-calls.ts';
 
 const reference = text('a reference such as "deployment/web"');
 const resource = text('a resource such as "pods"');
 const typedObject = fields({ metadata: optional(object()) }, 'an object with apiVersion, kind and metadata');
-const texts = (...names: readonly string[]) =>
-  optional(fields(Object.fromEntries(names.map((name) => [name, optional(text())])), 'an object with options'));
-const watchOptions = texts('namespace', 'selector', 'name', 'fieldSelector');
+const watchOptions = textOptions('namespace', 'selector', 'name', 'fieldSelector');
 const manifest = either('a path, a URL, YAML, bytes or objects', text(), (value) =>
   typeof value === 'object' && value !== null ? null : { at: '', expected: '', value },
 );
 
 export const apiCalls = {
-  get: rejects({ reference, options: texts('namespace', 'resourceVersion') }),
-  list: rejects({ resource, options: texts('namespace', 'selector', 'resourceVersion') }),
-  create: rejects({ object: typedObject, options: texts('namespace') }),
-  update: rejects({ object: typedObject, options: texts('namespace', 'subresource') }),
+  get: rejects({ reference, options: textOptions('namespace', 'resourceVersion') }),
+  list: rejects({ resource, options: textOptions('namespace', 'selector', 'resourceVersion') }),
+  create: rejects({ object: typedObject, options: textOptions('namespace') }),
+  update: rejects({ object: typedObject, options: textOptions('namespace', 'subresource') }),
   patch: rejects({
     reference,
     patch: either('an object or a list', object(), listOf(anything)),
-    options: texts('namespace', 'subresource', 'type'),
+    options: textOptions('namespace', 'subresource', 'type'),
   }),
   retryOnConflict: rejects({ attempt: callback }),
-  scale: rejects({ reference, replicas: number, options: texts('namespace') }),
-  delete: rejects({ reference, options: optional(fields({ namespace: optional(text()), body: optional(object()) })) }),
+  scale: rejects({ reference, replicas: number, options: textOptions('namespace') }),
+  delete: rejects({ reference, options: callOptions({ namespace: text(), body: object() }) }),
   referenceOf: rejects({ reference }),
-  evict: rejects({ pod: text('the name of a pod'), options: texts('namespace', 'uid') }),
-  apply: rejects({ manifest, options: texts('namespace') }),
+  evict: rejects({ pod: text('the name of a pod'), options: textOptions('namespace', 'uid') }),
+  apply: rejects({
+    manifest,
+    options: callOptions({ namespace: text(), validate: oneOf('strict', 'warn', 'ignore') }),
+  }),
   watch: emits({ resource, options: watchOptions }),
   watch$: emits({ resource, options: watchOptions }),
   stream: emits({ request: object('a request') }),

@@ -2,6 +2,7 @@
  * Saves the data of a cluster as a file from which a real etcd starts. Objects keep their uids and resourceVersions,
  * and get the keys of kube-apiserver.
  */
+
 import { createHash } from 'node:crypto';
 import { rename, rm, writeFile } from 'node:fs/promises';
 import { kubernetesKeys } from '../../../src/control-plane/apiserver/objects/storage/kubernetes-keys.ts';
@@ -10,6 +11,7 @@ import { ownerBytes, ownerKey } from '../../../src/store/etcd/client/suitability
 import { snapshotFile } from '../../../src/store/etcd/snapshot-file.ts';
 import { type KeyValue, type LeaseId, noLease, type Revision } from '../../../src/store/mvcc/key-value.ts';
 import { rangeQuery } from '../../../src/store/mvcc/transaction.ts';
+import { prepareOutputFile } from '../../io/output-file.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import type { StoreClient } from './store-client.ts';
 
@@ -49,13 +51,12 @@ export async function saveSnapshot(store: StoreClient, clusterId: string, path: 
   for (const page of pages) digest.update(page);
   const draft = `${path}.draft`;
   try {
+    prepareOutputFile(path);
     await writeFile(draft, Buffer.concat([...pages, digest.digest()]), { mode: 0o600 });
     await rename(draft, path);
   } catch (error) {
-    await rm(draft, { force: true });
-    const { code, message } = error as NodeJS.ErrnoException;
-    const reason = code === 'ENOENT' ? 'its folder does not exist' : message;
-    throw new ClusterOptionsError(`${path} cannot be written: ${reason}`);
+    await rm(draft, { force: true }).catch(() => {});
+    throw new ClusterOptionsError(`${path} cannot be written: ${(error as Error).message}`);
   }
   return { revision, keys: moved.length };
 }

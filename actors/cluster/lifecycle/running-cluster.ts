@@ -110,7 +110,7 @@ export class RunningCluster {
     this.faults.clients.set(wholeProgram, this.program);
     this.nodes = new Nodes({ ...parts, faults: this.faults, api: this.api });
     this.#nodeGroups = this.#makeNodeGroups();
-    this.refusals = new Refusals(options.name, roster);
+    this.refusals = new Refusals(options.name, roster, options.dataDirectory);
     this.recoveries = new Recoveries(fabric, options.progress);
     this.status = new StatusReader({
       ...parts,

@@ -2,7 +2,9 @@
  * Store replicas that do not start because their logs are damaged or missing, so that votes or acknowledged writes may
  * be lost. The cluster continues if the other replicas are a majority. These replicas are not restarted automatically.
  */
+
 import { firstValueFrom, Subject } from 'rxjs';
+import { quoted } from '../../../src/base/shell-word.ts';
 import {
   isStoreReport,
   refusalMessage,
@@ -23,13 +25,15 @@ function extentOf({ keptIndex, lostEntries }: Remains): string {
 
 export class Refusals {
   readonly #cluster: string;
+  readonly #dataDirectory: string | null;
   readonly #roster: Roster;
   readonly #refused = new Map<string, StoreRefusal>();
   /** Replicas that have stopped because of their disks, with the reason. */
   readonly #stopped = new Map<string, string>();
   readonly #unstartable$ = new Subject<string>();
 
-  constructor(cluster: string, roster: Roster) {
+  constructor(cluster: string, roster: Roster, dataDirectory: string | null = null) {
+    this.#dataDirectory = dataDirectory;
     this.#cluster = cluster;
     this.#roster = roster;
   }
@@ -75,7 +79,9 @@ export class Refusals {
     const remedy = `${damage}. Nothing was changed. Put the file back from a copy of the data directory`;
     const remains = this.#refused.get(refused[0] as string)?.remains ?? null;
     if (remains === null) return remedy;
-    const command = `threemaster start --name ${this.#cluster} --cut-damaged-log`;
+    // A first start that fails keeps no options.
+    const folder = this.#dataDirectory === null ? '' : ` --data-dir ${quoted(this.#dataDirectory)}`;
+    const command = `threemaster start --name ${this.#cluster} --cut-damaged-log${folder}`;
     return `${remedy}, or go on with what can be saved (${extentOf(remains)}): ${command}`;
   }
 

@@ -1,4 +1,5 @@
 /** Writes an image of a registry to an archive. */
+
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { appendFile, rename, rm, stat, truncate, writeFile } from 'node:fs/promises';
@@ -7,6 +8,7 @@ import { Header } from 'tar';
 import type { ImageReference } from '../../../src/node/images/reference.ts';
 import { type SaveAnswer, type SavedImage, type SaveStep, saveImage } from '../../../src/node/images/save-flow.ts';
 import type { RegistryPlace } from '../../../src/node/images/upload-flow.ts';
+import { prepareOutputFile } from '../output-file.ts';
 import { ownArchitecture } from './architecture.ts';
 import { download, request } from './registry-client.ts';
 
@@ -21,6 +23,7 @@ export async function saveArchive(place: RegistryPlace, reference: ImageReferenc
   const there = await stat(file).catch(() => null);
   if (there !== null && !there.isFile())
     throw new Error(`${file} is no regular file, so no archive can be saved there`);
+  prepareOutputFile(file);
   const draft = `${file}.draft`;
   try {
     await writeFile(draft, '');

@@ -1,4 +1,5 @@
 /** Repeats a failed simulated run from its file, with all messages, and runs it with changes. */
+import { accepting, listOf, text } from '../../../src/base/argument-checks.ts';
 import { changedTest, placeOfChange, type RunChange } from '../../../src/tools/lab/again/changed-test.ts';
 import { type Comparison, comparisonOf } from '../../../src/tools/lab/again/comparison.ts';
 import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
@@ -10,6 +11,7 @@ import { type RunViolation, violationsOf } from '../../../src/tools/lab/again/vi
 import type { StressVerdict } from '../../../src/tools/lab/stress/verdict.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { checkArguments, preventionOptions, runChange } from '../lab-calls.ts';
 import { clusterAt } from './cluster-at.ts';
 import { readFailure } from './failure-file.ts';
 import { findPreventions, type Prevention, type PreventionOptions } from './preventions.ts';
@@ -23,7 +25,8 @@ const passed = 'Nothing was violated.';
  * the file cannot be used. If the test has changed since, the run can be another one: see `isSame`.
  */
 export async function again(file: string): Promise<Run> {
-  const failure = readFailure(file);
+  checkArguments({ file: [file, text('the path of a failure file')] });
+  const failure = await readFailure(file);
   const runner = new Runner();
   const task = { test: failure, conditions: null, withMessages: true };
   return new Run(runner, task, await runner.repeat(task), failure.trace);
@@ -82,6 +85,7 @@ export class Run implements Disposable {
    * only those up to this moment.
    */
   about(name: string, until?: string): Story {
+    checkArguments({ name: [name, text('a key, an object or a value')] });
     return storyAbout(this.#log, name, until === undefined ? undefined : this.#find(until).number);
   }
 
@@ -104,6 +108,7 @@ export class Run implements Disposable {
    * changes have an effect. Rejects with ClusterOptionsError if there is no message with that number.
    */
   async change(...changes: readonly RunChange[]): Promise<Run> {
+    checkArguments({ changes: [changes, listOf(runChange)] });
     for (const change of changes) this.#check(placeOfChange(change));
     const test = changedTest(this.#task.test, changes, this.messages);
     const task = { test, conditions: this.#log.conditions, withMessages: true };
@@ -112,6 +117,7 @@ export class Run implements Disposable {
 
   /** Returns the first difference between two runs, and what followed in each. */
   compare(other: Run): Comparison {
+    checkArguments({ other: [other, accepting('a Run', (value) => value instanceof Run)] });
     const names = (this.violation ?? other.violation)?.names ?? [];
     return comparisonOf({ ...this.#log, outcome: this.outcome }, { ...other.#log, outcome: other.outcome }, names);
   }
@@ -120,9 +126,10 @@ export class Run implements Disposable {
    * Tries which single message would have prevented the first violation, by losing it or letting it arrive at once.
    * This takes some tens of runs, on all processors.
    */
-  preventions(options: PreventionOptions = {}): Promise<Prevention> {
+  async preventions(options: PreventionOptions = {}): Promise<Prevention> {
+    checkArguments({ options: [options, preventionOptions] });
     const { violation } = this;
-    if (violation === null) return Promise.resolve({ changes: [], runs: 0, text: passed });
+    if (violation === null) return { changes: [], runs: 0, text: passed };
     const story = this.before(violation);
     const { conditions } = this.#log;
     const changed = (changes: readonly RunChange[]): PlainTest => changedTest(this.#task.test, changes, this.messages);

@@ -1,10 +1,14 @@
 /** Writes and reads the files of failed runs. */
-import { readFileSync, writeFileSync } from 'node:fs';
+
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join, relative, resolve } from 'node:path';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { type Failure, FailureFileError, failureText, parseFailure } from '../../../src/tools/lab/again/failure.ts';
 import type { StressVerdict } from '../../../src/tools/lab/stress/verdict.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { prepareOutputFile } from '../../io/output-file.ts';
+import { readTextFile, type TextFileError } from '../../io/text-file.ts';
 import type { TestOptions } from '../stress/new-cluster.ts';
 import { pathOfModule, type TestModule } from './test-module.ts';
 
@@ -31,6 +35,7 @@ export function checkSavable(given: GivenOptions): void {
       'failureFile needs a simulated run, because only such a run can be repeated: add simulated: { seed: 1 }',
     );
   checkPlain(plainOptions(given));
+  prepareOutputFile(given.failureFile);
 }
 
 /** Throws ClusterOptionsError if options cannot be written to a file. */
@@ -48,9 +53,9 @@ export interface FailedRun {
   readonly simulatedSeed: number;
 }
 
-/** Writes the file of a violated run. */
-export function saveFailure(file: string, { given, verdict, trace, simulatedSeed }: FailedRun): void {
-  writeFailure(file, {
+/** Writes the file of a violated run, and returns its path. */
+export function saveFailure(file: string, { given, verdict, trace, simulatedSeed }: FailedRun): string {
+  return writeFailure(file, {
     version: packageVersion(),
     violated: violatedClaims(verdict),
     seed: simulatedSeed,
@@ -63,23 +68,32 @@ export function saveFailure(file: string, { given, verdict, trace, simulatedSeed
   });
 }
 
+/**
+ * Returns the path of the written file. A failure can take hours to find: if `file` cannot be written, it goes to a
+ * temporary folder.
+ */
+export function writeFailure(file: string, failure: Failure): string {
+  try {
+    return writeAt(file, failure);
+  } catch {
+    return writeAt(join(mkdtempSync(join(tmpdir(), 'failure-')), basename(file)), failure);
+  }
+}
+
 /** The path of the module is written relative to the file, so that both can be moved together. */
-export function writeFailure(file: string, failure: Failure): void {
+function writeAt(file: string, failure: Failure): string {
   const module = failure.module === null ? null : relative(dirname(resolve(file)), failure.module);
+  prepareOutputFile(file);
   writeFileSync(file, failureText({ ...failure, module }));
+  return file;
 }
 
 /** Throws FailureFileError if the file cannot be used. */
-export function readFailure(file: string): Failure {
-  let text: string;
-  try {
-    text = readFileSync(file, 'utf8');
-  } catch (error) {
-    const reason = (error as NodeJS.ErrnoException).code === 'ENOENT' ? 'does not exist' : 'cannot be read';
-    throw new FailureFileError(
-      `${file} ${reason}; a violated simulated run of \`threemaster lab stress\` writes such a file`,
-    );
-  }
+export async function readFailure(file: string): Promise<Failure> {
+  const text = await readTextFile(file).catch(({ code, message }: TextFileError) => {
+    const reason = code === 'ENOENT' ? `${file} does not exist` : message;
+    throw new FailureFileError(`${reason}; a violated simulated run of \`threemaster lab stress\` writes such a file`);
+  });
   const failure = parseFailure(text, file, packageVersion());
   return failure.module === null ? failure : { ...failure, module: join(dirname(resolve(file)), failure.module) };
 }

@@ -3,8 +3,11 @@
  * classes, watches, informers and logs use the connection that the KubeConfig provides. This KubeConfig provides one
  * without a network.
  */
+
 import type { Agent } from 'node:http';
+import { callback, fields, object } from '../../../src/base/argument-checks.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
+import { checkArguments } from '../lab-calls.ts';
 import { apiAgent } from './agent.ts';
 import { type ApiDispatcher, apiDispatcher } from './dispatcher.ts';
 
@@ -27,9 +30,11 @@ interface RequestContext {
  * program imports, so that the versions match. `exec`, `attach`, `cp` and port-forwarding need a socket, and reject.
  */
 export function kubeConfigFor<Config extends ClientNodeConfig>(
-  { api }: { readonly api: ApiClient },
+  target: { readonly api: ApiClient },
   KubeConfig: new () => Config,
 ): Config {
+  checkArguments({ cluster: [target, fields({ api: object() }, 'a Cluster')], KubeConfig: [KubeConfig, callback] });
+  const { api } = target;
   const config = new KubeConfig();
   // A name that no machine can have. Nothing connects to it.
   const cluster = { name: 'threemaster', server: 'http://threemaster.invalid', skipTLSVerify: true };

@@ -3,7 +3,10 @@
  * each request of the controller, with a crash or a failure at that request. Each run has a new simulated cluster with
  * the same seed, and ends with the user's check. It can also try pairs of faults.
  */
+
+import { object } from '../../../src/base/argument-checks.ts';
 import { Random } from '../../../src/base/random.ts';
+import { replayAdvice } from '../../../src/tools/lab/again/failure.ts';
 import {
   type CrashPoint,
   crashPoints,
@@ -12,8 +15,9 @@ import {
 } from '../../../src/tools/lab/crashes/crash-point.ts';
 import { type CrashReport, crashReport } from '../../../src/tools/lab/crashes/crash-report.ts';
 import type { ProgramReport } from '../../../src/tools/lab/programs/program-report.ts';
-import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { prepareOutputFile } from '../../io/output-file.ts';
 import { checkPlain, plainOptions } from '../again/failure-file.ts';
+import { checkArguments, crashOptions, givenCrashOptions } from '../lab-calls.ts';
 import { exploreProgram, type ProgramCrashOptions } from '../programs/explore-program.ts';
 import { type CrashModuleOptions, type CrashOptions, completeOptions } from './options.ts';
 import { saveCrashes } from './repeat-crashes.ts';
@@ -21,7 +25,6 @@ import { type Outcome, runOnce } from './run-once.ts';
 import { inTurn } from './uncaught.ts';
 
 const pairsMaxUsual = 500;
-const pairsMaxMost = 1_000_000;
 
 /**
  * Resolves with the report. Rejects with ClusterOptionsError for invalid options of the cluster, and with RangeError
@@ -31,31 +34,33 @@ const pairsMaxMost = 1_000_000;
 export function exploreCrashes(options: ProgramCrashOptions): Promise<ProgramReport>;
 export function exploreCrashes(options: CrashModuleOptions): Promise<CrashReport>;
 export function exploreCrashes(options: CrashOptions): Promise<CrashReport>;
-export function exploreCrashes(
+export async function exploreCrashes(
   options: CrashOptions | CrashModuleOptions | ProgramCrashOptions,
 ): Promise<CrashReport | ProgramReport> {
+  checkArguments({ options: [options, object()] });
   if ('program' in options) return exploreProgram(options);
   return inTurn(() => exploreAndSave(options));
 }
 
 async function exploreAndSave(given: CrashOptions | CrashModuleOptions): Promise<CrashReport> {
+  checkArguments({ options: [given, givenCrashOptions] });
   const { failureFile } = given;
-  if (failureFile !== undefined) checkPlain(plainOptions(given));
+  if (failureFile !== undefined) {
+    checkPlain(plainOptions(given));
+    prepareOutputFile(failureFile);
+  }
   const options = await completeOptions(given);
+  checkArguments({ options: [options, crashOptions] });
   const seed = options.cluster?.simulated?.seed ?? 1;
   const report = await explore(options, seed);
   const [shortest] = report.failures;
   if (failureFile === undefined || shortest === undefined || !('module' in given)) return report;
-  await saveCrashes(failureFile, given, shortest.points, seed);
-  return { ...report, text: `${report.text}\nagain: threemaster lab again ${failureFile}` };
+  const file = await saveCrashes(failureFile, given, shortest.points, seed);
+  return { ...report, text: `${report.text}\n${replayAdvice(file)}` };
 }
 
 async function explore(options: CrashOptions, seed: number): Promise<CrashReport> {
   const { faultsPerRun = 1, pairsMax = pairsMaxUsual } = options;
-  if (faultsPerRun !== 1 && faultsPerRun !== 2)
-    throw new ClusterOptionsError(`faultsPerRun must be 1 or 2, not ${String(faultsPerRun)}`);
-  if (!Number.isInteger(pairsMax) || pairsMax < 1 || pairsMax > pairsMaxMost)
-    throw new ClusterOptionsError(`pairsMax must be a whole number from 1 to ${pairsMaxMost}, not ${String(pairsMax)}`);
   if (options.only !== undefined) {
     return crashReport([(await runOnce(options, parseSchedule(options.only), seed)).run], seed);
   }

@@ -10,15 +10,15 @@ import { type CrashModuleOptions, completeOptions } from './options.ts';
 import { type CrashLooks, runOnce } from './run-once.ts';
 import { inTurn } from './uncaught.ts';
 
-/** Runs the failure once more with a new instance of the module, as `again` will, to learn its trace. */
+/** Runs the failure again with a new instance of the module, as `again` will, to learn its trace. Returns the path. */
 export async function saveCrashes(
   file: string,
   given: CrashModuleOptions,
   points: readonly CrashPoint[],
   seed: number,
-): Promise<void> {
+): Promise<string> {
   const { trace } = await runOnce(await completeOptions(given), points, seed);
-  writeFailure(file, {
+  return writeFailure(file, {
     version: packageVersion(),
     violated: [`controller: ${crashClaim(points)}`],
     seed,

@@ -1,4 +1,5 @@
 /** Compares any number of designs of a cluster under the same load and the same faults, in simulation. */
+
 import type { FaultRule } from '../../../src/runtime/host/faults.ts';
 import {
   type DesignRegions,
@@ -13,8 +14,9 @@ import { parseFaultPlan } from '../../../src/tools/lab/faults/parse-plan.ts';
 import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
 import { Cluster } from '../../cluster/cluster.ts';
 import { masterName } from '../../cluster/folder/roster.ts';
-import { type ClusterOptions, ClusterOptionsError } from '../../cluster/options/options.ts';
+import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
 import { nodeName } from '../../cluster/topology/names.ts';
+import { checkArguments, designOptions, designs as validDesigns } from '../lab-calls.ts';
 import type { OwnWorkload } from '../stress/workloads/own.ts';
 import { type DesignLoad, measureDesign } from './measure-design.ts';
 
@@ -54,9 +56,6 @@ export interface DesignProgress {
   readonly last: DesignRun;
 }
 
-const seedsMax = 10_000;
-const clientsMax = 1_000;
-
 /** Writes a key of its own. */
 const put: OwnWorkload = ({ cluster, client }) => cluster.store.put(`lab/${client}`, 'x');
 
@@ -65,9 +64,8 @@ export async function compareDesigns(
   designs: Readonly<Record<string, Design>>,
   options: DesignOptions = {},
 ): Promise<DesignReport> {
+  checkArguments({ designs: [designs, validDesigns], options: [options, designOptions] });
   const { seeds = 10, firstSeed = 1, onProgress, signal } = options;
-  if (!Number.isInteger(seeds) || seeds < 1 || seeds > seedsMax)
-    throw new ClusterOptionsError(`seeds must be a whole number from 1 to ${seedsMax}, not ${seeds}`);
   const planned = Object.entries(designs).map(([name, design]) => ({ name, ...planOf(name, design, options) }));
   if (planned.length === 0)
     throw new ClusterOptionsError("there must be at least one design, such as { '3 masters': { masters: 3 } }");
@@ -94,14 +92,12 @@ interface PlannedDesign {
 }
 
 function planOf(name: string, design: Design, options: DesignOptions): PlannedDesign {
-  if (typeof design !== 'object' || design === null)
-    throw new ClusterOptionsError(`the design ${name} must have the options of a cluster, such as { masters: 3 }`);
   if ('simulated' in design)
     throw new ClusterOptionsError(
       `the design ${name} cannot have the option simulated: all designs get the same seeds`,
     );
   const { links = [], faults: own, ...given } = design;
-  const cluster = { masters: 3, nodes: 0, ...given };
+  const cluster = { masters: 3, nodes: 0, ...checkAgainstTable(given) };
   const places = placeDesign(
     options.regions ?? null,
     Array.from({ length: cluster.masters }, (_, index) => masterName(index)),
@@ -122,16 +118,10 @@ function loadOf({
 }: DesignOptions): Omit<DesignLoad, 'faults'> {
   const known = regions === undefined ? [onlyRegion] : regionNames(regions);
   const wanted = clients ?? Object.fromEntries(known.map((region) => [region, 10]));
-  for (const [region, count] of Object.entries(wanted)) {
+  for (const region of Object.keys(wanted)) {
     if (!known.includes(region))
       throw new ClusterOptionsError(`clients names the region ${region}; there is ${known.join(', ')}`);
-    if (!Number.isInteger(count) || count < 1 || count > clientsMax)
-      throw new ClusterOptionsError(
-        `clients in ${region} must be a whole number from 1 to ${clientsMax}, not ${count}`,
-      );
   }
   if (Object.keys(wanted).length === 0) throw new ClusterOptionsError('clients must name at least one region');
-  if (!(rate > 0)) throw new ClusterOptionsError(`rate must be above 0, not ${rate}`);
-  if (!(seconds > 0)) throw new ClusterOptionsError(`seconds must be above 0, not ${seconds}`);
   return { workload, clients: wanted, rate, durationMs: seconds * 1_000 };
 }

@@ -1,4 +1,5 @@
 /** Experiments that measure what happens in clusters when the leading master fails. */
+
 import type { FaultRule } from '../../../src/runtime/host/faults.ts';
 import { type Regions, regionLinks } from '../../../src/tools/lab/failover/regions.ts';
 import { FailoverReport } from '../../../src/tools/lab/failover/report.ts';
@@ -6,9 +7,10 @@ import type { FailoverSetup } from '../../../src/tools/lab/failover/results.ts';
 import type { FailoverFault, FailoverRound } from '../../../src/tools/lab/failover/round.ts';
 import { Cluster } from '../../cluster/cluster.ts';
 import { masterName } from '../../cluster/folder/roster.ts';
-import { type ClusterOptions, ClusterOptionsError } from '../../cluster/options/options.ts';
+import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
 import { timingOf } from '../../cluster/options/timing.ts';
 import { nodeName } from '../../cluster/topology/names.ts';
+import { checkArguments, comparisonOptions, failoverOptions, setup as validSetup } from '../lab-calls.ts';
 import { measureRound } from './measure-round.ts';
 import { openService } from './traffic.ts';
 
@@ -49,18 +51,15 @@ export interface Setup {
   readonly regions?: Regions;
 }
 
-const roundsMax = 10_000;
 const usualNodes = 2;
 
 /**
  * Makes the leading master fail repeatedly, in clusters with different numbers of masters. Resolves with the times of
  * each phase.
  */
-export function measureFailover({
-  masters = [1, 3, 5],
-  cluster = {},
-  ...options
-}: FailoverOptions = {}): Promise<FailoverReport> {
+export async function measureFailover(given: FailoverOptions = {}): Promise<FailoverReport> {
+  checkArguments({ options: [given, failoverOptions] });
+  const { masters = [1, 3, 5], cluster = {}, ...options } = given;
   const setups = masters.map((count) => ({
     name: count === 1 ? '1 master' : `${count} masters`,
     cluster: { ...cluster, masters: count },
@@ -74,6 +73,7 @@ export async function compareFailovers(
   other: Setup,
   options: ComparisonOptions = {},
 ): Promise<FailoverReport> {
+  checkArguments({ one: [one, validSetup], other: [other, validSetup], options: [options, comparisonOptions] });
   if (one.name === other.name)
     throw new ClusterOptionsError(`two set-ups need different names; both are called ${one.name}`);
   return measure([one, other], options);
@@ -81,13 +81,12 @@ export async function compareFailovers(
 
 async function measure(setups: readonly Setup[], options: ComparisonOptions): Promise<FailoverReport> {
   const { faults = ['kill', 'pause', 'partition'], rounds = 10, onProgress, signal } = options;
-  if (!Number.isInteger(rounds) || rounds < 1 || rounds > roundsMax)
-    throw new ClusterOptionsError(`rounds must be a whole number from 1 to ${roundsMax}, not ${rounds}`);
   if (setups.some(({ cluster }) => cluster.nodes === 0))
     throw new ClusterOptionsError('at least one node is needed, for the Service that is measured');
   const measured: FailoverRound[] = [];
   const total = setups.length * faults.length * rounds;
   // Checks all set-ups before the first one is measured.
+  for (const { cluster } of setups) checkAgainstTable(cluster);
   const planned = setups.map((setup) => ({ ...setup, links: linksOf(setup) }));
   for (const setup of planned) {
     await using cluster = await Cluster.start({ nodes: usualNodes, ...setup.cluster });

@@ -2,8 +2,10 @@
  * Searches for failures of a test with all processors. Each run has its own seed and faults, and ends at its first
  * violation. Each failure is reduced to the fewest faults that still cause it, and written to a file for `again`.
  */
+
 import { availableParallelism } from 'node:os';
 import { join, parse } from 'node:path';
+import { either, exactly, pathOrUrl } from '../../../src/base/argument-checks.ts';
 import type { BugName } from '../../../src/base/bugs.ts';
 import { Random } from '../../../src/base/random.ts';
 import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
@@ -15,11 +17,11 @@ import {
   huntReport,
 } from '../../../src/tools/lab/hunt/hunt-report.ts';
 import type { Search, TriedOut } from '../../../src/tools/lab/hunt/search.ts';
-import { clusterOptions } from '../../../src/tools/options/table.ts';
-import { requireOption } from '../../cluster/options/options-error.ts';
+import { prepareOutputFolder } from '../../io/output-file.ts';
 import { packageVersion, writeFailure } from '../again/failure-file.ts';
 import { Runner } from '../again/runner.ts';
 import { pathOfModule } from '../again/test-module.ts';
+import { checkArguments, huntOptions } from '../lab-calls.ts';
 import { searchFor } from './searches.ts';
 import { type FailedTest, kindOfFailure, smallestFailure } from './smallest-failure.ts';
 
@@ -55,8 +57,12 @@ interface Found {
  * the built-in workloads. Rejects with ClusterOptionsError for invalid options.
  */
 export async function hunt(module: string | URL | null, options: HuntOptions = {}): Promise<HuntReport> {
+  checkArguments({
+    module: [module, either('a path, a URL or null', pathOrUrl, exactly(null))],
+    options: [options, huntOptions],
+  });
+  prepareOutputFolder(options.folder ?? '');
   const { threads = availableParallelism(), bugs = [] } = options;
-  requireOption('bugs', clusterOptions.bugs.check, bugs);
   const path = module === null ? null : pathOfModule(module);
   const search = await searchFor(path, bugs, new Random(options.seed ?? 1, 'hunt'));
   const runner = new Runner(threads);
@@ -139,8 +145,8 @@ class Hunt {
     const firstRun = this.#runs;
     const { test, trace, violation } = await smallestFailure(this.#runner, failed);
     const { claim, text } = violation;
-    const file = join(this.#options.folder ?? '', `${this.#name}-${number}.json`);
-    writeFailure(file, { version: packageVersion(), violated: [claim], ...test, trace });
+    const wanted = join(this.#options.folder ?? '', `${this.#name}-${number}.json`);
+    const file = writeFailure(wanted, { version: packageVersion(), violated: [claim], ...test, trace });
     return { claim, firstRun, placed: test.placed, ...(test.crashes === undefined ? {} : { wrong: text }), file };
   }
 

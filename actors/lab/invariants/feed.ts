@@ -2,7 +2,9 @@
  * Follows the keys of a prefix without gaps: first the existing keys, then every change, even if replicas fail. A feed
  * knows the revision up to which it is complete, so a check never has to guess whether a change is still missing.
  */
+
 import { Observable, type Subscriber, Subscription } from 'rxjs';
+import { text } from '../../../src/base/argument-checks.ts';
 import { utf8Text } from '../../../src/base/bytes.ts';
 import type { WatchItem } from '../../../src/kubernetes/protocol/store.ts';
 import type { Event } from '../../../src/store/mvcc/event.ts';
@@ -11,6 +13,7 @@ import type { Revision } from '../../../src/store/mvcc/key-value.ts';
 import { StoreRequestError } from '../../cluster/api/store-client.ts';
 import { type Cluster, partsOf } from '../../cluster/cluster.ts';
 import { storePath } from '../../cluster/topology/names.ts';
+import { checkArguments, runningCluster } from '../lab-calls.ts';
 
 /** A change of a key, or an existing key at the beginning. */
 export interface KeyChange {
@@ -31,6 +34,7 @@ const openFeeds = new WeakMap<Cluster, Set<Feed>>();
 
 /** Returns the changes of all keys that begin with `prefix`. Each subscriber gets the existing keys first. */
 export function keys$(cluster: Cluster, prefix: string): Observable<KeyChange> {
+  checkArguments({ cluster: [cluster, runningCluster], prefix: [prefix, text()] });
   return new Observable((subscriber) => new Feed(cluster, prefix, subscriber).subscription);
 }
 

@@ -1,11 +1,14 @@
 /** More streams for claims, in addition to `cluster.events$`, `leadership$` and `messages$`. */
+
 import { defer, map, type Observable, switchMap } from 'rxjs';
+import { text } from '../../../src/base/argument-checks.ts';
 import { storagePrefix } from '../../../src/control-plane/apiserver/objects/storage/storage-prefix.ts';
 import { readForPrograms } from '../../../src/kubernetes/api/json/json-for-programs.ts';
 import type { KubernetesObject } from '../../../src/kubernetes/api/kubernetes-object.ts';
 import { type Cluster, partsOf } from '../../cluster/cluster.ts';
 import type { Leadership } from '../../cluster/events.ts';
 import { claimsOfLeadership } from '../../cluster/reports/leadership.ts';
+import { checkArguments, runningCluster } from '../lab-calls.ts';
 import { keys$ } from './feed.ts';
 
 /** A change of an object, or an existing object at the beginning. */
@@ -20,6 +23,7 @@ export interface ObjectsSeen<T = KubernetesObject> {
 
 /** Returns the committed changes of a resource such as `pods`, in all namespaces. */
 export function objects$<T = KubernetesObject>(cluster: Cluster, resource: string): Observable<ObjectsSeen<T>> {
+  checkArguments({ cluster: [cluster, runningCluster], resource: [resource, text('a resource such as "pods"')] });
   return defer(() => cluster.api.referenceOf(`${resource}/`)).pipe(
     switchMap(({ info }) => {
       const prefix = storagePrefix(info);
@@ -47,5 +51,6 @@ function readObject<T>(text: string, revision: number): T {
  * same term, which must never happen.
  */
 export function leaders$(cluster: Cluster): Observable<Leadership> {
+  checkArguments({ cluster: [cluster, runningCluster] });
   return claimsOfLeadership(partsOf(cluster));
 }

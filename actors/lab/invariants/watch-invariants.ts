@@ -1,11 +1,13 @@
 /** Watches claims about a running cluster, and reports violations. */
 
 import { EMPTY, lastValueFrom, map, merge, type Observable, ReplaySubject, Subject, take, toArray } from 'rxjs';
+import { callback, recordOf } from '../../../src/base/argument-checks.ts';
 import { redacted, redactSecret } from '../../../src/kubernetes/api/redaction.ts';
 import { operation } from '../../../src/runtime/host/envelope.ts';
 import type { Breach, Invariant } from '../../../src/tools/lab/invariants/operators.ts';
 import { type Cluster, partsOf } from '../../cluster/cluster.ts';
 import type { ObservedMessage } from '../../cluster/events.ts';
+import { checkArguments, runningCluster } from '../lab-calls.ts';
 import { schedulerOf } from './clock.ts';
 import { feedsCaughtUp } from './feed.ts';
 import type { ObjectsSeen } from './streams.ts';
@@ -36,6 +38,10 @@ const violationsMax = 100;
 
 /** Starts to watch claims. Their names are the keys. */
 export function watchInvariants(cluster: Cluster, invariants: Readonly<Record<string, Invariant>>): InvariantWatch {
+  checkArguments({
+    cluster: [cluster, runningCluster],
+    invariants: [invariants, recordOf(callback, 'invariants by name')],
+  });
   const { fabric, options } = partsOf(cluster);
   const over$ = new Subject<void>();
   const context = { scheduler: schedulerOf(cluster), over$ };

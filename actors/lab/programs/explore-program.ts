@@ -3,6 +3,7 @@
  * program through a scenario without faults, twice, to learn what it asks for and how it ends. Then repeats the
  * scenario with faults, each time in a new cluster.
  */
+
 import {
   chooseFaults,
   chooseOldServers,
@@ -26,6 +27,7 @@ import {
 } from '../../../src/tools/lab/programs/program-report.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { type ClusterOptions, ClusterOptionsError } from '../../cluster/options/options.ts';
+import { checkArguments, programOptions } from '../lab-calls.ts';
 import { ClusterSupply } from './cluster-supply.ts';
 import { ProgramRun, type RunOptions } from './program-run.ts';
 import { readStep, type ScenarioStep } from './scenario.ts';
@@ -92,6 +94,7 @@ export async function exploreProgram(
   options: ProgramCrashOptions,
   again = (faults: string): string => `exploreCrashes({ ..., only: '${faults}' })`,
 ): Promise<ProgramReport> {
+  checkArguments({ options: [options, programOptions] });
   const { only, signal, runsMax = 100, minutesMax = 10, faultsPerRun = 1 } = options;
   const endMs = performance.now() + minutesMax * 60_000;
   const chosen = only === undefined ? null : parseFaults(only);

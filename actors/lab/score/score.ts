@@ -2,6 +2,7 @@
  * `score`: plants known bugs in simulated clusters, and tells which of them the checks of `stress` notice. The clusters
  * run on threads of their own, whose code can have these bugs.
  */
+
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { type BugName, bugNames } from '../../../src/base/bugs.ts';
@@ -11,10 +12,10 @@ import {
   type ScoreReport,
   scoreReport,
 } from '../../../src/tools/lab/score/score-report.ts';
-import { clusterOptions } from '../../../src/tools/options/table.ts';
-import { requireOption } from '../../cluster/options/options-error.ts';
+import { prepareOutputFolder } from '../../io/output-file.ts';
 import { WorkerPool } from '../../io/worker-pool.ts';
 import { packageVersion, writeFailure } from '../again/failure-file.ts';
+import { checkArguments, scoreOptions } from '../lab-calls.ts';
 import type { SeenRun, SightingTask } from './sighting.ts';
 
 export interface ScoreOptions {
@@ -36,10 +37,11 @@ const seedsDefault = 20;
 /** A bug can cause a loop that sends no messages and does not end. This is ten times as long as other runs take. */
 const runMaxMs = 120_000;
 
-/** Rejects with ClusterOptionsError for an unknown bug. */
+/** Rejects with ClusterOptionsError for invalid options. */
 export async function score(options: ScoreOptions = {}): Promise<ScoreReport> {
+  checkArguments({ options: [options, scoreOptions] });
+  prepareOutputFolder(options.folder ?? '');
   const { bugs = bugNames, seeds = seedsDefault, control = seedsDefault, onProgress = () => {} } = options;
-  requireOption('bugs', clusterOptions.bugs.check, bugs);
   const pool = new WorkerPool('#workers/score', options.threads ?? availableParallelism());
   const run = (task: SightingTask): Promise<SeenRun | null> =>
     pool.run<SightingTask, SeenRun | null>('sightingOf', task, runMaxMs).catch((error: Error) => {
@@ -79,8 +81,7 @@ async function controlFailures(seeds: number, run: Run, folder: string): Promise
     if (found === null) return [];
     const { seen, failure } = found;
     if (failure === null) return [{ seen, file: null }];
-    const file = join(folder, `score-${seed}.json`);
-    writeFailure(file, { version: packageVersion(), ...failure });
+    const file = writeFailure(join(folder, `score-${seed}.json`), { version: packageVersion(), ...failure });
     return [{ seen, file }];
   };
   return (await Promise.all(Array.from({ length: seeds }, (_, index) => failuresOf(index + 1)))).flat();

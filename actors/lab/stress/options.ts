@@ -1,9 +1,11 @@
 /** The options of `stress`, and the checks of them. */
+
 import { parseFaultPlan } from '../../../src/tools/lab/faults/parse-plan.ts';
 import type { Invariant } from '../../../src/tools/lab/invariants/operators.ts';
 import type { WorkloadFigures } from '../../../src/tools/lab/stress/verdict.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { checkArguments, testOptions } from '../lab-calls.ts';
 import type { Workload, WorkloadContext } from './context.ts';
 import type { StressFaults } from './faults.ts';
 import { Counters } from './workloads/counters.ts';
@@ -113,22 +115,15 @@ export interface CheckedWorkload extends KnownWorkload {
   readonly name: string;
 }
 
-const clientsMax = 10_000;
-
 /** Throws ClusterOptionsError for invalid options, and FaultPlanError for an invalid plan. */
-export function checkOptions({
-  workloads,
-  seconds = 1,
-  faults,
-  outageMaxMs = 1,
-}: StressOptions): readonly CheckedWorkload[] {
+export function checkOptions(options: StressOptions): readonly CheckedWorkload[] {
+  checkArguments({ options: [options, testOptions] });
+  const { workloads, faults } = options;
   if (!Array.isArray(workloads) || workloads.length === 0)
     throw new ClusterOptionsError(
       `workloads must name at least one of ${Object.keys(known).join(', ')}, or be functions`,
     );
-  if (!(seconds > 0)) throw new ClusterOptionsError(`seconds must be above 0, not ${seconds}`);
-  if (!(outageMaxMs > 0)) throw new ClusterOptionsError(`outageMaxMs must be above 0, not ${outageMaxMs}`);
-  if (typeof faults === 'object') parseFaultPlan(faults);
+  if (typeof faults === 'object' && faults !== null) parseFaultPlan(faults);
   const names = new Map<string, number>();
   return workloads.map((workload) => {
     const checked = checkWorkload(typeof workload === 'object' ? workload : { run: workload });
@@ -139,22 +134,17 @@ export function checkOptions({
 }
 
 function checkWorkload({ run, name, clients, rate }: WorkloadOptions): CheckedWorkload {
-  const found = typeof run === 'function' ? ownWorkload(run) : known[run];
+  const found = typeof run === 'function' ? ownWorkload(run) : Object.hasOwn(known, run) ? known[run] : undefined;
   if (found === undefined)
     throw new ClusterOptionsError(
       `there is no workload ${JSON.stringify(run)}; there are ${Object.keys(known).join(', ')}`,
     );
-  const checked = {
+  return {
     ...found,
     name: name ?? (typeof run === 'function' ? run.name || 'own' : run),
     clients: clients ?? found.clients,
     rate: rate ?? found.rate,
   };
-  if (!Number.isInteger(checked.clients) || checked.clients < 1 || checked.clients > clientsMax)
-    throw new ClusterOptionsError(`${checked.name} can have 1 to ${clientsMax} clients, not ${clients}`);
-  if (checked.rate !== null && !(checked.rate > 0))
-    throw new ClusterOptionsError(`the rate of ${checked.name} must be above 0, not ${rate}`);
-  return checked;
 }
 
 function ownWorkload(run: OwnWorkload): KnownWorkload {

@@ -20,6 +20,7 @@ import {
 import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
 import { withinTime } from '../../cluster/fabric/deadline.ts';
 import { isOutageForced } from '../../cluster/faults/forced-outage.ts';
+import { prepareOutputFile } from '../../io/output-file.ts';
 import { schedulerOf } from '../invariants/clock.ts';
 import { leaders$ } from '../invariants/streams.ts';
 import { type InvariantWatch, type Violation, watchInvariants } from '../invariants/watch-invariants.ts';
@@ -173,7 +174,10 @@ export class StressRun {
   async #begin(): Promise<readonly Station[]> {
     const cluster = this.#cluster;
     const { historyFile = null, keepHistory = false } = this.#options;
-    if (historyFile !== null) writeFileSync(historyFile, '');
+    if (historyFile !== null) {
+      prepareOutputFile(historyFile);
+      writeFileSync(historyFile, '');
+    }
     const isSimulated = partsOf(cluster).options.simulatedSeed !== null;
     const history = { isSimulated, startMs: cluster.nowMs(), file: historyFile, keepsAll: keepHistory };
     // The name is unique: no other run on this cluster begins at the same revision.

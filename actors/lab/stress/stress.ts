@@ -3,11 +3,13 @@
  * with the state of the cluster. All times are in the time of the cluster, and all random numbers are seeded, so a
  * simulated run can be repeated with its seed.
  */
+import { replayAdvice } from '../../../src/tools/lab/again/failure.ts';
 import { type StressVerdict, withAdvice } from '../../../src/tools/lab/stress/verdict.ts';
 import { Cluster } from '../../cluster/cluster.ts';
 import { type ClusterOptions, ClusterOptionsError } from '../../cluster/options/options.ts';
 import { checkSavable, saveFailure } from '../again/failure-file.ts';
 import { optionsWithModule, type TestModule } from '../again/test-module.ts';
+import { checkArguments, stressOptions, testOptions } from '../lab-calls.ts';
 import { stressNewCluster, type TestOptions } from './new-cluster.ts';
 import type { StressOptions } from './options.ts';
 import { StressRun } from './run.ts';
@@ -26,19 +28,26 @@ export async function stress(
   options: StressOptions = { workloads: [] },
 ): Promise<StressVerdict> {
   if (given instanceof Cluster) {
+    checkArguments({ options: [options, stressOptions] });
     if (options.failureFile !== undefined)
       throw new ClusterOptionsError(
         'failureFile needs a run from the start: leave out the cluster, and pass its options to stress',
       );
     return new StressRun(given, options).run();
   }
+  checkArguments({ options: [given, testOptions] });
   checkSavable(given);
   const complete = await optionsWithModule(given);
   const { verdict, trace } = await stressNewCluster(complete);
   if (verdict.outcome !== 'violated' || trace === null) return verdict;
   if (given.failureFile !== undefined) {
-    saveFailure(given.failureFile, { given, verdict, trace, simulatedSeed: complete.simulated?.seed ?? 0 });
-    return withAdvice(verdict, `again: threemaster lab again ${given.failureFile}`);
+    const file = saveFailure(given.failureFile, {
+      given,
+      verdict,
+      trace,
+      simulatedSeed: complete.simulated?.seed ?? 0,
+    });
+    return withAdvice(verdict, replayAdvice(file));
   }
   return canShrink(complete) ? withAdvice(verdict, shrinkingAdvice) : verdict;
 }

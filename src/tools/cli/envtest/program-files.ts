@@ -3,7 +3,7 @@
  * so a shell answers that, which takes a few milliseconds.
  */
 
-import { quoted } from '../shell-word.ts';
+import { quoted } from '../../../base/shell-word.ts';
 import { shapeVariables } from './cluster-shape.ts';
 import { etcdFlags, serverFlags } from './flag-tables.ts';
 import type { FlagTable } from './read-flags.ts';

@@ -2,7 +2,9 @@
  * A failed simulated run as plain data, with everything that repeats it, and its file format. The checksum of a file
  * shows whether somebody has changed it.
  */
+
 import { RunningHash } from '../../../base/hash.ts';
+import { quoted } from '../../../base/shell-word.ts';
 import type { FaultPlan } from '../faults/plan.ts';
 import type { MessageChange } from './change.ts';
 
@@ -39,6 +41,11 @@ export class FailureFileError extends Error {
     super(message);
     this.name = 'FailureFileError';
   }
+}
+
+/** Returns the line of a report with the command that replays a failure. */
+export function replayAdvice(file: string): string {
+  return `again: threemaster lab again ${quoted(file.startsWith('-') ? `./${file}` : file)}`;
 }
 
 export function failureText(failure: Failure): string {

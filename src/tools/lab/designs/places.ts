@@ -41,12 +41,6 @@ export interface Places {
 
 const example = '{ eu: { us: 80, asia: 200 }, us: { asia: 150 } }';
 
-/** The table can come from a file. */
-function isTable(value: unknown): boolean {
-  const isRow = (row: unknown): row is object => typeof row === 'object' && row !== null && !Array.isArray(row);
-  return isRow(value) && Object.values(value).every((row) => isRow(row) && Object.values(row).every(Number.isFinite));
-}
-
 /** Places the members of one design. Returns the first error in the regions as a text. */
 export function placeDesign(
   regions: DesignRegions | null,
@@ -54,7 +48,6 @@ export function placeDesign(
   nodes: readonly string[],
 ): Places | string {
   if (regions === null) return { links: [], delayMs: () => 0 };
-  if (!isTable(regions.roundTripMs)) return `regions.roundTripMs must have milliseconds, such as ${example}`;
   const names = regionNames(regions);
   if (names.length === 0) return `regions.roundTripMs must name at least two regions, such as ${example}`;
   const stranger = Object.keys(regions.members ?? {}).find((name) => !names.includes(name));

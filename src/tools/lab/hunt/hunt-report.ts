@@ -1,4 +1,5 @@
 /** The result of a hunt, for programs and for people. */
+import { replayAdvice } from '../again/failure.ts';
 import type { FaultPlan, FaultStep } from '../faults/plan.ts';
 import type { RareSituation } from './rare-situations.ts';
 
@@ -66,7 +67,7 @@ export function failureLines({ claim, runs, placed, wrong, file }: Omit<HuntFail
   const often = `${runs} ${runs === 1 ? 'run' : 'runs'}`;
   const plan = placed === null ? 'It needs no fault' : `Smallest plan: ${placed.steps.map(stepText).join(', then ')}`;
   const cause = wrong === undefined ? plan : `In the end: ${wrong}`;
-  return `VIOLATED  ${claim} (${often}). ${cause}\nagain: threemaster lab again ${file}`;
+  return `VIOLATED  ${claim} (${often}). ${cause}\n${replayAdvice(file)}`;
 }
 
 /** Returns a step as words, such as `kill master-0 for 100ms after message 4709`. */

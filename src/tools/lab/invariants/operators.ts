@@ -3,6 +3,7 @@
  * clock. Then it emits each breach. When the watch ends, the claim expects nothing new, and it completes as soon as all
  * expected items have arrived or are late.
  */
+
 import {
   catchError,
   connect,
@@ -22,6 +23,7 @@ import {
   tap,
   timer,
 } from 'rxjs';
+import { callback, either, exactFields, fields, number, requireArgument, text } from '../../../base/argument-checks.ts';
 import { goDuration, parseGoDuration } from '../../../base/go-duration.ts';
 
 /** A violation of a claim. */
@@ -58,16 +60,19 @@ interface Numbered<T> {
 
 /** Claims that every item satisfies the predicate. */
 export function always<T>(stream$: Observable<T>, predicate: (item: T) => boolean): Invariant {
+  checkClaim(stream$, { predicate });
   return each(stream$, (item) => (predicate(item) ? null : 'it does not satisfy the predicate'));
 }
 
 /** Claims that no item satisfies the predicate. */
 export function never<T>(stream$: Observable<T>, predicate: (item: T) => boolean): Invariant {
+  checkClaim(stream$, { predicate });
   return each(stream$, (item) => (predicate(item) ? 'it satisfies the predicate, which must never happen' : null));
 }
 
 /** Claims that no item has a fault. `fault` returns the fault of an item, or null. It can remember earlier items. */
 export function each<T>(stream$: Observable<T>, fault: (item: T) => string | null): Invariant {
+  checkClaim(stream$, { fault });
   return ({ over$ }) =>
     numbered(stream$).pipe(
       takeUntil(over$),
@@ -81,6 +86,7 @@ export function each<T>(stream$: Observable<T>, fault: (item: T) => string | nul
 
 /** Claims that an item satisfies the predicate within this time after the start of the watch. */
 export function eventually<T>(stream$: Observable<T>, predicate: (item: T) => boolean, deadline: Deadline): Invariant {
+  checkClaim(stream$, { predicate });
   const withinMs = millisecondsOf(deadline);
   return ({ scheduler }) =>
     defer(() => {
@@ -107,6 +113,7 @@ export function leadsTo<T>(
   effect: (item: T, cause: T) => boolean,
   deadline: Deadline,
 ): Invariant {
+  checkClaim(stream$, { cause, effect });
   const withinMs = millisecondsOf(deadline);
   return ({ scheduler, over$ }) =>
     numbered(stream$).pipe(
@@ -157,7 +164,19 @@ function failed(error: unknown): Observable<Breach> {
   return of({ item: error, number: 0, reason: `the claim cannot be checked any more: ${String(error)}` });
 }
 
-function millisecondsOf({ within }: Deadline): number {
+/** Throws ArgumentError. Otherwise a wrong argument would be reported as a violation. */
+function checkClaim(stream$: unknown, functions: Readonly<Record<string, unknown>>): void {
+  requireArgument('stream$', fields({ pipe: callback }, 'an Observable'), stream$);
+  for (const [name, value] of Object.entries(functions)) requireArgument(name, callback, value);
+}
+
+function millisecondsOf(deadline: Deadline): number {
+  requireArgument(
+    'deadline',
+    exactFields({ within: either('a time', number, text()) }, {}, "an object such as { within: '5s' }"),
+    deadline,
+  );
+  const { within } = deadline;
   const ms = typeof within === 'number' ? within : parseGoDuration(within);
   if (ms === undefined || !(ms >= 0)) throw new RangeError(`within is a time such as 500 or '5s', not ${within}`);
   return ms;

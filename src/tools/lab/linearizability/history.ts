@@ -4,6 +4,7 @@
  * outcome may have taken effect at any time after their call, or never. Gets with unknown outcome, and puts that were
  * certainly not applied, are skipped.
  */
+import { accepting, text as anyText, requireArgument } from '../../../base/argument-checks.ts';
 import { checkLinearizable, type Operation } from './checker.ts';
 import { type RegisterCall, register } from './register.ts';
 
@@ -26,6 +27,7 @@ export type HistoryVerdict =
 
 /** Checks all keys. A violation takes precedence over a key that could not be decided. */
 export function checkHistory(records: Iterable<HistoryRecord>, stepsMax?: number): HistoryVerdict {
+  requireArgument('records', iterable, records);
   let verdict: HistoryVerdict = { type: 'OK' };
   for (const [key, operations] of byKey(records)) {
     const result = checkLinearizable(register, operations, stepsMax);
@@ -37,6 +39,7 @@ export function checkHistory(records: Iterable<HistoryRecord>, stepsMax?: number
 
 /** Parses a history file. Throws SyntaxError with the line number of the first invalid line. */
 export function parseHistory(text: string): HistoryRecord[] {
+  requireArgument('text', anyText('the text of a history file'), text);
   return text.split('\n').flatMap((line, index) => {
     const trimmed = line.trim();
     if (trimmed === '' || trimmed.startsWith('#')) return [];
@@ -52,6 +55,11 @@ export function parseHistory(text: string): HistoryRecord[] {
     return [record];
   });
 }
+
+const iterable = accepting(
+  'a list of records, as parseHistory returns it',
+  (value) => typeof value === 'object' && value !== null && Symbol.iterator in value,
+);
 
 interface Recorded extends Operation<RegisterCall> {
   readonly record: HistoryRecord;

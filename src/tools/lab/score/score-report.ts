@@ -1,6 +1,8 @@
 /** The report of `score`: which of the known bugs the checks of `stress` notice. */
+
 import { alignedColumns } from '../../../base/aligned-columns.ts';
 import type { BugName } from '../../../base/bugs.ts';
+import { replayAdvice } from '../again/failure.ts';
 import { knownBugs } from './known-bugs.ts';
 
 /** The first violation that a bug has caused. */
@@ -49,5 +51,5 @@ export function scoreReport(bugs: readonly BugScore[], failures: readonly Contro
 
 function failureLines({ seen: { seed, by, claim }, file }: ControlFailure): readonly string[] {
   const violated = `VIOLATED  ${by}: ${claim}, without a bug, at seed ${seed}`;
-  return file === null ? [violated] : [violated, `again: threemaster lab again ${file}`];
+  return file === null ? [violated] : [violated, replayAdvice(file)];
 }
