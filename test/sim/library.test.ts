@@ -11,7 +11,7 @@ let cluster: Cluster;
 
 beforeAll(async () => {
   cluster = await Cluster.start(bare);
-});
+}, 120_000);
 afterAll(() => cluster.stop());
 
 test('apply warns of unknown fields, refuses them if it is strict, or ignores them', async () => {
