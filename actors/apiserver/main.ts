@@ -1,8 +1,9 @@
 /**
  * The API server role on a real thread. Its ports give it other actors, the key that signs tokens, texts of the
- * package, webhooks, and extension API servers.
+ * package, webhooks, extension API servers, and the audit log.
  */
 import { defineRole } from '../../src/runtime/actor/role.ts';
+import { openAuditFile } from '../io/audit-file.ts';
 import { openExtensionClient } from '../io/http/extension-client.ts';
 import { openWebhookClient } from '../io/http/webhook-client.ts';
 import { openPackageDocuments } from '../io/package-documents.ts';
@@ -13,6 +14,7 @@ export const apiServerRole = defineRole({
   name: 'apiserver',
   machine: apiServerMachine,
   ports: {
+    audit: openAuditFile,
     crypto: openTokenCrypto,
     documents: openPackageDocuments,
     webhooks: openWebhookClient,

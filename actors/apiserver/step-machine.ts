@@ -24,6 +24,7 @@ import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { Exchanges } from '../../src/runtime/actor/exchanges.ts';
 import { FlowRunner } from '../../src/runtime/actor/flow-runner.ts';
 import type { ClockReading, Input } from '../../src/runtime/actor/input.ts';
+import type { AuditEvent } from '../../src/runtime/ports/audit-port.ts';
 import type { CryptoEvent } from '../../src/runtime/ports/crypto-port.ts';
 import type { DocumentEvent } from '../../src/runtime/ports/document-port.ts';
 import { type ExtensionEvent, isStreamEvent } from '../../src/runtime/ports/extensions-port.ts';
@@ -35,12 +36,13 @@ interface ApiServerEvents {
   readonly documents: DocumentEvent;
   readonly webhooks: WebhookEvent;
   readonly crypto: CryptoEvent;
+  readonly audit: AuditEvent;
 }
 
 type ApiServerInput = Input<ApiServerProtocol, ApiServerEvents, ApiServerSettings>;
 
 /** The answer of a port to a question. */
-type AnswerInput = Exclude<ApiServerInput & { readonly type: 'io' }, { readonly port: 'extensions' }>;
+type AnswerInput = Exclude<ApiServerInput & { readonly type: 'io' }, { readonly port: 'extensions' | 'audit' }>;
 
 export interface ApiServerState {
   readonly environment: RequestEnvironment;
@@ -137,6 +139,7 @@ function flush({ environment, hub, upkeep, requests }: ApiServerState, stamp: Cl
     ...hub.flush(),
     ...upkeep.flush(),
     ...environment.auditNotes.takeEffects(),
+    ...(environment.audit?.takeCommands() ?? []),
     ...environment.signatures.takeCommands(),
     ...environment.webhookClient.takeCommands(),
     ...environment.extensions.client.takeCommands(),
@@ -145,6 +148,9 @@ function flush({ environment, hub, upkeep, requests }: ApiServerState, stamp: Cl
 }
 
 function heard(state: ApiServerState, input: ApiServerInput & { readonly type: 'io' }): readonly Effect[] {
+  if (input.port === 'audit') {
+    return [{ type: 'log', level: 'error', message: 'audit events are lost', fields: { cause: input.event.message } }];
+  }
   if (input.port === 'extensions') {
     const { event } = input;
     if (isStreamEvent(event)) return state.requests.hear(event);

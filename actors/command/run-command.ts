@@ -89,7 +89,7 @@ async function carryOut(invocation: Invocation, detach: Start): Promise<number> 
       return listClusters(surroundings, invocation.output);
     case 'envtest': {
       const { printPrograms } = await import('./envtest/make-programs.ts');
-      return printPrograms(surroundings, version, invocation.output);
+      return printPrograms(surroundings, version, invocation);
     }
     case 'standby': {
       const { manageStandby } = await import('./standby/standby-command.ts');

@@ -2,6 +2,7 @@
 
 import { unreachable } from '../../../src/base/assert.ts';
 import { defineRole, type Role } from '../../../src/runtime/actor/role.ts';
+import { openNoAudit } from '../../../src/runtime/ports/audit-port.ts';
 import { openNoDocuments } from '../../../src/runtime/ports/document-port.ts';
 import type { ModulesEvent } from '../../../src/runtime/ports/modules-port.ts';
 import { openSimulatedAuthority } from '../../../src/runtime/sim/simulated-authority.ts';
@@ -47,6 +48,7 @@ export function simulatedRoles(entry: string, universe: Universe, code: Simulate
           name: 'apiserver',
           machine: apiServerMachine,
           ports: {
+            audit: openNoAudit,
             crypto: openSimulatedCrypto,
             documents: openNoDocuments,
             webhooks: openSimulatedWebhooks(webhooks, universe),

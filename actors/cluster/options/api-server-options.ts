@@ -1,7 +1,9 @@
 /** The option `apiServer`: what kube-apiserver takes as flags, for programs that start a cluster in its place. */
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { resolve } from 'node:path';
 import {
+  accepting,
   type Check,
   complaint,
   exactFields,
@@ -11,9 +13,18 @@ import {
   secret,
   text,
   trueOrFalse,
+  wholeNumber,
 } from '../../../src/base/argument-checks.ts';
-import { admissionPlugins, type FlagSettings } from '../../../src/control-plane/apiserver/objects/flag-settings.ts';
+import { checkAuditPolicy } from '../../../src/control-plane/apiserver/objects/audit/policy.ts';
+import {
+  admissionPlugins,
+  type FlagSettings,
+  optionalPlugins,
+} from '../../../src/control-plane/apiserver/objects/flag-settings.ts';
 import type { TokenUser } from '../../../src/control-plane/apiserver/objects/settings.ts';
+import { checkServiceRanges } from '../../../src/control-plane/apiserver/objects/storage/service-ranges.ts';
+import { isAddressV4 } from '../../../src/kubernetes/api/names.ts';
+import { checkFeatureSettings } from '../../../src/kubernetes/kinds/features/check-settings.ts';
 import type { AcceptedKey, TokenKey } from '../../../src/runtime/ports/crypto-port.ts';
 import { matching } from '../../../src/tools/options/value-types.ts';
 import { readAcceptedKeys, readTokenKey } from './token-keys.ts';
@@ -57,6 +68,7 @@ export interface CheckedApiServer {
   readonly flags: FlagSettings;
 }
 
+const seconds = wholeNumber(0, Number.MAX_SAFE_INTEGER);
 const pem = secret(text('the text of a PEM file'));
 
 const fields: Readonly<Record<keyof ApiServerOptions, Check>> = {
@@ -66,7 +78,7 @@ const fields: Readonly<Record<keyof ApiServerOptions, Check>> = {
   clientAuthorities: pem,
   tokenKey: pem,
   acceptedTokenKeys: secret(listOf(pem)),
-  tokens: secret(listOf(exactFields({ token: text(), user: text(), groups: listOf(text()) }))),
+  tokens: secret(listOf(exactFields({ token: text(), user: text(), groups: listOf(text()) }, { uid: text() }))),
   serviceNetwork: matching(/^\d{1,3}\.\d{1,3}$/, 'the first two numbers of an address, such as 10.0').check,
   certificateFolder: text('the path of a folder'),
   isAlone: trueOrFalse,
@@ -80,6 +92,15 @@ const fields: Readonly<Record<keyof ApiServerOptions, Check>> = {
   featureGates: recordOf(trueOrFalse),
   runtimeConfig: recordOf(trueOrFalse),
   refusesPrivileged: trueOrFalse,
+  enabledAdmission: listOf(oneOf(...optionalPlugins)),
+  serviceRanges: listOf(text()),
+  nodePortRange: accepting('the first and the last port, such as [30000, 32767]', isPortRange),
+  notReadyTolerationSeconds: seconds,
+  unreachableTolerationSeconds: seconds,
+  advertiseAddress: accepting('an IPv4 address', (value) => typeof value === 'string' && isAddressV4(value)),
+  omitsEndpoints: trueOrFalse,
+  audit: exactFields({ file: text('the path of a file'), policy: checkAuditPolicy }),
+  warnings: listOf(text()),
 };
 
 /** Returns the settings, or a text that says what is wrong. */
@@ -91,6 +112,8 @@ export function checkApiServerOptions(options: ApiServerOptions): CheckedApiServ
   if ((certificate === undefined) !== (key === undefined)) {
     return 'apiServer.certificate and apiServer.key belong together: give both or none';
   }
+  const problem = checkFeatureSettings(flags) ?? checkServiceRanges(flags.serviceRanges);
+  if (problem !== null) return problem;
   try {
     return {
       host: host ?? null,
@@ -103,11 +126,18 @@ export function checkApiServerOptions(options: ApiServerOptions): CheckedApiServ
       tokens: tokens ?? [],
       serviceNetwork: serviceNetwork ?? null,
       certificateFolder: certificateFolder ?? null,
-      flags,
+      flags:
+        flags.audit === undefined ? flags : { ...flags, audit: { ...flags.audit, file: resolve(flags.audit.file) } },
     };
   } catch (error) {
     return (error as Error).message;
   }
+}
+
+function isPortRange(value: unknown): boolean {
+  const isPorts = listOf(wholeNumber(1, 65_535))(value) === null;
+  const [first = 0, last = 0, ...rest] = isPorts ? (value as readonly number[]) : [];
+  return first > 0 && first <= last && rest.length === 0;
 }
 
 function checkedServing(certificate: string, key: string): NonNullable<CheckedApiServer['serving']> {

@@ -121,6 +121,12 @@ export interface ClusterOptions {
   readonly scheduler?: SchedulerOptions | false;
   /** What kube-apiserver takes as flags. Default: the settings of this project. */
   readonly apiServer?: ApiServerOptions;
+  /** The release of Kubernetes whose APIs and default feature gates the cluster has: `1.33` to `1.36` (default). */
+  readonly emulatedVersion?: string;
+  /** Feature gates of the API servers, such as `{ MaxUnavailableStatefulSet: true }`. See docs/versions.md. */
+  readonly featureGates?: Readonly<Record<string, boolean>>;
+  /** APIs that are turned on or off, such as `{ 'resource.k8s.io/v1beta2': true }`. See docs/versions.md. */
+  readonly runtimeConfig?: Readonly<Record<string, boolean>>;
   /** Groups of additional nodes. Nodes are added when pods cannot be scheduled, and removed when they are idle. */
   readonly nodeGroups?: readonly NodeGroupOptions[];
   /**
@@ -250,7 +256,7 @@ export function checkOptions(options: ClusterOptions): CheckedOptions {
     machine: 0,
     controllers: refuse(chooseControllers(all.controllers ?? defaultControllers)),
     scheduler: scheduler === false ? null : refuse(checkSchedulerOptions(scheduler)),
-    apiServer: refuse(checkApiServerOptions(all.apiServer)),
+    apiServer: refuse(checkApiServerOptions({ ...featureSettings(given), ...all.apiServer })),
     nodeGroups: refuse(checkNodeGroups(all.nodeGroups)),
     images: Object.fromEntries(Object.entries(all.images).map(([name, place]) => [name, fileUrl(String(place))])),
     stages: refuse(checkStages(all.stages)),
@@ -259,6 +265,12 @@ export function checkOptions(options: ClusterOptions): CheckedOptions {
     etcd: etcd && refuse(checkEtcdOptions(etcd)),
     simulatedSeed: simulated?.seed ?? null,
   };
+}
+
+/** Returns the options that are settings of the API servers. */
+function featureSettings({ emulatedVersion, featureGates, runtimeConfig }: ClusterOptions): ApiServerOptions {
+  const settings = Object.entries({ emulatedVersion, featureGates, runtimeConfig });
+  return Object.fromEntries(settings.filter(([, value]) => value !== undefined));
 }
 
 /** Checks each option alone, and those that exclude each other. Drops options that are undefined or null. */

@@ -1,8 +1,17 @@
 /** Reads the files that the flags of kube-apiserver name. */
+
 import { existsSync } from 'node:fs';
-import { mkdir, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { appendFile, mkdir, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { parse } from 'yaml';
+import { complaint } from '../../../src/base/argument-checks.ts';
+import { defaultServiceNetwork } from '../../../src/base/service-network.ts';
+import type { AuditSettings } from '../../../src/control-plane/apiserver/objects/audit/audit-log.ts';
+import { type AuditPolicy, checkAuditPolicy } from '../../../src/control-plane/apiserver/objects/audit/policy.ts';
+import { checkServiceRanges } from '../../../src/control-plane/apiserver/objects/storage/service-ranges.ts';
 import { checkFeatureSettings } from '../../../src/kubernetes/kinds/features/check-settings.ts';
+import { ineffectiveGates } from '../../../src/kubernetes/kinds/features/effective-gates.ts';
+import { warningText } from '../../../src/tools/cli/envtest/ineffective-flags.ts';
 import type { ServerRequest } from '../../../src/tools/cli/envtest/server-request.ts';
 import type { ApiServerOptions } from '../../cluster/options/api-server-options.ts';
 import { readTextFile } from '../../io/text-file.ts';
@@ -21,8 +30,13 @@ export interface ServingCertificate {
 /** Returns the settings for the API servers. Throws CommandError if a file cannot be read. */
 export async function settingsOf(request: ServerRequest, isAlone: boolean): Promise<ApiServerOptions> {
   const { clientCaFile, tokenKeyFile, acceptedKeyFiles, tokenAuthFile, tokenIssuer, apiAudiences } = request;
-  const problem = checkFeatureSettings(request.features);
+  const problem = checkFeatureSettings(request.features) ?? checkServiceRanges(request.serviceRanges);
   if (problem !== null) throw new CommandError(problem);
+  const { nodePortRange, advertiseAddress, auditPolicyFile, auditLogFile } = request;
+  const ineffective = [
+    ...request.ineffective,
+    ...ineffectiveGates(request.features).map((gate) => `--feature-gates=${gate}`),
+  ];
   const serving = await servingFiles(request);
   return {
     isAlone,
@@ -37,9 +51,47 @@ export async function settingsOf(request: ServerRequest, isAlone: boolean): Prom
     allowsAll: request.allowsAll,
     refusesAnonymous: request.refusesAnonymous,
     disabledAdmission: request.disabledAdmission as NonNullable<ApiServerOptions['disabledAdmission']>,
-    serviceNetwork: request.serviceNetwork,
+    enabledAdmission: request.enabledAdmission as NonNullable<ApiServerOptions['enabledAdmission']>,
+    ...serviceSettings(request.serviceRanges),
+    ...(nodePortRange === undefined ? {} : { nodePortRange }),
+    notReadyTolerationSeconds: request.notReadyTolerationSeconds,
+    unreachableTolerationSeconds: request.unreachableTolerationSeconds,
+    ...(advertiseAddress === undefined ? {} : { advertiseAddress }),
+    omitsEndpoints: request.omitsEndpoints,
+    ...(auditPolicyFile && auditLogFile ? { audit: await auditSettings(auditPolicyFile, auditLogFile) } : {}),
+    warnings: ineffective.length === 0 ? [] : [warningText(ineffective)],
     ...request.features,
   };
+}
+
+/** Returns the settings for ranges of Services. The name server and load balancers are in the IPv4 network. */
+export function serviceSettings(serviceRanges: readonly string[]): ApiServerOptions {
+  const network = serviceRanges.map((range) => /^\d+\.\d+/.exec(range)?.[0]).find(Boolean);
+  return { serviceRanges, serviceNetwork: network ?? defaultServiceNetwork };
+}
+
+/** Reads the policy, and creates the log with its folder. */
+async function auditSettings(policyFile: string, file: string): Promise<AuditSettings> {
+  const policy = readPolicy(await read('audit-policy-file', policyFile), policyFile);
+  try {
+    await mkdir(dirname(file), { recursive: true });
+    await appendFile(file, '', { mode: 0o600 });
+  } catch (error) {
+    throw new CommandError(`--audit-log-path: ${(error as Error).message}`);
+  }
+  return { file, policy };
+}
+
+function readPolicy(text: string, file: string): AuditPolicy {
+  try {
+    // A key without a value counts as absent.
+    const policy: unknown = parse(text, (_key, value) => value ?? undefined);
+    const problem = complaint('policy', checkAuditPolicy, policy);
+    if (problem === null) return policy as AuditPolicy;
+    throw new Error(problem);
+  } catch (error) {
+    throw new CommandError(`loading audit policy file: ${(error as Error).message}: from file ${file}`);
+  }
 }
 
 /** Returns nothing if there are no files yet. Then the server uses a certificate of its own. */
@@ -74,12 +126,17 @@ function read(flag: string, file: string): Promise<string> {
 function usersOf(text: string): NonNullable<ApiServerOptions['tokens']> {
   const lines = text.split(/\r?\n/).filter((line) => line.trim() !== '');
   return lines.map((line) => {
-    const [token = '', user = '', , groups = ''] = line.match(/"[^"]*"|[^,]+/g) ?? [];
+    const [token = '', user = '', uid = '', groups = ''] = line.match(/(?<=^|,)\s*(?:"[^"]*"|[^,]*)/g) ?? [];
     if (token === '' || user === '') {
       throw new CommandError('--token-auth-file: each line must be token,user,uid or token,user,uid,"group,group"');
     }
     const named = groups.replaceAll('"', '').split(',');
-    return { token: bare(token), user: bare(user), groups: named.map((each) => each.trim()).filter(Boolean) };
+    return {
+      token: bare(token),
+      user: bare(user),
+      ...(bare(uid) === '' ? {} : { uid: bare(uid) }),
+      groups: named.map((each) => each.trim()).filter(Boolean),
+    };
   });
 }
 

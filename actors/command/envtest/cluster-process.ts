@@ -11,7 +11,7 @@ import { readShape } from '../../../src/tools/cli/envtest/cluster-shape.ts';
 import { receive } from '../json-lines.ts';
 import { announce } from '../standby/notices.ts';
 import { ownLikeness } from '../standby/own-likeness.ts';
-import { launch } from './launch.ts';
+import { isStandbyWanted, launch } from './launch.ts';
 import { send, type ToCluster } from './messages.ts';
 import { openScriptPipes, removeScriptPipes } from './script-calls.ts';
 import { attendEtcd, attendServer, type Host, type Visitor } from './script-programs.ts';
@@ -76,9 +76,8 @@ function endUnlessConnected(): void {
   if (!isUsed) process.exit(0);
 }
 
-const isStandbyWanted = process.env['THREEMASTER_STANDBY'] !== 'off';
 const succeed = (): void => {
-  if (isStandbyWanted) launch(program, 'waiting');
+  if (isStandbyWanted()) launch(program, 'waiting');
 };
 
 // Programs can connect while the code of the cluster is being loaded.

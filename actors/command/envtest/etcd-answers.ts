@@ -1,8 +1,8 @@
 /** Answers the questions by which tests find out whether etcd is running. */
 import { createServer, type Server, type Socket } from 'node:net';
 import { type FlagValues, lastOf } from '../../../src/tools/cli/envtest/read-flags.ts';
+import { etcdVersion } from '../../../src/tools/cli/envtest/versions.ts';
 
-export const etcdVersion = '3.5.30';
 /** The path at which `kube-apiserver` asks for the socket of the cluster. */
 export const socketPath = '/threemaster/socket';
 
@@ -81,7 +81,7 @@ async function answerTo(path: string, cluster: Promise<string>): Promise<readonl
     case '/readyz':
       return ['200 OK', 'ok\n'];
     case '/version':
-      return ['200 OK', JSON.stringify({ etcdserver: etcdVersion, etcdcluster: '3.5.0' })];
+      return ['200 OK', JSON.stringify({ etcdserver: etcdVersion, etcdcluster: etcdVersion })];
     case socketPath:
       return ['200 OK', await cluster];
     default:

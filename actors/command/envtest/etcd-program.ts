@@ -1,7 +1,8 @@
 /** The program `etcd` for tests. It keeps the cluster alive, which has the data. */
 import { etcdFlags } from '../../../src/tools/cli/envtest/flag-tables.ts';
-import { lastOf, readFlags } from '../../../src/tools/cli/envtest/read-flags.ts';
-import { answerAt, clientUrlsOf, etcdVersion } from './etcd-answers.ts';
+import { ineffectiveEtcdFlags } from '../../../src/tools/cli/envtest/ineffective-flags.ts';
+import { readFlags } from '../../../src/tools/cli/envtest/read-flags.ts';
+import { answerAt, clientUrlsOf } from './etcd-answers.ts';
 import { openCluster } from './launch.ts';
 import { send } from './messages.ts';
 
@@ -17,15 +18,13 @@ export interface Place {
 export async function runEtcd(given: readonly string[], place: Place): Promise<void> {
   const flags = readFlags(etcdFlags, given);
   if (flags.type === 'refused') return leave(flags.text, flags.exitCode);
-  if (flags.type === 'help' || lastOf(flags.values, 'version') === 'true') {
-    process.stdout.write(`etcd Version: ${etcdVersion}\n`);
-    return;
-  }
+  // The script answers that itself.
+  if (flags.type === 'help') return;
   const cluster = openCluster(place.program, place.key);
   const path = cluster.then(({ name }) => `${place.folder}/${name}`);
   answerAt(clientUrlsOf(flags.values), path, (problem) => leave(`etcd: ${problem}\n`, 1));
   const { socket } = await cluster.catch((error: Error) => leave(`etcd: ${error.message}\n`, 1));
-  send(socket, { type: 'hold' });
+  send(socket, { type: 'hold', ineffective: ineffectiveEtcdFlags(flags.values) });
   socket.on('close', () => leave('etcd: the cluster has ended\n', 1));
 }
 

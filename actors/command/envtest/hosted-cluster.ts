@@ -1,6 +1,6 @@
 /** The cluster of a test, and what the programs `etcd` and `kube-apiserver` ask of it. */
 import type { ClusterShape } from '../../../src/tools/cli/envtest/cluster-shape.ts';
-import type { ServerRequest } from '../../../src/tools/cli/envtest/server-request.ts';
+import { type ServerRequest, usualServiceRange } from '../../../src/tools/cli/envtest/server-request.ts';
 import { Cluster, runningOf } from '../../cluster/cluster.ts';
 import { serveAnew, stopServing } from '../../cluster/lifecycle/serve-anew.ts';
 import type { ApiServerOptions } from '../../cluster/options/api-server-options.ts';
@@ -12,12 +12,10 @@ import { Home } from '../home.ts';
 import type { KeptOptions } from '../kept-options.ts';
 import { plainMessageOf } from '../plain-errors.ts';
 import { type Registration, register } from '../registration.ts';
-import { leaveCertificate, settingsOf } from './api-server-settings.ts';
+import { leaveCertificate, serviceSettings, settingsOf } from './api-server-settings.ts';
 import type { ToCluster } from './messages.ts';
 import type { Host, Visitor } from './script-programs.ts';
 
-/** The network of Services that envtest asks for. */
-const usualServiceNetwork = '10.0';
 /** The successor starts this long after the API serves, because the test itself is busy then. */
 const successorMs = 300;
 
@@ -33,6 +31,8 @@ export class HostedCluster implements Host {
   #cluster: Promise<Cluster>;
   /** The program `etcd`, whose end is the end of the cluster. */
   #holder: Visitor | undefined;
+  /** Its flags without effect. */
+  #etcdFlags: readonly string[] = [];
   /** The program `kube-apiserver`. */
   #server: Visitor | undefined;
   #registered: Promise<Registered | null> = Promise.resolve(null);
@@ -53,6 +53,7 @@ export class HostedCluster implements Host {
     switch (message.type) {
       case 'hold':
         this.#holder = visitor;
+        this.#etcdFlags = message.ineffective;
         return;
       case 'serve':
         return this.#serve(visitor, message.request).catch((error: unknown) => {
@@ -77,7 +78,7 @@ export class HostedCluster implements Host {
 
   /** The settings while no `kube-apiserver` is running. */
   get #usual(): ApiServerOptions {
-    return { isAlone: this.#isAlone, serviceNetwork: usualServiceNetwork };
+    return { isAlone: this.#isAlone, ...serviceSettings([usualServiceRange]) };
   }
 
   #options(apiServer: ApiServerOptions): ClusterOptions {
@@ -98,7 +99,12 @@ export class HostedCluster implements Host {
       throw new Error('a kube-apiserver runs already with this etcd; THREEMASTER_MASTERS=3 starts several');
     }
     this.#server = visitor;
-    const apiServer = await settingsOf(request, this.#isAlone);
+    const apiServer = await settingsOf(
+      { ...request, ineffective: [...request.ineffective, ...this.#etcdFlags] },
+      this.#isAlone,
+    );
+    for (const text of apiServer.warnings ?? [])
+      visitor.send({ type: 'log', text: `kube-apiserver: warning: ${text}` });
     await this.#prepare(visitor, request, apiServer);
     const cluster = await this.#cluster;
     await serveAnew(runningOf(cluster), { port: request.port, apiServer });
@@ -117,11 +123,14 @@ export class HostedCluster implements Host {
   /** Starts the cluster again if the one that was started in advance cannot have these settings. */
   async #prepare(
     visitor: Visitor,
-    { serviceNetwork, etcd }: ServerRequest,
+    { serviceRanges, omitsEndpoints, features, etcd }: ServerRequest,
     apiServer: ApiServerOptions,
   ): Promise<void> {
     const hasRealEtcd = visitor === this.#holder;
-    if (this.#hasServed || (!hasRealEtcd && serviceNetwork === usualServiceNetwork)) return;
+    // The initial objects depend on the range and the endpoints, and the controllers on the served APIs.
+    const hasOtherApis = Object.keys(features.runtimeConfig).length > 0 && this.#shape.controllers.length > 0;
+    const isUsual = serviceRanges.join() === usualServiceRange && !omitsEndpoints && !hasOtherApis;
+    if (this.#hasServed || (!hasRealEtcd && isUsual)) return;
     const outside = hasRealEtcd ? { etcd: await readEtcdOptions(etcd) } : {};
     await (await this.#cluster).stop();
     this.#cluster = Cluster.start({ ...this.#options(apiServer), ...outside });

@@ -16,9 +16,15 @@ export function launch(program: string, mode: 'waiting' | 'taken'): number {
   return child.pid;
 }
 
+/** Returns whether processes that wait for a test may be started and used. */
+export function isStandbyWanted(): boolean {
+  return process.env['THREEMASTER_STANDBY'] !== 'off';
+}
+
 /** Returns a connection with a cluster that belongs to the caller: one that was started in advance, or a new one. */
 export async function openCluster(program: string, key: string): Promise<{ socket: Socket; name: string }> {
-  for (let name = takeWaiting(key); name !== null; name = takeWaiting(key)) {
+  const next = (): string | null => (isStandbyWanted() ? takeWaiting(key) : null);
+  for (let name = next(); name !== null; name = next()) {
     const socket = await tryConnect(name);
     if (socket !== null) return { socket, name };
     // Its process was killed.

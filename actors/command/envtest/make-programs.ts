@@ -1,38 +1,64 @@
 /** `threemaster envtest`: makes a folder with the programs that envtest starts, and prints its path. */
+
+import { existsSync } from 'node:fs';
 import { chmod, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { fnv1a } from '../../../src/base/hash.ts';
+import { emulatedVersions } from '../../../src/kubernetes/kinds/features/features.ts';
 import { readShape, usualShape } from '../../../src/tools/cli/envtest/cluster-shape.ts';
 import { type ProgramFile, programFiles } from '../../../src/tools/cli/envtest/program-files.ts';
-import type { OutputFormat } from '../../../src/tools/cli/invocation.ts';
+import { type AskedVersion, assetsFolder, readVersion } from '../../../src/tools/cli/envtest/versions.ts';
+import type { EnvtestInvocation } from '../../../src/tools/cli/invocation.ts';
 import { CommandError } from '../command-error.ts';
 import type { Surroundings } from '../control.ts';
 import { printResult } from '../terminal.ts';
-import { launch } from './launch.ts';
+import { isStandbyWanted, launch } from './launch.ts';
 import { enterSocketFolder, keyOf } from './sockets.ts';
 
-/** Returns the exit code. */
+/** Returns the exit code. `version` is that of Threemaster. */
 export async function printPrograms(
   { terminal }: Surroundings,
   version: string,
-  output: OutputFormat,
+  { kubernetesVersion, binDir, output }: EnvtestInvocation,
 ): Promise<number> {
   const shape = readShape(process.env);
   if (typeof shape === 'string') throw new CommandError(shape);
+  const asked = askedVersion(kubernetesVersion);
+  const { release } = asked;
   const bundle = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
   const [node, program] = [process.execPath, bundle('envtest.cjs')];
+  const chosen = binDir === null ? null : resolve(binDir, assetsFolder(asked, process.platform, process.arch));
   // Several versions can be in use at the same time.
-  const id = fnv1a([node, program, version].join('\n')).toString(36);
+  const id = fnv1a([node, program, version, release].join('\n')).toString(36);
   const sockets = enterSocketFolder();
-  const folder = join(sockets, `programs-${id}`);
+  const folder = chosen ?? join(sockets, `programs-${id}`);
   const key = keyOf(usualShape);
-  await mkdir(folder, { recursive: true, mode: 0o700 });
-  for (const file of programFiles({ node, program, folder, sockets, key, version })) await write(folder, file);
+  await writePrograms(folder, programFiles({ node, program, folder, sockets, key, version, release }));
   printResult(terminal, output, folder, { folder });
   // The compiler needs some seconds until the first test starts. The process for that test is warm by then.
-  if (process.env['THREEMASTER_STANDBY'] !== 'off') launch(bundle('envtest-cluster.js'), 'waiting');
+  if (isStandbyWanted()) launch(bundle('envtest-cluster.js'), 'waiting');
   return 0;
+}
+
+function askedVersion(text: string): AskedVersion {
+  const asked = readVersion(text === 'latest' ? (emulatedVersions.at(-1) ?? '') : text);
+  if (asked !== null && emulatedVersions.includes(asked.release)) return asked;
+  throw new CommandError(`the version of Kubernetes must be one of ${emulatedVersions.join(', ')}, not ${text}`);
+}
+
+async function writePrograms(folder: string, files: readonly ProgramFile[]): Promise<void> {
+  if (existsSync(join(folder, 'kube-apiserver')) && !existsSync(join(folder, 'kube-apiserver.help'))) {
+    throw new CommandError(`${folder} has other programs, such as the real ones; remove it, or use another --bin-dir`);
+  }
+  try {
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    // The help comes first, because it marks the programs as ours.
+    for (const file of files.filter(({ isProgram }) => !isProgram)) await write(folder, file);
+    for (const file of files.filter(({ isProgram }) => isProgram)) await write(folder, file);
+  } catch (error) {
+    throw new CommandError(`the programs cannot be written to ${folder}: ${(error as Error).message}`);
+  }
 }
 
 /** A test may be starting the program at the same time, so an existing file is replaced at once or not at all. */

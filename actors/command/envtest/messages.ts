@@ -4,8 +4,8 @@ import type { ServerRequest } from '../../../src/tools/cli/envtest/server-reques
 import { sendLine } from '../json-lines.ts';
 
 export type ToCluster =
-  /** The cluster ends with this connection. */
-  | { readonly type: 'hold' }
+  /** The cluster ends with this connection. `ineffective` has the flags of etcd without effect. */
+  | { readonly type: 'hold'; readonly ineffective: readonly string[] }
   /** Paths in the request are absolute. The API ends with this connection, the data do not. */
   | { readonly type: 'serve'; readonly request: ServerRequest }
   | { readonly type: 'end' };

@@ -1,6 +1,7 @@
 /** Does for the scripts `etcd` and `kube-apiserver` what the programs in Node.js do in processes of their own. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { etcdFlags } from '../../../src/tools/cli/envtest/flag-tables.ts';
+import { ineffectiveEtcdFlags } from '../../../src/tools/cli/envtest/ineffective-flags.ts';
 import { readFlags } from '../../../src/tools/cli/envtest/read-flags.ts';
 import { readServerFlags } from '../../../src/tools/cli/envtest/server-request.ts';
 import { answerAt, clientUrlsOf } from './etcd-answers.ts';
@@ -37,7 +38,7 @@ export function attendEtcd(call: ScriptCall, host: Host, pid: number, socket: st
   };
   const close = answerAt(urls, Promise.resolve(socket), (problem) => refuse(`etcd: ${problem}`, 1));
   const visitor: Visitor = { send: () => {} };
-  host.take(visitor, { type: 'hold' });
+  host.take(visitor, { type: 'hold', ineffective: ineffectiveEtcdFlags(flags.values) });
   // The next etcd may have the same port.
   call.whenAsked(() => {
     close();
@@ -54,7 +55,6 @@ export function attendServer(call: ScriptCall, host: Host): void {
     if (read.type === 'refused') call.print(read.text);
     return call.exit(read.type === 'refused' ? read.exitCode : 0);
   }
-  if (read.warning !== null) call.print(`kube-apiserver: ${read.warning}`);
   const visitor: Visitor = {
     send: (message) => {
       if (message.type === 'log') call.print(message.text);

@@ -11,7 +11,15 @@ export function withPaths(request: ServerRequest, folder: string): ServerRequest
     ) as Partial<Part>;
   return {
     ...request,
-    ...whole(request, ['certFile', 'keyFile', 'clientCaFile', 'tokenKeyFile', 'tokenAuthFile']),
+    ...whole(request, [
+      'certFile',
+      'keyFile',
+      'clientCaFile',
+      'tokenKeyFile',
+      'tokenAuthFile',
+      'auditPolicyFile',
+      'auditLogFile',
+    ]),
     certFolder: resolve(folder, certFolder),
     acceptedKeyFiles: acceptedKeyFiles.map((file) => resolve(folder, file)),
     etcd: { ...etcd, ...whole(etcd, ['caFile', 'certFile', 'keyFile']) },

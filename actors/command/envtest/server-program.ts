@@ -1,5 +1,6 @@
 /** The program `kube-apiserver` for tests. The process of the cluster, which `etcd` has started, serves the API. */
 import { connect, type Socket } from 'node:net';
+import { basename, dirname } from 'node:path';
 import { readServerFlags } from '../../../src/tools/cli/envtest/server-request.ts';
 import { receive } from '../json-lines.ts';
 import { bare, socketPath } from './etcd-answers.ts';
@@ -9,13 +10,14 @@ import { type FromCluster, send } from './messages.ts';
 import { withPaths } from './server-paths.ts';
 
 const askTimeoutMs = 20_000;
+const etcdPatienceMs = 60_000;
+const etcdPollMs = 20;
 
 /** Runs until it gets a signal. `typedIn` is the folder to which relative paths refer. */
 export async function runServer(given: readonly string[], place: Place, typedIn: string): Promise<void> {
   const read = readServerFlags(given);
   if (read.type === 'refused') return leave(read.text, read.exitCode);
   if (read.type !== 'serve') return;
-  if (read.warning !== null) process.stderr.write(`kube-apiserver: ${read.warning}\n`);
   const request = withPaths(read.request, typedIn);
   const { socket, isOwn } = await clusterOf(request.etcd.servers, place).catch((error: Error) =>
     leave(`kube-apiserver: ${error.message}\n`, 1),
@@ -27,7 +29,7 @@ export async function runServer(given: readonly string[], place: Place, typedIn:
     if (message.type === 'ended') process.exit(0);
   });
   socket.on('close', () => (isEnding ? process.exit(0) : leave('kube-apiserver: the cluster has ended\n', 1)));
-  if (isOwn) send(socket, { type: 'hold' });
+  if (isOwn) send(socket, { type: 'hold', ineffective: [] });
   send(socket, { type: 'serve', request });
   const end = (): void => {
     if (isEnding) process.exit(1);
@@ -39,26 +41,47 @@ export async function runServer(given: readonly string[], place: Place, typedIn:
 
 /** Returns the cluster of the program `etcd`, or a new one that has its data in a real etcd. */
 async function clusterOf(servers: readonly string[], place: Place): Promise<{ socket: Socket; isOwn: boolean }> {
-  const path = await askForSocket(servers[0] ?? '');
+  const path = await awaitEtcd(servers);
   if (path === null) return { socket: (await openCluster(place.program, place.key)).socket, isOwn: true };
-  const socket = await tryConnect(path);
+  // The whole path can be too long for a socket.
+  process.chdir(dirname(path));
+  const socket = await tryConnect(basename(path));
   if (socket === null) throw new Error(`the cluster of the etcd at ${servers[0]} has ended`);
   return { socket, isOwn: false };
 }
 
-/** Asks an etcd for the socket of its cluster. Resolves with null if it is a real etcd, or if none answers. */
+/**
+ * Waits until one of the servers answers, because tests can start both programs at once. Returns the socket of its
+ * cluster, or null for a real etcd.
+ */
+async function awaitEtcd(servers: readonly string[]): Promise<string | null> {
+  const endMs = performance.now() + etcdPatienceMs;
+  do {
+    for (const url of servers) {
+      const answer = await askForSocket(url);
+      if (answer !== null) return /^HTTP\/1\.1 200 [\s\S]*?\r\n\r\n(\/.+)$/.exec(answer)?.[1] ?? null;
+    }
+    await new Promise((resolve) => setTimeout(resolve, etcdPollMs));
+  } while (performance.now() < endMs);
+  throw new Error(`no etcd listens at ${servers.join(', ')} after ${etcdPatienceMs / 1000} s; start etcd, too`);
+}
+
+/** Asks an etcd for the socket of its cluster. Resolves with what it answers, or with null if nothing listens. */
 function askForSocket(url: string): Promise<string | null> {
   const { hostname, port, protocol } = new URL(url);
-  if (protocol !== 'http:') return Promise.resolve(null);
   return new Promise((answer) => {
-    let text = '';
-    const socket = connect(Number(port || 80), bare(hostname));
+    let text: string | null = null;
+    const socket = connect(Number(port || (protocol === 'http:' ? 80 : 443)), bare(hostname), () => {
+      text = '';
+      // Only a real etcd has TLS.
+      if (protocol !== 'http:') socket.destroy();
+      else socket.write(`GET ${socketPath} HTTP/1.1\r\nHost: ${hostname}\r\nConnection: close\r\n\r\n`);
+    });
     socket.setTimeout(askTimeoutMs, () => socket.destroy());
     socket.setEncoding('utf8').on('data', (part) => {
       text += String(part);
     });
-    socket.on('error', () => answer(null));
-    socket.on('close', () => answer(/^HTTP\/1\.1 200 [\s\S]*?\r\n\r\n(\/.+)$/.exec(text)?.[1] ?? null));
-    socket.write(`GET ${socketPath} HTTP/1.1\r\nHost: ${hostname}\r\nConnection: close\r\n\r\n`);
+    socket.on('error', () => {});
+    socket.on('close', () => answer(text));
   });
 }

@@ -55,3 +55,58 @@ function formatV6(value: bigint): string {
   if (length === 1) return groups.join(':');
   return `${groups.slice(0, start).join(':')}::${groups.slice(start + length).join(':')}`;
 }
+
+/** A network, or an address with the prefix length of its network. */
+export interface Cidr {
+  readonly address: IpAddress;
+  readonly length: number;
+}
+
+/**
+ * Reads an address as older fields of Kubernetes do: numbers can have leading zeros, and an IPv4-mapped address is an
+ * IPv4 address. Models ParseIPSloppy of k8s.io/utils.
+ */
+export function parseSloppyAddress(text: string): IpAddress | undefined {
+  const address = parseIpAddress(withoutLeadingZeros(text));
+  return address !== undefined && isMapped(address) ? { bits: 32, value: address.value & 0xffffffffn } : address;
+}
+
+/** Returns whether an IPv6 address stands for an IPv4 address, such as `::ffff:1.2.3.4`. */
+export function isMapped({ bits, value }: IpAddress): boolean {
+  return bits === 128 && value >> 32n === 0xffffn;
+}
+
+/** Returns undefined if the text is not an address with a prefix length. */
+export function parseCidr(text: string): Cidr | undefined {
+  const [, first = '', length] = /^(.*)\/(0|[1-9]\d{0,2})$/.exec(text) ?? [];
+  const address = parseIpAddress(first);
+  return address === undefined || Number(length) > address.bits ? undefined : { address, length: Number(length) };
+}
+
+/** Reads a network as `parseSloppyAddress` reads an address. */
+export function parseSloppyCidr(text: string): Cidr | undefined {
+  const cidr = parseCidr(withoutLeadingZeros(text));
+  if (cidr === undefined || !isMapped(cidr.address) || cidr.length < 96) return cidr;
+  return { address: { bits: 32, value: cidr.address.value & 0xffffffffn }, length: cidr.length - 96 };
+}
+
+/** Returns the canonical text of the network: `10.0.0.0/8` for `10.1.2.3/8`. */
+export function formatNetwork({ address, length }: Cidr): string {
+  return `${formatIpAddress(networkOf(address, length))}/${length}`;
+}
+
+export function hasHostBits({ address, length }: Cidr): boolean {
+  return networkOf(address, length).value !== address.value;
+}
+
+export function contains({ address, length }: Cidr, other: IpAddress): boolean {
+  return address.bits === other.bits && networkOf(address, length).value === networkOf(other, length).value;
+}
+
+export function ipFamily({ bits }: IpAddress): 'IPv4' | 'IPv6' {
+  return bits === 32 ? 'IPv4' : 'IPv6';
+}
+
+function withoutLeadingZeros(text: string): string {
+  return text.replace(/(^|[.:/])0+(?=[0-9a-f])/gi, '$1');
+}

@@ -1,42 +1,97 @@
 /**
- * Checks of IP addresses for the validation of Services and endpoints. Models kubernetes pkg/apis/core/validation
- * ValidateNonSpecialIP.
+ * Checks of IP addresses and networks. Models apimachinery pkg/util/validation/ip.go and kubernetes
+ * pkg/apis/core/validation ValidateEndpointIP.
  */
 import { type FieldError, invalid } from '../api/field-error.ts';
-import { checkAddress, isAddressV4 } from '../api/names.ts';
-import { checkedName } from './field-checks.ts';
+import {
+  type Cidr,
+  contains,
+  formatIpAddress,
+  formatNetwork,
+  hasHostBits,
+  isMapped,
+  parseCidr,
+  parseIpAddress,
+  parseSloppyAddress,
+  parseSloppyCidr,
+} from '../api/ip-address.ts';
+import type { Features } from './features/features.ts';
 
-/** Refuses addresses that cannot be endpoints of a Service, such as unspecified, link-local and multicast addresses. */
-function checkedOuterAddress(path: string, address: string): FieldError[] {
-  const errors = checkedName(path, address, checkAddress);
-  if (errors.length > 0) return errors;
-  const complaint = isAddressV4(address) ? complaintOfV4(address) : complaintOfV6(address);
-  return complaint === null ? [] : [invalid(path, address, complaint)];
+/** Checks an address in a field that has accepted ambiguous forms before StrictIPCIDRValidation. */
+export function checkedLegacyAddress(path: string, text: string, features: Features): FieldError[] {
+  return asErrors(path, text, addressComplaint(text, features.isEnabled('StrictIPCIDRValidation')));
 }
+
+/** Checks a network in a field that has accepted ambiguous forms before StrictIPCIDRValidation. */
+export function checkedLegacyCidr(path: string, text: string, features: Features): FieldError[] {
+  return asErrors(path, text, cidrComplaint(text, features.isEnabled('StrictIPCIDRValidation')));
+}
+
+/** Checks an address that must be in canonical form. */
+export function checkCanonicalAddress(text: string): readonly string[] {
+  const address = parseIpAddress(text);
+  const complaint = addressComplaint(text, true) ?? (address && formComplaint(text, formatIpAddress(address)));
+  return complaint ? [complaint] : [];
+}
+
+/** Checks a network that must be in canonical form. */
+export function checkCanonicalCidr(text: string): readonly string[] {
+  const cidr = parseCidr(text);
+  const complaint = cidrComplaint(text, true) ?? (cidr && formComplaint(text, formatNetwork(cidr)));
+  return complaint ? [complaint] : [];
+}
+
+/** Ranges that cannot be reached from other machines, with their names in messages. */
+const specialRanges: readonly (readonly [string, readonly Cidr[]])[] = [
+  specialRange('loopback', '127.0.0.0/8', '::1/128'),
+  specialRange('link-local', '169.254.0.0/16', 'fe80::/10'),
+  // The message names a wider range of IPv6 than the check has.
+  ['link-local multicast range (224.0.0.0/24, ff02::/10)', cidrs('224.0.0.0/24', 'ff02::/16')],
+];
 
 /**
  * Checks the address of an endpoint, or an external address of a Service. Kubernetes refuses loopback addresses here.
  * They are allowed from 127.1.0.0 on, because nodes and real programs of pods have such addresses on this machine.
  * Deviates: see docs/deviations.md (test: validation.test.ts).
  */
-export function checkedClusterAddress(path: string, address: string): FieldError[] {
-  const [first, second] = address.split('.').map(Number);
-  const isOfCluster = isAddressV4(address) && first === 127 && (second ?? 0) >= 1;
-  return isOfCluster ? [] : checkedOuterAddress(path, address);
+export function checkedEndpointAddress(path: string, text: string): FieldError[] {
+  const address = parseSloppyAddress(text);
+  if (address === undefined) return [invalid(path, text, 'must be a valid IP address')];
+  if (address.value === 0n) return [invalid(path, text, `may not be unspecified (${text})`)];
+  if (/^127\.[1-9]/.test(text)) return [];
+  const found = specialRanges.find(([, ranges]) => ranges.some((range) => contains(range, address)));
+  return found === undefined ? [] : [invalid(path, text, `may not be in the ${found[0]}`)];
 }
 
-function complaintOfV4(address: string): string | null {
-  if (address === '0.0.0.0') return 'may not be unspecified (0.0.0.0 or ::)';
-  if (address.startsWith('127.')) return 'may not be in the loopback range (127.0.0.0/8, ::1/128)';
-  if (address.startsWith('169.254.')) return 'may not be in the link-local range (169.254.0.0/16, fe80::/10)';
-  if (address.startsWith('224.0.0.')) return 'may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)';
-  return null;
+function addressComplaint(text: string, isStrict: boolean): string | null {
+  if (parseSloppyAddress(text) === undefined) return 'must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)';
+  if (!isStrict) return null;
+  const address = parseIpAddress(text);
+  if (address === undefined) return 'must not have leading 0s';
+  return isMapped(address) ? 'must not be an IPv4-mapped IPv6 address' : null;
 }
 
-function complaintOfV6(address: string): string | null {
-  if (/^[0:]+$/.test(address)) return 'may not be unspecified (0.0.0.0 or ::)';
-  if (/^[0:]+:0*1$/.test(address)) return 'may not be in the loopback range (127.0.0.0/8, ::1/128)';
-  if (/^fe[89ab]/i.test(address)) return 'may not be in the link-local range (169.254.0.0/16, fe80::/10)';
-  if (/^ff02/i.test(address)) return 'may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)';
-  return null;
+function cidrComplaint(text: string, isStrict: boolean): string | null {
+  if (parseSloppyCidr(text) === undefined) return 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)';
+  if (!isStrict) return null;
+  const cidr = parseCidr(text);
+  if (cidr === undefined) return 'must not have leading 0s in IP or prefix length';
+  if (isMapped(cidr.address)) return 'must not have an IPv4-mapped IPv6 address';
+  return hasHostBits(cidr) ? 'must not have bits set beyond the prefix length' : null;
+}
+
+function formComplaint(text: string, canonical: string): string | null {
+  return text === canonical ? null : `must be in canonical form ("${canonical}")`;
+}
+
+function asErrors(path: string, text: string, complaint: string | null): FieldError[] {
+  return complaint === null ? [] : [invalid(path, text, complaint)];
+}
+
+function specialRange(name: string, ...ranges: readonly string[]): readonly [string, readonly Cidr[]] {
+  return [`${name} range (${ranges.join(', ')})`, cidrs(...ranges)];
+}
+
+function cidrs(...texts: readonly string[]): readonly Cidr[] {
+  return texts.flatMap((text) => parseCidr(text) ?? []);
 }

@@ -5,7 +5,6 @@
 
 import type { WallMs } from '../../base/brand.ts';
 import type { FieldError } from '../api/field-error.ts';
-import type { NameCheck } from '../api/names.ts';
 import type { AnyObject, KubeObject } from '../api/object-meta.ts';
 import type { SelectableFields } from '../api/selectors/field-selector.ts';
 import type { Features } from './features/features.ts';
@@ -51,7 +50,10 @@ export interface KindBehaviour<T extends KubeObject> {
    * (former-faults.ts).
    */
   readonly comparesValues?: boolean;
-  readonly checkName?: NameCheck;
+  /** True if `setDefaults` also completes the status. Otherwise it is not called while the spec stays the same. */
+  readonly hasStatusDefaults?: boolean;
+  /** Returns what is wrong with the name of an object. */
+  checkName?(name: string, features: Features): readonly string[];
   /** Fields that field selectors can use, in addition to metadata.name and metadata.namespace. */
   readonly fieldLabels?: readonly string[];
   /**

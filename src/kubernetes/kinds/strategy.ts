@@ -48,8 +48,10 @@ export class KindStrategy {
     this.#disabledFields = new DisabledFields(info, features);
   }
 
-  get checkName(): NameCheck {
-    return this.#behaviour.checkName ?? checkSubdomain;
+  readonly checkName: NameCheck = (name) => this.#behaviour.checkName?.(name, this.#features) ?? checkSubdomain(name);
+
+  get hasStatusDefaults(): boolean {
+    return this.#behaviour.hasStatusDefaults ?? false;
   }
 
   get allowsCreateOnUpdate(): boolean {

@@ -1,8 +1,8 @@
 /** Health checks of Services, and the events about addresses at which nodes cannot listen. */
 
 import type { Occurrence } from '../../kubernetes/kinds/event/event-recorder.ts';
+import { needsHealthPort } from '../../kubernetes/kinds/service/needs.ts';
 import type { Service } from '../../kubernetes/kinds/service/types.ts';
-import { needsHealthPort } from '../../kubernetes/kinds/service/validate.ts';
 import { type HealthCheck, healthAddress } from '../../runtime/ports/forward-port.ts';
 import { routeKey } from '../../runtime/ports/routes.ts';
 import { endpointsOf, protocolOf } from './service-endpoint.ts';

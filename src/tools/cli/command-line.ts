@@ -95,8 +95,12 @@ export function addCommands(program: Command, version: string, take: Take): void
     .action(({ output }: Common) => take({ type: 'list', output }));
   addOutput(program.command('envtest'))
     .description('print a folder with the programs that envtest starts, for KUBEBUILDER_ASSETS')
+    .argument('[version]', 'the version of Kubernetes, 1.33 to 1.36, such as 1.34 or 1.34.1', 'latest')
+    .option('--bin-dir <folder>', 'put the programs into FOLDER/k8s/VERSION-OS-ARCH, as setup-envtest does')
     .allowExcessArguments(false)
-    .action(({ output }: Common) => take({ type: 'envtest', output }));
+    .action((kubernetesVersion: string, { output, binDir }: Common & { readonly binDir?: string }) =>
+      take({ type: 'envtest', kubernetesVersion, binDir: binDir ?? null, output }),
+    );
   addStandby(addOutput(program.command('standby')), (request, output) => take({ type: 'standby', output, request }));
   addOutput(program.command('version'))
     .description('print the version')

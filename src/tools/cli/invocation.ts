@@ -59,6 +59,16 @@ export interface LogsRequest {
   readonly tail: number | null;
 }
 
+/** Prints the folder with the programs that envtest starts. */
+export interface EnvtestInvocation {
+  readonly type: 'envtest';
+  /** As the user typed it, or `latest`. */
+  readonly kubernetesVersion: string;
+  /** The folder in which setup-envtest would keep the programs. Null: they are in the home folder. */
+  readonly binDir: string | null;
+  readonly output: OutputFormat;
+}
+
 /** A parsed command line. Commands with a `name` apply to the cluster of that name. */
 export type Invocation =
   | ({ readonly type: 'demo' } & DemoRequest)
@@ -106,8 +116,7 @@ export type Invocation =
   | { readonly type: 'lock'; readonly name: string; readonly request: LockRequest }
   | { readonly type: 'delete'; readonly name: string; readonly output: OutputFormat }
   | { readonly type: 'list'; readonly output: OutputFormat }
-  /** Prints the folder with the programs that envtest starts. */
-  | { readonly type: 'envtest'; readonly output: OutputFormat }
+  | EnvtestInvocation
   /** Shows, starts or ends the processes that wait in the background. */
   | { readonly type: 'standby'; readonly output: OutputFormat; readonly request: StandbyRequest }
   | { readonly type: 'lab'; readonly request: LabRequest }

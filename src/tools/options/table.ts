@@ -21,7 +21,18 @@ import {
 import { bugNames } from '../../base/bugs.ts';
 import { readPublishRequest } from './publish-request.ts';
 import type { Rows } from './row.ts';
-import { anyText, choice, commaList, count, matching, onOrOff, path, repeated, type ValueType } from './value-types.ts';
+import {
+  anyText,
+  choice,
+  commaList,
+  count,
+  matching,
+  onOrOff,
+  path,
+  repeated,
+  switches,
+  type ValueType,
+} from './value-types.ts';
 
 /** More than 7 masters make each write slower and the cluster no safer. */
 export const mastersMax = 7;
@@ -167,6 +178,24 @@ export const clusterOptions = {
     check: secret(object()),
     default: {},
     help: 'certificates, keys and other settings that kube-apiserver takes as flags',
+  },
+  emulatedVersion: {
+    ...matching(/^1\.\d+$/, 'a release of Kubernetes such as 1.34'),
+    help: 'the release of Kubernetes whose APIs and default feature gates the cluster has, 1.33 to 1.36 (default)',
+    page: 'versions.md',
+    flag: { usage: '--emulated-version <version>' },
+  },
+  featureGates: {
+    ...switches('MaxUnavailableStatefulSet=true'),
+    help: 'turns feature gates of the API servers on or off, such as `MaxUnavailableStatefulSet`',
+    page: 'versions.md#feature-gates',
+    flag: { usage: '--feature-gates <name=true,...>', isRepeatable: true },
+  },
+  runtimeConfig: {
+    ...switches('resource.k8s.io/v1beta2=true'),
+    help: 'turns APIs on or off, such as `resource.k8s.io/v1beta2` or `api/beta`',
+    page: 'versions.md#api-versions',
+    flag: { usage: '--runtime-config <api=true,...>', isRepeatable: true },
   },
   runtime: {
     ...choice(['simulated', 'worker', 'process', 'containers']),

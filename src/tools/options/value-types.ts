@@ -1,5 +1,14 @@
 /** The types of options: how a value is checked, and how it is written in a flag or an environment variable. */
-import { accepting, type Check, listOf, oneOf, text, trueOrFalse, wholeNumber } from '../../base/argument-checks.ts';
+import {
+  accepting,
+  type Check,
+  listOf,
+  oneOf,
+  recordOf,
+  text,
+  trueOrFalse,
+  wholeNumber,
+} from '../../base/argument-checks.ts';
 
 export interface ValueType<Value = unknown> {
   readonly check: Check;
@@ -46,6 +55,19 @@ export function commaList<Item>(item: ValueType<Item>): ValueType<readonly Item[
     return items.includes(undefined) ? undefined : (items as Item[]);
   };
   return { check: listOf(item.check), parse, form: `${item.form}, or several with commas between them` };
+}
+
+/** Returns the type of names that are on or off, written as `a=true,b=false`. A repeated flag adds names. */
+export function switches(example: string): ValueType<Readonly<Record<string, boolean>>> {
+  return {
+    check: recordOf(trueOrFalse),
+    parse: (given, former = {}) => {
+      const pairs = given.split(',').flatMap((each) => (each === '' ? [] : [/^([^=]+)=(true|false)$/.exec(each)]));
+      if (pairs.includes(null)) return undefined;
+      return { ...former, ...Object.fromEntries(pairs.map((pair) => [pair?.[1], pair?.[2] === 'true'])) };
+    },
+    form: `NAME=true or NAME=false, or several with commas between them, such as ${example}`,
+  };
 }
 
 /** Returns the parser of a list whose flag is repeated for each item. */

@@ -40,7 +40,11 @@ function* authenticateBearer(environment: AccessEnvironment, token: string): Flo
 /** Returns the user of a token that is in the settings. */
 export function staticUser(tokens: readonly TokenUser[], token: string): User | undefined {
   const found = tokens.find((each) => isSameSecret(each.token, token));
-  return found === undefined ? undefined : { name: found.user, groups: withAuthenticated(found.groups) };
+  if (found === undefined) return undefined;
+  const { user: name, uid, groups } = found;
+  return uid === undefined
+    ? { name, groups: withAuthenticated(groups) }
+    : { name, uid, groups: withAuthenticated(groups) };
 }
 
 function withAuthenticated(groups: readonly string[]): readonly string[] {

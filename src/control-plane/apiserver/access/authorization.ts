@@ -6,7 +6,7 @@
 import { parseFieldSelector, pinnedField } from '../../../kubernetes/api/selectors/field-selector.ts';
 import type { StatusError } from '../../../kubernetes/api/status.ts';
 import { forbidden } from '../../../kubernetes/api/status-errors.ts';
-import type { NonResourceRequest, ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
+import type { ApiRequest, NonResourceRequest, ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
 import type { Flow } from '../../../runtime/actor/flow.ts';
 import type { User } from '../objects/calls/user.ts';
 import { awaitRights } from '../objects/storage/await-bootstrap.ts';
@@ -65,14 +65,29 @@ export function refusal(user: User, attributes: Attributes, reason: string): Sta
 
 /** Throws StatusError Forbidden if the user may not make a resource request. */
 export function* authorizeRequest(environment: AccessEnvironment, user: User, request: ResourceRequest): Flow<void> {
-  if (isMaster(user)) return;
-  yield* authorize(environment, user, attributesOf(request));
+  if (isMaster(user) && environment.audit === null) return;
+  yield* authorizeAudited(environment, user, request, attributesOf(request));
 }
 
 /** Throws StatusError Forbidden if the user may not request a path. */
 export function* authorizePath(environment: AccessEnvironment, user: User, request: NonResourceRequest): Flow<void> {
-  if (isMaster(user)) return;
-  yield* authorize(environment, user, { type: 'path', verb: request.verb ?? 'get', path: request.path });
+  yield* authorizeAudited(environment, user, request, {
+    type: 'path',
+    verb: request.verb ?? 'get',
+    path: request.path,
+  });
+}
+
+function* authorizeAudited(
+  environment: AccessEnvironment,
+  user: User,
+  request: ApiRequest,
+  attributes: Attributes,
+): Flow<void> {
+  const { isAllowed, reason } = yield* decide(environment, user, attributes);
+  environment.audit?.annotate(request, 'authorization.k8s.io/decision', isAllowed ? 'allow' : 'forbid');
+  environment.audit?.annotate(request, 'authorization.k8s.io/reason', reason);
+  if (!isAllowed) throw refusal(user, attributes, reason);
 }
 
 /** Returns whether everybody may request a path, even with wrong credentials. */

@@ -4,7 +4,7 @@
  */
 
 import { badRequest } from '../../../kubernetes/api/status-errors.ts';
-import type { Credentials, Impersonation } from '../../../kubernetes/protocol/apiserver.ts';
+import type { ApiRequest, Impersonation } from '../../../kubernetes/protocol/apiserver.ts';
 import type { Flow } from '../../../runtime/actor/flow.ts';
 import { anonymousName, authenticatedGroup, type User, unauthenticatedGroup } from '../objects/calls/user.ts';
 import { authenticate } from './authentication.ts';
@@ -13,17 +13,16 @@ import type { AccessEnvironment } from './environment.ts';
 import type { ResourceAttributes } from './rbac/rule.ts';
 import { serviceAccountGroups, splitServiceAccountUser } from './tokens/claims.ts';
 
-interface Requester {
-  readonly credentials: Credentials;
-  readonly impersonation?: Impersonation;
-}
-
 const authenticationGroup = 'authentication.k8s.io';
 
 /** Returns the user that a request is made as. Throws StatusError Unauthorized, Forbidden or BadRequest. */
-export function* identify(environment: AccessEnvironment, { credentials, impersonation }: Requester): Flow<User> {
-  const user = yield* authenticate(environment, credentials);
-  return impersonation === undefined ? user : yield* impersonate(environment, user, impersonation);
+export function* identify(environment: AccessEnvironment, request: ApiRequest): Flow<User> {
+  const user = yield* authenticate(environment, request.credentials);
+  environment.audit?.authenticated(request, user);
+  if (request.impersonation === undefined) return user;
+  const other = yield* impersonate(environment, user, request.impersonation);
+  environment.audit?.impersonated(request, other);
+  return other;
 }
 
 function* impersonate(environment: AccessEnvironment, user: User, other: Impersonation): Flow<User> {

@@ -5,21 +5,25 @@
 
 import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
 import type { Ingress } from '../../../kubernetes/kinds/ingress/types.ts';
+import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import type { PersistentVolume } from '../../../kubernetes/kinds/persistentvolume/types.ts';
 import type { PersistentVolumeClaim } from '../../../kubernetes/kinds/persistentvolumeclaim/types.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { PriorityClass } from '../../../kubernetes/kinds/priorityclass/strategy.ts';
 import type { Secret } from '../../../kubernetes/kinds/secret/strategy.ts';
 import type { Flow } from '../../../runtime/actor/flow.ts';
+import { isSystemComponent } from '../access/internal.ts';
+import type { Call } from '../objects/calls/call.ts';
 import { isAdmissionOn } from '../objects/flag-settings.ts';
 import type { ServedResource } from '../objects/storage/stored-resource.ts';
 import type { AdmissionEnvironment } from './environment.ts';
 import { admitFaultPlan } from './fault-plan.ts';
 import { admitIngress } from './ingress-class.ts';
 import { admitClaimLimits, admitPodLimits } from './limit-range.ts';
+import { taintNewNode } from './node-taint.ts';
 import { addTolerations, admitPod } from './pod-defaults.ts';
 import { admitPriorityClass } from './priority.ts';
-import { admitClaim, admitResize, admitVolume } from './storage.ts';
+import { admitAttributesClass, admitClaim, admitResize, admitVolume } from './storage.ts';
 import { fillTokenSecret } from './token-secret.ts';
 
 /**
@@ -30,6 +34,7 @@ export function* admitNew(
   environment: AdmissionEnvironment,
   { stored }: ServedResource,
   object: AnyObject,
+  call: Call | undefined,
 ): Flow<void> {
   switch (`${stored.info.group}/${stored.info.resource}`) {
     case '/pods':
@@ -43,6 +48,14 @@ export function* admitNew(
       return;
     case '/persistentvolumes':
       if (isAdmissionOn(environment, 'StorageObjectInUseProtection')) admitVolume(object as PersistentVolume);
+      return;
+    case 'storage.k8s.io/volumeattributesclasses':
+      if (isAdmissionOn(environment, 'StorageObjectInUseProtection')) admitAttributesClass(environment, object);
+      return;
+    case '/nodes':
+      // The cluster's own kubelets register nodes that are ready, and a cluster need not run controllers.
+      if (call !== undefined && isSystemComponent(call.request)) return;
+      if (isAdmissionOn(environment, 'TaintNodesByCondition')) taintNewNode(object as Node);
       return;
     case 'networking.k8s.io/ingresses':
       if (isAdmissionOn(environment, 'DefaultIngressClass')) admitIngress(environment, object as Ingress);

@@ -5,6 +5,7 @@
 import type { GroupVersionKind } from '../../../kubernetes/api/group-version.ts';
 import type { JsonObject } from '../../../kubernetes/api/json/json.ts';
 import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
+import type { ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
 import type { User } from '../objects/calls/user.ts';
 import type { ServedResource } from '../objects/storage/stored-resource.ts';
 
@@ -33,6 +34,8 @@ export interface AdmissionAttributes {
   readonly options: JsonObject | null;
   readonly isDryRun: boolean;
   readonly user: User;
+  /** The request that gets the audit annotations. */
+  readonly request?: ResourceRequest;
   /** Policies and webhooks add warnings for the client here. Absent for the cluster's own actors, which ignore them. */
   readonly warnings?: Set<string>;
 }

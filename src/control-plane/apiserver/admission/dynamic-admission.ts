@@ -17,13 +17,14 @@ import { checkGrant } from '../access/rbac/check-grant.ts';
 import type { CacheEntry } from '../objects/cache/cache-entry.ts';
 import type { Call } from '../objects/calls/call.ts';
 import { inValidatedVersion, toServed, toValidatedVersion } from '../objects/catalog/conversion.ts';
-import { type AdmissionPlugin, isAdmissionOn } from '../objects/flag-settings.ts';
+import { type AdmissionPlugin, isAdmissionOn, isOptionalAdmissionOn } from '../objects/flag-settings.ts';
 import type { ServedResource } from '../objects/storage/stored-resource.ts';
 import { converting } from '../objects/webhooks/converting.ts';
 import type { AdmissionAttributes, AdmissionOperation } from './attributes.ts';
 import { restrictSubject } from './certificate-subject.ts';
 import type { AdmissionEnvironment } from './environment.ts';
 import { restrictNode } from './node-restriction.ts';
+import { checkOwnerRights } from './owner-rights.ts';
 import { admitSecurity, isSecured } from './pod-security.ts';
 import { mutateByPolicies } from './policies/mutate.ts';
 import { validateByPolicies } from './policies/validate.ts';
@@ -115,11 +116,14 @@ export function* admitted(environment: AdmissionEnvironment, call: Call | undefi
   const isAsked = isAnybodyAsked(environment, call.served);
   const node = nodeOf(call.user);
   const isSigned = call.served.info.group === 'certificates.k8s.io';
-  if (!isAsked && !isSigned && node === undefined && !isSecured(call.served, call.request.subresource)) return;
+  const checksOwners = isOptionalAdmissionOn(environment, 'OwnerReferencesPermissionEnforcement');
+  const isChecked = isSigned || checksOwners || node !== undefined || isSecured(call.served, call.request.subresource);
+  if (!isAsked && !isChecked) return;
   const attributes = attributesOf(call, subject);
   if (isAdmissionOn(environment, 'CertificateSubjectRestriction')) restrictSubject(attributes);
   if (node !== undefined) yield* restrictNode(environment, attributes, node);
   yield* admitSecurity(environment, attributes);
+  if (checksOwners) checkOwnerRights(environment, attributes);
   if (!isAsked) return;
   for (const { name, ask } of validators) if (isAdmissionOn(environment, name)) yield* ask(environment, attributes);
 }
@@ -187,6 +191,7 @@ function attributesOf(call: Call, { operation, object, oldObject, kind, deletion
     options: operation === 'CONNECT' ? null : optionsOf(call, operation, deletion),
     isDryRun,
     user,
+    request,
     ...(warnings === undefined ? {} : { warnings }),
   };
 }

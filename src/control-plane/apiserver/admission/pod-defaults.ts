@@ -14,7 +14,11 @@ import { setPriority } from './priority.ts';
 import { admitRuntimeClass } from './runtime-class.ts';
 import { admitServiceAccount } from './service-account.ts';
 
-const troubles: readonly string[] = ['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable'];
+/** The keys of taints, each with the setting that says how long pods tolerate it. */
+const troubles = [
+  ['node.kubernetes.io/not-ready', 'notReadyTolerationSeconds'],
+  ['node.kubernetes.io/unreachable', 'unreachableTolerationSeconds'],
+] as const;
 
 /**
  * Completes a pod. Throws StatusError Forbidden if the service account, priority class or RuntimeClass does not exist,
@@ -30,13 +34,20 @@ export function* admitPod(environment: AdmissionEnvironment, pod: Pod): Flow<voi
 /** Adds the default tolerations that a new or changed pod does not have. */
 export function addTolerations(environment: AdmissionEnvironment, pod: Mutable<Pod>): void {
   if (!isAdmissionOn(environment, 'DefaultTolerationSeconds')) return;
-  const { tolerationSeconds } = environment.settings;
+  const { tolerationSeconds: usual, flags } = environment.settings;
   const present = pod.spec.tolerations ?? [];
-  const added = troubles.filter((key) => !present.some((toleration) => covers(toleration, key)));
+  const added = troubles.filter(([key]) => !present.some((toleration) => covers(toleration, key)));
   if (added.length === 0) return;
   const tolerations = [
     ...present,
-    ...added.map((key): Toleration => ({ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds })),
+    ...added.map(
+      ([key, setting]): Toleration => ({
+        key,
+        operator: 'Exists',
+        effect: 'NoExecute',
+        tolerationSeconds: flags?.[setting] ?? usual,
+      }),
+    ),
   ];
   pod.spec = { ...pod.spec, tolerations };
 }

@@ -20,6 +20,7 @@ import type { AdmissionEnvironment } from './environment.ts';
 
 const claimFinalizer = 'kubernetes.io/pvc-protection';
 const volumeFinalizer = 'kubernetes.io/pv-protection';
+const attributesClassFinalizer = 'kubernetes.io/vac-protection';
 const claims = { group: '', resource: 'persistentvolumeclaims' };
 const classes = { group: 'storage.k8s.io', version: 'v1', resource: 'storageclasses' };
 
@@ -33,6 +34,10 @@ export function admitClaim(environment: AdmissionEnvironment, claim: PersistentV
 
 export function admitVolume(volume: PersistentVolume): void {
   protect(volume, volumeFinalizer);
+}
+
+export function admitAttributesClass({ features }: AdmissionEnvironment, attributesClass: KubeObject): void {
+  if (features.isEnabled('VolumeAttributesClass')) protect(attributesClass, attributesClassFinalizer);
 }
 
 /** Throws StatusError Forbidden if a bound claim requests more storage and its class does not allow expansion. */

@@ -10,6 +10,7 @@ import type { Schemas } from '../../../kubernetes/kinds/decoding/schema.ts';
 import type { Features } from '../../../kubernetes/kinds/features/features.ts';
 
 import type { ClockReading } from '../../../runtime/actor/input.ts';
+import type { AuditLog } from './audit/audit-log.ts';
 import type { ReadBarrier } from './cache/read-barrier.ts';
 import type { WatchCache } from './cache/watch-cache.ts';
 import type { Catalog } from './catalog/catalog.ts';
@@ -41,6 +42,8 @@ export interface ObjectEnvironment {
   readonly memory: WriteMemory;
   /** Calls the webhooks that convert objects, and those for admission. */
   readonly webhookClient: WebhookClient;
+  /** Null if there is no audit log. */
+  readonly audit: AuditLog | null;
   readonly random: Random;
   /** Objects with a higher revision already have the present defaults; see stored-defaults.ts. */
   defaultsSince: number;

@@ -3,6 +3,7 @@
  * defaults.
  */
 import type { FeatureSettings, Features } from '../../../kubernetes/kinds/features/features.ts';
+import type { AuditSettings } from './audit/audit-log.ts';
 
 /** The admission plugins of kube-apiserver that can be disabled here. */
 export const admissionPlugins = [
@@ -21,11 +22,16 @@ export const admissionPlugins = [
   'RuntimeClass',
   'ServiceAccount',
   'StorageObjectInUseProtection',
+  'TaintNodesByCondition',
   'ValidatingAdmissionPolicy',
   'ValidatingAdmissionWebhook',
 ] as const;
 
+/** Those that run only if they are enabled. */
+export const optionalPlugins = ['OwnerReferencesPermissionEnforcement'] as const;
+
 export type AdmissionPlugin = (typeof admissionPlugins)[number];
+type OptionalPlugin = (typeof optionalPlugins)[number];
 
 export interface FlagSettings extends FeatureSettings {
   /**
@@ -34,6 +40,22 @@ export interface FlagSettings extends FeatureSettings {
    */
   readonly isAlone?: boolean;
   readonly disabledAdmission?: readonly AdmissionPlugin[];
+  readonly enabledAdmission?: readonly OptionalPlugin[];
+  /** The networks of Services, at most one for each IP family, such as `10.96.0.0/12`. The first one is primary. */
+  readonly serviceRanges?: readonly string[];
+  /** The first and the last node port. Default: 30000 and 32767. */
+  readonly nodePortRange?: readonly [number, number];
+  /** The seconds for which new pods tolerate a node that is not ready, and one that is unreachable. */
+  readonly notReadyTolerationSeconds?: number;
+  readonly unreachableTolerationSeconds?: number;
+  /** The address in the endpoints of the Service `kubernetes`. Default: the address at which the cluster listens. */
+  readonly advertiseAddress?: string;
+  /** The Service `kubernetes` gets no endpoints. */
+  readonly omitsEndpoints?: boolean;
+  /** The audit log and its policy. Absent: there is none. */
+  readonly audit?: AuditSettings;
+  /** Texts for `Warning` headers in the first answers to each client. */
+  readonly warnings?: readonly string[];
   /** Every user may do everything. */
   readonly allowsAll?: boolean;
   /** Requests without credentials are refused, except for those that check the health. */
@@ -52,4 +74,8 @@ interface Flagged {
 export function isAdmissionOn({ settings, features }: Flagged, plugin: AdmissionPlugin): boolean {
   if (plugin === 'MutatingAdmissionPolicy' && !features.isEnabled(plugin)) return false;
   return settings.flags?.disabledAdmission?.includes(plugin) !== true;
+}
+
+export function isOptionalAdmissionOn({ settings }: Flagged, plugin: OptionalPlugin): boolean {
+  return settings.flags?.enabledAdmission?.includes(plugin) === true;
 }

@@ -72,5 +72,6 @@ export interface FrontProxy extends ClientCertificate {
 export interface TokenUser {
   readonly token: string;
   readonly user: string;
+  readonly uid?: string;
   readonly groups: readonly string[];
 }

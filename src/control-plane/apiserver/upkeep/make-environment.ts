@@ -12,6 +12,7 @@ import { VerifiedTokens } from '../access/tokens/verified-tokens.ts';
 import { AuditNotes } from '../admission/audit-notes.ts';
 import { Policies } from '../admission/policies/policies.ts';
 import { AdmissionWebhooks } from '../admission/webhooks/admission-webhooks.ts';
+import { AuditLog } from '../objects/audit/audit-log.ts';
 import { ReadBarrier } from '../objects/cache/read-barrier.ts';
 import { WatchCache } from '../objects/cache/watch-cache.ts';
 import { Catalog } from '../objects/catalog/catalog.ts';
@@ -36,6 +37,8 @@ export function makeEnvironment(settings: ApiServerSettings, random: Random, sta
   const catalog = new Catalog(servedRegistry(settings.flags), prefixOf, features);
   const cache = new WatchCache(catalog);
   const replicas = new ReplicaChoice(settings.replicas);
+  const auditing = settings.flags?.audit;
+  const audit = auditing === undefined ? null : new AuditLog(auditing, random, () => environment.stamp.wallMs);
   const environment: RequestEnvironment = {
     settings,
     features,
@@ -49,7 +52,8 @@ export function makeEnvironment(settings: ApiServerSettings, random: Random, sta
     contact: new StoreContact(replicas),
     rights: new Rights(cache, catalog),
     policies: new Policies(cache, catalog),
-    auditNotes: new AuditNotes(),
+    audit,
+    auditNotes: new AuditNotes(audit),
     signatures: new Signatures(),
     verifiedTokens: new VerifiedTokens(),
     webhookClient: new WebhookClient(),

@@ -27,7 +27,9 @@ import { handleExtensionPath } from '../requests/extensions/handle.ts';
 import { ExtensionStreams } from '../requests/extensions/streams.ts';
 import { handleResource } from '../requests/handlers/handle.ts';
 import { NonResourcePaths } from '../requests/handlers/non-resource.ts';
+import { openStream } from '../requests/open-stream.ts';
 import type { Relays } from '../requests/sessions/relays.ts';
+import { StartWarnings } from '../requests/start-warnings.ts';
 import type { WatchHub } from '../requests/watches/watch-hub.ts';
 
 const watchTimeoutPrefix = 'watch-timeout:';
@@ -51,6 +53,7 @@ export class Requests {
   readonly #relays: Relays;
   readonly #extensions = new ExtensionStreams();
   readonly #paths: NonResourcePaths;
+  readonly #warnings: StartWarnings;
   readonly #calls = new Map<RequestId, Open>();
   readonly #openings = new Map<StreamId, Opening>();
 
@@ -60,6 +63,7 @@ export class Requests {
     this.#hub = hub;
     this.#relays = relays;
     this.#paths = new NonResourcePaths(environment);
+    this.#warnings = new StartWarnings(environment.settings.flags?.warnings);
   }
 
   call(request: RequestId, api: ApiRequest, timeoutMs: number): readonly Effect[] {
@@ -173,28 +177,32 @@ export class Requests {
     const response = responseOf(api, end);
     this.#environment.requestMetrics.ended(api, sinceMs, response?.status ?? null);
     if (response === null) return [];
-    return end.type === 'returned' ? [reply(request, response)] : [reply(request, response), ...faultLog(end, api)];
+    const answer = reply(
+      request,
+      this.#warnings.addTo(api, this.#environment.audit?.answered(api, response) ?? response),
+    );
+    return end.type === 'returned' ? [answer] : [answer, ...faultLog(end, api)];
   }
 
   #opened(stream: StreamId, api: ResourceRequest, opening: Opening, end: FlowEnd<Answer>): readonly Effect[] {
     this.#openings.delete(stream);
-    const { requestMetrics } = this.#environment;
+    const { requestMetrics, audit } = this.#environment;
     const { credit, sinceMs } = opening;
     if (end.type === 'returned') {
       const { result } = end;
       if (result.type === 'extension') return this.#extensions.open(stream, result, credit);
       if (result.type === 'relay') {
-        return this.#relays.open(stream, result, credit, requestMetrics.opened(api, sinceMs));
+        return this.#relays.open(stream, result, credit, openStream(this.#environment, api, sinceMs, 200));
       }
       if (result.type === 'watch') {
-        this.#hub.attach(stream, result.plan, credit, requestMetrics.opened(api, sinceMs));
+        this.#hub.attach(stream, result.plan, credit, openStream(this.#environment, api, sinceMs, 200));
         return watchTimeout(stream, result.plan);
       }
     }
     const response = responseOf(api, end);
     if (response === null) return [];
     requestMetrics.answered(api, sinceMs, response.status);
-    return refuse(stream, response);
+    return refuse(stream, audit?.answered(api, response) ?? response);
   }
 }
 

@@ -190,6 +190,12 @@ export function gatedParts(resource: string): readonly GatedPart[] {
   return [...(root === undefined ? [] : [at(root, ...podSpec)]), ...(otherParts[resource] ?? [])];
 }
 
+/** Returns the gates that keep or drop a field. */
+export function fieldGates(): readonly FeatureGate[] {
+  const ofOthers = Object.values(otherParts).flatMap((parts) => parts.flatMap(({ fields }) => fields));
+  return [...podSpec, ...ofOthers].map(({ gate }) => gate);
+}
+
 function at(root: string, ...fields: readonly GatedFields[]): GatedPart {
   return { root, fields };
 }

@@ -8,7 +8,7 @@ import { type FeatureGate, type FeatureSettings, Features } from './features.ts'
 import { introducedIn, isRemovedIn } from './lifecycle.ts';
 
 /** The resources and subresources that are served only while a gate is on. */
-const gatedResources: ReadonlyMap<string, FeatureGate> = new Map([
+export const gatedResources: ReadonlyMap<string, FeatureGate> = new Map([
   ['clustertrustbundles', 'ClusterTrustBundle'],
   ['podcertificaterequests', 'PodCertificateRequest'],
   ['podgroups', 'GenericWorkload'],

@@ -19,7 +19,7 @@ interface IPAddress extends KubeObject {
   readonly spec?: { readonly parentRef?: ParentReference };
 }
 
-interface ServiceCIDR extends KubeObject {
+export interface ServiceCIDR extends KubeObject {
   readonly spec?: { readonly cidrs?: readonly string[] };
 }
 

@@ -1,11 +1,10 @@
 /**
- * Defaults of Services. The API server allocates the addresses.
- * Models kubernetes pkg/apis/core/v1/defaults.go SetDefaults_Service and the single-stack part of
- * pkg/registry/core/service/storage/alloc.go.
+ * Defaults of Services. The API server completes the IP families and allocates the addresses later. Models kubernetes
+ * pkg/apis/core/v1/defaults.go SetDefaults_Service.
  */
 import { type Mutable, setDefault } from '../../api/json/json.ts';
+import { canHaveNodePorts, isReachedFromOutside } from './needs.ts';
 import type { Service, ServiceSpec } from './types.ts';
-import { isReachedFromOutside } from './validate.ts';
 
 export function setServiceDefaults(service: Service): void {
   const spec = service.spec as Mutable<ServiceSpec> | undefined;
@@ -20,13 +19,13 @@ export function setServiceDefaults(service: Service): void {
       (port as Mutable<typeof port>).targetPort = port.port;
     }
   }
-  keepAddressesEqual(spec);
-  if (spec.type === 'ExternalName') return;
-  setDefault(spec, 'internalTrafficPolicy', 'Cluster');
+  if (spec.type === 'ClusterIP' || canHaveNodePorts(spec)) setDefault(spec, 'internalTrafficPolicy', 'Cluster');
   if (isReachedFromOutside(spec)) setDefault(spec, 'externalTrafficPolicy', 'Cluster');
-  if (spec.type === 'LoadBalancer') setDefault(spec, 'allocateLoadBalancerNodePorts', true);
-  setDefault(spec, 'ipFamilies', ['IPv4']);
-  setDefault(spec, 'ipFamilyPolicy', 'SingleStack');
+  if (spec.type !== 'LoadBalancer') return;
+  setDefault(spec, 'allocateLoadBalancerNodePorts', true);
+  for (const ingress of service.status?.loadBalancer?.ingress ?? []) {
+    if (ingress.ip) setDefault(ingress, 'ipMode', 'VIP');
+  }
 }
 
 function setAffinityTimeout(spec: ServiceSpec): void {
@@ -34,12 +33,4 @@ function setAffinityTimeout(spec: ServiceSpec): void {
   const config = spec.sessionAffinityConfig as { clientIP?: { timeoutSeconds?: number } };
   setDefault(config, 'clientIP', {});
   if (config.clientIP !== undefined) setDefault(config.clientIP, 'timeoutSeconds', 10_800);
-}
-
-/** Sets clusterIP and clusterIPs from each other. clusterIP is always the first of clusterIPs. */
-function keepAddressesEqual(spec: Mutable<ServiceSpec>): void {
-  const address = spec.clusterIP ?? spec.clusterIPs?.[0];
-  if (address === undefined || address === '') return;
-  spec.clusterIP = address;
-  if (spec.clusterIPs === undefined || spec.clusterIPs.length === 0) spec.clusterIPs = [address];
 }

@@ -1,14 +1,17 @@
 /** The rules for creating and changing Services. Models kubernetes pkg/registry/core/service/strategy.go. */
 import { equalSemantic, type Mutable } from '../../api/json/json.ts';
-import { checkLabel } from '../../api/names.ts';
+import { checkDns1035Label, checkLabel } from '../../api/names.ts';
 import type { KindBehaviour } from '../behaviour.ts';
+import type { Features } from '../features/features.ts';
 import { setServiceDefaults } from './defaults.ts';
+import { canHaveNodePorts, isBalanced, isReachedFromOutside, needsAddress, needsHealthPort } from './needs.ts';
 import type { Service, ServicePort, ServiceSpec } from './types.ts';
-import { isReachedFromOutside, needsHealthPort, validateService, validateServiceUpdate } from './validate.ts';
+import { validateService, validateServiceStatus, validateServiceUpdate } from './validate.ts';
 
 export const serviceBehaviour: KindBehaviour<Service> = {
   allowsCreateOnUpdate: true,
-  checkName: checkLabel,
+  hasStatusDefaults: true,
+  checkName: checkServiceName,
   fieldLabels: ['spec.clusterIP', 'spec.type'],
   selectableFields: ({ spec }) => ({ 'spec.clusterIP': spec.clusterIP ?? '', 'spec.type': spec.type ?? '' }),
   setDefaults: setServiceDefaults,
@@ -16,43 +19,28 @@ export const serviceBehaviour: KindBehaviour<Service> = {
     (service as Mutable<Service>).status = { loadBalancer: {} };
   },
   prepareForUpdate(service, old) {
-    keepAllocations(service, old);
     dropWhatTypeForbids(service, old);
+    if (!isBalanced(service.spec)) (service as Mutable<Service>).status = { ...service.status, loadBalancer: {} };
   },
   validate: validateService,
   validateUpdate: validateServiceUpdate,
+  validateStatusUpdate: (service, _old, _write, features) => validateServiceStatus(service, features),
 };
 
-/** Copies the allocated addresses and ports from `old` if the update omits them, so that `kubectl replace` works. */
-function keepAllocations(service: Service, old: Service): void {
-  const spec = service.spec as Mutable<ServiceSpec>;
-  if (spec.type === 'ExternalName' || old.spec.type === 'ExternalName') return;
-  if ((spec.clusterIP ?? '') === '' && old.spec.clusterIP !== undefined) {
-    spec.clusterIP = old.spec.clusterIP;
-    if (old.spec.clusterIPs !== undefined) spec.clusterIPs = old.spec.clusterIPs;
-  }
-  if (needsHealthPort(spec) && (spec.healthCheckNodePort ?? 0) === 0 && old.spec.healthCheckNodePort !== undefined) {
-    spec.healthCheckNodePort = old.spec.healthCheckNodePort;
-  }
-  if (spec.type === 'ClusterIP') return;
-  for (const port of spec.ports ?? []) {
-    const former = old.spec.ports?.find((each) => each.port === port.port && each.protocol === port.protocol);
-    if ((port.nodePort ?? 0) === 0 && former?.nodePort !== undefined) {
-      (port as Mutable<typeof port>).nodePort = former.nodePort;
-    }
-  }
+/** Before RelaxedServiceNameValidation, the name of a Service must begin with a letter. */
+export function checkServiceName(name: string, features: Features): readonly string[] {
+  return features.isEnabled('RelaxedServiceNameValidation') ? checkLabel(name) : checkDns1035Label(name);
 }
 
-/** The fields that only some Services can have, each with a function that checks whether a Service can have it. */
-const conditionalFields: readonly (readonly [keyof ServiceSpec, (spec: ServiceSpec) => boolean])[] = [
-  ['clusterIP', hasAddress],
-  ['clusterIPs', hasAddress],
-  ['ipFamilies', hasAddress],
-  ['ipFamilyPolicy', hasAddress],
-  ['externalTrafficPolicy', isReachedFromOutside],
-  ['healthCheckNodePort', needsHealthPort],
-  ['allocateLoadBalancerNodePorts', isBalanced],
-  ['loadBalancerClass', isBalanced],
+/** The fields that only some Services can have, each with a function that checks whether a Service can have them. */
+const conditionalFields: readonly (readonly [readonly (keyof ServiceSpec)[], (spec: ServiceSpec) => boolean])[] = [
+  [['clusterIP', 'clusterIPs'], needsAddress],
+  [['ipFamilies'], needsAddress],
+  [['ipFamilyPolicy'], needsAddress],
+  [['healthCheckNodePort'], needsHealthPort],
+  [['externalTrafficPolicy'], isReachedFromOutside],
+  [['allocateLoadBalancerNodePorts'], isBalanced],
+  [['loadBalancerClass'], isBalanced],
 ];
 
 /**
@@ -61,23 +49,14 @@ const conditionalFields: readonly (readonly [keyof ServiceSpec, (spec: ServiceSp
  * Models pkg/registry/core/service/strategy.go dropTypeDependentFields.
  */
 function dropWhatTypeForbids({ spec }: Service, { spec: former }: Service): void {
-  for (const [name, mayHave] of conditionalFields) {
-    if (mayHave(former) && !mayHave(spec) && equalSemantic(spec[name], former[name])) {
-      delete (spec as Mutable<ServiceSpec>)[name];
-    }
+  for (const [names, mayHave] of conditionalFields) {
+    if (!mayHave(former) || mayHave(spec) || !names.every((name) => equalSemantic(spec[name], former[name]))) continue;
+    for (const name of names) delete (spec as Mutable<ServiceSpec>)[name];
   }
-  if (spec.type === former.type || (spec.type !== 'ClusterIP' && spec.type !== 'ExternalName')) return;
+  if (!canHaveNodePorts(former) || canHaveNodePorts(spec)) return;
   const isFormer = new Set((former.ports ?? []).map(({ nodePort }) => nodePort));
   const ports = (spec.ports ?? []) as Mutable<ServicePort>[];
   if (ports.every(({ nodePort }) => nodePort === undefined || isFormer.has(nodePort))) {
     for (const port of ports) delete port.nodePort;
   }
-}
-
-function hasAddress({ type }: ServiceSpec): boolean {
-  return type !== 'ExternalName';
-}
-
-function isBalanced({ type }: ServiceSpec): boolean {
-  return type === 'LoadBalancer';
 }

@@ -12,6 +12,8 @@ export interface ServicePort {
   readonly nodePort?: number;
 }
 
+export type IpFamily = 'IPv4' | 'IPv6';
+
 export interface ServiceSpec {
   readonly ports?: readonly ServicePort[];
   readonly selector?: StringMap;
@@ -29,15 +31,21 @@ export interface ServiceSpec {
   readonly internalTrafficPolicy?: 'Cluster' | 'Local';
   readonly healthCheckNodePort?: number;
   readonly publishNotReadyAddresses?: boolean;
-  readonly ipFamilies?: readonly ('IPv4' | 'IPv6')[];
+  readonly ipFamilies?: readonly IpFamily[];
   readonly ipFamilyPolicy?: 'SingleStack' | 'PreferDualStack' | 'RequireDualStack';
   readonly allocateLoadBalancerNodePorts?: boolean;
   readonly loadBalancerClass?: string;
   readonly trafficDistribution?: string;
 }
 
+interface LoadBalancerIngress {
+  readonly ip?: string;
+  readonly hostname?: string;
+  readonly ipMode?: string;
+}
+
 interface ServiceStatus {
-  readonly loadBalancer?: { readonly ingress?: readonly { readonly ip?: string; readonly hostname?: string }[] };
+  readonly loadBalancer?: { readonly ingress?: readonly LoadBalancerIngress[] };
   readonly conditions?: readonly Condition[];
 }
 

@@ -1,71 +1,92 @@
 /**
- * Validates the addresses of a Service in a single-stack cluster.
- * Models kubernetes pkg/apis/core/validation/validation.go ValidateServiceClusterIPsRelatedFields.
+ * Validates the addresses and IP families of a Service, and their changes. Models kubernetes
+ * pkg/apis/core/validation ValidateServiceClusterIPsRelatedFields and validateUpgradeDowngradeClusterIPs.
  */
 import { at, duplicate, type FieldError, invalid, notSupported, required } from '../../api/field-error.ts';
-import { checkAddress, isAddressV4 } from '../../api/names.ts';
-import { checkedChoice, checkedName } from '../field-checks.ts';
-import type { ServiceSpec } from './types.ts';
+import { ipFamily, parseSloppyAddress } from '../../api/ip-address.ts';
+import { checkedLegacyAddress } from '../address-checks.ts';
+import type { Features } from '../features/features.ts';
+import { isHeadless } from './needs.ts';
+import type { IpFamily, ServiceSpec } from './types.ts';
 
 const families = ['IPv4', 'IPv6'];
 const familyPolicies = ['PreferDualStack', 'RequireDualStack', 'SingleStack'];
 const addressesMax = 2;
+const addressesPath = 'spec.clusterIPs';
+const fixed = 'may not change once set';
 
-export function validateAddresses(spec: ServiceSpec): FieldError[] {
+export function validateAddresses(spec: ServiceSpec, features: Features): FieldError[] {
   // Services of the type ExternalName have no addresses. Another check ensures this.
   if (spec.type === 'ExternalName') return [];
-  return [...validateFamilies(spec), ...validateClusterAddresses(spec)];
+  return [...validateFirstAddress(spec), ...validateFamilies(spec), ...validateClusterAddresses(spec, features)];
 }
 
-function validateFamilies({ ipFamilies = [], ipFamilyPolicy, clusterIP, selector }: ServiceSpec): FieldError[] {
+/** Returns undefined if the text is not an address. */
+export function addressFamily(text: string): IpFamily | undefined {
+  const address = parseSloppyAddress(text);
+  return address && ipFamily(address);
+}
+
+function validateFirstAddress({ clusterIP = '', clusterIPs = [] }: ServiceSpec): FieldError[] {
+  if (clusterIPs.length === 0) return clusterIP === '' ? [] : [required(addressesPath)];
+  if (clusterIP === '') return [invalid(addressesPath, clusterIPs, 'must be empty when `clusterIP` is not specified')];
+  return clusterIPs[0] === clusterIP ? [] : [invalid(addressesPath, clusterIPs, 'first value must match `clusterIP`')];
+}
+
+function validateFamilies({ ipFamilies = [], ipFamilyPolicy }: ServiceSpec): FieldError[] {
   const errors: FieldError[] = [];
   const known = new Set<string>();
-  // A headless Service without a selector can have endpoints of both address families, because users create them.
-  const isFree = clusterIP === 'None' && Object.keys(selector ?? {}).length === 0;
   for (const [index, family] of ipFamilies.entries()) {
     const path = at('spec.ipFamilies', index);
     if (!families.includes(family)) errors.push(notSupported(path, family, families));
-    else if (known.has(family)) errors.push(duplicate(path, family));
-    else if (family === 'IPv6' && !isFree) errors.push(invalid(path, family, 'not configured on this cluster'));
+    if (known.has(family)) errors.push(duplicate(path, family));
     known.add(family);
   }
-  errors.push(...checkedChoice('spec.ipFamilyPolicy', ipFamilyPolicy, familyPolicies));
-  if (ipFamilyPolicy === 'RequireDualStack' && !isFree) {
-    const detail = 'this cluster is not configured for dual-stack services';
-    errors.push(invalid('spec.ipFamilyPolicy', ipFamilyPolicy, detail));
+  if (ipFamilyPolicy === undefined || familyPolicies.includes(ipFamilyPolicy)) return errors;
+  return [...errors, notSupported('spec.ipFamilyPolicy', ipFamilyPolicy, familyPolicies)];
+}
+
+function validateClusterAddresses(spec: ServiceSpec, features: Features): FieldError[] {
+  const { clusterIPs = [], ipFamilies = [] } = spec;
+  if (isHeadless(spec)) return [];
+  const malformed = clusterIPs.flatMap((address, index) =>
+    index === 0 && address === 'None'
+      ? [invalid(addressesPath, clusterIPs, "'None' must be the first and only value")]
+      : checkedLegacyAddress(at(addressesPath, index), address, features),
+  );
+  const errors = [...malformed];
+  if (clusterIPs.length > addressesMax) {
+    errors.push(invalid(addressesPath, clusterIPs, `may only hold up to ${addressesMax} values`));
   }
-  if (ipFamilyPolicy === 'SingleStack' && ipFamilies.length > 1) {
-    const detail = "may only hold up to 1 value when `ipFamilyPolicy` is 'SingleStack'";
-    errors.push(invalid('spec.ipFamilies', ipFamilies, detail));
+  if (malformed.length > 0) return errors;
+  if (clusterIPs.length > 1 && new Set(clusterIPs.map(addressFamily)).size === 1) {
+    errors.push(invalid(addressesPath, clusterIPs, 'may specify no more than one IP for each IP family'));
+  }
+  for (const [index, address] of clusterIPs.entries()) {
+    const wanted = ipFamilies[index];
+    if (wanted === undefined || !families.includes(wanted) || wanted === addressFamily(address)) continue;
+    const detail = `expected an ${wanted} value as indicated by \`ipFamilies[${index}]\``;
+    errors.push(invalid(at(addressesPath, index), address, detail));
   }
   return errors;
 }
 
-function validateClusterAddresses({ clusterIP = '', clusterIPs = [], ipFamilies = [] }: ServiceSpec): FieldError[] {
-  const path = 'spec.clusterIPs';
-  const errors: FieldError[] = [];
-  if (clusterIP !== '' && clusterIPs.length === 0) return [required(path)];
-  if (clusterIP === '' && clusterIPs.length > 0) {
-    errors.push(invalid(path, clusterIPs, 'must be empty when `clusterIP` is not specified'));
-  } else if (clusterIPs.length > 0 && clusterIPs[0] !== clusterIP) {
-    errors.push(invalid(path, clusterIPs, 'first value must match `clusterIP`'));
-  }
-  if (clusterIPs.includes('None')) {
-    if (clusterIPs.length > 1) errors.push(invalid(path, clusterIPs, "'None' must be the first and only value"));
-    return errors;
-  }
-  for (const [index, address] of clusterIPs.entries()) {
-    const complaints = checkedName(at(path, index), address, checkAddress);
-    errors.push(...complaints);
-    const family = isAddressV4(address) ? 'IPv4' : 'IPv6';
-    const wanted = ipFamilies[index];
-    if (complaints.length === 0 && wanted !== undefined && wanted !== family) {
-      const detail = `expected an ${wanted} value as indicated by \`ipFamilies[${index}]\``;
-      errors.push(invalid(at(path, index), address, detail));
-    }
-  }
-  if (clusterIPs.length > addressesMax) {
-    errors.push(invalid(path, clusterIPs, `may only hold up to ${addressesMax} values`));
-  }
-  return errors;
+/** A Service can gain or lose its second address. Otherwise its addresses and their families stay. */
+export function validateAddressChange(spec: ServiceSpec, old: ServiceSpec): FieldError[] {
+  if (spec.type === 'ExternalName' || old.type === 'ExternalName') return [];
+  if (isHeadless(spec) && isHeadless(old)) return [];
+  const { clusterIPs = [], ipFamilies = [] } = spec;
+  const errors = changedPlaces(clusterIPs, old.clusterIPs).map((index) =>
+    invalid(at(addressesPath, index), clusterIPs, fixed),
+  );
+  if (isHeadless(spec) || isHeadless(old)) return errors;
+  const familyErrors = changedPlaces(ipFamilies, old.ipFamilies).map(() =>
+    invalid('spec.ipFamilies[0]', ipFamilies, fixed),
+  );
+  return [...errors, ...familyErrors];
+}
+
+function changedPlaces(values: readonly string[], former: readonly string[] = []): readonly number[] {
+  const compared = values.length === former.length ? former : former.slice(0, 1);
+  return compared.flatMap((value, index) => (values[index] === value ? [] : [index]));
 }

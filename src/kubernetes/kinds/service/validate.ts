@@ -1,81 +1,160 @@
 /**
- * Validates Services. Models kubernetes pkg/apis/core/validation/validation.go ValidateService and
- * ValidateServiceUpdate.
+ * Validates Services. Models kubernetes pkg/apis/core/validation/validation.go ValidateServiceCreate,
+ * ValidateServiceUpdate and ValidateLoadBalancerStatus.
  */
-import { at, child, duplicate, type FieldError, forbiddenField, invalid, required } from '../../api/field-error.ts';
-import { equalSemantic } from '../../api/json/json.ts';
-import { checkLabel, checkPortNumber, checkQualifiedName, checkRange, checkSubdomain } from '../../api/names.ts';
+import {
+  at,
+  child,
+  duplicate,
+  type FieldError,
+  forbiddenField,
+  invalid,
+  notSupported,
+  required,
+} from '../../api/field-error.ts';
+import { parseSloppyAddress } from '../../api/ip-address.ts';
+import { checkLabel, checkQualifiedName, checkSubdomain } from '../../api/names.ts';
+import { annotationsOf } from '../../api/object-meta.ts';
 import { validateLabels } from '../../api/selectors/label-selector.ts';
-import { checkedClusterAddress } from '../address-checks.ts';
+import { checkedEndpointAddress, checkedLegacyAddress, checkedLegacyCidr } from '../address-checks.ts';
+import type { Features } from '../features/features.ts';
 import { checkedChoice, checkedName, checkedPort } from '../field-checks.ts';
-import type { Service, ServicePort, ServiceSpec } from './types.ts';
-import { validateAddresses } from './validate-addresses.ts';
+import { canHaveNodePorts, isBalanced, isHeadless, isReachedFromOutside, needsHealthPort } from './needs.ts';
+import type { Service, ServiceSpec } from './types.ts';
+import { validateAddressChange, validateAddresses } from './validate-addresses.ts';
+
+export const hintsAnnotation = 'service.kubernetes.io/topology-aware-hints';
+export const topologyAnnotation = 'service.kubernetes.io/topology-mode';
+const rangesAnnotation = 'service.beta.kubernetes.io/load-balancer-source-ranges';
 
 const types = ['ClusterIP', 'ExternalName', 'LoadBalancer', 'NodePort'];
 const policies = ['Cluster', 'Local'];
-const distributions = ['PreferClose', 'PreferSameNode', 'PreferSameZone'];
+const ipModes = ['Proxy', 'VIP'];
 const balancersOnly = "may only be used when `type` is 'LoadBalancer'";
 const externalForbidden = 'may not be set for ExternalName services';
 const affinitySecondsMax = 86_400;
-const kubeletPort = 10_250;
 
-export function validateService({ spec }: Service): FieldError[] {
+export function validateService(service: Service, features: Features): FieldError[] {
+  const { spec } = service;
   return [
+    ...validateTopologyMode(service),
+    ...validateForType(spec),
     ...validatePorts(spec),
-    ...validateType(spec),
     ...validateLabels(spec.selector ?? {}, 'spec.selector'),
     ...validateAffinity(spec),
-    ...validateAddresses(spec),
+    ...validateAddresses(spec, features),
+    ...(spec.externalIPs ?? []).flatMap((address, index) => {
+      const errors = checkedLegacyAddress(at('spec.externalIPs', index), address, features);
+      return errors.length > 0 ? errors : checkedEndpointAddress(at('spec.externalIPs', index), address);
+    }),
+    ...checkedChoice('spec.type', spec.type, types),
+    ...validatePortNumbers(spec),
+    ...validateSourceRanges(service, features),
     ...validateBalancer(spec),
-    ...validatePolicies(spec),
-    ...(spec.externalIPs ?? []).flatMap((address, index) =>
-      checkedClusterAddress(at('spec.externalIPs', index), address),
-    ),
+    ...validatePolicies(spec, features),
   ];
 }
 
 /** `old` is a stored Service, so its addresses are allocated. */
-export function validateServiceUpdate(service: Service, old: Service): FieldError[] {
-  const errors: FieldError[] = [];
-  const { loadBalancerClass: former, type } = old.spec;
-  if (type === 'LoadBalancer' && service.spec.type === 'LoadBalancer' && service.spec.loadBalancerClass !== former) {
-    const detail = 'may not change once set';
-    errors.push(invalid('spec.loadBalancerClass', service.spec.loadBalancerClass ?? null, detail));
+export function validateServiceUpdate({ spec }: Service, { spec: old }: Service): FieldError[] {
+  const errors = validateAddressChange(spec, old);
+  if (isBalanced(spec) && isBalanced(old) && spec.loadBalancerClass !== old.loadBalancerClass) {
+    errors.push(invalid('spec.loadBalancerClass', spec.loadBalancerClass ?? null, 'may not change once set'));
   }
-  if (service.spec.type === 'ExternalName' || type === 'ExternalName') return errors;
-  for (const [name, path] of [
-    ['clusterIPs', 'spec.clusterIPs[0]'],
-    ['ipFamilies', 'spec.ipFamilies[0]'],
-  ] as const) {
-    const held = old.spec[name] ?? [];
-    const next = service.spec[name] ?? [];
-    if (held.length > 0 && !equalSemantic(next[0], held[0]))
-      errors.push(invalid(path, next, 'may not change once set'));
+  if (needsHealthPort(spec) && needsHealthPort(old) && spec.healthCheckNodePort !== old.healthCheckNodePort) {
+    errors.push(forbiddenField('spec.healthCheckNodePort', 'field is immutable'));
   }
   return errors;
 }
 
-function validateType(spec: ServiceSpec): FieldError[] {
-  const errors = checkedChoice('spec.type', spec.type, types);
-  const isHeadless = spec.clusterIP === 'None';
-  if (isHeadless && (spec.type === 'NodePort' || spec.type === 'LoadBalancer')) {
-    errors.push(invalid('spec.clusterIPs[0]', 'None', `may not be set to 'None' for ${spec.type} services`));
+export function validateServiceStatus({ spec, status }: Service, features: Features): FieldError[] {
+  const path = 'status.loadBalancer.ingress';
+  const points = status?.loadBalancer?.ingress ?? [];
+  if (points.length > 0 && !isBalanced(spec)) {
+    return [forbiddenField(path, "may only be used when `spec.type` is 'LoadBalancer'")];
   }
-  if (spec.type === 'LoadBalancer') {
-    for (const [index, { port }] of (spec.ports ?? []).entries()) {
-      if (port !== kubeletPort) continue;
-      const detail = `may not expose port ${kubeletPort} externally since it is used by kubelet`;
-      errors.push(invalid(at('spec.ports', index), port, detail));
-    }
+  return points.flatMap(({ ip = '', ipMode, hostname = '' }, index) => {
+    const field = (name: string): string => child(at(path, index), name);
+    const errors = ip === '' ? [] : checkedLegacyAddress(field('ip'), ip, features);
+    if (ipMode === undefined) {
+      if (ip !== '') errors.push(required(field('ipMode'), 'must be specified when `ip` is set'));
+    } else if (ip === '') errors.push(forbiddenField(field('ipMode'), 'may not be specified when `ip` is not set'));
+    else if (!ipModes.includes(ipMode)) errors.push(notSupported(field('ipMode'), ipMode, ipModes));
+    return [...errors, ...validateBalancerHost(hostname, field('hostname'))];
+  });
+}
+
+/** Validates the host name of a load balancer, which can be empty. */
+export function validateBalancerHost(hostname: string, path: string): FieldError[] {
+  const errors = hostname === '' ? [] : checkedName(path, hostname, checkSubdomain);
+  if (parseSloppyAddress(hostname) === undefined) return errors;
+  return [...errors, invalid(path, hostname, 'must be a DNS name, not an IP address')];
+}
+
+function validateTopologyMode(service: Service): FieldError[] {
+  const { [hintsAnnotation]: hints, [topologyAnnotation]: mode } = annotationsOf(service);
+  if (hints === undefined || mode === undefined || hints === mode) return [];
+  const detail = `must match annotations[${hintsAnnotation}] when both are specified`;
+  return [invalid(at('metadata.annotations', topologyAnnotation), mode, detail)];
+}
+
+function validateForType(spec: ServiceSpec): FieldError[] {
+  if (spec.type !== 'ExternalName') {
+    if (!isHeadless(spec)) return (spec.ports ?? []).length === 0 ? [required('spec.ports')] : [];
+    if (!canHaveNodePorts(spec)) return [];
+    return [invalid('spec.clusterIPs[0]', 'None', `may not be set to 'None' for ${spec.type} services`)];
   }
-  if (spec.type !== 'ExternalName') return errors;
+  const errors: FieldError[] = [];
   for (const name of ['clusterIPs', 'ipFamilies'] as const) {
     if ((spec[name] ?? []).length > 0) errors.push(forbiddenField(`spec.${name}`, externalForbidden));
   }
   if (spec.ipFamilyPolicy !== undefined) errors.push(forbiddenField('spec.ipFamilyPolicy', externalForbidden));
-  const name = spec.externalName ?? '';
+  const name = (spec.externalName ?? '').replace(/\.$/, '');
   if (name === '') return [...errors, required('spec.externalName')];
-  return errors.concat(checkedName('spec.externalName', name.replace(/\.$/, ''), checkSubdomain));
+  return errors.concat(checkedName('spec.externalName', name, checkSubdomain));
+}
+
+function validatePorts({ ports = [] }: ServiceSpec): FieldError[] {
+  const errors: FieldError[] = [];
+  const names = new Set<string>();
+  for (const [index, { name = '', port, protocol, targetPort, appProtocol }] of ports.entries()) {
+    const field = (own: string): string => child(at('spec.ports', index), own);
+    if (name === '' && ports.length > 1) errors.push(required(field('name')));
+    if (name !== '') {
+      errors.push(...checkedName(field('name'), name, checkLabel));
+      if (names.has(name)) errors.push(duplicate(field('name'), name));
+      names.add(name);
+    }
+    errors.push(
+      ...checkedPort(field('port'), port),
+      ...checkedChoice(field('protocol'), protocol, ['SCTP', 'TCP', 'UDP']),
+      ...checkedPort(field('targetPort'), targetPort ?? port),
+      ...(appProtocol === undefined ? [] : checkedName(field('appProtocol'), appProtocol, checkQualifiedName)),
+    );
+  }
+  return errors;
+}
+
+/** Finds ports and node ports that are used twice, and node ports that the type does not allow. */
+function validatePortNumbers({ type, ports = [] }: ServiceSpec): FieldError[] {
+  const forbidden: FieldError[] = [];
+  const nodePortErrors: FieldError[] = [];
+  const portErrors: FieldError[] = [];
+  const known = new Set<string>();
+  const isRepeated = (key: string): boolean => known.size === known.add(key).size;
+  for (const [index, { protocol = 'TCP', port, nodePort = 0 }] of ports.entries()) {
+    const path = at('spec.ports', index);
+    if (isRepeated(`port ${protocol} ${port}`)) {
+      // Kubernetes shows its struct of a port, with only these two fields set.
+      const shown = { Name: '', Protocol: protocol, AppProtocol: null, Port: port, TargetPort: 0, NodePort: 0 };
+      portErrors.push(duplicate(path, shown));
+    }
+    if (nodePort === 0) continue;
+    const place = child(path, 'nodePort');
+    if (type === 'ClusterIP') forbidden.push(forbiddenField(place, "may not be used when `type` is 'ClusterIP'"));
+    if (isRepeated(`node ${protocol} ${nodePort}`)) nodePortErrors.push(duplicate(place, nodePort));
+  }
+  return [...forbidden, ...nodePortErrors, ...portErrors];
 }
 
 function validateAffinity({ sessionAffinity, sessionAffinityConfig }: ServiceSpec): FieldError[] {
@@ -88,98 +167,49 @@ function validateAffinity({ sessionAffinity, sessionAffinityConfig }: ServiceSpe
   return [...errors, invalid(`${path}.clientIP.timeoutSeconds`, seconds, detail)];
 }
 
-/** Validates the fields for Services of the type LoadBalancer. */
-function validateBalancer(spec: ServiceSpec): FieldError[] {
-  const errors: FieldError[] = [];
-  const isBalanced = spec.type === 'LoadBalancer';
+/** Validates the field, or the annotation that it has replaced. Both allow spaces around a range. */
+function validateSourceRanges(service: Service, features: Features): FieldError[] {
+  const { spec } = service;
   const ranges = spec.loadBalancerSourceRanges ?? [];
-  if (!isBalanced && ranges.length > 0) errors.push(forbiddenField('spec.loadBalancerSourceRanges', balancersOnly));
-  for (const [index, range] of ranges.entries()) {
-    // Spaces are allowed, as in the annotation that this field has replaced.
-    errors.push(...checkedName(at('spec.loadBalancerSourceRanges', index), range.trim(), checkRange));
-  }
-  if (!isBalanced && spec.allocateLoadBalancerNodePorts !== undefined) {
-    errors.push(forbiddenField('spec.allocateLoadBalancerNodePorts', balancersOnly));
-  }
-  if (spec.loadBalancerClass !== undefined) {
-    const path = 'spec.loadBalancerClass';
-    errors.push(...checkedName(path, spec.loadBalancerClass, checkQualifiedName));
-    if (!isBalanced) errors.push(forbiddenField(path, balancersOnly));
-  }
-  return errors;
+  const annotation = annotationsOf(service)[rangesAnnotation]?.trim();
+  if (ranges.length === 0 && annotation === undefined) return [];
+  // Kubernetes writes the name of this field with a capital letter.
+  const path = ranges.length > 0 ? 'spec.LoadBalancerSourceRanges' : at('metadata.annotations', rangesAnnotation);
+  const places =
+    ranges.length > 0 || !annotation
+      ? ranges.map((range, index) => [at(path, index), range] as const)
+      : annotation.split(',').map((range) => [path, range] as const);
+  return [
+    ...(isBalanced(spec) ? [] : [forbiddenField(path, balancersOnly)]),
+    ...places.flatMap(([place, range]) => checkedLegacyCidr(place, range.trim(), features)),
+  ];
 }
 
-function validatePolicies(spec: ServiceSpec): FieldError[] {
-  const { externalTrafficPolicy: external = '', internalTrafficPolicy: internal } = spec;
-  const errors = checkedChoice('spec.internalTrafficPolicy', internal, policies);
-  if (spec.trafficDistribution !== undefined) {
-    errors.push(...checkedChoice('spec.trafficDistribution', spec.trafficDistribution, distributions));
-  }
-  const port = spec.healthCheckNodePort ?? 0;
-  if (port !== 0 && !needsHealthPort(spec)) {
-    const detail = "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'";
-    errors.push(invalid('spec.healthCheckNodePort', port, detail));
-  }
-  if (external === '') return errors;
+function validateBalancer(spec: ServiceSpec): FieldError[] {
+  const { loadBalancerClass: name } = spec;
+  if (isBalanced(spec))
+    return name === undefined ? [] : checkedName('spec.loadBalancerClass', name, checkQualifiedName);
+  return (['allocateLoadBalancerNodePorts', 'loadBalancerClass'] as const)
+    .filter((field) => spec[field] !== undefined)
+    .map((field) => forbiddenField(`spec.${field}`, balancersOnly));
+}
+
+function validatePolicies(spec: ServiceSpec, features: Features): FieldError[] {
+  const { externalTrafficPolicy: external = '', internalTrafficPolicy, trafficDistribution } = spec;
   const path = 'spec.externalTrafficPolicy';
-  if (isReachedFromOutside(spec)) return errors.concat(checkedChoice(path, external, policies));
-  return [...errors, invalid(path, external, 'may only be set for externally-accessible services')];
-}
-
-/** Returns whether a Service receives external traffic, so that externalTrafficPolicy has an effect. */
-export function isReachedFromOutside({ type, externalIPs = [] }: ServiceSpec): boolean {
-  return type === 'NodePort' || type === 'LoadBalancer' || (type === 'ClusterIP' && externalIPs.length > 0);
-}
-
-/**
- * Returns whether a Service needs a health check port. With it, a load balancer checks which nodes have pods of the
- * Service.
- */
-export function needsHealthPort({ type, externalTrafficPolicy }: ServiceSpec): boolean {
-  return type === 'LoadBalancer' && externalTrafficPolicy === 'Local';
-}
-
-function validatePorts(spec: ServiceSpec): FieldError[] {
-  const errors: FieldError[] = [];
-  const ports = spec.ports ?? [];
-  if (ports.length === 0 && spec.clusterIP !== 'None' && spec.type !== 'ExternalName')
-    errors.push(required('spec.ports'));
-  const names = new Set<string>();
-  const numbers = new Set<string>();
-  const nodePorts = new Set<string>();
-  for (const [index, port] of ports.entries()) {
-    const path = at('spec.ports', index);
-    const { name = '', protocol = 'TCP', nodePort = 0 } = port;
-    if (name === '' && ports.length > 1) errors.push(required(child(path, 'name')));
-    if (name !== '') {
-      errors.push(...checkedName(child(path, 'name'), name, checkLabel));
-      if (names.has(name)) errors.push(duplicate(child(path, 'name'), name));
-      names.add(name);
-    }
-    errors.push(...validatePort(port, path, spec));
-    const key = `${protocol}/${port.port}`;
-    if (numbers.has(key)) errors.push(duplicate(path, { protocol, port: port.port }));
-    numbers.add(key);
-    const outer = `${protocol}/${nodePort}`;
-    if (nodePort !== 0 && nodePorts.has(outer)) errors.push(duplicate(child(path, 'nodePort'), nodePort));
-    nodePorts.add(outer);
+  const errors =
+    isReachedFromOutside(spec) || external === ''
+      ? checkedChoice(path, external, policies)
+      : [invalid(path, external, 'may only be set for externally-accessible services')];
+  if (spec.healthCheckNodePort && !needsHealthPort(spec)) {
+    const detail = "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'";
+    errors.push(invalid('spec.healthCheckNodePort', spec.healthCheckNodePort, detail));
   }
-  return errors;
-}
-
-function validatePort(port: ServicePort, path: string, spec: ServiceSpec): FieldError[] {
-  const errors = checkPortNumber(port.port).map((complaint) => invalid(child(path, 'port'), port.port, complaint));
-  errors.push(...checkedChoice(child(path, 'protocol'), port.protocol, ['SCTP', 'TCP', 'UDP']));
-  if (port.targetPort !== undefined && checkPortNumber(port.port).length === 0) {
-    errors.push(...checkedPort(child(path, 'targetPort'), port.targetPort));
+  if (internalTrafficPolicy !== undefined && !policies.includes(internalTrafficPolicy)) {
+    errors.push(notSupported('spec.internalTrafficPolicy', internalTrafficPolicy, policies));
   }
-  if (port.appProtocol !== undefined) {
-    errors.push(...checkedName(child(path, 'appProtocol'), port.appProtocol, checkQualifiedName));
-  }
-  const nodePort = port.nodePort ?? 0;
-  if (nodePort === 0) return errors;
-  if (spec.type === 'ClusterIP') {
-    errors.push(forbiddenField(child(path, 'nodePort'), "may not be used when `type` is 'ClusterIP'"));
-  }
-  return errors;
+  const newer = features.isEnabled('PreferSameTrafficDistribution') ? ['PreferSameZone', 'PreferSameNode'] : [];
+  const distributions = ['PreferClose', ...newer];
+  if (trafficDistribution === undefined || distributions.includes(trafficDistribution)) return errors;
+  return [...errors, notSupported('spec.trafficDistribution', trafficDistribution, distributions)];
 }

@@ -2,10 +2,11 @@
 import { annotationsOf, type KubeObject, labelsOf } from '../../api/object-meta.ts';
 import type { Endpoints } from '../endpoints/types.ts';
 import type { EndpointSlice } from '../endpointslice/types.ts';
+import type { Features } from '../features/features.ts';
 import type { Service } from '../service/types.ts';
+import { hintsAnnotation, topologyAnnotation } from '../service/validate.ts';
 import { addressWarnings, networkWarnings } from './addresses.ts';
 
-const hintsAnnotation = 'service.kubernetes.io/topology-aware-hints';
 const endpointsManagerLabel = 'endpoints.kubernetes.io/managed-by';
 const sliceManagerLabel = 'endpointslice.kubernetes.io/managed-by';
 const sliceManagers = new Set(['endpointslice-controller.k8s.io', 'endpointslicemirroring-controller.k8s.io']);
@@ -14,7 +15,7 @@ function addressesOf(path: string, list: readonly (string | undefined)[] | undef
   return (list ?? []).flatMap((text, index) => addressWarnings(`${path}[${index}]`, text));
 }
 
-export function serviceWarnings(service: Service): readonly string[] {
+export function serviceWarnings(service: Service, _old: Service | null, { minor }: Features): readonly string[] {
   const { spec } = service;
   const {
     type = 'ClusterIP',
@@ -29,7 +30,7 @@ export function serviceWarnings(service: Service): readonly string[] {
   return [
     ...says(
       annotationsOf(service)[hintsAnnotation] !== undefined,
-      `annotation ${hintsAnnotation} is deprecated, please use service.kubernetes.io/topology-mode instead`,
+      `annotation ${hintsAnnotation} is deprecated, please use ${topologyAnnotation} instead`,
     ),
     ...addressesOf('spec.clusterIPs', isHeadless ? [] : spec.clusterIPs),
     ...says(isHeadless && loadBalancerIP !== '', 'spec.loadBalancerIP is ignored for headless services'),
@@ -37,7 +38,7 @@ export function serviceWarnings(service: Service): readonly string[] {
     ...says(isHeadless && sessionAffinity !== 'None', 'spec.SessionAffinity is ignored for headless services'),
     ...addressesOf('spec.externalIPs', externalIPs),
     ...says(
-      externalIPs.length > 0 && !isHeadless && !isNamed,
+      minor >= 36 && externalIPs.length > 0 && !isHeadless && !isNamed,
       'spec.externalIPs is deprecated and may no longer be implemented in some clusters',
     ),
     ...addressWarnings('spec.loadBalancerIP', loadBalancerIP),
@@ -47,7 +48,7 @@ export function serviceWarnings(service: Service): readonly string[] {
     ...says(isNamed && externalIPs.length > 0, 'spec.externalIPs is ignored when spec.type is "ExternalName"'),
     ...says(!isNamed && externalName !== '', 'spec.externalName is ignored when spec.type is not "ExternalName"'),
     ...says(
-      spec.trafficDistribution === 'PreferClose',
+      minor >= 35 && spec.trafficDistribution === 'PreferClose',
       'spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone"',
     ),
   ];

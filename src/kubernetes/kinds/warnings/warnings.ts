@@ -3,11 +3,13 @@
  * sent as Warning headers, which kubectl prints.
  * Models the WarningsOnCreate and WarningsOnUpdate of kubernetes pkg/registry.
  */
+
 import type { GroupKind } from '../../api/group-version.ts';
 import { equalSemantic } from '../../api/json/json.ts';
 import { checkLabel } from '../../api/names.ts';
 import { type AnyObject, annotationsOf, type KubeObject, nameOf } from '../../api/object-meta.ts';
 import type { CronJob } from '../cronjob/types.ts';
+import { defaultFeatures, type Features } from '../features/features.ts';
 import { ingressClassAnnotation } from '../ingress/types.ts';
 import type { Job, JobSpec } from '../job/types.ts';
 import type { Node } from '../node/strategy.ts';
@@ -24,7 +26,7 @@ import { quotaWarnings } from './quotas.ts';
 import { endpointSliceWarnings, endpointsWarnings, networkPolicyWarnings, serviceWarnings } from './services.ts';
 
 /** `old` is null for a new object. Both objects have their defaults. */
-type Warn<T extends KubeObject> = (object: T, old: T | null) => readonly string[];
+type Warn<T extends KubeObject> = (object: T, old: T | null, features: Features) => readonly string[];
 
 interface TemplateOwner extends KubeObject {
   readonly spec: PodTemplateOwnerSpec;
@@ -89,8 +91,13 @@ const warners: ReadonlyMap<string, Warn<AnyObject>> = new Map([
 ]);
 
 /** Returns the warnings in order. They can contain duplicates. */
-export function warningsOf(kind: GroupKind, object: AnyObject, old: AnyObject | null): readonly string[] {
-  return warners.get(`${kind.group}/${kind.kind}`)?.(object, old) ?? [];
+export function warningsOf(
+  kind: GroupKind,
+  object: AnyObject,
+  old: AnyObject | null,
+  features: Features = defaultFeatures,
+): readonly string[] {
+  return warners.get(`${kind.group}/${kind.kind}`)?.(object, old, features) ?? [];
 }
 
 function entry<T extends KubeObject>(kind: string, warn: Warn<T>): [string, Warn<AnyObject>] {

@@ -2,10 +2,12 @@
  * Reads `--emulated-version`, `--feature-gates` and `--runtime-config` as kube-apiserver does. The API server checks
  * the names and the version.
  */
+import { binaryVersionFlag } from './flag-tables.ts';
 import { type FlagValues, lastOf, listOf, parseBoolean } from './read-flags.ts';
 
 export interface FeatureFlags {
   readonly emulatedVersion?: string;
+  readonly binaryVersion?: string;
   readonly featureGates: Readonly<Record<string, boolean>>;
   readonly runtimeConfig: Readonly<Record<string, boolean>>;
   readonly refusesPrivileged: boolean;
@@ -28,7 +30,9 @@ export function readFeatureFlags(values: FlagValues): FeatureFlags | string {
   const runtimeConfig = readRuntimeConfig(listOf(values, 'runtime-config'));
   if (typeof runtimeConfig === 'string') return runtimeConfig;
   const emulatedVersion = versions[0]?.[1].replace(/^v/, '');
+  const binaryVersion = lastOf(values, binaryVersionFlag);
   return {
+    ...(binaryVersion === undefined ? {} : { binaryVersion }),
     ...(emulatedVersion === undefined ? {} : { emulatedVersion }),
     featureGates,
     runtimeConfig,

@@ -5,9 +5,10 @@
 
 import { quoted } from '../../../base/shell-word.ts';
 import { shapeVariables } from './cluster-shape.ts';
-import { etcdFlags, serverFlags } from './flag-tables.ts';
+import { binaryVersionFlag, etcdFlags, serverFlags } from './flag-tables.ts';
+import { effectiveEtcdFlags, effectiveFlags } from './ineffective-flags.ts';
 import type { FlagTable } from './read-flags.ts';
-import { effectiveFlags } from './server-request.ts';
+import { versionText } from './versions.ts';
 
 export interface ProgramPlace {
   /** The Node.js that runs the programs. */
@@ -19,7 +20,10 @@ export interface ProgramPlace {
   /** The folder with the sockets of clusters, and the key of the usual cluster in their names. */
   readonly sockets: string;
   readonly key: string;
+  /** The version of Threemaster. */
   readonly version: string;
+  /** The release of Kubernetes for which the programs stand, such as `1.34`. */
+  readonly release: string;
 }
 
 export interface ProgramFile {
@@ -35,7 +39,7 @@ export function programFiles(place: ProgramPlace): readonly ProgramFile[] {
     { name: 'etcd', text: serverScript(place, 'etcd'), isProgram: true },
     {
       name: 'etcd.help',
-      text: helpOf(etcdFlags, place.version, (name) => name.startsWith('listen-client')),
+      text: helpOf(etcdFlags, place.version, (name) => effectiveEtcdFlags.has(name)),
       isProgram: false,
     },
     { name: 'kube-apiserver', text: serverScript(place, 'kube-apiserver'), isProgram: true },
@@ -49,11 +53,13 @@ export function programFiles(place: ProgramPlace): readonly ProgramFile[] {
  * user wants another cluster than the usual one, the script starts the program in Node.js. When the script is asked to
  * end, that process closes its port first. The signal interrupts the reading, which then goes on.
  */
-function serverScript({ node, program, folder, sockets, key }: ProgramPlace, name: 'etcd' | 'kube-apiserver'): string {
+function serverScript(place: ProgramPlace, name: 'etcd' | 'kube-apiserver'): string {
+  const { node, program, folder, sockets, key, release } = place;
   return `#!/bin/sh
 for word in "$@"; do
   case $word in
     --help | -help | -h) exec cat ${quoted(`${folder}/${name}.help`)} ;;
+    --version | -version | --version=[1tTr]*) echo ${quoted(versionText(name, release))}; exit 0 ;;
   esac
 done
 sockets=${quoted(sockets)}
@@ -93,14 +99,14 @@ meet() {
   done <"$pipe-out"
 }
 
-${name === 'etcd' ? findWaiting(key, program) : findEtcd}
+${name === 'etcd' ? findWaiting(key, program) : `set -- --${binaryVersionFlag}=${release} "$@"\n${findEtcd}`}
 exec ${quoted(node)} ${quoted(program)} ${name} "$@"
 `;
 }
 
 /** A process that is older than `program` has the code from before an upgrade. */
 function findWaiting(key: string, program: string): string {
-  return `if [ -z "${shapeVariables.map((name) => `$${name}`).join('')}" ]; then
+  return `if [ -z "${shapeVariables.map((name) => `$${name}`).join('')}" ] && [ "$THREEMASTER_STANDBY" != off ]; then
   for socket in "$sockets/waiting-${key}-"*; do
     pid=\${socket##*-}
     [ ${quoted(program)} -nt "$socket" ] && continue
@@ -135,7 +141,7 @@ function helpOf(
   version: string,
   isEffective: (name: string) => boolean,
 ): string {
-  const flags = [...switches, ...valued].filter((name) => name !== 'help').sort();
+  const flags = [...switches, ...valued].filter((name) => name !== 'help' && name !== binaryVersionFlag).sort();
   const lines = (names: readonly string[]): string =>
     names.map((name) => `      --${name}${valued.has(name) ? ' value' : ''}\n`).join('');
   return `This is the ${program} of threemaster ${version}, for tests.

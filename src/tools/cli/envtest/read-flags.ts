@@ -31,12 +31,12 @@ export function parseBoolean(text: string): boolean | null {
 
 export function readFlags(table: FlagTable, given: readonly string[]): ReadFlags {
   const values = new Map<string, string[]>();
-  const words = [...given];
-  for (let word = words.shift(); word !== undefined; word = words.shift()) {
+  const rest = [...given];
+  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     // envtest passes an empty argument for a template that gives no flag.
     if (word === '' && table.dialect === 'pflag') continue;
-    if (word === '--' && words.length === 0) break;
-    if (!/^-./.test(word) || word === '--') return refusal(table, unexpected(table, word === '--' ? words : [word]));
+    if (word === '--' && rest.length === 0) break;
+    if (!/^-./.test(word) || word === '--') return refusal(table, unexpected(table, word === '--' ? rest : [word]));
     const flag = flagOf(table, word);
     if (flag.name === 'help') return { type: 'help' };
     if (table.switches.has(flag.name)) {
@@ -45,7 +45,7 @@ export function readFlags(table: FlagTable, given: readonly string[]): ReadFlags
       if (isOn === null) return refusal(table, notBoolean(table, flag.name, value));
       add(values, flag.name, String(isOn));
     } else if (table.valued.has(flag.name)) {
-      const value = flag.value ?? words.shift();
+      const value = flag.value ?? rest.shift();
       if (value === undefined) return refusal(table, `flag needs an argument: ${dashed(table, flag.name)}`);
       add(values, flag.name, value);
     } else return refusal(table, unknown(table, word, flag.name));
@@ -99,11 +99,11 @@ function notBoolean({ dialect }: FlagTable, name: string, value: string): string
     : `invalid argument ${text} for "--${name}" flag: strconv.ParseBool: parsing ${text}: invalid syntax`;
 }
 
-function unexpected({ program, dialect }: FlagTable, words: readonly string[]): string {
-  const [first = ''] = words;
+function unexpected({ program, dialect }: FlagTable, given: readonly string[]): string {
+  const [first = ''] = given;
   return dialect === 'go'
     ? `'${first}' is not a valid flag`
-    : `${JSON.stringify(program)} does not take any arguments, got [${words.map((word) => JSON.stringify(word)).join(' ')}]`;
+    : `${JSON.stringify(program)} does not take any arguments, got [${given.map((word) => JSON.stringify(word)).join(' ')}]`;
 }
 
 function dashed({ dialect }: FlagTable, name: string): string {
@@ -115,4 +115,9 @@ export function refusal({ dialect, program }: FlagTable, problem: string): ReadF
   if (dialect === 'go')
     return { type: 'refused', text: `${problem}\nUsage: ${program} [flags], see --help\n`, exitCode: 2 };
   return { type: 'refused', text: `Usage:\n  ${program} [flags]\n\nError: ${problem}\n`, exitCode: 1 };
+}
+
+/** Returns the words of a text with spaces and line breaks between them. */
+export function words(text: string): ReadonlySet<string> {
+  return new Set(text.trim().split(/\s+/));
 }

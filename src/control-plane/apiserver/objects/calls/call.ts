@@ -96,9 +96,11 @@ export function decodeBody(
 ): Decoded<AnyObject> {
   const { served } = call;
   const fractions = served.custom === null ? fractionsOf(call) : undefined;
-  return withDuplicates(call, served.info, tree, mode, (each) =>
+  const decoded = withDuplicates(call, served.info, tree, mode, (each) =>
     decodeServedObject(environment, served, tree, each, fractions),
   );
+  environment.audit?.decoded(call.request, decoded.object);
+  return decoded;
 }
 
 /**
@@ -116,6 +118,7 @@ export function decodeBodyAs(
     decodeObject(tree, kind, environment.schemas, each, fractionsOf(call)),
   );
   warn(call, warnings);
+  environment.audit?.decoded(call.request, object);
   return object;
 }
 

@@ -21,7 +21,7 @@ import { lengthWithVersion, withResourceVersion } from '../cache/splice.ts';
 import type { Call } from '../calls/call.ts';
 import type { ObjectEnvironment } from '../environment.ts';
 import { draftBytesMax } from '../limits.ts';
-import { allocationError } from '../storage/allocation.ts';
+import { refusedAllocation } from '../storage/allocation.ts';
 import { readKey, waitForCache } from '../storage/store-client.ts';
 import { storedBytes } from '../storage/stored-bytes.ts';
 import { withPresentDefaults } from '../storage/stored-defaults.ts';
@@ -150,7 +150,7 @@ function* changeInTurn(
       return { type: next === null ? 'removed' : 'written', bytes: written.bytes };
     }
     turn.failed();
-    if (written.type === 'addressTaken') throw allocationError((next as Encoded).object, written.key);
+    if (written.type === 'addressTaken') throw refusedAllocation((next as Encoded).object, written.key);
     // The guards were computed from a cache that is behind. Wait for the next change.
     if (written.type === 'refused') {
       turn.end();

@@ -21,7 +21,7 @@ import { storedBytes } from './stored-bytes.ts';
 const markKey = '/threemaster/defaults';
 
 /** Increase this number when a kind gets a new default or its stored form changes. */
-const defaultsVersion = '1';
+const defaultsVersion = '2';
 
 /**
  * Returns the revision after which all objects have the present defaults; infinity if the store has no mark for them.

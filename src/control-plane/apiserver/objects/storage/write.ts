@@ -27,6 +27,7 @@ import type { Call } from '../calls/call.ts';
 import type { ObjectEnvironment } from '../environment.ts';
 import { eventLeaseReuseMs, eventTtlSeconds } from '../limits.ts';
 import { allocationsOf, usesPool } from './allocation.ts';
+import { ipAddressBytes, ipAddressKey } from './ip-addresses.ts';
 import { askStore, transact } from './store-client.ts';
 import type { StoredResource } from './stored-resource.ts';
 import { assertNew, assertSuccessor } from './write-invariants.ts';
@@ -81,6 +82,7 @@ export function* commit(environment: ObjectEnvironment, write: Write): Flow<Writ
       next === null ? deletion(key) : putOperation(key, next.bytes, { lease }),
       ...added.map((each) => putOperation(each, utf8(key))),
       ...freed.map(deletion),
+      ...ipAddressOperations(environment, next?.object ?? null, added, freed),
     ],
     failure: [key, ...(fence === null ? [] : [fence.key]), ...added].map(reading),
   };
@@ -97,6 +99,21 @@ export function* commit(environment: ObjectEnvironment, write: Write): Flow<Writ
   if (description !== null) environment.memory.remember(description, reply.revision, environment.stamp.wallMs);
   const bytes = next === null ? (previous as CacheEntry).bytes : next.bytes;
   return { type: 'committed', revision: reply.revision, bytes: withResourceVersion(bytes, reply.revision) };
+}
+
+/** Returns the writes of the IPAddresses for the keys of allocations that a Service gains and loses. */
+function ipAddressOperations(
+  environment: ObjectEnvironment,
+  service: AnyObject | null,
+  added: readonly string[],
+  freed: readonly string[],
+): readonly Operation[] {
+  return [...added, ...freed].flatMap((allocation) => {
+    const key = ipAddressKey(environment, allocation);
+    if (key === null) return [];
+    const isAdded = service !== null && added.includes(allocation);
+    return isAdded ? putOperation(key, ipAddressBytes(environment, allocation, service)) : deletion(key);
+  });
 }
 
 /**

@@ -31,7 +31,8 @@ import { encoded } from '../../objects/changes/change.ts';
 import { entriesOfNew, type Ownership, setManagedFields, updateBy } from '../../objects/changes/field-ownership.ts';
 import { newUid } from '../../objects/identity.ts';
 import { allocationAttemptsMax, generateNameAttemptsMax } from '../../objects/limits.ts';
-import { addressSource, allocate, allocationError, allocationsOf, usesPool } from '../../objects/storage/allocation.ts';
+import { allocate, allocateAgain } from '../../objects/storage/allocate.ts';
+import { refusedAllocation } from '../../objects/storage/allocation.ts';
 import { type ServedResource, storageKey, strategyOf } from '../../objects/storage/stored-resource.ts';
 import { commit } from '../../objects/storage/write.ts';
 import { converting } from '../../objects/webhooks/converting.ts';
@@ -96,12 +97,12 @@ export function* createObject(environment: RequestEnvironment, creation: Creatio
   yield* admitContent(environment, served, namespace, name);
   let tried = '';
   for (let attempt = 0; attempt < (isGenerated ? generateNameAttemptsMax : 1); attempt += 1) {
-    const object = yield* prepared(environment, creation, isGenerated ? cloneJson(base) : base);
+    const { object, chosen } = yield* prepared(environment, creation, isGenerated ? cloneJson(base) : base);
     // The storage of Kubernetes checks this, and a dry run does not reach it.
     if (creation.sent !== undefined && !creation.isDryRun) checkUnversioned(creation.sent);
     const isThere = environment.cache.get(served.stored, namespace, object.metadata.name ?? '') !== undefined;
     if (attempt === 0 && !isThere) yield* chargeQuotas(environment, served, object, creation.isDryRun);
-    const bytes = yield* insert(environment, creation, object);
+    const bytes = yield* insert(environment, creation, { object, chosen });
     if (bytes !== null) return bytes;
     tried = object.metadata.name ?? '';
   }
@@ -125,24 +126,32 @@ export function placeInNamespace(object: AnyObject, served: ServedResource, name
   metadata.namespace = namespace;
 }
 
-/** Sets defaults, then admits and validates the object. Returns the object in the stored version. */
+interface Prepared {
+  /** In the stored version. */
+  readonly object: AnyObject;
+  /** The keys of the addresses and ports that the API server has chosen for a Service. */
+  readonly chosen: readonly string[];
+}
+
+/** Sets defaults, then admits and validates the object. */
 function* prepared(
   environment: RequestEnvironment,
-  { served, namespace, ownership, call }: Creation,
+  { served, namespace, ownership, call, isDryRun }: Creation,
   sent: AnyObject,
-): Flow<AnyObject> {
+): Flow<Prepared> {
   const { info } = served.stored;
   const strategy = strategyOf(served);
   const { random, stamp } = environment;
   strategy.setDefaults(sent);
   const entries = yield* converting(environment, () => entriesOfNew(environment, served, sent, ownership));
-  yield* admitNew(environment, served, sent);
+  yield* admitNew(environment, served, sent, call);
   const object = yield* mutated(environment, call, { operation: 'CREATE', object: sent, oldObject: null });
   if (object !== sent) {
     placeInNamespace(object, served, namespace);
     // A webhook or policy may have added parts, such as a container. The admission rules also complete these.
-    yield* admitNew(environment, served, object);
+    yield* admitNew(environment, served, object, call);
   }
+  const chosen = allocate(environment, { stored: served.stored, object, old: null, isDryRun });
   strategy.prepareForCreate(object, {
     uid: call?.request.uid ?? newUid(random),
     wallMs: stamp.wallMs,
@@ -154,23 +163,26 @@ function* prepared(
   if (served.isConverted) errors.push(...served.strategy.validateServed(object, null));
   if (errors.length === 0) errors.push(...(yield* complaintsOfParameters(environment, served, call, object, null)));
   if (errors.length > 0) throw invalidObject(info, object.metadata.name ?? '', errors);
-  if (call?.warnings !== undefined) for (const text of warningsOf(info, object, null)) call.warnings.add(text);
+  if (call?.warnings !== undefined)
+    for (const text of warningsOf(info, object, null, environment.features)) call.warnings.add(text);
   yield* admitted(environment, call, { operation: 'CREATE', object, oldObject: null });
   setManagedFields(object, entries);
-  return yield* converting(environment, () => fromValidatedVersion(served, object));
+  return { object: yield* converting(environment, () => fromValidatedVersion(served, object)), chosen };
 }
 
 /** Returns the bytes of the stored object, or null if the name is taken. */
-function* insert(environment: RequestEnvironment, creation: Creation, object: AnyObject): Flow<Uint8Array | null> {
+function* insert(
+  environment: RequestEnvironment,
+  creation: Creation,
+  { object, chosen: first }: Prepared,
+): Flow<Uint8Array | null> {
   const { served, namespace, fence, isDryRun, call } = creation;
   const { stored } = served;
   const origin = call === undefined ? {} : { origin: call };
   const key = storageKey(stored, stored.info.isNamespaced ? namespace : '', object.metadata.name ?? '');
-  const asked = allocationsOf(stored, object);
+  let chosen = first;
   for (let attempt = 0; attempt < allocationAttemptsMax; attempt += 1) {
-    const candidate = usesPool(stored) ? cloneJson(object) : object;
-    allocate(stored, candidate, (each) => environment.cache.isAllocated(each), addressSource(environment), true);
-    const next = encoded(candidate);
+    const next = encoded(object);
     if (isDryRun) {
       if (environment.cache.get(stored, namespace, object.metadata.name ?? '') !== undefined) return null;
       return next.bytes;
@@ -180,7 +192,8 @@ function* insert(environment: RequestEnvironment, creation: Creation, object: An
     if (written.type === 'stale') return null;
     // The definition of the kind was deleted in the meantime.
     if (written.type === 'refused') throw notServed();
-    if (asked.includes(written.key)) throw allocationError(object, written.key);
+    if (!chosen.includes(written.key)) throw refusedAllocation(object, written.key);
+    chosen = allocateAgain(environment, { stored, object, old: null, isDryRun }, chosen);
   }
   throw serviceUnavailable('no free address was found, please try again', 1);
 }

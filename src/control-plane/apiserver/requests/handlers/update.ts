@@ -67,7 +67,7 @@ import {
   updateManagedFields,
 } from '../../objects/changes/field-ownership.ts';
 import { jsonPatchOperationsMax } from '../../objects/limits.ts';
-import { addressSource, allocate } from '../../objects/storage/allocation.ts';
+import { allocate } from '../../objects/storage/allocate.ts';
 import { type ServedResource, strategyOf } from '../../objects/storage/stored-resource.ts';
 import { converting } from '../../objects/webhooks/converting.ts';
 import type { RequestEnvironment } from '../environment.ts';
@@ -162,7 +162,7 @@ export function* answerChanged(
 /** Returns the decision for an update. `object` is in the served version, and is changed. */
 export function* decideUpdate(
   environment: RequestEnvironment,
-  { served, call }: ChangeTarget,
+  { served, call, isDryRun }: ChangeTarget,
   current: CacheEntry,
   object: AnyObject,
   part: Part,
@@ -177,12 +177,13 @@ export function* decideUpdate(
   }
   const sent = toValidatedVersion(served, object);
   const strategy = strategyOf(served);
-  if (sent.spec === undefined || sent.spec !== old.spec) strategy.setDefaults(sent);
+  if (sent.spec === undefined || sent.spec !== old.spec || strategy.hasStatusDefaults) strategy.setDefaults(sent);
   const entries = yield* converting(environment, () => entriesAfter(environment, served, old, sent, ownership, part));
   const next = yield* mutated(environment, call, { operation: 'UPDATE', object: sent, oldObject: old });
   if (next !== sent) placeInNamespace(next, served, current.namespace);
   const { wallMs } = environment.stamp;
   if (part === 'object') {
+    allocate(environment, { stored, object: next, old, isDryRun });
     prepareUpdate(served, next, old, wallMs, () => admitChange(environment, served, next, old), call?.warnings);
     const complaints = yield* complaintsOfParameters(environment, served, call, next, old);
     if (complaints.length > 0) refuseInvalid(served, next, old, complaints);
@@ -193,12 +194,9 @@ export function* decideUpdate(
     refuseInvalid(served, next, old, [...complaints, ...strategy.validateStatusUpdate(next, old, write)]);
   }
   if (part === 'object' && call?.warnings !== undefined) {
-    for (const text of warningsOf(stored.info, next, old)) call.warnings.add(text);
+    for (const text of warningsOf(stored.info, next, old, environment.features)) call.warnings.add(text);
   }
   yield* admitted(environment, call, { operation: 'UPDATE', object: next, oldObject: old });
-  if (part === 'object') {
-    allocate(stored, next, (key) => environment.cache.isAllocated(key), addressSource(environment), false);
-  }
   updateManagedFields(next, old, entries);
   return writeOrFinish(yield* converting(environment, () => fromValidatedVersion(served, next)));
 }

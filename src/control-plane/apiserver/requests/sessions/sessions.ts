@@ -23,6 +23,7 @@ import type { RequestEnvironment } from '../environment.ts';
 import { isExtensible } from '../extensions/registered-extensions.ts';
 import { handleExtensionUpgrade } from '../extensions/upgrade.ts';
 import { handleResource } from '../handlers/handle.ts';
+import { openStream } from '../open-stream.ts';
 import { SessionRelays } from './session-relays.ts';
 
 const reasons: Readonly<Record<number, StatusReason>> = { 400: 'BadRequest', 404: 'NotFound' };
@@ -94,18 +95,18 @@ export class Sessions {
     if (end.type === 'returned' && end.result.type === 'upgrade') {
       return only(stream, { type: 'elsewhere', order: end.result.order });
     }
-    const { requestMetrics } = this.#environment;
+    const { requestMetrics, audit } = this.#environment;
     if (end.type !== 'returned' || end.result.type !== 'session') {
       const response = refusalOf(end);
       requestMetrics.answered(api.request, opening.sinceMs, response.status);
-      return refuse(stream, response);
+      return refuse(stream, audit?.answered(api.request, response) ?? response);
     }
     const { session, to } = end.result;
     const isPort = session.target.type === 'reach' && api.port !== null;
     const target = isPort ? ({ type: 'connect', port: api.port } as const) : session.target;
     const request: SessionRequest = { ...session, target, sessionId: api.sessionId };
     const place = { to, request, credit: opening.credit };
-    const counted = requestMetrics.opened(api.request, opening.sinceMs);
+    const counted = openStream(this.#environment, api.request, opening.sinceMs, 101);
     return this.#relays.open(stream, place, this.#reader(stream, api.request.subresource), counted);
   }
 

@@ -9,8 +9,8 @@
  * rbac.
  */
 
-import { defaultServiceNetwork } from '../../../../base/service-network.ts';
 import { timestampSeconds } from '../../../../base/time.ts';
+import { type Cidr, formatNetwork } from '../../../../kubernetes/api/ip-address.ts';
 import { equalJson } from '../../../../kubernetes/api/json/json.ts';
 import type { ConfigMap } from '../../../../kubernetes/kinds/configmap/strategy.ts';
 import { defaultClassMarks } from '../../../../kubernetes/kinds/default-class.ts';
@@ -22,6 +22,7 @@ import { defaultPolicy } from '../../access/rbac/default-policy.ts';
 import { registrationResource } from '../../objects/catalog/group-priorities.ts';
 import { rightsPatienceMs, rightsPollMs } from '../../objects/limits.ts';
 import { ensure, type Original, replace } from '../../objects/storage/ensure.ts';
+import { configuredRanges } from '../../objects/storage/service-ranges.ts';
 import { defaultsMark } from '../../objects/storage/stored-defaults.ts';
 import type { RequestEnvironment } from '../../requests/environment.ts';
 import { trustConfigMap, trustName } from '../../requests/extensions/trust.ts';
@@ -64,7 +65,7 @@ export function* bootstrapRights(environment: RequestEnvironment): Flow<void> {
   const registrations = builtInRegistrations(environment.catalog.builtInRegistry);
   const originals: Original[] = registrations.map((object) => ({ ...registrationResource, object }));
   const trust = trustConfigMap(environment.settings);
-  originals.push(serviceRange(environment.settings.serviceNetwork));
+  originals.push(serviceRange(configuredRanges(environment.settings)));
   if (trust !== null) originals.push(trust);
   environment.rightsRevision = yield* ensure(environment, [...defaultRights(), ...originals, ...flowControl()]);
   // In a new cluster, no role can have been changed yet, and all requests wait for this flow.
@@ -162,7 +163,7 @@ function firstObjects(): readonly Original[] {
 }
 
 /** Returns the ServiceCIDR with the addresses that Services get. */
-function serviceRange(network = defaultServiceNetwork): Original {
+function serviceRange(ranges: readonly Cidr[]): Original {
   return {
     group: 'networking.k8s.io',
     resource: 'servicecidrs',
@@ -170,7 +171,7 @@ function serviceRange(network = defaultServiceNetwork): Original {
       kind: 'ServiceCIDR',
       apiVersion: 'networking.k8s.io/v1',
       metadata: { name: 'kubernetes' },
-      spec: { cidrs: [`${network}.0.0/16`] },
+      spec: { cidrs: ranges.map(formatNetwork) },
     },
     statusAt: (wallMs) => {
       const message = 'Kubernetes default Service CIDR is ready';

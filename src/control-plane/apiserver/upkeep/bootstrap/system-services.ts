@@ -4,13 +4,15 @@
  * pkg/controlplane/controller/kubernetesservice and pkg/controlplane/reconcilers.
  */
 
-import { apiServerAddress, defaultServiceNetwork, nameServerAddress } from '../../../../base/service-network.ts';
+import { must } from '../../../../base/assert.ts';
+import { defaultServiceNetwork, nameServerAddress } from '../../../../base/service-network.ts';
 import { equalJson, type Json } from '../../../../kubernetes/api/json/json.ts';
 import type { AnyObject } from '../../../../kubernetes/api/object-meta.ts';
 import { isAlreadyExists, isInvalid } from '../../../../kubernetes/api/status-errors.ts';
 import { ownEndpoints } from '../../../../kubernetes/kinds/endpoints/own-endpoints.ts';
 import { ask, type Flow, sleep } from '../../../../runtime/actor/flow.ts';
 import { type Original, replace } from '../../objects/storage/ensure.ts';
+import { addressInRange, configuredRanges } from '../../objects/storage/service-ranges.ts';
 import type { RequestEnvironment } from '../../requests/environment.ts';
 import { createObject } from '../../requests/handlers/create.ts';
 
@@ -24,7 +26,7 @@ export function* ensureServices(environment: RequestEnvironment): Flow<void> {
   const port = Number(address.split(':')[1]) || 6443;
   yield* ensureService(environment, {
     metadata: { ...apiServer, labels: { component: 'apiserver', provider: 'kubernetes' } },
-    clusterIP: apiServerAddress(serviceNetwork),
+    clusterIP: addressInRange(must(configuredRanges(environment.settings)[0], 'a primary range'), 1),
     ports: [{ name: 'https', port: 443, protocol: 'TCP', targetPort: port }],
   });
   if (environment.settings.flags?.isAlone === true) return;
@@ -73,7 +75,8 @@ function* ensureService(environment: RequestEnvironment, { metadata, clusterIP, 
  * change when a cluster is restarted.
  */
 export function* publishAddress(environment: RequestEnvironment): Flow<void> {
-  const { address, balancer } = environment.settings;
+  const { address, balancer, flags } = environment.settings;
+  if (flags?.omitsEndpoints === true) return;
   if (balancer === undefined) {
     const [host = '', port = ''] = address.split(':');
     return yield* ensureEndpoints(environment, host, Number(port));
@@ -88,7 +91,9 @@ export function* publishAddress(environment: RequestEnvironment): Flow<void> {
 }
 
 function* ensureEndpoints(environment: RequestEnvironment, host: string, port: number): Flow<void> {
-  const own = ownEndpoints(apiServer, host, [{ name: 'https', port, protocol: 'TCP' }]);
+  const own = ownEndpoints(apiServer, environment.settings.flags?.advertiseAddress ?? host, [
+    { name: 'https', port, protocol: 'TCP' },
+  ]);
   const endpoints: Original = { group: '', resource: 'endpoints', object: own.endpoints };
   const slice: Original = { group: 'discovery.k8s.io', resource: 'endpointslices', object: own.slice };
   if (!isCurrent(environment, slice, 'ports') || !isCurrent(environment, endpoints, 'subsets')) {

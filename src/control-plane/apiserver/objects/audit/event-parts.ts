@@ -1,0 +1,72 @@
+/** The parts of an Event of audit.k8s.io/v1 that describe a request and its answer. Models apiserver pkg/audit. */
+import { utf8Text } from '../../../../base/bytes.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../../../kubernetes/api/json/json.ts';
+import { readJson } from '../../../../kubernetes/api/json/json-text.ts';
+import { valuesOf } from '../../../../kubernetes/http/query.ts';
+import type { ApiRequest, ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
+import type { User } from '../calls/user.ts';
+
+/** Returns path and query. Most requests do not keep them, and those of the cluster's own actors never had them. */
+export function requestUri(request: ApiRequest): string {
+  if (request.sent !== undefined) return request.sent.target;
+  const query = Object.keys(request.parameters).flatMap((name) =>
+    valuesOf(request, name).map((value) => `${encodeURIComponent(name)}=${encodeURIComponent(value)}`),
+  );
+  const path = request.type === 'resource' ? resourcePath(request) : request.path;
+  return query.length === 0 ? path : `${path}?${query.join('&')}`;
+}
+
+function resourcePath({ group, version, namespace, resource, name, subresource, subpath }: ResourceRequest): string {
+  const root = group === '' ? ['api'] : ['apis', group];
+  const scope = namespace === '' || resource === 'namespaces' ? [] : ['namespaces', namespace];
+  const parts = [...root, version, ...scope, resource, name, subresource, subpath ?? ''];
+  return `/${parts.filter((part) => part !== '').join('/')}`;
+}
+
+export function userInfo(user: User | null): object {
+  return user === null ? {} : { username: user.name, uid: user.uid, groups: user.groups, extra: user.extra };
+}
+
+/** `sent` is the decoded body, whose metadata complete what the path says. */
+export function objectReference(request: ResourceRequest, sent: Json | undefined): object {
+  const metadata = isJsonObject(sent) && isJsonObject(sent['metadata']) ? sent['metadata'] : {};
+  const { resource, namespace, name, group, version, subresource } = request;
+  return {
+    resource,
+    namespace: namespace || undefined,
+    name: name || metadata['name'],
+    uid: metadata['uid'],
+    apiGroup: group || undefined,
+    apiVersion: version,
+    resourceVersion: metadata['resourceVersion'],
+    subresource: subresource || undefined,
+  };
+}
+
+/** Returns the Status of an answer without its kind, or only the code if the answer is something else. */
+export function responseStatus(code: number, body: Json | undefined): object {
+  if (!isJsonObject(body) || body['kind'] !== 'Status') return { metadata: {}, code };
+  const { status, message, reason, details } = body;
+  return { metadata: {}, status, message, reason, details, code };
+}
+
+/** Returns undefined if the bytes are not JSON. */
+export function readBody(bytes: Uint8Array | undefined): Json | undefined {
+  try {
+    return bytes === undefined || bytes.length === 0 ? undefined : readJson(utf8Text(bytes));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns an object or a list without `managedFields`. Does not change its argument. */
+export function withoutManagedFields(body: Json): Json {
+  if (!isJsonObject(body)) return body;
+  const { metadata, items } = body;
+  const shown: JsonObject = { ...body };
+  if (isJsonObject(metadata)) {
+    shown['metadata'] = Object.fromEntries(Object.entries(metadata).filter(([name]) => name !== 'managedFields'));
+  }
+  if (Array.isArray(items)) shown['items'] = items.map(withoutManagedFields);
+  return shown;
+}

@@ -1,0 +1,31 @@
+/**
+ * Sends the warnings about the flags of an API server to its clients, because tests hide what the server prints. Only
+ * the first answers for each program and verb have them, so that they do not fill its log.
+ */
+import type { ApiRequest, ApiResponse } from '../../../kubernetes/protocol/apiserver.ts';
+import { isOpenPath } from '../access/authorization.ts';
+import { isInternal } from '../access/internal.ts';
+
+const answersMax = 10;
+/** Programs beyond this number get no warnings. */
+const programsMax = 1_000;
+
+export class StartWarnings {
+  readonly #texts: readonly string[];
+  /** The number of answers with warnings, by verb and user agent. */
+  readonly #counts = new Map<string, number>();
+
+  constructor(texts: readonly string[] = []) {
+    this.#texts = texts;
+  }
+
+  addTo(request: ApiRequest, response: ApiResponse): ApiResponse {
+    if (this.#texts.length === 0 || isInternal(request)) return response;
+    if (request.type === 'nonResource' && isOpenPath(request.path)) return response;
+    const program = request.type === 'resource' ? `${request.verb} ${request.userAgent}` : '';
+    const count = this.#counts.get(program) ?? (this.#counts.size < programsMax ? 0 : answersMax);
+    if (count >= answersMax) return response;
+    this.#counts.set(program, count + 1);
+    return { ...response, warnings: [...response.warnings, ...this.#texts] };
+  }
+}
