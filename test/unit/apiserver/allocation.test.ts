@@ -17,9 +17,10 @@ test('an address and a port outside of the pools are refused', () => {
   );
   expect(answer.body).toMatchObject({ code: 422, reason: 'Invalid' });
   expect(answer.body.message).toContain(
-    'spec.clusterIPs: Invalid value: ["10.0.0.1"]: failed to allocate IP 10.0.0.1: the provided IP (10.0.0.1) is not in the valid range. The range of valid IPs is 10.96.0.0/16',
+    'spec.clusterIPs: Invalid value: ["10.0.0.1"]: failed to allocate IP 10.0.0.1: the provided network does not match the current range',
   );
-  expect(answer.body.message).toContain(
+  const port = harness.create(services, service('a', { type: 'NodePort', ports: [{ port: 1, nodePort: 80 }] }));
+  expect(port.body.message).toContain(
     'spec.ports[0].nodePort: Invalid value: 80: provided port is not in the valid range. The range of valid ports is 30000-32767',
   );
 });

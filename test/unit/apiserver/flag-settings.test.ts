@@ -77,3 +77,43 @@ test('an object of a kind without namespaces loses the namespace that it names',
   const made = harnessWith({}).create('core/v1/-/namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata });
   expect([made.status, made.body.metadata.namespace]).toEqual([201, undefined]);
 });
+
+test('a new node is tainted, unless it is one of the cluster or the plugin is off', () => {
+  const kubelet = { type: 'component', user: 'system:node:a', groups: ['system:masters'] } as const;
+  const taints = (flags: FlagSettings, ask: object = {}): unknown =>
+    harnessWith(flags).create('core/v1/-/nodes', { metadata: { name: 'a' } }, ask).body.spec.taints;
+  expect(taints({})).toEqual([{ key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' }]);
+  expect(taints({}, { credentials: kubelet })).toBeUndefined();
+  expect(taints({ disabledAdmission: ['TaintNodesByCondition'] })).toBeUndefined();
+});
+
+test('owner references need the rights to delete the object and to update the finalizers of the owner', () => {
+  const harness = harnessWith({ enabledAdmission: ['OwnerReferencesPermissionEnforcement'] });
+  const rbac = 'rbac.authorization.k8s.io/v1/default';
+  const grant = (name: string, resource: string, verbs: readonly string[]): void => {
+    harness.create(`${rbac}/roles`, { metadata: { name }, rules: [{ apiGroups: [''], resources: [resource], verbs }] });
+    const subjects = [{ kind: 'User', name: 'jane' }];
+    harness.create(`${rbac}/rolebindings`, { metadata: { name }, roleRef: { kind: 'Role', name }, subjects });
+  };
+  const secrets = 'core/v1/default/secrets';
+  const ask = { credentials: somebody };
+  const owned = (blockOwnerDeletion: boolean, kind = 'ConfigMap'): object => ({
+    metadata: { name: 'a', ownerReferences: [{ apiVersion: 'v1', kind, name: 'b', uid: 'c', blockOwnerDeletion }] },
+  });
+  const block = (kind?: string): string => harness.patch(`${secrets}/a`, 'merge', owned(true, kind), ask).body.message;
+  grant('write', 'secrets', ['create', 'patch']);
+  expect(harness.create(secrets, owned(false), ask).status).toBe(201);
+  expect(block()).toContain("cannot set an ownerRef on a resource you can't delete");
+  grant('delete', 'secrets', ['delete']);
+  expect(block()).toContain("a resource you can't set finalizers on");
+  expect(block('Boat')).toContain('cannot find RESTMapping for APIVersion v1 Kind Boat');
+  grant('finalize', 'configmaps/finalizers', ['update']);
+  expect(block()).toBeUndefined();
+});
+
+test('the first answers to a client name the flags without effect', () => {
+  const harness = harnessWith({ warnings: ['--v has no effect'] });
+  const warnings = (): unknown => harness.list('core/v1/-/nodes', { credentials: somebody }).warnings;
+  const all = Array.from({ length: 11 }, warnings);
+  expect([all[0], all[10]]).toEqual([['--v has no effect'], []]);
+});

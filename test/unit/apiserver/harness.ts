@@ -1,4 +1,5 @@
 /** An API server with a store in memory, in a simulated universe, and a client for the typed protocol. */
+
 import { apiServerMachine } from '../../../actors/apiserver/step-machine.ts';
 import { concatBytes, ownBytes, utf8, utf8Text } from '../../../src/base/bytes.ts';
 import type { ApiServerSettings } from '../../../src/control-plane/apiserver/objects/settings.ts';
@@ -16,6 +17,7 @@ import type { StepMachine } from '../../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import type { Input } from '../../../src/runtime/actor/input.ts';
 import { defineRole, type Role } from '../../../src/runtime/actor/role.ts';
+import type { AuditCommand } from '../../../src/runtime/ports/audit-port.ts';
 import { openNoDocuments } from '../../../src/runtime/ports/document-port.ts';
 import { openSimulatedCrypto, simulatedTokenKey } from '../../../src/runtime/sim/simulated-crypto.ts';
 import { openSimulatedExtensions, type SimulatedExtensions } from '../../../src/runtime/sim/simulated-extensions.ts';
@@ -86,6 +88,8 @@ interface ClientState {
 export class Harness {
   readonly universe: Universe;
   readonly store: MemoryStore = makeMemoryStore();
+  /** What the API servers have written to the audit log. */
+  readonly auditLines: string[] = [];
   readonly #client: ClientState = { replies: new Map(), watches: new Map() };
   #outbox: Effect[] = [];
   #lastId = 0;
@@ -138,6 +142,10 @@ export class Harness {
         name: 'apiserver',
         machine: apiServerMachine,
         ports: {
+          audit: () => ({
+            handle: ({ text }: AuditCommand) => void this.auditLines.push(...text.trimEnd().split('\n')),
+            close: () => {},
+          }),
           crypto: openSimulatedCrypto,
           documents: openNoDocuments,
           webhooks: openSimulatedWebhooks(this.#webhooks, universe),

@@ -1,16 +1,17 @@
 /** The programs for envtest: their flags, as the real programs read them, and the variables that add to the cluster. */
 import { expect, test } from 'vitest';
-import { admissionPlugins } from '../../../src/control-plane/apiserver/objects/flag-settings.ts';
+import {
+  admissionPlugins,
+  optionalPlugins as serverOptionalPlugins,
+} from '../../../src/control-plane/apiserver/objects/flag-settings.ts';
 import { type ClusterShape, readShape, usualShape } from '../../../src/tools/cli/envtest/cluster-shape.ts';
 import { etcdFlags, serverFlags } from '../../../src/tools/cli/envtest/flag-tables.ts';
+import { effectiveFlags, ineffectiveEtcdFlags } from '../../../src/tools/cli/envtest/ineffective-flags.ts';
+import { optionalPlugins, usualPlugins } from '../../../src/tools/cli/envtest/plugin-tables.ts';
 import { programFiles } from '../../../src/tools/cli/envtest/program-files.ts';
 import { type FlagTable, readFlags } from '../../../src/tools/cli/envtest/read-flags.ts';
-import {
-  effectiveFlags,
-  readServerFlags,
-  type ServerRequest,
-  usualPlugins,
-} from '../../../src/tools/cli/envtest/server-request.ts';
+import { readServerFlags, type ServerRequest } from '../../../src/tools/cli/envtest/server-request.ts';
+import { assetsFolder, readVersion } from '../../../src/tools/cli/envtest/versions.ts';
 
 const etcdServers = '--etcd-servers=http://127.0.0.1:2379';
 
@@ -76,19 +77,66 @@ test('what envtest passes becomes the settings of an API server', () => {
     allowsAll: false,
     refusesAnonymous: false,
     disabledAdmission: ['ServiceAccount'],
-    serviceNetwork: '10.1',
+    enabledAdmission: [],
+    serviceRanges: ['10.1.0.0/24'],
+    notReadyTolerationSeconds: 300,
+    unreachableTolerationSeconds: 300,
+    omitsEndpoints: false,
+    ineffective: ['--disable-admission-plugins=CertificateApproval'],
     features: { featureGates: {}, runtimeConfig: {}, refusesPrivileged: true },
     etcd: { servers: ['http://127.0.0.1:2379'], prefix: '/registry' },
   });
   expect(requestOf().allowsAll).toBe(true);
 });
 
-test('one line names everything that has no effect', () => {
-  const words = [etcdServers, '--event-ttl=1h', '--v=2', '--enable-admission-plugins=AlwaysPullImages,PodSecurity'];
-  expect(readServerFlags(words)).toMatchObject({
-    warning: 'warning: without effect here: --event-ttl, --v, AlwaysPullImages',
+test.each([
+  [
+    ['--event-ttl=1h', '--v=2'],
+    ['--event-ttl', '--v'],
+  ],
+  [['--enable-admission-plugins=AlwaysPullImages,PodSecurity'], ['--enable-admission-plugins=AlwaysPullImages']],
+  [['--audit-log-path=a.log'], ['--audit-log-path=a.log']],
+  [['--audit-log-path=-', '--audit-policy-file=p'], ['--audit-log-path=-']],
+  [['--audit-log-path=a', '--audit-policy-file=p', '--audit-log-format=legacy'], ['--audit-log-format']],
+  [['--audit-log-path=a', '--audit-policy-file=p', '--audit-log-format=json', '--allow-privileged', ''], []],
+])('of %j, %j have no effect', (words, ineffective) => {
+  expect(requestOf(...words).ineffective).toEqual(ineffective);
+});
+
+test('etcd knows the flags of 3.6, and names those without effect', () => {
+  const read = readFlags(etcdFlags, ['--data-dir=d', '--feature-gates=A=true', '--watch-progress-notify-interval=5s']);
+  expect(read.type === 'flags' && ineffectiveEtcdFlags(read.values)).toEqual([
+    'etcd --feature-gates',
+    'etcd --watch-progress-notify-interval',
+  ]);
+});
+
+test('versions, gates and APIs have the forms that kube-apiserver accepts', () => {
+  const { features, nodePortRange } = requestOf(
+    '--emulated-version=kube=1.34',
+    '--feature-gates=A=true, B=0',
+    '--feature-gates=kube:A=false',
+    '--runtime-config=api/beta,apps/v1=false',
+    '--service-node-port-range=100+9',
+    '--allow-privileged',
+  );
+  expect(features).toEqual({
+    emulatedVersion: '1.34',
+    featureGates: { A: false, B: false },
+    runtimeConfig: { 'api/beta': true, 'apps/v1': false },
+    refusesPrivileged: false,
   });
-  expect(readServerFlags([etcdServers, '--allow-privileged'])).toMatchObject({ warning: null });
+  expect(nodePortRange).toEqual([100, 109]);
+});
+
+test.each([
+  ['1.34', 'k8s/1.34.0-linux-amd64'],
+  ['1.34.x', 'k8s/1.34.0-linux-amd64'],
+  ['v1.33.5', 'k8s/1.33.5-linux-amd64'],
+  ['34', null],
+])('the version %s has the folder %s', (text, folder) => {
+  const asked = readVersion(text);
+  expect(asked && assetsFolder(asked, 'linux', 'x64')).toBe(folder);
 });
 
 test.each([
@@ -96,6 +144,12 @@ test.each([
   [[etcdServers, '--secure-port=x'], 'strconv.ParseInt: parsing "x": invalid syntax'],
   [[etcdServers, '--secure-port=0'], 'must be between 1 and 65535'],
   [[etcdServers, '--disable-admission-plugins=ServiceAcount'], 'plugin "ServiceAcount" is unknown'],
+  [[etcdServers, '--feature-gates=ImageVolume'], 'missing bool value for ImageVolume'],
+  [[etcdServers, '--feature-gates=ImageVolume=yes'], 'invalid value of ImageVolume=yes'],
+  [[etcdServers, '--feature-gates=wardle:A=true'], 'component not registered: wardle'],
+  [[etcdServers, '--runtime-config=apps/v1=no'], 'invalid value of apps/v1: no'],
+  [[etcdServers, '--service-node-port-range=9-1'], 'a range such as 30000-32767'],
+  [[etcdServers, '--enable-admission-plugins=Priority', '--disable-admission-plugins=Priority'], 'overlapped'],
   [[etcdServers, '--authorization-mode=rbac'], 'authorization-mode "rbac" is not a valid mode'],
 ])('%j is refused', (words, text) => {
   expect(readServerFlags(words)).toMatchObject({ type: 'refused', exitCode: 1, text: expect.stringContaining(text) });
@@ -105,6 +159,7 @@ test('the tables know the flags with an effect, and the plugins that an API serv
   const known = new Set([...serverFlags.switches, ...serverFlags.valued]);
   expect([...effectiveFlags].filter((name) => !known.has(name))).toEqual([]);
   expect([...usualPlugins].sort()).toEqual([...admissionPlugins].sort());
+  expect([...optionalPlugins]).toEqual(serverOptionalPlugins);
 });
 
 const alone = usualShape;
@@ -137,6 +192,7 @@ test('the folder has the programs of envtest, and paths with quotes are safe', (
     sockets: '/s',
     key: 'k',
     version: '1.0.0',
+    release: '1.34',
   });
   expect(files.filter(({ isProgram }) => isProgram).map(({ name }) => name)).toEqual([
     'etcd',

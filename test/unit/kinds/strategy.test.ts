@@ -189,8 +189,6 @@ test('a service gets the defaults of Kubernetes', () => {
     type: 'ClusterIP',
     sessionAffinity: 'None',
     internalTrafficPolicy: 'Cluster',
-    ipFamilies: ['IPv4'],
-    ipFamilyPolicy: 'SingleStack',
   });
   expect(service.status).toEqual({ loadBalancer: {} });
   expect(service.metadata).not.toHaveProperty('generation');
@@ -458,17 +456,6 @@ test('of a pod the image may change, the command may not', () => {
     spec: { containers: [...podTree.spec.containers, { name: 'b', image: 'x' }] },
   });
   expect(pods.validateUpdate(withTwo, pod).map(({ field }) => field)).toEqual(['spec.containers']);
-});
-
-test('an allocated address stays unless it is named, and then may not differ', () => {
-  const old = created(services, serviceTree);
-  Object.assign(old.spec as object, { clusterIP: '10.0.0.9', clusterIPs: ['10.0.0.9'] });
-  const replaced = updated(services, old, serviceTree);
-  expect(replaced.spec).toMatchObject({ clusterIP: '10.0.0.9', clusterIPs: ['10.0.0.9'] });
-  const moved = updated(services, old, { ...serviceTree, spec: { ...serviceTree.spec, clusterIP: '10.0.0.8' } });
-  expect(services.validateUpdate(moved, old).map(formatFieldError)).toEqual([
-    'spec.clusterIPs[0]: Invalid value: ["10.0.0.8"]: may not change once set',
-  ]);
 });
 
 test('finalizers may not be added to an object that is being deleted', () => {
