@@ -137,7 +137,7 @@ const comparisonFields: Fields<ComparisonOptions> = {
   signal,
 };
 const roundTripMs = recordOf(
-  recordOf(numberFrom(0)),
+  recordOf(numberFrom(0), 'milliseconds by region, such as { us: 80, asia: 200 }'),
   'milliseconds, such as { eu: { us: 80, asia: 200 }, us: { asia: 150 } }',
 );
 const members = recordOf(listOf(text(), 'a list of members such as ["master-0"]'));

@@ -31,7 +31,7 @@ afterEach(async () => {
     for (const resource of prepared) {
       for (const { metadata } of await api.list(resource)) {
         count += 1;
-        await api.delete(`${resource}/${metadata.name}`, { gracePeriodSeconds: 0 }).catch(() => {});
+        await api.delete(`${resource}/${metadata.name}`, { body: { gracePeriodSeconds: 0 } }).catch(() => {});
       }
     }
     return count;

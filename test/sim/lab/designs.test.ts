@@ -108,7 +108,7 @@ test('wrong designs and options are refused before the first run', async () => {
     'the region mars; there is eu, us, asia',
   );
   await expect(compare(designs, { regions: { roundTripMs: { eu: 80 } as never } })).rejects.toThrow(
-    'such as { eu: { us: 80',
+    'regions.roundTripMs["eu"] must be milliseconds by region, such as { us: 80',
   );
   await expect(compare({ one: { simulated: { seed: 1 } } as never })).rejects.toThrow(
     'cannot have the option simulated',
