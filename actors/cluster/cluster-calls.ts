@@ -132,7 +132,8 @@ export const actorCalls = {
   ask: rejects({ type: text('the type of a message'), request: plainData, options: options({ timeoutMs: number }) }),
 } as const;
 
-const requestOptions = options({ timeoutMs: number, replica: text('the path of a replica such as "master-0/store"') });
+const requestFields = { timeoutMs: number, replica: text('the path of a replica such as "master-0/store"') };
+const requestOptions = options(requestFields);
 const key = text('a key');
 const lease = number;
 const range = fields({ start: text(), end: either('a text or null', text(), exactly(null)) }, 'a range { start, end }');
@@ -143,7 +144,7 @@ export const storeCalls = {
   put: rejects({
     key,
     value: either('a text or a Uint8Array', text(), bytes),
-    options: requestOptions,
+    options: options({ lease, ...requestFields }),
   }),
   delete: rejects({ key, options: requestOptions }),
   transaction: rejects({ transaction: object(), options: requestOptions }),

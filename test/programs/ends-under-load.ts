@@ -210,7 +210,7 @@ async function endContainers(): Promise<void> {
     const { podIP } = (pod as unknown as { status: { podIP: string } }).status;
     using load = new Load(`http://${podIP}:8080`, { ':method': 'POST', ':path': '/' }, 2);
     await load.answers.more(answersBetween);
-    await cluster.api.delete(`pod/${name}`, { gracePeriodSeconds: 0 });
+    await cluster.api.delete(`pod/${name}`, { body: { gracePeriodSeconds: 0 } });
   }
 }
 

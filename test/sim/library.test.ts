@@ -26,7 +26,10 @@ test('apply warns of unknown fields, refuses them if it is strict, or ignores th
   expect(warn.mock.calls.map(([text]) => text)).toEqual(Array(2).fill('ConfigMap shop: unknown field "date"'));
 });
 
-test('calls refuse misspelt options', async () => {
+test('calls take their options, and refuse misspelt ones', async () => {
+  const lease = await cluster.store.grantLease(60);
+  await cluster.store.put('door', 'open', { lease, timeoutMs: 1_000 });
+  expect(await cluster.store.get('door')).toMatchObject({ lease });
   await expect(cluster.api.list('pods', { namspace: 'a' } as object)).rejects.toThrow(
     'unknown option options.namspace',
   );

@@ -76,7 +76,7 @@ test('a damaged log of an only master is refused by name, and cut if its user sa
   const refused = await command.run('start --detach --name lab');
   expect(refused.code).toBe(1);
   expect(refused.stderr).toContain(`${file}: the log is damaged at byte`);
-  expect(refused.stderr).toContain('threemaster start --name lab --cut-damaged-log');
+  expect(refused.stderr).toContain(' start --name lab --cut-damaged-log --data-dir ');
   expect(readFileSync(file).equals(before)).toBe(true);
   const cut = await command.run('start --detach --name lab --cut-damaged-log');
   expect([cut.code, cut.stderr]).toEqual([0, expect.any(String)]);

@@ -85,10 +85,10 @@ export class StoreClient {
   async put(
     key: string,
     value: string | Uint8Array,
-    options?: StoreRequestOptions & { lease?: LeaseId },
+    { lease = noLease, ...options }: StoreRequestOptions & { lease?: LeaseId } = {},
   ): Promise<Revision> {
     const bytes = typeof value === 'string' ? utf8(value) : value;
-    const operation = putOperation(key, bytes, { lease: options?.lease ?? noLease });
+    const operation = putOperation(key, bytes, { lease });
     const { revision } = await this.transaction({ compares: [], success: [operation], failure: [] }, options);
     return revision;
   }

@@ -180,9 +180,13 @@ test('wrong options are said in a line', async () => {
   expect(await refused({ workloads: ['chaos'] })).toMatch(/^there is no workload "chaos"; there are counters, /);
   expect(await refused({ workloads: [] })).toMatch(/^workloads must name at least one of counters, /);
   expect(await refused({ workloads: ['pods'], faults: { steps: [{ kill: 'leader' }] } })).toContain('for');
-  expect(await refused({ workloads: ['pods'], seconds: 0 })).toBe('seconds must be above 0, not 0');
-  expect(await refused({ workloads: [{ run: 'pods', clients: 0 }] })).toBe('pods can have 1 to 10000 clients, not 0');
-  expect(await refused({ workloads: [{ run: 'pods', rate: -1 }] })).toBe('the rate of pods must be above 0, not -1');
+  expect(await refused({ workloads: ['pods'], seconds: 0 })).toBe('seconds must be a finite number above 0, not 0');
+  expect(await refused({ workloads: [{ run: 'pods', clients: 0 }] })).toBe(
+    'workloads[0].clients must be a whole number from 1 to 10000, not 0',
+  );
+  expect(await refused({ workloads: [{ run: 'pods', rate: -1 }] })).toBe(
+    'workloads[0].rate must be a number above 0, not -1',
+  );
 });
 
 test('a lock that could not be released is free when its lease is over', async () => {
