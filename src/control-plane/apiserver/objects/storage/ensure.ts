@@ -11,12 +11,14 @@ import { singleKey } from '../../../../store/mvcc/key-range.ts';
 import { type Operation, putOperation, type Transaction } from '../../../../store/mvcc/transaction.ts';
 import { operationsPerTransactionMax } from '../../../../store/replica/limits.ts';
 import { encoded } from '../changes/change.ts';
+import { entriesOfNew, type Ownership, setManagedFields } from '../changes/field-ownership.ts';
 import type { ObjectEnvironment } from '../environment.ts';
 import { newUid } from '../identity.ts';
 import { transact } from './store-client.ts';
 import { type ServedResource, storageKey } from './stored-resource.ts';
 
 const etcdPutsMax = 100;
+const ownWrite: Ownership = { type: 'update', manager: 'kube-apiserver', subresource: '', isReset: false };
 
 export interface Original {
   readonly group: string;
@@ -70,10 +72,12 @@ interface Put {
 }
 
 function prepared(environment: ObjectEnvironment, original: Original): Put {
-  const { stored } = servedOf(environment, original);
+  const served = servedOf(environment, original);
+  const { stored } = served;
   const { random, stamp } = environment;
   const object = cloneJson(original.object) as AnyObject;
   stored.strategy.setDefaults(object);
+  setManagedFields(object, entriesOfNew(environment, served, object, ownWrite));
   stored.strategy.prepareForCreate(object, { uid: newUid(random), wallMs: stamp.wallMs, random });
   if (original.statusAt !== undefined) (object as Mutable<AnyObject>).status = original.statusAt(stamp.wallMs);
   const { namespace = '', name = '' } = object.metadata;
