@@ -28,7 +28,7 @@ test('kube-apiserver serves alone, with the certificates and plugins that its fl
   expect((await programs.run('etcd', '--help')).stdout).toMatch(/^\s*--unsafe-no-fsync\b/m);
   expect((await programs.run('kube-apiserver', '--help')).stdout).not.toMatch(/^\s*--insecure-port\b/m);
   await using environment = await TestEnvironment.start(programs, { 'event-ttl': '1h' });
-  expect(environment.stderr).toBe('kube-apiserver: warning: without effect here: --event-ttl\n');
+  expect(environment.stderr).toBe('kube-apiserver: warning: without effect in threemaster: --event-ttl\n');
   const client = connect(environment.etcdUrl);
   const [answer] = (await once(
     client.request({ ':method': 'POST', ':path': '/etcdserverpb.KV/Range' }),

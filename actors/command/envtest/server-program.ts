@@ -1,7 +1,7 @@
 /** The program `kube-apiserver` for tests. The process of the cluster, which `etcd` has started, serves the API. */
 import { connect, type Socket } from 'node:net';
 import { basename, dirname } from 'node:path';
-import { readServerFlags } from '../../../src/tools/cli/envtest/server-request.ts';
+import { readServerFlags, type ServerRequest } from '../../../src/tools/cli/envtest/server-request.ts';
 import { receive } from '../json-lines.ts';
 import { bare, socketPath } from './etcd-answers.ts';
 import { leave, type Place } from './etcd-program.ts';
@@ -19,7 +19,7 @@ export async function runServer(given: readonly string[], place: Place, typedIn:
   if (read.type === 'refused') return leave(read.text, read.exitCode);
   if (read.type !== 'serve') return;
   const request = withPaths(read.request, typedIn);
-  const { socket, isOwn } = await clusterOf(request.etcd.servers, place).catch((error: Error) =>
+  const { socket, isOwn } = await clusterOf(request, place).catch((error: Error) =>
     leave(`kube-apiserver: ${error.message}\n`, 1),
   );
   let isEnding = false;
@@ -40,8 +40,12 @@ export async function runServer(given: readonly string[], place: Place, typedIn:
 }
 
 /** Returns the cluster of the program `etcd`, or a new one that has its data in a real etcd. */
-async function clusterOf(servers: readonly string[], place: Place): Promise<{ socket: Socket; isOwn: boolean }> {
-  const path = await awaitEtcd(servers);
+async function clusterOf(request: ServerRequest, place: Place): Promise<{ socket: Socket; isOwn: boolean }> {
+  const { servers } = request.etcd;
+  // The cluster checks the settings. While there is none, a mistake in them should not have to wait.
+  const checkSettings = (): Promise<unknown> =>
+    import('./api-server-settings.ts').then(({ settingsOf }) => settingsOf(request, true));
+  const path = await awaitEtcd(servers, checkSettings);
   if (path === null) return { socket: (await openCluster(place.program, place.key)).socket, isOwn: true };
   // The whole path can be too long for a socket.
   process.chdir(dirname(path));
@@ -54,15 +58,15 @@ async function clusterOf(servers: readonly string[], place: Place): Promise<{ so
  * Waits until one of the servers answers, because tests can start both programs at once. Returns the socket of its
  * cluster, or null for a real etcd.
  */
-async function awaitEtcd(servers: readonly string[]): Promise<string | null> {
+async function awaitEtcd(servers: readonly string[], beforeWaiting: () => Promise<unknown>): Promise<string | null> {
   const endMs = performance.now() + etcdPatienceMs;
-  do {
+  for (let attempt = 0; performance.now() < endMs; attempt += 1) {
     for (const url of servers) {
       const answer = await askForSocket(url);
       if (answer !== null) return /^HTTP\/1\.1 200 [\s\S]*?\r\n\r\n(\/.+)$/.exec(answer)?.[1] ?? null;
     }
-    await new Promise((resolve) => setTimeout(resolve, etcdPollMs));
-  } while (performance.now() < endMs);
+    await (attempt === 0 ? beforeWaiting() : new Promise((resolve) => setTimeout(resolve, etcdPollMs)));
+  }
   throw new Error(`no etcd listens at ${servers.join(', ')} after ${etcdPatienceMs / 1000} s; start etcd, too`);
 }
 
