@@ -1,17 +1,28 @@
 /** The rules for creating and changing EndpointSlices. Models kubernetes pkg/apis/discovery. */
-import { at, child, duplicate, type FieldError, invalid, required, tooMany } from '../../api/field-error.ts';
-import { setDefault } from '../../api/json/json.ts';
-import { checkLabel, checkQualifiedName, checkSubdomain } from '../../api/names.ts';
+import {
+  at,
+  child,
+  duplicate,
+  type FieldError,
+  invalid,
+  notSupported,
+  required,
+  tooMany,
+} from '../../api/field-error.ts';
+import { equalSemantic, type Mutable, setDefault } from '../../api/json/json.ts';
+import { checkLabel, checkLabelValue, checkQualifiedName, checkSubdomain, type NameCheck } from '../../api/names.ts';
 import { checkedEndpointAddress, checkedLegacyAddress } from '../address-checks.ts';
 import type { KindBehaviour } from '../behaviour.ts';
 import type { Features } from '../features/features.ts';
-import { checkedChoice, checkedImmutable, checkedName, checkedPort } from '../field-checks.ts';
+import { checkedChoice, checkedImmutable, checkedName } from '../field-checks.ts';
 import { addressFamily } from '../service/validate-addresses.ts';
 import type { Endpoint, EndpointPort, EndpointSlice } from './types.ts';
 
 const endpointsMax = 1000;
 const addressesMax = 100;
 const portsMax = 20_000;
+const hintsMax = 8;
+const protocols = ['SCTP', 'TCP', 'UDP'];
 
 export const endpointSliceBehaviour: KindBehaviour<EndpointSlice> = {
   hasGeneration: true,
@@ -23,24 +34,32 @@ export const endpointSliceBehaviour: KindBehaviour<EndpointSlice> = {
       setDefault(port, 'protocol', 'TCP');
     }
   },
+  prepareForCreate: (slice) => dropTopology(slice, null),
+  prepareForUpdate: dropTopology,
   validate: validateSlice,
   validateUpdate: (next, old) => checkedImmutable('addressType', next.addressType, old.addressType),
 };
 
+/** Clients of this version cannot write `deprecatedTopology`. It stays only while the endpoints do not change. */
+function dropTopology({ endpoints }: EndpointSlice, old: EndpointSlice | null): void {
+  if (!endpoints?.some(({ deprecatedTopology }) => deprecatedTopology !== undefined)) return;
+  if (equalSemantic(endpoints, old?.endpoints)) return;
+  for (const endpoint of endpoints as readonly Mutable<Endpoint>[]) delete endpoint.deprecatedTopology;
+}
+
 function validateSlice({ addressType, endpoints, ports }: EndpointSlice, features: Features): FieldError[] {
-  const errors: FieldError[] = [];
-  if (!addressType) errors.push(required('addressType'));
-  errors.push(...checkedChoice('addressType', addressType, ['FQDN', 'IPv4', 'IPv6']));
   const list = endpoints ?? [];
-  if (list.length > endpointsMax) errors.push(tooMany('endpoints', list.length, endpointsMax));
-  for (const [index, endpoint] of list.entries()) {
-    errors.push(...validateEndpoint(endpoint, addressType, at('endpoints', index), features));
-  }
-  return errors.concat(validatePorts(ports ?? []));
+  return [
+    ...(addressType ? checkedChoice('addressType', addressType, ['FQDN', 'IPv4', 'IPv6']) : [required('addressType')]),
+    ...(list.length > endpointsMax
+      ? [tooMany('endpoints', list.length, endpointsMax)]
+      : list.flatMap((endpoint, index) => validateEndpoint(endpoint, addressType, at('endpoints', index), features))),
+    ...validatePorts(ports ?? []),
+  ];
 }
 
 function validateEndpoint(
-  { addresses = [], hostname, nodeName }: Endpoint,
+  { addresses = [], hostname, nodeName, hints = {} }: Endpoint,
   addressType: EndpointSlice['addressType'],
   place: string,
   features: Features,
@@ -50,38 +69,56 @@ function validateEndpoint(
   if (addresses.length === 0) errors.push(required(path, 'must contain at least 1 address'));
   if (addresses.length > addressesMax) errors.push(tooMany(path, addresses.length, addressesMax));
   for (const [index, address] of addresses.entries()) {
-    errors.push(...validateAddress(address, addressType, at(path, index), features));
+    if (addressType === 'FQDN') errors.push(...validateDomainName(address, at(path, index)));
+    if (addressType !== 'IPv4' && addressType !== 'IPv6') continue;
+    const malformed = checkedLegacyAddress(at(path, index), address, features);
+    errors.push(...malformed);
+    if (malformed.length > 0) continue;
+    if (addressFamily(address) !== addressType)
+      errors.push(invalid(path, address, `must be an ${addressType} address`));
+    errors.push(...checkedEndpointAddress(at(path, index), address));
   }
   if (nodeName !== undefined) errors.push(...checkedName(child(place, 'nodeName'), nodeName, checkSubdomain));
   if (hostname !== undefined) errors.push(...checkedName(child(place, 'hostname'), hostname, checkLabel));
-  return errors;
+  return errors.concat(
+    validateHints(hints.forZones ?? [], child(place, 'hints.forZones'), checkLabelValue),
+    validateHints(hints.forNodes ?? [], child(place, 'hints.forNodes'), checkSubdomain),
+  );
 }
 
-function validateAddress(
-  address: string,
-  type: EndpointSlice['addressType'],
-  path: string,
-  features: Features,
-): FieldError[] {
-  if (type === 'FQDN') return checkedName(path, address, checkSubdomain);
-  if (type !== 'IPv4' && type !== 'IPv6') return [];
-  const errors = checkedLegacyAddress(path, address, features);
-  if (errors.length > 0) return errors;
-  if (addressFamily(address) !== type) errors.push(invalid(path, address, `must be an ${type} address`));
-  return [...errors, ...checkedEndpointAddress(path, address)];
+/** Models apimachinery IsFullyQualifiedDomainName. */
+function validateDomainName(address: string, path: string): FieldError[] {
+  if (address === '') return [required(path)];
+  const name = address.replace(/\.$/, '');
+  const labels = name.split('.');
+  const complaints = [
+    checkSubdomain(name),
+    labels.length < 2 ? ['should be a domain with at least two segments separated by dots'] : [],
+  ].find((each) => each.length > 0);
+  if (complaints !== undefined) return [invalid(path, name, complaints.join(','))];
+  const wrong = labels.find((label) => checkLabel(label).length > 0);
+  return wrong === undefined ? [] : [invalid(path, wrong, checkLabel(wrong).join(','))];
+}
+
+function validateHints(hints: readonly { readonly name: string }[], path: string, check: NameCheck): FieldError[] {
+  if (hints.length > hintsMax) return [tooMany(path, hints.length, hintsMax)];
+  return hints.flatMap(({ name }, index) => {
+    const place = child(at(path, index), 'name');
+    const isRepeated = hints.slice(0, index).some((other) => other.name === name);
+    return [...(isRepeated ? [duplicate(place, name)] : []), ...checkedName(place, name, check)];
+  });
 }
 
 function validatePorts(ports: readonly EndpointPort[]): FieldError[] {
+  if (ports.length > portsMax) return [tooMany('ports', ports.length, portsMax)];
   const errors: FieldError[] = [];
-  if (ports.length > portsMax) errors.push(tooMany('ports', ports.length, portsMax));
   const names = new Set<string>();
-  for (const [index, { name = '', port, protocol, appProtocol }] of ports.entries()) {
+  for (const [index, { name = '', protocol = 'TCP', appProtocol }] of ports.entries()) {
     const path = at('ports', index);
     if (name !== '') errors.push(...checkedName(child(path, 'name'), name, checkLabel));
     if (names.has(name)) errors.push(duplicate(child(path, 'name'), name));
     names.add(name);
-    errors.push(...checkedChoice(child(path, 'protocol'), protocol, ['SCTP', 'TCP', 'UDP']));
-    if (port !== undefined) errors.push(...checkedPort(child(path, 'port'), port));
+    if (!protocols.includes(protocol)) errors.push(notSupported(child(path, 'protocol'), protocol, protocols));
     if (appProtocol !== undefined) {
       errors.push(...checkedName(child(path, 'appProtocol'), appProtocol, checkQualifiedName));
     }

@@ -16,7 +16,7 @@ export function validateReference({ apiGroup, kind = '', name = '' }: TypedRefer
   const errors = apiGroup === undefined ? [] : checkedName(child(path, 'apiGroup'), apiGroup, checkSubdomain);
   for (const [field, value] of Object.entries({ kind, name })) {
     const place = child(path, field);
-    if (value === '') errors.push(required(place, `${field} is required`));
+    if (value === '') errors.push(required(place));
     else errors.push(...checkedName(place, value, checkPathSegment));
   }
   return errors;

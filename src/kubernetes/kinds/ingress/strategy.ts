@@ -1,16 +1,16 @@
 /** The rules for creating and changing Ingresses. Models kubernetes pkg/apis/networking/validation. */
+
 import { at, child, type FieldError, invalid, notSupported, required } from '../../api/field-error.ts';
-import {
-  checkAddress,
-  checkLabel,
-  checkPortName,
-  checkPortNumber,
-  checkSubdomain,
-  checkWildcard,
-} from '../../api/names.ts';
+import { parseSloppyAddress } from '../../api/ip-address.ts';
+import type { Mutable } from '../../api/json/json.ts';
+import { checkPortName, checkPortNumber, checkSubdomain, checkWildcard } from '../../api/names.ts';
 import { annotationsOf } from '../../api/object-meta.ts';
+import { checkedLegacyAddress } from '../address-checks.ts';
 import type { KindBehaviour } from '../behaviour.ts';
+import type { Features } from '../features/features.ts';
 import { checkedName } from '../field-checks.ts';
+import { checkServiceName } from '../service/strategy.ts';
+import { validateBalancerHost } from '../service/validate.ts';
 import { validateReference } from './reference.ts';
 import { type Ingress, type IngressBackend, type IngressPath, ingressClassAnnotation } from './types.ts';
 
@@ -20,6 +20,9 @@ const misleadingEnds = ['/..', '/.'];
 
 export const ingressBehaviour: KindBehaviour<Ingress> = {
   hasGeneration: true,
+  prepareForCreate(ingress) {
+    (ingress as Mutable<Ingress>).status = { loadBalancer: {} };
+  },
   validate: validateIngress,
   validateCreate(ingress) {
     const annotation = annotationsOf(ingress)[ingressClassAnnotation];
@@ -28,28 +31,28 @@ export const ingressBehaviour: KindBehaviour<Ingress> = {
     const detail = 'must match `ingressClassName` when both are specified';
     return [invalid(`annotations.${ingressClassAnnotation}`, annotation, detail)];
   },
-  validateStatusUpdate: ({ status }) =>
-    (status?.loadBalancer?.ingress ?? []).flatMap((each, index) => {
+  validateStatusUpdate: ({ status }, _old, _write, features) =>
+    (status?.loadBalancer?.ingress ?? []).flatMap(({ ip = '', hostname = '' }, index) => {
       const place = at('status.loadBalancer.ingress', index);
-      const { ip = '', hostname = '' } = each;
       return [
-        ...(ip === '' ? [] : checkedName(child(place, 'ip'), ip, checkAddress)),
-        ...(hostname === '' ? [] : validateHost(hostname, child(place, 'hostname'), false)),
+        ...(ip === '' ? [] : checkedLegacyAddress(child(place, 'ip'), ip, features)),
+        ...validateBalancerHost(hostname, child(place, 'hostname')),
       ];
     }),
 };
 
-function validateIngress({ spec = {} }: Ingress): FieldError[] {
+function validateIngress({ spec = {} }: Ingress, features: Features): FieldError[] {
   const { defaultBackend, rules = [], tls = [], ingressClassName } = spec;
   const errors: FieldError[] = [];
   if (rules.length === 0 && defaultBackend === undefined) {
     errors.push(invalid('spec', null, 'either `defaultBackend` or `rules` must be specified'));
   }
-  if (defaultBackend !== undefined) errors.push(...validateBackend(defaultBackend, 'spec.defaultBackend'));
+  if (defaultBackend !== undefined) errors.push(...validateBackend(defaultBackend, 'spec.defaultBackend', features));
   for (const [index, { host = '', http }] of rules.entries()) {
     const place = at('spec.rules', index);
-    if (host !== '') errors.push(...validateHost(host, child(place, 'host'), true));
-    if (http !== undefined) errors.push(...validatePaths(http.paths ?? [], child(child(place, 'http'), 'paths')));
+    if (host !== '') errors.push(...validateHost(host, child(place, 'host')));
+    if (http !== undefined)
+      errors.push(...validatePaths(http.paths ?? [], child(child(place, 'http'), 'paths'), features));
   }
   for (const [index, { hosts = [], secretName = '' }] of tls.entries()) {
     const place = at('spec.tls', index);
@@ -66,18 +69,22 @@ function nameCheckOf(host: string): typeof checkSubdomain {
   return host.includes('*') ? checkWildcard : checkSubdomain;
 }
 
-function validateHost(host: string, path: string, mayHaveStar: boolean): FieldError[] {
-  const isAddress = checkAddress(host).length === 0;
+function validateHost(host: string, path: string): FieldError[] {
+  const isAddress = parseSloppyAddress(host) !== undefined;
   const errors = isAddress ? [invalid(path, host, 'must be a DNS name, not an IP address')] : [];
-  return [...errors, ...checkedName(path, host, mayHaveStar ? nameCheckOf(host) : checkSubdomain)];
+  return [...errors, ...checkedName(path, host, nameCheckOf(host))];
 }
 
-function validatePaths(paths: readonly IngressPath[], path: string): FieldError[] {
+function validatePaths(paths: readonly IngressPath[], path: string, features: Features): FieldError[] {
   if (paths.length === 0) return [required(path)];
-  return paths.flatMap((each, index) => validatePath(each, at(path, index)));
+  return paths.flatMap((each, index) => validatePath(each, at(path, index), features));
 }
 
-function validatePath({ path: text = '', pathType, backend }: IngressPath, path: string): FieldError[] {
+function validatePath(
+  { path: text = '', pathType, backend }: IngressPath,
+  path: string,
+  features: Features,
+): FieldError[] {
   if (pathType === undefined) return [required(child(path, 'pathType'), 'pathType must be specified')];
   const place = child(path, 'path');
   const errors: FieldError[] = [];
@@ -90,10 +97,10 @@ function validatePath({ path: text = '', pathType, backend }: IngressPath, path:
     const atEnd = misleadingEnds.filter((part) => text.endsWith(part)).map((part) => `cannot end with '${part}'`);
     errors.push(...[...inside, ...atEnd].map((detail) => invalid(place, text, detail)));
   }
-  return [...errors, ...validateBackend(backend ?? {}, child(path, 'backend'))];
+  return [...errors, ...validateBackend(backend ?? {}, child(path, 'backend'), features)];
 }
 
-function validateBackend({ service, resource }: IngressBackend, path: string): FieldError[] {
+function validateBackend({ service, resource }: IngressBackend, path: string, features: Features): FieldError[] {
   if (service !== undefined && resource !== undefined) {
     return [invalid(path, '', 'cannot set both resource and service backends')];
   }
@@ -101,7 +108,10 @@ function validateBackend({ service, resource }: IngressBackend, path: string): F
   if (service === undefined) return [invalid(path, '', 'resource or service backend is required')];
   const place = child(path, 'service');
   const { name = '', port = {} } = service;
-  const errors = name === '' ? [required(child(place, 'name'))] : checkedName(child(place, 'name'), name, checkLabel);
+  const errors =
+    name === ''
+      ? [required(child(place, 'name'))]
+      : checkedName(child(place, 'name'), name, (text) => checkServiceName(text, features));
   const { name: portName = '', number = 0 } = port;
   if (portName !== '' && number !== 0) {
     errors.push(invalid(path, '', 'cannot set both port name & port number'));

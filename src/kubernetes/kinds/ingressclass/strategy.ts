@@ -27,7 +27,8 @@ export const ingressClassBehaviour: KindBehaviour<IngressClass> = {
     ...validateController(spec.controller ?? '', 'spec.controller'),
     ...(spec.parameters === undefined ? [] : validateParameters(spec.parameters, 'spec.parameters')),
   ],
-  validateUpdate: (next, old) => checkedImmutable('spec.controller', next.spec?.controller, old.spec?.controller),
+  validateUpdate: (next, old) =>
+    checkedImmutable('spec.controller', next.spec?.controller ?? '', old.spec?.controller ?? ''),
 };
 
 function validateController(controller: string, path: string): FieldError[] {

@@ -2,9 +2,10 @@
  * The rules for creating and changing IPAddresses and ServiceCIDRs. Models kubernetes pkg/apis/networking/validation.
  */
 import { at, child, type FieldError, invalid, required } from '../../api/field-error.ts';
-import { formatIpAddress, networkOf, parseIpAddress } from '../../api/ip-address.ts';
+import { parseSloppyCidr } from '../../api/ip-address.ts';
 import { checkPathSegment, checkSubdomain } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
+import { checkCanonicalAddress, checkCanonicalCidr } from '../address-checks.ts';
 import { clientMetadata, type KindBehaviour } from '../behaviour.ts';
 import { checkedImmutable, checkedName } from '../field-checks.ts';
 
@@ -23,13 +24,11 @@ export interface ServiceCIDR extends KubeObject {
   readonly spec?: { readonly cidrs?: readonly string[] };
 }
 
+const rangesPath = 'spec.cidrs';
+
 /** The name of an IPAddress is the address itself. */
 export const ipAddressBehaviour: KindBehaviour<IPAddress> = {
-  checkName(name) {
-    const address = parseIpAddress(name);
-    if (address === undefined) return [`ParseAddr(${JSON.stringify(name)}): unable to parse IP`];
-    return formatIpAddress(address) === name ? [] : ['must be a canonical format IP address'];
-  },
+  checkName: checkCanonicalAddress,
   validate: ({ spec }) =>
     spec?.parentRef === undefined ? [required('spec.parentRef')] : validateParent(spec.parentRef, 'spec.parentRef'),
   validateUpdate: (next, old) => checkedImmutable('spec.parentRef', next.spec?.parentRef, old.spec?.parentRef),
@@ -37,8 +36,8 @@ export const ipAddressBehaviour: KindBehaviour<IPAddress> = {
 
 export const serviceCidrBehaviour: KindBehaviour<ServiceCIDR> = {
   keptByStatus: clientMetadata,
-  validate: ({ spec }) => validateRanges(spec?.cidrs ?? [], 'spec.cidrs'),
-  validateUpdate: (next, old) => checkedImmutable('spec.cidrs', next.spec?.cidrs, old.spec?.cidrs),
+  validateCreate: ({ spec }) => validateRanges(spec?.cidrs ?? []),
+  validateUpdate: (next, old) => validateRangeChange(next.spec?.cidrs ?? [], old.spec?.cidrs ?? []),
 };
 
 function validateParent(parent: ParentReference, path: string): FieldError[] {
@@ -51,27 +50,21 @@ function validateParent(parent: ParentReference, path: string): FieldError[] {
   return namespace === '' ? errors : [...errors, ...checkedName(child(path, 'namespace'), namespace, checkPathSegment)];
 }
 
-function validateRanges(ranges: readonly string[], path: string): FieldError[] {
-  if (ranges.length === 0) return [required(path, 'at least one CIDR required')];
-  if (ranges.length > 2) return [invalid(path, ranges, 'may only hold up to 2 values')];
-  const families = new Set(ranges.map((range) => range.includes(':')));
-  if (ranges.length === 2 && families.size === 1) {
-    const detail = 'may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64';
-    return [invalid(path, ranges, detail)];
-  }
-  return ranges.flatMap((range, index) => validateRange(range, at(path, index)));
+function validateRanges(ranges: readonly string[]): FieldError[] {
+  if (ranges.length === 0) return [required(rangesPath, 'at least one CIDR required')];
+  if (ranges.length > 2) return [invalid(rangesPath, { CIDRs: ranges }, 'may only hold up to 2 values')];
+  const errors = ranges.flatMap((range, index) => checkedName(at(rangesPath, index), range, checkCanonicalCidr));
+  const families = ranges.map((range) => parseSloppyCidr(range)?.address.bits);
+  if (ranges.length === 1 || families.includes(undefined) || families[0] !== families[1]) return errors;
+  const detail = 'may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64';
+  return [...errors, invalid(rangesPath, { CIDRs: ranges }, detail)];
 }
 
-function validateRange(range: string, path: string): FieldError[] {
-  const [text = '', length = ''] = range.split('/');
-  const address = parseIpAddress(text);
-  if (address === undefined || !/^\d{1,3}$/.test(length) || Number(length) > address.bits) {
-    return [invalid(path, range, `netip.ParsePrefix(${JSON.stringify(range)}): invalid prefix`)];
-  }
-  const errors: FieldError[] = [];
-  if (networkOf(address, Number(length)).value !== address.value) {
-    errors.push(invalid(path, range, "wrong CIDR format, IP doesn't match network IP address"));
-  }
-  if (`${formatIpAddress(address)}/${Number(length)}` === range) return errors;
-  return [...errors, invalid(path, range, 'CIDR not in RFC 5952 canonical format')];
+/** The only possible change is a second range, with which a cluster becomes dual-stack. */
+function validateRangeChange(ranges: readonly string[], former: readonly string[]): FieldError[] {
+  const isGrown = former.length === 1 && ranges.length === 2;
+  if (!isGrown && ranges.length !== former.length)
+    return checkedImmutable(rangesPath, ranges.length === 0 ? null : ranges, former);
+  const errors = former.flatMap((range, index) => checkedImmutable(at(rangesPath, index), ranges[index], range));
+  return isGrown && errors.length === 0 ? validateRanges(ranges) : errors;
 }

@@ -4,13 +4,15 @@
  */
 
 import { at, child, type FieldError, forbiddenField, invalid, notSupported, required } from '../../api/field-error.ts';
-import { networkOf, parseIpAddress } from '../../api/ip-address.ts';
+import { contains, parseSloppyCidr } from '../../api/ip-address.ts';
 import { setDefault } from '../../api/json/json.ts';
-import { checkPortNumber, checkRange } from '../../api/names.ts';
+import { checkPortNumber } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
 import { type LabelSelectorSpec, validateLabelSelector } from '../../api/selectors/label-selector.ts';
+import { checkedLegacyCidr } from '../address-checks.ts';
 import type { KindBehaviour } from '../behaviour.ts';
-import { checkedChoice, checkedName, checkedPort } from '../field-checks.ts';
+import type { Features } from '../features/features.ts';
+import { checkedPort } from '../field-checks.ts';
 
 /** A range of addresses in a NetworkPolicy of networking.k8s.io/v1. */
 interface IpBlock {
@@ -63,14 +65,14 @@ export const networkPolicyBehaviour: KindBehaviour<NetworkPolicy> = {
   validate: validatePolicy,
 };
 
-function validatePolicy({ spec = {} }: NetworkPolicy): FieldError[] {
+function validatePolicy({ spec = {} }: NetworkPolicy, features: Features): FieldError[] {
   const { podSelector = {}, ingress = [], egress = [], policyTypes: types = [] } = spec;
   const errors = validateLabelSelector(podSelector, 'spec.podSelector');
   for (const [index, { ports = [], from = [] }] of ingress.entries()) {
-    errors.push(...validateRule(ports, from, 'from', at('spec.ingress', index)));
+    errors.push(...validateRule(ports, from, 'from', at('spec.ingress', index), features));
   }
   for (const [index, { ports = [], to = [] }] of egress.entries()) {
-    errors.push(...validateRule(ports, to, 'to', at('spec.egress', index)));
+    errors.push(...validateRule(ports, to, 'to', at('spec.egress', index), features));
   }
   if (types.length > policyTypes.length) {
     return [...errors, invalid('spec.policyTypes', types, 'may not specify more than two policyTypes')];
@@ -86,15 +88,17 @@ function validateRule(
   peers: readonly NetworkPolicyPeer[],
   direction: 'from' | 'to',
   path: string,
+  features: Features,
 ): FieldError[] {
   return [
     ...ports.flatMap((port, index) => validatePort(port, at(child(path, 'ports'), index))),
-    ...peers.flatMap((peer, index) => validatePeer(peer, at(child(path, direction), index))),
+    ...peers.flatMap((peer, index) => validatePeer(peer, at(child(path, direction), index), features)),
   ];
 }
 
 function validatePort({ protocol, port, endPort }: NetworkPolicyPort, path: string): FieldError[] {
-  const errors = checkedChoice(child(path, 'protocol'), protocol, protocols);
+  const isKnown = protocol === undefined || protocols.includes(protocol);
+  const errors = isKnown ? [] : [notSupported(child(path, 'protocol'), protocol, protocols)];
   if (port !== undefined) errors.push(...checkedPort(child(path, 'port'), port));
   if (endPort === undefined) return errors;
   const place = child(path, 'endPort');
@@ -106,37 +110,33 @@ function validatePort({ protocol, port, endPort }: NetworkPolicyPort, path: stri
   return [...errors, ...checkPortNumber(endPort).map((detail) => invalid(place, endPort, detail))];
 }
 
-function validatePeer({ podSelector, namespaceSelector, ipBlock }: NetworkPolicyPeer, path: string): FieldError[] {
+function validatePeer(
+  { podSelector, namespaceSelector, ipBlock }: NetworkPolicyPeer,
+  path: string,
+  features: Features,
+): FieldError[] {
   const errors: FieldError[] = [];
   for (const [name, selector] of Object.entries({ podSelector, namespaceSelector })) {
     if (selector !== undefined) errors.push(...validateLabelSelector(selector, child(path, name)));
   }
-  if (ipBlock !== undefined) errors.push(...validateBlock(ipBlock, child(path, 'ipBlock')));
+  if (ipBlock !== undefined) errors.push(...validateBlock(ipBlock, child(path, 'ipBlock'), features));
   const hasSelector = podSelector !== undefined || namespaceSelector !== undefined;
   if (!hasSelector && ipBlock === undefined) return [required(path, 'must specify a peer')];
   if (!hasSelector || ipBlock === undefined) return errors;
   return [...errors, forbiddenField(path, 'may not specify both ipBlock and another peer')];
 }
 
-function validateBlock({ cidr = '', except = [] }: IpBlock, path: string): FieldError[] {
+function validateBlock({ cidr = '', except = [] }: IpBlock, path: string, features: Features): FieldError[] {
   if (cidr === '') return [required(child(path, 'cidr'))];
-  const errors = checkedName(child(path, 'cidr'), cidr, checkRange);
-  if (errors.length > 0) return errors;
-  return except.flatMap((range, index) => {
+  const errors = checkedLegacyCidr(child(path, 'cidr'), cidr, features);
+  const whole = parseSloppyCidr(cidr);
+  if (whole === undefined) return errors;
+  for (const [index, range] of except.entries()) {
     const place = at(child(path, 'except'), index);
-    const own = checkedName(place, range, checkRange);
-    if (own.length > 0 || isWithin(range, cidr)) return own;
-    return [invalid(place, range, 'must be a strict subset of `cidr`')];
-  });
-}
-
-/** Returns whether a range is a proper part of another one. */
-function isWithin(range: string, outer: string): boolean {
-  const [inner, whole] = [range, outer].map((text) => {
-    const [address = '', length = ''] = text.split('/');
-    return { address: parseIpAddress(address), length: Number(length) };
-  });
-  if (inner?.address === undefined || whole?.address === undefined) return false;
-  if (inner.address.bits !== whole.address.bits || inner.length <= whole.length) return false;
-  return networkOf(inner.address, whole.length).value === networkOf(whole.address, whole.length).value;
+    errors.push(...checkedLegacyCidr(place, range, features));
+    const part = parseSloppyCidr(range);
+    const isWithin = part === undefined || (part.length > whole.length && contains(whole, part.address));
+    if (!isWithin) errors.push(invalid(place, range, 'must be a strict subset of `cidr`'));
+  }
+  return errors;
 }

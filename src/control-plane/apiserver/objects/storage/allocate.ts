@@ -5,7 +5,15 @@
  */
 
 import { defaultServiceNetwork } from '../../../../base/service-network.ts';
-import { type Cidr, contains, ipFamily, parseCidr, parseSloppyAddress } from '../../../../kubernetes/api/ip-address.ts';
+import { invalid } from '../../../../kubernetes/api/field-error.ts';
+import {
+  type Cidr,
+  contains,
+  formatNetwork,
+  ipFamily,
+  parseCidr,
+  parseSloppyAddress,
+} from '../../../../kubernetes/api/ip-address.ts';
 import { cloneJson, type Mutable } from '../../../../kubernetes/api/json/json.ts';
 import type { AnyObject } from '../../../../kubernetes/api/object-meta.ts';
 import { internalError } from '../../../../kubernetes/api/status-errors.ts';
@@ -60,7 +68,7 @@ export function allocate(environment: ObjectEnvironment, request: AllocationRequ
   if (errors.length > 0) throw refusal(object, errors);
   const asked = new Set(allocationsOf(stored, object));
   if (needsAddress(spec) && spec.clusterIP !== 'None') allocateAddresses(environment, request, old);
-  if (canHaveNodePorts(spec)) allocatePorts(environment, object as Service, old);
+  if (canHaveNodePorts(spec)) allocatePorts(environment, request, old);
   return allocationsOf(stored, object).filter((key) => !asked.has(key));
 }
 
@@ -92,7 +100,7 @@ function allocateAddresses(
   for (const [index, family] of (spec.ipFamilies ?? []).entries()) {
     if (index < heldCount) continue;
     const asked = addresses[index];
-    if (asked !== undefined) checkAsked(environment, object, asked);
+    if (asked !== undefined) checkAsked(environment, object, asked, isDryRun);
     else addresses[index] = freeAddress(environment, family, isDryRun);
   }
   spec.clusterIPs = addresses;
@@ -109,7 +117,7 @@ function allRanges({ settings, cache, catalog }: ObjectEnvironment): readonly Ci
   return [...configuredRanges(settings), ...added];
 }
 
-function checkAsked(environment: ObjectEnvironment, object: AnyObject, text: string): void {
+function checkAsked(environment: ObjectEnvironment, object: AnyObject, text: string, isDryRun: boolean): void {
   const { flags, serviceNetwork = defaultServiceNetwork } = environment.settings;
   // Manifests may contain addresses of the default network, which earlier versions used in every cluster.
   const isUsual = flags?.serviceRanges === undefined && text.startsWith(`${defaultServiceNetwork}.`);
@@ -118,7 +126,13 @@ function checkAsked(environment: ObjectEnvironment, object: AnyObject, text: str
   const address = parseSloppyAddress(text);
   const isInRange = address !== undefined && allRanges(environment).some((range) => contains(range, address));
   if (!isInRange && !isUsual && !isOfCluster) {
-    throw refusedAllocation(object, addressKey(text), 'the provided network does not match the current range');
+    // Kubernetes gives a dry run to the allocator of one range, which has its own words.
+    const range = configuredRanges(environment.settings).find((each) => each.address.bits === address?.bits);
+    const reason =
+      isDryRun && range !== undefined
+        ? `the provided IP (${text}) is not in the valid range. The range of valid IPs is ${formatNetwork(range)}`
+        : 'the provided network does not match the current range';
+    throw refusedAllocation(object, addressKey(text), reason);
   }
   if (isReservedByUser(environment, text)) throw refusedAllocation(object, addressKey(text));
 }
@@ -138,16 +152,11 @@ function freeAddress(environment: ObjectEnvironment, family: IpFamily, isDryRun:
 }
 
 /** If a new Service offers one port over several protocols, they share a node port. */
-function allocatePorts(environment: ObjectEnvironment, service: Service, old: ServiceSpec | null): void {
-  const spec = service.spec as Mutable<ServiceSpec>;
+function allocatePorts(environment: ObjectEnvironment, request: AllocationRequest, old: ServiceSpec | null): void {
+  checkAskedPorts(environment, request, old);
+  const spec = request.object.spec as Mutable<ServiceSpec>;
   const band = nodePortBand(environment.settings);
   const ports = (spec.ports ?? []) as readonly Mutable<ServicePort>[];
-  const held = new Set(nodePorts(old ?? {}));
-  const outside = nodePorts(spec).find((port) => !held.has(port) && (port < band.min || port > band.max));
-  if (outside !== undefined) {
-    const reason = `provided port is not in the valid range. The range of valid ports is ${band.min}-${band.max}`;
-    throw refusedAllocation(service as AnyObject, nodePortKey(outside), reason);
-  }
   const taken = new Set(nodePorts(spec));
   const next = (): number => {
     const isFree = (port: number): boolean => !taken.has(port) && !environment.cache.isAllocated(nodePortKey(port));
@@ -167,6 +176,36 @@ function allocatePorts(environment: ObjectEnvironment, service: Service, old: Se
     }
   }
   if (needsHealthPort(spec) && !spec.healthCheckNodePort) spec.healthCheckNodePort = next();
+}
+
+function checkAskedPorts(
+  { settings, cache }: ObjectEnvironment,
+  { object, isDryRun }: AllocationRequest,
+  old: ServiceSpec | null,
+): void {
+  const spec = object.spec as ServiceSpec;
+  const { min, max } = nodePortBand(settings);
+  const held = new Set(nodePorts(old ?? {}));
+  for (const port of nodePorts(spec).filter((each) => !held.has(each))) {
+    const key = nodePortKey(port);
+    // A dry run has no transaction that would find the other Service. As in Kubernetes, it checks nothing else.
+    if (isDryRun && cache.isAllocated(key)) throw refusedAllocation(object, key);
+    if (isDryRun || (port >= min && port <= max)) continue;
+    throw refusedAllocation(
+      object,
+      key,
+      `provided port is not in the valid range. The range of valid ports is ${min}-${max}`,
+    );
+  }
+  // In a new Service, only the protocols of one port can share a node port.
+  const users = new Map<number, number>();
+  for (const [index, { port, nodePort }] of (old === null ? (spec.ports ?? []) : []).entries()) {
+    if (!nodePort) continue;
+    if ((users.get(nodePort) ?? port) !== port) {
+      throw refusal(object, [invalid(`spec.ports[${index}].nodePort`, nodePort, 'provided port is already allocated')]);
+    }
+    users.set(nodePort, port);
+  }
 }
 
 function nodePorts(spec: ServiceSpec): readonly number[] {
