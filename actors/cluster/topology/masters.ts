@@ -224,6 +224,7 @@ function controlThread(blueprint: BlueprintOptions, master: string): ThreadDesig
       serviceNetwork,
       autoscaler: timing.autoscaler,
       rootCertificate: rootCertificateOf(blueprint),
+      features: options.apiServer.flags,
     },
   });
   const schedulerArgs = (): SchedulerArgs => ({

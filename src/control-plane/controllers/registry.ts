@@ -1,5 +1,7 @@
 /** The controllers of the cluster, by name. To add one, add its folder, a line here and a line in names.ts. */
+
 import { must } from '../../base/assert.ts';
+import type { FeatureSettings } from '../../kubernetes/kinds/features/features.ts';
 import { attachDetachController } from './attachdetach/controller.ts';
 import { certificateApprovingController } from './certificateapproving/controller.ts';
 import { certificateCleaningController } from './certificatecleaning/controller.ts';
@@ -31,6 +33,7 @@ import { replicaSetController } from './replicaset/controller.ts';
 import { replicationControllerController } from './replicationcontroller/controller.ts';
 import { resourceClaimController } from './resourceclaim/controller.ts';
 import { resourceQuotaController } from './resourcequota/controller.ts';
+import { deletableResources, watchableRegistry } from './served-resources.ts';
 import { serviceAccountController } from './serviceaccount/controller.ts';
 import { serviceAccountTokenController } from './serviceaccounttoken/controller.ts';
 import { statefulSetController } from './statefulset/controller.ts';
@@ -58,6 +61,8 @@ export interface ControllerSettings {
   readonly serviceNetwork: string;
   /** The certificate of the cluster's authority, as PEM. */
   readonly rootCertificate: string;
+  /** The settings of the API servers that can turn further resources on. */
+  readonly features?: FeatureSettings;
 }
 
 /** Functions that make the controllers, by name. */
@@ -96,8 +101,10 @@ const makers: Readonly<Record<ControllerName, (settings: ControllerSettings) => 
   'serviceaccount-token-controller': (settings) => typeless(serviceAccountTokenController(settings.rootCertificate)),
   'clusterrole-aggregation-controller': () => typeless(clusterRoleAggregationController),
   'resourcequota-controller': () => typeless(resourceQuotaController()),
-  'namespace-controller': () => typeless(namespaceController()),
-  'garbage-collector': () => typeless(garbageCollectionController()),
+  'namespace-controller': ({ features }) =>
+    typeless(namespaceController(deletableResources(watchableRegistry(features)))),
+  'garbage-collector': ({ features }) =>
+    typeless(garbageCollectionController(deletableResources(watchableRegistry(features)))),
 };
 
 /** Throws InvariantError for a name that is none of `controllerNames`. */

@@ -3,6 +3,7 @@
  * Built-in resources are fixed. Custom resources are found in the cache of CustomResourceDefinitions, so no discovery
  * is needed.
  */
+
 import { compareVersions, formatGroupResource, type GroupVersionResource } from '../../kubernetes/api/group-version.ts';
 import type { KubeObject } from '../../kubernetes/api/object-meta.ts';
 import {
@@ -10,6 +11,8 @@ import {
   hasCondition,
   withoutSchemas,
 } from '../../kubernetes/kinds/customresourcedefinition/types.ts';
+import type { FeatureSettings } from '../../kubernetes/kinds/features/features.ts';
+import { servedRegistry } from '../../kubernetes/kinds/features/served-registry.ts';
 import { builtInRegistry, type KindRegistry, type ResourceInfo } from '../../kubernetes/kinds/registry.ts';
 import type { Cache, Caches, DynamicWatches, Watched } from './controller.ts';
 
@@ -36,6 +39,13 @@ export const definitionCache = formatGroupResource(definitionResource);
 /** Events are deleted when they expire, never because of their owners. */
 const isIgnored = ({ resource, group }: ResourceInfo): boolean =>
   resource === 'events' && (group === '' || group === 'events.k8s.io');
+
+/** Returns the stable resources, which the components of a cluster can always use, and those that were turned on. */
+export function watchableRegistry(settings: FeatureSettings = {}): KindRegistry {
+  const stable = builtInRegistry();
+  if (Object.keys(settings.runtimeConfig ?? {}).length === 0) return stable;
+  return stable.with(servedRegistry(settings).resources.filter((info) => stable.preferredResource(info) === undefined));
+}
 
 /** Returns each resource once, in its preferred version and in the order of discovery. */
 export function deletableResources(registry: KindRegistry = builtInRegistry()): readonly ResourceInfo[] {

@@ -11,6 +11,7 @@ import {
 import { apiServiceBehaviour } from './apiservice/strategy.ts';
 import type { KindBehaviour } from './behaviour.ts';
 import { certificateSigningRequestBehaviour } from './certificatesigningrequest/strategy.ts';
+import { clusterTrustBundleBehaviour } from './clustertrustbundle/strategy.ts';
 import { configMapBehaviour } from './configmap/strategy.ts';
 import { controllerRevisionBehaviour } from './controllerrevision/strategy.ts';
 import { cronJobBehaviour } from './cronjob/strategy.ts';
@@ -21,6 +22,7 @@ import { customResourceDefinitionBehaviour } from './customresourcedefinition/st
 import { daemonSetBehaviour } from './daemonset/strategy.ts';
 import { deploymentBehaviour } from './deployment/strategy.ts';
 import { deviceClassBehaviour } from './deviceclass/strategy.ts';
+import { deviceTaintRuleBehaviour } from './devicetaintrule/strategy.ts';
 import { endpointsBehaviour } from './endpoints/strategy.ts';
 import { endpointSliceBehaviour } from './endpointslice/strategy.ts';
 import { servedEventBehaviour } from './event/served.ts';
@@ -33,6 +35,7 @@ import { ingressClassBehaviour } from './ingressclass/strategy.ts';
 import { ipAddressBehaviour, serviceCidrBehaviour } from './ipaddress/strategy.ts';
 import { jobBehaviour } from './job/strategy.ts';
 import { leaseBehaviour } from './lease/strategy.ts';
+import { leaseCandidateBehaviour } from './leasecandidate/strategy.ts';
 import { limitRangeBehaviour } from './limitrange/strategy.ts';
 import { namespaceBehaviour } from './namespace/strategy.ts';
 import { networkPolicyBehaviour } from './networkpolicy/strategy.ts';
@@ -90,8 +93,10 @@ const behaviours: ReadonlyMap<string, KindBehaviour<AnyObject>> = new Map([
   entry('batch/CronJob', cronJobBehaviour),
   entry('batch/Job', jobBehaviour),
   entry('coordination.k8s.io/Lease', leaseBehaviour),
+  entry('coordination.k8s.io/LeaseCandidate', leaseCandidateBehaviour),
   entry('discovery.k8s.io/EndpointSlice', endpointSliceBehaviour),
   entry('certificates.k8s.io/CertificateSigningRequest', certificateSigningRequestBehaviour),
+  entry('certificates.k8s.io/ClusterTrustBundle', clusterTrustBundleBehaviour),
   entry('networking.k8s.io/IPAddress', ipAddressBehaviour),
   entry('networking.k8s.io/Ingress', ingressBehaviour),
   entry('networking.k8s.io/IngressClass', ingressClassBehaviour),
@@ -111,6 +116,7 @@ const behaviours: ReadonlyMap<string, KindBehaviour<AnyObject>> = new Map([
   entry('apiextensions.k8s.io/CustomResourceDefinition', customResourceDefinitionBehaviour),
   entry('scheduling.k8s.io/PriorityClass', priorityClassBehaviour),
   entry('resource.k8s.io/DeviceClass', deviceClassBehaviour),
+  entry('resource.k8s.io/DeviceTaintRule', deviceTaintRuleBehaviour),
   entry('resource.k8s.io/ResourceClaim', resourceClaimBehaviour),
   entry('resource.k8s.io/ResourceClaimTemplate', resourceClaimTemplateBehaviour),
   entry('resource.k8s.io/ResourceSlice', resourceSliceBehaviour),

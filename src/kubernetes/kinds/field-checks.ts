@@ -60,3 +60,10 @@ export function checkedShare(path: string, value: IntOrString | undefined): Fiel
 export function isNone(value: IntOrString | undefined): boolean {
   return value === undefined || value === 0 || (typeof value === 'string' && Number.parseInt(value, 10) === 0);
 }
+
+const semanticVersion =
+  /^(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)(-(0|[1-9]\d*|\d*[a-zA-Z-][0-9a-zA-Z-]*)(\.(0|[1-9]\d*|\d*[a-zA-Z-][0-9a-zA-Z-]*))*)?(\+[0-9a-zA-Z-]+(\.[0-9a-zA-Z-]+)*)?$/;
+
+export function isSemanticVersion(text: string): boolean {
+  return semanticVersion.test(text);
+}

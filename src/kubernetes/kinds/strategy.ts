@@ -12,7 +12,7 @@
 
 import type { WallMs } from '../../base/brand.ts';
 import type { FieldError } from '../api/field-error.ts';
-import { equalSemantic, type Mutable } from '../api/json/json.ts';
+import { equalSemantic, type JsonObject, type Mutable } from '../api/json/json.ts';
 import { checkSubdomain, type NameCheck } from '../api/names.ts';
 import { type AnyObject, nameOf, namespaceOf, type ObjectMeta } from '../api/object-meta.ts';
 import type { SelectableFields } from '../api/selectors/field-selector.ts';
@@ -20,6 +20,7 @@ import type { ClientMetadata, KindBehaviour, StatusWrite } from './behaviour.ts'
 import { behaviourOf } from './behaviours.ts';
 import { DisabledFields } from './disabled-fields.ts';
 import { defaultFeatures, type Features } from './features/features.ts';
+import { podSpecPaths } from './features/gated-fields.ts';
 import { newFaults } from './former-faults.ts';
 import {
   type CreationFacts,
@@ -29,6 +30,8 @@ import {
   validateMetadataUpdate,
   validateOwnFinalizers,
 } from './object-meta-rules.ts';
+import type { PodSpec } from './pod/types.ts';
+import { withGatedRules } from './pod/validate-gated.ts';
 import { hasStatus, type ResourceInfo } from './registry.ts';
 
 export class KindStrategy {
@@ -127,7 +130,7 @@ export class KindStrategy {
 
   validateCreate(object: AnyObject): FieldError[] {
     return this.#validateMetadata(object).concat(
-      this.#behaviour.validate?.(object, this.#features) ?? [],
+      this.#validate(object),
       this.#behaviour.validateCreate?.(object, this.#features) ?? [],
     );
   }
@@ -135,7 +138,7 @@ export class KindStrategy {
   /** Returns the errors that the change causes. Faults that `old` already has do not count. */
   validateUpdate(object: AnyObject, old: AnyObject, warnings?: Set<string>): FieldError[] {
     return this.#changed(object, old, (next) => [
-      ...(this.#behaviour.validate?.(next, this.#features) ?? []),
+      ...this.#validate(next),
       ...(this.#behaviour.validateUpdate?.(next, old, this.#features, warnings) ?? []),
     ]);
   }
@@ -152,6 +155,14 @@ export class KindStrategy {
   validateServed(stored: AnyObject, old: AnyObject | null): FieldError[] {
     const check = (next: AnyObject): FieldError[] => this.#behaviour.validateServed?.(next, old, this.#features) ?? [];
     return old === null ? check(stored) : newFaults(check(stored), stored, old, () => check(old));
+  }
+
+  #validate(object: AnyObject): FieldError[] {
+    const errors = [...(this.#behaviour.validate?.(object, this.#features) ?? [])];
+    const path = podSpecPaths[`${this.info.group}/${this.info.resource}`];
+    if (path === undefined) return errors;
+    const spec = path.split('.').reduce<unknown>((struct, name) => (struct as JsonObject | undefined)?.[name], object);
+    return spec === undefined ? errors : withGatedRules(errors, spec as PodSpec, path, this.#features);
   }
 
   #changed(object: AnyObject, old: AnyObject, check: (next: AnyObject) => FieldError[]): FieldError[] {

@@ -1,6 +1,8 @@
 /** HorizontalPodAutoscalers from clients: their defaults and validation errors. */
+
 import { expect, test } from 'vitest';
 import { formatFieldErrors } from '../../../src/kubernetes/api/field-error.ts';
+import { defaultFeatures } from '../../../src/kubernetes/kinds/features/features.ts';
 import { horizontalPodAutoscalerBehaviour as behaviour } from '../../../src/kubernetes/kinds/horizontalpodautoscaler/strategy.ts';
 import type { HorizontalPodAutoscaler } from '../../../src/kubernetes/kinds/horizontalpodautoscaler/types.ts';
 
@@ -77,17 +79,17 @@ test.each<[string, object, string]>([
     'must be less than or equal to 1800',
   ],
 ])('%s is refused', (_name, spec, complaint) => {
-  expect(formatFieldErrors(behaviour.validate?.(autoscaler(spec)) ?? [])).toContain(complaint);
+  expect(formatFieldErrors(behaviour.validate?.(autoscaler(spec), defaultFeatures) ?? [])).toContain(complaint);
 });
 
 test('a ReplicationController needs no version, and neither does an object with a metric', () => {
   const object = { type: 'Object', object: { describedObject: { kind: 'Service', name: 'web' }, metric, target } };
   const spec = { scaleTargetRef: { kind: 'ReplicationController', name: 'web' }, metrics: [object] };
-  expect(behaviour.validate?.(autoscaler(spec))).toEqual([]);
+  expect(behaviour.validate?.(autoscaler(spec), defaultFeatures)).toEqual([]);
 });
 
 test('a sound one passes', () => {
   const object = autoscaler({});
   behaviour.setDefaults?.(object);
-  expect(behaviour.validate?.(object)).toEqual([]);
+  expect(behaviour.validate?.(object, defaultFeatures)).toEqual([]);
 });

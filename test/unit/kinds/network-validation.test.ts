@@ -46,10 +46,7 @@ describe('an Ingress', () => {
       rule({ backend: { service: { name: 'web', port: { number: 80, name: 'http' } } } }),
       [`${place}.backend: Invalid value: "": cannot set both port name & port number`],
     ],
-    [
-      { defaultBackend: { resource: { kind: 'Bucket' } } },
-      ['spec.defaultBackend.resource.name: Required value: name is required'],
-    ],
+    [{ defaultBackend: { resource: { kind: 'Bucket' } } }, ['spec.defaultBackend.resource.name: Required value']],
   ])('%j', (spec, want) => {
     expect(complaintsOf('networking.k8s.io', 'Ingress', spec)).toEqual(want);
   });
@@ -121,7 +118,7 @@ test.each([
     '2001:DB8::1',
     {},
     [
-      'metadata.name: Invalid value: "2001:DB8::1": must be a canonical format IP address',
+      'metadata.name: Invalid value: "2001:DB8::1": must be in canonical form ("2001:db8::1")',
       'spec.parentRef: Required value',
     ],
   ],
@@ -130,7 +127,7 @@ test.each([
     'ServiceCIDR',
     'x',
     { cidrs: ['10.0.0.1/16'] },
-    ['spec.cidrs[0]: Invalid value: "10.0.0.1/16": wrong CIDR format, IP doesn\'t match network IP address'],
+    ['spec.cidrs[0]: Invalid value: "10.0.0.1/16": must not have bits set beyond the prefix length'],
   ],
 ])('%s %s %j', (kind, name, spec, want) => {
   expect(complaintsOf('networking.k8s.io', kind, spec, { name })).toEqual(want);

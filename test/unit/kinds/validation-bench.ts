@@ -8,16 +8,18 @@ import { cloneJson, type Json } from '../../../src/kubernetes/api/json/json.ts';
 import type { AnyObject } from '../../../src/kubernetes/api/object-meta.ts';
 import { decodeObject } from '../../../src/kubernetes/kinds/decoding/decode.ts';
 import { builtInSchemas } from '../../../src/kubernetes/kinds/decoding/schema.ts';
+import { type FeatureSettings, Features } from '../../../src/kubernetes/kinds/features/features.ts';
 import { builtInRegistry } from '../../../src/kubernetes/kinds/registry.ts';
 import { KindStrategy } from '../../../src/kubernetes/kinds/strategy.ts';
 
-const registry = builtInRegistry();
+const registry = builtInRegistry({ includesUnstable: true });
 
 export class KindBench {
   readonly strategy: KindStrategy;
 
-  constructor(group: string, kind: string) {
-    this.strategy = new KindStrategy(must(registry.kind({ group, version: 'v1', kind }), kind));
+  constructor(group: string, kind: string, settings: FeatureSettings = {}, version = 'v1') {
+    const info = must(registry.kind({ group, version, kind }), kind);
+    this.strategy = new KindStrategy(info, undefined, new Features(settings));
   }
 
   decoded(tree: Json): AnyObject {

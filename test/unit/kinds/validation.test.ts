@@ -164,7 +164,7 @@ test.each<[string, KindBench, Json, readonly string[]]>([
     'a slice of the other family',
     slices,
     slice({ endpoints: [{ addresses: ['::2'] }] }),
-    ['endpoints[0].addresses[0]: Invalid value: "::2": must be an IPv4 address'],
+    ['endpoints[0].addresses: Invalid value: "::2": must be an IPv4 address'],
   ],
   [
     'a slice with two ports of one name',

@@ -40,12 +40,16 @@ export class ColumnTable {
       const parsed = columns.map(parseColumn);
       const isFilled =
         cellsByResource.has(`${group}/${resource}`) || parsed.every(({ name }) => commonColumns.has(name));
-      if (isFilled) this.#byResource.set(`${group}/${version}/${resource}`, parsed);
+      if (!isFilled) continue;
+      this.#byResource.set(`${group}/${version}/${resource}`, parsed);
+      this.#byResource.set(`${group}/${resource}`, parsed);
     }
   }
 
   columns({ group, version, resource }: GroupVersionResource): readonly TableColumnDefinition[] {
-    return this.#byResource.get(`${group}/${version}/${resource}`) ?? defaultColumns;
+    const own = this.#byResource.get(`${group}/${version}/${resource}`);
+    // The table has no lines for the beta versions of stable kinds.
+    return own ?? this.#byResource.get(`${group}/${resource}`) ?? defaultColumns;
   }
 
   /** Returns one row. Ages are relative to `wallMs`. */

@@ -25,6 +25,7 @@ interface CSIDriverSpec {
   readonly seLinuxMount?: boolean;
   readonly tokenRequests?: readonly { readonly audience: string; readonly expirationSeconds?: number }[];
   readonly serviceAccountTokenInSecrets?: boolean;
+  readonly preventPodSchedulingIfMissing?: boolean;
   readonly nodeAllocatableUpdatePeriodSeconds?: number;
 }
 
@@ -37,7 +38,7 @@ const updatePeriodSecondsMin = 10;
 export const csiDriverBehaviour: KindBehaviour<CSIDriver> = {
   needsVersion: true,
   hasGeneration: true,
-  setDefaults({ spec }) {
+  setDefaults({ spec }, features) {
     if (spec === undefined) return;
     setDefault(spec, 'attachRequired', true);
     setDefault(spec, 'podInfoOnMount', false);
@@ -45,7 +46,8 @@ export const csiDriverBehaviour: KindBehaviour<CSIDriver> = {
     setDefault(spec, 'fsGroupPolicy', 'ReadWriteOnceWithFSType');
     setDefault(spec, 'volumeLifecycleModes', ['Persistent']);
     setDefault(spec, 'requiresRepublish', false);
-    setDefault(spec, 'seLinuxMount', false);
+    if (features.isEnabled('SELinuxMountReadWriteOncePod')) setDefault(spec, 'seLinuxMount', false);
+    if (features.isEnabled('VolumeLimitScaling')) setDefault(spec, 'preventPodSchedulingIfMissing', false);
   },
   validate: ({ spec = {} }) => validateSpec(spec),
   validateUpdate: ({ spec = {} }, { spec: old = {} }) => [

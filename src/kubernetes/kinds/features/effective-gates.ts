@@ -6,9 +6,15 @@ import { gatedResources } from './served-registry.ts';
 /** The gates that rules ask for, besides those of fields and resources. A test compares this list with the sources. */
 const ruleGates: readonly FeatureGate[] = [
   'CrossNamespaceVolumeDataSource',
+  'HPAScaleToZero',
+  'MutablePVNodeAffinity',
   'MutatingAdmissionPolicy',
   'RelaxedServiceNameValidation',
+  'RestartAllContainersOnContainerExits',
+  'SELinuxMount',
   'StrictIPCIDRValidation',
+  'TaintTolerationComparisonOperators',
+  'UserNamespacesHostNetworkSupport',
 ];
 
 export function effectiveGates(): ReadonlySet<string> {

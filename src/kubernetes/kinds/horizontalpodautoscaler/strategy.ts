@@ -39,7 +39,7 @@ export const horizontalPodAutoscalerBehaviour: KindBehaviour<HorizontalPodAutosc
   prepareForCreate(autoscaler) {
     (autoscaler as Mutable<HorizontalPodAutoscaler>).status = { desiredReplicas: 0, currentMetrics: null };
   },
-  validate: ({ spec }) => validateAutoscaler(spec),
+  validate: ({ spec }, features) => validateAutoscaler(spec ?? {}, features.isEnabled('HPAScaleToZero') ? 0 : 1),
   validateStatusUpdate: ({ status }) => checkedCounts('status', status, ['currentReplicas', 'desiredReplicas']),
 };
 

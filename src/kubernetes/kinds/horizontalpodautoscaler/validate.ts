@@ -33,11 +33,11 @@ type Source = (typeof sources)[keyof typeof sources];
 const sourceTypes = Object.keys(sources).sort();
 const targetTypes: ReadonlySet<string> = new Set(['Utilization', 'Value', 'AverageValue']);
 
-export function validateAutoscaler(spec: Partial<HorizontalPodAutoscalerSpec> = {}): FieldError[] {
+export function validateAutoscaler(spec: Partial<HorizontalPodAutoscalerSpec>, replicasMin: number): FieldError[] {
   const { scaleTargetRef, metrics = [], behavior = {} } = spec;
   const isCore = scaleTargetRef?.kind === 'ReplicationController';
   return [
-    ...validateReplicas(spec),
+    ...validateReplicas(spec, replicasMin),
     ...validateReference(scaleTargetRef ?? {}, 'spec.scaleTargetRef', isCore),
     ...metrics.flatMap((metric, index) => validateMetric(metric, at('spec.metrics', index))),
     ...validateScaleToZero(spec),
@@ -46,10 +46,15 @@ export function validateAutoscaler(spec: Partial<HorizontalPodAutoscalerSpec> = 
   ];
 }
 
-function validateReplicas({ minReplicas, maxReplicas = 0 }: Partial<HorizontalPodAutoscalerSpec>): FieldError[] {
+function validateReplicas(
+  { minReplicas, maxReplicas = 0 }: Partial<HorizontalPodAutoscalerSpec>,
+  replicasMin: number,
+): FieldError[] {
   const errors: FieldError[] = [];
   const atLeastOne = 'must be greater than or equal to 1';
-  if (minReplicas !== undefined && minReplicas < 1) errors.push(invalid('spec.minReplicas', minReplicas, atLeastOne));
+  if (minReplicas !== undefined && minReplicas < replicasMin) {
+    errors.push(invalid('spec.minReplicas', minReplicas, `must be greater than or equal to ${replicasMin}`));
+  }
   if (maxReplicas === 0) errors.push(required('spec.maxReplicas', 'must be set and greater than 0'));
   else if (maxReplicas < 0) errors.push(invalid('spec.maxReplicas', maxReplicas, atLeastOne));
   if (minReplicas !== undefined && maxReplicas < minReplicas) {

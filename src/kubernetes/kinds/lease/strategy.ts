@@ -1,9 +1,10 @@
 /** The rules for creating and changing Leases. Models kubernetes pkg/apis/coordination/validation. */
 
-import { invalid } from '../../api/field-error.ts';
+import { forbiddenField, invalid } from '../../api/field-error.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
 import type { KindBehaviour } from '../behaviour.ts';
 import { checkedNonNegative } from '../field-checks.ts';
+import { checkedElection } from './election.ts';
 
 /** Lease: the present holder of a role, and the time until which it holds the role. */
 export interface Lease extends KubeObject {
@@ -26,6 +27,10 @@ export const leaseBehaviour: KindBehaviour<Lease> = {
     const durationSeconds = spec?.leaseDurationSeconds;
     if (durationSeconds !== undefined && durationSeconds <= 0) {
       errors.push(invalid('spec.leaseDurationSeconds', durationSeconds, 'must be greater than 0'));
+    }
+    if (spec?.strategy !== undefined) errors.push(...checkedElection(spec.strategy));
+    if ((spec?.preferredHolder ?? '') !== '' && (spec?.strategy ?? '') === '') {
+      errors.push(forbiddenField('spec.preferredHolder', 'may only be specified if `strategy` is defined'));
     }
     return errors;
   },

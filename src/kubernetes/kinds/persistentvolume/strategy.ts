@@ -43,14 +43,14 @@ export const persistentVolumeBehaviour: KindBehaviour<PersistentVolume> = {
     (volume as Mutable<PersistentVolume>).status = { phase: 'Pending', ...since };
   },
   validate: ({ spec }) => (spec === undefined ? [required('spec')] : validateSpec(spec)),
-  validateUpdate(next, old) {
+  validateUpdate(next, old, features) {
     const errors: FieldError[] = [];
     if (!equalSemantic(sourceOf(next), sourceOf(old))) {
       const detail = 'spec.persistentvolumesource is immutable after creation';
       errors.push(forbiddenField('spec.persistentvolumesource', detail));
     }
     errors.push(...checkedImmutable('spec.volumeMode', next.spec?.volumeMode, old.spec?.volumeMode));
-    if (old.spec?.nodeAffinity === undefined) return errors;
+    if (old.spec?.nodeAffinity === undefined || features.isEnabled('MutablePVNodeAffinity')) return errors;
     return errors.concat(checkedImmutable('spec.nodeAffinity', next.spec?.nodeAffinity, old.spec.nodeAffinity));
   },
 };

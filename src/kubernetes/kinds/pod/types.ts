@@ -177,6 +177,7 @@ export interface PodSpec {
   readonly hostIPC?: boolean;
   /** False if the pod has its own user namespace. Then root in the pod is not root on the node. */
   readonly hostUsers?: boolean;
+  readonly schedulingGroup?: { readonly podGroupName?: string };
   readonly shareProcessNamespace?: boolean;
   readonly hostAliases?: readonly { readonly ip: string; readonly hostnames?: readonly string[] }[];
   readonly runtimeClassName?: string;

@@ -2,7 +2,9 @@
  * The types of volumes that the kubelets of this cluster can mount, and the disks that the scheduler keeps apart. Other
  * volume sources are stored without being used.
  */
+
 import type { ObjectMeta } from '../../api/object-meta.ts';
+import type { LabelSelectorSpec } from '../../api/selectors/label-selector.ts';
 import type { PersistentVolumeClaimSpec } from '../persistentvolumeclaim/types.ts';
 
 export interface KeyToPath {
@@ -41,6 +43,24 @@ export interface VolumeProjection {
     readonly expirationSeconds?: number;
     readonly path: string;
   };
+  readonly clusterTrustBundle?: TrustBundleProjection;
+  readonly podCertificate?: PodCertificateProjection;
+}
+
+export interface TrustBundleProjection {
+  readonly name?: string;
+  readonly signerName?: string;
+  readonly labelSelector?: LabelSelectorSpec;
+  readonly path?: string;
+}
+
+export interface PodCertificateProjection {
+  readonly signerName?: string;
+  readonly keyType?: string;
+  readonly maxExpirationSeconds?: number;
+  readonly credentialBundlePath?: string;
+  readonly keyPath?: string;
+  readonly certificateChainPath?: string;
 }
 
 interface ClaimTemplate {

@@ -24,7 +24,7 @@ import {
   taintEffects,
 } from '../devices/checks.ts';
 import type { Counters, Device, DeviceAttribute, DeviceTaint } from '../devices/types.ts';
-import { checkedName } from '../field-checks.ts';
+import { checkedName, isSemanticVersion } from '../field-checks.ts';
 import { validateRequestPolicy } from './validate-request-policy.ts';
 
 const factsMax = 32;
@@ -32,8 +32,6 @@ const valueBytesMax = 64;
 const taintsMax = 16;
 const consumptionsMax = 2;
 const countersMax = 32;
-const semanticVersion =
-  /^(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)(-(0|[1-9]\d*|\d*[a-zA-Z-][0-9a-zA-Z-]*)(\.(0|[1-9]\d*|\d*[a-zA-Z-][0-9a-zA-Z-]*))*)?(\+[0-9a-zA-Z-]+(\.[0-9a-zA-Z-]+)*)?$/;
 
 export function validateDevice(device: Device, path: string): FieldError[] {
   const { name, attributes = {}, capacity = {}, taints, consumesCounters, allowMultipleAllocations } = device;
@@ -73,7 +71,7 @@ function validateAttribute(attribute: DeviceAttribute, path: string): FieldError
   const { string, version } = attribute;
   const errors: FieldError[] = [];
   const versionPath = child(path, 'version');
-  if (version !== undefined && !semanticVersion.test(version)) {
+  if (version !== undefined && !isSemanticVersion(version)) {
     errors.push(invalid(versionPath, version, 'must be a string compatible with semver.org spec 2.0.0'));
   }
   if (version !== undefined && utf8(version).length > valueBytesMax) errors.push(tooLong(versionPath, valueBytesMax));
@@ -85,7 +83,7 @@ function validateAttribute(attribute: DeviceAttribute, path: string): FieldError
   return [...errors, invalid(path, count === 0 ? '' : attribute, 'exactly one value must be specified')];
 }
 
-function validateTaint({ key = '', value = '', effect }: DeviceTaint, path: string): FieldError[] {
+export function validateTaint({ key = '', value = '', effect }: Partial<DeviceTaint>, path: string): FieldError[] {
   const effectPath = child(path, 'effect');
   const errors = checkedName(child(path, 'key'), key, checkQualifiedName);
   if (value !== '') errors.push(...checkedName(child(path, 'value'), value, checkLabelValue));

@@ -139,8 +139,13 @@ function isOneOf(value: string | undefined, ...supported: readonly string[]): bo
 
 export const statefulSetBehaviour: KindBehaviour<StatefulSet> = {
   hasGeneration: true,
-  setDefaults({ spec }) {
-    if (spec !== undefined) setSpecDefaults(spec);
+  setDefaults({ spec }, features) {
+    if (spec === undefined) return;
+    setSpecDefaults(spec);
+    const { type, rollingUpdate } = spec.updateStrategy ?? {};
+    if (type === 'RollingUpdate' && rollingUpdate !== undefined && features.isEnabled('MaxUnavailableStatefulSet')) {
+      setDefault(rollingUpdate, 'maxUnavailable', 1);
+    }
   },
   prepareForCreate(statefulSet) {
     (statefulSet as { status: StatefulSet['status'] }).status = { replicas: 0, availableReplicas: 0 };
