@@ -112,8 +112,8 @@ export function told({ groups }: Plan): readonly (readonly string[])[] {
 }
 
 function tell({ verb, resource, subresource, name, body }: ApiCall): string {
-  const target =
-    verb === 'create' ? ((body as KubeObject).metadata.generateName ?? (body as KubeObject).metadata.name) : name;
+  const { name: own = name, generateName = '' } = verb === 'create' ? (body as KubeObject).metadata : {};
+  const target = generateName !== '' && !/-\d{1,4}$/.test(own) ? generateName : own;
   const replicas = (body as { spec?: { replicas?: number } } | null)?.spec?.replicas;
   const size = resource.resource === 'replicasets' && subresource === '' && verb !== 'delete' ? `=${replicas}` : '';
   return `${verb} ${resource.resource}${subresource === '' ? '' : `/${subresource}`} ${target}${size}`;

@@ -176,3 +176,15 @@ test.each([
   const known = caches(replicaSetController, { replicaSets: [set] });
   expect(replicaSetController.keys(change(set) as never, known)).toEqual(want);
 });
+
+test('a pod that has ended is not adopted', () => {
+  const ended: Pod = {
+    ...pod('stray'),
+    metadata: { ...pod('stray').metadata, ownerReferences: [] },
+    status: { phase: 'Failed' },
+  };
+  expect(told(reconcile(replicaSet(0), [ended])).flat()).not.toContain('patch pods stray');
+  expect(told(reconcile(replicaSet(0), [{ ...ended, status: { phase: 'Running' } }])).flat()).toContain(
+    'patch pods stray',
+  );
+});

@@ -82,7 +82,7 @@ function scale(draft: Draft): Plan {
 
 function roll(draft: Draft, observed: DeploymentObserved): Plan {
   const { deployment } = draft;
-  if (!ensureCurrent(draft, observed)) return finish(draft, true);
+  if (!ensureCurrent(draft, observed)) return awaitCurrent(draft);
   const { current } = draft.sets;
   if (current !== null && replicasOf(current) !== currentSize(deployment, draft.sets)) {
     resize(draft, new Map([[current, currentSize(deployment, draft.sets)]]));
@@ -103,7 +103,7 @@ function recreate(draft: Draft, observed: DeploymentObserved): Plan {
     resize(draft, shrunken);
     return finish(draft, true);
   }
-  if (!ensureCurrent(draft, observed)) return finish(draft, true);
+  if (!ensureCurrent(draft, observed)) return awaitCurrent(draft);
   const { current } = draft.sets;
   if (current !== null) resize(draft, new Map([[current, replicasOf(deployment)]]));
   removeHistoryIfComplete(draft);
@@ -131,6 +131,11 @@ function ensureCurrent(draft: Draft, observed: DeploymentObserved): boolean {
   if (size > 0) draft.events.push(scaledEvent(deployment, name, 0, size));
   noteCreation(draft, name);
   return false;
+}
+
+/** A Deployment without replicas is not complete before its ReplicaSet exists. */
+function awaitCurrent(draft: Draft): Plan {
+  return finish(draft, replicasOf(draft.deployment) > 0);
 }
 
 function noteCreation(draft: Draft, name: string): void {

@@ -1,5 +1,5 @@
 /**
- * Computes the subsets of one Service's Endpoints: pods with the same ports are together, ready and not ready ones
+ * Computes the subsets of one Service's Endpoints: ports with the same pods are together, ready and not ready pods
  * separate. Terminating pods are left out.
  */
 import { equalSemantic } from '../../../kubernetes/api/json/json.ts';
@@ -77,19 +77,52 @@ export function reconcileEndpoints({ service, pods, endpoints }: EndpointsObserv
   return plan([[update(endpointsResource, { ...endpoints, metadata, subsets } as Endpoints)]]);
 }
 
+/** Pods with the same ports. */
+interface PodGroup {
+  readonly ready: EndpointAddress[];
+  readonly notReady: EndpointAddress[];
+  readonly ports: NonNullable<EndpointSubset['ports']>;
+}
+
+/** Ports that the same pods have are one subset. Models kubernetes pkg/api/v1/endpoints RepackSubsets. */
 function subsetsOf(service: Service, pods: readonly Pod[]): readonly EndpointSubset[] {
+  const groups = podGroups(service, pods);
+  if ((service.spec.ports ?? []).length === 0) return groups.map((group) => subsetOf([group], []));
   const subsets = new Map<
     string,
-    { ready: EndpointAddress[]; notReady: EndpointAddress[]; ports: EndpointSubset['ports'] }
+    { readonly members: readonly PodGroup[]; readonly ports: PodGroup['ports'][number][] }
   >();
+  for (const [text, port] of new Map(
+    groups.flatMap(({ ports }) => ports.map((each) => [JSON.stringify(each), each])),
+  )) {
+    const hasPort = groups.map(({ ports }) => ports.some((each) => JSON.stringify(each) === text));
+    const subset = subsets.get(hasPort.join()) ?? { members: groups.filter((_, index) => hasPort[index]), ports: [] };
+    subset.ports.push(port);
+    subsets.set(hasPort.join(), subset);
+  }
+  return [...subsets.values()].map(({ members, ports }) => subsetOf(members, ports));
+}
+
+function subsetOf(groups: readonly PodGroup[], ports: PodGroup['ports']): EndpointSubset {
+  const addresses = groups.flatMap(({ ready }) => ready).sort(byAddress);
+  const notReadyAddresses = groups.flatMap(({ notReady }) => notReady).sort(byAddress);
+  return {
+    ...(addresses.length === 0 ? {} : { addresses }),
+    ...(notReadyAddresses.length === 0 ? {} : { notReadyAddresses }),
+    ...(ports.length === 0 ? {} : { ports }),
+  };
+}
+
+function podGroups(service: Service, pods: readonly Pod[]): readonly PodGroup[] {
+  const groups = new Map<string, PodGroup>();
   const portsOfPod = portFinder(service);
   const type = service.spec.ipFamilies?.[0] ?? 'IPv4';
   for (const pod of pods) {
     const ip = addressOf(pod, type);
     if (ip === undefined) continue;
     const { ports, key } = portsOfPod(pod);
-    const subset = subsets.get(key) ?? { ready: [], notReady: [], ports };
-    subsets.set(key, subset);
+    const group = groups.get(key) ?? { ready: [], notReady: [], ports };
+    groups.set(key, group);
     const { conditions, hostname, nodeName, targetRef } = endpointOf(service, pod, ip);
     const address: EndpointAddress = {
       ip,
@@ -97,14 +130,9 @@ function subsetsOf(service: Service, pods: readonly Pod[]): readonly EndpointSub
       ...(nodeName === undefined ? {} : { nodeName }),
       ...(targetRef === undefined ? {} : { targetRef }),
     };
-    (conditions?.ready === true ? subset.ready : subset.notReady).push(address);
+    (conditions?.ready === true ? group.ready : group.notReady).push(address);
   }
-  const sorted = [...subsets].sort(([left], [right]) => (left < right ? -1 : 1));
-  return sorted.map(([, { ready, notReady, ports = [] }]) => ({
-    ...(ready.length === 0 ? {} : { addresses: ready.sort(byAddress) }),
-    ...(notReady.length === 0 ? {} : { notReadyAddresses: notReady.sort(byAddress) }),
-    ...(ports.length === 0 ? {} : { ports }),
-  }));
+  return [...groups].sort(([left], [right]) => (left < right ? -1 : 1)).map(([, group]) => group);
 }
 
 function byAddress(left: EndpointAddress, right: EndpointAddress): number {

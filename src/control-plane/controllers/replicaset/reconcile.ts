@@ -59,7 +59,9 @@ export function observeReplicaSet(
 ): ReplicaSetObserved | null {
   const replicaSet = caches.replicaSets.get(key);
   if (replicaSet === undefined) return null;
-  const claimed = claim(replicaSet, selectorOf(replicaSet), caches.pods);
+  const { owned, adopted, released } = claim(replicaSet, selectorOf(replicaSet), caches.pods);
+  // A pod that has ended keeps its owner, or stays without one.
+  const claimed = { owned, adopted: adopted.filter(isActive), released: released.filter(isActive) };
   const active = [...claimed.owned, ...claimed.adopted].filter(isActive);
   const hasTooMany = active.length > (replicaSet.spec.replicas ?? 1);
   return { replicaSet, claim: claimed, related: hasTooMany ? relatedPods(replicaSet, caches) : [] };

@@ -42,7 +42,7 @@ export function revisionOf(pod: Pod): string | undefined {
 /** Returns the pod of `ordinal` as `revision` has it. */
 export function podOf(set: StatefulSet, revision: ControllerRevision, ordinal: number): Pod {
   const name = podName(set, ordinal);
-  const pod = podFromTemplate(set, templateOf(revision) ?? set.spec.template, name);
+  const pod = podFromTemplate(set, templateOf(revision) ?? set.spec.template, name, `${nameOf(set)}-`);
   const { serviceName = '' } = set.spec;
   const claimed = claimTemplatesOf(set).map((template) => ({
     name: nameOf(template),
