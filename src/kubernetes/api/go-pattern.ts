@@ -19,6 +19,16 @@ export function goPattern(text: string): Pattern | undefined {
   }
 }
 
+/** Returns why a pattern is invalid, in the words of Go; undefined if it is valid. */
+export function patternError(text: string): string | undefined {
+  try {
+    RE2JS.compile(text);
+    return undefined;
+  } catch (error: unknown) {
+    return (error as Error).message;
+  }
+}
+
 /** Returns the first matches of a pattern, up to `countMax`. Returns none for an invalid pattern. */
 export function findMatches(pattern: string, text: string, countMax: number): readonly string[] {
   const found: string[] = [];

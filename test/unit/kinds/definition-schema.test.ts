@@ -61,11 +61,7 @@ const table: readonly (readonly [name: string, schema: JsonObject, ...want: stri
     field({ type: 'object', properties: { g: text }, additionalProperties: text }),
     's.properties[f].additionalProperties: Forbidden: additionalProperties and properties are mutual exclusive',
   ],
-  [
-    'a closed object',
-    field({ type: 'object', additionalProperties: false }),
-    's.properties[f].additionalProperties: Forbidden: additionalProperties cannot be set to false',
-  ],
+  ['a closed object', field({ type: 'object', additionalProperties: false })],
   [
     'preserving no unknown fields',
     field({ type: 'object', 'x-kubernetes-preserve-unknown-fields': false }),
@@ -119,7 +115,7 @@ const table: readonly (readonly [name: string, schema: JsonObject, ...want: stri
   [
     'metadata beyond the name',
     { type: 'object', properties: { metadata: { type: 'object', properties: { labels: { type: 'object' } } } } },
-    's.properties[metadata].properties: Forbidden: must not specify anything other than name and generateName, but metadata is implicitly specified',
+    's.properties[metadata]: Forbidden: must not specify anything other than name and generateName, but metadata is implicitly specified',
   ],
   [
     'a pattern that is none',
@@ -147,7 +143,7 @@ test('a schema that was accepted once does not stand in the way of other changes
       spec: {
         group: 'example.com',
         scope: 'Cluster',
-        names: { plural: 'cups', kind: 'Cup', shortNames },
+        names: { plural: 'cups', singular: 'cup', kind: 'Cup', listKind: 'CupList', shortNames },
         versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema } }],
       },
       status: { storedVersions: ['v1'] },

@@ -18,7 +18,8 @@ import type { PrinterColumn } from '../customresourcedefinition/types.ts';
 
 interface Column {
   readonly definition: TableColumnDefinition;
-  readonly path: JsonPath;
+  /** Undefined if the path cannot be read. */
+  readonly path: JsonPath | undefined;
 }
 
 const ageColumn: PrinterColumn = {
@@ -42,7 +43,7 @@ export class CustomColumns {
         description: description === '' ? fallbackDescription(jsonPath) : description,
         priority,
       },
-      path: parseJsonPath(jsonPath) ?? [],
+      path: parseJsonPath(jsonPath),
     }));
   }
 
@@ -74,7 +75,7 @@ function fallbackDescription(jsonPath: string): string {
 }
 
 function cellOf({ definition, path }: Column, object: AnyObject, wallMs: WallMs): TableCell {
-  const value = findFirst(path, treeOf(object));
+  const value = path === undefined ? undefined : findFirst(path, treeOf(object));
   if (value === undefined || value === null) return null;
   switch (definition.type) {
     case 'integer':

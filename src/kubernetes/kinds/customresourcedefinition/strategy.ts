@@ -25,7 +25,7 @@ export const customResourceDefinitionBehaviour: KindBehaviour<CustomResourceDefi
     if (service !== undefined) setDefault(service, 'port', 443);
   },
   prepareForCreate(definition) {
-    (definition as Mutable<CustomResourceDefinition>).status = {};
+    (definition as Mutable<CustomResourceDefinition>).status = { acceptedNames: { plural: '', kind: '' } };
     noteStorageVersion(definition);
   },
   prepareForUpdate: noteStorageVersion,

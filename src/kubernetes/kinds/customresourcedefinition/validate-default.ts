@@ -4,61 +4,62 @@
  * Models apiextensions-apiserver pkg/apiserver/schema/defaulting/validation.go.
  */
 import { child, type FieldError, formatFieldErrors, invalid } from '../../api/field-error.ts';
-import { cloneJson, fieldOf, type Json, type JsonObject } from '../../api/json/json.ts';
+import { cloneJson, type Json, type JsonObject } from '../../api/json/json.ts';
 import { builtInSchemas } from '../decoding/schema.ts';
 import { coerceEmbedded, validateEmbedded } from '../structural/embedded.ts';
 import { pruneDefault } from '../structural/prune.ts';
 import { RuleChecker } from '../structural/rules.ts';
 import { type StructuralSchema, structuralSchema } from '../structural/schema.ts';
 import { validateValue } from '../structural/validate-value.ts';
+import { memberSchemas, rootFields } from './schema-tree.ts';
 
 /** Puts a value at its place in the nearest whole object. */
-export interface Surroundings {
+interface Surroundings {
   readonly isInsideMetadata: boolean;
   readonly wrap: (value: Json) => Json;
 }
 
-const typeNames = { apiVersion: 'validation/v1', kind: 'Validation' };
-const rootFields: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
-
-/** The surroundings of a whole object. `fieldSurroundings` returns those of its fields. */
-export const rootSurroundings: Surroundings = {
+const rootSurroundings: Surroundings = {
   isInsideMetadata: false,
-  wrap: (value) => ({ ...typeNames, ...(value as JsonObject) }),
+  wrap: (value) => ({ apiVersion: 'validation/v1', kind: 'Validation', ...(value as JsonObject) }),
 };
 
-/** With `isRoot`, the field belongs directly to a whole object. */
-export function fieldSurroundings(
-  { isInsideMetadata, wrap }: Surroundings,
-  name: string,
-  isRoot: boolean,
-): Surroundings {
-  return {
-    isInsideMetadata: isInsideMetadata || (isRoot && rootFields.has(name)),
-    wrap: (value) => wrap({ [name]: value }),
-  };
+/** As in Kubernetes, defaults below `additionalProperties` are not validated. `outer` is absent for the root. */
+export function validateDefaults(tree: JsonObject, path: string, outer?: Surroundings): FieldError[] {
+  const isRoot = outer === undefined || tree['x-kubernetes-embedded-resource'] === true;
+  const { isInsideMetadata, wrap } = isRoot ? rootSurroundings : outer;
+  const inner = memberSchemas(tree, path).flatMap(({ keyword, name, ...own }) => {
+    if (keyword === 'additionalProperties') return [];
+    return validateDefaults(own.tree, own.path, {
+      isInsideMetadata: isInsideMetadata || (isRoot && rootFields.has(name)),
+      wrap: (value) => wrap(keyword === 'items' ? [value] : { [name]: value }),
+    });
+  });
+  const value = tree['default'] ?? null;
+  if (value === null) return inner;
+  const schema = { ...structuralSchema(tree), isEmbeddedResource: isRoot };
+  return validateDefault(value, schema, child(path, 'default'), isInsideMetadata ? wrap : undefined).concat(inner);
 }
 
-export function itemSurroundings({ isInsideMetadata, wrap }: Surroundings): Surroundings {
-  return { isInsideMetadata, wrap: (value) => wrap([value]) };
-}
-
-export function validateDefault(tree: JsonObject, path: string, surroundings: Surroundings): FieldError[] {
-  const value = fieldOf(tree, 'default');
-  if (value === undefined) return [];
-  const place = child(path, 'default');
-  const schema = structuralSchema(tree);
-  if (surroundings.isInsideMetadata) {
-    const problems = problemsOf(surroundings.wrap(cloneJson(value)), objectSchema, '', true);
-    if (problems.length === 0) return validateValue(value, schema, place);
-    return [invalid(place, value, `must result in valid metadata: ${formatFieldErrors(problems)}`)];
+/** `wrap` is given for a default inside of metadata. */
+function validateDefault(
+  value: Json,
+  schema: StructuralSchema,
+  path: string,
+  wrap: Surroundings['wrap'] | undefined,
+): FieldError[] {
+  const isUnknown = wrap === undefined && pruneDefault(cloneJson(value), schema).length > 0;
+  const unknown = isUnknown ? [invalid(path, value, 'must not have unknown fields')] : [];
+  if (wrap === undefined) {
+    const problems = problemsOf(cloneJson(value), schema, path, schema.isEmbeddedResource);
+    if (problems.length > 0) return [...unknown, ...problems];
+  } else {
+    const problems = problemsOf(wrap(cloneJson(value)), objectSchema, '', true);
+    if (problems.length > 0)
+      return [invalid(path, value, `must result in valid metadata: ${formatFieldErrors(problems)}`)];
   }
-  const copy = cloneJson(value);
-  if (pruneDefault(copy, schema).length > 0) return [invalid(place, value, 'must not have unknown fields')];
-  const problems = problemsOf(copy, schema, place, schema.isEmbeddedResource);
-  if (problems.length > 0) return problems;
-  const errors = validateValue(value, schema, place);
-  return errors.length > 0 ? errors : brokenRules(value, schema, place);
+  const errors = validateValue(value, schema, path);
+  return [...unknown, ...(errors.length > 0 ? errors : brokenRules(value, schema, path))];
 }
 
 /** Evaluates the rules for a default. It must be valid in a new object, and in an update that does not change it. */

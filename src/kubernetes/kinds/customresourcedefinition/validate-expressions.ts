@@ -1,6 +1,6 @@
 /**
  * Validates the expressions of x-kubernetes-validations. They must compile, they can use `oldSelf` only where the old
- * value can be found, and they must not be too expensive. The rest of the schema must be valid, because types and sizes
+ * value can be found, and they must not be too expensive. The schema must be structural, because types and sizes
  * depend on it.
  * Models apiextensions-apiserver pkg/apis/apiextensions/validation.
  */
@@ -24,11 +24,11 @@ interface Place {
 
 const anything: SizedType = { ...dyn, bytesMin: 2 };
 
-/** Returns the errors in the rules of an object's schema. */
-export function validateExpressions(tree: JsonObject, path: string): FieldError[] {
+/** Returns the errors in the rules of an object's schema. Nodes that contain one of the `known` errors are skipped. */
+export function validateExpressions(tree: JsonObject, path: string, known: readonly FieldError[]): FieldError[] {
   const schema = structuralSchema(tree);
   if (!schema.hasRules) return [];
-  const walk = new Walk();
+  const walk = new Walk(known);
   walk.visit(tree, schema, { path, occurrences: 1, uncorrelated: undefined }, true);
   return [...walk.errors, ...walk.costs.total(path)];
 }
@@ -36,6 +36,11 @@ export function validateExpressions(tree: JsonObject, path: string): FieldError[
 class Walk {
   readonly errors: FieldError[] = [];
   readonly costs = new RuleCosts();
+  readonly #known: readonly FieldError[];
+
+  constructor(known: readonly FieldError[]) {
+    this.#known = known;
+  }
 
   visit(tree: JsonObject, schema: StructuralSchema, place: Place, isRoot: boolean): void {
     if (!schema.hasRules) return;
@@ -55,7 +60,8 @@ class Walk {
       const inner = { occurrences, uncorrelated: uncorrelated ?? (schema.listType === 'map' ? undefined : path) };
       this.#enter(fieldOf(tree, 'items'), schema.items, { ...inner, path: child(path, 'items') });
     }
-    if (schema.rules.length > 0) this.#rules(tree, schema, place, isRoot);
+    if (schema.rules.length === 0 || this.#known.some(({ field }) => field.startsWith(`${path}.`))) return;
+    this.#rules(tree, schema, place, isRoot);
   }
 
   #enter(tree: unknown, schema: StructuralSchema, place: Place): void {

@@ -1,94 +1,80 @@
 /**
  * Validates the contents of allOf, anyOf, oneOf and not. They can restrict values, but not define the structure of
- * objects. All fields that they restrict must also be defined outside of them. An integer or string can repeat its two
- * types there, because many generators write this.
+ * objects. An integer or string can repeat its two types there, because many generators write this.
+ * Models apiextensions-apiserver pkg/apiserver/schema/{validation,complete}.go.
  */
-import { at, child, type FieldError, forbiddenField, required } from '../../api/field-error.ts';
-import { equalJson, fieldOf, isJsonObject, type Json, type JsonObject } from '../../api/json/json.ts';
-import { validateKeywords } from './validate-keywords.ts';
+import { at, child, type FieldError, forbiddenField, invalid, required } from '../../api/field-error.ts';
+import { patternError } from '../../api/go-pattern.ts';
+import { equalJson, isJsonObject, type Json, type JsonObject } from '../../api/json/json.ts';
+import { isSet, junctorSchemas, memberSchemas, propertySchema } from './schema-tree.ts';
 
-const shaping: readonly string[] = [
-  'description',
-  'type',
-  'title',
-  'default',
-  'nullable',
-  'additionalProperties',
-  'x-kubernetes-preserve-unknown-fields',
-  'x-kubernetes-embedded-resource',
-  'x-kubernetes-int-or-string',
-  'x-kubernetes-list-type',
-  'x-kubernetes-list-map-keys',
-  'x-kubernetes-map-type',
-  'x-kubernetes-validations',
-];
+/** The keywords that define a structure, and what they must be instead. */
+const shaping: Readonly<Record<string, string>> = {
+  type: 'empty',
+  title: 'empty',
+  description: 'empty',
+  default: 'undefined',
+  nullable: 'false',
+  additionalProperties: 'undefined',
+  'x-kubernetes-preserve-unknown-fields': 'false',
+  'x-kubernetes-embedded-resource': 'false',
+  'x-kubernetes-int-or-string': 'false',
+  'x-kubernetes-list-type': 'undefined',
+  'x-kubernetes-list-map-keys': 'empty',
+  'x-kubernetes-map-type': 'undefined',
+  'x-kubernetes-validations': 'empty',
+};
 const bothTypes: Json = [{ type: 'integer' }, { type: 'string' }];
 
-/** Checks allOf, anyOf, oneOf and not in one node of the schema. */
-export function validateJunctors(tree: JsonObject, path: string): FieldError[] {
-  return membersOf(tree, path).flatMap(({ member, place, isTypes }) =>
-    isTypes ? [] : validateMember(member, tree, place, path),
-  );
-}
-
-interface Member {
-  readonly member: JsonObject;
-  readonly place: string;
-  /** True for a part of `anyOf: [{type: integer}, {type: string}]` in an integer or string. */
-  readonly isTypes: boolean;
-}
-
-function membersOf(tree: JsonObject, path: string): readonly Member[] {
-  const isIntOrString = fieldOf(tree, 'x-kubernetes-int-or-string') === true;
-  const members: Member[] = [];
-  for (const name of ['allOf', 'anyOf', 'oneOf']) {
-    const list = fieldOf(tree, name);
-    if (!Array.isArray(list)) continue;
-    const isTypes = isIntOrString && name === 'anyOf' && equalJson(list, bothTypes);
-    for (const [index, member] of list.entries()) {
-      if (!isJsonObject(member)) continue;
-      const isNested = isIntOrString && name === 'allOf' && index === 0 && equalJson(member, { anyOf: bothTypes });
-      members.push({ member, place: at(child(path, name), index), isTypes: isTypes || isNested });
-    }
-  }
-  const not = fieldOf(tree, 'not');
-  if (isJsonObject(not)) members.push({ member: not, place: child(path, 'not'), isTypes: false });
-  return members;
-}
-
-/** `outside` is the schema that the member restricts. It is undefined if nothing is defined there. */
-function validateMember(
-  member: JsonObject,
-  outside: JsonObject | undefined,
+/** Checks the pattern and the junctors of one node. `level` is how far below a structural node both types may stand. */
+export function validateValueChecks(
+  tree: JsonObject,
   path: string,
-  outsidePath: string,
+  level: 'own' | 'allOf' | 'deeper' = 'own',
 ): FieldError[] {
-  const errors = validateKeywords(member, path);
-  for (const name of shaping) {
-    const value = fieldOf(member, name);
-    if (value === undefined || value === '' || value === false) continue;
-    errors.push(forbiddenField(child(path, name), 'must be empty to be structural'));
-  }
-  const properties = fieldOf(member, 'properties');
-  const declared = outside === undefined ? undefined : fieldOf(outside, 'properties');
-  for (const [name, inner] of isJsonObject(properties) ? Object.entries(properties) : []) {
-    const own = isJsonObject(declared) ? fieldOf(declared, name) : undefined;
-    const place = at(child(path, 'properties'), name);
-    errors.push(...validateInner(inner, own, place, at(child(outsidePath, 'properties'), name)));
-  }
-  const items = fieldOf(member, 'items');
-  if (items !== undefined) {
-    const own = outside === undefined ? undefined : fieldOf(outside, 'items');
-    errors.push(...validateInner(items, own, child(path, 'items'), child(outsidePath, 'items')));
-  }
-  for (const inner of membersOf(member, path)) {
-    errors.push(...validateMember(inner.member, outside, inner.place, outsidePath));
-  }
-  return errors;
+  const namesTypes = level !== 'deeper' && equalJson(tree['anyOf'], bothTypes);
+  const errors = junctorSchemas(tree, path).flatMap(({ keyword, name, ...inner }) => {
+    const isFirst = level === 'own' && keyword === 'allOf' && name === '0';
+    return keyword === 'anyOf' && namesTypes
+      ? []
+      : validateMember(inner.tree, inner.path, isFirst ? 'allOf' : 'deeper');
+  });
+  const { pattern } = tree;
+  const problem = typeof pattern === 'string' ? patternError(pattern) : undefined;
+  if (problem === undefined) return errors;
+  return [
+    ...errors,
+    invalid(child(path, 'pattern'), pattern, `must be a valid regular expression, but isn't: ${problem}`),
+  ];
 }
 
-function validateInner(inner: Json, declared: Json | undefined, path: string, outsidePath: string): FieldError[] {
-  if (!isJsonObject(inner)) return [];
-  if (!isJsonObject(declared)) return [required(outsidePath, `because it is defined in ${path}`)];
-  return validateMember(inner, declared, path, outsidePath);
+function validateMember(tree: JsonObject, path: string, level: 'allOf' | 'deeper'): FieldError[] {
+  const errors = validateValueChecks(tree, path, level);
+  for (const [name, wanted] of Object.entries(shaping)) {
+    if (isSet(tree, name)) errors.push(forbiddenField(child(path, name), `must be ${wanted} to be structural`));
+  }
+  if (propertySchema(tree, 'metadata') !== undefined) {
+    errors.push(forbiddenField(at(child(path, 'properties'), 'metadata'), 'must not be specified in a nested context'));
+  }
+  const members = memberSchemas(tree, path).filter(({ keyword }) => keyword !== 'additionalProperties');
+  return errors.concat(members.flatMap((inner) => validateMember(inner.tree, inner.path, 'deeper')));
+}
+
+/** Checks that the fields which the junctors of the root restrict are also defined outside of them. */
+export function validateCompleteness(root: JsonObject, path: string): FieldError[] {
+  return junctorSchemas(root, path).flatMap((member) => undefinedFields(member.tree, member.path, root, path));
+}
+
+function undefinedFields(tree: JsonObject, path: string, outside: JsonObject, outsidePath: string): FieldError[] {
+  const nested = junctorSchemas(tree, path).flatMap((inner) =>
+    undefinedFields(inner.tree, inner.path, outside, outsidePath),
+  );
+  const members = memberSchemas(tree, path).flatMap(({ keyword, name, ...inner }) => {
+    if (keyword === 'additionalProperties') return [];
+    const own = keyword === 'items' ? outside['items'] : propertySchema(outside, name);
+    const place = outsidePath + inner.path.slice(path.length);
+    if (isJsonObject(own)) return undefinedFields(inner.tree, inner.path, own, place);
+    return [required(place, `because it is defined in ${inner.path}`)];
+  });
+  return [...nested, ...members];
 }

@@ -1,52 +1,74 @@
-/** Refuses keywords of JSON Schema that CustomResourceDefinitions cannot use, and invalid values of other keywords. */
-import { child, type FieldError, forbiddenField, invalid } from '../../api/field-error.ts';
-import { goPattern } from '../../api/go-pattern.ts';
-import { fieldOf, type Json, type JsonObject } from '../../api/json/json.ts';
+/**
+ * Refuses keywords of JSON Schema that CustomResourceDefinitions cannot use, and invalid values of other keywords. These
+ * rules apply everywhere in a schema, also in allOf, anyOf, oneOf and not.
+ * Models apiextensions-apiserver pkg/apis/apiextensions/validation ValidateCustomResourceDefinitionOpenAPISchema.
+ */
+import { child, type FieldError, forbiddenField, invalid, notSupported } from '../../api/field-error.ts';
+import type { JsonObject } from '../../api/json/json.ts';
+import { isSet, junctorSchemas, memberSchemas, rootFields } from './schema-tree.ts';
+import { validateListType } from './validate-list-type.ts';
+import { validateRules } from './validate-rules.ts';
 
 const unsupported: readonly string[] = [
-  '$ref',
+  'id',
   'additionalItems',
+  'patternProperties',
   'definitions',
   'dependencies',
-  'id',
-  'patternProperties',
+  '$ref',
 ];
-const bounds: readonly string[] = ['maxLength', 'minLength', 'maxItems', 'minItems', 'maxProperties', 'minProperties'];
+const knownTypes: readonly string[] = ['array', 'boolean', 'integer', 'number', 'object', 'string'];
+const [embedded, preserving] = ['x-kubernetes-embedded-resource', 'x-kubernetes-preserve-unknown-fields'];
 
-/** Checks the rules that apply everywhere in a schema, also in allOf, anyOf, oneOf and not. */
-export function validateKeywords(tree: JsonObject, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  for (const name of unsupported) {
-    if (isPresent(fieldOf(tree, name))) errors.push(forbiddenField(child(path, name), `${name} is not supported`));
-  }
-  if (fieldOf(tree, 'uniqueItems') === true) {
-    const detail = 'uniqueItems cannot be set to true since the runtime complexity becomes quadratic';
-    errors.push(forbiddenField(child(path, 'uniqueItems'), detail));
-  }
-  if (Array.isArray(fieldOf(tree, 'items'))) {
-    errors.push(forbiddenField(child(path, 'items'), 'items must be a schema object and not an array'));
-  }
-  const additional = fieldOf(tree, 'additionalProperties');
-  if (additional === false) {
-    errors.push(forbiddenField(child(path, 'additionalProperties'), 'additionalProperties cannot be set to false'));
-  } else if (additional !== undefined && isPresent(fieldOf(tree, 'properties'))) {
-    const detail = 'additionalProperties and properties are mutual exclusive';
-    errors.push(forbiddenField(child(path, 'additionalProperties'), detail));
-  }
-  const pattern = fieldOf(tree, 'pattern');
-  if (typeof pattern === 'string' && goPattern(pattern) === undefined) {
-    errors.push(invalid(child(path, 'pattern'), pattern, "must be a valid regular expression, but isn't"));
-  }
-  for (const name of bounds) {
-    const bound = fieldOf(tree, name);
-    if (typeof bound === 'number' && bound < 0)
-      errors.push(invalid(child(path, name), bound, 'must be greater than or equal to 0'));
-  }
-  return errors;
+interface Context {
+  readonly isRoot?: boolean;
+  /** True in the apiVersion, kind or metadata of an object. */
+  readonly isInMetadata?: boolean;
+  /** Why there can be no default here. */
+  readonly withoutDefaults?: string | undefined;
 }
 
-/** Returns whether a keyword has an effect: it is neither absent nor empty. */
-export function isPresent(value: Json | undefined): boolean {
-  if (value === undefined || value === null || value === '') return false;
-  return typeof value !== 'object' || Object.keys(value).length > 0;
+export function validateKeywords(tree: JsonObject, path: string, context: Context = { isRoot: true }): FieldError[] {
+  const { isRoot = false, ...inherited } = context;
+  const inner = [...memberSchemas(tree, path), ...junctorSchemas(tree, path)].flatMap(({ keyword, name, ...own }) => {
+    const isMetadata = keyword === 'properties' && rootFields.has(name) && (isRoot || tree[embedded] === true);
+    const isMetadataMap = keyword === 'additionalProperties' && context.isInMetadata === true;
+    return validateKeywords(own.tree, own.path, {
+      ...inherited,
+      ...(isMetadata ? { isInMetadata: true } : {}),
+      ...(isMetadata && isRoot ? { withoutDefaults: `in top-level ${name}` } : {}),
+      ...(isMetadataMap ? { withoutDefaults: 'inside additionalProperties applying to object metadata' } : {}),
+    });
+  });
+  return validateNode(tree, path, context).concat(inner, validateListType(tree, path), validateRules(tree, path));
+}
+
+/** Returns a keyword with which the schema cannot be read as a structural one; undefined if there is none. */
+export function unsupportedKeyword(tree: JsonObject): string | undefined {
+  if (Array.isArray(tree['items']) && tree['items'].length > 0) return 'items';
+  if (tree[preserving] === false) return preserving;
+  if (isSet(tree, '$schema')) return 'schema';
+  const inner = [...memberSchemas(tree, ''), ...junctorSchemas(tree, '')].map((own) => unsupportedKeyword(own.tree));
+  return unsupported.find((name) => isSet(tree, name)) ?? inner.find((name) => name !== undefined);
+}
+
+function validateNode(tree: JsonObject, path: string, { isInMetadata, withoutDefaults }: Context): FieldError[] {
+  const errors: FieldError[] = [];
+  const forbid = (keyword: string, detail: string): number => errors.push(forbiddenField(child(path, keyword), detail));
+  const { type = '', items, additionalProperties } = tree;
+  if (type !== '' && !knownTypes.includes(String(type)))
+    errors.push(notSupported(child(path, 'type'), type, knownTypes));
+  if (withoutDefaults !== undefined && isSet(tree, 'default')) forbid('default', `must not be set ${withoutDefaults}`);
+  for (const name of unsupported) if (isSet(tree, name)) forbid(name, `${name} is not supported`);
+  if (type === 'null') forbid('type', 'type cannot be set to null, use nullable as an alternative');
+  if (Array.isArray(items) && items.length > 0) forbid('items', 'items must be a schema object and not an array');
+  if (isInMetadata === true && tree[embedded] === true) forbid(embedded, 'must not be used inside of resource meta');
+  if (tree['uniqueItems'] === true) {
+    forbid('uniqueItems', 'uniqueItems cannot be set to true since the runtime complexity becomes quadratic');
+  }
+  if (isSet(tree, 'additionalProperties') && additionalProperties !== true && isSet(tree, 'properties')) {
+    forbid('additionalProperties', 'additionalProperties and properties are mutual exclusive');
+  }
+  if (tree[preserving] === false) errors.push(invalid(child(path, preserving), false, 'must be true or undefined'));
+  return errors;
 }

@@ -3,116 +3,96 @@
  * Models apiextensions-apiserver pkg/apis/apiextensions/validation ValidateCustomResourceDefinitionOpenAPISchema.
  */
 import { at, child, type FieldError, forbiddenField, invalid, notSupported, required } from '../../api/field-error.ts';
-import { fieldOf, isJsonObject, type Json, type JsonObject } from '../../api/json/json.ts';
+import { isJsonObject, itemsOf, type JsonObject } from '../../api/json/json.ts';
+import { isSet, propertySchema, requireKeyword } from './schema-tree.ts';
 
 const listTypeField = 'x-kubernetes-list-type';
 const keysField = 'x-kubernetes-list-map-keys';
 const mapTypeField = 'x-kubernetes-map-type';
-const listTypes: readonly string[] = ['atomic', 'map', 'set'];
+const listTypes: readonly string[] = ['atomic', 'set', 'map'];
 const mapTypes: readonly string[] = ['atomic', 'granular'];
 
 export function validateListType(tree: JsonObject, path: string): FieldError[] {
-  const errors = validateMapType(tree, path);
-  const listType = fieldOf(tree, listTypeField);
-  const keys = fieldOf(tree, keysField);
-  const type = fieldOf(tree, 'type') ?? '';
-  if (listType === undefined) {
-    if (Array.isArray(keys) && keys.length > 0) {
-      errors.push(forbiddenField(child(path, keysField), `must only be set if ${listTypeField} is map`));
-    }
-    return errors;
+  const errors = [
+    ...validateChoice(tree, path, mapTypeField, mapTypes, 'object'),
+    ...validateChoice(tree, path, listTypeField, listTypes, 'array'),
+  ];
+  const { items, [listTypeField]: listType } = tree;
+  if (isSet(tree, keysField)) {
+    errors.push(...requireKeyword(tree, path, listTypeField, 'map', `must be map if ${keysField} is non-empty`));
   }
-  if (type !== 'array') {
-    errors.push(invalid(child(path, 'type'), type, `must be array if ${listTypeField} is specified`));
-  }
-  if (typeof listType !== 'string' || !listTypes.includes(listType)) {
-    return [...errors, notSupported(child(path, listTypeField), listType, listTypes)];
-  }
-  const items = fieldOf(tree, 'items');
-  if (listType === 'map') errors.push(...validateMapKeys(Array.isArray(keys) ? keys : [], items, path));
-  else if (Array.isArray(keys) && keys.length > 0) {
-    errors.push(forbiddenField(child(path, keysField), `must only be set if ${listTypeField} is map`));
-  }
-  if (listType === 'set' && isJsonObject(items)) errors.push(...validateSetItems(items, child(path, 'items')));
-  return errors;
-}
-
-function validateMapType(tree: JsonObject, path: string): FieldError[] {
-  const mapType = fieldOf(tree, mapTypeField);
-  if (mapType === undefined) return [];
-  const errors: FieldError[] = [];
-  const type = fieldOf(tree, 'type') ?? '';
-  if (type !== 'object') {
-    errors.push(invalid(child(path, 'type'), type, `must be object if ${mapTypeField} is specified`));
-  }
-  if (typeof mapType !== 'string' || !mapTypes.includes(mapType)) {
-    errors.push(notSupported(child(path, mapTypeField), mapType, mapTypes));
-  }
-  return errors;
-}
-
-function validateMapKeys(keys: readonly Json[], items: Json | undefined, path: string): FieldError[] {
-  const place = child(path, keysField);
-  if (keys.length === 0) return [required(place, `must not be empty if ${listTypeField} is map`)];
-  const errors: FieldError[] = [];
+  if (listType === 'map') errors.push(...validateMap(tree, path));
+  if (!isJsonObject(items) || (listType !== 'map' && listType !== 'set')) return errors;
   const itemsPath = child(path, 'items');
-  if (!isJsonObject(items)) return [required(itemsPath, `must have a schema if ${listTypeField} is map`)];
-  if (fieldOf(items, 'type') !== 'object') {
+  if (items['nullable'] === true) {
     errors.push(
-      invalid(
-        child(itemsPath, 'type'),
-        fieldOf(items, 'type') ?? '',
-        `must be object if parent array's ${listTypeField} is map`,
-      ),
+      forbiddenField(child(itemsPath, 'nullable'), `cannot be nullable when ${listTypeField} is ${listType}`),
     );
   }
-  if (fieldOf(items, 'nullable') === true) {
-    errors.push(forbiddenField(child(itemsPath, 'nullable'), `cannot be nullable when ${listTypeField} is map`));
+  if (listType === 'set' && tree['type'] === 'array') errors.push(...validateSetItems(items, itemsPath));
+  return errors;
+}
+
+function validateChoice(
+  tree: JsonObject,
+  path: string,
+  keyword: string,
+  choices: readonly string[],
+  type: string,
+): FieldError[] {
+  const value = tree[keyword];
+  if (value === undefined) return [];
+  const errors = requireKeyword(tree, path, 'type', type, `must be ${type} if ${keyword} is specified`);
+  return choices.includes(String(value)) ? errors : [...errors, notSupported(child(path, keyword), value, choices)];
+}
+
+function validateMap(tree: JsonObject, path: string): FieldError[] {
+  const errors: FieldError[] = [];
+  const [place, itemsPath] = [child(path, keysField), child(path, 'items')];
+  const keys = itemsOf(tree[keysField]).map(String);
+  const { items } = tree;
+  if (keys.length === 0) errors.push(required(place, `must not be empty if ${listTypeField} is map`));
+  if (items === undefined) return [...errors, required(itemsPath, `must have a schema if ${listTypeField} is map`)];
+  if (!isJsonObject(items)) {
+    return [...errors, invalid(itemsPath, items, `must only have a single schema if ${listTypeField} is map`)];
   }
-  const properties = fieldOf(items, 'properties');
-  const needed = fieldOf(items, 'required');
-  const seen = new Set<Json>();
-  for (const [index, key] of keys.entries()) {
-    const property = isJsonObject(properties) && typeof key === 'string' ? fieldOf(properties, key) : undefined;
-    if (seen.has(key))
-      errors.push({
-        reason: 'FieldValueDuplicate',
-        field: at(place, index),
-        body: `Duplicate value: ${JSON.stringify(key)}`,
-      });
-    seen.add(key);
-    if (!isJsonObject(property)) {
-      errors.push(invalid(at(place, index), key, 'entries must all be names of item properties'));
-      continue;
+  const { type = '' } = items;
+  if (type !== 'object') {
+    errors.push(invalid(child(itemsPath, 'type'), type, `must be object if parent array's ${listTypeField} is map`));
+  } else {
+    if (keys.some((key) => propertySchema(items, key) === undefined)) {
+      errors.push(invalid(place, keys, 'entries must all be names of item properties'));
     }
-    const type = fieldOf(property, 'type') ?? '';
-    if (type === 'object' || type === 'array') {
-      const detail = `must be a scalar type if parent array's ${listTypeField} is map`;
-      errors.push(invalid(child(at(child(itemsPath, 'properties'), key as string), 'type'), type, detail));
-    }
-    const isNeeded = Array.isArray(needed) && needed.includes(key);
-    if (!isNeeded && fieldOf(property, 'default') === undefined) {
-      const detail = `this property is in ${keysField}, so it must have a default or be a required property`;
-      errors.push(required(child(at(child(itemsPath, 'properties'), key as string), 'default'), detail));
-    }
+    if (new Set(keys).size < keys.length) errors.push(invalid(place, keys, 'must not contain duplicate entries'));
   }
+  return errors.concat(keys.flatMap((key) => validateKey(items, key, at(child(itemsPath, 'properties'), key))));
+}
+
+function validateKey(items: JsonObject, key: string, path: string): FieldError[] {
+  const property = propertySchema(items, key);
+  if (property === undefined) return [];
+  const errors: FieldError[] = [];
+  if (items['type'] === 'object' && (property['type'] === 'object' || property['type'] === 'array')) {
+    errors.push(
+      invalid(child(path, 'type'), 'object', `must be a scalar type if parent array's ${listTypeField} is map`),
+    );
+  }
+  const reason = `this property is in ${keysField}, so it`;
+  if (!itemsOf(items['required']).includes(key) && !isSet(property, 'default')) {
+    errors.push(required(child(path, 'default'), `${reason} must have a default or be a required property`));
+  }
+  if (property['nullable'] === true)
+    errors.push(forbiddenField(child(path, 'nullable'), `${reason} cannot be nullable`));
   return errors;
 }
 
 /** The items of a set must be atomic, because they are compared as a whole. */
 function validateSetItems(items: JsonObject, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  const type = fieldOf(items, 'type');
-  if (fieldOf(items, 'nullable') === true) {
-    errors.push(forbiddenField(child(path, 'nullable'), `cannot be nullable when ${listTypeField} is set`));
-  }
-  if (type === 'object' && fieldOf(items, mapTypeField) !== 'atomic') {
-    const detail = `must be atomic as item of a list with ${listTypeField}=set`;
-    errors.push(invalid(child(path, mapTypeField), fieldOf(items, mapTypeField) ?? null, detail));
-  }
-  if (type === 'array' && (fieldOf(items, listTypeField) ?? 'atomic') !== 'atomic') {
-    const detail = `must be atomic as item of a list with ${listTypeField}=set`;
-    errors.push(invalid(child(path, listTypeField), fieldOf(items, listTypeField) ?? null, detail));
-  }
-  return errors;
+  const { type, [listTypeField]: listType = null } = items;
+  const detail = `must be atomic as item of a list with ${listTypeField}=set`;
+  if (type === 'object' && items[mapTypeField] !== 'atomic')
+    return [invalid(child(path, mapTypeField), listType, detail)];
+  return type === 'array' && (listType ?? 'atomic') !== 'atomic'
+    ? [invalid(child(path, listTypeField), listType, detail)]
+    : [];
 }

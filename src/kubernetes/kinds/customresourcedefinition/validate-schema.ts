@@ -1,133 +1,46 @@
 /**
- * Validates that a schema is structural. Every field must have a type. The structure of objects must be defined outside
- * of allOf, anyOf, oneOf and not, including all fields that these restrict. The functions walk the JSONSchemaProps tree
- * as the client sent it.
- * Models apiextensions-apiserver pkg/apiserver/schema/validation.go, pkg/apis/apiextensions/validation and
- * pkg/apiserver/schema/defaulting.
+ * Validates the schema of a version. The functions walk the JSONSchemaProps tree as the client sent it. Defaults are
+ * checked only in a structural schema, and expressions only if the defaults are valid, too.
+ * Models apiextensions-apiserver pkg/apis/apiextensions/validation validateCustomResourceDefinitionValidation.
  */
-import { at, child, type FieldError, forbiddenField, invalid, notSupported, required } from '../../api/field-error.ts';
-import { fieldOf, isJsonObject, type JsonObject } from '../../api/json/json.ts';
-import {
-  fieldSurroundings,
-  itemSurroundings,
-  rootSurroundings,
-  type Surroundings,
-  validateDefault,
-} from './validate-default.ts';
+import { child, type FieldError, forbiddenField, invalid } from '../../api/field-error.ts';
+import type { JsonObject } from '../../api/json/json.ts';
+import { isSet } from './schema-tree.ts';
+import { validateDefaults } from './validate-default.ts';
 import { validateExpressions } from './validate-expressions.ts';
-import { validateJunctors } from './validate-junctors.ts';
-import { isPresent, validateKeywords } from './validate-keywords.ts';
-import { validateListType } from './validate-list-type.ts';
-import { validateRules } from './validate-rules.ts';
+import { unsupportedKeyword, validateKeywords } from './validate-keywords.ts';
+import { validateStructure } from './validate-structure.ts';
 
-type Level = 'root' | 'field' | 'item';
-
-const emptyTypes: Readonly<Record<Level, string>> = {
-  root: 'must not be empty at the root',
-  field: 'must not be empty for specified object fields',
-  item: 'must not be empty for specified array items',
-};
-const knownTypes: readonly string[] = ['array', 'boolean', 'integer', 'number', 'object', 'string'];
+/** The keywords that the root can have if the status is a subresource, with their names in the message. */
+const rootKeywords =
+  'Description Type Format Title Maximum ExclusiveMaximum Minimum ExclusiveMinimum MaxLength MinLength Pattern ' +
+  'MaxItems MinItems UniqueItems MultipleOf Required Items Properties ExternalDocs Example XPreserveUnknownFields ' +
+  'XValidations';
 
 /** Returns all errors in the schema at `path`, which must be the schema of a whole object. */
-export function validateSchema(tree: JsonObject, path: string): FieldError[] {
-  const errors = validateNode(tree, path, 'root', rootSurroundings);
-  const type = fieldOf(tree, 'type');
-  if (type !== undefined && type !== '' && type !== 'object') {
-    errors.push(invalid(child(path, 'type'), type, 'must be object at the root'));
+export function validateSchema(tree: JsonObject, path: string, hasStatus = false): FieldError[] {
+  const root = hasStatus ? validateRootWithStatus(tree, path) : [];
+  if (tree['nullable'] === true)
+    root.push(forbiddenField(child(path, 'nullable'), 'nullable cannot be true at the root'));
+  const keywords = validateKeywords(tree, path);
+  const unsupported = unsupportedKeyword(tree);
+  if (unsupported !== undefined) {
+    const errors = [...root, ...keywords];
+    return errors.length > 0 ? errors : [invalid(path, '', `OpenAPIV3Schema '${unsupported}' is not supported`)];
   }
-  if (fieldOf(tree, 'nullable') === true)
-    errors.push(forbiddenField(child(path, 'nullable'), 'nullable cannot be true at the root'));
-  errors.push(...validateMetadataSchema(tree, path));
-  return errors.length > 0 ? errors : validateExpressions(tree, path);
+  const structure = validateStructure(tree, path);
+  const basics = structure.length > 0 ? structure : validateDefaults(tree, path);
+  return [...root, ...basics, ...keywords, ...(basics.length > 0 ? [] : validateExpressions(tree, path, keywords))];
 }
 
-function validateNode(tree: JsonObject, path: string, level: Level, outer: Surroundings): FieldError[] {
-  const isRoot = level === 'root' || fieldOf(tree, 'x-kubernetes-embedded-resource') === true;
-  const surroundings = isRoot ? rootSurroundings : outer;
-  const errors = [
-    ...validateKeywords(tree, path),
-    ...validateTypes(tree, path, level),
-    ...validateListType(tree, path),
-    ...validateJunctors(tree, path),
-    ...validateDefault(tree, path, surroundings),
-    ...validateRules(tree, path),
-  ];
-  const properties = fieldOf(tree, 'properties');
-  if (isJsonObject(properties)) {
-    for (const [name, inner] of Object.entries(properties)) {
-      if (!isJsonObject(inner)) continue;
-      const own = fieldSurroundings(surroundings, name, isRoot);
-      errors.push(...validateNode(inner, at(child(path, 'properties'), name), 'field', own));
-    }
-  }
-  const items = fieldOf(tree, 'items');
-  if (isJsonObject(items)) {
-    errors.push(...validateNode(items, child(path, 'items'), 'item', itemSurroundings(surroundings)));
-  }
-  const additional = fieldOf(tree, 'additionalProperties');
-  if (isJsonObject(additional)) {
-    const own = fieldSurroundings(surroundings, 'any', false);
-    errors.push(...validateNode(additional, child(path, 'additionalProperties'), 'field', own));
-  }
-  return errors;
-}
-
-function validateTypes(tree: JsonObject, path: string, level: Level): FieldError[] {
-  const errors: FieldError[] = [];
-  const type = fieldOf(tree, 'type') ?? '';
-  const isIntOrString = fieldOf(tree, 'x-kubernetes-int-or-string') === true;
-  const preserves = fieldOf(tree, 'x-kubernetes-preserve-unknown-fields');
-  if (preserves === false) {
-    errors.push(invalid(child(path, 'x-kubernetes-preserve-unknown-fields'), false, 'must be true or undefined'));
-  }
-  for (const name of isIntOrString ? ['x-kubernetes-preserve-unknown-fields', 'x-kubernetes-embedded-resource'] : []) {
-    if (fieldOf(tree, name) !== true) continue;
-    errors.push(invalid(child(path, name), true, 'must be false if x-kubernetes-int-or-string is true'));
-  }
-  if (type === '' && !isIntOrString && preserves !== true)
-    errors.push(required(child(path, 'type'), emptyTypes[level]));
-  if (type !== '' && !(typeof type === 'string' && knownTypes.includes(type))) {
-    errors.push(notSupported(child(path, 'type'), type, knownTypes));
-  }
-  if (type === 'array' && !isPresent(fieldOf(tree, 'items')) && preserves !== true) {
-    errors.push(required(child(path, 'items'), 'must be specified'));
-  }
-  if (fieldOf(tree, 'x-kubernetes-embedded-resource') === true) errors.push(...validateEmbedded(tree, path));
-  return errors;
-}
-
-function validateEmbedded(tree: JsonObject, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  const type = fieldOf(tree, 'type');
-  if (type !== 'object') {
-    errors.push(invalid(child(path, 'type'), type ?? '', 'must be object if x-kubernetes-embedded-resource is true'));
-  }
-  const isOpen = fieldOf(tree, 'x-kubernetes-preserve-unknown-fields') === true;
-  if (!isOpen && !isPresent(fieldOf(tree, 'properties'))) {
-    const detail =
-      'must not be empty if x-kubernetes-embedded-resource is true without x-kubernetes-preserve-unknown-fields';
-    errors.push(required(child(path, 'properties'), detail));
-  }
-  return errors;
-}
-
-/** Validates the schema of an object's own metadata. It can only restrict the fields `name` and `generateName`. */
-function validateMetadataSchema(tree: JsonObject, path: string): FieldError[] {
-  const properties = fieldOf(tree, 'properties');
-  const metadata = isJsonObject(properties) ? fieldOf(properties, 'metadata') : undefined;
-  if (!isJsonObject(metadata)) return [];
-  const place = at(child(path, 'properties'), 'metadata');
-  const errors: FieldError[] = [];
-  if (fieldOf(metadata, 'type') !== 'object') {
-    errors.push(invalid(child(place, 'type'), fieldOf(metadata, 'type') ?? '', 'must be object'));
-  }
-  const inner = fieldOf(metadata, 'properties');
-  for (const name of isJsonObject(inner) ? Object.keys(inner) : []) {
-    if (name === 'name' || name === 'generateName') continue;
-    const detail = 'must not specify anything other than name and generateName, but metadata is implicitly specified';
-    errors.push(forbiddenField(child(place, 'properties'), detail));
-    break;
-  }
-  return errors;
+/** A write to the status is validated against its own schema alone, so nothing else may restrict the status. */
+function validateRootWithStatus(tree: JsonObject, path: string): FieldError[] {
+  const condition = 'at the root of the schema if the status subresource is enabled';
+  const { type = 'object' } = tree;
+  if (type !== 'object')
+    return [invalid(child(path, 'type'), type, `only "object" is allowed as the type ${condition}`)];
+  const allowed = rootKeywords.toLowerCase().split(' ');
+  const isAllowed = (name: string): boolean => allowed.includes(name.replaceAll(/kubernetes|-/g, '').toLowerCase());
+  if (Object.keys(tree).every((name) => isAllowed(name) || !isSet(tree, name))) return [];
+  return [invalid(path, tree, `only [${rootKeywords}] fields are allowed ${condition}`)];
 }

@@ -2,18 +2,21 @@
  * Validates the versions of a CustomResourceDefinition: their names, schemas, columns and subresources. As in
  * Kubernetes, errors in parts that all versions share are reported once, at the top of the spec.
  */
-import { at, child, type FieldError, invalid, notSupported, required } from '../../api/field-error.ts';
+import { at, child, duplicate, type FieldError, invalid, required, tooMany } from '../../api/field-error.ts';
 import { equalSemantic } from '../../api/json/json.ts';
-import { parseJsonPath, plainFields } from '../../api/json/json-path.ts';
 import { checkDns1035Label } from '../../api/names.ts';
-import { checkedName } from '../field-checks.ts';
+import { findField } from '../structural/field-path.ts';
+import { structuralSchema } from '../structural/schema.ts';
 import type { DefinitionSpec, DefinitionVersion, PrinterColumn, ScalePaths } from './types.ts';
 import { validateSchema } from './validate-schema.ts';
 
 const versionsPath = 'spec.versions';
 const columnTypes: readonly string[] = ['boolean', 'date', 'integer', 'number', 'string'];
 const columnFormats: readonly string[] = ['byte', 'date', 'date-time', 'double', 'float', 'int32', 'int64', 'password'];
+const warningLengthMax = 256;
 const selectableFieldsMax = 8;
+const notSelectable =
+  'must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.';
 
 /**
  * Schemas that are equal to those in `old` are not validated again. Otherwise, a server with new rules could prevent
@@ -21,64 +24,85 @@ const selectableFieldsMax = 8;
  */
 export function validateVersions(spec: DefinitionSpec, old?: DefinitionSpec): FieldError[] {
   const { versions } = spec;
-  const errors: FieldError[] = [];
-  const names = new Set(versions.map(({ name }) => name));
-  if (names.size < versions.length) errors.push(invalid(versionsPath, [...names], 'must contain unique version names'));
+  const errors = versions.flatMap((version, index) => validateVersion(version, at(versionsPath, index)));
+  const names = versions.map(({ name }) => name);
+  if (new Set(names).size < names.length)
+    errors.push(invalid(versionsPath, names, 'must contain unique version names'));
   if (versions.filter(({ storage }) => storage).length !== 1) {
-    const detail = 'must have exactly one version marked as storage version';
-    errors.push(invalid(versionsPath, [...names], detail));
+    errors.push(invalid(versionsPath, names, 'must have exactly one version marked as storage version'));
   }
-  for (const [index, version] of versions.entries()) {
-    const path = at(versionsPath, index);
-    errors.push(...checkedName(child(path, 'name'), version.name, checkDns1035Label));
-    if ((version.deprecationWarning ?? '') !== '' && version.deprecated !== true) {
-      const detail = 'can only be set for deprecated versions';
-      errors.push(invalid(child(path, 'deprecationWarning'), version.deprecationWarning, detail));
-    }
-    errors.push(...validateSelectableFields(version, path));
-  }
-  errors.push(
-    ...onceIfShared(versions, 'schema', (version, path) =>
-      old !== undefined && hasSchema(old, version) ? [] : validateVersionSchema(version, path),
-    ),
-    ...onceIfShared(versions, 'subresources', validateSubresources),
-    ...onceIfShared(versions, 'additionalPrinterColumns', validateColumns),
+  const [first = ''] = names;
+  if (first !== '') errors.push(...validateLabel('spec.version', first));
+  return errors.concat(
+    onceIfShared(versions, 'schema', (version, path, sharing) => {
+      const tree = version.schema?.openAPIV3Schema;
+      if (tree === undefined || (old !== undefined && hasSchema(old, version))) return [];
+      const hasStatus = sharing.some(({ subresources }) => subresources?.status !== undefined);
+      return validateSchema(tree, child(path, 'openAPIV3Schema'), hasStatus);
+    }),
+    onceIfShared(versions, 'subresources', validateSubresources),
+    onceIfShared(versions, 'additionalPrinterColumns', validateColumns),
+    onceIfShared(versions, 'selectableFields', (version, path) => {
+      if ((version.selectableFields ?? []).length === 0) return [];
+      // Kubernetes looks for the schema where it keeps the fields: in each version, or once for all.
+      const isOnce = isShared(versions, 'selectableFields');
+      if (isOnce === isShared(versions, 'schema') && version.schema !== undefined)
+        return validateSelectableFields(version, path);
+      const detail = isOnce ? 'validations.schema is included' : '`version.schema.openAPIV3Schema` is not included';
+      return [invalid(path, '', `may only be set when ${detail}`)];
+    }),
   );
-  return errors;
 }
 
-type SharedField = 'schema' | 'subresources' | 'additionalPrinterColumns';
+/** Checks a name of a definition. All its faults are one error. */
+export function validateLabel(path: string, name: string): FieldError[] {
+  const complaints = checkDns1035Label(name);
+  return complaints.length === 0 ? [] : [invalid(path, name, complaints.join(','))];
+}
 
-/** The paths of fields that are equal in all versions, as Kubernetes reports them. */
-const sharedPlaces: Readonly<Record<SharedField, string>> = {
-  schema: 'spec.validation',
-  subresources: 'spec.subresources',
-  additionalPrinterColumns: 'spec.additionalPrinterColumns',
-};
+function validateVersion(
+  { name, schema, deprecated, deprecationWarning: warning }: DefinitionVersion,
+  path: string,
+): FieldError[] {
+  const errors = validateLabel(child(path, 'name'), name);
+  if (schema?.openAPIV3Schema === undefined) errors.push(required(child(path, 'schema.openAPIV3Schema')));
+  if (warning === undefined) return errors;
+  const complaints = deprecated === true ? checkWarning(warning) : ['can only be set for deprecated versions'];
+  return errors.concat(complaints.map((detail) => invalid(child(path, 'deprecationWarning'), warning, detail)));
+}
 
+function checkWarning(warning: string): readonly string[] {
+  const index = warning.search(/(?! )[\p{C}\p{Z}]/u);
+  return [
+    ...(warning.length > warningLengthMax ? [`must be <= ${warningLengthMax} characters long`] : []),
+    ...(warning === '' ? ['must not be an empty string'] : []),
+    ...(index < 0
+      ? []
+      : [`must only contain printable UTF-8 characters; non-printable character found at index ${index}`]),
+  ];
+}
+
+type SharedField = 'schema' | 'subresources' | 'additionalPrinterColumns' | 'selectableFields';
+
+function isShared(versions: readonly DefinitionVersion[], field: SharedField): boolean {
+  return versions.every((version) => equalSemantic(version[field], versions[0]?.[field]));
+}
+
+/** `validate` also receives all versions that have the same value. */
 function onceIfShared(
   versions: readonly DefinitionVersion[],
   field: SharedField,
-  validate: (version: DefinitionVersion, path: string) => FieldError[],
+  validate: (version: DefinitionVersion, path: string, sharing: readonly DefinitionVersion[]) => FieldError[],
 ): FieldError[] {
   const [first] = versions;
-  if (first === undefined) return [];
-  if (versions.every((version) => equalSemantic(version[field], first[field]))) {
-    // A missing schema is reported at the first version, not at the top of the spec.
-    const isAbsent = field === 'schema' && first.schema?.openAPIV3Schema === undefined;
-    return validate(first, isAbsent ? child(at(versionsPath, 0), field) : sharedPlaces[field]);
+  if (first !== undefined && isShared(versions, field)) {
+    return validate(first, field === 'schema' ? 'spec.validation' : `spec.${field}`, versions);
   }
-  return versions.flatMap((version, index) => validate(version, child(at(versionsPath, index), field)));
+  return versions.flatMap((version, index) => validate(version, child(at(versionsPath, index), field), [version]));
 }
 
 function hasSchema({ versions }: DefinitionSpec, { name, schema }: DefinitionVersion): boolean {
   return versions.some((version) => version.name === name && equalSemantic(version.schema, schema));
-}
-
-function validateVersionSchema({ schema }: DefinitionVersion, path: string): FieldError[] {
-  const place = child(path, 'openAPIV3Schema');
-  const tree = schema?.openAPIV3Schema;
-  return tree === undefined ? [required(place, 'schemas are required')] : validateSchema(tree, place);
 }
 
 function validateColumns({ additionalPrinterColumns: columns = [] }: DefinitionVersion, path: string): FieldError[] {
@@ -88,19 +112,18 @@ function validateColumns({ additionalPrinterColumns: columns = [] }: DefinitionV
 function validateColumn({ name, type, format = '', jsonPath }: PrinterColumn, path: string): FieldError[] {
   const errors: FieldError[] = [];
   if (name === '') errors.push(required(child(path, 'name')));
-  if (type === '') errors.push(required(child(path, 'type'), `must be one of ${columnTypes.join(',')}`));
-  else if (!columnTypes.includes(type)) errors.push(notSupported(child(path, 'type'), type, columnTypes));
+  const oneOf = (choices: readonly string[]): string => `must be one of ${choices.join(',')}`;
+  if (type === '') errors.push(required(child(path, 'type'), oneOf(columnTypes)));
+  else if (!columnTypes.includes(type)) errors.push(invalid(child(path, 'type'), type, oneOf(columnTypes)));
   if (format !== '' && !columnFormats.includes(format)) {
-    errors.push(notSupported(child(path, 'format'), format, columnFormats));
+    errors.push(invalid(child(path, 'format'), format, oneOf(columnFormats)));
   }
-  if (jsonPath === '') errors.push(required(child(path, 'jsonPath')));
-  else errors.push(...validatePath(jsonPath, child(path, 'jsonPath')));
-  return errors;
+  return errors.concat(validatePath(jsonPath, child(path, 'JSONPath')));
 }
 
 function validatePath(text: string, path: string): FieldError[] {
-  if (!text.startsWith('.')) return [invalid(path, text, 'must be a simple json path starting with .')];
-  return parseJsonPath(text) === undefined ? [invalid(path, text, 'must be a json path in the dot notation')] : [];
+  if (text === '') return [required(path)];
+  return text.startsWith('.') ? [] : [invalid(path, text, 'must be a simple json path starting with .')];
 }
 
 function validateSubresources({ subresources }: DefinitionVersion, path: string): FieldError[] {
@@ -116,56 +139,30 @@ function validateScale(scale: ScalePaths, path: string): FieldError[] {
   return places.flatMap(([field, roots]) => {
     const text = scale[field] ?? '';
     const place = child(path, field);
-    if (text === '') return field === 'labelSelectorPath' ? [] : [required(place)];
-    const steps = text.startsWith('.') ? parseJsonPath(text) : undefined;
-    if (steps === undefined || plainFields(steps) === undefined) {
-      return [invalid(place, text, 'must be a simple json path starting with .')];
-    }
-    const isBelow = roots.some((root) => text.startsWith(root));
-    const wanted = roots.map((root) => root.slice(0, -1)).join(' or ');
-    return isBelow ? [] : [invalid(place, text, `should be a json path under ${wanted}`)];
+    if (roots.some((root) => text.startsWith(root)) || (text === '' && field === 'labelSelectorPath')) return [];
+    const wanted = `${roots.length > 1 ? 'either ' : ''}${roots.map((root) => root.slice(0, -1)).join(' or ')}`;
+    return text.startsWith('.')
+      ? [invalid(place, text, `should be a json path under ${wanted}`)]
+      : validatePath(text, place);
   });
 }
 
 function validateSelectableFields({ selectableFields = [], schema }: DefinitionVersion, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  const place = child(path, 'selectableFields');
-  if (selectableFields.length > selectableFieldsMax) {
-    errors.push({
-      reason: 'FieldValueTooMany',
-      field: place,
-      body: `Too many: ${selectableFields.length}: must have at most ${selectableFieldsMax} items`,
-    });
-  }
+  const tree = schema?.openAPIV3Schema;
+  if (tree === undefined) return [];
+  const root = structuralSchema(tree);
   const seen = new Set<string>();
-  for (const [index, { jsonPath }] of selectableFields.entries()) {
-    const own = child(at(place, index), 'jsonPath');
-    if (jsonPath === '') errors.push(required(own));
-    else if (seen.has(jsonPath))
-      errors.push({ reason: 'FieldValueDuplicate', field: own, body: `Duplicate value: ${JSON.stringify(jsonPath)}` });
-    else errors.push(...validateSelectable(jsonPath, schema?.openAPIV3Schema, own));
-    seen.add(jsonPath);
-  }
-  return errors;
-}
-
-function validateSelectable(text: string, schema: unknown, path: string): FieldError[] {
-  const steps = text.startsWith('.') ? parseJsonPath(text) : undefined;
-  const names = steps === undefined ? undefined : plainFields(steps);
-  if (names === undefined || names.length === 0)
-    return [invalid(path, text, 'is an invalid path: must be a simple json path starting with .')];
-  if (names[0] === 'metadata') return [invalid(path, text, 'must not point to fields in metadata')];
-  let tree = schema as { properties?: Record<string, unknown>; type?: string } | undefined;
-  for (const name of names) tree = tree?.properties?.[name] as typeof tree;
-  if (tree === undefined) return [invalid(path, text, 'is an invalid path: does not refer to a valid field')];
-  const isScalar = tree.type === 'string' || tree.type === 'boolean' || tree.type === 'integer';
-  return isScalar
-    ? []
-    : [
-        invalid(
-          path,
-          text,
-          'must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.',
-        ),
-      ];
+  const errors = selectableFields.flatMap(({ jsonPath }, index) => {
+    const place = child(at(path, index), 'jsonPath');
+    if (jsonPath === '') return [required(place)];
+    const field = findField(jsonPath, root, false);
+    if (field.type === 'invalid') return [invalid(place, jsonPath, `is an invalid path: ${field.message}`)];
+    const own: FieldError[] = [];
+    if (/^metadata\b/.test(field.path)) own.push(invalid(place, jsonPath, 'must not point to fields in metadata'));
+    if (!/^(string|boolean|integer)$/.test(field.schema.type ?? '')) own.push(invalid(place, jsonPath, notSelectable));
+    if (seen.has(field.path)) own.push(duplicate(place, jsonPath));
+    seen.add(field.path);
+    return own;
+  });
+  return seen.size > selectableFieldsMax ? [...errors, tooMany(path, seen.size, selectableFieldsMax)] : errors;
 }

@@ -3,7 +3,7 @@
  * Models apiextensions-apiserver pkg/apis/apiextensions/validation/validation.go ValidateCustomResourceDefinition and
  * ValidateCustomResourceDefinitionUpdate.
  */
-import { at, child, type FieldError, invalid, notSupported, required } from '../../api/field-error.ts';
+import { at, child, type FieldError, forbiddenField, invalid, notSupported, required } from '../../api/field-error.ts';
 import { checkDns1035Label, checkSubdomain } from '../../api/names.ts';
 import { annotationsOf, nameOf } from '../../api/object-meta.ts';
 import { checkedImmutable, checkedName } from '../field-checks.ts';
@@ -16,7 +16,7 @@ import {
   type DefinitionSpec,
   hasCondition,
 } from './types.ts';
-import { validateVersions } from './validate-version.ts';
+import { validateLabel, validateVersions } from './validate-version.ts';
 
 const conversionStrategies: readonly string[] = ['None', 'Webhook'];
 const reviewVersions: readonly string[] = ['v1', 'v1beta1'];
@@ -29,8 +29,7 @@ export function validateDefinition(definition: CustomResourceDefinition, old?: C
   if (nameOf(definition) !== wanted) {
     errors.unshift(invalid('metadata.name', nameOf(definition), 'must be spec.names.plural+"."+spec.group'));
   }
-  errors.push(...validateApproval(definition));
-  return errors;
+  return errors.concat(validateStoredVersions(definition), validateApproval(definition));
 }
 
 export function validateDefinitionUpdate(
@@ -46,7 +45,6 @@ export function validateDefinitionUpdate(
     errors.push(...checkedImmutable('spec.scope', definition.spec.scope, old.spec.scope));
     errors.push(...checkedImmutable('spec.names.kind', definition.spec.names.kind, old.spec.names.kind));
   }
-  errors.push(...validateStoredVersions(definition));
   return errors;
 }
 
@@ -54,35 +52,38 @@ export function validateDefinitionUpdate(
 export function validateStoredVersions({ spec, status }: CustomResourceDefinition): FieldError[] {
   const path = 'status.storedVersions';
   const stored = status?.storedVersions ?? [];
-  if (stored.length === 0) return [invalid(path, [], 'must have at least one stored version')];
+  if (stored.length === 0) return [invalid(path, null, 'must have at least one stored version')];
   const names = new Set(spec.versions.map(({ name }) => name));
   const errors = stored.flatMap((name, index) =>
-    names.has(name) ? [] : [invalid(at(path, index), name, 'must appear in spec.versions')],
+    names.has(name) ? [] : [invalid(at(path, index), name, stillStored(name))],
   );
-  const storage = spec.versions.find((version) => version.storage)?.name;
-  if (storage !== undefined && !stored.includes(storage)) {
-    errors.push(invalid(path, stored, `must have the storage version ${storage}`));
-  }
-  return errors;
+  const missing = spec.versions.filter(({ name, storage }) => storage && !stored.includes(name));
+  return errors.concat(missing.map(({ name }) => invalid(path, stored, `must have the storage version ${name}`)));
+}
+
+function stillStored(name: string): string {
+  return (
+    `missing from spec.versions; ${name} was previously a storage version, and must remain in spec.versions until a ` +
+    `storage migration ensures no data remains persisted in ${name} and removes ${name} from status.storedVersions`
+  );
 }
 
 function validateSpec(spec: DefinitionSpec, old: DefinitionSpec | undefined): FieldError[] {
   const errors: FieldError[] = [];
-  const { group, scope, names, versions } = spec;
+  const { group, scope, names } = spec;
   if (group === '') errors.push(required('spec.group'));
-  else {
-    errors.push(...checkedName('spec.group', group, checkSubdomain));
-    if (!group.includes('.')) errors.push(invalid('spec.group', group, 'should be a domain with at least one dot'));
-  }
+  else if (checkSubdomain(group).length > 0) errors.push(invalid('spec.group', group, checkSubdomain(group).join(',')));
+  else if (!group.includes('.')) errors.push(invalid('spec.group', group, 'should be a domain with at least one dot'));
   if ((scope as string) === '') errors.push(required('spec.scope'));
   else if (scope !== 'Cluster' && scope !== 'Namespaced') {
     errors.push(notSupported('spec.scope', scope, ['Cluster', 'Namespaced']));
   }
   errors.push(...validateVersions(spec, old));
-  if (names.plural === '') errors.push(required('spec.names.plural'));
-  if (names.kind === '') errors.push(required('spec.names.kind'));
+  for (const field of ['plural', 'singular', 'kind', 'listKind'] as const) {
+    if ((names[field] ?? '') === '') errors.push(required(`spec.names.${field}`));
+  }
   errors.push(...validateNames(names));
-  errors.push(...validateConversion(spec.conversion, versions.length));
+  errors.push(...validateConversion(spec.conversion));
   if (spec.preserveUnknownFields === true) {
     const detail =
       'cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead';
@@ -99,20 +100,22 @@ function validateNames(names: DefinitionNames): FieldError[] {
     ['plural', plural],
     ['singular', singular],
   ] as const) {
-    if (text !== '') errors.push(...checkedName(child(path, field), text, checkDns1035Label));
+    if (text !== '') errors.push(...validateLabel(child(path, field), text));
   }
   for (const [field, text] of [
     ['kind', kind],
     ['listKind', listKind],
   ] as const) {
     const complaints = text === '' ? [] : checkDns1035Label(text.toLowerCase());
-    for (const complaint of complaints) {
-      errors.push(invalid(child(path, field), text, `may have mixed case, but should otherwise match: ${complaint}`));
+    if (complaints.length > 0) {
+      errors.push(
+        invalid(child(path, field), text, `may have mixed case, but should otherwise match: ${complaints.join(',')}`),
+      );
     }
   }
   for (const field of ['shortNames', 'categories'] as const) {
     for (const [index, text] of (names[field] ?? []).entries()) {
-      errors.push(...checkedName(at(child(path, field), index), text, checkDns1035Label));
+      errors.push(...validateLabel(at(child(path, field), index), text));
     }
   }
   if (listKind !== '' && listKind === kind) {
@@ -121,34 +124,39 @@ function validateNames(names: DefinitionNames): FieldError[] {
   return errors;
 }
 
-function validateConversion(conversion: DefinitionConversion | undefined, versionCount: number): FieldError[] {
-  const path = 'spec.conversion';
+/** The messages use the field names of the internal version of Kubernetes. */
+function validateConversion(conversion: DefinitionConversion | undefined): FieldError[] {
   if (conversion === undefined) return [];
-  const { strategy, webhook } = conversion;
-  if (strategy === '') return [required(child(path, 'strategy'))];
-  if (!conversionStrategies.includes(strategy)) {
-    return [notSupported(child(path, 'strategy'), strategy, conversionStrategies)];
+  const { strategy, webhook: { clientConfig, conversionReviewVersions: versions = [] } = {} } = conversion;
+  const [path, clientPath, versionsPath] = ['strategy', 'webhookClientConfig', 'conversionReviewVersions'].map(
+    (name) => `spec.conversion.${name}`,
+  ) as [string, string, string];
+  if (strategy === 'Webhook') {
+    const errors =
+      clientConfig === undefined
+        ? [required(clientPath, 'required when strategy is set to Webhook')]
+        : validateClientConfig(clientConfig, clientPath);
+    return errors.concat(validateReviewVersions(versions, versionsPath));
   }
-  if (strategy === 'None') {
-    if (webhook === undefined) return [];
-    const detail = 'should not be set when strategy is not set to Webhook';
-    return [{ reason: 'FieldValueForbidden', field: child(path, 'webhook'), body: `Forbidden: ${detail}` }];
-  }
-  const { clientConfig, conversionReviewVersions = [] } = webhook ?? {};
-  // The messages use the field names of the internal version of Kubernetes.
-  const place = child(path, 'webhookClientConfig');
-  const errors =
-    clientConfig === undefined
-      ? [required(place, 'required when strategy is set to Webhook')]
-      : validateClientConfig(clientConfig, place);
-  if (versionCount === 0) return errors;
-  const versionsPath = child(path, 'conversionReviewVersions');
-  if (conversionReviewVersions.length === 0) errors.push(required(versionsPath));
-  else if (!conversionReviewVersions.some((version) => reviewVersions.includes(version))) {
-    const complaint = `must include at least one of ${reviewVersions.join(', ')}`;
-    errors.push(invalid(versionsPath, conversionReviewVersions, complaint));
-  }
-  return errors;
+  const unused = 'should not be set when strategy is not set to Webhook';
+  return [
+    ...(strategy === 'None'
+      ? []
+      : [strategy === '' ? required(path) : notSupported(path, strategy, conversionStrategies)]),
+    ...(clientConfig === undefined ? [] : [forbiddenField(clientPath, unused)]),
+    ...(versions.length === 0 ? [] : [forbiddenField(versionsPath, unused)]),
+  ];
+}
+
+function validateReviewVersions(versions: readonly string[], path: string): FieldError[] {
+  if (versions.length === 0) return [required(path)];
+  const errors = versions.flatMap((version, index) =>
+    versions.indexOf(version) < index
+      ? [invalid(at(path, index), version, 'duplicate version')]
+      : checkedName(at(path, index), version, checkDns1035Label),
+  );
+  if (versions.some((version) => reviewVersions.includes(version))) return errors;
+  return [...errors, invalid(path, versions, `must include at least one of ${reviewVersions.join(', ')}`)];
 }
 
 function validateApproval(definition: CustomResourceDefinition): FieldError[] {

@@ -25,6 +25,7 @@ import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import type { CustomResources } from '../../objects/catalog/custom-resources.ts';
 import { setTerminating } from '../../objects/catalog/definition-termination.ts';
 import { type ChangeTarget, change, type Decide } from '../../objects/changes/change.ts';
+import { entriesAfter, type Ownership, setManagedFields } from '../../objects/changes/field-ownership.ts';
 import { awaitBarrier } from '../../objects/storage/store-client.ts';
 import type { ServedResource } from '../../objects/storage/stored-resource.ts';
 import type { RequestEnvironment } from '../../requests/environment.ts';
@@ -41,6 +42,7 @@ const reasons: Readonly<Record<Step, Pick<Condition, 'status' | 'reason' | 'mess
   },
   done: { status: 'False', reason: 'InstanceDeletionCompleted', message: 'removed all instances' },
 };
+const ownStatus: Ownership = { type: 'update', manager: 'kube-apiserver', subresource: 'status', isReset: false };
 const background: DeleteOptions = {
   isDryRun: false,
   gracePeriodSeconds: undefined,
@@ -68,7 +70,10 @@ export function* establish(environment: RequestEnvironment, name: string): Flow<
     if (isBeingDeleted(definition)) return { type: 'keep' };
     const status = statusOf(environment, definition);
     if (status === definition.status) return { type: 'keep' };
-    return { type: 'write', object: { ...definition, status } };
+    const object = { ...definition, status };
+    const entries = entriesAfter(environment, servedDefinitions(environment), definition, object, ownStatus, 'status');
+    setManagedFields(object, entries);
+    return { type: 'write', object };
   });
   return true;
 }
@@ -133,10 +138,8 @@ function* changeDefinition(
   guards: (() => readonly Compare[]) | undefined,
   decide: Decide,
 ): Flow<void> {
-  const { definitions } = environment.catalog;
-  const served = { ...definitions, stored: definitions, isConverted: false, custom: null };
   const target: ChangeTarget = {
-    served,
+    served: servedDefinitions(environment),
     namespace: '',
     name,
     fence: null,
@@ -149,6 +152,10 @@ function* changeDefinition(
     // Another API server has already removed the definition.
     if (!isNotFound(error)) throw error;
   }
+}
+
+function servedDefinitions({ catalog: { definitions } }: RequestEnvironment): ServedResource {
+  return { ...definitions, stored: definitions, isConverted: false, custom: null };
 }
 
 function statusOf({ catalog, stamp }: RequestEnvironment, definition: CustomResourceDefinition): DefinitionStatus {
