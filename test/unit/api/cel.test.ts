@@ -127,7 +127,7 @@ describe.each([
       'quantity("50k").asInteger() == 50000 && quantity("9999999999999999999999999999999999999G").isInteger() == false',
       'quantity("200M").compareTo(quantity("0.2G")) == 0 && quantity("50Mi").isLessThan(quantity("100Mi"))',
       'quantity("50k").add("20k" == "" ? quantity("1") : quantity("20k")) == quantity("70k") && quantity("50k").sub(20000) == quantity("30k")',
-      'quantity("150Mi").isGreaterThan(quantity("100Mi")) && quantity("-1").sign() == -1 && sign(quantity("0")) == 0',
+      'quantity("150Mi").isGreaterThan(quantity("100Mi")) && sign(quantity("-1")) == -1 && sign(quantity("0")) == 0',
       'quantity("1500m").asApproximateFloat() == 1.5 && !quantity("1500m").isInteger()',
     ],
   ],
@@ -197,7 +197,7 @@ test.each([
   ['ip("127.0.0.256").family() == 4', 'IP Address "127.0.0.256" parse error during conversion from string'],
   ['ip("::ffff:1.2.3.4").family() == 4', 'IPv4-mapped IPv6 address "::ffff:1.2.3.4" is not allowed'],
   ['url("../x").getHost() == ""', 'URL parse error during conversion from string'],
-  ['quantity("x").sign() == 0', 'quantities must match the regular expression'],
+  ['sign(quantity("x")) == 0', 'quantities must match the regular expression'],
   ['dyn(1) + dyn("a") == dyn(1)', 'no such overload'],
   ['[].min() == 1', 'min called on empty list'],
 ])('%s fails: %s', (expression, want) => {

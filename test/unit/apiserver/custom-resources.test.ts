@@ -182,6 +182,7 @@ describe('a definition', () => {
       'spec.group: Invalid value: "example": should be a domain with at least one dot',
       'spec.scope: Unsupported value: "Galaxy": supported values: "Cluster", "Namespaced"',
       'spec.versions: Invalid value: ["v1"]: must have exactly one version marked as storage version',
+      'status.storedVersions: Invalid value: null: must have at least one stored version',
     ]);
   });
 
@@ -277,9 +278,7 @@ describe('versions of a kind', () => {
     expect(rewritten.body.metadata.resourceVersion).not.toBe(revision);
     const removal = api.patch(name, 'json', [{ op: 'remove', path: '/spec/versions/0' }]);
     expect(removal.status).toBe(422);
-    expect(removal.body.message).toContain(
-      'status.storedVersions[0]: Invalid value: "v1": must appear in spec.versions',
-    );
+    expect(removal.body.message).toContain('status.storedVersions[0]: Invalid value: "v1": missing from spec.versions');
   });
 
   test('that are not served are not there; deprecated ones warn', () => {

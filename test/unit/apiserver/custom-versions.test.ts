@@ -143,3 +143,10 @@ test('a manager keeps its fields in a version that is not served, and blocks app
   );
   expect(api.patch(`${late}/c`, 'merge', { spec: { size: 'M' } }).body.metadata.managedFields).toBeUndefined();
 });
+
+test('an apply is validated before it is pruned, so null is refused', () => {
+  const { body } = served().patch(`${old}/c`, 'apply', cup('c', 'v1beta1', { size: null }), {
+    parameters: { fieldManager: 'me' },
+  });
+  expect(body.message).toContain('spec.size in body must be of type string: "null"');
+});

@@ -120,7 +120,7 @@ const table: readonly (readonly [name: string, schema: JsonObject, ...want: stri
   [
     'a pattern that is none',
     field({ ...text, pattern: '(' }),
-    's.properties[f].pattern: Invalid value: "(": must be a valid regular expression, but isn\'t',
+    's.properties[f].pattern: Invalid value: "(": must be a valid regular expression, but isn\'t: error parsing regexp: missing closing ): `(`',
   ],
 ];
 

@@ -254,7 +254,7 @@ function macroType(node: Node, macro: Macro, variables: Variables): StaticType {
   if (names === undefined) fail(node, 'argument must be a simple name');
   if (macro.kind === 'has') {
     const [field] = args as readonly [Node];
-    if (field.op !== '.') fail(node, 'invalid argument to has() macro');
+    if (field.op !== '.') fail(field, 'invalid argument to has() macro');
     checkedType(field, variables);
     return bool;
   }
@@ -269,7 +269,7 @@ function macroType(node: Node, macro: Macro, variables: Variables): StaticType {
     return macro.name === 'optMap' ? optionalOf(result) : result;
   }
   const inner = new Map(variables);
-  const types = rangeTypes(node, target, macro.variables);
+  const types = rangeTypes(receiver as Node, target, macro.variables);
   for (const [index, name] of names.entries()) inner.set(name, types[index] as StaticType);
   return loopType(macro, args.slice(macro.variables), target, inner);
 }

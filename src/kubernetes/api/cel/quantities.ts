@@ -62,7 +62,6 @@ export const quantityFunctions: FunctionTable = {
   isQuantity: [['(string) bool', (text: string) => parseQuantity(text) !== undefined]],
   sign: [
     [`(${type}) int`, sign],
-    [`${type}.() int`, sign],
   ],
   isGreaterThan: [[`${type}.(${type}) bool`, (left: Amount, right: Amount) => compare(left, right) > 0]],
   isLessThan: [[`${type}.(${type}) bool`, (left: Amount, right: Amount) => compare(left, right) < 0]],

@@ -134,5 +134,7 @@ function isPrimitive({ name }: StaticType): boolean {
 
 /** Formats a type for messages: `list(int)`. */
 export function formatType({ name, inner }: StaticType): string {
+  if (name === 'google.protobuf.Duration') return 'duration';
+  if (name === 'google.protobuf.Timestamp') return 'timestamp';
   return inner.length === 0 ? name : `${name}(${inner.map(formatType).join(', ')})`;
 }

@@ -6,7 +6,7 @@
  */
 
 import { must } from '../../../base/assert.ts';
-import { formatFieldError } from '../../api/field-error.ts';
+import { formatFieldError, invalid } from '../../api/field-error.ts';
 import { apiVersionOf } from '../../api/group-version.ts';
 import {
   fieldOf,
@@ -21,7 +21,7 @@ import { jsonText } from '../../api/json/json-text.ts';
 import type { AnyObject } from '../../api/object-meta.ts';
 import { objectOf } from '../../api/object-tree.ts';
 import type { FieldValidationMode } from '../../api/request.ts';
-import { badRequest } from '../../api/status-errors.ts';
+import { badRequest, invalidObject } from '../../api/status-errors.ts';
 import { checkType, type Decoded, decodePart, unusable } from '../decoding/decode.ts';
 import { builtInSchemas, type Schemas } from '../decoding/schema.ts';
 import { applyDefaults } from '../structural/default.ts';
@@ -29,12 +29,15 @@ import { coerceEmbedded } from '../structural/embedded.ts';
 import { pruneObject } from '../structural/prune.ts';
 import type { CustomVersion } from './version.ts';
 
-/** Does the same as decodeObject for built-in kinds. Throws StatusError BadRequest. */
+/**
+ * Does the same as decodeObject for built-in kinds. Throws StatusError BadRequest. The result of a server-side
+ * apply (`Applied`) is validated first, and pruned when it is stored.
+ */
 export function decodeCustom(
   tree: Json,
   version: CustomVersion,
   schemas: Schemas,
-  validation: FieldValidationMode,
+  validation: FieldValidationMode | 'Applied',
 ): Decoded<AnyObject> {
   const { info, schema } = version;
   if (!isJsonObject(tree)) {
@@ -42,13 +45,15 @@ export function decodeCustom(
   }
   checkPresent(tree, 'kind', 'Kind');
   checkPresent(tree, 'apiVersion', 'apiVersion');
-  checkType(tree, info);
+  checkVersionAndKind(tree, version);
   const metadata = decodeMetadata(tree, version, schemas);
   const object: JsonObject = { kind: info.kind, apiVersion: apiVersionOf(info), metadata: metadata.object };
   for (const name of Object.keys(tree).sort()) {
     if (!Object.hasOwn(object, name)) setField(object, name, sorted(fieldOf(tree, name) as Json));
   }
-  const pruned = pruneObject(object, schema).unknown.map((path) => `unknown field ${quoted(path)}`);
+  const pruned = (validation === 'Applied' ? [] : pruneObject(object, schema).unknown).map(
+    (path) => `unknown field ${quoted(path)}`,
+  );
   const embedded = coerceEmbedded(object, schema, '', { schemas, dropsMalformed: false });
   if (embedded.problem !== undefined) throw unusable(info, formatFieldError(embedded.problem));
   const unknown = [...metadata.unknown, ...pruned, ...embedded.unknown];
@@ -69,6 +74,15 @@ export function coerceStored(object: JsonObject, { schema }: CustomVersion): boo
   const pruned = pruneObject(object, schema, true);
   const embedded = coerceEmbedded(object, schema, '', { schemas: builtInSchemas, dropsMalformed: true });
   return applyDefaults(object, schema) || pruned.isChanged || embedded.isChanged;
+}
+
+/** Throws StatusError BadRequest for another version, and Invalid for another kind. */
+function checkVersionAndKind(tree: JsonObject, { info }: CustomVersion): void {
+  const { kind = '', metadata } = tree;
+  checkType({ ...tree, kind: info.kind }, info);
+  if (kind === info.kind) return;
+  const name = isJsonObject(metadata) ? String(metadata['name'] ?? '') : '';
+  throw invalidObject({ group: info.group, kind: String(kind) }, name, [invalid('kind', kind, `must be ${info.kind}`)]);
 }
 
 function checkPresent(tree: JsonObject, name: string, title: string): void {

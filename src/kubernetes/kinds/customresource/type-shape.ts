@@ -13,55 +13,60 @@ type AsObject = (own: MapShape) => MapShape;
 
 /**
  * Returns the shape of the fields in the schema of an object. Metadata is not included, except for that of embedded
- * objects.
+ * objects. `isOpen` is true below a schema that preserves unknown fields: an apply can send them at any depth.
  */
-export function customShape(schema: StructuralSchema, asObject: AsObject): MapShape {
+export function customShape(schema: StructuralSchema, asObject: AsObject, isOpen = false): MapShape {
   const fields = new Map<string, TypeShape>();
+  const { properties, additionalProperties } = schema;
+  const inner = (own: StructuralSchema): TypeShape => shapeOf(own, asObject, isOpen || schema.preservesUnknownFields);
+  const others = additionalProperties ?? (isOpen || schema.preservesUnknownFields);
   return {
     type: 'map',
     isAtomic: schema.mapType === 'atomic',
-    others: othersOf(schema, asObject),
+    others: typeof others === 'object' ? inner(others) : others ? deducedShape : undefined,
     // Created when it is first needed, because definitions are large and most of their fields are never set.
     field: (name) => {
       const made = fields.get(name);
-      const property = made === undefined ? schema.properties.get(name) : undefined;
+      const property = made === undefined ? properties.get(name) : undefined;
       if (property === undefined) return made;
-      const fresh = shapeOf(property, asObject);
+      const fresh = inner(property);
       fields.set(name, fresh);
       return fresh;
     },
   };
 }
 
-function othersOf(
-  { additionalProperties, preservesUnknownFields }: StructuralSchema,
-  asObject: AsObject,
-): TypeShape | undefined {
-  if (additionalProperties === true) return deducedShape;
-  if (typeof additionalProperties === 'object') return shapeOf(additionalProperties, asObject);
-  return preservesUnknownFields ? deducedShape : undefined;
-}
-
-function shapeOf(schema: StructuralSchema, asObject: AsObject): TypeShape {
+function shapeOf(schema: StructuralSchema, asObject: AsObject, isOpen: boolean): TypeShape {
   switch (schema.type) {
     case 'object':
-      if (schema.isEmbeddedResource) return asObject(customShape(schema, asObject));
-      return isUnknown(schema) ? deducedShape : customShape(schema, asObject);
+      if (schema.isEmbeddedResource) return asObject(customShape(schema, asObject, isOpen));
+      return customShape(
+        schema,
+        asObject,
+        isOpen || (schema.properties.size === 0 && schema.additionalProperties === undefined),
+      );
     case 'array':
-      return listShape(schema, asObject);
+      return listShape(schema, asObject, isOpen || schema.preservesUnknownFields);
     case undefined:
-      return schema.isIntOrString ? { type: 'scalar', kind: 'any' } : deducedShape;
+      return deducedShape;
     default:
-      return { type: 'scalar', kind: scalarKinds[schema.type] };
+      return {
+        type: 'scalar',
+        kind: schema.type !== 'string' || /^(byte)?$/.test(schema.checks.format) ? scalarKinds[schema.type] : 'any',
+      };
   }
 }
 
-/** Returns whether the schema says nothing about the fields of a value. */
-function isUnknown({ properties, additionalProperties, preservesUnknownFields }: StructuralSchema): boolean {
-  return preservesUnknownFields && properties.size === 0 && additionalProperties === undefined;
-}
-
-function listShape({ listType = 'atomic', listMapKeys, items }: StructuralSchema, asObject: AsObject): ListShape {
+function listShape(
+  { listType = 'atomic', listMapKeys, items }: StructuralSchema,
+  asObject: AsObject,
+  isOpen: boolean,
+): ListShape {
   const keys = listMapKeys.toSorted().map((name) => ({ name, default: items?.properties.get(name)?.default }));
-  return { type: 'list', merge: listType, keys, item: items === undefined ? deducedShape : shapeOf(items, asObject) };
+  return {
+    type: 'list',
+    merge: listType,
+    keys,
+    item: items === undefined ? deducedShape : shapeOf(items, asObject, isOpen),
+  };
 }

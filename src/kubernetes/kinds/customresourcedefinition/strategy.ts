@@ -4,7 +4,7 @@
  */
 import { type Mutable, setDefault } from '../../api/json/json.ts';
 import type { KindBehaviour } from '../behaviour.ts';
-import { type CustomResourceDefinition, type DefinitionNames, storageVersionOf } from './types.ts';
+import { type CustomResourceDefinition, type DefinitionConversion, type DefinitionNames, storageVersionOf } from './types.ts';
 import { validateDefinition, validateDefinitionUpdate, validateStoredVersions } from './validate.ts';
 
 export const customResourceDefinitionBehaviour: KindBehaviour<CustomResourceDefinition> = {
@@ -21,6 +21,9 @@ export const customResourceDefinitionBehaviour: KindBehaviour<CustomResourceDefi
     // With an empty list instead of an absent one, validation can report that a version is required.
     setDefault(spec, 'versions', []);
     setDefault(spec, 'conversion', { strategy: 'None' });
+    // An empty webhook is not kept.
+    const conversion = spec.conversion as Mutable<DefinitionConversion>;
+    if (Object.keys(conversion.webhook ?? {}).length === 0) delete conversion.webhook;
     const service = spec.conversion?.webhook?.clientConfig?.service;
     if (service !== undefined) setDefault(service, 'port', 443);
   },

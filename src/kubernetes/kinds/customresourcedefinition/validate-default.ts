@@ -12,6 +12,7 @@ import { RuleChecker } from '../structural/rules.ts';
 import { type StructuralSchema, structuralSchema } from '../structural/schema.ts';
 import { validateValue } from '../structural/validate-value.ts';
 import { memberSchemas, rootFields } from './schema-tree.ts';
+import { uncompiledRules } from './validate-expressions.ts';
 
 /** Puts a value at its place in the nearest whole object. */
 interface Surroundings {
@@ -64,6 +65,8 @@ function validateDefault(
 
 /** Evaluates the rules for a default. It must be valid in a new object, and in an update that does not change it. */
 function brokenRules(value: Json, schema: StructuralSchema, path: string): FieldError[] {
+  const uncompiled = uncompiledRules(schema, path);
+  if (uncompiled.length > 0) return uncompiled;
   const checker = new RuleChecker();
   const errors = checker.check(value, schema, value, path, { isOff: true });
   return errors.length > 0 ? errors : checker.check(value, schema, undefined, path);

@@ -7,7 +7,7 @@
 import { times } from '../../api/cel/call-costs.ts';
 import type { Variables } from '../../api/cel/check.ts';
 import { type CelProgram, compileExpression } from '../../api/cel/compile.ts';
-import { dyn, optionalOf, type StaticType } from '../../api/cel/types.ts';
+import { optionalOf, type StaticType } from '../../api/cel/types.ts';
 import { at, child, type FieldError, invalid } from '../../api/field-error.ts';
 import { fieldOf, isJsonObject, type JsonObject } from '../../api/json/json.ts';
 import { celTypeOf, requestBytesMax, type SizedType } from '../structural/cel-types.ts';
@@ -22,7 +22,9 @@ interface Place {
   readonly uncorrelated: string | undefined;
 }
 
-const anything: SizedType = { ...dyn, bytesMin: 2 };
+const untyped =
+  'Internal error: internal error: failed to construct type information for x-kubernetes-validations rules: ' +
+  'unable to convert structural schema to CEL declarations';
 
 /** Returns the errors in the rules of an object's schema. Nodes that contain one of the `known` errors are skipped. */
 export function validateExpressions(tree: JsonObject, path: string, known: readonly FieldError[]): FieldError[] {
@@ -69,7 +71,11 @@ class Walk {
   }
 
   #rules(tree: JsonObject, schema: StructuralSchema, place: Place, isRoot: boolean): void {
-    const self = celTypeOf(schema, isRoot) ?? anything;
+    const self = celTypeOf(schema, isRoot);
+    if (self === undefined) {
+      this.errors.push({ reason: 'InternalError', field: child(place.path, 'x-kubernetes-validations'), body: untyped });
+      return;
+    }
     const sent = fieldOf(tree, 'x-kubernetes-validations') as readonly JsonObject[];
     for (const [index, rule] of schema.rules.entries()) {
       const path = at(child(place.path, 'x-kubernetes-validations'), index);
@@ -78,12 +84,14 @@ class Walk {
   }
 
   #rule(rule: ValidationRule, sent: JsonObject, place: Place, self: SizedType): void {
-    const variables = new Map<string, StaticType>([
-      ['self', self],
-      ['oldSelf', rule.optionalOldSelf ? optionalOf(self) : self],
-    ]);
+    const variables = ruleVariables(rule, self);
     const path = child(place.path, 'rule');
     const program = this.#compiled(rule.rule, variables, 'bool', path, sent);
+    if (rule.messageExpression !== '' && program !== undefined) this.#message(rule.messageExpression, variables, place, sent, self);
+    if (program?.usesOldSelf !== true && fieldOf(sent, 'optionalOldSelf') !== undefined) {
+      const detail = 'may not be set if oldSelf is not used in rule';
+      this.errors.push(invalid(child(place.path, 'optionalOldSelf'), rule.optionalOldSelf, detail));
+    }
     if (program === undefined) return;
     // If the schema sets no limit, the size of a request does.
     const most = Number.isFinite(place.occurrences)
@@ -91,14 +99,10 @@ class Walk {
       : Math.floor(requestBytesMax / (self.bytesMin + 1));
     const cost = times(program.costMax(self), most);
     this.errors.push(...this.costs.count(path, cost, 'estimated rule cost'));
-    if (rule.messageExpression !== '') this.#message(rule.messageExpression, variables, place, sent, self);
     const { uncorrelated } = place;
     if (program.usesOldSelf && uncorrelated !== undefined) {
       const detail = `oldSelf cannot be used on the uncorrelatable portion of the schema within ${uncorrelated}`;
       this.errors.push(invalid(path, rule.rule, detail));
-    } else if (!program.usesOldSelf && fieldOf(sent, 'optionalOldSelf') !== undefined) {
-      const detail = 'may not be set if oldSelf is not used in rule';
-      this.errors.push(invalid(child(place.path, 'optionalOldSelf'), rule.optionalOldSelf, detail));
     }
   }
 
@@ -116,17 +120,34 @@ class Walk {
     path: string,
     sent: JsonObject,
   ): CelProgram | undefined {
-    const compiled = compileExpression(text, variables);
-    const isMessage = wanted === 'string';
-    if (compiled.type === 'malformed') {
-      const detail = `${isMessage ? 'messageExpression ' : ''}compilation failed: ${compiled.message}`;
-      this.errors.push(invalid(path, sent, detail));
-      return undefined;
-    }
-    const { name } = compiled.result;
-    if (name === wanted || name === 'dyn') return compiled.program;
-    const detail = isMessage ? 'messageExpression must evaluate to a string' : 'cel expression must evaluate to a bool';
-    this.errors.push(invalid(path, sent, detail));
+    const compiled = compileTyped(text, variables, wanted);
+    if (typeof compiled !== 'string') return compiled;
+    this.errors.push(invalid(path, sent, compiled));
     return undefined;
   }
+}
+
+/** Returns an error for each rule of a schema that does not compile. `path` is that of the schema's default. */
+export function uncompiledRules(schema: StructuralSchema, path: string): FieldError[] {
+  const self = celTypeOf(schema, schema.isEmbeddedResource);
+  return schema.rules.flatMap((rule) => {
+    const compiled = self === undefined || rule.rule.trim() === '' ? undefined : compileTyped(rule.rule, ruleVariables(rule, self), 'bool');
+    return typeof compiled === 'string' ? [invalid(path, schema.type ?? '', `rule compile error: ${compiled}`)] : [];
+  });
+}
+
+function ruleVariables({ optionalOldSelf }: ValidationRule, self: StaticType): Variables {
+  return new Map([
+    ['self', self],
+    ['oldSelf', optionalOldSelf ? optionalOf(self) : self],
+  ]);
+}
+
+/** Returns the program, or why there is none. */
+function compileTyped(text: string, variables: Variables, wanted: 'bool' | 'string'): CelProgram | string {
+  const compiled = compileExpression(text, variables);
+  const isMessage = wanted === 'string';
+  if (compiled.type === 'malformed') return `${isMessage ? 'messageExpression ' : ''}compilation failed: ${compiled.message}`;
+  if (compiled.result.name === wanted) return compiled.program;
+  return isMessage ? 'messageExpression must evaluate to a string' : 'cel expression must evaluate to a bool';
 }

@@ -7,6 +7,7 @@ import { at, child, type FieldError, forbiddenField, invalid, notSupported, requ
 import { checkDns1035Label, checkSubdomain } from '../../api/names.ts';
 import { annotationsOf, nameOf } from '../../api/object-meta.ts';
 import { checkedImmutable, checkedName } from '../field-checks.ts';
+import { structuralSchema } from '../structural/schema.ts';
 import { validateClientConfig } from '../webhookconfiguration/validate-client.ts';
 import { approvalAnnotation, approvalCondition } from './approval.ts';
 import {
@@ -88,6 +89,13 @@ function validateSpec(spec: DefinitionSpec, old: DefinitionSpec | undefined): Fi
     const detail =
       'cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead';
     errors.push(invalid('spec.preserveUnknownFields', true, detail));
+    if (spec.versions.some(({ schema }) => structuralSchema(schema?.openAPIV3Schema ?? {}).hasDefaults)) {
+      errors.push(invalid('spec.preserveUnknownFields', true, 'must be false in order to use defaults in the schema'));
+    }
+    const { strategy = 'None' } = spec.conversion ?? {};
+    if (strategy !== 'None') {
+      errors.push(invalid('spec.conversion.strategy', strategy, 'must be None if spec.preserveUnknownFields is true'));
+    }
   }
   return errors;
 }

@@ -3,7 +3,7 @@
  * apiextensions-apiserver pkg/apiserver/validation/formats.go.
  */
 
-import { parseTimestamp } from '../../../base/time.ts';
+import { parseTimestamp, timestampSeconds } from '../../../base/time.ts';
 import { checkLabel, checkSubdomain, isAddressV4, isAddressV6 } from '../../api/names.ts';
 
 type FormatCheck = (text: string) => boolean;
@@ -61,7 +61,8 @@ export function hasFormat(text: string, format: string): boolean {
 }
 
 function isDate(text: string): boolean {
-  return /^\d{4}-\d\d-\d\d$/.test(text) && parseTimestamp(`${text}T00:00:00Z`) !== undefined;
+  const ms = /^\d{4}-\d\d-\d\d$/.test(text) ? parseTimestamp(`${text}T00:00:00Z`) : undefined;
+  return ms !== undefined && timestampSeconds(ms).startsWith(text);
 }
 
 function isDateTime(text: string): boolean {

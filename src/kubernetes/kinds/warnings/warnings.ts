@@ -9,6 +9,7 @@ import { equalSemantic } from '../../api/json/json.ts';
 import { checkLabel } from '../../api/names.ts';
 import { type AnyObject, annotationsOf, type KubeObject, nameOf } from '../../api/object-meta.ts';
 import type { CronJob } from '../cronjob/types.ts';
+import { definitionWarnings } from '../customresourcedefinition/warnings.ts';
 import { defaultFeatures, type Features } from '../features/features.ts';
 import { ingressClassAnnotation } from '../ingress/types.ts';
 import type { Job, JobSpec } from '../job/types.ts';
@@ -66,6 +67,7 @@ const warners: ReadonlyMap<string, Warn<AnyObject>> = new Map([
     ...claimWarnings(claim.spec, 'spec'),
   ]),
   entry<PersistentVolume>('/PersistentVolume', volumeWarnings),
+  entry('apiextensions.k8s.io/CustomResourceDefinition', definitionWarnings),
   entry('/Service', serviceWarnings),
   entry('/Endpoints', endpointsWarnings),
   entry('discovery.k8s.io/EndpointSlice', endpointSliceWarnings),

@@ -214,6 +214,8 @@ export class ServedCustom {
 
   /** Returns an object of this version in the stored version. May change the object. */
   stored(object: AnyObject): AnyObject {
+    // A server-side apply has not been pruned yet.
+    pruneObject(treeOf(object), this.version.schema, true);
     this.#stored.convertAndPrune(object, this.#stored.storage);
     return object;
   }

@@ -18,6 +18,7 @@ import type { AnyObject, ManagedFieldsEntry, ObjectMeta } from '../../../../kube
 import type { PatchOptions } from '../../../../kubernetes/api/request.ts';
 import { conflict, isAlreadyExists, notFound } from '../../../../kubernetes/api/status-errors.ts';
 import { patchOptions } from '../../../../kubernetes/http/options.ts';
+import { decodeCustom } from '../../../../kubernetes/kinds/customresource/decode.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { authorizeRequest } from '../../access/authorization.ts';
 import type { Answer } from '../../objects/calls/answer.ts';
@@ -95,7 +96,11 @@ export function applied(
   if (live !== null) delete (live.metadata as Mutable<ObjectMeta>).managedFields;
   const tree = live as JsonObject | null;
   const result = resolve(environment, call, options, configuration, tree, entries, part);
-  const { object } = decodeServedObject(environment, call.served, result.object, 'Ignore');
+  const { custom } = call.served;
+  const { object } =
+    custom === null
+      ? decodeServedObject(environment, call.served, result.object, 'Ignore')
+      : decodeCustom(result.object, custom.version, environment.schemas, 'Applied');
   checkName(call, object);
   placeInNamespace(object, call.served, call.request.namespace);
   return { object, entries: entriesOf(result.managers) };

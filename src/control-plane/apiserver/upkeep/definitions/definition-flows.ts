@@ -71,7 +71,9 @@ export function* establish(environment: RequestEnvironment, name: string): Flow<
     const status = statusOf(environment, definition);
     if (status === definition.status) return { type: 'keep' };
     const object = { ...definition, status };
-    const entries = entriesAfter(environment, servedDefinitions(environment), definition, object, ownStatus, 'status');
+    // As in Kubernetes, nobody owns the list of conditions itself.
+    const before = { ...definition, status: { conditions: [], ...definition.status } };
+    const entries = entriesAfter(environment, servedDefinitions(environment), before, object, ownStatus, 'status');
     setManagedFields(object, entries);
     return { type: 'write', object };
   });
