@@ -25,6 +25,7 @@ import type { TokenUser } from '../../../src/control-plane/apiserver/objects/set
 import { checkServiceRanges } from '../../../src/control-plane/apiserver/objects/storage/service-ranges.ts';
 import { isAddressV4 } from '../../../src/kubernetes/api/names.ts';
 import { checkFeatureSettings } from '../../../src/kubernetes/kinds/features/check-settings.ts';
+import { ineffectiveGates } from '../../../src/kubernetes/kinds/features/effective-gates.ts';
 import type { AcceptedKey, TokenKey } from '../../../src/runtime/ports/crypto-port.ts';
 import { matching } from '../../../src/tools/options/value-types.ts';
 import { readAcceptedKeys, readTokenKey } from './token-keys.ts';
@@ -126,12 +127,21 @@ export function checkApiServerOptions(options: ApiServerOptions): CheckedApiServ
       tokens: tokens ?? [],
       serviceNetwork: serviceNetwork ?? null,
       certificateFolder: certificateFolder ?? null,
-      flags:
-        flags.audit === undefined ? flags : { ...flags, audit: { ...flags.audit, file: resolve(flags.audit.file) } },
+      flags: completedFlags(flags),
     };
   } catch (error) {
     return (error as Error).message;
   }
+}
+
+function completedFlags(flags: FlagSettings): FlagSettings {
+  const { audit } = flags;
+  const gates = ineffectiveGates(flags).join(', ');
+  return {
+    ...(gates === '' ? {} : { warnings: [`feature gates without effect in threemaster: ${gates}`] }),
+    ...flags,
+    ...(audit === undefined ? {} : { audit: { ...audit, file: resolve(audit.file) } }),
+  };
 }
 
 function isPortRange(value: unknown): boolean {
