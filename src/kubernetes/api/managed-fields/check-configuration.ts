@@ -86,10 +86,12 @@ function itemComplaint(shape: ListShape, item: Json): string | undefined {
   }
   if (item === null) return 'associative list with keys may not have a null element';
   if (!isJsonObject(item)) return 'associative list with keys may not have non-map elements';
-  const missing = shape.keys.find((key) => (item[key.name] ?? key.default) === undefined);
-  if (missing === undefined) return undefined;
-  const name = JSON.stringify(missing.name);
-  return `associative list with keys has an element that omits key field ${name} (and doesn't have default value)`;
+  // An item without one of its keys differs from every item that has it.
+  if (shape.keys.length === 0 || shape.keys.some((key) => (item[key.name] ?? key.default) !== undefined))
+    return undefined;
+  const names = shape.keys.map(({ name }) => JSON.stringify(name)).join(' ');
+  const lack = `omits all key fields [${names}] (and doesn't have default values for any key fields)`;
+  return `associative list with keys has an element that ${lack}`;
 }
 
 function checkMembers(shape: MapShape, value: JsonObject, path: readonly string[], findings: string[]): void {
