@@ -1,7 +1,9 @@
 /** Errors that the user can correct. They are printed in one line, without a stack. */
-import { tmpdir } from 'node:os';
 
-/** By name, because the errors of other threads lose their class. */
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+/** By name, so that a command need not load the parts that throw them. */
 const plainErrors: ReadonlySet<string> = new Set([
   'ArgumentError',
   'ClusterOptionsError',
@@ -26,7 +28,8 @@ export function plainMessageOf(error: unknown, homePath: string): string | null 
     if (path.startsWith(homePath)) {
       return `${homePath} cannot be written (${code}): set THREEMASTER_HOME to another folder`;
     }
-    if (path.startsWith(tmpdir())) return `${tmpdir()} cannot be written (${code}): set TMPDIR to another folder`;
+    if (path.startsWith(join(tmpdir(), 'threemaster-')))
+      return `${tmpdir()} cannot be written (${code}): set TMPDIR to another folder`;
     return message;
   }
   const [, listener, address] = /(\S+) cannot listen: .*?(?:EADDRINUSE|EACCES)\b.*?([\d.]+:\d+)/.exec(message) ?? [];

@@ -21,12 +21,16 @@ const reasons: Readonly<Record<string, string>> = {
   EACCES: 'may not be read by you',
 };
 
+/** Returns why a file cannot be read, behind its path. */
+export function unreadableText(path: string, { code = '', message }: NodeJS.ErrnoException): string {
+  return `${path}: ${reasons[code] ?? message}`;
+}
+
 /** Resolves with the text of a file. Rejects with TextFileError. Its message begins with the full path. */
 export async function readTextFile(place: string | URL): Promise<string> {
   const path = place instanceof URL ? fileURLToPath(place) : resolve(place);
   const bytes = await readFile(path).catch((error: NodeJS.ErrnoException) => {
-    const { code = '', message } = error;
-    throw new TextFileError(`${path}: ${reasons[code] ?? message}`, code);
+    throw new TextFileError(unreadableText(path, error), error.code);
   });
   const decoded = decodeText(bytes);
   if (decoded.type === 'refused') throw new TextFileError(`${path} ${decoded.reason}`);

@@ -75,7 +75,8 @@ test('a start that fails leaves nothing behind either', async () => {
   const before = resources();
   const folder = await mkdtemp(join(tmpdir(), 'threemaster-test-'));
   await writeFile(join(folder, 'file'), 'not a folder');
-  await expect(Cluster.start({ dataDirectory: join(folder, 'file') })).rejects.toThrow(/EEXIST|ENOTDIR/);
+  await expect(Cluster.start({ dataDirectory: join(folder, 'file') })).rejects.toThrow('must be a folder');
+  await expect(Cluster.start({ dataDirectory: join(folder, 'file/data') })).rejects.toThrow(/EEXIST|ENOTDIR/);
   expect(resources()['MessagePort'] ?? 0).toBe(before['MessagePort'] ?? 0);
   await rm(folder, { recursive: true });
 });

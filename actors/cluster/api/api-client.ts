@@ -39,7 +39,7 @@ import type { ObjectChange } from '../../custom/actor-api.ts';
 import { checkCalls } from '../../custom/checked-calls.ts';
 import type { ActorCalls } from '../fabric/client-bridge.ts';
 import type { Fabric } from '../fabric/fabric.ts';
-import { type Manifest, manifestText, parseManifest } from '../options/manifest.ts';
+import { type Manifest, readManifest } from '../options/manifest.ts';
 import { apiCalls } from './api-calls.ts';
 import { type ApiGate, openGate } from './api-gate.ts';
 import { type Applied, type ApplyOptions, applyObject } from './apply-manifest.ts';
@@ -272,7 +272,7 @@ export class ApiClient {
   async apply(manifest: Manifest, options: ApplyOptions = {}): Promise<Applied[]> {
     const applied: Applied[] = [];
     const client = { send: (request: ApiRequest) => this.send(request), newUid: () => newUid(this.#parts.random) };
-    for (const object of parseManifest(await manifestText(manifest))) {
+    for (const object of await readManifest(manifest)) {
       applied.push(await applyObject(object, { info: await this.#kinds.find(findKindOf, object), ...client }, options));
     }
     return applied;

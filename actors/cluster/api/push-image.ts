@@ -36,7 +36,7 @@ export function placeForImage(
   const isWhole = parseReference(name) !== null;
   if (!isWhole && registry === null) {
     throw new ClusterOptionsError(
-      `${JSON.stringify(name)} tells no registry, and the cluster has none of its own: start it with registry: true`,
+      `${JSON.stringify(name)} tells no registry, and the cluster has none of its own: start it with registry: true, or with --registry`,
     );
   }
   const image = isWhole ? name : `${registry}/${name}`;

@@ -16,6 +16,7 @@ import { readSnapshotFile, type SavedState } from '../../../src/store/etcd/snaps
 import { type KeyValue, noLease, type Revision } from '../../../src/store/mvcc/key-value.ts';
 import { membershipOf } from '../../../src/store/raft/membership.ts';
 import { restoredLog } from '../../../src/store/replica/founding-log.ts';
+import { unreadableText } from '../../io/text-file.ts';
 import { persistentFolder } from '../folder/data-folder.ts';
 import { writeLog } from '../folder/founding.ts';
 import { loadIdentity } from '../folder/identity.ts';
@@ -67,8 +68,11 @@ export async function restoreSnapshot(
 }
 
 async function read(file: string): Promise<SavedState> {
+  const bytes = await readFile(file).catch((error: NodeJS.ErrnoException) => {
+    throw new ClusterOptionsError(unreadableText(file, error));
+  });
   try {
-    return readSnapshotFile(await readFile(file));
+    return readSnapshotFile(bytes);
   } catch (error) {
     throw new ClusterOptionsError(`${file} is no snapshot of an etcd: ${(error as Error).message}`);
   }

@@ -8,7 +8,7 @@ import { textOfData } from '../../../src/kubernetes/api/json/plain-data.ts';
 import type { NewObject, TypedObject } from '../../../src/kubernetes/api/kubernetes-object.ts';
 import type { AnyObject } from '../../../src/kubernetes/api/object-meta.ts';
 import { objectOf } from '../../../src/kubernetes/api/object-tree.ts';
-import { badRequest } from '../../../src/kubernetes/api/status-errors.ts';
+import { badRequest, isBadRequest } from '../../../src/kubernetes/api/status-errors.ts';
 import { YamlError } from '../../../src/kubernetes/api/yaml/read-document.ts';
 import { readStream } from '../../../src/kubernetes/api/yaml/read-stream.ts';
 import { readTextFile } from '../../io/text-file.ts';
@@ -24,6 +24,20 @@ type ManifestObject = NewObject | TypedObject;
  */
 const foreignSpace = /^ *[\u00A0\u2000-\u200B\u202F\u3000]/m;
 
+/** Resolves with the objects of a manifest; see `parseManifest`. An error in a file begins with its path. */
+export async function readManifest(manifest: Manifest, kinds: readonly string[] = []): Promise<AnyObject[]> {
+  const text = await manifestText(manifest);
+  try {
+    return parseManifest(text, kinds);
+  } catch (error: unknown) {
+    throw isBadRequest(error) && isFile(manifest) ? badRequest(`${manifest}: ${error.message}`) : error;
+  }
+}
+
+function isFile(manifest: Manifest): boolean {
+  return manifest instanceof URL || (typeof manifest === 'string' && !/[\r\n]|^\s*([{[#]|---|$)|:\s/.test(manifest));
+}
+
 /**
  * Resolves with the text of a manifest. A string of one line is the path of a file, unless it can only be YAML or JSON.
  * Rejects with TextFileError if the file does not exist or is not text.
@@ -34,9 +48,8 @@ export async function manifestText(manifest: Manifest): Promise<string> {
     if (decoded.type === 'refused') throw badRequest(`the manifest ${decoded.reason}`);
     return decoded.text;
   }
-  if (typeof manifest !== 'string' && !(manifest instanceof URL)) return textOfObjects(manifest);
-  const isText = typeof manifest === 'string' && /[\r\n]|^\s*([{[#]|---|$)|:\s/.test(manifest);
-  return isText ? plainText(manifest) : readTextFile(manifest);
+  if (typeof manifest === 'string') return isFile(manifest) ? readTextFile(manifest) : plainText(manifest);
+  return manifest instanceof URL ? readTextFile(manifest) : textOfObjects(manifest);
 }
 
 function textOfObjects(objects: ManifestObject | readonly ManifestObject[]): string {

@@ -1,5 +1,6 @@
 /** The options of `Cluster.start`, and the checks of them. */
 
+import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { exactFields, object, wholeNumber } from '../../../src/base/argument-checks.ts';
@@ -244,6 +245,7 @@ export function checkOptions(options: ClusterOptions): CheckedOptions {
   const { simulated, ...all } = { ...defaults, ...given } as WithDefaults;
   const { masters, nodes, scheduler, registry, cni, etcd } = all;
   requireOption('learners', wholeNumber(0, masters - 1), all.learners);
+  refuse(dataDirectoryProblem(all.dataDirectory));
   refuse(checkMachines(all.machines));
   refuse(mirrorProblem(all.registryMirrors)?.replace(/^/, 'registryMirrors: ') ?? null);
   for (const { runtime = 'simulated' } of [all, ...all.machines]) refuse(runtimeProblem(runtime, simulated !== null));
@@ -299,6 +301,11 @@ function runtimeProblem(runtime: RuntimeHandler, isSimulated: boolean): string |
   if (isSimulated && runtime !== 'simulated') return 'a simulated cluster runs simulated containers only';
   if (runtime !== 'containers' || process.platform === 'linux') return null;
   return 'the runtime "containers" needs Linux: use "worker", which runs JavaScript images and stand-ins for common images';
+}
+
+function dataDirectoryProblem(path: string | null): string | null {
+  const isFile = path !== null && existsSync(path) && !statSync(path).isDirectory();
+  return isFile ? `dataDirectory must be a folder, but ${resolve(path)} is a file` : null;
 }
 
 function fileUrl(place: string): string {

@@ -4,7 +4,7 @@ import type { YamlError } from '../../../src/kubernetes/api/yaml/read-document.t
 const foreignSpaceBehindKey = /^[^#'"]*:[\u00A0\u2000-\u200B\u202F\u3000]/;
 
 /** Matches the part of a parser message that quotes the text. */
-const quotation = /(?:: "|characters: |sequence |\n| at line \d).*$/s;
+const quotation = /(?:: "|characters: |(?<=escape )sequence |\n| at line \d).*$/s;
 
 /**
  * Returns the error in a text, with its line. Special spaces from copied texts have their own message. The message

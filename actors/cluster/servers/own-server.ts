@@ -12,7 +12,7 @@ import type { AnyObject } from '../../../src/kubernetes/api/object-meta.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import type { RunningCluster } from '../lifecycle/running-cluster.ts';
 import { signingAuthority } from '../machines/signing-authority.ts';
-import { type Manifest, manifestText, parseManifest } from '../options/manifest.ts';
+import { type Manifest, parseManifest, readManifest } from '../options/manifest.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { listenHost } from '../topology/names.ts';
 
@@ -79,9 +79,9 @@ async function objectsOf(file: Manifest | KubernetesObject, kinds: readonly stri
     return parseManifest(JSON.stringify(file), kinds);
   }
   const names = await namesInFolder(file);
-  if (names === null) return parseManifest(await manifestText(file), kinds);
+  if (names === null) return await readManifest(file, kinds);
   const found: AnyObject[] = [];
-  for (const name of names) found.push(...parseManifest(await manifestText(join(String(file), name)), kinds));
+  for (const name of names) found.push(...(await readManifest(join(String(file), name), kinds)));
   return found;
 }
 

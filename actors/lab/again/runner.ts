@@ -1,7 +1,9 @@
 /** Repeats simulated runs on other threads, as many at a time as there are processors. */
+
 import { availableParallelism } from 'node:os';
 import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
 import type { TriedOut } from '../../../src/tools/lab/hunt/search.ts';
+import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
 import { WorkerPool } from '../../io/worker-pool.ts';
 import type { Repeated, RepeatTask } from './repeat.ts';
 
@@ -14,6 +16,11 @@ export function unlessEndless(error: Error): null {
   throw error;
 }
 
+/** An error from another thread has lost its class, and has its name only in its stack. */
+function rethrowTyped(error: Error): never {
+  throw error.stack?.startsWith('ClusterOptionsError:') ? new ClusterOptionsError(error.message) : error;
+}
+
 export class Runner {
   readonly #pool: WorkerPool;
 
@@ -23,12 +30,12 @@ export class Runner {
 
   /** Rejects with the error of the test, or with an AbortError if the run does not end. */
   repeat(task: RepeatTask): Promise<Repeated> {
-    return this.#pool.run<RepeatTask, Repeated>('repeat', task, runMaxMs);
+    return this.#pool.run<RepeatTask, Repeated>('repeat', task, runMaxMs).catch(rethrowTyped);
   }
 
   /** Resolves with null if the run does not end. Rejects with the error of the test. */
   tryOut(test: PlainTest): Promise<TriedOut | null> {
-    return this.#pool.run<PlainTest, TriedOut>('tryOut', test, runMaxMs).catch(unlessEndless);
+    return this.#pool.run<PlainTest, TriedOut>('tryOut', test, runMaxMs).catch(rethrowTyped).catch(unlessEndless);
   }
 
   close(): void {

@@ -17,7 +17,7 @@ import { type CrashReport, crashReport } from '../../../src/tools/lab/crashes/cr
 import type { ProgramReport } from '../../../src/tools/lab/programs/program-report.ts';
 import { prepareOutputFile } from '../../io/output-file.ts';
 import { checkPlain, plainOptions } from '../again/failure-file.ts';
-import { checkArguments, crashOptions, givenCrashOptions } from '../lab-calls.ts';
+import { checkArguments, givenCrashOptions } from '../lab-calls.ts';
 import { exploreProgram, type ProgramCrashOptions } from '../programs/explore-program.ts';
 import { type CrashModuleOptions, type CrashOptions, completeOptions } from './options.ts';
 import { saveCrashes } from './repeat-crashes.ts';
@@ -50,7 +50,6 @@ async function exploreAndSave(given: CrashOptions | CrashModuleOptions): Promise
     prepareOutputFile(failureFile);
   }
   const options = await completeOptions(given);
-  checkArguments({ options: [options, crashOptions] });
   const seed = options.cluster?.simulated?.seed ?? 1;
   const report = await explore(options, seed);
   const [shortest] = report.failures;

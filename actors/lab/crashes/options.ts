@@ -1,8 +1,10 @@
 /** The options of `exploreCrashes` for a controller in simulation. */
+
 import type { BugName } from '../../../src/base/bugs.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { importOptions, type ModuleForm, type TestModule } from '../again/test-module.ts';
+import { checkArguments, crashOptions } from '../lab-calls.ts';
 import type { Controller } from './controller-run.ts';
 
 export interface CrashOptions {
@@ -50,5 +52,8 @@ const crashModule: ModuleForm = { needed: ['controller'], example: '{ controller
 
 /** Adds the options of the module, if there is one. Rejects with ClusterOptionsError. */
 export async function completeOptions(given: CrashOptions | CrashModuleOptions): Promise<CrashOptions> {
-  return 'module' in given ? { ...(await importOptions<CrashOptions>(given.module, crashModule)), ...given } : given;
+  const options =
+    'module' in given ? { ...(await importOptions<CrashOptions>(given.module, crashModule)), ...given } : given;
+  checkArguments({ options: [options, crashOptions] });
+  return options;
 }

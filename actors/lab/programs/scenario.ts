@@ -7,7 +7,7 @@ import { isNotFound } from '../../../src/kubernetes/api/status-errors.ts';
 import type { ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import type { ApiGate } from '../../cluster/api/api-gate.ts';
-import { type Manifest, manifestText, parseManifest } from '../../cluster/options/manifest.ts';
+import { type Manifest, readManifest } from '../../cluster/options/manifest.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 
 /** A manifest, or a function that changes objects. Functions must do the same in each run. */
@@ -22,7 +22,7 @@ export interface ReadStep {
 /** Reads a step, so that a mistake is found before the first run. Rejects if it is no manifest. */
 export async function readStep(step: ScenarioStep): Promise<ReadStep> {
   if (typeof step === 'function') return { objects: [], apply: async (api) => void (await step({ api })) };
-  const objects = parseManifest(await manifestText(step));
+  const objects = await readManifest(step);
   if (objects.length === 0) throw new ClusterOptionsError(`a step of the scenario has no objects: ${String(step)}`);
   const apply = async (api: ApiClient): Promise<void> => {
     for (const object of objects) {
