@@ -44,6 +44,7 @@ export class Comparison implements AsyncDisposable {
     for (const [index, request] of requests.entries()) {
       const responses = await Promise.all([this.real.send(request), this.ours.send(request)]);
       const [real, ours] = responses.map((response) => rewritten(normalized(response))) as [Response, Response];
+      for (const { adjust } of listedDifferences) adjust?.(real, ours, request);
       const found = differences(request, real, ours);
       this.compared += 1;
       for (const difference of found) {

@@ -3,12 +3,15 @@
  * which a test checks. Whatever is not listed here fails the comparison.
  */
 import type { Difference } from './compare.ts';
+import { isBranch, patchTypes, type Request, type Response, type Tree } from './request.ts';
 
 export interface ListedDifference {
   readonly title: string;
   readonly reason: string;
-  /** Replacements in the texts of both responses, before they are compared. */
+  /** Replacements in the errors and warnings of both servers, before they are compared. */
   readonly rewrites?: readonly (readonly [RegExp, string])[];
+  /** Changes both responses before they are compared. */
+  readonly adjust?: (real: Response, ours: Response, request: Request) => void;
   readonly matches?: (difference: Difference) => boolean;
 }
 
@@ -16,6 +19,94 @@ export const listedDifferences: readonly ListedDifference[] = [
   {
     title: 'The wording of 1.36',
     reason: 'An emulated version changes what is served, but not the texts, as in kube-apiserver.',
-    rewrites: [[/(must be no more than \d+) characters/g, '$1 bytes']],
+    rewrites: [
+      [/(must be no more than \d+) characters/g, '$1 bytes'],
+      [/"Equal", "Exists", "Lt", "Gt"/g, '"Equal", "Exists"'],
+    ],
+  },
+  {
+    title: 'Null for unset fields',
+    reason: 'Go writes null for some unset times, lists and pointers. Clients read null and absence in the same way.',
+    adjust(real, ours, { path }) {
+      if (!isCustom(path)) dropNulls(real.body, ours.body);
+    },
+  },
+  {
+    title: "Go's types in messages",
+    reason: 'Kubernetes prints its internal structs, their differences, and the names of Go types.',
+    rewrites: [
+      [/(Invalid|Duplicate|Unsupported) value: (\{.*\}|\[.*\]|null)(?=: [^"{[]|$)/g, '$1 value: <value>'],
+      [/(immutable after creation|previously negative\)|for bound claims|may not be (changed|removed))\n.*/gs, '$1'],
+      [/(into Go struct field) \S+ of type \S+/g, '$1'],
+      [/^(patch: )?Invalid value: "(\{|map\[).*": (?=strict decoding error)/gs, 'Invalid value: <patch>: '],
+      [/^Invalid value: "(\{|map\[).*/gs, 'Invalid value: <patch>'],
+    ],
+  },
+  {
+    title: 'Malformed patches',
+    reason: 'Kubernetes answers 500 for some errors of the client. Here they get 400, so that clients do not retry.',
+    matches: ({ request, place, responses: { real, ours } }) =>
+      request.method === 'PATCH' &&
+      place === 'code' &&
+      real.code === 500 &&
+      ours.code === 400 &&
+      /typed patch object|merge key|unknown patch type|merging lists|invalid patch format/.test(ours.body.message),
+  },
+  {
+    title: 'A JSON patch that fails',
+    reason: 'The error has a cause that names the operation. Kubernetes only says that it rejected the request.',
+    adjust(_real, ours, { headers }) {
+      const isFailed = ours.body?.details?.causes?.[0]?.reason === 'UnexpectedServerResponse';
+      if (headers?.['Content-Type'] === patchTypes.json && isFailed) delete ours.body.details.causes;
+    },
+  },
+  {
+    title: 'Protobuf in answers',
+    reason: 'Answers are in JSON or YAML, so the error for other media types names fewer of them.',
+    matches: ({ responses: { real, ours } }) => real.code === 406 && ours.code === 406,
+  },
+  {
+    title: 'Tables and metadata',
+    reason:
+      'Columns have short descriptions. Both forms are in meta.k8s.io/v1, and either name of the metadata form works.',
+    matches: ({ place, real, responses }) =>
+      /^(\.object)?\.columnDefinitions\[\d+\]\.description$/.test(place) ||
+      real === 'meta.k8s.io/v1beta1' ||
+      /^you requested PartialObjectMetadata/.test(responses.real.body?.message),
   },
 ];
+
+function isCustom(path: string): boolean {
+  return /^\/apis\/[^/]*example\.com\//.test(path);
+}
+
+/** Removes the fields that are null in `real` from both trees, and from their managedFields. */
+function dropNulls(real: Tree, ours: Tree): void {
+  if (!isBranch(real)) return;
+  for (const tree of [real, ours]) {
+    for (const { fieldsV1 } of tree?.metadata?.managedFields ?? []) dropOwnedNulls(fieldsV1, real);
+  }
+  for (const [name, value] of Object.entries(real)) {
+    if (value !== null || Array.isArray(real)) dropNulls(value, ours?.[name]);
+    else {
+      delete real[name];
+      if (ours?.[name] === null || ours?.[name]?.length === 0) delete ours[name];
+    }
+  }
+}
+
+function dropOwnedNulls(fields: Tree, value: Tree): void {
+  if (!isBranch(fields) || !isBranch(value)) return;
+  for (const name of Object.keys(fields)) {
+    const key = name.startsWith('k:') ? Object.entries(JSON.parse(name.slice(2))) : undefined;
+    const inner =
+      key === undefined
+        ? value[name.slice(2)]
+        : value.find?.((item: Tree) => key.every(([field, wanted]) => item[field] === wanted));
+    const hadFields = Object.keys(fields[name]).length > 0;
+    dropOwnedNulls(fields[name], inner);
+    const left = Object.keys(fields[name]);
+    if (inner === null || (hadFields && left.length === 0)) delete fields[name];
+    else if (left.join() === '.') fields[name] = {};
+  }
+}

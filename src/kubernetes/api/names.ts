@@ -8,6 +8,8 @@ import type { Random } from '../../base/random.ts';
 const label = '[a-z0-9]([-a-z0-9]*[a-z0-9])?';
 const subdomain = `${label}(\\.${label})*`;
 const wildcard = `\\*\\.${subdomain}`;
+const searchLabel = '_?[a-z0-9]([-_a-z0-9]*[a-z0-9])?';
+const searchDomain = `${searchLabel}(\\.${searchLabel})*`;
 const serviceLabel = '[a-z]([-a-z0-9]*[a-z0-9])?';
 const qualified = '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]';
 const labelValue = `(${qualified})?`;
@@ -19,6 +21,7 @@ const sysctlName = `^(${sysctlSegment}[\\./])*${sysctlSegment}$`;
 
 const labelPattern = whole(label);
 const subdomainPattern = whole(subdomain);
+const searchDomainPattern = whole(searchDomain);
 const wildcardPattern = whole(wildcard);
 const dns1035Pattern = whole(serviceLabel);
 const qualifiedPattern = whole(qualified);
@@ -44,6 +47,11 @@ const labelComplaint = regexComplaint(
 const subdomainComplaint = regexComplaint(
   "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character",
   subdomain,
+  ['example.com'],
+);
+const searchDomainComplaint = regexComplaint(
+  "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or '.', and must start and end with an alphanumeric character",
+  searchDomain,
   ['example.com'],
 );
 const dns1035Complaint = regexComplaint(
@@ -83,7 +91,18 @@ export type NameCheck = (text: string) => readonly string[];
 
 /** Checks an RFC 1123 label: the names of namespaces, containers and Service ports. */
 export function checkLabel(text: string): readonly string[] {
-  return checkPattern(text, labelBytesMax, labelPattern, labelComplaint);
+  const hasOnlyDots = text.includes('.') && subdomainPattern.test(text);
+  return checkPattern(text, labelBytesMax, labelPattern, hasOnlyDots ? 'must not contain dots' : labelComplaint);
+}
+
+/** Checks a domain of a DNS search list, whose labels can also have underscores. */
+export function checkSearchDomain(text: string): readonly string[] {
+  return checkPattern(text, subdomainBytesMax, searchDomainPattern, searchDomainComplaint);
+}
+
+/** Checks the start of a name. A final dash is valid there, because more characters follow it. */
+export function checkPrefix(text: string, check: NameCheck): readonly string[] {
+  return check(text.length > 1 && text.endsWith('-') ? `${text.slice(0, -2)}a` : text);
 }
 
 /** Checks an RFC 1123 subdomain: the names of most objects. */

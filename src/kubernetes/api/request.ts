@@ -114,6 +114,8 @@ export interface PatchOptions extends WriteOptions {
 export type PropagationPolicy = 'Foreground' | 'Background' | 'Orphan';
 
 export interface DeleteOptions {
+  /** The deprecated way to ask for the policy Background. An object that stays is then answered with 202. */
+  readonly orphanDependents?: false;
   readonly isDryRun: boolean;
   /** Undefined: the default of the kind is used. */
   readonly gracePeriodSeconds: number | undefined;

@@ -89,8 +89,8 @@ export class StatusError extends Error {
 }
 
 /** Returns the Status for a successful deletion that has no object to return. */
-export function successStatus(details: StatusDetails): Status {
-  return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', details, code: 200 };
+export function successStatus(details: StatusDetails): Omit<Status, 'code'> {
+  return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', details };
 }
 
 /** Returns the reason of a StatusError. Returns undefined for other errors. */

@@ -3,12 +3,21 @@
  * deletion can also be in the body; see src/kubernetes/kinds/delete-options.ts. Models apimachinery
  * pkg/apis/meta/internalversion/validation and pkg/apis/meta/v1/validation.
  */
-import { type FieldError, forbiddenField, invalid, notSupported, required, tooLong } from '../api/field-error.ts';
+import {
+  type FieldError,
+  forbiddenField,
+  formatFieldError,
+  invalid,
+  notSupported,
+  required,
+  tooLong,
+} from '../api/field-error.ts';
 import type {
   DeleteOptions,
   FieldValidationMode,
   IncludeObject,
   ListOptions,
+  OutputForm,
   PatchOptions,
   PatchType,
   PropagationPolicy,
@@ -22,7 +31,8 @@ import { badRequest, invalidObject } from '../api/status-errors.ts';
 import { flagOf, hasParameter, integerOf, valueOf, valuesOf } from './query.ts';
 
 export const fieldManagerBytesMax = 128;
-const validationModes: readonly FieldValidationMode[] = ['Ignore', 'Warn', 'Strict'];
+const validationModes: readonly FieldValidationMode[] = ['Ignore', 'Strict', 'Warn'];
+const withContinue = 'resourceVersionMatch is forbidden when continue is provided';
 const propagationPolicies: readonly PropagationPolicy[] = ['Foreground', 'Background', 'Orphan'];
 
 /** Returns the options of a list. Throws StatusError BadRequest or Invalid. */
@@ -52,7 +62,7 @@ export function watchOptions(query: Query): WatchOptions {
       errors.push(forbiddenField(path, detail));
     }
     if (match !== 'NotOlderThan') errors.push(notSupported(path, match, ['NotOlderThan']));
-    if (options.continue !== '') errors.push(forbiddenField(path, 'resourceVersionMatch is forbidden with continue'));
+    if (options.continue !== '') errors.push(forbiddenField(path, withContinue));
   }
   refuse('ListOptions', errors);
   return {
@@ -66,7 +76,7 @@ export function watchOptions(query: Query): WatchOptions {
 export function getOptions(query: Query): Pick<ListOptions, 'resourceVersion' | 'includeObject'> {
   return {
     resourceVersion: valueOf(query, 'resourceVersion'),
-    includeObject: readIncludeObject(valueOf(query, 'includeObject')),
+    includeObject: readIncludeObject(query),
   };
 }
 
@@ -113,6 +123,7 @@ export function deleteOptions(query: Query): DeleteOptions {
     isDryRun,
     gracePeriodSeconds: integerOf(query, 'gracePeriodSeconds'),
     propagationPolicy: policy === '' ? orphans : (policy as PropagationPolicy),
+    ...(orphans === 'Background' ? { orphanDependents: false } : {}),
     preconditions: {},
   };
 }
@@ -126,14 +137,17 @@ function readListOptions(query: Query): ListOptions {
     limit: Math.max(0, integerOf(query, 'limit') ?? 0),
     continue: valueOf(query, 'continue'),
     timeoutSeconds: integerOf(query, 'timeoutSeconds'),
-    includeObject: readIncludeObject(valueOf(query, 'includeObject')),
+    includeObject: readIncludeObject(query),
   };
 }
 
-function readIncludeObject(text: string): IncludeObject {
-  if (text === '') return 'Metadata';
+/** Only tables include objects, so the parameter of other requests is ignored. */
+function readIncludeObject(query: Query & { readonly output?: OutputForm }): IncludeObject {
+  const text = valueOf(query, 'includeObject');
   if (text === 'Metadata' || text === 'Object' || text === 'None') return text;
-  throw badRequest(`unrecognized includeObject value: ${JSON.stringify(text)}`);
+  if (text === '' || query.output !== 'table') return 'Metadata';
+  const error = invalid('includeObject', text, "must be 'Metadata', 'Object', 'None', or empty");
+  throw badRequest(`Unable to convert to Table as requested: ${formatFieldError(error)}`);
 }
 
 function validateMatch(options: ListOptions): FieldError[] {
@@ -144,7 +158,7 @@ function validateMatch(options: ListOptions): FieldError[] {
   if (resourceVersion === '') {
     errors.push(forbiddenField(path, 'resourceVersionMatch is forbidden unless resourceVersion is provided'));
   }
-  if (options.continue !== '') errors.push(forbiddenField(path, 'resourceVersionMatch is forbidden with continue'));
+  if (options.continue !== '') errors.push(forbiddenField(path, withContinue));
   if (match !== 'Exact' && match !== 'NotOlderThan') {
     errors.push(notSupported(path, match, ['Exact', 'NotOlderThan', '']));
   }

@@ -61,6 +61,8 @@ export interface KindBehaviour<T extends KubeObject> {
    * version.
    */
   readonly fieldAliases?: Readonly<Record<string, string>>;
+  /** Returns the message for a field that selectors cannot use, if the kind has one of its own. */
+  complaintOfField?(label: string): string;
   /** Returns the values of `fieldLabels`. */
   selectableFields?(object: T): SelectableFields;
   /** Sets the defaults of absent fields. It is idempotent. The caller must own `object`. */

@@ -38,6 +38,7 @@ export function deleteOptionsOfBody(tree: Json, schemas: Schemas): DeleteOptions
     isDryRun: dryRun.includes('All'),
     gracePeriodSeconds: body.gracePeriodSeconds,
     propagationPolicy: (policy as PropagationPolicy | undefined) ?? former,
+    ...(orphans === false ? { orphanDependents: false } : {}),
     preconditions: body.preconditions ?? {},
   };
 }

@@ -1,5 +1,5 @@
 /** Checks of single fields that many kinds use. Models apimachinery pkg/api/validation/generic.go. */
-import { type FieldError, invalid, notSupported } from '../api/field-error.ts';
+import { type FieldError, invalid, notSupported, required } from '../api/field-error.ts';
 import type { IntOrString } from '../api/int-or-string.ts';
 import { isPercentage } from '../api/int-or-string.ts';
 import { equalSemantic } from '../api/json/json.ts';
@@ -18,9 +18,43 @@ export function checkedNonNegative(path: string, value: number | undefined): Fie
   return value === undefined || value >= 0 ? [] : [invalid(path, value, negativeComplaint)];
 }
 
-/** An absent or empty value is valid. */
+/** An absent value is valid. */
 export function checkedChoice(path: string, value: string | undefined, supported: readonly string[]): FieldError[] {
-  return value === undefined || value === '' || supported.includes(value) ? [] : [notSupported(path, value, supported)];
+  return value === undefined || supported.includes(value) ? [] : [notSupported(path, value, supported)];
+}
+
+export function requiredChoice(path: string, value: string | undefined, supported: readonly string[]): FieldError[] {
+  return (value ?? '') === '' ? [required(path)] : checkedChoice(path, value, supported);
+}
+
+export function requiredText(path: string, text: string | undefined): FieldError[] {
+  return (text ?? '') === '' ? [required(path)] : [];
+}
+
+export function requiredName(path: string, name: string | undefined, check: NameCheck): FieldError[] {
+  return (name ?? '') === '' ? [required(path)] : checkedName(path, name as string, check);
+}
+
+/** An absent or empty name is valid. */
+export function optionalName(path: string, name: string | undefined, check: NameCheck): FieldError[] {
+  return (name ?? '') === '' ? [] : checkedName(path, name as string, check);
+}
+
+/** An absent number is valid. */
+export function checkedBetween(path: string, value: number | undefined, min: number, max: number): FieldError[] {
+  if (value === undefined || (value >= min && value <= max)) return [];
+  return [invalid(path, value, `must be between ${min} and ${max}, inclusive`)];
+}
+
+/** Checks a path of a file system for steps upwards. */
+export function checkedNoBacksteps(path: string, target: string): FieldError[] {
+  return target.split('/').includes('..') ? [invalid(path, target, "must not contain '..'")] : [];
+}
+
+/** Checks a relative path without `..`. */
+export function checkedDescent(path: string, target: string): FieldError[] {
+  const errors = target.startsWith('/') ? [invalid(path, target, 'must be a relative path')] : [];
+  return errors.concat(checkedNoBacksteps(path, target));
 }
 
 export function checkedImmutable(path: string, value: unknown, former: unknown): FieldError[] {
@@ -56,9 +90,9 @@ export function checkedShare(path: string, value: IntOrString | undefined): Fiel
   return isTooMuch ? [invalid(path, value, 'must not be greater than 100%')] : [];
 }
 
-/** Returns whether an amount is zero or absent. */
+/** Returns whether an amount is zero or absent. A text that is no number counts as zero. */
 export function isNone(value: IntOrString | undefined): boolean {
-  return value === undefined || value === 0 || (typeof value === 'string' && Number.parseInt(value, 10) === 0);
+  return typeof value === 'string' ? !/^[+-]?0*[1-9]\d*%?$/.test(value) : (value ?? 0) === 0;
 }
 
 const semanticVersion =

@@ -9,13 +9,21 @@ import { utf8 } from '../../base/bytes.ts';
 import type { Random } from '../../base/random.ts';
 import { timestampSeconds } from '../../base/time.ts';
 import { at, child, type FieldError, forbiddenField, invalid, required, tooLong } from '../api/field-error.ts';
-import type { Mutable } from '../api/json/json.ts';
-import { checkLabel, checkQualifiedName, generateName, type NameCheck } from '../api/names.ts';
+import { parseApiVersion } from '../api/group-version.ts';
+import { type Mutable, quoted } from '../api/json/json.ts';
+import { checkLabel, checkPrefix, checkQualifiedName, generateName, type NameCheck } from '../api/names.ts';
 import type { KubeObject, ObjectMeta, OwnerReference, StringMap } from '../api/object-meta.ts';
 import { validateLabels } from '../api/selectors/label-selector.ts';
-import { checkedImmutable, checkedName } from './field-checks.ts';
+import { checkedImmutable, checkedName, checkedNonNegative, optionalName } from './field-checks.ts';
 
 const standardFinalizers = new Set(['kubernetes', 'orphan', 'foregroundDeletion']);
+const systemFields = [
+  'uid',
+  'creationTimestamp',
+  'deletionTimestamp',
+  'deletionGracePeriodSeconds',
+  'selfLink',
+] as const;
 const annotationsBytesMax = 256 * 1024;
 
 /** The values that the server sets in a new object. */
@@ -42,30 +50,30 @@ export function fillMetadata(object: KubeObject, facts: CreationFacts): void {
   const metadata = object.metadata as Mutable<ObjectMeta>;
   const { generateName: base = '' } = metadata;
   if ((metadata.name ?? '') === '' && base !== '') metadata.name = generateName(base, facts.random);
-  delete metadata.deletionTimestamp;
-  delete metadata.deletionGracePeriodSeconds;
-  delete metadata.selfLink;
+  dropSystemFields(object);
   delete metadata.resourceVersion;
   metadata.uid = facts.uid;
   metadata.creationTimestamp = timestampSeconds(facts.wallMs);
+}
+
+/** Removes the metadata that a client cannot give a new object. */
+export function dropSystemFields(object: KubeObject): void {
+  const metadata = object.metadata as Mutable<ObjectMeta>;
+  for (const name of systemFields) if (metadata[name] !== undefined) delete metadata[name];
 }
 
 /** Copies the metadata from `old` that a client can omit or cannot change. */
 export function keepMetadata(object: KubeObject, old: KubeObject): void {
   const metadata = object.metadata as Mutable<ObjectMeta>;
   delete metadata.selfLink;
-  for (const name of [
-    'uid',
-    'creationTimestamp',
-    'generation',
-    'deletionTimestamp',
-    'deletionGracePeriodSeconds',
-  ] as const) {
-    const value = old.metadata[name];
-    if (name === 'uid' && metadata.uid !== undefined && metadata.uid !== '') continue;
-    if (value === undefined) delete metadata[name];
-    else (metadata as Record<string, unknown>)[name] = value;
-  }
+  const { uid, creationTimestamp, generation, deletionTimestamp, deletionGracePeriodSeconds } = old.metadata;
+  if (uid !== undefined && (metadata.uid ?? '') === '') metadata.uid = uid;
+  if (creationTimestamp === undefined) delete metadata.creationTimestamp;
+  else metadata.creationTimestamp = creationTimestamp;
+  if (generation === undefined) delete metadata.generation;
+  else metadata.generation = generation;
+  if (deletionTimestamp !== undefined) metadata.deletionTimestamp = deletionTimestamp;
+  if (deletionGracePeriodSeconds !== undefined) metadata.deletionGracePeriodSeconds ??= deletionGracePeriodSeconds;
 }
 
 export function validateMetadata(
@@ -76,12 +84,13 @@ export function validateMetadata(
 ): FieldError[] {
   const errors: FieldError[] = [];
   const { name = '', namespace = '', generateName: base = '' } = metadata;
-  if (base !== '') errors.push(...checkedName(child(path, 'generateName'), withoutDash(base), checkName));
+  errors.push(...optionalName(child(path, 'generateName'), base, (text) => checkPrefix(text, checkName)));
   if (name === '') errors.push(required(child(path, 'name'), 'name or generateName is required'));
   else errors.push(...checkedName(child(path, 'name'), name, checkName));
   if (isNamespaced && namespace === '') errors.push(required(child(path, 'namespace')));
   else if (isNamespaced) errors.push(...checkedName(child(path, 'namespace'), namespace, checkLabel));
   else if (namespace !== '') errors.push(forbiddenField(child(path, 'namespace'), 'not allowed on this type'));
+  errors.push(...checkedNonNegative(child(path, 'generation'), metadata.generation));
   errors.push(...validateLabels(metadata.labels ?? {}, child(path, 'labels')));
   errors.push(...validateAnnotations(metadata.annotations ?? {}, child(path, 'annotations')));
   errors.push(...validateOwners(metadata.ownerReferences ?? [], child(path, 'ownerReferences')));
@@ -102,10 +111,12 @@ function validateFinalizers(finalizers: readonly string[], path: string): FieldE
  * pkg/apis/core/validation validateKubeFinalizerName.
  */
 export function validateOwnFinalizers(finalizers: readonly string[], path: string): FieldError[] {
-  const detail = 'name is neither a standard finalizer name nor is it fully qualified';
-  return finalizers.flatMap((finalizer, index) =>
-    finalizer.includes('/') || standardFinalizers.has(finalizer) ? [] : invalid(at(path, index), finalizer, detail),
-  );
+  return finalizers.flatMap((finalizer, index) => checkedName(at(path, index), finalizer, checkOwnFinalizer));
+}
+
+export function checkOwnFinalizer(finalizer: string): readonly string[] {
+  if (finalizer.includes('/') || standardFinalizers.has(finalizer)) return [];
+  return ['name is neither a standard finalizer name nor is it fully qualified'];
 }
 
 /** `object` must have been processed by keepMetadata. */
@@ -114,11 +125,14 @@ export function validateMetadataUpdate(object: KubeObject, old: KubeObject): Fie
   for (const name of ['name', 'namespace', 'uid'] as const) {
     errors.push(...checkedImmutable(child('metadata', name), object.metadata[name] ?? '', old.metadata[name] ?? ''));
   }
+  for (const name of ['deletionTimestamp', 'deletionGracePeriodSeconds'] as const) {
+    errors.push(...checkedImmutable(child('metadata', name), object.metadata[name], old.metadata[name]));
+  }
   if (old.metadata.deletionTimestamp !== undefined) {
     const former = old.metadata.finalizers ?? [];
     const added = (object.metadata.finalizers ?? []).filter((finalizer) => !former.includes(finalizer));
     if (added.length > 0) {
-      const list = added.map((finalizer) => JSON.stringify(finalizer)).join(', ');
+      const list = [...new Set(added)].sort().map(quoted).join(', ');
       const detail = `no new finalizers can be added if the object is being deleted, found new finalizers []string{${list}}`;
       errors.push(forbiddenField('metadata.finalizers', detail));
     }
@@ -137,7 +151,7 @@ export function validateTemplateMetadata(metadata: Partial<ObjectMeta> = {}, pat
     ...validateLabels(labels, child(path, 'labels')),
     ...Object.entries(others)
       .filter(([, value]) => value !== '')
-      .map(([name]) => forbiddenField(child(path, name), 'cannot be set')),
+      .map(([name]) => forbiddenField(child(path, name === 'uid' ? 'uID' : name), 'cannot be set')),
   ];
 }
 
@@ -161,20 +175,13 @@ function validateOwners(owners: readonly OwnerReference[], path: string): FieldE
   const errors: FieldError[] = [];
   let controller: OwnerReference | undefined;
   for (const owner of owners) {
-    for (const name of ['apiVersion', 'kind', 'name', 'uid'] as const) {
-      if ((owner[name] ?? '') === '') {
-        errors.push(
-          invalid(
-            child(path, name),
-            owner[name] ?? '',
-            name === 'apiVersion' ? 'version must not be empty' : 'must not be empty',
-          ),
-        );
-      }
+    const { group, version } = parseApiVersion(owner.apiVersion ?? '') ?? { group: '', version: '' };
+    if (version === '') errors.push(invalid(child(path, 'apiVersion'), owner.apiVersion, 'version must not be empty'));
+    for (const name of ['kind', 'name', 'uid'] as const) {
+      if ((owner[name] ?? '') === '') errors.push(invalid(child(path, name), '', 'must not be empty'));
     }
-    if (owner.kind === 'Event' && (owner.apiVersion === 'v1' || owner.apiVersion === 'events.k8s.io/v1')) {
-      const group = owner.apiVersion === 'v1' ? '/v1' : owner.apiVersion;
-      errors.push(invalid(path, owner, `${group}, Kind=Event is disallowed from being an owner`));
+    if (owner.kind === 'Event' && group === '' && version === 'v1') {
+      errors.push(invalid(path, owner, '/v1, Kind=Event is disallowed from being an owner'));
     }
     if (owner.controller !== true) continue;
     if (controller !== undefined) {
@@ -183,12 +190,7 @@ function validateOwners(owners: readonly OwnerReference[], path: string): FieldE
         `Found "true" in references for ${controller.kind}/${controller.name} and ${owner.kind}/${owner.name}`;
       errors.push(invalid(path, owners, detail));
     }
-    controller = owner;
+    controller ??= owner;
   }
   return errors;
-}
-
-/** Replaces a final dash in generateName. It is valid there, because random characters follow it. */
-function withoutDash(base: string): string {
-  return base.length > 1 && base.endsWith('-') ? `${base.slice(0, -1)}a` : base;
 }

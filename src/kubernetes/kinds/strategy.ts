@@ -79,6 +79,7 @@ export class KindStrategy {
 
   /** Returns the error message for a field that field selectors cannot use. */
   complaintOfField(label: string): string {
+    if (this.#behaviour.complaintOfField !== undefined) return this.#behaviour.complaintOfField(label);
     if (this.#behaviour.fieldLabels !== undefined) return `field label not supported: ${label}`;
     return `${JSON.stringify(label)} is not a known field selector: only "metadata.name", "metadata.namespace"`;
   }

@@ -93,6 +93,8 @@ export function settableFields(schema: Tree): string[] {
 }
 
 function generateText(random: Random, name: string): string {
+  // The comparison recognizes the random suffix after these.
+  if (name === 'generateName') return random.pick(['generated-', 'generated-', 'Not generated-', 'x'.repeat(64)]);
   const plausible = texts.find(([pattern]) => pattern.test(name))?.[1] ?? words('a main data web');
   return random.pick(random.chance(0.7) ? plausible : anyText);
 }

@@ -118,7 +118,7 @@ test.each<[string, JsonObject, JsonObject, JsonObject]>([
 });
 
 test('strategic merge refuses what makes no sense', () => {
-  expect(() => strategic({}, { labels: { $patch: 'mend' } })).toThrow('unknown patch type found: mend');
+  expect(() => strategic({ labels: {} }, { labels: { $patch: 'mend' } })).toThrow('unknown patch type found: mend');
   expect(() => strategic({ items: [] }, { items: [{ x: 1 }] })).toThrow('does not contain declared merge key: name');
   expect(() => strategic({}, { items: [{ name: 'a', $patch: 'merge' }] })).toThrow(
     'merging lists cannot yet be specified',

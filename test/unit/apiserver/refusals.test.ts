@@ -162,7 +162,7 @@ const rows: readonly Row[] = [
     path: 'core/v1/-/namespaces',
     code: 405,
     reason: 'MethodNotAllowed',
-    message: 'deletecollection is not supported on resources of kind "namespaces"',
+    message: 'the server does not allow this method on the requested resource',
   },
   {
     name: 'an object that is not there',
@@ -261,7 +261,7 @@ const rows: readonly Row[] = [
     ask: { parameters: { continue: 'abc' } },
     code: 400,
     reason: 'BadRequest',
-    message: 'continue key is not valid: "abc"',
+    message: 'invalid continue token: continue key is not valid: "abc"',
   },
   {
     name: 'a label selector that does not parse',

@@ -80,7 +80,7 @@ test.each([
   ],
   [
     { sendInitialEvents: 'true', resourceVersionMatch: 'NotOlderThan', continue: 'x' },
-    ['resourceVersionMatch is forbidden with continue'],
+    ['resourceVersionMatch is forbidden when continue is provided'],
   ],
 ])('a watch with %j is refused', (parameters, complaints) => {
   const watch = new Harness().watch(maps, parameters);

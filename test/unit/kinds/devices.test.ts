@@ -263,9 +263,10 @@ const allocation = { devices: { results: [result] } };
 const pod = { resource: 'pods', name: 'p', uid: 'u' };
 
 function changeStatus(before: object, after: object, deletionTimestamp?: string): readonly string[] {
-  const old = { ...claims.created(exactly({})), status: before } as unknown as AnyObject;
-  const metadataNow = { ...old.metadata, ...(deletionTimestamp === undefined ? {} : { deletionTimestamp }) };
-  const next = { ...old, metadata: metadataNow, status: after } as unknown as AnyObject;
+  const created = claims.created(exactly({}));
+  const metadata = { ...created.metadata, ...(deletionTimestamp === undefined ? {} : { deletionTimestamp }) };
+  const old = { ...created, metadata, status: before } as unknown as AnyObject;
+  const next = { ...old, status: after } as unknown as AnyObject;
   return claims.strategy.validateStatusUpdate(next, old, { part: 'status', wallMs: 0 as WallMs }).map(formatFieldError);
 }
 

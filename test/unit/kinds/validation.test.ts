@@ -228,7 +228,7 @@ test.each<[string, KindBench, Json, readonly string[]]>([
     'a finalizer of a namespace without a domain',
     namespaces,
     { metadata: { name: 'n' }, spec: { finalizers: ['mine'] } },
-    ['spec.finalizers[0]: Invalid value: "mine": name is neither a standard finalizer name nor is it fully qualified'],
+    ['spec.finalizers: Invalid value: "mine": name is neither a standard finalizer name nor is it fully qualified'],
   ],
   [
     'a finalizer without a domain',

@@ -39,30 +39,48 @@ export function applyStrategicMergePatch(target: JsonObject, patch: JsonObject, 
 function mergeObjects(target: JsonObject, patch: JsonObject, shape: PatchShape | undefined): JsonObject {
   const directive = fieldOf(patch, '$patch');
   if (directive === 'delete') return {};
-  if (directive === 'replace') return withoutDirectives(patch, shape);
-  if (directive !== undefined && directive !== 'merge') throw unknownDirective(directive);
+  if (directive === 'replace')
+    return cloneJson(Object.fromEntries(Object.entries(patch).filter(([name]) => name !== '$patch')));
+  if (directive !== undefined) throw unknownDirective(directive);
   const result = retained(target, patch);
   for (const name of Object.keys(patch)) {
-    if (name === '$patch' || name === '$retainKeys') continue;
+    if (name === '$retainKeys') continue;
     if (name.startsWith(orderPrefix) || name.startsWith(deletePrefix)) continue;
     const field = shape?.field(name) ?? plainField;
     const change = patch[name] as Json;
-    if (change === null) delete result[name];
-    else setField(result, name, mergeValue(fieldOf(result, name), change, field, name, patch));
+    const merged = mergeValue(fieldOf(result, name), change, field, name, patch);
+    if (merged === null) delete result[name];
+    else setField(result, name, merged);
   }
   applyListDirectives(result, patch, shape);
   return result;
 }
 
+/** Returns null if the field is removed. */
 function mergeValue(before: Json | undefined, change: Json, field: PatchField, name: string, patch: JsonObject): Json {
-  if (isJsonObject(change)) {
-    const base = isJsonObject(before) && !field.strategies.includes('replace') ? before : {};
-    return mergeObjects(base, change, field.shape);
+  if (isJsonObject(change) && isJsonObject(before)) {
+    return field.strategies.includes('replace') ? cloneJson(change) : mergeObjects(before, change, field.shape);
   }
-  if (!Array.isArray(change)) return change;
-  if (!field.strategies.includes('merge')) return change.map((item) => cleanItem(item, field.shape));
-  const list = Array.isArray(before) ? before : [];
-  return mergeLists(list, change, field, name, orderOf(patch, name));
+  if (!Array.isArray(change) || !Array.isArray(before)) return newValue(change);
+  if (!field.strategies.includes('merge')) return cloneJson(change);
+  return mergeLists(before, change, field, name, orderOf(patch, name));
+}
+
+/** Returns a value that has nothing to be merged with. Objects with `$patch` have nothing to act on, and are dropped. */
+function newValue(change: Json): Json {
+  if (Array.isArray(change)) return change.filter((item) => !hasDirective(item)).map(newValue);
+  if (!isJsonObject(change)) return change;
+  if (hasDirective(change)) return null;
+  const result: JsonObject = {};
+  for (const [name, value] of Object.entries(change)) {
+    const kept = newValue(value);
+    if (kept !== null) setField(result, name, kept);
+  }
+  return result;
+}
+
+function hasDirective(value: Json): boolean {
+  return isJsonObject(value) && Object.hasOwn(value, '$patch');
 }
 
 /**
@@ -118,7 +136,7 @@ function mergeLists(
     else if (directive === 'merge') throw badRequest('merging lists cannot yet be specified in the patch');
     else throw unknownDirective(directive);
   }
-  if (isReplacement) return plain.map((item) => cleanItem(item, shape));
+  if (isReplacement) return plain.map(newValue);
   const items = before.filter((item) => !removed.has(identityOf(item, mergeKey)));
   mergeItems(items, plain, mergeKey, name, shape);
   return orderMerged(items, order ?? plain, before, mergeKey);
@@ -145,7 +163,7 @@ function mergeItems(
     const identity = keyed(change, mergeKey, name);
     const index = places.get(identity) ?? items.length;
     const existing = items[index];
-    items[index] = mergeObjects(isJsonObject(existing) ? existing : {}, change, shape);
+    items[index] = isJsonObject(existing) ? mergeObjects(existing, change, shape) : cloneJson(change);
     places.set(identity, index);
   }
 }
@@ -169,6 +187,8 @@ function orderOf(patch: JsonObject, name: string): readonly Json[] | undefined {
 function retained(target: JsonObject, patch: JsonObject): JsonObject {
   const directive = fieldOf(patch, '$retainKeys');
   const kept = directive === undefined ? undefined : new Set(listOf(directive, '$retainKeys'));
+  const isStray = (name: string): boolean => !name.startsWith('$') && patch[name] !== null && kept?.has(name) === false;
+  if (Object.keys(patch).some(isStray)) throw badRequest('invalid patch format of retainKeys');
   const result: JsonObject = {};
   for (const name of Object.keys(target)) {
     if (kept === undefined || kept.has(name)) setField(result, name, target[name] as Json);
@@ -176,19 +196,8 @@ function retained(target: JsonObject, patch: JsonObject): JsonObject {
   return result;
 }
 
-/** Returns a part of the patch without directives and nulls, because they must not become part of the object. */
-function withoutDirectives(patch: JsonObject, shape: PatchShape | undefined): JsonObject {
-  const rest: JsonObject = {};
-  for (const name of Object.keys(patch)) if (name !== '$patch') setField(rest, name, patch[name] as Json);
-  return mergeObjects({}, rest, shape);
-}
-
-function cleanItem(item: Json, shape: PatchShape | undefined): Json {
-  return isJsonObject(item) ? mergeObjects({}, item, shape) : cloneJson(item);
-}
-
 function listOf(value: Json, directive: string): readonly Json[] {
-  if (!Array.isArray(value)) throw badRequest(`the value of ${directive} must be a list`);
+  if (!Array.isArray(value)) throw badRequest(`invalid patch format: the value of ${directive} must be a list`);
   return value;
 }
 

@@ -4,7 +4,7 @@
  * Models apimachinery pkg/labels/selector.go and pkg/apis/meta/v1/helpers.go LabelSelectorAsSelector.
  */
 
-import { at, child, type FieldError, forbiddenField, invalid, notSupported, required } from '../field-error.ts';
+import { at, child, type FieldError, forbiddenField, invalid, required } from '../field-error.ts';
 import { checkLabelValue, checkQualifiedName } from '../names.ts';
 import type { StringMap } from '../object-meta.ts';
 
@@ -28,7 +28,7 @@ export interface LabelSelectorSpec {
   readonly matchExpressions?: readonly LabelSelectorExpression[];
 }
 
-interface LabelSelectorExpression {
+export interface LabelSelectorExpression {
   readonly key: string;
   readonly operator: 'In' | 'NotIn' | 'Exists' | 'DoesNotExist';
   readonly values?: readonly string[];
@@ -138,7 +138,7 @@ export function compileLabelSelector(spec: LabelSelectorSpec | undefined): Label
 export function validateLabelSelector(spec: LabelSelectorSpec, path: string): FieldError[] {
   const errors = validateLabels(spec.matchLabels ?? {}, child(path, 'matchLabels'));
   for (const [index, expression] of (spec.matchExpressions ?? []).entries()) {
-    errors.push(...validateExpression(expression, at(child(path, 'matchExpressions'), index)));
+    errors.push(...validateRequirement(expression, at(child(path, 'matchExpressions'), index)));
   }
   return errors;
 }
@@ -153,7 +153,7 @@ export function validateLabels(labels: StringMap, path: string): FieldError[] {
   return errors;
 }
 
-function validateExpression(expression: LabelSelectorExpression, path: string): FieldError[] {
+export function validateRequirement(expression: LabelSelectorExpression, path: string): FieldError[] {
   const errors: FieldError[] = [];
   const values = expression.values ?? [];
   switch (expression.operator) {
@@ -171,9 +171,7 @@ function validateExpression(expression: LabelSelectorExpression, path: string): 
       }
       break;
     default:
-      errors.push(
-        notSupported(child(path, 'operator'), expression.operator, ['DoesNotExist', 'Exists', 'In', 'NotIn']),
-      );
+      errors.push(invalid(child(path, 'operator'), expression.operator, 'not a valid selector operator'));
   }
   const key = expression.key ?? '';
   errors.push(...checkQualifiedName(key).map((complaint) => invalid(child(path, 'key'), key, complaint)));

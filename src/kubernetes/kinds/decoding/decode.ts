@@ -174,7 +174,7 @@ class Walk {
   #absent(field: FieldSchema, path: string): Json | undefined {
     if (field.isPointer) return undefined;
     if (field.type.type === 'struct') return this.struct({}, this.#structOf(field.type.name), join(path, field.name));
-    return field.omitsEmpty ? undefined : zeroOf(field.type);
+    return field.omitsEmpty && field.type.type !== 'quantity' ? undefined : zeroOf(field.type);
   }
 
   #value(raw: Json, type: FieldType, place: Place): Json {
@@ -184,9 +184,7 @@ class Walk {
         return this.struct(raw, this.#structOf(type.name), place.path);
       case 'list':
         if (!Array.isArray(raw)) return this.#mismatch(raw, goName(type), place);
-        return raw.map((item, index) =>
-          this.#item(item, type.item, { owner: place.owner, path: `${place.path}[${index}]` }),
-        );
+        return raw.map((item, index) => this.#item(item, type.item, { ...place, path: `${place.path}[${index}]` }));
       case 'map':
         if (!isJsonObject(raw)) return this.#mismatch(raw, goName(type), place);
         return this.#map(raw, type.value, place);
@@ -224,7 +222,11 @@ class Walk {
   #map(raw: JsonObject, type: FieldType, place: Place): JsonObject {
     const result: JsonObject = {};
     for (const key of Object.keys(raw).sort()) {
-      setField(result, key, this.#item(raw[key] as Json, type, { owner: place.owner, path: join(place.path, key) }));
+      setField(
+        result,
+        key,
+        this.#item(raw[key] as Json, type, { field: place.path, ...place, path: join(place.path, key) }),
+      );
     }
     return result;
   }
@@ -233,11 +235,11 @@ class Walk {
     if (raw !== null) return this.#value(raw, type, place);
     return type.type === 'struct'
       ? this.struct({}, this.#structOf(type.name), place.path)
-      : (zeroOf(type) ?? zeroItemOf(type));
+      : (zeroOf(type) ?? (type.type === 'bytes' ? '' : null));
   }
 
   #mismatch(raw: Json, goType: string, place: Place): Json {
-    const path = place.path.replace(/\[\d+\]/g, '');
+    const path = (place.field ?? place.path).replace(/\[\d+\]/g, '');
     const isNumber = typeof raw === 'number' && /^(?:int|float)\d/.test(goType);
     const written = isNumber ? `number ${this.#fractions.get(place.path) ?? raw}` : jsonTypeOf(raw);
     this.problem ??= `json: cannot unmarshal ${written} into Go struct field ${localName(place.owner)}.${path} of type ${goType}`;
@@ -258,6 +260,8 @@ class Walk {
 interface Place {
   /** The struct that contains the field, for messages. */
   readonly owner: StructSchema;
+  /** The path of the field, if `path` goes on with the key of a map. */
+  readonly field?: string;
   readonly path: string;
 }
 
@@ -276,8 +280,11 @@ function isEmpty(value: Json, type: FieldType): boolean {
   return value === '' || value === 0 || value === false;
 }
 
-function zeroOf(type: FieldType): Json | undefined {
+/** Returns what Go writes for an unset scalar that is no pointer. Undefined stands for null. */
+export function zeroOf(type: FieldType): Json | undefined {
   switch (type.type) {
+    case 'quantity':
+      return '0';
     case 'string':
       return '';
     case 'bool':
@@ -285,23 +292,10 @@ function zeroOf(type: FieldType): Json | undefined {
     case 'int32':
     case 'int64':
     case 'number':
-      return 0;
-    default:
-      return undefined;
-  }
-}
-
-/** Returns the value for a null item of a list or map. Items cannot be absent, unlike fields. */
-function zeroItemOf(type: FieldType): Json {
-  switch (type.type) {
-    case 'bytes':
-      return '';
-    case 'quantity':
-      return '0';
     case 'intOrString':
       return 0;
     default:
-      return null;
+      return undefined;
   }
 }
 
@@ -321,6 +315,10 @@ function goName(type: FieldType): string {
       return `map[string]${goName(type.value)}`;
     case 'struct':
       return localTypeName(type.name);
+    case 'bytes':
+      return '[]uint8';
+    case 'quantity':
+      return 'resource.Quantity';
     default:
       return type.type;
   }

@@ -7,7 +7,7 @@
 
 import { must } from '../../../base/assert.ts';
 import type { GroupVersionKind } from '../../api/group-version.ts';
-import { type JsonObject, setField } from '../../api/json/json.ts';
+import { type Json, type JsonObject, setField } from '../../api/json/json.ts';
 import {
   deducedShape,
   type ListShape,
@@ -15,6 +15,7 @@ import {
   type ScalarKind,
   type TypeShape,
 } from '../../api/managed-fields/type-shape.ts';
+import { zeroOf } from './decode.ts';
 import type { FieldSchema, FieldType, ScalarType, Schemas, StructSchema } from './schema.ts';
 
 /** Structs that are always atomic, because their Go source has `+structType=atomic`. */
@@ -23,6 +24,7 @@ const atomicStructs: ReadonlySet<string> = new Set([
   'admissionregistration.v1.NamedRuleWithOperations',
   'admissionregistration.v1.ParamKind',
   'admissionregistration.v1.ParamRef',
+  'admissionregistration.v1.Variable',
   'autoscaling.v1.CrossVersionObjectReference',
   'core.v1.ConfigMapKeySelector',
   'core.v1.EndpointAddress',
@@ -34,6 +36,7 @@ const atomicStructs: ReadonlySet<string> = new Set([
   'core.v1.ObjectFieldSelector',
   'core.v1.ObjectReference',
   'core.v1.ResourceFieldSelector',
+  'core.v1.ScopeSelector',
   'core.v1.SecretKeySelector',
   'core.v1.SecretReference',
   'core.v1.TopologySelectorTerm',
@@ -58,6 +61,9 @@ const scalarKinds: Readonly<Record<Exclude<ScalarType, 'json'>, ScalarKind>> = {
   duration: 'string',
   intOrString: 'any',
 };
+
+/** Free-form JSON of a built-in kind has one owner. */
+const rawShape: TypeShape = { type: 'scalar', kind: 'any' };
 
 /** The shapes of all served kinds. */
 export interface KindShapes {
@@ -119,7 +125,7 @@ export class TypeShapes implements KindShapes {
     for (const { name, type, isPointer, omitsEmpty } of struct.fields) {
       if (isPointer) continue;
       if (type.type === 'struct') setField(object, name, this.#emptyStruct(this.#schemaOf(type.name)));
-      else if (!omitsEmpty && (type.type === 'list' || type.type === 'map')) setField(object, name, null);
+      else if (!omitsEmpty) setField(object, name, zeroOf(type) ?? null);
     }
     return object;
   }
@@ -132,7 +138,7 @@ export class TypeShapes implements KindShapes {
     const fields = new Map<string, TypeShape>();
     const shape: MapShape = {
       type: 'map',
-      isAtomic: isAtomic || atomicStructs.has(name),
+      isAtomic,
       others: undefined,
       field: (each) => {
         const made = fields.get(each);
@@ -151,18 +157,19 @@ export class TypeShapes implements KindShapes {
     const { type } = field;
     if (type.type === 'list') return this.#list(field, type.item);
     if (type.type === 'map') return this.#map(type.value, field.mapType === 'atomic');
-    return type.type === 'struct' ? this.#struct(type.name, field.mapType === 'atomic') : this.#type(type);
+    return type.type === 'struct' ? this.#struct(type.name, isAtomicStruct(type.name, field)) : this.#type(type);
   }
 
   #type(type: FieldType): TypeShape {
     switch (type.type) {
       case 'struct':
-        return this.#struct(type.name, false);
+        return this.#struct(type.name, isAtomicStruct(type.name));
       case 'list':
         return { type: 'list', merge: 'atomic', keys: [], item: this.#type(type.item) };
       case 'map':
         return this.#map(type.value, false);
       case 'json':
+        return rawShape;
       case 'either':
         return deducedShape;
       default:
@@ -177,7 +184,7 @@ export class TypeShapes implements KindShapes {
   #list(field: FieldSchema, item: FieldType): ListShape {
     const { merge, names } = listMergeOf(field);
     const struct = item.type === 'struct' ? this.#schemaOf(item.name) : undefined;
-    const keys = names.toSorted().map((name) => ({ name, default: struct?.byName.get(name)?.default }));
+    const keys = names.toSorted().map((name) => ({ name, default: keyDefault(struct?.byName.get(name)) }));
     return { type: 'list', merge, keys, item: this.#type(item) };
   }
 
@@ -193,4 +200,15 @@ function listMergeOf(field: FieldSchema): { readonly merge: ListShape['merge']; 
   if (field.listType !== undefined) return { merge: field.listType, names: field.listMapKeys };
   if (!field.strategies.includes('merge')) return { merge: 'atomic', names: [] };
   return field.mergeKey === undefined ? { merge: 'set', names: [] } : { merge: 'map', names: [field.mergeKey] };
+}
+
+/** The mark of a field takes precedence over that of its struct. */
+function isAtomicStruct(name: string, field?: FieldSchema): boolean {
+  return field?.mapType === undefined ? atomicStructs.has(name) : field.mapType === 'atomic';
+}
+
+/** Returns the value of a key that an item omits. A field that Go always writes has its zero. */
+function keyDefault(field: FieldSchema | undefined): Json | undefined {
+  if (field === undefined || field.default !== undefined) return field?.default;
+  return field.isPointer || field.omitsEmpty ? undefined : zeroOf(field.type);
 }

@@ -1,12 +1,13 @@
 /** The rules for creating and changing Namespaces. Models kubernetes pkg/registry/core/namespace/strategy.go. */
 
-import type { Mutable } from '../../api/json/json.ts';
+import { at, type FieldError, invalid } from '../../api/field-error.ts';
+import { type Mutable, setDefault } from '../../api/json/json.ts';
 import { checkLabel, checkQualifiedName } from '../../api/names.ts';
 import { type KubeObject, nameOf, type ObjectMeta } from '../../api/object-meta.ts';
 import type { KindBehaviour } from '../behaviour.ts';
 import type { Condition } from '../condition.ts';
 import { checkedName } from '../field-checks.ts';
-import { validateOwnFinalizers } from '../object-meta-rules.ts';
+import { checkOwnFinalizer } from '../object-meta-rules.ts';
 
 /** Namespace: a scope for the names of objects. It is deleted only after all objects in it. */
 export interface Namespace extends KubeObject {
@@ -23,6 +24,7 @@ export const namespaceBehaviour: KindBehaviour<Namespace> = {
   fieldLabels: ['status.phase'],
   selectableFields: ({ status }) => ({ 'status.phase': status?.phase ?? '' }),
   setDefaults(namespace) {
+    if (namespace.status !== undefined) setDefault(namespace.status, 'phase', 'Active');
     const name = nameOf(namespace);
     if (name === '') return;
     const metadata = namespace.metadata as Mutable<ObjectMeta>;
@@ -36,12 +38,27 @@ export const namespaceBehaviour: KindBehaviour<Namespace> = {
     own.spec = { finalizers: finalizers.includes(ownFinalizer) ? finalizers : [...finalizers, ownFinalizer] };
     own.status = { phase: 'Active' };
   },
-  validate({ spec }) {
-    const finalizers = spec?.finalizers ?? [];
-    const errors = finalizers.flatMap((name) => checkedName('spec.finalizers', name, checkQualifiedName));
-    return errors.concat(validateOwnFinalizers(finalizers, 'spec.finalizers'));
+  validateCreate: ({ spec = {} }) => validateNamespaceFinalizers(spec, false),
+  validateStatusUpdate({ metadata, status }) {
+    const [phase, condition] =
+      metadata.deletionTimestamp === undefined ? ['Active', 'is empty'] : ['Terminating', 'is not empty'];
+    if (status?.phase === phase) return [];
+    return [
+      invalid('status.Phase', status?.phase ?? '', `may only be '${phase}' if \`deletionTimestamp\` ${condition}`),
+    ];
   },
   prepareForUpdate(namespace, old) {
     if (old.spec !== undefined) (namespace as Mutable<Namespace>).spec = old.spec;
   },
 };
+
+/** Kubernetes names the index of a wrong finalizer only in writes to the subresource finalize. */
+export function validateNamespaceFinalizers(
+  { finalizers = [] }: NonNullable<Namespace['spec']>,
+  hasIndexes: boolean,
+): FieldError[] {
+  return finalizers.flatMap((name, index) => {
+    const path = hasIndexes ? at('spec.finalizers', index) : 'spec.finalizers';
+    return [...checkedName(path, name, checkQualifiedName), ...checkedName(path, name, checkOwnFinalizer)];
+  });
+}

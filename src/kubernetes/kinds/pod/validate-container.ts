@@ -4,9 +4,9 @@
  */
 import { at, child, duplicate, type FieldError, invalid, notFoundValue, required } from '../../api/field-error.ts';
 import { checkAddress, checkLabel, checkPortName, checkPortNumber } from '../../api/names.ts';
-import { checkedChoice, checkedName, checkedPort } from '../field-checks.ts';
+import { checkedChoice, checkedName, checkedPort, requiredName } from '../field-checks.ts';
 import type { Container, ContainerPort, VolumeDevice, VolumeMount } from './types.ts';
-import { requiredName, validateEnvironment, validateEnvironmentSources } from './validate-environment.ts';
+import { validateEnvironment, validateEnvironmentSources } from './validate-environment.ts';
 import { type VolumeNames, validateFileKeys } from './validate-file-keys.ts';
 import { validateProbes } from './validate-probes.ts';
 import { validateResources } from './validate-resources.ts';

@@ -3,14 +3,8 @@
  * pkg/apis/core/validation ValidateEnv.
  */
 import { at, child, type FieldError, invalid, notSupported, required } from '../../api/field-error.ts';
-import {
-  checkConfigKey,
-  checkEnvironmentName,
-  checkQualifiedName,
-  checkSubdomain,
-  type NameCheck,
-} from '../../api/names.ts';
-import { checkedName } from '../field-checks.ts';
+import { checkConfigKey, checkEnvironmentName, checkQualifiedName, checkSubdomain } from '../../api/names.ts';
+import { checkedName, requiredName } from '../field-checks.ts';
 import type { EnvFromSource, EnvVar, EnvVarSource, FieldReference, KeySelector, ResourceReference } from './types.ts';
 
 /**
@@ -160,8 +154,4 @@ function validateDivisor(resource: string, divisor: string | undefined, path: st
   const rule = divisors.get(hugePages.test(resource) ? 'hugepages' : resource.replace(/^(limits|requests)\./, ''));
   if (rule === undefined || divisor === undefined || divisor === '0' || rule[0].includes(divisor)) return [];
   return [invalid(path, resource, rule[1])];
-}
-
-export function requiredName(path: string, name: string | undefined, check: NameCheck): FieldError[] {
-  return (name ?? '') === '' ? [required(path)] : checkedName(path, name as string, check);
 }

@@ -2,10 +2,11 @@
  * Validates environment variables from files of volumes. Models kubernetes pkg/apis/core/validation
  * validateFileKeySelector and validateFileKeyRefVolumes.
  */
+
 import { at, child, type FieldError, invalid, notFoundValue } from '../../api/field-error.ts';
 import { checkEnvironmentName, checkLabel } from '../../api/names.ts';
+import { requiredName } from '../field-checks.ts';
 import type { EnvVar, FileKeySelector } from './types.ts';
-import { requiredName } from './validate-environment.ts';
 import { checkedFile } from './validate-volumes.ts';
 
 /** The names of a pod's volumes. */

@@ -3,12 +3,13 @@
  * with its default gates; this file adds to their errors and takes from them.
  * Models the PodValidationOptions of kubernetes pkg/api/pod/util.go.
  */
+
 import { at, child, type FieldError, forbiddenField, invalid, notSupported } from '../../api/field-error.ts';
 import { checkSubdomain } from '../../api/names.ts';
 import type { Features } from '../features/features.ts';
+import { requiredName } from '../field-checks.ts';
 import type { Container, PodSpec } from './types.ts';
 import { validateCertificateSources } from './validate-certificate-sources.ts';
-import { requiredName } from './validate-environment.ts';
 
 const realTimeSignals = [
   ...Array.from({ length: 15 }, (_, index) => `RTMIN+${index + 1}`),

@@ -1,4 +1,5 @@
 /** Validation of volumes. Models kubernetes pkg/apis/core/validation ValidateVolumes and validateVolumeSource. */
+
 import {
   at,
   child,
@@ -11,10 +12,11 @@ import {
 } from '../../api/field-error.ts';
 import { checkLabel, checkSubdomain } from '../../api/names.ts';
 import { parseQuantity } from '../../api/quantity.ts';
+import { requiredName } from '../field-checks.ts';
 import { validateTemplateMetadata } from '../object-meta-rules.ts';
 import { validateClaimSpec } from '../persistentvolumeclaim/strategy.ts';
 import { checkedDriverName } from '../storage-checks.ts';
-import { requiredName, validateFileField, validateResourceReference } from './validate-environment.ts';
+import { validateFileField, validateResourceReference } from './validate-environment.ts';
 import type { DownwardVolumeFile, KeyToPath, Volume, VolumeProjection } from './volume-types.ts';
 
 const hostPathTypes = [

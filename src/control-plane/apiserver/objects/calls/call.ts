@@ -100,6 +100,7 @@ export function decodeBody(
     decodeServedObject(environment, served, tree, each, fractions),
   );
   environment.audit?.decoded(call.request, decoded.object);
+  warn(call, decoded.warnings);
   return decoded;
 }
 

@@ -12,16 +12,16 @@ import { StatusError } from '../../../../kubernetes/api/status.ts';
 import { badRequest, conflict } from '../../../../kubernetes/api/status-errors.ts';
 import { writeOptions } from '../../../../kubernetes/http/options.ts';
 import type { Binding } from '../../../../kubernetes/kinds/binding/types.ts';
-import { decodeObject } from '../../../../kubernetes/kinds/decoding/decode.ts';
 import type { Pod, PodSpec } from '../../../../kubernetes/kinds/pod/types.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { admitted, mutated } from '../../admission/dynamic-admission.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import { type Answer, completeJson } from '../../objects/calls/answer.ts';
-import { bodyOf, type Call } from '../../objects/calls/call.ts';
+import { bodyOf, type Call, decodeBodyAs } from '../../objects/calls/call.ts';
 import { change, type Decision } from '../../objects/changes/change.ts';
 import type { RequestEnvironment } from '../environment.ts';
-import { checkUid } from './sent-version.ts';
+import { placeInNamespace } from './create.ts';
+import { checkUid, failedPrecondition } from './sent-version.ts';
 import { targetOf } from './update.ts';
 
 const bindingKind = { group: '', version: 'v1', kind: 'Binding' };
@@ -29,10 +29,13 @@ export const createdStatus = { kind: 'Status', apiVersion: 'v1', metadata: {}, s
 
 export function* handleBinding(environment: RequestEnvironment, call: Call): Flow<Answer> {
   const options = writeOptions(call.request, 'CreateOptions');
-  const decoded = decodeObject(bodyOf(call, bindingKind), bindingKind, environment.schemas, options.fieldValidation);
-  const sent = { operation: 'CREATE', kind: bindingKind, object: decoded.object, oldObject: null } as const;
+  const decoded = decodeBodyAs(environment, call, bindingKind, bodyOf(call, bindingKind), options.fieldValidation);
+  placeInNamespace(decoded, call.served, call.request.namespace);
+  const sent = { operation: 'CREATE', kind: bindingKind, object: decoded, oldObject: null } as const;
   const object = yield* mutated(environment, call, sent);
   const binding = object as Binding;
+  if (binding.metadata.name !== call.request.name)
+    throw badRequest('name in URL does not match name in Binding object');
   checkBinding(binding);
   yield* admitted(environment, call, { ...sent, object });
   yield* change(environment, targetOf(call, options.isDryRun), (current) =>
@@ -61,13 +64,13 @@ function checkBinding(binding: Binding): void {
 
 function bind(call: Call, current: CacheEntry, binding: Binding, wallMs: WallMs): Decision {
   const { name } = call.request;
-  const { info } = call.served;
+  const info = { group: '', resource: 'pods/binding' };
   const pod = current.object as Pod;
-  checkUid(call.served, name, binding.metadata, uidOf(pod));
+  checkUid(call.served, call.request, binding.metadata, uidOf(pod));
   const { resourceVersion = '' } = binding.metadata;
   if (resourceVersion !== '' && resourceVersion !== String(current.revision)) {
     const versions = `${resourceVersion}, ResourceVersion in object meta: ${current.revision}`;
-    throw conflict(info, name, `Precondition failed: ResourceVersion in precondition: ${versions}`);
+    throw failedPrecondition(call.served, call.request, `ResourceVersion in precondition: ${versions}`);
   }
   if (pod.metadata.deletionTimestamp !== undefined) {
     throw conflict(info, name, `pod ${name} is being deleted, cannot be assigned to a host`);

@@ -6,6 +6,7 @@
 
 import { decodeBase64Url, encodeBase64Url } from '../../../../base/base64-url.ts';
 import { utf8 } from '../../../../base/bytes.ts';
+import { quoted } from '../../../../kubernetes/api/json/json.ts';
 import { badRequest } from '../../../../kubernetes/api/status-errors.ts';
 
 export interface ContinueToken {
@@ -29,7 +30,7 @@ export function formatContinue(token: ContinueToken): string {
 export function parseContinue(text: string): ContinueToken {
   const decoded = decodeBase64Url(text);
   const value = decoded === undefined ? undefined : parsed(decoded);
-  if (value === undefined) throw badRequest(`continue key is not valid: ${JSON.stringify(text)}`);
+  if (value === undefined) throw badRequest(`invalid continue token: continue key is not valid: ${quoted(text)}`);
   return value;
 }
 

@@ -13,6 +13,7 @@ import {
   serviceUnavailable,
 } from '../../../../kubernetes/api/status-errors.ts';
 import { writeOptions } from '../../../../kubernetes/http/options.ts';
+import { dropSystemFields } from '../../../../kubernetes/kinds/object-meta-rules.ts';
 import { warningsOf } from '../../../../kubernetes/kinds/warnings/warnings.ts';
 import type { Fence } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
@@ -61,6 +62,7 @@ export function* handleCreate(environment: RequestEnvironment, call: Call): Flow
   const { object, warnings } = decodeBody(environment, call, body, options.fieldValidation);
   const { namespace, fence } = call.request;
   placeInNamespace(object, call.served, namespace);
+  dropSystemFields(object);
   const sent = { ...object.metadata };
   const bytes = yield* createObject(environment, {
     served: call.served,

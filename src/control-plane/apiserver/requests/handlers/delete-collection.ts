@@ -19,15 +19,16 @@ import { readPage } from './list.ts';
 
 export function* handleDeleteCollection(environment: RequestEnvironment, call: Call): Flow<Answer> {
   const lists = listOptions(call.request);
+  const selection = callSelection(call, lists);
   const options = callDeleteOptions(environment, call);
-  const page = yield* readPage(environment, call, lists, callSelection(call, lists));
+  const page = yield* readPage(environment, call, lists, selection);
   const form = callForm(call);
   const items = page.entries.map((entry) => entry.bytes);
   // Convert the objects before the first deletion. If the conversion webhook fails, nothing is deleted.
   yield* prepareToShow(environment, form, items);
   for (const entry of page.entries) yield* deleteListed(environment, call, entry, options);
   const metadata = { resourceVersion: String(page.revision) };
-  return complete(200, renderedList(environment, form, items, metadata));
+  return complete(200, renderedList(environment, form, items, metadata, call.warnings !== undefined));
 }
 
 /** Deletes an object of the list. Ignores objects that were deleted in the meantime. */

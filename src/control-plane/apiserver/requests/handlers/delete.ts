@@ -40,6 +40,15 @@ const returnsObject: ReadonlySet<string> = new Set([
   '/podtemplates',
   '/persistentvolumes',
   '/persistentvolumeclaims',
+  'storage.k8s.io/csidrivers',
+  'storage.k8s.io/csinodes',
+  'storage.k8s.io/storageclasses',
+  'storage.k8s.io/volumeattachments',
+  'storage.k8s.io/volumeattributesclasses',
+  'resource.k8s.io/deviceclasses',
+  'resource.k8s.io/resourceclaims',
+  'resource.k8s.io/resourceclaimtemplates',
+  'resource.k8s.io/resourceslices',
 ]);
 
 /** Resources whose dependents are orphaned by default. This keeps old clients working. */
@@ -53,7 +62,8 @@ export function* handleDelete(environment: RequestEnvironment, call: Call): Flow
   const options = callDeleteOptions(environment, call);
   if (options.propagationPolicy === undefined && call.served.info.kind === 'Job') call.warnings?.add(orphanWarning);
   const changed = yield* deleteObject(environment, targetOf(call, options.isDryRun), options);
-  return yield* answerDeleted(environment, call, changed);
+  const isAccepted = changed.type !== 'removed' && options.orphanDependents === false;
+  return yield* answerDeleted(environment, call, changed, isAccepted ? 202 : 200);
 }
 
 /** Deletes an object or marks it as being deleted. Throws StatusError NotFound, Conflict or Forbidden. */
@@ -66,11 +76,11 @@ export function* deleteObject(
   return yield* change(environment, target, (current) => decideDeletion(environment, target, current, options));
 }
 
-function* answerDeleted(environment: RequestEnvironment, call: Call, changed: Changed): Flow<Answer> {
+function* answerDeleted(environment: RequestEnvironment, call: Call, changed: Changed, code: number): Flow<Answer> {
   const bytes = must(changed.type === 'absent' ? undefined : changed.bytes, 'a deleted object');
   const { group, resource } = call.served.info;
   if (changed.type !== 'removed' || returnsObject.has(`${group}/${resource}`)) {
-    return complete(200, yield* converting(environment, () => rendered(environment, callForm(call), bytes)));
+    return complete(code, yield* converting(environment, () => rendered(environment, callForm(call), bytes)));
   }
   const uid = uidOf(JSON.parse(utf8Text(bytes)));
   const details = { name: call.request.name, ...(group === '' ? {} : { group }), kind: resource, uid };
@@ -94,12 +104,15 @@ function* decideDeletion(
   if (finalizers.length > 0) metadata.finalizers = finalizers;
   else delete metadata.finalizers;
   if (served.stored.custom === null && object.kind === 'CustomResourceDefinition') holdDefinition(object, wallMs);
-  const waitsForNamespace = object.kind === 'Namespace' && namespaceFinalizers(object).length > 0;
+  const waitsForNamespace = isNamespace(served) && namespaceFinalizers(object).length > 0;
   const isRemoved = grace.seconds === 0 && finalizersOf(object).length === 0 && !waitsForNamespace;
   if (isRemoved && !hasGracePeriod(served)) return { type: 'remove' };
   mark(object, grace.seconds, wallMs);
   if (isRemoved) return { type: 'finish', object };
-  if (object.kind === 'Namespace') (object as Mutable<AnyObject>).status = terminating(object.status);
+  if (isNamespace(served)) {
+    delete metadata.deletionGracePeriodSeconds;
+    (object as Mutable<AnyObject>).status = terminating(object.status);
+  }
   return { type: 'write', object };
 }
 
@@ -131,6 +144,10 @@ type Grace =
   /** The object is being deleted already, and its grace period is not longer. */
   | { readonly type: 'pending' };
 
+function isNamespace({ stored }: ServedResource): boolean {
+  return stored.info.group === '' && stored.info.resource === 'namespaces';
+}
+
 /** Only pods have a grace period. */
 function hasGracePeriod({ stored }: ServedResource): boolean {
   return stored.info.group === '' && stored.info.resource === 'pods';
@@ -142,6 +159,7 @@ function graceOf(served: ServedResource, object: AnyObject, options: DeleteOptio
   const asked = options.gracePeriodSeconds === undefined ? undefined : atLeastOneIfNegative(options.gracePeriodSeconds);
   const { deletionTimestamp, deletionGracePeriodSeconds } = object.metadata;
   if (deletionTimestamp !== undefined && deletionGracePeriodSeconds !== undefined) {
+    if (deletionGracePeriodSeconds === 0) return { type: 'decided', seconds: 0 };
     if (asked === undefined || asked >= deletionGracePeriodSeconds) return { type: 'pending' };
     return { type: 'decided', seconds: asked };
   }
@@ -180,20 +198,20 @@ function mark(object: AnyObject, graceSeconds: number, wallMs: WallMs): void {
  * garbage collector removes. All other finalizers stay.
  */
 function finalizersAfter(
-  { info }: ServedResource,
+  { info, custom }: ServedResource,
   object: AnyObject,
   policy: PropagationPolicy | undefined,
 ): readonly string[] {
+  const isBuiltIn = custom === null;
   const present = finalizersOf(object);
   const others = present.filter((each) => each !== orphanFinalizer && each !== foregroundFinalizer);
-  switch (policy ?? defaultPolicy(info, present)) {
-    case 'Orphan':
-      return [...others, orphanFinalizer];
-    case 'Foreground':
-      return [...others, foregroundFinalizer];
-    case 'Background':
-      return others;
-  }
+  // Events own nothing, so the garbage collector does not watch them.
+  const chosen = info.kind === 'Event' && isBuiltIn ? 'Background' : (policy ?? defaultPolicy(info, present));
+  const wanted = { Orphan: [orphanFinalizer], Foreground: [foregroundFinalizer], Background: [] }[chosen];
+  const isSame = [orphanFinalizer, foregroundFinalizer].every(
+    (each) => present.includes(each) === wanted.some((one) => one === each),
+  );
+  return isSame ? present : [...others, ...wanted];
 }
 
 function defaultPolicy(

@@ -5,7 +5,7 @@
 
 import { hasConfidentialValues, withoutPatchedObject } from '../../../../kubernetes/api/redaction.ts';
 import { StatusError, statusErrorOf } from '../../../../kubernetes/api/status.ts';
-import { methodNotAllowed, notServed } from '../../../../kubernetes/api/status-errors.ts';
+import { methodNotAllowed, methodNotServed, notServed } from '../../../../kubernetes/api/status-errors.ts';
 import { deprecationWarning } from '../../../../kubernetes/kinds/features/lifecycle.ts';
 import { type ResourceInfo, subresourceOf } from '../../../../kubernetes/kinds/registry.ts';
 import type { ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
@@ -14,7 +14,7 @@ import { authorizeRequest } from '../../access/authorization.ts';
 import { identify } from '../../access/impersonation.ts';
 import { isInternal, isSystemComponent } from '../../access/internal.ts';
 import { asSigner } from '../../access/signer-rights.ts';
-import type { Answer } from '../../objects/calls/answer.ts';
+import { type Answer, statusResponse } from '../../objects/calls/answer.ts';
 import { type Call, isApply } from '../../objects/calls/call.ts';
 import type { Part } from '../../objects/changes/field-ownership.ts';
 import { awaitBootstrap } from '../../objects/storage/await-bootstrap.ts';
@@ -148,8 +148,13 @@ export function* handleResource(environment: RequestEnvironment, request: Resour
   const warnings = new Set(deprecation === null ? [] : [deprecation]);
   const ignoresWarnings = isInternal(request) && request.parameters['fieldValidation'] === undefined;
   const handled = handler(environment, ignoresWarnings ? call : { request, served, user, warnings });
-  const answer = yield* isWrite(verb) ? rememberingRefusal(environment, call, handled) : handled;
-  return withWarnings(whereItRuns(environment, call, answer), warnings);
+  try {
+    const answer = yield* isWrite(verb) ? rememberingRefusal(environment, call, handled) : handled;
+    return withWarnings(whereItRuns(environment, call, answer), warnings);
+  } catch (error: unknown) {
+    if (!(error instanceof StatusError) || warnings.size === 0) throw error;
+    return withWarnings({ type: 'complete', response: statusResponse(error.status) }, warnings);
+  }
 }
 
 /**
@@ -205,7 +210,7 @@ function isWrite(verb: ResourceRequest['verb']): boolean {
 function withWarnings(answer: Answer, warnings: ReadonlySet<string>): Answer {
   if (answer.type !== 'complete' || warnings.size === 0) return answer;
   const { response } = answer;
-  return { ...answer, response: { ...response, warnings: [...warnings, ...response.warnings] } };
+  return { ...answer, response: { ...response, warnings: [...new Set([...warnings, ...response.warnings])] } };
 }
 
 /** Throws StatusError NotFound if a path has a namespace and the resource does not, or the other way round. */
@@ -222,14 +227,14 @@ function checkVerb({ info, custom }: ServedResource, { subresource, verb }: Reso
   // Existing objects can still be changed, so that their finalizers can be removed. Admission refuses new ones.
   if (custom?.version.isTerminating === true) return checkSubresource(info, subresource);
   if (subresource === '') {
-    if (!info.verbs.includes(verb)) throw methodNotAllowed(info, verb);
+    if (!info.verbs.includes(verb)) throw verb === 'watch' ? methodNotAllowed(info, verb) : methodNotServed();
     return;
   }
   const found = subresourceOf(info, subresource);
   if (found === undefined) throw notServed();
   // Discovery does not list it.
   if (verb === 'options' && subresource === 'proxy') return;
-  if (!found.verbs.includes(verb)) throw methodNotAllowed(info, verb);
+  if (!found.verbs.includes(verb)) throw methodNotServed();
 }
 
 function checkSubresource(info: ResourceInfo, subresource: string): void {

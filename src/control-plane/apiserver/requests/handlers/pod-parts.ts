@@ -28,8 +28,9 @@ import type { RequestEnvironment } from '../environment.ts';
 import { applied } from './apply.ts';
 import { configurationOf } from './apply-body.ts';
 import { readEntry } from './get.ts';
+import { applyPatch, decodePatched } from './patching.ts';
 import { checkVersion } from './sent-version.ts';
-import { answerChanged, applyPatch, targetOf } from './update.ts';
+import { answerChanged, targetOf } from './update.ts';
 
 /** Copies the part from `wanted` to `pod`, which is changed. Throws StatusError Invalid. */
 type TakePart = (pod: Pod, wanted: Pod) => void;
@@ -105,8 +106,10 @@ export function* handlePatchPart(environment: RequestEnvironment, call: Call, pa
   warn(call, duplicatesInPatch(call, type, patch, options.fieldValidation));
   const changed = yield* changePart(environment, call, options.isDryRun, part, (current) => {
     const tree = treeOf(current.object);
-    const patched = applyPatch(environment, call, type, tree, patch);
-    const { object, warnings } = decodeObject(patched, info, environment.schemas, options.fieldValidation);
+    const patched = applyPatch(environment, info, type, tree, patch);
+    const { object, warnings } = decodePatched(patched, () =>
+      decodeObject(patched, info, environment.schemas, options.fieldValidation),
+    );
     warn(call, warnings);
     return decidePart(environment, call, current, object, part, updateBy(call, options.fieldManager, patched));
   });

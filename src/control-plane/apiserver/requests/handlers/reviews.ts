@@ -3,14 +3,17 @@
  * is the object with a status. Models kubernetes pkg/registry/{authentication,authorization}.
  */
 
-import { utf8 } from '../../../../base/bytes.ts';
-import { type FieldError, invalid } from '../../../../kubernetes/api/field-error.ts';
-import type { Mutable } from '../../../../kubernetes/api/json/json.ts';
-import type { AnyObject } from '../../../../kubernetes/api/object-meta.ts';
+import { timestampSeconds } from '../../../../base/time.ts';
+import { type FieldError } from '../../../../kubernetes/api/field-error.ts';
 import { type FieldRequirement, formatFieldSelector } from '../../../../kubernetes/api/selectors/field-selector.ts';
 import { badRequest, invalidObject } from '../../../../kubernetes/api/status-errors.ts';
 import { writeOptions } from '../../../../kubernetes/http/options.ts';
-import { decodeObject } from '../../../../kubernetes/kinds/decoding/decode.ts';
+import {
+  type AccessReviewSpec,
+  type ReviewedResource,
+  validateAccessReview,
+} from '../../../../kubernetes/kinds/accessreview/validate.ts';
+import { dropSystemFields } from '../../../../kubernetes/kinds/object-meta-rules.ts';
 import type { PolicyRule } from '../../../../kubernetes/kinds/role/strategy.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { staticUser } from '../../access/authentication.ts';
@@ -18,48 +21,41 @@ import { decide, isMaster } from '../../access/authorization.ts';
 import type { Attributes } from '../../access/rbac/rule.ts';
 import { authenticateToken } from '../../access/tokens/authenticate-token.ts';
 import { apiAudiencesOf } from '../../access/tokens/claims.ts';
-import { type Answer, complete } from '../../objects/calls/answer.ts';
-import { bodyOf, type Call } from '../../objects/calls/call.ts';
+import { type Answer, completeJson } from '../../objects/calls/answer.ts';
+import { bodyOf, type Call, decodeBodyAs } from '../../objects/calls/call.ts';
 import type { User } from '../../objects/calls/user.ts';
+import { entriesOfNew, setManagedFields, updateBy } from '../../objects/changes/field-ownership.ts';
 import { awaitRights } from '../../objects/storage/await-bootstrap.ts';
 import type { RequestEnvironment } from '../environment.ts';
+import { placeInNamespace } from './create.ts';
 
-interface ReviewSpec {
-  readonly user?: string;
-  readonly uid?: string;
-  readonly groups?: readonly string[] | null;
-  readonly extra?: Readonly<Record<string, readonly string[]>>;
+interface ReviewSpec extends AccessReviewSpec {
   readonly token?: string;
-  readonly audiences?: readonly string[] | null;
+  readonly audiences?: readonly string[];
   readonly namespace?: string;
-  readonly resourceAttributes?: ReviewedResource;
-  readonly nonResourceAttributes?: { readonly path?: string; readonly verb?: string };
-}
-
-interface ReviewedResource {
-  readonly verb?: string;
-  readonly group?: string;
-  readonly resource?: string;
-  readonly subresource?: string;
-  readonly namespace?: string;
-  readonly name?: string;
-  readonly fieldSelector?: {
-    readonly rawSelector?: string;
-    readonly requirements?: readonly {
-      readonly key: string;
-      readonly operator: string;
-      readonly values?: readonly string[];
-    }[];
-  };
 }
 
 export function* handleReview(environment: RequestEnvironment, call: Call): Flow<Answer> {
   const options = writeOptions(call.request, 'CreateOptions');
   const { info } = call.served;
-  const { object, warnings } = decodeObject(bodyOf(call), info, environment.schemas, options.fieldValidation);
-  const status = yield* statusOf(environment, call, (object.spec ?? {}) as ReviewSpec);
-  (object as Mutable<AnyObject>).status = status;
-  return complete(201, utf8(JSON.stringify(object)), warnings);
+  const body = bodyOf(call);
+  const object = decodeBodyAs(environment, call, info, body, options.fieldValidation);
+  placeInNamespace(object, call.served, call.request.namespace);
+  dropSystemFields(object);
+  const entries = entriesOfNew(environment, call.served, object, updateBy(call, options.fieldManager, body));
+  const spec = (object.spec ?? {}) as ReviewSpec;
+  if (info.kind.endsWith('AccessReview')) refuseInvalid(call, validateAccessReview(info.kind, object.metadata, spec));
+  const status = yield* statusOf(environment, call, spec);
+  const { kind, apiVersion } = object;
+  // These two are answered with new objects.
+  if (info.kind === 'SelfSubjectRulesReview')
+    return completeJson(201, { kind, apiVersion, metadata: {}, spec: {}, status });
+  if (info.kind === 'SelfSubjectReview') {
+    const metadata = { creationTimestamp: timestampSeconds(environment.stamp.wallMs) };
+    return completeJson(201, { kind, apiVersion, metadata, status });
+  }
+  setManagedFields(object, entries);
+  return completeJson(201, { ...object, status });
 }
 
 function* statusOf(environment: RequestEnvironment, call: Call, spec: ReviewSpec): Flow<object> {
@@ -67,11 +63,10 @@ function* statusOf(environment: RequestEnvironment, call: Call, spec: ReviewSpec
     case 'selfsubjectreviews':
       return { userInfo: userInfo(call.user) };
     case 'selfsubjectaccessreviews':
-      return yield* selfAccess(environment, call, spec);
+      return yield* decision(environment, call.user, spec);
     case 'subjectaccessreviews':
-      return yield* access(environment, call, spec);
     case 'localsubjectaccessreviews':
-      return yield* localAccess(environment, call, spec);
+      return yield* decision(environment, subjectOf(spec), spec);
     case 'selfsubjectrulesreviews':
       return yield* rulesStatus(environment, call, spec);
     default:
@@ -79,48 +74,9 @@ function* statusOf(environment: RequestEnvironment, call: Call, spec: ReviewSpec
   }
 }
 
-function* selfAccess(environment: RequestEnvironment, call: Call, spec: ReviewSpec): Flow<object> {
-  refuse(call, attributeErrors(spec));
-  return yield* decision(environment, call.user, spec);
-}
-
-function* access(environment: RequestEnvironment, call: Call, spec: ReviewSpec): Flow<object> {
-  refuse(call, [...attributeErrors(spec), ...subjectErrors(spec)]);
-  return yield* decision(environment, subjectOf(spec), spec);
-}
-
-function* localAccess(environment: RequestEnvironment, call: Call, spec: ReviewSpec): Flow<object> {
-  const errors = [...attributeErrors(spec), ...subjectErrors(spec)];
-  const { namespace } = call.request;
-  const asked = spec.resourceAttributes?.namespace ?? '';
-  if (spec.resourceAttributes !== undefined && asked !== namespace) {
-    errors.push(invalid('spec.resourceAttributes.namespace', asked, 'must match metadata.namespace'));
-  }
-  if (spec.nonResourceAttributes !== undefined) {
-    const detail = 'disallowed on this kind of request';
-    errors.push(invalid('spec.nonResourceAttributes', spec.nonResourceAttributes, detail));
-  }
-  refuse(call, errors);
-  return yield* decision(environment, subjectOf(spec), spec);
-}
-
-function attributeErrors({ resourceAttributes, nonResourceAttributes }: ReviewSpec): FieldError[] {
-  if (resourceAttributes !== undefined && nonResourceAttributes !== undefined) {
-    const detail = 'cannot be specified in combination with resourceAttributes';
-    return [invalid('spec.nonResourceAttributes', nonResourceAttributes, detail)];
-  }
-  if (resourceAttributes !== undefined || nonResourceAttributes !== undefined) return [];
-  const detail = 'exactly one of nonResourceAttributes or resourceAttributes must be specified';
-  return [invalid('spec.resourceAttributes', undefined, detail)];
-}
-
-function subjectErrors({ user = '', groups }: ReviewSpec): FieldError[] {
-  if (user !== '' || (groups ?? []).length > 0) return [];
-  return [invalid('spec.user', user, 'at least one of user or group must be specified')];
-}
-
-function refuse(call: Call, errors: readonly FieldError[]): void {
-  if (errors.length > 0) throw invalidObject(call.served.info, '', errors);
+/** The error has no kind, as in Kubernetes. */
+function refuseInvalid({ served }: Call, errors: readonly FieldError[]): void {
+  if (errors.length > 0) throw invalidObject({ group: served.info.group, kind: '' }, '', errors);
 }
 
 function* decision(environment: RequestEnvironment, user: User, spec: ReviewSpec): Flow<object> {
@@ -189,7 +145,9 @@ function* tokenStatus(environment: RequestEnvironment, { token = '', audiences }
   const named = audiences ?? [];
   const asked = named.length > 0 ? named : apiAudiencesOf(environment.settings);
   const known = staticUser(environment.settings.tokens, token);
-  if (known !== undefined) return { authenticated: true, user: userInfo(known), audiences: asked };
+  const shared = asked.filter((audience) => apiAudiencesOf(environment.settings).includes(audience));
+  if (known !== undefined && shared.length > 0)
+    return { authenticated: true, user: userInfo(known), audiences: shared };
   const verified = yield* authenticateToken(environment, token, asked);
   if (verified === undefined) return { user: {}, error: 'invalid bearer token' };
   return { authenticated: true, user: userInfo(verified.user), audiences: verified.audiences };

@@ -2,13 +2,12 @@
 
 import { must } from '../../../../base/assert.ts';
 import { utf8, utf8Text } from '../../../../base/bytes.ts';
-import { invalid } from '../../../../kubernetes/api/field-error.ts';
 import { apiVersionOf } from '../../../../kubernetes/api/group-version.ts';
 import type { JsonObject, Mutable } from '../../../../kubernetes/api/json/json.ts';
 import { mergeConfiguration } from '../../../../kubernetes/api/managed-fields/merge.ts';
+import { checkSubdomain } from '../../../../kubernetes/api/names.ts';
 import { type AnyObject, type KubeObject, type StringMap, uidOf } from '../../../../kubernetes/api/object-meta.ts';
 import { objectOf, treeOf } from '../../../../kubernetes/api/object-tree.ts';
-import { applyMergePatch } from '../../../../kubernetes/api/patch/merge-patch.ts';
 import {
   compileLabelSelector,
   formatLabelSelector,
@@ -19,6 +18,8 @@ import { badRequest, invalidObject } from '../../../../kubernetes/api/status-err
 import { getOptions, patchOptions, writeOptions } from '../../../../kubernetes/http/options.ts';
 import { setValueAt, valueAt } from '../../../../kubernetes/kinds/customresource/version.ts';
 import { decodeObject } from '../../../../kubernetes/kinds/decoding/decode.ts';
+import { checkedNonNegative } from '../../../../kubernetes/kinds/field-checks.ts';
+import { validateMetadata, validateOwnFinalizers } from '../../../../kubernetes/kinds/object-meta-rules.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { admitted, mutated } from '../../admission/dynamic-admission.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
@@ -35,8 +36,9 @@ import { applied } from './apply.ts';
 import { configurationOf } from './apply-body.ts';
 import { otherNamespace } from './create.ts';
 import { readEntry } from './get.ts';
+import { applyPatch, decodePatched } from './patching.ts';
 import { checkUid, checkVersion } from './sent-version.ts';
-import { checkName, decideUpdate, jsonPatched, targetOf, unaskedTarget } from './update.ts';
+import { checkName, decideUpdate, targetOf, unaskedTarget } from './update.ts';
 
 const scaleKind = { group: 'autoscaling', version: 'v1', kind: 'Scale' };
 
@@ -114,8 +116,10 @@ export function* handlePatchScale(environment: RequestEnvironment, call: Call): 
   warn(call, duplicatesInPatch(call, type, patch, options.fieldValidation));
   const changed = yield* change(environment, targetOf(call, options.isDryRun), function* (current) {
     const scale = treeOf(scaleOf(call, yield* scalableOf(environment, call, current)));
-    const patched = type === 'json' ? jsonPatched(scale, patch) : applyMergePatch(scale, patch);
-    const decoded = decodeObject(patched, scaleKind, environment.schemas, options.fieldValidation);
+    const patched = applyPatch(environment, scaleKind, type, scale, patch);
+    const decoded = decodePatched(patched, () =>
+      decodeObject(patched, scaleKind, environment.schemas, options.fieldValidation),
+    );
     warn(call, decoded.warnings);
     const ownership = updateBy(call, options.fieldManager, patched);
     return yield* decideScale(environment, call, current, decoded.object as Scale, ownership);
@@ -148,15 +152,16 @@ function* decideScale(
 /** Checks a Scale. Throws StatusError BadRequest, Invalid or Conflict. */
 function checkScale(call: Call, scale: Scale, current: CacheEntry): void {
   const { name } = call.request;
-  const replicas = scale.spec?.replicas ?? 0;
-  checkName(call, scale);
   const { namespace = '', ...metadata } = scale.metadata;
   if (namespace !== '' && namespace !== call.request.namespace) throw badRequest(otherNamespace);
-  if (replicas < 0) {
-    const detail = 'must be greater than or equal to 0';
-    throw invalidObject(scaleKind, name, [invalid('spec.replicas', replicas, detail)]);
-  }
-  checkUid(call.served, name, metadata, uidOf(current.object));
+  checkName(call, scale);
+  checkUid(call.served, call.request, metadata, uidOf(current.object));
+  const errors = [
+    ...validateMetadata({ metadata }, false, checkSubdomain),
+    ...validateOwnFinalizers(metadata.finalizers ?? [], 'metadata.finalizers'),
+    ...checkedNonNegative('spec.replicas', scale.spec?.replicas),
+  ];
+  if (errors.length > 0) throw invalidObject(scaleKind, name, errors);
   checkVersion(call.served, current, metadata);
 }
 
@@ -248,7 +253,7 @@ function scaleOf(call: Call, object: Scalable): Scale {
     metadata: JSON.parse(
       JSON.stringify({ name, namespace, uid, resourceVersion, creationTimestamp }),
     ) as KubeObject['metadata'],
-    spec: { replicas },
+    spec: replicas === 0 ? {} : { replicas },
     status: { replicas: status, ...(selector === '' ? {} : { selector }) },
   };
 }

@@ -7,7 +7,7 @@ import type { ObjectMeta } from '../../../../kubernetes/api/object-meta.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
 import { conflict } from '../../../../kubernetes/api/status-errors.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
-import type { ServedResource } from '../../objects/storage/stored-resource.ts';
+import { type ServedResource, storageKey } from '../../objects/storage/stored-resource.ts';
 
 const revisionMax = 2n ** 64n - 1n;
 
@@ -27,9 +27,21 @@ export function checkVersion({ info }: ServedResource, current: CacheEntry, meta
 }
 
 /** Throws StatusError Conflict if the client means an object with another uid. `actual` is '' if there is none. */
-export function checkUid({ info }: ServedResource, name: string, { uid = '' }: ObjectMeta, actual: string): void {
+export function checkUid(served: ServedResource, path: ObjectPath, { uid = '' }: ObjectMeta, actual: string): void {
   if (uid === '' || uid === actual) return;
-  throw conflict(info, name, `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${actual}`);
+  throw failedPrecondition(served, path, `UID in precondition: ${uid}, UID in object meta: ${actual}`);
+}
+
+interface ObjectPath {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+/** Returns the Conflict that the storage of Kubernetes reports. */
+export function failedPrecondition({ info, stored }: ServedResource, path: ObjectPath, cause: string): StatusError {
+  const key = storageKey(stored, info.isNamespaced ? path.namespace : '', path.name);
+  const origin = `StorageError: invalid object, Code: 4, Key: ${key}, ResourceVersion: 0`;
+  return conflict(info, path.name, `${origin}, AdditionalErrorMsg: Precondition failed: ${cause}`);
 }
 
 /** Throws StatusError if the version of an object that a PUT or an applied configuration creates is no number. */

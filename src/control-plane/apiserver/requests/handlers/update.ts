@@ -6,7 +6,6 @@
 
 import { must } from '../../../../base/assert.ts';
 import type { WallMs } from '../../../../base/brand.ts';
-import { notTooDeep } from '../../../../kubernetes/api/body.ts';
 import { type FieldError, invalid } from '../../../../kubernetes/api/field-error.ts';
 import {
   cloneJson,
@@ -15,25 +14,13 @@ import {
   type JsonObject,
   type Mutable,
 } from '../../../../kubernetes/api/json/json.ts';
-import { jsonText } from '../../../../kubernetes/api/json/json-text.ts';
 import { type AnyObject, finalizersOf, type ObjectMeta, uidOf } from '../../../../kubernetes/api/object-meta.ts';
 import { treeOf } from '../../../../kubernetes/api/object-tree.ts';
-import { applyJsonPatch } from '../../../../kubernetes/api/patch/json-patch.ts';
-import { applyMergePatch } from '../../../../kubernetes/api/patch/merge-patch.ts';
-import { applyStrategicMergePatch } from '../../../../kubernetes/api/patch/strategic-merge-patch.ts';
-import type { FieldValidationMode, PatchType } from '../../../../kubernetes/api/request.ts';
-import {
-  badRequest,
-  invalidObject,
-  isBadRequest,
-  notFound,
-  requestEntityTooLarge,
-  unprocessablePatch,
-} from '../../../../kubernetes/api/status-errors.ts';
+import type { FieldValidationMode } from '../../../../kubernetes/api/request.ts';
+import { badRequest, invalidObject, notFound } from '../../../../kubernetes/api/status-errors.ts';
 import { patchOptions, writeOptions } from '../../../../kubernetes/http/options.ts';
 import type { StatusWrite } from '../../../../kubernetes/kinds/behaviour.ts';
 import type { Decoded } from '../../../../kubernetes/kinds/decoding/decode.ts';
-import { checkedImmutable } from '../../../../kubernetes/kinds/field-checks.ts';
 import { warningsOf } from '../../../../kubernetes/kinds/warnings/warnings.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { authorizeRequest } from '../../access/authorization.ts';
@@ -43,7 +30,15 @@ import { admitted, mutated } from '../../admission/dynamic-admission.ts';
 import { complaintsOfParameters } from '../../admission/parameter-rights.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import { type Answer, complete } from '../../objects/calls/answer.ts';
-import { bodyOf, type Call, callForm, decodeBody, decodeServedObject, patchTypeOf } from '../../objects/calls/call.ts';
+import {
+  bodyOf,
+  type Call,
+  callForm,
+  decodeBody,
+  decodeServedObject,
+  patchTypeOf,
+  warn,
+} from '../../objects/calls/call.ts';
 import { rendered } from '../../objects/calls/form.ts';
 import {
   fromValidatedVersion,
@@ -58,7 +53,7 @@ import {
   changeIfPresent,
   type Decision,
 } from '../../objects/changes/change.ts';
-import { duplicatesInPatch, shownPatchLengthMax } from '../../objects/changes/duplicate-fields.ts';
+import { duplicatesInPatch } from '../../objects/changes/duplicate-fields.ts';
 import {
   entriesAfter,
   type Ownership,
@@ -66,15 +61,13 @@ import {
   updateBy,
   updateManagedFields,
 } from '../../objects/changes/field-ownership.ts';
-import { jsonPatchOperationsMax } from '../../objects/limits.ts';
 import { allocate } from '../../objects/storage/allocate.ts';
 import { type ServedResource, strategyOf } from '../../objects/storage/stored-resource.ts';
 import { converting } from '../../objects/webhooks/converting.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { answerCreated, createObject, placeInNamespace } from './create.ts';
+import { applyPatch, decodePatched } from './patching.ts';
 import { checkReadable, checkUid, checkVersion, revisionNamed } from './sent-version.ts';
-
-const strictComplaint = 'strict decoding error';
 
 export function targetOf(call: Call, isDryRun: boolean): ChangeTarget {
   return { call, ...unaskedTarget(call, isDryRun) };
@@ -99,7 +92,7 @@ export function* handleUpdate(environment: RequestEnvironment, call: Call, part:
   const target = targetOf(call, options.isDryRun);
   const ownership = updateBy(call, options.fieldManager, body);
   const changed = yield* changeIfPresent(environment, target, (current) => {
-    checkUid(call.served, current.name, object.metadata, uidOf(current.object));
+    checkUid(call.served, call.request, object.metadata, uidOf(current.object));
     checkVersionNamed(call, object);
     return decideUpdate(environment, target, current, cloneJson(object), part, ownership);
   });
@@ -107,7 +100,7 @@ export function* handleUpdate(environment: RequestEnvironment, call: Call, part:
   if (part !== 'object' || !call.served.stored.strategy.allowsCreateOnUpdate) {
     throw notFound(call.served.info, call.request.name);
   }
-  checkUid(call.served, call.request.name, object.metadata, '');
+  checkUid(call.served, call.request, object.metadata, '');
   checkReadable(object.metadata);
   delete (object.metadata as Mutable<ObjectMeta>).resourceVersion;
   // The right to update does not include the right to create.
@@ -125,12 +118,15 @@ export function* handlePatch(environment: RequestEnvironment, call: Call, part: 
   let warnings: readonly string[] = [];
   const changed = yield* change(environment, target, function* (current) {
     const tree = yield* converting(environment, () => servedTree(call.served, current));
-    const patched = applyPatch(environment, call, type, tree, patch);
-    const decoded =
+    const patched = applyPatch(environment, call.served.info, type, tree, patch);
+    const decoded = decodePatched(patched, () =>
       part === 'status' && keepsSpecOfPod(call.served, tree, patched)
         ? decodeBesideSpec(environment, call, patched, options.fieldValidation)
-        : decodePatched(environment, call, patched, options.fieldValidation);
+        : decodeServedObject(environment, call.served, patched, options.fieldValidation),
+    );
     warnings = [...duplicates, ...decoded.warnings];
+    warn(call, warnings);
+    placeInNamespace(decoded.object, call.served, call.request.namespace);
     checkName(call, decoded.object);
     checkVersionNamed(call, decoded.object);
     const ownership = updateBy(call, options.fieldManager, patched);
@@ -169,12 +165,9 @@ export function* decideUpdate(
   ownership: Ownership,
 ): Flow<Decision> {
   const { stored } = served;
-  const { uid = '' } = object.metadata;
   checkVersion(served, current, object.metadata);
   const old = yield* converting(environment, () => inValidatedVersion(served, current));
-  if (uid !== '' && uid !== uidOf(old)) {
-    throw invalidObject(served.info, current.name, checkedImmutable('metadata.uid', uid, uidOf(old)));
-  }
+
   const sent = toValidatedVersion(served, object);
   const strategy = strategyOf(served);
   if (sent.spec === undefined || sent.spec !== old.spec || strategy.hasStatusDefaults) strategy.setDefaults(sent);
@@ -260,37 +253,6 @@ function checkVersionNamed({ served, request }: Call, { metadata }: AnyObject): 
   throw invalidObject({ group: served.info.group, kind: served.info.resource }, request.name, [error]);
 }
 
-/** Applies a JSON patch. Throws StatusError BadRequest, Invalid or RequestEntityTooLarge. */
-export function jsonPatched(tree: JsonObject, patch: Json): Json {
-  const count = Array.isArray(patch) ? patch.length : 0;
-  if (count > jsonPatchOperationsMax) {
-    throw requestEntityTooLarge(
-      `The allowed maximum operations in a JSON patch is ${jsonPatchOperationsMax}, got ${count}`,
-    );
-  }
-  const result = applyJsonPatch(tree, patch);
-  // A patch operation can move a deep tree into another one. The result must not exceed the maximum depth.
-  if (result.type === 'patched') return notTooDeep(result.value);
-  throw result.type === 'malformed' ? badRequest(result.message) : unprocessablePatch(result.message);
-}
-
-/** Applies a patch to a tree in the served version. Throws StatusError BadRequest or Invalid. */
-export function applyPatch(
-  environment: RequestEnvironment,
-  call: Call,
-  type: Exclude<PatchType, 'apply'>,
-  tree: JsonObject,
-  patch: Json,
-): Json {
-  if (type === 'json') return jsonPatched(tree, patch);
-  if (typeof patch !== 'object' || patch === null || Array.isArray(patch)) {
-    throw badRequest('the body of a merge patch must be an object');
-  }
-  if (type === 'merge') return applyMergePatch(tree, patch);
-  const struct = must(environment.schemas.kind(call.served.info), `schema of ${call.served.info.kind}`);
-  return applyStrategicMergePatch(tree, patch, environment.schemas.patchShape(struct));
-}
-
 /**
  * Returns whether a patch of a pod has left its spec alone, as each report of a kubelet does. A pod has defaults only
  * in its spec, so such a patch needs none.
@@ -306,24 +268,7 @@ function decodeBesideSpec(
   tree: JsonObject,
   mode: FieldValidationMode,
 ): Decoded<AnyObject> {
-  const decoded = decodePatched(environment, call, { ...tree, spec: null }, mode);
+  const decoded = decodeServedObject(environment, call.served, { ...tree, spec: null }, mode);
   treeOf(decoded.object)['spec'] = tree['spec'] ?? {};
   return decoded;
-}
-
-/** Decodes a patched object. A wrong type in the result is answered with status 422, as in Kubernetes. */
-function decodePatched(
-  environment: RequestEnvironment,
-  call: Call,
-  tree: Json,
-  mode: FieldValidationMode,
-): Decoded<AnyObject> {
-  try {
-    return decodeServedObject(environment, call.served, tree, mode);
-  } catch (error: unknown) {
-    if (!isBadRequest(error) || error.message.includes(strictComplaint)) throw error;
-    const shown = jsonText(tree).slice(0, shownPatchLengthMax);
-    const cause = error.message.replace(/^\S+ in version "[^"]*" cannot be handled as a \S+: /, '');
-    throw invalidObject({ group: '', kind: '' }, '', [invalid('patch', shown, cause)]);
-  }
 }
