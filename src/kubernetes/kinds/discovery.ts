@@ -42,7 +42,9 @@ export function resourceListDocument(registry: KindRegistry, groupVersion: Group
     apiVersion: 'v1',
     groupVersion: apiVersionOf(groupVersion),
     resources: resources.flatMap((info) =>
-      [resourceEntry(info)].concat(info.subresources.map((subresource) => subresourceEntry(info, subresource))),
+      [resourceEntry(info, registry)].concat(
+        info.subresources.map((subresource) => subresourceEntry(info, subresource)),
+      ),
     ),
   };
 }
@@ -85,7 +87,8 @@ function groupEntry(registry: KindRegistry, group: string): JsonObject {
   return { name: group, versions, preferredVersion: versions[0] as JsonObject };
 }
 
-function resourceEntry(info: ResourceInfo): JsonObject {
+function resourceEntry(info: ResourceInfo, registry: KindRegistry): JsonObject {
+  const stored = storedKind(info, registry);
   return {
     name: info.resource,
     singularName: info.singular,
@@ -93,12 +96,19 @@ function resourceEntry(info: ResourceInfo): JsonObject {
     kind: info.kind,
     verbs: [...info.verbs],
     ...names(info),
-    ...(info.storageVersion === undefined ? {} : { storageVersionHash: storageVersionHash(info, info.storageVersion) }),
+    ...(stored === undefined ? {} : { storageVersionHash: storageVersionHash(stored) }),
   };
 }
 
+/** Returns undefined for a resource whose objects are not stored. */
+function storedKind(info: ResourceInfo, registry: KindRegistry): GroupVersionKind | undefined {
+  if (info.storageVersion !== undefined) return { ...info, version: info.storageVersion };
+  if (info.group === 'events.k8s.io') return { ...info, group: '' };
+  return info.verbs.includes('watch') ? registry.preferredResource(info) : undefined;
+}
+
 /** Returns a hash that changes when objects are stored in another version. Programs that migrate objects compare it. */
-function storageVersionHash({ group, kind }: ResourceInfo, version: string): string {
+function storageVersionHash({ group, version, kind }: GroupVersionKind): string {
   const hash = new Sha256();
   hash.add(utf8(`${group}/${version}/${kind}`));
   return encodeBase64(hash.digest().subarray(0, 8));

@@ -22,6 +22,7 @@ test('alone, an API server creates what kube-apiserver creates, and nothing for 
   ]);
   expect(namesIn(harness, 'scheduling.k8s.io/v1/-/priorityclasses')).toHaveLength(2);
   expect(namesIn(harness, 'core/v1/-/services')).toEqual(['kubernetes']);
+  expect(namesIn(harness, 'apiregistration.k8s.io/v1/-/apiservices')).not.toContain('v1beta1.metrics.k8s.io');
   for (const path of [
     'core/v1/-/serviceaccounts',
     'storage.k8s.io/v1/-/storageclasses',

@@ -34,7 +34,7 @@ test('each version of a built-in group has an APIService that is available', () 
   expect(items.find((item: Tree) => item.metadata.name === 'v1.').spec).toEqual({
     version: 'v1',
     groupPriorityMinimum: 18_000,
-    versionPriority: 15,
+    versionPriority: 1,
   });
 });
 

@@ -1,7 +1,9 @@
 /** The mandatory FlowSchemas and priority levels, which cannot be changed. */
+
 import { expect, test } from 'vitest';
 import type { Json } from '../../../src/kubernetes/api/json/json.ts';
 import { mandatoryObjects } from '../../../src/kubernetes/kinds/flowcontrol/mandatory.ts';
+import { suggestedObjects } from '../../../src/kubernetes/kinds/flowcontrol/suggested.ts';
 import { Harness } from '../apiserver/harness.ts';
 import { KindBench } from './validation-bench.ts';
 
@@ -64,10 +66,10 @@ test.each<[string, KindBench, string, object, string]>([
 
 test('every cluster has them, in a form that may be written', () => {
   const cluster = new Harness();
-  for (const [resource, objects] of Object.entries(mandatoryObjects())) {
+  for (const [resource, objects] of [mandatoryObjects(), suggestedObjects()].flatMap(Object.entries)) {
     const path = `${group}/v1/-/${resource}`;
     const names = cluster.list(path).body.items.map(({ metadata }) => metadata.name);
-    expect(names).toEqual(['catch-all', 'exempt']);
+    expect(names).toEqual(expect.arrayContaining(['catch-all', 'exempt', 'global-default']));
     const bench = resource === 'flowschemas' ? schemas : levels;
     expect(objects.flatMap((object) => bench.complaints(object as Json))).toEqual([]);
     expect(cluster.update(`${path}/exempt`, cluster.get(`${path}/exempt`).body).status).toBe(200);

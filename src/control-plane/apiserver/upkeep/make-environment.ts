@@ -34,7 +34,7 @@ import { RequestMetrics } from '../requests/metrics/request-metrics.ts';
 export function makeEnvironment(settings: ApiServerSettings, random: Random, stamp: ClockReading): RequestEnvironment {
   const features = new Features(settings.flags);
   const prefixOf = settings.usesEtcd === true ? kubernetesPrefix : storagePrefix;
-  const catalog = new Catalog(servedRegistry(settings.flags), prefixOf, features);
+  const catalog = new Catalog(servedRegistry(settings.flags, settings.flags?.isAlone), prefixOf, features);
   const cache = new WatchCache(catalog);
   const replicas = new ReplicaChoice(settings.replicas);
   const auditing = settings.flags?.audit;

@@ -21,8 +21,11 @@ export const gatedResources: ReadonlyMap<string, FeatureGate> = new Map([
 /** Groups that other servers serve in Kubernetes. The flags of kube-apiserver do not reach them. */
 const foreignGroups: ReadonlySet<string> = new Set(['metrics.k8s.io']);
 
-/** Returns the resources that an API server with these settings serves, in the order of discovery. */
-export function servedRegistry(settings: FeatureSettings = {}): KindRegistry {
+/**
+ * Returns the resources that an API server with these settings serves, in the order of discovery. `isAlone` leaves out
+ * the groups of other servers.
+ */
+export function servedRegistry(settings: FeatureSettings = {}, isAlone = false): KindRegistry {
   const features = new Features(settings);
   const isGateOn = (name: string): boolean => {
     const gate = gatedResources.get(name);
@@ -35,7 +38,7 @@ export function servedRegistry(settings: FeatureSettings = {}): KindRegistry {
     isGateOn(info.resource);
   return new KindRegistry(
     builtInRegistry({ includesUnstable: true })
-      .resources.filter((info) => foreignGroups.has(info.group) || isServed(info))
+      .resources.filter((info) => (foreignGroups.has(info.group) ? !isAlone : isServed(info)))
       .map((info) => ({
         ...info,
         subresources: info.subresources.filter(({ name }) => isGateOn(`${info.resource}/${name}`)),

@@ -11,7 +11,7 @@ import type { FlowSchema, PriorityLevelConfiguration } from './types.ts';
 type SchemaSpec = NonNullable<FlowSchema['spec']>;
 type LevelSpec = NonNullable<PriorityLevelConfiguration['spec']>;
 
-const everything = {
+export const everything = {
   resourceRules: [{ verbs: ['*'], apiGroups: ['*'], resources: ['*'], clusterScope: true, namespaces: ['*'] }],
   nonResourceRules: [{ verbs: ['*'], nonResourceURLs: ['*'] }],
 };
@@ -54,12 +54,14 @@ export function mandatoryObjects(): Readonly<Record<'flowschemas' | 'prioritylev
     ['catch-all', lastLevel],
   ]);
   return {
-    flowschemas: [...schemas].map(([name, spec]) => objectOf('FlowSchema', name, spec)),
-    prioritylevelconfigurations: [...levels].map(([name, spec]) => objectOf('PriorityLevelConfiguration', name, spec)),
+    flowschemas: [...schemas].map(([name, spec]) => initialObject('FlowSchema', name, spec)),
+    prioritylevelconfigurations: [...levels].map(([name, spec]) =>
+      initialObject('PriorityLevelConfiguration', name, spec),
+    ),
   };
 }
 
-function objectOf(kind: string, name: string, spec: object): object {
+export function initialObject(kind: string, name: string, spec: object): object {
   const annotations = { 'apf.kubernetes.io/autoupdate-spec': 'true' };
   return { kind, apiVersion: 'flowcontrol.apiserver.k8s.io/v1', metadata: { name, annotations }, spec, status: {} };
 }

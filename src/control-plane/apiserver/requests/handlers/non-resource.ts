@@ -28,6 +28,7 @@ import { rootOf } from '../../../../kubernetes/kinds/openapi/openapi-operations.
 import { openapiV2 } from '../../../../kubernetes/kinds/openapi/openapi-v2.ts';
 import { openapiV2Bytes } from '../../../../kubernetes/kinds/openapi/openapi-v2-protobuf.ts';
 import { openapiV3Bytes } from '../../../../kubernetes/kinds/openapi/openapi-v3-protobuf.ts';
+import type { KindRegistry } from '../../../../kubernetes/kinds/registry.ts';
 import type { ApiResponse, NonResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
 import {
   configurationPath,
@@ -184,6 +185,7 @@ export class NonResourcePaths {
           '/api',
           '/api/v1',
           '/apis',
+          ...groupPaths(registry),
           '/healthz',
           '/livez',
           '/metrics',
@@ -274,4 +276,11 @@ function contentTypeOf(path: string, form: DocumentForm): string {
   if (form === 'protobuf') return protobufTypesOf(path)[1] ?? '';
   if (form !== 'json') return aggregatedContentType(form);
   return path === keysPath ? keySetContentType : jsonContentType;
+}
+
+function groupPaths(registry: KindRegistry): readonly string[] {
+  const groups = registry.groups().filter((group) => group !== '');
+  return groups
+    .flatMap((group) => [`/apis/${group}`, ...registry.versions(group).map((version) => `/apis/${group}/${version}`)])
+    .toSorted();
 }

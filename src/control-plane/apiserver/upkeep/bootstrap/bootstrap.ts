@@ -9,12 +9,15 @@
  * rbac.
  */
 
+import type { WallMs } from '../../../../base/brand.ts';
 import { timestampSeconds } from '../../../../base/time.ts';
 import { type Cidr, formatNetwork } from '../../../../kubernetes/api/ip-address.ts';
 import { equalJson } from '../../../../kubernetes/api/json/json.ts';
 import type { ConfigMap } from '../../../../kubernetes/kinds/configmap/strategy.ts';
 import { defaultClassMarks } from '../../../../kubernetes/kinds/default-class.ts';
 import { mandatoryObjects } from '../../../../kubernetes/kinds/flowcontrol/mandatory.ts';
+import { suggestedObjects } from '../../../../kubernetes/kinds/flowcontrol/suggested.ts';
+import type { FlowSchema } from '../../../../kubernetes/kinds/flowcontrol/types.ts';
 import { ingressController } from '../../../../kubernetes/kinds/ingress/types.ts';
 import { rbacGroup } from '../../../../kubernetes/kinds/role/strategy.ts';
 import { type Flow, sleep } from '../../../../runtime/actor/flow.ts';
@@ -35,7 +38,11 @@ const namespaces = ['default', 'kube-system', 'kube-public', 'kube-node-lease'];
 /** The runtimes of nodes. Each has a RuntimeClass of the same name. */
 const runtimes = ['simulated', 'worker', 'process', 'containers'];
 const priorities = [
-  { name: 'system-cluster-critical', value: 2_000_000_000, use: 'must run in the cluster' },
+  {
+    name: 'system-cluster-critical',
+    value: 2_000_000_000,
+    use: 'must run in the cluster, but can be moved to another node if necessary',
+  },
   { name: 'system-node-critical', value: 2_000_001_000, use: 'must not be moved from their current node' },
 ];
 
@@ -48,7 +55,9 @@ const storageClasses = [
 export function* bootstrap(environment: RequestEnvironment): Flow<void> {
   const mark = defaultsMark(environment);
   const isAlone = environment.settings.flags?.isAlone === true;
-  const originals = isAlone ? [...systemNamespaces(), ...priorityClasses()] : firstObjects();
+  const originals = isAlone
+    ? [...systemNamespaces(), ...priorityClasses(), tokenTracking(environment.stamp.wallMs)]
+    : firstObjects();
   const revision = yield* ensure(environment, originals, mark);
   if (mark.length > 0) environment.defaultsSince = revision;
   if (environment.settings.usesEtcd === true) yield* repairAllocations(environment);
@@ -182,9 +191,25 @@ function serviceRange(ranges: readonly Cidr[]): Original {
 }
 
 function flowControl(): readonly Original[] {
-  return Object.entries(mandatoryObjects()).flatMap(([resource, objects]) =>
-    objects.map((object) => ({ group: 'flowcontrol.apiserver.k8s.io', resource, object })),
-  );
+  const group = 'flowcontrol.apiserver.k8s.io';
+  return [mandatoryObjects(), suggestedObjects()].flatMap(({ flowschemas, prioritylevelconfigurations: levels }) => [
+    ...flowschemas.map((object) => ({ group, resource: 'flowschemas', object, statusAt: levelIsFound(object) })),
+    ...levels.map((object) => ({ group, resource: 'prioritylevelconfigurations', object })),
+  ]);
+}
+
+function levelIsFound(schema: object): (wallMs: WallMs) => object {
+  const name = JSON.stringify((schema as FlowSchema).spec?.priorityLevelConfiguration?.name);
+  const message = `This FlowSchema references the PriorityLevelConfiguration object named ${name} and it exists`;
+  const condition = { type: 'Dangling', status: 'False', reason: 'Found', message };
+  return (wallMs) => ({ conditions: [{ ...condition, lastTransitionTime: timestampSeconds(wallMs) }] });
+}
+
+/** Nothing tracks old tokens here. The ConfigMap exists for tests that count the objects of a bare API server. */
+function tokenTracking(wallMs: WallMs): Original {
+  const metadata = { name: 'kube-apiserver-legacy-service-account-token-tracking', namespace: 'kube-system' };
+  const { object, ...original } = core('configmaps', 'ConfigMap', metadata);
+  return { ...original, object: { ...object, data: { since: timestampSeconds(wallMs).slice(0, 10) } } };
 }
 
 let rights: readonly Original[] | undefined;

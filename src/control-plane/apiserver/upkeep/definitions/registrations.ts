@@ -5,7 +5,7 @@
  * pkg/controlplane/apiserver/aggregator.go.
  */
 
-import { apiVersionOf, type GroupVersion } from '../../../../kubernetes/api/group-version.ts';
+import { apiVersionOf, type GroupVersion, stabilityOf } from '../../../../kubernetes/api/group-version.ts';
 import { type AnyObject, labelsOf, nameOf } from '../../../../kubernetes/api/object-meta.ts';
 import type { DeleteOptions } from '../../../../kubernetes/api/request.ts';
 import { isAlreadyExists, isConflict, isNotFound } from '../../../../kubernetes/api/status-errors.ts';
@@ -19,7 +19,17 @@ import { deleteObject } from '../../requests/handlers/delete.ts';
 
 const managedLabel = 'kube-aggregator.kubernetes.io/automanaged';
 const customPriority = { group: customGroupPriority, version: 100 };
-const builtInVersionPriority = 15;
+/** The priorities of built-in versions, by their stage or their name. */
+const versionPriorities: Readonly<Record<string, number>> = {
+  stable: 15,
+  beta: 9,
+  alpha: 1,
+  v1: 1,
+  'autoscaling/v2': 30,
+  'flowcontrol.apiserver.k8s.io/v1': 21,
+  'resource.k8s.io/v1': 21,
+  'resource.k8s.io/v1beta2': 15,
+};
 const background: DeleteOptions = {
   isDryRun: false,
   gracePeriodSeconds: undefined,
@@ -32,13 +42,12 @@ export function builtInRegistrations(registry: KindRegistry): readonly object[] 
   return registry
     .groups()
     .filter((group) => group !== registrationResource.group)
-    .flatMap((group) => {
-      const versions = registry.versions(group);
-      return versions.map((version, index) => {
-        const priority = builtInVersionPriority + versions.length - 1 - index;
-        return registrationOf({ group, version }, 'onstart', groupPriorityOf(group), priority);
-      });
-    });
+    .flatMap((group) =>
+      registry.versions(group).map((version) => {
+        const priority = versionPriorities[apiVersionOf({ group, version })] ?? versionPriorities[stabilityOf(version)];
+        return registrationOf({ group, version }, 'onstart', groupPriorityOf(group), priority ?? 1);
+      }),
+    );
 }
 
 /** Returns whether an APIService of a custom group is missing, or belongs to a group that is not served any more. */
