@@ -199,7 +199,7 @@ function validatePolicies(spec: ServiceSpec, features: Features): FieldError[] {
   const path = 'spec.externalTrafficPolicy';
   const errors =
     isReachedFromOutside(spec) || external === ''
-      ? checkedChoice(path, external, policies)
+      ? checkedChoice(path, external || undefined, policies)
       : [invalid(path, external, 'may only be set for externally-accessible services')];
   if (spec.healthCheckNodePort && !needsHealthPort(spec)) {
     const detail = "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'";
