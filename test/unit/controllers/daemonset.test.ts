@@ -301,6 +301,16 @@ test('a template that comes back gives its revision a new number; revisions beyo
   );
 });
 
+test('an old revision that a pod still has counts towards the limit', () => {
+  const withImage = (image: string) =>
+    daemonSet({ template: { ...template, spec: { containers: [{ name: 'web', image }] } } });
+  const set = daemonSet({ revisionHistoryLimit: 1, updateStrategy: { type: 'OnDelete' } });
+  const unused = revisionOf(withImage('web:3'), 2);
+  const revisions = [revisionOf(withImage('web:2'), 1), unused, revisionOf(set, 3)];
+  const plan = reconcile({ set, pods: [daemon('a-1', withImage('web:2'))], revisions });
+  expect(told(plan).at(-1)).toEqual([`delete controllerrevisions ${unused.metadata.name}`]);
+});
+
 test('a revision name that is taken by something else counts the collisions up', () => {
   const set = daemonSet();
   const taken = { ...revisionOf(set), data: { spec: {} } };

@@ -309,6 +309,12 @@ test('the deadline of a suspended job begins when it is resumed', () => {
   }
 });
 
+test('a job that fails counts its running pods at once, also if it waits for pods to end before it replaces them', () => {
+  const plan = reconcile(job({ activeDeadlineSeconds: 5, podReplacementPolicy: 'Failed' }), [owned('a')]);
+  expect(status(plan)?.uncountedTerminatedPods?.failed).toHaveLength(1);
+  expect(changes(plan)).toEqual(['patch pods a', 'delete pods a']);
+});
+
 test('a suspended job without completions ends if one pod has succeeded', () => {
   const { parallelism = 1, template } = job().spec;
   const queue: Job = { ...job(), spec: { parallelism, template, selector: { matchLabels: labels }, suspend: true } };

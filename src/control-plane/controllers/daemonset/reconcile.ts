@@ -169,11 +169,12 @@ function daemonPod(daemonSet: DaemonSet, nodeName: string, hash: string, { rando
   return { ...pod, metadata: { ...pod.metadata, labels: { ...pod.metadata.labels, [hashLabel]: hash } } };
 }
 
-/** Deletes old revisions beyond the history limit, except those that pods still have. */
+/** Deletes old revisions beyond the history limit, except those that pods still have, which count too. */
 function pruned({ daemonSet }: DaemonSetObserved, history: RevisionHistory, pods: readonly Pod[]): readonly ApiCall[] {
   const used = new Set(pods.map((pod) => labelsOf(pod)[hashLabel]));
   const limit = daemonSet.spec.revisionHistoryLimit ?? 10;
-  return prunedRevisions(history, (revision) => used.has(labelsOf(revision)[hashLabel]), limit);
+  const isUsed = (revision: RevisionHistory['others'][number]): boolean => used.has(labelsOf(revision)[hashLabel]);
+  return prunedRevisions(history, isUsed, Math.max(0, limit - history.others.filter(isUsed).length));
 }
 
 function selectsAll({ spec }: DaemonSet): boolean {

@@ -37,7 +37,7 @@ import {
   withJobCondition,
 } from './job-target.ts';
 import { type PodChange, type PodView, podChange } from './manage.ts';
-import { indexedPod, isTracked, noFailures, plainPod, trackingFinalizer, untrack, untrackUnchanged } from './pods.ts';
+import { hasFailed, indexedPod, isTracked, noFailures, plainPod, trackingFinalizer, untrack, untrackUnchanged } from './pods.ts';
 import { isSameStatus, jobStatus } from './status.ts';
 import { failuresWith, type Tally, tallyOf } from './tally.ts';
 
@@ -69,12 +69,12 @@ function reconcileJob(job: Job, claimed: Claim<Pod>, context: ReconcileContext, 
   if (isJobFinished(job)) return plan([pods.filter(isTracked).map(untrack)]);
   const view: PodView = { pods, active: pods.filter(isActive), terminating: pods.filter(isTerminating) };
   const { wallMs } = context;
-  const counted = tallyOf(job, pods, view.active, true);
+  const counted = tallyOf(job, pods, view.active, null);
   const given = targetOf(job, pods, view.active, counted, wallMs);
   const change = changeOf(job, view, counted, given, context, timing);
   const activeNext = view.active.length - change.deletions.length + change.creations.length;
   const target = given ?? (isComplete(job, counted, activeNext) ? completionsReached : null);
-  const tally = target === null ? counted : tallyOf(job, pods, view.active, false);
+  const tally = target === null ? counted : tallyOf(job, pods, view.active, target);
   const conditions = conditionsOf(job, target, context);
   const status = jobStatus(job, { view, tally, conditions, target, wallMs });
   const isSame = isSameStatus(job.status, status);
@@ -83,7 +83,7 @@ function reconcileJob(job: Job, claimed: Claim<Pod>, context: ReconcileContext, 
   const groups: readonly (readonly ApiCall[])[] = [
     [...claims, ...(isSame ? [] : [update(jobResource, { ...job, status } as Job, 'status')])],
     tally.released.map(untrack),
-    uncountedPods(view, change, target).filter(isTracked).map(untrackUnchanged),
+    uncountedPods(job, view, change, target).filter(isTracked).map(untrackUnchanged),
     change.deletions.map((pod) => remove(podResource, pod)),
     ...slowlyStarted(made.map((pod) => create(podResource, pod))),
   ];
@@ -94,10 +94,10 @@ function reconcileJob(job: Job, claimed: Claim<Pod>, context: ReconcileContext, 
   });
 }
 
-/** Returns the pods that are deleted without counting as failed: those of a Job that continues, or that has succeeded. */
-function uncountedPods({ active }: PodView, { deletions }: PodChange, target: JobTarget | null): readonly Pod[] {
+/** Returns the pods that go without counting as failed: those of a Job that continues, or that has succeeded. */
+function uncountedPods(job: Job, { active, terminating }: PodView, { deletions }: PodChange, target: JobTarget | null): readonly Pod[] {
   if (target === null) return deletions;
-  return target.type === 'SuccessCriteriaMet' ? active : [];
+  return target.type === 'SuccessCriteriaMet' ? [...active, ...terminating.filter((pod) => !hasFailed(job, pod))] : [];
 }
 
 function changeOf(

@@ -19,6 +19,7 @@ import type { Job } from '../../../kubernetes/kinds/job/types.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { uncountedPodsMax } from '../limits.ts';
 import { judgeFailure } from './failure-policy.ts';
+import type { JobTarget } from './job-target.ts';
 import {
   hasFailed,
   hasSucceeded,
@@ -50,8 +51,11 @@ export interface Tally {
   readonly carriers: ReadonlyMap<number, Pod>;
 }
 
-/** `goesOn`: the Job continues, so failed pods that carry the failures of their index are kept. */
-export function tallyOf(job: Job, pods: readonly Pod[], active: readonly Pod[], goesOn: boolean): Tally {
+/**
+ * While a Job has no `target`, failed pods that carry the failures of their index are kept. When it fails, all pods
+ * that have not succeeded count as failed.
+ */
+export function tallyOf(job: Job, pods: readonly Pod[], active: readonly Pod[], target: JobTarget | null): Tally {
   const { status = {}, spec } = job;
   const end = isIndexed(job) ? (spec.completions ?? 0) : 0;
   const before = parseIndexes(status.completedIndexes ?? '', end);
@@ -62,9 +66,9 @@ export function tallyOf(job: Job, pods: readonly Pod[], active: readonly Pod[], 
   const done = isIndexed(job) ? withIndexes(before, indexesOf(pods.filter(isDone))) : before;
   assert(countIndexes(done) <= end, 'a job completes no more indexes than it has', { done: countIndexes(done), end });
   const failedIndexes = failedIndexesOf(job, pods, done, end);
-  const carriers = goesOn ? carriersOf(job, pods, active, done, failedIndexes) : new Map<number, Pod>();
+  const carriers = target === null ? carriersOf(job, pods, active, done, failedIndexes) : new Map<number, Pod>();
   const counted = countReleased(job, pods);
-  const noted = note(job, pods, before, new Set([...carriers.values()].map(uidOf)));
+  const noted = note(job, pods, before, new Set([...carriers.values()].map(uidOf)), target?.type === 'FailureTarget');
   const completedIndexes = withIndexes(before, noted.indexes);
   const succeeded = isIndexed(job) ? countIndexes(completedIndexes) : (status.succeeded ?? 0) + counted.succeeded;
   const failed = (status.failed ?? 0) + counted.failed;
@@ -116,7 +120,7 @@ interface Noted {
 }
 
 /** Records finished pods, as many as a status may list. */
-function note(job: Job, pods: readonly Pod[], before: IndexSet, carriers: ReadonlySet<string>): Noted {
+function note(job: Job, pods: readonly Pod[], before: IndexSet, carriers: ReadonlySet<string>, isLost: boolean): Noted {
   const { succeeded: knownSucceeded = [], failed: knownFailed = [] } = job.status?.uncountedTerminatedPods ?? {};
   const known = new Set([...knownSucceeded, ...knownFailed]);
   const succeeded: string[] = [];
@@ -128,7 +132,7 @@ function note(job: Job, pods: readonly Pod[], before: IndexSet, carriers: Readon
   for (const pod of pods) {
     if (!isTracked(pod)) continue;
     const isDone = hasSucceeded(pod);
-    const isFailure = !isDone && hasFailed(job, pod);
+    const isFailure = !isDone && (isLost || hasFailed(job, pod));
     if (!isDone && !isFailure) continue;
     const uid = uidOf(pod);
     const isCounted = hasValidIndex(job, pod) && (isDone || judgeFailure(job, pod).action !== 'Ignore');
