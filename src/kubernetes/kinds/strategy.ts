@@ -12,7 +12,7 @@
 
 import type { WallMs } from '../../base/brand.ts';
 import type { FieldError } from '../api/field-error.ts';
-import { equalSemantic, type JsonObject, type Mutable } from '../api/json/json.ts';
+import { equalJson, equalSemantic, type JsonObject, type Mutable } from '../api/json/json.ts';
 import { checkSubdomain, type NameCheck } from '../api/names.ts';
 import { type AnyObject, nameOf, namespaceOf, type ObjectMeta } from '../api/object-meta.ts';
 import type { SelectableFields } from '../api/selectors/field-selector.ts';
@@ -191,13 +191,15 @@ export class KindStrategy {
     const { hasGeneration, countedMetadata = [] } = this.#behaviour;
     if (hasGeneration !== true) return;
     const isStatusApart = hasStatus(this.info);
+    // In a custom resource, an empty or null field differs from an absent one.
+    const equal = this.#behaviour.comparesValues === true ? equalJson : equalSemantic;
     const isSame =
       countedMetadata.every((name) => equalSemantic(object.metadata[name], old.metadata[name])) &&
       Object.keys({ ...old, ...object }).every(
         (name) =>
           name === 'metadata' ||
           (name === 'status' && isStatusApart) ||
-          equalSemantic(object[name as keyof AnyObject], old[name as keyof AnyObject]),
+          equal(object[name as keyof AnyObject], old[name as keyof AnyObject]),
       );
     const generation = old.metadata.generation ?? 0;
     (object.metadata as Mutable<ObjectMeta>).generation = isSame ? generation : generation + 1;

@@ -95,9 +95,8 @@ function fractionOf(nanos: bigint): string {
   return nanos === 0n ? '' : `.${String(nanos).padStart(9, '0').replace(/0+$/, '')}`;
 }
 
-function must<T>(value: T | undefined, text: string, type: string): T {
-  if (value === undefined)
-    throw new EvaluationError(`type conversion error from 'string' to '${type}': ${JSON.stringify(text)}`);
+function must<T>(value: T | undefined, type: string): T {
+  if (value === undefined) throw new EvaluationError(`type conversion error from 'string' to '${type}'`);
   return value;
 }
 
@@ -142,15 +141,12 @@ function dayOfYear(date: Date): number {
 export const timeFunctions: FunctionTable = {
   timestamp: [
     ['(google.protobuf.Timestamp) google.protobuf.Timestamp', (time: Timestamp) => time],
-    ['(string) google.protobuf.Timestamp', (text: string) => must(parseTime(text), text, 'google.protobuf.Timestamp')],
+    ['(string) google.protobuf.Timestamp', (text: string) => must(parseTime(text), 'google.protobuf.Timestamp')],
     ['(int) google.protobuf.Timestamp', (seconds: bigint) => new Timestamp(seconds * nanosPerSecond)],
   ],
   duration: [
     ['(google.protobuf.Duration) google.protobuf.Duration', (duration: Duration) => duration],
-    [
-      '(string) google.protobuf.Duration',
-      (text: string) => must(parseDuration(text), text, 'google.protobuf.Duration'),
-    ],
+    ['(string) google.protobuf.Duration', (text: string) => must(parseDuration(text), 'google.protobuf.Duration')],
   ],
   getFullYear: field((date) => date.getUTCFullYear()),
   getMonth: field((date) => date.getUTCMonth()),

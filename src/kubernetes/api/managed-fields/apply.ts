@@ -66,14 +66,9 @@ export function applyConfiguration(
   others.delete(id);
   const conflicts = conflictsOf(others, comparisonsBy(change, writer, versions, comparison), conceded);
   if (conflicts.length > 0 && !isForced) return { type: 'conflict', conflicts };
-  const isUnchanged =
-    live !== null &&
-    last !== undefined &&
-    equalJson(last.fields, fields) &&
-    last.apiVersion === apiVersion &&
-    equalJson(live, object);
+  const isUnchanged = live !== null && equalJson(live, object);
   const rest = new Map(withoutTouched(others, change, writer, versions, comparison));
-  rest.set(id, { ...identity, time: isUnchanged ? last.time : writer.time, fields });
+  rest.set(id, { ...identity, time: isUnchanged ? last?.time : writer.time, fields });
   return { type: 'applied', object, managers: withoutIdle(rest) };
 }
 

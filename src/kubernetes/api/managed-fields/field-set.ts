@@ -83,17 +83,13 @@ export function covers(whole: FieldSet, part: FieldSet): boolean {
   return true;
 }
 
-/** Returns all paths in the order of the tree. */
+/** Returns all paths. The members of a branch come before the paths below them. */
 export function pathsOf(set: FieldSet): readonly (readonly string[])[] {
   const paths: (readonly string[])[] = [];
   const visit = (branch: FieldSet, path: readonly string[]): void => {
-    for (const element of Object.keys(branch)) {
-      if (element === selfMark) continue;
-      const below = branch[element] as FieldSet;
-      const here = [...path, element];
-      if (isMember(below)) paths.push(here);
-      visit(below, here);
-    }
+    const entries = Object.entries(branch).filter(([element]) => element !== selfMark);
+    for (const [element, below] of entries) if (isMember(below)) paths.push([...path, element]);
+    for (const [element, below] of entries) visit(below, [...path, element]);
   };
   visit(set, []);
   return paths;

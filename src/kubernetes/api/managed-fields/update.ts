@@ -21,6 +21,8 @@ export interface Versions {
   empty(apiVersion: string): JsonObject;
   /** Converts an object to another version, in which the kind must be served. Must not change `object`. */
   convert(object: JsonObject, apiVersion: string): JsonObject;
+  /** The fields that a write takes from managers in other versions. Default: those that the writer tracks. */
+  readonly trackedElsewhere?: TrackedFields;
 }
 
 /** The writer, and the part of the object that it writes. */
@@ -118,7 +120,7 @@ function converted(
 ): Comparison | undefined {
   if (versions.shape(apiVersion) === undefined) return undefined;
   const change = { before: versions.convert(before, apiVersion), after: versions.convert(after, apiVersion) };
-  return comparisonIn(versions, apiVersion, change, tracked);
+  return comparisonIn(versions, apiVersion, change, versions.trackedElsewhere ?? tracked);
 }
 
 function isSame({ added, modified, removed }: Comparison): boolean {

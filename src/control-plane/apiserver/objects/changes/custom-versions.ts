@@ -4,6 +4,7 @@
  */
 import { cloneJson } from '../../../../kubernetes/api/json/json.ts';
 import { checkConfiguration, formatFindings } from '../../../../kubernetes/api/managed-fields/check-configuration.ts';
+import { wholeObject } from '../../../../kubernetes/api/managed-fields/tracked-fields.ts';
 import type { Versions } from '../../../../kubernetes/api/managed-fields/update.ts';
 import { objectOf } from '../../../../kubernetes/api/object-tree.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
@@ -26,6 +27,8 @@ export function customVersions(shapes: ServedShapes, stored: StoredCustom): Vers
     throw new UnusableVersion(`request to convert CR to an invalid group/version: ${apiVersion}`);
   };
   return {
+    // Kubernetes knows only for the version of the request which part a write ignores.
+    trackedElsewhere: wholeObject,
     shape: (apiVersion) => shapes.custom(find(apiVersion)),
     empty: (apiVersion) => shapes.empty(find(apiVersion).info),
     convert: (object, apiVersion) => {
