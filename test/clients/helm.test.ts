@@ -11,11 +11,11 @@ test.skipIf(folder === null)('Helm installs, upgrades, tests, rolls back and uni
   const variables = { KUBECONFIG: cluster.kubeconfigPath, HOME: dirname(cluster.kubeconfigPath) };
   const helm = async (command: string): Promise<string> =>
     (await runClient(join(folder ?? '', 'bin/helm'), [...command.split(' '), '--timeout=60s'], variables)).join('\n');
-  const shop = (): Promise<unknown> => cluster.get('deployment/shop');
+  const shop = (): Promise<unknown> => cluster.api.get('deployment/shop');
 
   await helm('install shop ./chart --wait');
   expect(await shop()).toMatchObject({ status: { readyReplicas: 1 } });
-  expect(await cluster.get('job/shop-migrate')).toMatchObject({ status: { succeeded: 1 } });
+  expect(await cluster.api.get('job/shop-migrate')).toMatchObject({ status: { succeeded: 1 } });
   expect(await helm('test shop --logs')).toMatch(/Phase: +Succeeded[^]*the shop is open/);
 
   await helm('upgrade shop ./chart --wait --set replicas=2,state=closed');
