@@ -1,6 +1,7 @@
 /** The generators of cases. */
 import type { Random } from '../../src/base/random.ts';
 import { builtInKinds } from './built-in/cases.ts';
+import { customKinds } from './custom/cases.ts';
 import type { Case } from './request.ts';
 import type { Server } from './server.ts';
 
@@ -12,4 +13,4 @@ export interface Area {
   prepare(real: Server, only: RegExp): Promise<(random: Random) => Case>;
 }
 
-export const areas: readonly Area[] = [builtInKinds];
+export const areas: readonly Area[] = [builtInKinds, customKinds];

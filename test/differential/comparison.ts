@@ -50,7 +50,9 @@ export class Comparison implements AsyncDisposable {
       for (const difference of found) {
         if (!this.#isExcused(difference)) findings.push({ requests: requests.slice(0, index + 1), difference });
       }
-      const hasWritten = request.method !== 'GET' && Math.min(real.code, ours.code) < 300;
+      if (request.isNeeded === true && real.code >= 300) break;
+      const hasWritten =
+        request.method !== 'GET' && request.query?.dryRun !== 'All' && Math.min(real.code, ours.code) < 300;
       if (hasWritten && found.some(({ place }) => place !== 'warning')) break;
     }
     await Promise.all([this.real.clear(), this.ours.clear()]);

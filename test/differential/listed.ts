@@ -3,6 +3,7 @@
  * which a test checks. Whatever is not listed here fails the comparison.
  */
 import type { Difference } from './compare.ts';
+import { customDifferences } from './custom/listed.ts';
 import { isBranch, patchTypes, type Request, type Response, type Tree } from './request.ts';
 
 export interface ListedDifference {
@@ -74,6 +75,7 @@ export const listedDifferences: readonly ListedDifference[] = [
       real === 'meta.k8s.io/v1beta1' ||
       /^you requested PartialObjectMetadata/.test(responses.real.body?.message),
   },
+  ...customDifferences,
 ];
 
 function isCustom(path: string): boolean {

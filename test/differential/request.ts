@@ -24,6 +24,8 @@ export interface Request {
   readonly edits?: readonly Edit[];
   /** Repeats the request until this holds for the response, for work that a server does in the background. */
   readonly until?: (response: Response) => boolean;
+  /** The case ends if this request fails. */
+  readonly isNeeded?: boolean;
 }
 
 export interface Response {
