@@ -2,6 +2,7 @@
  * The differences from kube-apiserver 1.34 that are known and stay. Each title stands in bold in docs/deviations.md,
  * which a test checks. Whatever is not listed here fails the comparison.
  */
+import { registrationDifferences } from './built-in/listed-registrations.ts';
 import type { Difference } from './compare.ts';
 import { customDifferences } from './custom/listed.ts';
 import { isBranch, patchTypes, type Request, type Response, type Tree } from './request.ts';
@@ -24,6 +25,7 @@ export const listedDifferences: readonly ListedDifference[] = [
       [/(must be no more than \d+) characters/g, '$1 bytes'],
       [/"Equal", "Exists", "Lt", "Gt"/g, '"Equal", "Exists"'],
     ],
+    matches: ({ real, ours }) => /^spec\.maxReplicas: .*greater than (0|or equal to 1) \(/.test(String(real ?? ours)),
   },
   {
     title: 'Null for unset fields',
@@ -75,6 +77,7 @@ export const listedDifferences: readonly ListedDifference[] = [
       real === 'meta.k8s.io/v1beta1' ||
       /^you requested PartialObjectMetadata/.test(responses.real.body?.message),
   },
+  ...registrationDifferences,
   ...customDifferences,
 ];
 

@@ -63,6 +63,10 @@ export interface KindBehaviour<T extends KubeObject> {
   readonly fieldAliases?: Readonly<Record<string, string>>;
   /** Returns the message for a field that selectors cannot use, if the kind has one of its own. */
   complaintOfField?(label: string): string;
+  /** The names that errors of this version give to fields of the storage version. */
+  readonly errorAliases?: Readonly<Record<string, string>>;
+  /** True if no manager owns the spec, because it never changes. */
+  readonly hasUnownedSpec?: boolean;
   /** Returns the values of `fieldLabels`. */
   selectableFields?(object: T): SelectableFields;
   /** Sets the defaults of absent fields. It is idempotent. The caller must own `object`. */

@@ -36,9 +36,9 @@ function checkedCondition(condition: Partial<Condition>, path: string): FieldErr
     const detail = 'must be greater than or equal to zero';
     errors.push(invalid(child(path, 'observedGeneration'), observedGeneration, detail));
   }
-  if ((lastTransitionTime ?? '') === '') errors.push(required(child(path, 'lastTransitionTime'), 'must be set'));
+  if ((lastTransitionTime ?? '') === '') errors.push(required(child(path, 'lastTransitionTime')));
   const reasonPath = child(path, 'reason');
-  if (reason === '') errors.push(required(reasonPath, 'must be set'));
+  if (reason === '') errors.push(required(reasonPath));
   else if (!reasonPattern.test(reason)) errors.push(invalid(reasonPath, reason, reasonComplaint));
   if (utf8(reason).length > reasonBytesMax) errors.push(tooLong(reasonPath, reasonBytesMax));
   if (utf8(message).length > messageBytesMax) errors.push(tooLong(child(path, 'message'), messageBytesMax));

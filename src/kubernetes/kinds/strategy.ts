@@ -71,6 +71,10 @@ export class KindStrategy {
     return this.#behaviour.keptByStatus ?? [];
   }
 
+  get hasUnownedSpec(): boolean {
+    return this.#behaviour.hasUnownedSpec ?? false;
+  }
+
   /** All fields that field selectors can use. */
   get fieldLabels(): readonly string[] {
     const { fieldLabels = [], fieldAliases = {} } = this.#behaviour;
@@ -152,10 +156,12 @@ export class KindStrategy {
     );
   }
 
-  /** Validates the additional rules of a version that is not the storage version; see behaviour.ts. */
-  validateServed(stored: AnyObject, old: AnyObject | null): FieldError[] {
+  /** Adds the errors of a version that is not the storage version to those of the storage version; see behaviour.ts. */
+  validateServed(stored: AnyObject, old: AnyObject | null, found: readonly FieldError[]): FieldError[] {
     const check = (next: AnyObject): FieldError[] => this.#behaviour.validateServed?.(next, old, this.#features) ?? [];
-    return old === null ? check(stored) : newFaults(check(stored), stored, old, () => check(old));
+    const own = old === null ? check(stored) : newFaults(check(stored), stored, old, () => check(old));
+    const aliases = new Map(Object.entries(this.#behaviour.errorAliases ?? {}));
+    return [...found, ...own].map((error) => ({ ...error, field: aliases.get(error.field) ?? error.field }));
   }
 
   #validate(object: AnyObject): FieldError[] {

@@ -24,7 +24,8 @@ const expressions = [
   "'a'.matches('(')",
   "duration('x') > duration('1s')",
   'self.all(a, self.all(b, a == b))',
-  "self.contains('a')", "quantity('1').sign() > 0",
+  "self.contains('a')",
+  "quantity('1').sign() > 0",
   'dyn(true)',
   '(true',
 ];

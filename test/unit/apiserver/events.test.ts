@@ -42,8 +42,8 @@ test('the newer form has to say who acted and how', () => {
   }
   const silent = { metadata: { name: 'e' }, eventTime: event.eventTime, regarding, type: 'Normal' };
   const answer = harness.create(served, { ...silent, deprecatedCount: 2 });
-  expect(answer.body.details.causes.map(({ field }: Tree) => field)).toEqual([
-    'reportingComponent',
+  expect([...new Set(answer.body.details.causes.map(({ field }: Tree) => field))]).toEqual([
+    'reportingController',
     'reportingInstance',
     'action',
     'reason',

@@ -217,7 +217,7 @@ describe('a policy is refused', () => {
     [{ ...valid, validations: [{ expression: 'request.nope == 1' }] }, "undefined field 'nope'"],
     [
       { ...valid, variables: [{ name: 'for', expression: '1' }] },
-      'spec.variables[0].name: Invalid value: "for": name is not a valid CEL identifier',
+      'spec.variables[0].name: Invalid value: "for": must be a valid CEL identifier',
     ],
     [{ ...valid, matchConstraints: {} }, 'spec.matchConstraints.resourceRules: Required value'],
     [{ ...valid, failurePolicy: 'Maybe' }, 'Unsupported value: "Maybe": supported values: "Fail", "Ignore"'],

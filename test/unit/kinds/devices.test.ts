@@ -322,7 +322,7 @@ test.each<[string, object, object, readonly string[]]>([
       `${condition}.type: Duplicate value: "Ready"`,
       `${condition}.status: Unsupported value: "Maybe": supported values: "False", "True", "Unknown"`,
       `${condition}.observedGeneration: Invalid value: -1: must be greater than or equal to zero`,
-      `${condition}.lastTransitionTime: Required value: must be set`,
+      `${condition}.lastTransitionTime: Required value`,
       expect.stringContaining(
         `${condition}.reason: Invalid value: "no reason": a condition reason must start`,
       ) as unknown as string,

@@ -42,6 +42,11 @@ export const objectWithoutStatus: TrackedFields = {
   includesMetadata: isTrackedMetadata,
 };
 
+export const metadataOnly: TrackedFields = {
+  includes: (name) => name === 'metadata',
+  includesMetadata: isTrackedMetadata,
+};
+
 /** For writes to the status. `kept` are the metadata fields that such a write does not change. */
 export function statusOnly(kept: readonly string[]): TrackedFields {
   return {

@@ -9,6 +9,8 @@ import type { PolicySpec } from './types.ts';
 export interface PolicyVariables {
   /** The compiled variables. If a variable does not compile, it has no program. */
   readonly expressions: ReadonlyMap<string, AdmissionExpression>;
+  /** The same in the order of the policy, also for a name that is used twice. */
+  readonly inOrder: readonly AdmissionExpression[];
   /** The variables that the other expressions of the policy can use. */
   readonly declared: Declared;
 }
@@ -20,11 +22,16 @@ export function compileVariables(
 ): PolicyVariables {
   const known = new Map<string, StaticType>();
   const expressions = new Map<string, AdmissionExpression>();
-  const declared = { ...types, hasParams: paramKind !== undefined, variables: known };
-  for (const { name, expression } of variables) {
+  const declared = {
+    ...types,
+    hasParams: paramKind !== undefined,
+    ...(variables.length === 0 ? {} : { variables: known }),
+  };
+  const inOrder = variables.map(({ name, expression }) => {
     const compiled = compileAdmission(expression, admissionVariables(declared), []);
     expressions.set(name, compiled);
     known.set(name, compiled.type === 'program' ? compiled.result : dyn);
-  }
-  return { expressions, declared };
+    return compiled;
+  });
+  return { expressions, inOrder, declared };
 }

@@ -9,6 +9,7 @@ import type { MutatingAdmissionPolicy, PolicyBinding, PolicySpec, ValidatingAdmi
 import {
   validateMutatingBinding,
   validateMutatingPolicy,
+  validatePolicyStatus,
   validateValidatingBinding,
   validateValidatingPolicy,
 } from './validate.ts';
@@ -16,14 +17,17 @@ import {
 export const validatingPolicyBehaviour: KindBehaviour<ValidatingAdmissionPolicy> = {
   hasGeneration: true,
   needsVersion: true,
+  allowsAnyFinalizer: true,
   keptByStatus: clientMetadata,
   setDefaults: ({ spec }) => setPolicyDefaults(spec),
   validate: validateValidatingPolicy,
+  validateStatusUpdate: validatePolicyStatus,
 };
 
 export const mutatingPolicyBehaviour: KindBehaviour<MutatingAdmissionPolicy> = {
   hasGeneration: true,
   needsVersion: true,
+  allowsAnyFinalizer: true,
   setDefaults: ({ spec }) => setPolicyDefaults(spec),
   validate: validateMutatingPolicy,
 };
@@ -31,6 +35,7 @@ export const mutatingPolicyBehaviour: KindBehaviour<MutatingAdmissionPolicy> = {
 export const validatingBindingBehaviour: KindBehaviour<PolicyBinding> = {
   hasGeneration: true,
   needsVersion: true,
+  allowsAnyFinalizer: true,
   setDefaults: ({ spec }) => setMatchDefaults(spec?.matchResources),
   validate: validateValidatingBinding,
 };
@@ -38,6 +43,7 @@ export const validatingBindingBehaviour: KindBehaviour<PolicyBinding> = {
 export const mutatingBindingBehaviour: KindBehaviour<PolicyBinding> = {
   hasGeneration: true,
   needsVersion: true,
+  allowsAnyFinalizer: true,
   setDefaults: ({ spec }) => setMatchDefaults(spec?.matchResources),
   validate: validateMutatingBinding,
 };

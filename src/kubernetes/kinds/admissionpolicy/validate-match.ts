@@ -95,7 +95,8 @@ function validateResources(resources: readonly string[], path: string): FieldErr
   if (resources.length > 1 && resources.includes('*/*')) {
     errors.push(invalid(path, resources, "if '*/*' is present, must not specify other resources"));
   }
-  if (resources.includes('*') && resources.some((each) => each !== '*' && !each.includes('/'))) {
+  // Kubernetes only looks at the last resource that has no subresource.
+  if (resources.includes('*') && resources.findLast((each) => each !== '' && !each.includes('/')) !== '*') {
     const detail = "if '*' is present, must not specify other resources without subresources";
     errors.push(invalid(path, resources, detail));
   }

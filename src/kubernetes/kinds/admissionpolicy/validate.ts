@@ -18,7 +18,8 @@ import {
 import { parseApiVersion } from '../../api/group-version.ts';
 import { checkDns1035Label, checkPathSegment, checkQualifiedName, checkSubdomain } from '../../api/names.ts';
 import { validateLabelSelector } from '../../api/selectors/label-selector.ts';
-import { checkedChoice, checkedName } from '../field-checks.ts';
+import { checkedConditions } from '../condition-checks.ts';
+import { checkedChoice, checkedName, requiredText } from '../field-checks.ts';
 import { admissionVariables, type Declared } from './expressions.ts';
 import type { MatchResources } from './match-types.ts';
 import { compileVariables } from './policy-variables.ts';
@@ -80,6 +81,17 @@ export function validateValidatingPolicy({ metadata, spec = {} }: ValidatingAdmi
   return errors;
 }
 
+export function validatePolicyStatus({ status }: ValidatingAdmissionPolicy): FieldError[] {
+  const errors = (status?.typeChecking?.expressionWarnings ?? []).flatMap(({ warning, fieldRef }, index) => {
+    const path = at('status.typeChecking.expressionWarnings', index);
+    return [
+      ...requiredText(child(path, 'warning'), warning),
+      ...requiredText(child(path, 'fieldRef'), fieldRef?.trim()),
+    ];
+  });
+  return [...errors, ...checkedConditions('status.conditions', status?.conditions ?? [])];
+}
+
 export function validateMutatingPolicy({ spec = {} }: MutatingAdmissionPolicy): FieldError[] {
   const { mutations = [], reinvocationPolicy = '' } = spec;
   const { errors, declared } = validatePolicy(spec);
@@ -132,11 +144,11 @@ function validatePolicy(spec: PolicySpec): { readonly errors: FieldError[]; read
   }
   const conditions = admissionVariables({ hasParams: paramKind !== undefined });
   errors.push(...validateMatchConditions(matchConditions, 'spec.matchConditions', conditions));
-  const { expressions, declared } = compileVariables(spec);
+  const { inOrder, declared } = compileVariables(spec);
   for (const [index, variable] of variables.entries()) {
     const place = at('spec.variables', index);
     errors.push(...validateVariable(variable, place));
-    const compiled = expressions.get(variable.name);
+    const compiled = inOrder[index];
     if (variable.expression.trim() !== '' && compiled?.type === 'malformed') {
       errors.push(invalid(child(place, 'expression'), variable.expression, compiled.message));
     }
@@ -148,7 +160,7 @@ function validateVariable({ name, expression }: PolicyVariable, path: string): F
   const errors: FieldError[] = [];
   if (name.trim() === '') errors.push(required(child(path, 'name'), 'name is not specified'));
   else if (!/^[_a-zA-Z]\w*$/.test(name) || reserved.has(name)) {
-    errors.push(invalid(child(path, 'name'), name, 'name is not a valid CEL identifier'));
+    errors.push(invalid(child(path, 'name'), name, 'must be a valid CEL identifier'));
   }
   if (expression.trim() === '') errors.push(required(child(path, 'expression'), 'expression is not specified'));
   return errors;

@@ -7,7 +7,7 @@ import { decodeBase64 } from '../../../base/base64.ts';
 import { type FieldError, invalid, notSupported, required } from '../../api/field-error.ts';
 import { type Mutable, setDefault } from '../../api/json/json.ts';
 import { checkDns1035Label, checkPathSegment, checkPortNumber, checkSubdomain } from '../../api/names.ts';
-import { type KubeObject, nameOf } from '../../api/object-meta.ts';
+import type { KubeObject } from '../../api/object-meta.ts';
 import { clientMetadata, type KindBehaviour } from '../behaviour.ts';
 import type { Condition } from '../condition.ts';
 import { checkedName } from '../field-checks.ts';
@@ -36,6 +36,7 @@ const conditionStatuses: readonly string[] = ['True', 'False', 'Unknown'];
 
 export const apiServiceBehaviour: KindBehaviour<ApiService> = {
   needsVersion: true,
+  allowsAnyFinalizer: true,
   keptByStatus: clientMetadata,
   checkName: checkPathSegment,
   setDefaults({ spec }) {
@@ -66,9 +67,12 @@ function validateNames(registration: ApiService): FieldError[] {
   const { group = '', version = '', groupPriorityMinimum = 0, versionPriority = 0 } = registration.spec ?? {};
   const name = `${version}.${group}`;
   const errors: FieldError[] = [];
-  if (nameOf(registration) !== name && checkPathSegment(nameOf(registration)).length === 0) {
-    const detail = `must be \`spec.version+"."+spec.group\`: ${JSON.stringify(name)}`;
-    errors.push(invalid('metadata.name', nameOf(registration), detail));
+  for (const field of ['generateName', 'name'] as const) {
+    const given = registration.metadata[field] ?? '';
+    if (given === '' || given === name || checkPathSegment(given).length > 0) continue;
+    errors.push(
+      invalid(`metadata.${field}`, given, `must be \`spec.version+"."+spec.group\`: ${JSON.stringify(name)}`),
+    );
   }
   if (group !== '') errors.push(...checkedName('spec.group', group, checkSubdomain));
   else if (version !== 'v1') {

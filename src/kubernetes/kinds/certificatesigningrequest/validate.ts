@@ -15,9 +15,10 @@ import {
   invalid,
   notSupported,
   required,
+  tooLong,
 } from '../../api/field-error.ts';
 import { equalSemantic } from '../../api/json/json.ts';
-import { checkSubdomain } from '../../api/names.ts';
+import { checkLabel, checkSubdomain } from '../../api/names.ts';
 import type { CertificateSigningRequest } from './types.ts';
 
 /** The valid usages of a certificate, in ascending order. */
@@ -48,6 +49,7 @@ const knownUsages: readonly string[] = [
 ];
 const secondsMin = 600;
 const legacySigner = 'kubernetes.io/legacy-unknown';
+const domainMax = 253;
 const signerNameMax = 571;
 const finalTypes = ['Approved', 'Denied', 'Failed'];
 const requestBlock = /-----BEGIN CERTIFICATE REQUEST-----[\s\S]+-----END CERTIFICATE REQUEST-----/;
@@ -56,7 +58,7 @@ export function validateRequest({ spec, status }: CertificateSigningRequest): Fi
   const { request = '', usages = [], signerName = '', expirationSeconds: seconds } = spec ?? {};
   const errors: FieldError[] = [];
   if (!requestBlock.test(utf8Text(decodeBase64(request)))) {
-    errors.push(invalid('spec.request', request, 'PEM block type must be CERTIFICATE REQUEST'));
+    errors.push(invalid('spec.request', spec?.request ?? null, 'PEM block type must be CERTIFICATE REQUEST'));
   }
   if (usages.length === 0) errors.push(required('spec.usages'));
   const repeatedUsages = repeatsIn(usages);
@@ -77,18 +79,25 @@ function validateSigner(name: string): FieldError[] {
   const path = 'spec.signerName';
   if (name === '') return [required(path)];
   if (name === legacySigner) return [invalid(path, name, 'the legacy signerName is not allowed via this API version')];
-  const [domain = '', ...rest] = name.split('/');
-  if (rest.length !== 1 || domain === '' || rest[0] === '') {
-    return [invalid(path, name, 'must be a fully qualified domain and path of the form "example.com/signer-name"')];
+  const [domain = '', signer, ...rest] = name.split('/');
+  if (signer === undefined || rest.length > 0) {
+    return [invalid(path, name, "must be a fully qualified domain and path of the form 'example.com/signer-name'")];
   }
-  const errors = checkSubdomain(domain).map((complaint) => invalid(path, domain, complaint));
+  const errors = domain.length > domainMax ? [tooLong(path, domainMax)] : [];
+  errors.push(...validateLabels(domain, checkLabel));
   if (!domain.includes('.')) {
     errors.push(invalid(path, domain, 'should be a domain with at least two segments separated by dots'));
   }
-  const parts = (rest[0] ?? '').split('.');
-  for (const part of parts) errors.push(...checkSubdomain(part).map((complaint) => invalid(path, part, complaint)));
-  if (name.length > signerNameMax) errors.push(invalid(path, name, `must be no more than ${signerNameMax} characters`));
-  return errors;
+  errors.push(...validateLabels(signer, checkSubdomain));
+  return name.length > signerNameMax ? [...errors, tooLong(path, signerNameMax)] : errors;
+}
+
+/** Reports the first wrong label in one half of a signer's name. */
+function validateLabels(half: string, check: (label: string) => readonly string[]): FieldError[] {
+  const wrong = half.split('.').find((label) => check(label).length > 0);
+  if (wrong === undefined) return [];
+  const intro = `validating label ${JSON.stringify(wrong)}`;
+  return check(wrong).map((complaint) => invalid('spec.signerName', half, `${intro}: ${complaint}`));
 }
 
 function validateConditions(

@@ -66,8 +66,8 @@ export function autoscalerCells(autoscaler: Autoscaler): Row {
     Reference: `${kind}/${name}`,
     Targets: metrics.length === 0 ? '<none>' : metrics.slice(0, shownMax).join(', ') + more,
     MinPods: String(spec.minReplicas ?? '<unset>'),
-    MaxPods: String(spec.maxReplicas ?? 0),
-    Replicas: String(status.currentReplicas ?? 0),
+    MaxPods: spec.maxReplicas ?? 0,
+    Replicas: status.currentReplicas ?? 0,
   };
 }
 

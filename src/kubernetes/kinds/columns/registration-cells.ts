@@ -72,7 +72,7 @@ export function admissionBindingCells({ spec }: AdmissionBinding): Row {
   const { namespace = '', name = '' } = spec?.paramRef ?? {};
   return {
     PolicyName: spec?.policyName ?? '',
-    ParamRef: name === '' ? unset : namespace === '' ? name : `${namespace}/${name}`,
+    ParamRef: name === '' ? unset : `${namespace || '*'}/${name}`,
   };
 }
 
@@ -116,10 +116,10 @@ export function priorityLevelCells({ spec = {} }: PriorityLevel): Row {
   const shares = spec.limited?.nominalConcurrencyShares ?? spec.exempt?.nominalConcurrencyShares;
   return {
     Type: spec.type ?? '',
-    NominalConcurrencyShares: String(shares ?? none),
-    Queues: String(queuing?.queues ?? none),
-    HandSize: String(queuing?.handSize ?? none),
-    QueueLengthLimit: String(queuing?.queueLengthLimit ?? none),
+    NominalConcurrencyShares: shares ?? none,
+    Queues: queuing?.queues ?? none,
+    HandSize: queuing?.handSize ?? none,
+    QueueLengthLimit: queuing?.queueLengthLimit ?? none,
   };
 }
 

@@ -2,30 +2,35 @@
  * Events of events.k8s.io. They have other field names, and more rules than events of the core group.
  * Models kubernetes pkg/apis/core/validation/events.go and pkg/apis/events/v1/conversion.go.
  */
+
 import { type FieldError, invalid, required } from '../../api/field-error.ts';
+import { equalSemantic } from '../../api/json/json.ts';
+import { checkSubdomain } from '../../api/names.ts';
 import type { AnyObject } from '../../api/object-meta.ts';
 import type { KindBehaviour } from '../behaviour.ts';
-import { checkedImmutable } from '../field-checks.ts';
+import { checkedImmutable, optionalName } from '../field-checks.ts';
+import { validateOwnFinalizers } from '../object-meta-rules.ts';
 import { referenceFields } from './strategy.ts';
 import type { Event } from './types.ts';
 
 /** Fields of the core group. events.k8s.io only has them for old clients. */
 const formerFields = ['firstTimestamp', 'lastTimestamp', 'count', 'source'] as const;
-const fixedFields = [
-  'involvedObject',
-  'reason',
-  'message',
-  'source',
-  'firstTimestamp',
-  'lastTimestamp',
-  'count',
-  'type',
-  'eventTime',
-  'action',
-  'related',
-  'reportingComponent',
-  'reportingInstance',
-] as const;
+/** The fields that cannot change, each with the value that stands for its absence. */
+const fixedFields = {
+  involvedObject: {},
+  reason: '',
+  message: '',
+  source: {},
+  firstTimestamp: null,
+  lastTimestamp: null,
+  count: 0,
+  type: '',
+  eventTime: null,
+  action: '',
+  related: null,
+  reportingComponent: '',
+  reportingInstance: '',
+} as const;
 
 export const servedEventBehaviour: KindBehaviour<AnyObject> = {
   fieldLabels: ['reason', 'type'],
@@ -33,17 +38,25 @@ export const servedEventBehaviour: KindBehaviour<AnyObject> = {
     ...Object.fromEntries(referenceFields.map((name) => [`regarding.${name}`, `involvedObject.${name}`])),
     reportingController: 'reportingComponent',
   },
+  errorAliases: { reportingComponent: 'reportingController' },
   validateServed(stored, old) {
     const event = stored as Event;
     if (old === null) return validateNew(event);
     const former = old as Event;
-    const errors = fixedFields.flatMap((name) => checkedImmutable(name, event[name], former[name]));
-    return former.series === undefined ? [...errors, ...validateSeries(event)] : errors;
+    const errors = Object.entries(fixedFields).flatMap(([name, zero]) =>
+      checkedImmutable(name, event[name as keyof Event] ?? zero, former[name as keyof Event] ?? zero),
+    );
+    return equalSemantic(former.series, event.series) ? errors : [...errors, ...validateSeries(event)];
   },
 };
 
 function validateNew(event: Event): FieldError[] {
-  const errors = validateSeries(event);
+  const { name: own = '', finalizers = [] } = event.metadata;
+  const errors = [
+    ...optionalName('metadata.name', own, checkSubdomain),
+    ...validateOwnFinalizers(finalizers, 'metadata.finalizers'),
+    ...validateSeries(event),
+  ];
   if (event.eventTime === undefined) errors.push(required('eventTime'));
   const { type = '' } = event;
   if (type !== 'Normal' && type !== 'Warning') errors.push(invalid('type', '', `has invalid value: ${type}`));

@@ -1,11 +1,12 @@
 /**
  * The rules for creating Events, and their selectable fields. Models kubernetes pkg/registry/core/event/strategy.go.
  */
-import { type FieldError, invalid, required } from '../../api/field-error.ts';
-import { checkQualifiedName } from '../../api/names.ts';
+import { utf8 } from '../../../base/bytes.ts';
+import { type FieldError, invalid } from '../../api/field-error.ts';
+import { checkPathSegment, checkQualifiedName } from '../../api/names.ts';
 import { namespaceOf } from '../../api/object-meta.ts';
 import type { KindBehaviour } from '../behaviour.ts';
-import { checkedName } from '../field-checks.ts';
+import { checkedName, requiredText } from '../field-checks.ts';
 import type { Event } from './types.ts';
 
 const textLengthMax = 128;
@@ -22,6 +23,8 @@ export const referenceFields = [
 
 export const eventBehaviour: KindBehaviour<Event> = {
   allowsCreateOnUpdate: true,
+  allowsAnyFinalizer: true,
+  checkName: checkPathSegment,
   fieldLabels: [
     ...referenceFields.map((name) => `involvedObject.${name}`),
     'reason',
@@ -44,11 +47,16 @@ export const eventBehaviour: KindBehaviour<Event> = {
   },
 };
 
-/** Validates the namespace. Events about cluster-scoped objects are in the namespace `default` or `kube-system`. */
+/**
+ * Validates the namespace. Events about cluster-scoped objects are in `default`. An event with eventTime can also have
+ * them in `kube-system`, and can be about an object of another namespace.
+ */
 function validatePlace(event: Event): FieldError[] {
   const wanted = event.involvedObject?.namespace ?? '';
   const namespace = namespaceOf(event);
-  const fits = wanted === '' ? namespace === 'default' || namespace === 'kube-system' : wanted === namespace;
+  const isNewForm = event.eventTime !== undefined;
+  const isForCluster = namespace === 'default' || (isNewForm && namespace === 'kube-system');
+  const fits = wanted === '' ? isForCluster : isNewForm || wanted === namespace;
   return fits ? [] : [invalid('involvedObject.namespace', wanted, 'does not match event.namespace')];
 }
 
@@ -59,8 +67,7 @@ function validatePlace(event: Event): FieldError[] {
 function validateTexts(event: Event): FieldError[] {
   const { reportingComponent = '', message = '' } = event;
   const errors = requiredText('reportingComponent', reportingComponent);
-  if (reportingComponent !== '')
-    errors.push(...checkedName('reportingComponent', reportingComponent, checkQualifiedName));
+  errors.push(...checkedName('reportingComponent', reportingComponent, checkQualifiedName));
   for (const name of ['reportingInstance', 'action', 'reason'] as const) {
     const text = event[name] ?? '';
     errors.push(...requiredText(name, text), ...checkedLength(name, text, textLengthMax));
@@ -68,10 +75,6 @@ function validateTexts(event: Event): FieldError[] {
   return errors.concat(checkedLength('message', message, messageLengthMax));
 }
 
-function requiredText(path: string, text: string): FieldError[] {
-  return text === '' ? [required(path)] : [];
-}
-
 function checkedLength(path: string, text: string, lengthMax: number): FieldError[] {
-  return text.length > lengthMax ? [invalid(path, '', `can have at most ${lengthMax} characters`)] : [];
+  return utf8(text).length > lengthMax ? [invalid(path, '', `can have at most ${lengthMax} characters`)] : [];
 }

@@ -2,6 +2,7 @@
  * The rules for creating and changing FlowSchemas. Models kubernetes pkg/apis/flowcontrol/validation and
  * v1/defaults.go.
  */
+
 import { at, child, type FieldError, forbiddenField, invalid, notSupported, required } from '../../api/field-error.ts';
 import { setNumberDefault } from '../../api/json/json.ts';
 import { checkLabel, checkSubdomain } from '../../api/names.ts';
@@ -10,6 +11,7 @@ import { clientMetadata, type KindBehaviour } from '../behaviour.ts';
 import { checkedName } from '../field-checks.ts';
 import { checkedSchema } from './mandatory.ts';
 import type { FlowSchema, FlowSubject, NonResourcePolicyRule, ResourcePolicyRule } from './types.ts';
+import { validateStatus } from './validate-status.ts';
 
 const precedenceMax = 10_000;
 const methods = ['ByNamespace', 'ByUser'];
@@ -18,11 +20,13 @@ const verbs = ['create', 'delete', 'deletecollection', 'get', 'list', 'patch', '
 
 export const flowSchemaBehaviour: KindBehaviour<FlowSchema> = {
   hasGeneration: true,
+  allowsAnyFinalizer: true,
   keptByStatus: clientMetadata,
   setDefaults({ spec }) {
     if (spec !== undefined) setNumberDefault(spec, 'matchingPrecedence', 1_000);
   },
   validate: (schema) => [...validateSchema(schema), ...checkedSchema(schema)],
+  validateStatusUpdate: validateStatus,
 };
 
 function validateSchema(schema: FlowSchema): FieldError[] {
@@ -133,7 +137,7 @@ function complaintOfPath(path: string): string | null {
 function validateVerbs(given: readonly string[] | undefined, path: string): FieldError[] {
   const place = child(path, 'verbs');
   const errors = validateList(given, place, 'verbs', 'verbs must contain at least one value');
-  const isKnown = (given ?? []).every((verb) => verb === '*' || verbs.includes(verb));
+  const isKnown = (given ?? []).includes('*') || (given ?? []).every((verb) => verbs.includes(verb));
   return isKnown ? errors : [...errors, notSupported(place, given, verbs)];
 }
 

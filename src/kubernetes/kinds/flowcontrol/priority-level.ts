@@ -2,12 +2,14 @@
  * The rules for creating and changing PriorityLevelConfigurations. Models kubernetes pkg/apis/flowcontrol/validation
  * and v1/defaults.go.
  */
+
 import { child, type FieldError, forbiddenField, invalid, notSupported, required } from '../../api/field-error.ts';
 import { setDefault, setNumberDefault } from '../../api/json/json.ts';
 import { nameOf } from '../../api/object-meta.ts';
 import { clientMetadata, type KindBehaviour } from '../behaviour.ts';
 import { checkedLevel } from './mandatory.ts';
 import type { LimitedPriorityLevel, PriorityLevelConfiguration, QueuingConfiguration } from './types.ts';
+import { validateStatus } from './validate-status.ts';
 
 const types = ['Exempt', 'Limited'];
 const responses = ['Queue', 'Reject'];
@@ -16,6 +18,7 @@ const hashBitsMax = 60;
 
 export const priorityLevelBehaviour: KindBehaviour<PriorityLevelConfiguration> = {
   hasGeneration: true,
+  allowsAnyFinalizer: true,
   keptByStatus: clientMetadata,
   setDefaults({ spec }) {
     const { limited, exempt } = spec ?? {};
@@ -33,6 +36,7 @@ export const priorityLevelBehaviour: KindBehaviour<PriorityLevelConfiguration> =
     setNumberDefault(queuing, 'queueLengthLimit', 50);
   },
   validate: (level) => [...validateLevel(level), ...checkedLevel(level)],
+  validateStatusUpdate: validateStatus,
 };
 
 function validateLevel(level: PriorityLevelConfiguration): FieldError[] {

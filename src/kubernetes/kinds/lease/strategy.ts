@@ -22,6 +22,7 @@ export interface Lease extends KubeObject {
 export const leaseBehaviour: KindBehaviour<Lease> = {
   allowsCreateOnUpdate: true,
   needsVersion: true,
+  allowsAnyFinalizer: true,
   validate({ spec }) {
     const errors = checkedNonNegative('spec.leaseTransitions', spec?.leaseTransitions);
     const durationSeconds = spec?.leaseDurationSeconds;

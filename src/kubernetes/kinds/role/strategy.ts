@@ -129,7 +129,10 @@ function validateAggregation({ aggregationRule }: ClusterRole): FieldError[] {
   if (selectors.length === 0) {
     return [required(path, 'at least one clusterRoleSelector required if aggregationRule is non-nil')];
   }
-  return selectors.flatMap((selector, index) => validateLabelSelector(selector, at(path, index)));
+  return selectors.flatMap((selector, index) => {
+    const errors = validateLabelSelector(selector, at(path, index));
+    return errors.length === 0 ? [] : [...errors, invalid(at(path, index), null, 'invalid label selector.')];
+  });
 }
 
 function validateRoleRef({ apiGroup, kind, name }: RoleRef, kinds: readonly string[]): FieldError[] {

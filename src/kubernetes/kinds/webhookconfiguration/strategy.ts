@@ -14,6 +14,7 @@ const defaultTimeoutSeconds = 10;
 export const validatingWebhooksBehaviour: KindBehaviour<WebhookConfiguration> = {
   hasGeneration: true,
   needsVersion: true,
+  allowsAnyFinalizer: true,
   setDefaults: ({ webhooks = [] }) => webhooks.forEach(setWebhookDefaults),
   validateCreate: (configuration) => validateWebhooks(configuration),
   validateUpdate: (configuration, old) => validateWebhooks(configuration, old),

@@ -25,6 +25,7 @@ import {
   parseManagers,
 } from '../../../../kubernetes/api/managed-fields/managers.ts';
 import {
+  metadataOnly,
   objectWithoutStatus,
   statusOnly,
   type TrackedFields,
@@ -98,6 +99,7 @@ export function writerOf(
 
 function trackedOf({ info, strategy }: ServedResource, part: Part): TrackedFields {
   if (part !== 'object') return statusOnly(strategy.keptByStatus);
+  if (strategy.hasUnownedSpec) return metadataOnly;
   return hasStatus(info) ? objectWithoutStatus : wholeObject;
 }
 

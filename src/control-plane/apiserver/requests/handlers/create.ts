@@ -162,7 +162,7 @@ function* prepared(
   });
   yield* completeNew(environment, served, object);
   const errors = [...(yield* complaintsOfAdminAccess(environment, served, object)), ...strategy.validateCreate(object)];
-  if (served.isConverted) errors.push(...served.strategy.validateServed(object, null));
+  if (served.isConverted) errors.push(...served.strategy.validateServed(object, null, errors.splice(0)));
   if (errors.length === 0) errors.push(...(yield* complaintsOfParameters(environment, served, call, object, null)));
   if (errors.length > 0) throw invalidObject(info, object.metadata.name ?? '', errors);
   if (call?.warnings !== undefined)

@@ -213,7 +213,7 @@ function prepareUpdate(
 }
 
 function refuseInvalid(served: ServedResource, next: AnyObject, old: AnyObject, errors: readonly FieldError[]): void {
-  const all = served.isConverted ? [...errors, ...served.strategy.validateServed(next, old)] : errors;
+  const all = served.isConverted ? served.strategy.validateServed(next, old, errors) : errors;
   if (all.length > 0) throw invalidObject(strategyOf(served).info, next.metadata.name ?? '', all);
 }
 

@@ -1,0 +1,30 @@
+/** Differences that stay for the kinds that register webhooks, policies, APIs and flows. */
+import type { ListedDifference } from '../listed.ts';
+
+export const registrationDifferences: readonly ListedDifference[] = [
+  {
+    title: 'The Service of a webhook',
+    reason:
+      'If its name is missing, Kubernetes asks for its namespace, and the other way round. Here the error is right.',
+    matches: ({ real, ours }) =>
+      /^webhooks\[\d+\]\.clientConfig\.service\.name(space)?: Required/.test(String(real ?? ours)),
+  },
+  {
+    title: 'Empty lists in admission configurations',
+    reason: 'Kubernetes counts a new generation if an absent list is sent as an empty one, although nothing is stored.',
+    matches: ({ request, place, real, ours }) =>
+      request.path.includes('/admissionregistration.') && place === '.metadata.generation' && real === ours + 1,
+  },
+  {
+    title: 'The status of APIServices and FlowSchemas',
+    reason:
+      'Each server writes the condition Available in the background, at its own moment, and here without a manager. FlowSchemas have no effect, and never get the condition Dangling.',
+    matches: ({ request, place, responses: { real, ours } }) =>
+      /\/(apiservices|flowschemas)\b/.test(request.path) &&
+      ((/\.status\b|\.managedFields|\.cells\[(2|5)\]|^\.message/.test(place) &&
+        !(place === '.message' && real.code !== 409)) ||
+        [real, ours].some(({ body }) =>
+          /has been modified|conflicts? with "(kube-apiserver|api-priority)/.test(body?.message),
+        )),
+  },
+];
