@@ -44,6 +44,7 @@ import { persistentVolumeBehaviour } from './persistentvolume/strategy.ts';
 import { persistentVolumeClaimBehaviour } from './persistentvolumeclaim/strategy.ts';
 import { podBehaviour } from './pod/strategy.ts';
 import { podDisruptionBudgetBehaviour } from './poddisruptionbudget/strategy.ts';
+import { podTemplateBehaviour } from './podtemplate/strategy.ts';
 import { priorityClassBehaviour } from './priorityclass/strategy.ts';
 import { replicaSetBehaviour } from './replicaset/strategy.ts';
 import { replicationControllerBehaviour } from './replicationcontroller/strategy.ts';
@@ -60,13 +61,14 @@ import {
 import { runtimeClassBehaviour } from './runtimeclass/strategy.ts';
 import { secretBehaviour } from './secret/strategy.ts';
 import { serviceBehaviour } from './service/strategy.ts';
+import { serviceAccountBehaviour } from './serviceaccount/strategy.ts';
 import { statefulSetBehaviour } from './statefulset/strategy.ts';
 import { storageClassBehaviour } from './storageclass/strategy.ts';
 import { volumeAttachmentBehaviour } from './volumeattachment/strategy.ts';
+import { volumeAttributesClassBehaviour } from './volumeattributesclass/strategy.ts';
 import { mutatingWebhooksBehaviour, validatingWebhooksBehaviour } from './webhookconfiguration/strategy.ts';
 
 const plain: KindBehaviour<AnyObject> = {};
-const counted: KindBehaviour<AnyObject> = { hasGeneration: true };
 
 const behaviours: ReadonlyMap<string, KindBehaviour<AnyObject>> = new Map([
   entry('/ConfigMap', configMapBehaviour),
@@ -77,10 +79,11 @@ const behaviours: ReadonlyMap<string, KindBehaviour<AnyObject>> = new Map([
   entry('/PersistentVolume', persistentVolumeBehaviour),
   entry('/PersistentVolumeClaim', persistentVolumeClaimBehaviour),
   entry('/Pod', podBehaviour),
-  entry('/PodTemplate', counted),
+  entry('/PodTemplate', podTemplateBehaviour),
   entry('/ReplicationController', replicationControllerBehaviour),
   entry('/Secret', secretBehaviour),
   entry('/Service', serviceBehaviour),
+  entry('/ServiceAccount', serviceAccountBehaviour),
   entry('/Endpoints', endpointsBehaviour),
   entry('/LimitRange', limitRangeBehaviour),
   entry('/ResourceQuota', resourceQuotaBehaviour),
@@ -125,6 +128,7 @@ const behaviours: ReadonlyMap<string, KindBehaviour<AnyObject>> = new Map([
   entry('storage.k8s.io/CSIStorageCapacity', csiStorageCapacityBehaviour),
   entry('storage.k8s.io/StorageClass', storageClassBehaviour),
   entry('storage.k8s.io/VolumeAttachment', volumeAttachmentBehaviour),
+  entry('storage.k8s.io/VolumeAttributesClass', volumeAttributesClassBehaviour),
   entry('rbac.authorization.k8s.io/ClusterRole', clusterRoleBehaviour),
   entry('rbac.authorization.k8s.io/ClusterRoleBinding', clusterRoleBindingBehaviour),
   entry('rbac.authorization.k8s.io/Role', roleBehaviour),

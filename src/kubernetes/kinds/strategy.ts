@@ -148,6 +148,11 @@ export class KindStrategy {
     ]);
   }
 
+  /** Validates a change through a subresource that has its own rules for what can change. */
+  validateReplacement(object: AnyObject, old: AnyObject): FieldError[] {
+    return this.#changed(object, old, (next) => this.#validate(next));
+  }
+
   validateStatusUpdate(object: AnyObject, old: AnyObject, write: StatusWrite): FieldError[] {
     return this.#changed(
       object,

@@ -1,67 +1,88 @@
 /**
- * Validates the fields that the controllers of pods have in common: selector, template and replicas. Models
- * pkg/apis/apps/validation.
+ * Validates the fields that the controllers of pods have in common: selector, template, replicas and their counts.
+ * Models pkg/apis/apps/validation.
  */
+
 import { child, type FieldError, invalid, required } from '../api/field-error.ts';
 import {
   compileLabelSelector,
+  type LabelSelector,
   type LabelSelectorSpec,
   matchesLabels,
   validateLabelSelector,
 } from '../api/selectors/label-selector.ts';
-import { checkedNonNegative } from './field-checks.ts';
+import { checkedCounts, checkedNonNegative } from './field-checks.ts';
 import type { PodTemplateOwnerSpec, PodTemplateSpec } from './pod/types.ts';
-import { validatePodTemplate } from './pod/validate.ts';
+import { validateLastingTemplate } from './pod/validate.ts';
 
-/** The kinds whose pods must run without a deadline: their names in messages. */
-const foreverKinds = {
+/** The names of the kinds in messages about templates. */
+const templateKinds = {
   deployment: 'ReplicaSet',
   replicaset: 'ReplicaSet',
   daemonset: 'DaemonSet',
   statefulset: 'StatefulSet',
 } as const;
 
-export function validateTemplateOwner(
-  spec: Partial<PodTemplateOwnerSpec>,
-  kind: keyof typeof foreverKinds,
-): FieldError[] {
-  return [
+type OwnerKind = keyof typeof templateKinds;
+
+export function validateTemplateOwner(spec: PodTemplateOwnerSpec, kind: OwnerKind): FieldError[] {
+  const { selector, template } = spec;
+  const errors = [
     ...checkedNonNegative('spec.replicas', spec.replicas),
     ...checkedNonNegative('spec.minReadySeconds', spec.minReadySeconds),
-    ...validateSelector(spec.selector, kind),
-    ...validateMatch(spec.selector, spec.template),
-    ...(spec.template === undefined
-      ? []
-      : validatePodTemplate(spec.template, 'spec.template', ['Always'], foreverKinds[kind])),
+    ...validateSelector(selector, kind),
   ];
+  const isCompilable = selector === undefined || validateLabelSelector(selector, '').length === 0;
+  if (isCompilable) errors.push(...validateMatch(compileLabelSelector(selector), template));
+  else if (kind !== 'daemonset') {
+    return [...errors, invalid('spec.selector', selector, kind === 'statefulset' ? '' : 'invalid label selector')];
+  }
+  return errors.concat(validateLastingTemplate(template, 'spec.template', templateKinds[kind]));
 }
 
-function validateSelector(selector: LabelSelectorSpec | undefined, kind: keyof typeof foreverKinds): FieldError[] {
+/** Checks that the selector matches the labels of the template at `spec.template`. */
+export function validateMatch(selector: LabelSelector, { metadata }: PodTemplateSpec): FieldError[] {
+  if (matchesLabels(selector, metadata?.labels ?? {})) return [];
+  return [invalid('spec.template.metadata.labels', metadata?.labels, '`selector` does not match template `labels`')];
+}
+
+/** The counts in the status of a controller of pods. */
+interface Counts {
+  readonly replicas?: number;
+  readonly readyReplicas?: number;
+  readonly availableReplicas?: number;
+  readonly collisionCount?: number;
+}
+
+/** Validates the counts of a status. `parts` are those that count some of the replicas. */
+export function validateReplicaCounts(status: Counts = {}, parts: readonly string[]): FieldError[] {
+  const { replicas = 0, readyReplicas = 0, availableReplicas = 0 } = status;
+  const subsets = [...parts, 'readyReplicas', 'availableReplicas'];
+  const others = ['observedGeneration', 'unavailableReplicas', 'terminatingReplicas', 'collisionCount'];
+  const errors = checkedCounts('status', status, ['replicas', ...subsets, ...others]);
+  for (const name of subsets) {
+    const count = (status as Readonly<Record<string, number | undefined>>)[name] ?? 0;
+    if (count > replicas) errors.push(invalid(child('status', name), count, 'cannot be greater than status.replicas'));
+  }
+  if (availableReplicas <= readyReplicas) return errors;
+  // Only a StatefulSet has current replicas, and only it names the whole path.
+  const limit = parts.includes('currentReplicas') ? 'status.readyReplicas' : 'readyReplicas';
+  return [...errors, invalid('status.availableReplicas', availableReplicas, `cannot be greater than ${limit}`)];
+}
+
+/** The count is a part of the hashes of templates, so an earlier value would bring the collision back. */
+export function validateCollisionCount({ collisionCount }: Counts = {}, old: Counts = {}): FieldError[] {
+  if (old.collisionCount === undefined || (collisionCount ?? -1) >= old.collisionCount) return [];
+  return [invalid('status.collisionCount', collisionCount ?? 0, 'cannot be decremented')];
+}
+
+function validateSelector(selector: LabelSelectorSpec | undefined, kind: OwnerKind): FieldError[] {
   // For a DaemonSet, Kubernetes only reports that the selector does not match the template.
   if (selector === undefined) return kind === 'daemonset' ? [] : [required('spec.selector')];
   const errors = validateLabelSelector(selector, 'spec.selector');
-  if (isEmptySelector(selector)) {
+  if (Object.keys(selector.matchLabels ?? {}).length === 0 && (selector.matchExpressions ?? []).length === 0) {
     const shownKind = kind === 'replicaset' ? 'deployment' : kind;
     errors.push(invalid('spec.selector', selector, `empty selector is invalid for ${shownKind}`));
   }
   return errors;
-}
-
-/**
- * Checks that the selector matches the labels of the template. An absent selector matches nothing, an empty one
- * everything.
- */
-function validateMatch(selector: LabelSelectorSpec | undefined, template: PodTemplateSpec | undefined): FieldError[] {
-  const labels = template?.metadata?.labels;
-  if (selector !== undefined) {
-    if (isEmptySelector(selector) || validateLabelSelector(selector, '').length > 0) return [];
-    if (matchesLabels(compileLabelSelector(selector), labels ?? {})) return [];
-  }
-  return [
-    invalid(child('spec.template', 'metadata.labels'), labels ?? null, '`selector` does not match template `labels`'),
-  ];
-}
-
-function isEmptySelector(selector: LabelSelectorSpec): boolean {
-  return Object.keys(selector.matchLabels ?? {}).length === 0 && (selector.matchExpressions ?? []).length === 0;
 }

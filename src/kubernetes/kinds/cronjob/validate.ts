@@ -2,7 +2,7 @@
  * Validates CronJobs. Models kubernetes pkg/apis/batch/validation/validation.go ValidateCronJobCreate and
  * validateCronJobSpec.
  */
-import { type FieldError, invalid, required } from '../../api/field-error.ts';
+import { type FieldError, invalid, notSupported, required } from '../../api/field-error.ts';
 import { nameOf } from '../../api/object-meta.ts';
 import { checkedChoice, checkedNonNegative } from '../field-checks.ts';
 import { validateJobSpec } from '../job/validate.ts';
@@ -27,19 +27,20 @@ export function validateCronJob(cronJob: CronJob): FieldError[] {
       ? [required('spec.jobTemplate.spec.template')]
       : validateJobSpec(spec.jobTemplate.spec, 'spec.jobTemplate.spec')),
   ];
+  const { selector, manualSelector } = spec.jobTemplate?.spec ?? {};
+  if (selector !== undefined)
+    errors.push(invalid('spec.jobTemplate.spec.selector', selector, '`selector` will be auto-generated'));
+  if (manualSelector === true)
+    errors.push(notSupported('spec.jobTemplate.spec.manualSelector', true, ['nil', 'false']));
   if (nameOf(cronJob).length <= nameBytesMax) return errors;
   return [invalid('metadata.name', nameOf(cronJob), `must be no more than ${nameBytesMax} characters`), ...errors];
 }
 
-function validateSchedule({ schedule = '', timeZone }: CronJobSpec): FieldError[] {
+function validateSchedule({ schedule = '' }: CronJobSpec): FieldError[] {
   const path = 'spec.schedule';
   if (schedule === '') return [required(path)];
   if (schedule.includes('TZ')) {
-    const detail =
-      timeZone === undefined
-        ? 'cannot use TZ or CRON_TZ in schedule, use timeZone field instead'
-        : 'cannot use both timeZone field and TZ or CRON_TZ in schedule';
-    return [invalid(path, schedule, detail)];
+    return [invalid(path, schedule, 'cannot use TZ or CRON_TZ in schedule, use timeZone field instead')];
   }
   const outcome = parseSchedule(schedule);
   return outcome.type === 'parsed' ? [] : [invalid(path, schedule, outcome.message)];

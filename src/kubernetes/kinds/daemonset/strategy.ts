@@ -3,15 +3,14 @@
  * pkg/apis/apps/validation.
  */
 
-import { type FieldError, invalid, required } from '../../api/field-error.ts';
+import { type FieldError, invalid, notSupported, required } from '../../api/field-error.ts';
 import type { IntOrString } from '../../api/int-or-string.ts';
-import { setDefault } from '../../api/json/json.ts';
-import type { KubeObject } from '../../api/object-meta.ts';
+import { equalSemantic, type Mutable, setDefault } from '../../api/json/json.ts';
+import { annotationsOf, type KubeObject, type ObjectMeta } from '../../api/object-meta.ts';
 import type { KindBehaviour } from '../behaviour.ts';
 import type { Condition } from '../condition.ts';
 import {
   checkedAmount,
-  checkedChoice,
   checkedCounts,
   checkedImmutable,
   checkedNonNegative,
@@ -20,7 +19,7 @@ import {
 } from '../field-checks.ts';
 import { setPodTemplateDefaults } from '../pod/defaults.ts';
 import type { PodTemplateOwnerSpec } from '../pod/types.ts';
-import { validateTemplateOwner } from '../template-owner.ts';
+import { validateCollisionCount, validateTemplateOwner } from '../template-owner.ts';
 
 export interface DaemonSetSpec extends Omit<PodTemplateOwnerSpec, 'replicas'> {
   readonly updateStrategy?: {
@@ -60,11 +59,13 @@ function validateDaemonSet({ spec }: DaemonSet): FieldError[] {
   ];
 }
 
-function validateStrategy({ type, rollingUpdate }: NonNullable<DaemonSetSpec['updateStrategy']>): FieldError[] {
-  const errors = checkedChoice('spec.updateStrategy.type', type, ['RollingUpdate', 'OnDelete']);
-  if (type !== 'RollingUpdate') return errors;
+function validateStrategy(strategy: NonNullable<DaemonSetSpec['updateStrategy']>): FieldError[] {
+  const { type = 'RollingUpdate', rollingUpdate } = strategy;
+  if (type === 'OnDelete') return [];
+  if (type !== 'RollingUpdate') return [notSupported('spec.updateStrategy', strategy, ['RollingUpdate', 'OnDelete'])];
+  const errors: FieldError[] = [];
   const path = 'spec.updateStrategy.rollingUpdate';
-  if (rollingUpdate === undefined) return [...errors, required(path)];
+  if (rollingUpdate === undefined) return [required(path)];
   const { maxUnavailable, maxSurge } = rollingUpdate;
   errors.push(...checkedAmount(`${path}.maxUnavailable`, maxUnavailable));
   errors.push(...checkedAmount(`${path}.maxSurge`, maxSurge));
@@ -78,9 +79,23 @@ function validateStrategy({ type, rollingUpdate }: NonNullable<DaemonSetSpec['up
   return errors;
 }
 
+/** Counts the changes of the template. It stands for a field of earlier API versions. */
+const templateGenerationAnnotation = 'deprecated.daemonset.template.generation';
+
+function templateGeneration(daemonSet: DaemonSet): number {
+  return Number.parseInt(annotationsOf(daemonSet)[templateGenerationAnnotation] ?? '', 10) || 0;
+}
+
+function setTemplateGeneration({ metadata }: DaemonSet, generation: number): void {
+  const annotations = { ...metadata.annotations, [templateGenerationAnnotation]: String(generation) };
+  (metadata as Mutable<ObjectMeta>).annotations = annotations;
+}
+
 export const daemonSetBehaviour: KindBehaviour<DaemonSet> = {
   hasGeneration: true,
-  setDefaults({ spec }) {
+  setDefaults(daemonSet) {
+    const { spec } = daemonSet;
+    setTemplateGeneration(daemonSet, templateGeneration(daemonSet));
     if (spec === undefined) return;
     setDefault(spec, 'updateStrategy', {});
     const strategy = spec.updateStrategy as NonNullable<DaemonSetSpec['updateStrategy']>;
@@ -95,7 +110,12 @@ export const daemonSetBehaviour: KindBehaviour<DaemonSet> = {
     setDefault(spec, 'revisionHistoryLimit', 10);
     setPodTemplateDefaults(spec.template);
   },
+  prepareForUpdate(daemonSet, old) {
+    const isSame = equalSemantic(daemonSet.spec.template, old.spec.template);
+    setTemplateGeneration(daemonSet, templateGeneration(old) + (isSame ? 0 : 1));
+  },
   prepareForCreate(daemonSet) {
+    setTemplateGeneration(daemonSet, Math.max(1, templateGeneration(daemonSet)));
     (daemonSet as { status: DaemonSet['status'] }).status = {
       currentNumberScheduled: 0,
       numberMisscheduled: 0,
@@ -105,8 +125,9 @@ export const daemonSetBehaviour: KindBehaviour<DaemonSet> = {
   },
   validate: validateDaemonSet,
   validateUpdate: (next, old) => checkedImmutable('spec.selector', next.spec.selector, old.spec.selector),
-  validateStatusUpdate: ({ status }) =>
-    checkedCounts('status', status, [
+  validateStatusUpdate: ({ status }, old) => [
+    ...validateCollisionCount(status, old.status),
+    ...checkedCounts('status', status, [
       'currentNumberScheduled',
       'numberMisscheduled',
       'desiredNumberScheduled',
@@ -117,4 +138,5 @@ export const daemonSetBehaviour: KindBehaviour<DaemonSet> = {
       'numberUnavailable',
       'collisionCount',
     ]),
+  ],
 };

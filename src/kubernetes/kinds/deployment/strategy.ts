@@ -1,22 +1,15 @@
 /** The rules for creating and changing Deployments. Models kubernetes pkg/registry/apps/deployment/strategy.go. */
 
-import { type FieldError, forbiddenField, invalid } from '../../api/field-error.ts';
+import { type FieldError, forbiddenField, invalid, notSupported } from '../../api/field-error.ts';
 import type { IntOrString } from '../../api/int-or-string.ts';
 import { setDefault } from '../../api/json/json.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
 import type { KindBehaviour } from '../behaviour.ts';
 import type { Condition } from '../condition.ts';
-import {
-  checkedAmount,
-  checkedChoice,
-  checkedImmutable,
-  checkedNonNegative,
-  checkedShare,
-  isNone,
-} from '../field-checks.ts';
+import { checkedAmount, checkedImmutable, checkedNonNegative, checkedShare, isNone } from '../field-checks.ts';
 import { setPodTemplateDefaults } from '../pod/defaults.ts';
 import type { PodTemplateOwnerSpec } from '../pod/types.ts';
-import { validateTemplateOwner } from '../template-owner.ts';
+import { validateCollisionCount, validateReplicaCounts, validateTemplateOwner } from '../template-owner.ts';
 
 interface RollingUpdateDeployment {
   readonly maxUnavailable?: IntOrString;
@@ -91,13 +84,16 @@ function validateDeploymentUpdate(deployment: Deployment, old: Deployment): Fiel
   return checkedImmutable('spec.selector', deployment.spec.selector, old.spec.selector);
 }
 
-function validateStrategy({ type, rollingUpdate }: DeploymentStrategy): FieldError[] {
+function validateStrategy(strategy: DeploymentStrategy): FieldError[] {
+  const { type = 'RollingUpdate', rollingUpdate } = strategy;
   const path = 'spec.strategy';
-  const errors = checkedChoice(`${path}.type`, type, ['Recreate', 'RollingUpdate']);
+  const types = ['Recreate', 'RollingUpdate'];
+  if (!types.includes(type)) return [notSupported(path, strategy, types)];
+  const errors: FieldError[] = [];
   if (rollingUpdate === undefined) return errors;
   if (type === 'Recreate') {
     const detail = "may not be specified when strategy `type` is 'Recreate'";
-    return [...errors, forbiddenField(`${path}.rollingUpdate`, detail)];
+    return [forbiddenField(`${path}.rollingUpdate`, detail)];
   }
   const { maxUnavailable, maxSurge } = rollingUpdate;
   errors.push(...checkedAmount(`${path}.rollingUpdate.maxUnavailable`, maxUnavailable));
@@ -116,4 +112,8 @@ export const deploymentBehaviour: KindBehaviour<Deployment> = {
   setDefaults: setDeploymentDefaults,
   validate: validateDeployment,
   validateUpdate: validateDeploymentUpdate,
+  validateStatusUpdate: ({ status }, old) => [
+    ...validateReplicaCounts(status, ['updatedReplicas']),
+    ...validateCollisionCount(status, old.status),
+  ],
 };

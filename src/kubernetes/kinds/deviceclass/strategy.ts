@@ -3,7 +3,7 @@
 import { type FieldError, invalid } from '../../api/field-error.ts';
 import type { KindBehaviour } from '../behaviour.ts';
 import { checkedConfiguration, checkedItems, checkedSelectors, configurationsMax } from '../devices/checks.ts';
-import { isExtendedResource } from '../devices/resource-name.ts';
+import { isExtendedResource } from '../resource-checks.ts';
 import type { DeviceClass } from './types.ts';
 
 export const deviceClassBehaviour: KindBehaviour<DeviceClass> = {

@@ -3,18 +3,14 @@
  * Models kubernetes pkg/apis/core/v1/helper IsExtendedResourceName and pkg/scheduler/util/utils.go
  * IsDRAExtendedResourceName.
  */
-import { checkQualifiedName } from '../../api/names.ts';
+
 import { nameOf } from '../../api/object-meta.ts';
 import type { DeviceClass } from '../deviceclass/types.ts';
 import type { Pod } from '../pod/types.ts';
+import { isExtendedResource } from '../resource-checks.ts';
 
 /** Every DeviceClass also provides the resource with this prefix and its own name. */
 const implicitPrefix = 'deviceclass.resource.kubernetes.io/';
-
-export function isExtendedResource(name: string): boolean {
-  if (!name.includes('/') || name.includes('kubernetes.io/') || name.startsWith('requests.')) return false;
-  return checkQualifiedName(`requests.${name}`).length === 0;
-}
 
 /** Returns whether a DeviceClass can provide a resource with this name. */
 export function isForDevices(name: string): boolean {

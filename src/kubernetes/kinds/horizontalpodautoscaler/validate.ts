@@ -2,12 +2,13 @@
  * Validates HorizontalPodAutoscalers. Models kubernetes pkg/apis/autoscaling/validation/validation.go, with the options
  * of a kube-apiserver with default settings: an autoscaler cannot scale to zero.
  */
+
 import { at, child, type FieldError, forbiddenField, invalid, notSupported, required } from '../../api/field-error.ts';
 import { parseApiVersion } from '../../api/group-version.ts';
 import { checkLabel, checkPathSegment } from '../../api/names.ts';
 import { parseQuantity } from '../../api/quantity.ts';
 import { checkedChoice, checkedName, negativeComplaint } from '../field-checks.ts';
-import { checkedResourceName } from '../pod/validate-resources.ts';
+import { checkedResourceName } from '../resource-checks.ts';
 import type {
   CrossVersionObjectReference,
   HorizontalPodAutoscalerSpec,

@@ -4,7 +4,7 @@
  * generateSelector.
  */
 import { type Mutable, setDefault } from '../../api/json/json.ts';
-import { nameOf, type ObjectMeta, uidOf } from '../../api/object-meta.ts';
+import { nameOf, type ObjectMeta, type StringMap, uidOf } from '../../api/object-meta.ts';
 import { setPodTemplateDefaults } from '../pod/defaults.ts';
 import type { Job, JobSpec } from './types.ts';
 
@@ -19,7 +19,8 @@ export function setJobDefaults(job: Job): void {
   if (spec === undefined) return;
   const labels = spec.template?.metadata?.labels;
   if (labels !== undefined && Object.keys(job.metadata.labels ?? {}).length === 0) {
-    (job.metadata as Mutable<ObjectMeta>).labels = { ...labels };
+    // The same object, so that the Job also gets the labels that `generateSelector` adds.
+    (job.metadata as Mutable<ObjectMeta>).labels = labels;
   }
   if (spec.completions === undefined && spec.parallelism === undefined) setDefault(spec, 'completions', 1);
   setDefault(spec, 'parallelism', 1);
@@ -46,9 +47,15 @@ export function setJobTemplateDefaults(spec: JobSpec): void {
 export function generateSelector(job: Job): void {
   const spec = job.spec as Mutable<JobSpec>;
   const metadata = { ...spec.template.metadata } as Mutable<ObjectMeta>;
-  const uid = uidOf(job);
-  const own = { [uidLabel]: uid, [nameLabel]: nameOf(job), [formerUidLabel]: uid, [formerNameLabel]: nameOf(job) };
-  metadata.labels = { ...own, ...metadata.labels };
+  const hasOwnLabels = job.metadata.labels !== undefined && job.metadata.labels !== metadata.labels;
+  metadata.labels = { ...generatedLabels(job), ...metadata.labels };
+  if (!hasOwnLabels) (job.metadata as Mutable<ObjectMeta>).labels = { ...metadata.labels };
   spec.template = { ...spec.template, metadata };
-  spec.selector = { ...spec.selector, matchLabels: { ...spec.selector?.matchLabels, [uidLabel]: uid } };
+  spec.selector = { ...spec.selector, matchLabels: { [uidLabel]: uidOf(job), ...spec.selector?.matchLabels } };
+}
+
+/** Returns the labels that the pods of a Job without `manualSelector` have. */
+export function generatedLabels(job: Job): StringMap {
+  const [uid, name] = [uidOf(job), nameOf(job)];
+  return { [uidLabel]: uid, [nameLabel]: name, [formerUidLabel]: uid, [formerNameLabel]: name };
 }

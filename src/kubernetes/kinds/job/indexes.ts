@@ -2,6 +2,7 @@
  * Sets of completion indexes in the format of a Job's status and success policy: ascending ranges, such as `1,3-5,7`.
  * Models kubernetes pkg/controller/job/indexed_job_utils.go.
  */
+import { quoted } from '../../api/json/json.ts';
 
 /** A range of indexes that includes both ends. */
 interface IndexRange {
@@ -23,6 +24,26 @@ export function parseIndexes(text: string, end: number): IndexSet {
     if (first <= last) indexes.push({ first, last });
   }
   return normal(indexes);
+}
+
+/** Returns what is wrong with a text of indexes that must be in ascending order and below `end`, or null. */
+export function indexesComplaint(text: string, end: number): string | null {
+  let previous: number | undefined;
+  for (const part of text === '' ? [] : text.split(',')) {
+    const bounds = part.split('-');
+    if (bounds.length > 2)
+      return `the fragment ${quoted(part)} violates the requirement that an index interval can have at most two parts separated by '-'`;
+    for (const [place, bound] of bounds.entries()) {
+      if (!/^\+?\d+$/.test(bound)) return `cannot convert string to integer for index: ${quoted(bound)}`;
+      if (Number(bound) >= end) return `too large index: ${quoted(bound)}`;
+      if (place === 1 && Number(bounds[0]) >= Number(bound))
+        return `non-increasing order, previous: ${Number(bounds[0])}, current: ${Number(bound)}`;
+    }
+    if (previous !== undefined && previous >= Number(bounds[0]))
+      return `non-increasing order, previous: ${previous}, current: ${Number(bounds[0])}`;
+    previous = Number(bounds.at(-1));
+  }
+  return null;
 }
 
 export function formatIndexes(indexes: IndexSet): string {
@@ -56,6 +77,17 @@ export function countCommon(left: IndexSet, right: IndexSet): number {
     }
   }
   return count;
+}
+
+/** Returns the lowest index that is in both sets. */
+export function firstCommon(left: IndexSet, right: IndexSet): number | undefined {
+  let place = 0;
+  for (const one of left) {
+    while ((right[place]?.last ?? one.first) < one.first) place += 1;
+    const other = right[place];
+    if (other !== undefined && other.first <= one.last) return Math.max(one.first, other.first);
+  }
+  return undefined;
 }
 
 function normal(ranges: readonly IndexRange[]): IndexSet {

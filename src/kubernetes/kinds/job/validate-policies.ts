@@ -4,9 +4,19 @@
  */
 
 import { repeatsIn } from '../../../base/repeats.ts';
-import { at, duplicate, type FieldError, invalid, notSupported, required, tooMany } from '../../api/field-error.ts';
-import { checkedNonNegative } from '../field-checks.ts';
-import { countIndexes, parseIndexes } from './indexes.ts';
+import {
+  at,
+  duplicate,
+  type FieldError,
+  invalid,
+  invalidWhole,
+  notSupported,
+  required,
+  tooMany,
+} from '../../api/field-error.ts';
+import { checkQualifiedName } from '../../api/names.ts';
+import { checkedName, checkedNonNegative } from '../field-checks.ts';
+import { countIndexes, indexesComplaint, parseIndexes } from './indexes.ts';
 import type { JobSpec, PodFailurePolicyRule } from './types.ts';
 
 const rulesMax = 20;
@@ -26,17 +36,12 @@ export function validateFailurePolicy(spec: JobSpec, path: string): FieldError[]
     errors.push(...validateConditions(rule, `${place}.onPodConditions`));
     const hasConditions = (rule.onPodConditions ?? []).length > 0;
     if (rule.onExitCodes !== undefined && hasConditions) {
-      errors.push(bare(place, 'specifying both OnExitCodes and OnPodConditions is not supported'));
+      errors.push(invalidWhole(place, 'specifying both OnExitCodes and OnPodConditions is not supported'));
     } else if (rule.onExitCodes === undefined && !hasConditions) {
-      errors.push(bare(place, 'specifying one of OnExitCodes and OnPodConditions is required'));
+      errors.push(invalidWhole(place, 'specifying one of OnExitCodes and OnPodConditions is required'));
     }
   }
   return errors;
-}
-
-/** Makes an error about an invalid value, without the value itself. */
-function bare(path: string, detail: string): FieldError {
-  return { ...required(path, detail), reason: 'FieldValueInvalid', body: `Invalid value: ${detail}` };
 }
 
 function validateAction({ action }: PodFailurePolicyRule, spec: JobSpec, path: string): FieldError[] {
@@ -80,7 +85,8 @@ function validateExitCodes(
 function validateConditions({ onPodConditions = [] }: PodFailurePolicyRule, path: string): FieldError[] {
   const errors = onPodConditions.length > conditionsMax ? [tooMany(path, onPodConditions.length, conditionsMax)] : [];
   const statuses = ['False', 'True', 'Unknown'];
-  for (const [index, { status = '' }] of onPodConditions.entries()) {
+  for (const [index, { type, status = '' }] of onPodConditions.entries()) {
+    errors.push(...checkedName(`${at(path, index)}.type`, type, checkQualifiedName));
     const place = `${at(path, index)}.status`;
     if (status === '') errors.push(required(place, 'valid values: ["False" "True" "Unknown"]'));
     else if (!statuses.includes(status)) errors.push(notSupported(place, status, statuses));
@@ -93,41 +99,36 @@ export function validateSuccessPolicy(spec: JobSpec, path: string): FieldError[]
   if (successPolicy === undefined) return [];
   if (completionMode !== 'Indexed') return [invalid(path, successPolicy, 'requires indexed completion mode')];
   const rules = successPolicy.rules ?? [];
-  if (rules.length === 0) return [required(`${path}.rules`, 'must have at least one rule')];
+  if (rules.length === 0)
+    return [required(`${path}.rules`, 'at least one rules must be specified when the successPolicy is specified')];
   const errors = rules.length > rulesMax ? [tooMany(`${path}.rules`, rules.length, rulesMax)] : [];
   for (const [index, { succeededIndexes, succeededCount }] of rules.entries()) {
     const place = at(`${path}.rules`, index);
     if (succeededIndexes === undefined && succeededCount === undefined) {
       errors.push(required(place, 'at least one of succeededCount or succeededIndexes must be specified'));
     }
-    errors.push(...validateIndexes(`${place}.succeededIndexes`, succeededIndexes, completions));
+    const complaint = indexesComplaint(succeededIndexes ?? '', completions);
+    if (complaint !== null) {
+      errors.push(
+        invalid(`${place}.succeededIndexes`, succeededIndexes, `error parsing succeededIndexes: ${complaint}`),
+      );
+    }
+    if (succeededCount === undefined) continue;
     errors.push(...checkedNonNegative(`${place}.succeededCount`, succeededCount));
-    const max =
-      succeededIndexes === undefined ? completions : countIndexes(parseIndexes(succeededIndexes, completions));
-    if (succeededCount !== undefined && succeededCount > max) {
-      const detail =
-        succeededIndexes === undefined
-          ? `must be less than or equal to ${completions} (the number of specified completions)`
-          : `must be less than or equal to ${max} (the number of indexes in the specified succeededIndexes field)`;
-      errors.push(invalid(`${place}.succeededCount`, succeededCount, detail));
+    const limits: (readonly [number, string])[] = [[completions, 'specified completions']];
+    if (succeededIndexes !== undefined) {
+      const count = complaint === null ? countIndexes(parseIndexes(succeededIndexes, completions)) : 0;
+      limits.push([count, 'indexes in the specified succeededIndexes field']);
+    }
+    for (const [max, what] of limits.filter(([each]) => succeededCount > each)) {
+      errors.push(
+        invalid(
+          `${place}.succeededCount`,
+          succeededCount,
+          `must be less than or equal to ${max} (the number of ${what})`,
+        ),
+      );
     }
   }
   return errors;
-}
-
-/** Validates ranges of indexes. They must be in ascending order and below `completions`. */
-function validateIndexes(path: string, text: string | undefined, completions: number): FieldError[] {
-  if (text === undefined || text === '') return [];
-  let former = -1;
-  for (const part of text.split(',')) {
-    const match = /^(\d+)(?:-(\d+))?$/.exec(part);
-    if (match === null)
-      return [invalid(path, text, 'error parsing succeededIndexes: cannot convert string to integer')];
-    const [first, last] = [Number(match[1]), Number(match[2] ?? match[1])];
-    if (last >= completions) return [invalid(path, text, `index ${last} must be less than completions ${completions}`)];
-    if (first <= former || last < first)
-      return [invalid(path, text, `non-increasing order, previous: ${former}, current: ${first}`)];
-    former = last;
-  }
-  return [];
 }

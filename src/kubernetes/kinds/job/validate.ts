@@ -1,14 +1,19 @@
 /**
  * Validates Jobs. Models kubernetes pkg/apis/batch/validation/validation.go ValidateJobSpec and ValidateJobSpecUpdate.
  */
-import { type FieldError, invalid, notSupported, required, tooLong } from '../../api/field-error.ts';
+
+import { at, child, type FieldError, invalid, notSupported, required, tooLong } from '../../api/field-error.ts';
 import { equalSemantic } from '../../api/json/json.ts';
-import { checkSubdomain } from '../../api/names.ts';
+import { checkLabel, checkSubdomain } from '../../api/names.ts';
+import { nameOf, type ObjectMeta } from '../../api/object-meta.ts';
 import { compileLabelSelector, matchesLabels, validateLabelSelector } from '../../api/selectors/label-selector.ts';
 import { isConditionTrue } from '../condition.ts';
+import { Features } from '../features/features.ts';
 import { checkedChoice, checkedImmutable, checkedNonNegative } from '../field-checks.ts';
 import type { Container, PodTemplateSpec } from '../pod/types.ts';
 import { validatePodTemplate } from '../pod/validate.ts';
+import { validateMatch } from '../template-owner.ts';
+import { generatedLabels } from './defaults.ts';
 import type { Job, JobSpec } from './types.ts';
 import { validateFailurePolicy, validateSuccessPolicy } from './validate-policies.ts';
 
@@ -16,17 +21,40 @@ const parallelismMaxIfIndexed = 100_000;
 const failedIndexesMax = 100_000;
 const managedByBytesMax = 63;
 
+/** Above this number of completions, a backoff limit for each index needs stricter limits. */
+const manyCompletions = 100_000;
+const limitIfManyCompletions = 10_000;
+
 export function validateJob({ spec }: Job): FieldError[] {
-  const errors: FieldError[] = [];
-  if (spec.selector === undefined) errors.push(required('spec.selector'));
-  else {
-    errors.push(...validateLabelSelector(spec.selector, 'spec.selector'));
-    const labels = spec.template.metadata?.labels ?? {};
-    if (errors.length === 0 && !matchesLabels(compileLabelSelector(spec.selector), labels)) {
-      errors.push(invalid('spec.template.metadata.labels', labels, '`selector` does not match template `labels`'));
-    }
+  const errors =
+    spec.selector === undefined ? [required('spec.selector')] : validateLabelSelector(spec.selector, 'spec.selector');
+  if (errors.length === 0 || spec.selector === undefined) {
+    errors.push(...validateMatch(compileLabelSelector(spec.selector), spec.template));
   }
-  return errors.concat(validateJobSpec(spec, 'spec'));
+  return validateJobSpec(spec, 'spec').concat(errors);
+}
+
+export function validateJobCreate(job: Job): FieldError[] {
+  const { completionMode, completions = 0, manualSelector } = job.spec;
+  const errors = manualSelector === true ? [] : validateGeneratedSelector(job);
+  const lastHostName = `${nameOf(job)}-${completions - 1}`;
+  if (completionMode !== 'Indexed' || completions <= 0 || checkLabel(lastHostName).length === 0) return errors;
+  return [
+    ...errors,
+    invalid('metadata.name', nameOf(job), `will not able to create pod with invalid DNS label: ${lastHostName}`),
+  ];
+}
+
+/** Refuses labels and selectors of the user that contradict the generated ones. */
+function validateGeneratedSelector(job: Job): FieldError[] {
+  const { selector = {}, template } = job.spec;
+  const [expected, labels = {}] = [generatedLabels(job), template.metadata?.labels];
+  const errors = Object.entries(expected)
+    .filter(([key, value]) => labels[key] !== value)
+    .map(([key, value]) => invalid(at('spec.template.metadata.labels', key), labels, `must be '${value}'`));
+  if (validateLabelSelector(selector, '').length > 0 || matchesLabels(compileLabelSelector(selector), expected))
+    return errors;
+  return [...errors, invalid('spec.selector', selector, '`selector` not auto-generated')];
 }
 
 /** Validates the fields that a Job and the Job template of a CronJob have in common. */
@@ -43,9 +71,13 @@ export function validateJobSpec(spec: JobSpec, path: string): FieldError[] {
   ] as const) {
     errors.push(...checkedNonNegative(`${path}.${name}`, spec[name]));
   }
+  if (spec.maxFailedIndexes !== undefined && spec.backoffLimitPerIndex === undefined) {
+    errors.push(required(`${path}.backoffLimitPerIndex`, 'when maxFailedIndexes is specified'));
+  }
   errors.push(...validateManager(spec.managedBy, `${path}.managedBy`));
   errors.push(...checkedChoice(`${path}.completionMode`, spec.completionMode, ['NonIndexed', 'Indexed']));
-  errors.push(...(spec.completionMode === 'Indexed' ? validateIndexed(spec, path) : validatePlain(spec, path)));
+  if (spec.completionMode === 'Indexed') errors.push(...validateIndexed(spec, path));
+  if ((spec.completionMode ?? 'NonIndexed') === 'NonIndexed') errors.push(...validatePlain(spec, path));
   errors.push(...validateFailurePolicy(spec, `${path}.podFailurePolicy`));
   errors.push(...validateSuccessPolicy(spec, `${path}.successPolicy`));
   errors.push(...validateReplacement(spec, `${path}.podReplacementPolicy`));
@@ -60,11 +92,16 @@ function validateIndexed(spec: JobSpec, path: string): FieldError[] {
     const detail = `must be less than or equal to ${parallelismMaxIfIndexed} when completion mode is Indexed`;
     errors.push(invalid(`${path}.parallelism`, parallelism, detail));
   }
-  if (maxFailedIndexes === undefined) return errors;
   const place = `${path}.maxFailedIndexes`;
-  if (backoffLimitPerIndex === undefined) {
-    errors.push(required(`${path}.backoffLimitPerIndex`, 'when maxFailedIndexes is specified'));
+  if ((completions ?? 0) > manyCompletions && backoffLimitPerIndex !== undefined) {
+    if (maxFailedIndexes === undefined)
+      errors.push(required(place, `must be specified when completions is above ${manyCompletions}`));
+    const detail = `must be less than or equal to ${limitIfManyCompletions} when completions are above ${manyCompletions} and used with backoff limit per index`;
+    for (const [name, value = 0] of Object.entries({ parallelism, maxFailedIndexes })) {
+      if (value > limitIfManyCompletions) errors.push(invalid(child(path, name), value, detail));
+    }
   }
+  if (maxFailedIndexes === undefined) return errors;
   if (completions !== undefined && maxFailedIndexes > completions) {
     errors.push(invalid(place, maxFailedIndexes, 'must be less than or equal to completions'));
   }
@@ -83,9 +120,10 @@ function validatePlain(spec: JobSpec, path: string): FieldError[] {
 /** Validates the name of the controller that manages the Job. It consists of a domain and a path. */
 function validateManager(managedBy: string | undefined, path: string): FieldError[] {
   if (managedBy === undefined) return [];
+  if (managedBy === '') return [required(path)];
   const errors = managedBy.length > managedByBytesMax ? [tooLong(path, managedByBytesMax)] : [];
   const [domain = '', ...rest] = managedBy.split('/');
-  if (rest.length === 0 || rest.join('/') === '') {
+  if (domain === '' || rest.join('/') === '') {
     return [...errors, invalid(path, managedBy, 'must be a domain-prefixed path (such as "acme.io/foo")')];
   }
   return errors.concat(checkSubdomain(domain).map((complaint) => invalid(path, domain, complaint)));
@@ -99,27 +137,23 @@ function validateReplacement({ podReplacementPolicy, podFailurePolicy }: JobSpec
 }
 
 function validateTemplate(spec: JobSpec, path: string): FieldError[] {
-  const errors = validatePodTemplate(spec.template, path, ['Always', 'OnFailure', 'Never']);
+  const errors = validatePodTemplate(spec.template, path);
   const { restartPolicy = '' } = spec.template.spec;
   const place = `${path}.spec.restartPolicy`;
   if (restartPolicy === 'Always' || (restartPolicy as string) === '') {
     errors.push(required(place, 'valid values: "OnFailure", "Never"'));
   } else if (restartPolicy !== 'OnFailure' && restartPolicy !== 'Never') {
     errors.push(notSupported(place, restartPolicy, ['OnFailure', 'Never']));
-  }
-  for (const name of ['podFailurePolicy', 'backoffLimitPerIndex'] as const) {
-    if (spec[name] === undefined || restartPolicy === 'Never') continue;
-    errors.push(invalid(place, restartPolicy, `only "Never" is supported when ${name} is specified`));
+  } else if (spec.podFailurePolicy !== undefined && restartPolicy !== 'Never') {
+    errors.push(invalid(place, restartPolicy, 'only "Never" is supported when podFailurePolicy is specified'));
   }
   return errors;
 }
 
-export function validateJobUpdate(next: Job, old: Job): FieldError[] {
+export function validateJobUpdate(next: Job, old: Job, features: Features): FieldError[] {
   const errors = validateCompletionsUpdate(next.spec, old.spec);
   errors.push(...checkedImmutable('spec.selector', next.spec.selector, old.spec.selector));
-  const [template, former] = [next.spec.template, old.spec.template];
-  if (isAtRest(old)) errors.push(...validateChangeAtRest(template, former));
-  else errors.push(...checkedImmutable('spec.template', template, former));
+  errors.push(...validateTemplateUpdate(next.spec.template, old, features));
   for (const name of [
     'completionMode',
     'podFailurePolicy',
@@ -134,13 +168,13 @@ export function validateJobUpdate(next: Job, old: Job): FieldError[] {
 
 /**
  * Validates a change of `completions`. It is only allowed for an indexed Job, and only if `completions` and
- * `parallelism` are equal before and after the change.
+ * `parallelism` are equal after the change.
  */
 function validateCompletionsUpdate(next: JobSpec, old: JobSpec): FieldError[] {
   if (next.completions === old.completions) return [];
   const path = 'spec.completions';
   if (next.completionMode !== 'Indexed') return checkedImmutable(path, next.completions, old.completions);
-  const isElastic = old.completions === old.parallelism && next.completions === next.parallelism;
+  const isElastic = next.completions === undefined || next.completions === next.parallelism;
   return isElastic ? [] : [invalid(path, next.completions, 'can only be modified in tandem with spec.parallelism')];
 }
 
@@ -153,11 +187,16 @@ function isAtRest({ spec, status }: Job): boolean {
   return spec.suspend === true && isSuspended && (status?.active ?? 0) === 0;
 }
 
-/** Validates a change of the template of such a Job. Fields that can be changed are ignored. */
-function validateChangeAtRest(next: PodTemplateSpec, old: PodTemplateSpec): FieldError[] {
-  const settled = withResources(withPlace(next, old), old);
-  if (equalSemantic(settled, old)) return [];
-  return checkedImmutable('spec.template.spec', settled.spec, old.spec);
+function validateTemplateUpdate(next: PodTemplateSpec, old: Job, features: Features): FieldError[] {
+  const { template: former, suspend } = old.spec;
+  const canMove = features.isEnabled('MutableSchedulingDirectivesForSuspendedJobs')
+    ? isAtRest(old)
+    : suspend === true && old.status?.startTime === undefined;
+  const placed = canMove ? withPlace(next, former) : next;
+  if (isAtRest(old) && features.isEnabled('MutablePodResourcesForSuspendedJobs')) {
+    return checkedImmutable('spec.template.spec', withResources(placed, former).spec, former.spec);
+  }
+  return checkedImmutable('spec.template', placed, former);
 }
 
 /** Returns the next template with the scheduling constraints of the old one. */
@@ -173,8 +212,10 @@ function withPlace(next: PodTemplateSpec, old: PodTemplateSpec): PodTemplateSpec
     affinity: isSameAffinity ? affinity : next.spec.affinity,
   };
   const { labels, annotations } = old.metadata ?? {};
-  const kept = { ...(labels === undefined ? {} : { labels }), ...(annotations === undefined ? {} : { annotations }) };
-  return { metadata: { ...next.metadata, ...kept }, spec: { ...next.spec, ...place } as PodTemplateSpec['spec'] };
+  return {
+    metadata: { ...next.metadata, labels, annotations } as ObjectMeta,
+    spec: { ...next.spec, ...place } as PodTemplateSpec['spec'],
+  };
 }
 
 /**

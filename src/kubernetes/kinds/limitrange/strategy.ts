@@ -4,9 +4,17 @@
 
 import { at, child, duplicate, type FieldError, forbiddenField, invalid, required } from '../../api/field-error.ts';
 import type { Mutable } from '../../api/json/json.ts';
+import { checkQualifiedName } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
-import { compareQuantities, parseQuantity } from '../../api/quantity.ts';
 import type { KindBehaviour } from '../behaviour.ts';
+import { checkedName } from '../field-checks.ts';
+import {
+  checkedContainerResourceName,
+  checkedResourceName,
+  isOvercommittable,
+  nanosIn,
+  roundResources,
+} from '../resource-checks.ts';
 import type { ResourceList } from '../resource-list.ts';
 
 export interface LimitRangeItem {
@@ -24,10 +32,16 @@ export interface LimitRange extends KubeObject {
   readonly spec?: { readonly limits?: readonly LimitRangeItem[] };
 }
 
+const amountFields = ['max', 'min', 'default', 'defaultRequest', 'maxLimitRequestRatio'] as const;
+type AmountField = (typeof amountFields)[number];
+
 export const limitRangeBehaviour: KindBehaviour<LimitRange> = {
   allowsCreateOnUpdate: true,
   setDefaults({ spec }) {
-    for (const item of spec?.limits ?? []) if (item.type === 'Container') setContainerDefaults(item);
+    for (const item of spec?.limits ?? []) {
+      roundResources(...amountFields.map((field) => item[field]));
+      if (item.type === 'Container') setContainerDefaults(item);
+    }
   },
   validate({ spec }) {
     const seen = new Set<string>();
@@ -44,15 +58,36 @@ export const limitRangeBehaviour: KindBehaviour<LimitRange> = {
  * Sets absent defaults: the default limit to the maximum, and the default request to the default limit or the minimum.
  */
 function setContainerDefaults(item: Mutable<LimitRangeItem>): void {
-  item.default = { ...item.max, ...item.default };
+  if ((item.max ?? item.default) !== undefined) item.default = { ...item.max, ...item.default };
+  if ((item.min ?? item.default ?? item.defaultRequest) === undefined) return;
   item.defaultRequest = { ...item.min, ...item.default, ...item.defaultRequest };
 }
 
-/** If two of these fields are set, the first must not exceed the second. */
-const ascending = ['min', 'defaultRequest', 'default', 'max'] as const;
+/** The first field must not exceed the second. The error stands at the third, and shows the value of the fourth. */
+const orders: readonly (readonly [AmountField, AmountField, AmountField, AmountField, string])[] = [
+  ['min', 'max', 'min', 'min', 'min value % is greater than max value %'],
+  ['min', 'defaultRequest', 'defaultRequest', 'defaultRequest', 'min value % is greater than default request value %'],
+  ['defaultRequest', 'max', 'defaultRequest', 'defaultRequest', 'default request value % is greater than max value %'],
+  [
+    'defaultRequest',
+    'default',
+    'defaultRequest',
+    'defaultRequest',
+    'default request value % is greater than default limit value %',
+  ],
+  ['min', 'default', 'default', 'min', 'min value % is greater than default value %'],
+  ['default', 'max', 'default', 'max', 'default value % is greater than max value %'],
+];
 
 function validateItem(item: LimitRangeItem, path: string): FieldError[] {
-  const errors: FieldError[] = [];
+  const errors = checkedName(child(path, 'type'), item.type, checkQualifiedName);
+  if (
+    errors.length === 0 &&
+    !item.type.includes('/') &&
+    !['Pod', 'Container', 'PersistentVolumeClaim'].includes(item.type)
+  ) {
+    errors.push(invalid(child(path, 'type'), item.type, 'must be a standard limit type or fully qualified'));
+  }
   if (item.type === 'Pod') {
     for (const field of ['default', 'defaultRequest'] as const) {
       if (Object.keys(item[field] ?? {}).length === 0) continue;
@@ -68,24 +103,42 @@ function validateItem(item: LimitRangeItem, path: string): FieldError[] {
       required(`${path}.limits`, 'either minimum or maximum storage value is required, but neither was provided'),
     );
   }
-  for (const [index, lower] of ascending.entries()) {
-    for (const upper of ascending.slice(index + 1)) errors.push(...contradictions(item, lower, upper, path));
+  const fields = amountFields.filter((field) => item.type !== 'Pod' || !field.startsWith('default'));
+  const checkName =
+    item.type === 'Pod' || item.type === 'Container' ? checkedContainerResourceName : checkedResourceName;
+  const amounts = new Map<string, Amounts>();
+  for (const field of fields) {
+    for (const [name, text] of Object.entries(item[field] ?? {})) {
+      errors.push(...checkName(at(child(path, field), name), name));
+      amounts.set(name, { ...amounts.get(name), [field]: text });
+    }
   }
-  return errors;
+  return errors.concat([...amounts].flatMap(([name, texts]) => contradictions(name, texts, path)));
 }
 
-function contradictions(
-  item: LimitRangeItem,
-  lower: (typeof ascending)[number],
-  upper: (typeof ascending)[number],
-  path: string,
-): FieldError[] {
-  const above: ResourceList = item[upper] ?? {};
-  return Object.entries(item[lower] ?? {}).flatMap(([name, text]) => {
-    const [low, high] = [parseQuantity(text), parseQuantity(above[name] ?? '')];
-    if (low === undefined || high === undefined || compareQuantities(low, high) <= 0) return [];
-    const title = (field: string): string => (field === 'defaultRequest' ? 'default request' : field);
-    const detail = `${title(lower)} value ${text} is greater than ${title(upper)} value ${above[name]}`;
-    return [invalid(at(child(path, lower), name), text, detail)];
+/** The amounts of one resource. */
+type Amounts = Readonly<Partial<Record<AmountField, string>>>;
+
+function contradictions(name: string, amounts: Amounts, path: string): FieldError[] {
+  const place = (field: AmountField): string => at(child(path, field), name);
+  const errors = orders.flatMap(([lower, upper, field, shown, detail]) => {
+    const [low, high] = [amounts[lower], amounts[upper]];
+    if (low === undefined || high === undefined || nanosIn(low) <= nanosIn(high)) return [];
+    return [invalid(place(field), amounts[shown], detail.replace('%', low).replace('%', high))];
   });
+  const { min, max, default: limit, defaultRequest: request, maxLimitRequestRatio: ratio } = amounts;
+  if (ratio !== undefined) {
+    const [factor, most] = [Number(nanosIn(ratio)) / 1e9, Number(nanosIn(max)) / Number(nanosIn(min))];
+    if (factor < 1) errors.push(invalid(place('maxLimitRequestRatio'), ratio, `ratio ${ratio} is less than 1`));
+    if (min !== undefined && max !== undefined && factor > most) {
+      errors.push(
+        invalid(place('maxLimitRequestRatio'), ratio, `ratio ${ratio} is greater than max/min = ${most.toFixed(6)}`),
+      );
+    }
+  }
+  if (limit !== undefined && request !== undefined && !isOvercommittable(name) && nanosIn(limit) !== nanosIn(request)) {
+    const detail = `default value ${limit} must equal to defaultRequest value ${request} in ${name}`;
+    errors.push(invalid(place('defaultRequest'), request, detail));
+  }
+  return errors;
 }

@@ -1,19 +1,24 @@
 /** The rules for creating and changing Nodes. Models kubernetes pkg/registry/core/node/strategy.go. */
 
-import { at, child, duplicate, type FieldError, forbiddenField, invalid, required } from '../../api/field-error.ts';
+import { repeatsIn } from '../../../base/repeats.ts';
+import { at, child, duplicate, type FieldError, forbiddenField, invalid } from '../../api/field-error.ts';
 import { equalSemantic, type Mutable, setDefault } from '../../api/json/json.ts';
-import { checkLabelValue, checkQualifiedName, checkRange } from '../../api/names.ts';
+import { checkLabelValue, checkQualifiedName } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
+import { checkedLegacyCidr, isOneForEachFamily } from '../address-checks.ts';
 import type { KindBehaviour } from '../behaviour.ts';
 import type { Condition } from '../condition.ts';
-import { checkedChoice, checkedName } from '../field-checks.ts';
+import { Features } from '../features/features.ts';
+import { checkedName, requiredChoice } from '../field-checks.ts';
 import type { Taint } from '../pod/scheduling-types.ts';
+import { checkedResourceAmount, isExtendedResource, roundResources } from '../resource-checks.ts';
 import type { ResourceList } from '../resource-list.ts';
 
 export interface NodeSpec {
   readonly podCIDR?: string;
   readonly podCIDRs?: readonly string[];
   readonly providerID?: string;
+  readonly externalID?: string;
   readonly unschedulable?: boolean;
   readonly taints?: readonly Taint[];
 }
@@ -70,15 +75,29 @@ export const nodeBehaviour: KindBehaviour<Node> = {
   selectableFields: ({ spec }) => ({ 'spec.unschedulable': String(spec?.unschedulable ?? false) }),
   setDefaults({ spec, status }) {
     if (status?.capacity !== undefined) setDefault(status, 'allocatable', { ...status.capacity });
+    roundResources(status?.capacity, status?.allocatable);
     if (spec === undefined) return;
-    if (spec.podCIDR !== undefined) setDefault(spec, 'podCIDRs', [spec.podCIDR]);
-    else if (spec.podCIDRs?.[0] !== undefined) setDefault(spec, 'podCIDR', spec.podCIDRs[0]);
+    const first = spec.podCIDRs?.[0];
+    if (spec.podCIDR === undefined) {
+      if (first !== undefined && first !== '') setDefault(spec, 'podCIDR', first);
+    } else if (spec.podCIDR !== first) (spec as Mutable<NodeSpec>).podCIDRs = [spec.podCIDR];
+  },
+  prepareForCreate({ spec, status }) {
+    // Kubelets no longer take their configuration from the API.
+    delete (spec as { configSource?: unknown }).configSource;
+    delete (status as { config?: unknown } | undefined)?.config;
+  },
+  prepareForUpdate({ spec }, old) {
+    if (!('configSource' in old.spec)) delete (spec as { configSource?: unknown }).configSource;
   },
   prepareForStatusUpdate: offerExtendedResources,
+  validateStatusUpdate: ({ status = {} }) => [...validateAmounts(status), ...validateAddresses(status)],
   validate: validateNode,
   validateUpdate: (next, old) => [
     ...validateOnceSet(next, old, 'podCIDRs', 'podCIDR'),
     ...validateOnceSet(next, old, 'providerID', 'providerID'),
+    ...(next.spec.externalID === old.spec.externalID ? [] : [forbiddenField('spec.externalID', 'may not be updated')]),
+    ...validateAddresses(next.status ?? {}),
   ],
 };
 
@@ -101,12 +120,6 @@ function offerExtendedResources(node: Node, old: Node): void {
   }
 }
 
-/** Returns whether a resource has a domain that does not belong to Kubernetes. */
-function isExtendedResource(name: string): boolean {
-  const [domain = ''] = name.includes('/') ? name.split('/') : [];
-  return domain !== '' && domain !== 'kubernetes.io' && !domain.endsWith('.kubernetes.io');
-}
-
 /** Validates a field that can only be set once. */
 function validateOnceSet({ spec }: Node, old: Node, field: 'podCIDRs' | 'providerID', name: string): FieldError[] {
   const former = old.spec?.[field];
@@ -115,22 +128,37 @@ function validateOnceSet({ spec }: Node, old: Node, field: 'podCIDRs' | 'provide
   return [forbiddenField(`spec.${field}`, detail)];
 }
 
-function validateNode({ spec }: Node): FieldError[] {
-  const errors: FieldError[] = [];
+function validateAmounts({ capacity = {}, allocatable = {} }: NodeStatus): FieldError[] {
+  return Object.entries({ capacity, allocatable }).flatMap(([list, amounts]) =>
+    Object.entries(amounts).flatMap(([name, text]) => checkedResourceAmount(`status.${list}.${name}`, name, text)),
+  );
+}
+
+function validateAddresses({ addresses = [] }: NodeStatus): FieldError[] {
+  const repeated = repeatsIn(addresses.map(({ type, address }) => JSON.stringify([type, address])));
+  return [...repeated].map((index) => duplicate(at('status.addresses', index), addresses[index]));
+}
+
+function validateNode({ spec, status = {} }: Node, features: Features): FieldError[] {
+  const errors = validateAmounts(status);
   const known = new Set<string>();
   for (const [index, taint] of (spec?.taints ?? []).entries()) {
-    const path = at('spec.taints', index);
+    const path = at('metadata.taints', index);
     errors.push(...checkedName(child(path, 'key'), taint.key ?? '', checkQualifiedName));
     const complaints = checkLabelValue(taint.value ?? '');
     if (complaints.length > 0) errors.push(invalid(child(path, 'value'), taint.value, complaints.join(';')));
-    if (!taint.effect) errors.push(required(child(path, 'effect')));
-    errors.push(...checkedChoice(child(path, 'effect'), taint.effect, ['NoSchedule', 'PreferNoSchedule', 'NoExecute']));
+    errors.push(
+      ...requiredChoice(child(path, 'effect'), taint.effect, ['NoSchedule', 'PreferNoSchedule', 'NoExecute']),
+    );
     const identity = `${taint.key}:${taint.effect}`;
     if (known.has(identity)) errors.push(duplicate(path, taint, 'taints must be unique by key and effect pair'));
     known.add(identity);
   }
   for (const [index, range] of (spec?.podCIDRs ?? []).entries()) {
-    errors.push(...checkedName(at('spec.podCIDRs', index), range, checkRange));
+    errors.push(...checkedLegacyCidr(at('spec.podCIDRs', index), range, features));
+  }
+  if (!isOneForEachFamily(spec?.podCIDRs ?? [])) {
+    errors.push(invalid('spec.podCIDRs', spec.podCIDRs, 'may specify no more than one CIDR for each IP family'));
   }
   return errors;
 }

@@ -2,39 +2,41 @@
  * The rules for creating and changing PersistentVolumes. Models kubernetes pkg/registry/core/persistentvolume and
  * ValidatePersistentVolume{,Update}.
  */
-import { child, type FieldError, forbiddenField, invalid, notSupported, required } from '../../api/field-error.ts';
+
+import { timestampSeconds } from '../../../base/time.ts';
+import { at, child, type FieldError, forbiddenField, invalid, notSupported, required } from '../../api/field-error.ts';
 import { equalSemantic, type Mutable, setDefault } from '../../api/json/json.ts';
+import { nameOf } from '../../api/object-meta.ts';
 import type { KindBehaviour } from '../behaviour.ts';
 import { checkedChoice, checkedImmutable } from '../field-checks.ts';
+import { validateNodeSelector } from '../pod/validate-scheduling.ts';
+import { roundResources } from '../resource-checks.ts';
 import {
   checkedAccessModes,
   checkedClassName,
-  checkedDriverName,
+  checkedNonNegativeSize,
   checkedSize,
   checkedVolumeMode,
 } from '../storage-checks.ts';
+import { setVolumeSourceDefaults, validateVolumeSources } from '../volume-sources.ts';
 import type { PersistentVolume, PersistentVolumeSpec } from './types.ts';
 
 const policies = ['Delete', 'Recycle', 'Retain'];
-/** All fields of a spec, except for the source of the volume. */
-const common = new Set([
-  'capacity',
-  'accessModes',
-  'claimRef',
-  'persistentVolumeReclaimPolicy',
-  'storageClassName',
-  'volumeMode',
-  'volumeAttributesClassName',
-  'nodeAffinity',
-  'mountOptions',
-]);
+/** The sources in the order in which Kubernetes looks for them. The first one that is set counts. */
+const sourceOrder =
+  `hostPath gcePersistentDisk awsElasticBlockStore glusterfs flocker nfs rbd quobyte cephfs iscsi cinder
+  fc flexVolume azureFile vsphereVolume photonPersistentDisk portworxVolume azureDisk scaleIO local storageos csi`.split(
+    /\s+/,
+  );
+const inline = 'in the context of inline volumes';
 
 export const persistentVolumeBehaviour: KindBehaviour<PersistentVolume> = {
   setDefaults({ spec, ...volume }: Mutable<PersistentVolume>) {
     if (spec === undefined) return;
     setDefault(spec, 'persistentVolumeReclaimPolicy', 'Retain');
     setDefault(spec, 'volumeMode', 'Filesystem');
-    if (spec.hostPath !== undefined) setDefault(spec.hostPath, 'type', '');
+    setVolumeSourceDefaults(spec);
+    roundResources(spec.capacity);
     if (volume.status !== undefined) setDefault(volume.status, 'phase', 'Pending');
   },
   prepareForCreate(volume) {
@@ -42,78 +44,96 @@ export const persistentVolumeBehaviour: KindBehaviour<PersistentVolume> = {
     const since = creationTimestamp === undefined ? {} : { lastPhaseTransitionTime: creationTimestamp };
     (volume as Mutable<PersistentVolume>).status = { phase: 'Pending', ...since };
   },
-  validate: ({ spec }) => (spec === undefined ? [required('spec')] : validateSpec(spec)),
+  prepareForStatusUpdate({ status }, { status: former }, { wallMs }) {
+    if (status === undefined) return;
+    const since = former?.lastPhaseTransitionTime;
+    if (status.phase === former?.phase) {
+      if (since !== undefined) setDefault(status, 'lastPhaseTransitionTime', since);
+    } else if ((status.lastPhaseTransitionTime ?? since) === since) {
+      (status as Mutable<typeof status>).lastPhaseTransitionTime = timestampSeconds(wallMs);
+    }
+  },
+  validate: (volume) => validateSpec(volume.spec ?? {}, nameOf(volume)),
   validateUpdate(next, old, features) {
     const errors: FieldError[] = [];
-    if (!equalSemantic(sourceOf(next), sourceOf(old))) {
+    if (!equalSemantic(fixedSource(next, old), fixedSource(old, old))) {
       const detail = 'spec.persistentvolumesource is immutable after creation';
       errors.push(forbiddenField('spec.persistentvolumesource', detail));
     }
-    errors.push(...checkedImmutable('spec.volumeMode', next.spec?.volumeMode, old.spec?.volumeMode));
+    errors.push(...checkedImmutable('volumeMode', next.spec?.volumeMode, old.spec?.volumeMode));
+    if (old.spec?.volumeAttributesClassName !== undefined && next.spec?.volumeAttributesClassName === undefined) {
+      errors.push(forbiddenField('spec.volumeAttributesClassName', 'update from non-nil value to nil is forbidden'));
+    }
     if (old.spec?.nodeAffinity === undefined || features.isEnabled('MutablePVNodeAffinity')) return errors;
-    return errors.concat(checkedImmutable('spec.nodeAffinity', next.spec?.nodeAffinity, old.spec.nodeAffinity));
+    if (equalSemantic(next.spec?.nodeAffinity, old.spec.nodeAffinity)) return errors;
+    const detail = 'field is immutable, except for updating from beta label to GA';
+    return [...errors, invalid('nodeAffinity', next.spec?.nodeAffinity, detail)];
   },
 };
 
-function validateSpec(spec: PersistentVolumeSpec): FieldError[] {
-  const { capacity = {}, persistentVolumeReclaimPolicy: policy } = spec;
-  const resources = Object.keys(capacity);
-  return [
-    ...checkedAccessModes('spec.accessModes', spec.accessModes ?? []),
-    ...(resources.length === 0 ? [required('spec.capacity')] : []),
-    ...(resources.length > 0 && (capacity['storage'] === undefined || resources.length > 1)
-      ? [notSupported('spec.capacity', capacity, ['storage'])]
-      : []),
-    ...checkedSize('spec.capacity[storage]', capacity['storage']),
-    ...checkedChoice('spec.persistentVolumeReclaimPolicy', policy, policies),
-    ...checkedClassName('spec.storageClassName', spec.storageClassName),
-    ...checkedVolumeMode('spec.volumeMode', spec.volumeMode),
-    ...validateSource(spec),
-    ...validateAttributes(spec),
-  ];
+function validateSpec(spec: PersistentVolumeSpec, name: string): FieldError[] {
+  const { capacity = {}, nodeAffinity } = spec;
+  const errors = Object.keys(capacity).length === 0 ? [required('spec.capacity')] : [];
+  if (Object.keys(capacity).join() !== 'storage')
+    errors.push(notSupported('spec.capacity', spec.capacity, ['storage']));
+  for (const [resource, size] of Object.entries(capacity)) {
+    const path = at('spec.capacity', resource);
+    errors.push(...checkedNonNegativeSize(path, size), ...checkedSize(path, size));
+  }
+  if (nodeAffinity?.required !== undefined) {
+    errors.push(...validateNodeSelector(nodeAffinity.required, 'spec.nodeAffinity.required'));
+  } else if (nodeAffinity !== undefined) {
+    errors.push(required('spec.nodeAffinity.required', 'must specify required node constraints'));
+  }
+  return errors.concat(
+    checkedChoice('spec.persistentVolumeReclaimPolicy', spec.persistentVolumeReclaimPolicy, policies),
+    checkedClassName('spec.storageClassName', spec.storageClassName),
+    checkedVolumeMode('spec.volumeMode', spec.volumeMode),
+    validateAccess(spec, 'spec', name, nodeAffinity !== undefined),
+  );
 }
 
-function validateSource(spec: PersistentVolumeSpec): FieldError[] {
-  const errors: FieldError[] = [];
-  const sources = Object.keys(spec).filter((name) => !common.has(name));
-  if (sources.length === 0) errors.push(required('spec', 'must specify a volume type'));
-  for (const source of sources.slice(1)) {
-    errors.push(forbiddenField(child('spec', source), 'may not specify more than 1 volume type'));
-  }
-  for (const name of ['hostPath', 'local'] as const) {
-    const { path = '' } = spec[name] ?? {};
-    if (spec[name] === undefined) continue;
-    const place = `spec.${name}.path`;
-    if (path === '') errors.push(required(place));
-    if (path.split('/').includes('..')) errors.push(invalid(place, path, "must not contain '..'"));
-  }
-  if (spec.local !== undefined && spec.nodeAffinity?.required === undefined) {
-    errors.push(required('spec.nodeAffinity', 'Local volume requires node affinity'));
-  }
-  if (spec.hostPath?.path === '/' && spec.persistentVolumeReclaimPolicy === 'Recycle') {
+/** Validates the spec of a volume that a VolumeAttachment contains. */
+export function validateInlineSpec(spec: PersistentVolumeSpec, path: string): FieldError[] {
+  const { persistentVolumeReclaimPolicy: policy = 'Retain', volumeMode = 'Filesystem' } = spec;
+  const errors = (['claimRef', 'capacity', 'nodeAffinity', 'storageClassName'] as const)
+    .filter((name) => spec[name] !== undefined)
+    .map((name) => forbiddenField(child(path, name), `may not be specified ${inline}`));
+  if (spec.csi === undefined) errors.push(required(child(path, 'csi'), `has to be specified ${inline}`));
+  if (policy !== 'Retain')
+    errors.push(forbiddenField(child(path, 'persistentVolumeReclaimPolicy'), `may only be Retain ${inline}`));
+  if (volumeMode !== 'Filesystem') {
     errors.push(
-      forbiddenField('spec.persistentVolumeReclaimPolicy', "may not be 'recycle' for a hostPath mount of '/'"),
+      forbiddenField(child(path, 'volumeMode'), `may not specify volumeMode other than Filesystem ${inline}`),
     );
   }
-  return errors.concat(validateDriver(spec));
+  return errors.concat(validateAccess(spec, path, '', false));
 }
 
-function validateAttributes({ volumeAttributesClassName: name, csi }: PersistentVolumeSpec): FieldError[] {
-  if (name === undefined) return [];
-  const place = 'spec.volumeAttributesClassName';
-  const errors = name === '' ? [required(place, 'an empty string is disallowed')] : checkedClassName(place, name);
-  return csi === undefined
-    ? [...errors, required('spec.csi', 'has to be specified when using volumeAttributesClassName')]
-    : errors;
+/** Validates where a volume is, and how it can be used. */
+function validateAccess(spec: PersistentVolumeSpec, path: string, name: string, hasAffinity: boolean): FieldError[] {
+  const { errors, source } = validateVolumeSources(spec, sourceOrder, path, { name, isPersistent: true });
+  errors.unshift(...checkedAccessModes(child(path, 'accessModes'), spec.accessModes ?? []));
+  if (source.local !== undefined && !hasAffinity) {
+    errors.push(required(child(path, 'nodeAffinity'), 'Local volume requires node affinity'));
+  }
+  if (/^\/+$/.test(spec.hostPath?.path ?? '') && spec.persistentVolumeReclaimPolicy === 'Recycle') {
+    const detail = "may not be 'recycle' for a hostPath mount of '/'";
+    errors.push(forbiddenField(child(path, 'persistentVolumeReclaimPolicy'), detail));
+  }
+  const { volumeAttributesClassName: className } = spec;
+  if (className === undefined) return errors;
+  const place = child(path, 'volumeAttributesClassName');
+  errors.push(
+    ...(className === '' ? [required(place, 'an empty string is disallowed')] : checkedClassName(place, className)),
+  );
+  if (spec.csi !== undefined) return errors;
+  return [...errors, required(child(path, 'csi'), 'has to be specified when using volumeAttributesClassName')];
 }
 
-function validateDriver({ csi }: PersistentVolumeSpec): FieldError[] {
-  if (csi === undefined) return [];
-  const errors = checkedDriverName('spec.csi.driver', csi.driver ?? '');
-  if ((csi.volumeHandle ?? '') === '') errors.push(required('spec.csi.volumeHandle'));
-  return errors;
-}
-
-function sourceOf({ spec = {} }: PersistentVolume): unknown {
-  return Object.fromEntries(Object.entries(spec).filter(([name]) => !common.has(name)));
+/** Returns the part of the source that cannot change. A driver can get a secret for expansions once. */
+function fixedSource({ spec = {} }: PersistentVolume, old: PersistentVolume): unknown {
+  const source = Object.fromEntries(Object.entries(spec).filter(([name]) => sourceOrder.includes(name)));
+  if (spec.csi === undefined || 'controllerExpandSecretRef' in (old.spec?.csi ?? {})) return source;
+  return { ...source, csi: { ...spec.csi, controllerExpandSecretRef: undefined } };
 }

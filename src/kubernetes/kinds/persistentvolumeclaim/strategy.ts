@@ -3,19 +3,28 @@
  * Models kubernetes pkg/registry/core/persistentvolumeclaim and ValidatePersistentVolumeClaim{,Update}.
  */
 
-import { at, child, type FieldError, forbiddenField, required } from '../../api/field-error.ts';
+import { at, child, type FieldError, forbiddenField, notSupported, required } from '../../api/field-error.ts';
 import { equalSemantic, type Mutable, setDefault } from '../../api/json/json.ts';
-import { compareQuantities, parseQuantity } from '../../api/quantity.ts';
+import { checkQualifiedName } from '../../api/names.ts';
 import { validateLabelSelector } from '../../api/selectors/label-selector.ts';
 import type { KindBehaviour } from '../behaviour.ts';
-import { checkedAccessModes, checkedClassName, checkedSize, checkedVolumeMode } from '../storage-checks.ts';
+import { checkedChoice, checkedImmutable, checkedName } from '../field-checks.ts';
+import { isNativeResource, nanosIn, roundResources } from '../resource-checks.ts';
+import {
+  checkedAccessModes,
+  checkedClassName,
+  checkedNonNegativeSize,
+  checkedSize,
+  checkedVolumeMode,
+} from '../storage-checks.ts';
 import { completeDataSources, validateDataSources, withDataSources } from './data-sources.ts';
 import type { PersistentVolumeClaim, PersistentVolumeClaimSpec } from './types.ts';
 
 export const persistentVolumeClaimBehaviour: KindBehaviour<PersistentVolumeClaim> = {
   setDefaults(claim: Mutable<PersistentVolumeClaim>) {
-    if (claim.spec !== undefined) setDefault(claim.spec, 'volumeMode', 'Filesystem');
+    if (claim.spec !== undefined) setClaimSpecDefaults(claim.spec);
     claim.status ??= {};
+    roundResources(claim.status.capacity, claim.status.allocatedResources);
     setDefault(claim.status, 'phase', 'Pending');
   },
   prepareForCreate(claim, _facts, features) {
@@ -27,7 +36,43 @@ export const persistentVolumeClaimBehaviour: KindBehaviour<PersistentVolumeClaim
   },
   validate: ({ spec }) => (spec === undefined ? [required('spec')] : validateClaimSpec(spec, 'spec')),
   validateUpdate: validateClaimUpdate,
+  validateStatusUpdate: validateClaimStatus,
 };
+
+const resizeStatuses = [
+  'ControllerResizeInProgress',
+  'ControllerResizeInfeasible',
+  'NodeResizeInProgress',
+  'NodeResizeInfeasible',
+  'NodeResizePending',
+];
+
+export function setClaimSpecDefaults(spec: PersistentVolumeClaimSpec): void {
+  setDefault(spec, 'volumeMode', 'Filesystem');
+  roundResources(spec.resources?.limits, spec.resources?.requests);
+}
+
+function validateClaimStatus({ status = {} }: PersistentVolumeClaim): FieldError[] {
+  const { capacity = {}, allocatedResources = {}, allocatedResourceStatuses = {} } = status;
+  const checkedKey = (path: string, name: string): FieldError[] => {
+    const errors = checkedName(path, name, checkQualifiedName);
+    return errors.length === 0 && isNativeResource(name) ? checkedChoice(path, name, ['storage']) : errors;
+  };
+  return [
+    ...Object.entries(capacity).flatMap(([name, size]) => checkedNonNegativeSize(at('status.capacity', name), size)),
+    ...Object.entries(allocatedResourceStatuses).flatMap(([name, state]) => {
+      const path = 'status.allocatedResourceStatuses';
+      return [
+        ...checkedKey(path, name),
+        ...(resizeStatuses.includes(state) ? [] : [notSupported(path, name, resizeStatuses)]),
+      ];
+    }),
+    ...Object.entries(allocatedResources).flatMap(([name, size]) => {
+      const errors = checkedKey('status.allocatedResources', name);
+      return errors.length > 0 ? errors : checkedNonNegativeSize(at('status.allocatedResources', name), size);
+    }),
+  ];
+}
 
 /** Validates the spec of a claim. It is also used for the claim templates of a StatefulSet. */
 export function validateClaimSpec(spec: PersistentVolumeClaimSpec, path: string): FieldError[] {
@@ -35,11 +80,12 @@ export function validateClaimSpec(spec: PersistentVolumeClaimSpec, path: string)
   const place = at(child(path, 'resources'), 'storage');
   return [
     ...(spec.selector === undefined ? [] : validateLabelSelector(spec.selector, child(path, 'selector'))),
-    ...checkedAccessModes(child(path, 'accessModes'), spec.accessModes ?? []),
+    ...checkedAccessModes(child(path, 'accessModes'), spec.accessModes ?? [], 'at least 1 access mode is required'),
     ...(size === undefined ? [required(place)] : checkedSize(place, size)),
     ...checkedClassName(child(path, 'storageClassName'), spec.storageClassName),
     ...checkedVolumeMode(child(path, 'volumeMode'), spec.volumeMode),
     ...validateDataSources(spec, path),
+    ...checkedClassName(child(path, 'volumeAttributesClassName'), spec.volumeAttributesClassName),
   ];
 }
 
@@ -55,13 +101,11 @@ function validateClaimUpdate(next: PersistentVolumeClaim, old: PersistentVolumeC
       'spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims';
     errors.push(forbiddenField('spec', detail));
   }
-  const size = sizeIn(next.spec.resources?.requests?.['storage']);
-  const former = sizeIn(old.spec.resources?.requests?.['storage']);
-  const actual = sizeIn(old.status?.capacity?.['storage']);
-  if (size === undefined || former === undefined || compareQuantities(size, former) >= 0) return errors;
+  errors.push(...checkedImmutable('volumeMode', next.spec.volumeMode, old.spec.volumeMode));
+  const [size = 0n, former = 0n] = [next, old].map(({ spec }) => nanosIn(spec.resources?.requests?.['storage']));
   // A smaller request is allowed if it is above the present capacity. The user then cancels an expansion that has not
   // succeeded.
-  if (actual === undefined || compareQuantities(size, actual) <= 0) {
+  if (size < former && size <= nanosIn(old.status?.capacity?.['storage'])) {
     errors.push(forbiddenField('spec.resources.requests.storage', 'field can not be less than status.capacity'));
   }
   return errors;
@@ -73,12 +117,8 @@ function fixedPart(spec: PersistentVolumeClaimSpec, old: PersistentVolumeClaimSp
     ...rest,
     // These fields can be set once. The binder sets `volumeName`, and a claim without a class can get one.
     volumeName: (old.volumeName ?? '') === '' ? '' : volumeName,
-    storageClassName: old.storageClassName === undefined && !isBound ? '' : storageClassName,
-    resources: isBound ? { ...resources, requests: null } : resources,
+    storageClassName: old.storageClassName === undefined ? '' : storageClassName,
+    resources: isBound ? { ...resources, requests: { ...resources?.requests, storage: null } } : resources,
     ...(isBound ? {} : { volumeAttributesClassName }),
   };
-}
-
-function sizeIn(text: string | undefined): ReturnType<typeof parseQuantity> {
-  return text === undefined ? undefined : parseQuantity(text);
 }

@@ -3,11 +3,24 @@
  * ports.
  * Models kubernetes pkg/apis/core/v1/defaults.go.
  */
+
 import { type Mutable, setDefault } from '../../api/json/json.ts';
 import { addQuantities, compareQuantities, formatQuantity, parseQuantity, type Quantity } from '../../api/quantity.ts';
+import { setClaimSpecDefaults } from '../persistentvolumeclaim/strategy.ts';
+import { hugePagePrefix, roundResources } from '../resource-checks.ts';
 import type { ResourceList } from '../resource-list.ts';
+import { setVolumeSourceDefaults } from '../volume-sources.ts';
 import { neededAtOnce } from './requests.ts';
-import type { Container, Handler, Pod, PodSpec, PodTemplateSpec, Probe, ResourceRequirements } from './types.ts';
+import type {
+  Container,
+  Handler,
+  Pod,
+  PodSpec,
+  PodStatus,
+  PodTemplateSpec,
+  Probe,
+  ResourceRequirements,
+} from './types.ts';
 import type { Volume } from './volume-types.ts';
 
 const fileMode = 0o644;
@@ -27,7 +40,22 @@ export function setPodDefaults(pod: Pod): void {
       for (const port of container.ports ?? []) setDefault(port, 'hostPort', port.containerPort);
     }
   }
-  if (spec.resources !== undefined) requestAsAWhole(spec, spec.resources);
+  if (spec.resources === undefined) return;
+  limitHugePages(spec, spec.resources);
+  requestAsAWhole(spec, spec.resources);
+}
+
+/** Keeps `podIP` equal to the first of `podIPs`. If they differ, `podIP` counts, because older clients only know it. */
+export function setPodStatusDefaults(status: Mutable<PodStatus>): void {
+  const first = status.podIPs?.[0]?.ip;
+  if (status.podIP === undefined) {
+    if (first !== undefined && first !== '') status.podIP = first;
+  } else if (status.podIP !== first) status.podIPs = [{ ip: status.podIP }];
+  for (const list of [status.initContainerStatuses, status.containerStatuses, status.ephemeralContainerStatuses]) {
+    for (const { allocatedResources, resources } of list ?? []) {
+      roundResources(allocatedResources, resources?.limits, resources?.requests);
+    }
+  }
 }
 
 export function setPodTemplateDefaults(template: PodTemplateSpec | undefined): void {
@@ -41,6 +69,7 @@ function setPodSpecDefaults(spec: PodSpec): void {
   setDefault(spec, 'securityContext', {});
   setDefault(spec, 'schedulerName', 'default-scheduler');
   keepAccountNamesEqual(spec);
+  roundResources(spec.overhead, spec.resources?.limits, spec.resources?.requests);
   for (const volume of spec.volumes ?? []) setVolumeDefaults(volume);
   const lists = [spec.initContainers, spec.containers, spec.ephemeralContainers];
   for (const list of lists) for (const container of list ?? []) setContainerDefaults(container);
@@ -57,9 +86,11 @@ function setContainerDefaults(container: Container): void {
   setDefault(container, 'terminationMessagePath', '/dev/termination-log');
   setDefault(container, 'terminationMessagePolicy', 'File');
   setDefault(container, 'imagePullPolicy', isLatest(container.image ?? '') ? 'Always' : 'IfNotPresent');
+  roundResources(container.resources?.limits, container.resources?.requests);
   for (const port of container.ports ?? []) setDefault(port, 'protocol', 'TCP');
   for (const { valueFrom } of container.env ?? []) {
     if (valueFrom?.fieldRef !== undefined) setDefault(valueFrom.fieldRef, 'apiVersion', 'v1');
+    if (valueFrom?.fileKeyRef !== undefined) setDefault(valueFrom.fileKeyRef, 'optional', false);
   }
   for (const probe of [container.livenessProbe, container.readinessProbe, container.startupProbe]) {
     if (probe !== undefined) setProbeDefaults(probe);
@@ -85,11 +116,11 @@ function setHandlerDefaults(handler: Handler | undefined): void {
 
 function setVolumeDefaults(volume: Volume): void {
   if (Object.keys(volume).every((name) => name === 'name')) setDefault(volume, 'emptyDir', {});
-  if (volume.hostPath !== undefined) setDefault(volume.hostPath, 'type', '');
+  setVolumeSourceDefaults(volume);
   if (volume.secret !== undefined) setDefault(volume.secret, 'defaultMode', fileMode);
   if (volume.configMap !== undefined) setDefault(volume.configMap, 'defaultMode', fileMode);
   const claim = volume.ephemeral?.volumeClaimTemplate?.spec;
-  if (claim !== undefined) setDefault(claim, 'volumeMode', 'Filesystem');
+  if (claim !== undefined) setClaimSpecDefaults(claim);
   if (volume.image !== undefined) {
     setDefault(volume.image, 'pullPolicy', isLatest(volume.image.reference ?? '') ? 'Always' : 'IfNotPresent');
   }
@@ -109,18 +140,36 @@ function setVolumeDefaults(volume: Volume): void {
  */
 function requestAsAWhole(spec: PodSpec, resources: ResourceRequirements): void {
   if (resources.limits === undefined) return;
-  const together = neededAtOnce(
-    spec,
-    ({ resources: own }) => new Map(Object.entries(own?.requests ?? {}).flatMap(quantityEntry)),
-    { add: addQuantities, isMore: (left, right) => compareQuantities(left, right) > 0 },
-  );
+  const together = containerTotals(spec, 'requests');
   const requests: Record<string, string> = { ...resources.requests };
   for (const name of ['cpu', 'memory']) {
     const amount = together.get(name);
     if (amount !== undefined) requests[name] ??= formatQuantity(amount);
   }
-  (resources as { requests: ResourceList }).requests = requests;
-  requestWhatIsLimited(resources);
+  for (const [name, limit] of Object.entries(resources.limits)) {
+    if (name === 'cpu' || name === 'memory' || name.startsWith(hugePagePrefix)) requests[name] ??= limit;
+  }
+  if (Object.keys(requests).length > 0) (resources as { requests: ResourceList }).requests = requests;
+}
+
+/** Limits the huge pages of a pod with pod-level resources to the sum of its containers, unless it names them itself. */
+function limitHugePages(spec: PodSpec, resources: Mutable<ResourceRequirements>): void {
+  if (resources.limits === undefined && resources.requests === undefined) return;
+  for (const [name, amount] of containerTotals(spec, 'limits')) {
+    if (!name.startsWith(hugePagePrefix) || resources.requests?.[name] !== undefined) continue;
+    resources.limits = { [name]: formatQuantity(amount), ...resources.limits };
+  }
+}
+
+function containerTotals(spec: PodSpec, list: 'requests' | 'limits'): ReadonlyMap<string, Quantity> {
+  return neededAtOnce(
+    spec,
+    ({ resources }) => new Map(Object.entries(resources?.[list] ?? {}).flatMap(quantityEntry)),
+    {
+      add: addQuantities,
+      isMore: (left, right) => compareQuantities(left, right) > 0,
+    },
+  );
 }
 
 function quantityEntry([name, text]: [string, string]): [string, Quantity][] {
@@ -135,10 +184,14 @@ function requestWhatIsLimited(resources: ResourceRequirements): void {
   (resources as { requests: ResourceList }).requests = requests;
 }
 
-/** Returns whether an image reference has the tag `latest`, or neither a tag nor a digest. */
+const registryHost = /^(?:localhost|[^/]*[.:A-Z][^/]*)(?=\/)/;
+const hostWithPort = /^(?:[a-z\d](?:[a-z\d-]*[a-z\d])?(?:\.[a-z\d](?:[a-z\d-]*[a-z\d])?)*|\[[a-f\d:]+\])(?::\d+)?$/i;
+const pathPart = /^[a-z\d]+(?:(?:[._]|__|-+)[a-z\d]+)*$/;
+
+/** Returns whether an image reference is well-formed, and has the tag `latest` or neither a tag nor a digest. */
 function isLatest(image: string): boolean {
-  if (image === '' || image.includes('@')) return false;
-  const last = image.slice(image.lastIndexOf('/') + 1);
-  const colon = last.indexOf(':');
-  return colon === -1 || last.slice(colon + 1) === 'latest';
+  const name = image.replace(/:latest(@[^@]+)?$/, '');
+  const host = registryHost.exec(name)?.[0];
+  const parts = (host === undefined ? name : name.slice(host.length + 1)).split('/');
+  return (host === undefined || hostWithPort.test(host)) && parts.every((part) => pathPart.test(part));
 }

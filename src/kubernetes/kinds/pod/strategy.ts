@@ -1,11 +1,15 @@
 /** The rules for creating and changing pods. Models kubernetes pkg/registry/core/pod/strategy.go. */
-import type { Mutable } from '../../api/json/json.ts';
+
+import { timestampSeconds } from '../../../base/time.ts';
+import { type Mutable, setDefault } from '../../api/json/json.ts';
 import type { KindBehaviour } from '../behaviour.ts';
 import type { Condition } from '../condition.ts';
-import { setPodDefaults } from './defaults.ts';
+import { setPodDefaults, setPodStatusDefaults } from './defaults.ts';
+import { mergeLabelKeys } from './label-keys.ts';
 import { qosClassOf } from './quality.ts';
 import type { Pod } from './types.ts';
 import { validatePod, validatePodCreate } from './validate.ts';
+import { validatePodStatusUpdate } from './validate-status.ts';
 import { validatePodUpdate } from './validate-update.ts';
 
 const gated: Condition = {
@@ -43,11 +47,22 @@ export const podBehaviour: KindBehaviour<Pod> = {
     'status.nominatedNodeName': status?.nominatedNodeName ?? '',
   }),
   setDefaults: setPodDefaults,
-  prepareForCreate(pod) {
+  prepareForCreate(pod, { wallMs }, features) {
+    mergeLabelKeys(pod, features);
     const qosClass = (pod.spec.containers ?? []).length === 0 ? 'BestEffort' : qosClassOf(pod);
     const isGated = (pod.spec.schedulingGates ?? []).length > 0;
-    (pod as Mutable<Pod>).status = { phase: 'Pending', ...(isGated ? { conditions: [gated] } : {}), qosClass };
+    (pod as Mutable<Pod>).status = {
+      phase: 'Pending',
+      ...(isGated ? { conditions: [{ ...gated, lastTransitionTime: timestampSeconds(wallMs) }] } : {}),
+      qosClass,
+    };
   },
+  prepareForStatusUpdate({ status }, old) {
+    if (status === undefined) return;
+    setPodStatusDefaults(status);
+    if (old.status?.qosClass !== undefined) setDefault(status, 'qosClass', old.status.qosClass);
+  },
+  validateStatusUpdate: (pod, old, _write, features) => validatePodStatusUpdate(pod, old, features),
   validate: validatePod,
   validateCreate: validatePodCreate,
   validateUpdate: validatePodUpdate,

@@ -2,51 +2,38 @@
  * Validates the ResourceClaims of pods, and their use by containers.
  * Models kubernetes pkg/apis/core/validation validatePodResourceClaims and validateResourceClaimNames.
  */
+
 import { at, child, duplicate, type FieldError, invalid, notFoundValue, required } from '../../api/field-error.ts';
 import { checkLabel, checkSubdomain } from '../../api/names.ts';
 import { checkedName } from '../field-checks.ts';
+import { allContainers } from './all-containers.ts';
 import type { Container, PodResourceClaim, PodSpec } from './types.ts';
 
 const none: FieldError[] = [];
-const containerLists = ['containers', 'initContainers', 'ephemeralContainers'] as const;
 
-/** `podName` is null for a template. */
-export function validatePodClaims(spec: PodSpec, path: string, podName: string | null): FieldError[] {
+export function validatePodClaims(spec: PodSpec, path: string): FieldError[] {
   const { resourceClaims: claims } = spec;
-  const users = containerLists.filter((list) =>
-    (spec[list] ?? []).some(({ resources }) => resources?.claims !== undefined),
+  const users = [...allContainers(spec, path), { container: spec, path }].filter(
+    ({ container }) => container.resources?.claims !== undefined,
   );
   if (claims === undefined && users.length === 0) return none;
   const names = new Set<string>();
   const errors: FieldError[] = [];
   for (const [index, claim] of (claims ?? []).entries()) {
     const place = at(child(path, 'resourceClaims'), index);
-    errors.push(...validateName(claim, child(place, 'name'), names, podName), ...validateSource(claim, place));
+    errors.push(...validateName(claim, child(place, 'name'), names), ...validateSource(claim, place));
   }
-  for (const list of users) {
-    for (const [index, { resources }] of (spec[list] ?? []).entries()) {
-      const place = child(child(at(child(path, list), index), 'resources'), 'claims');
-      errors.push(...validateUses(resources?.claims ?? [], place, names));
-    }
+  for (const user of users) {
+    errors.push(...validateUses(user.container.resources?.claims ?? [], child(user.path, 'resources.claims'), names));
   }
   return errors;
 }
 
-function validateName(
-  { name = '', resourceClaimTemplateName }: PodResourceClaim,
-  path: string,
-  names: Set<string>,
-  podName: string | null,
-): FieldError[] {
+function validateName({ name = '' }: PodResourceClaim, path: string, names: Set<string>): FieldError[] {
   if (name === '') return [required(path)];
   if (names.has(name)) return [duplicate(path, name)];
   names.add(name);
-  const errors = checkedName(path, name, checkLabel);
-  if (errors.length > 0 || podName === null || resourceClaimTemplateName === undefined) return errors;
-  const claimName = `${podName}-${name}`;
-  return checkSubdomain(claimName).map((complaint) =>
-    invalid(path, claimName, `final ResourceClaim name: ${complaint}`),
-  );
+  return checkedName(path, name, checkLabel);
 }
 
 function validateSource(claim: PodResourceClaim, path: string): FieldError[] {

@@ -3,6 +3,7 @@
  * Models kubernetes pkg/apis/core/validation validateContainers, validateInitContainers and
  * validateEphemeralContainers.
  */
+
 import {
   at,
   child,
@@ -15,54 +16,59 @@ import {
 } from '../../api/field-error.ts';
 import type { Container, EphemeralContainer, PodSpec } from './types.ts';
 import { type PodFacts, validateContainer } from './validate-container.ts';
+import { validateProbes } from './validate-probes.ts';
 import { validateResizePolicy } from './validate-resize.ts';
+import { validateRestartRules } from './validate-restart-rules.ts';
 
 const graceSecondsDefault = 30;
 const initForbidden = 'may not be set for init containers without restartPolicy=Always';
 const ephemeralForbidden = 'cannot be set for an Ephemeral Container';
 /** Fields that init containers cannot have, except for sidecars. */
 const lastingFields = ['lifecycle', 'livenessProbe', 'readinessProbe', 'startupProbe'] as const;
-const ephemeralForbiddenFields = [...lastingFields, 'ports', 'restartPolicy'] as const;
+const ephemeralForbiddenFields = [
+  ...lastingFields,
+  'ports',
+  'resizePolicy',
+  'restartPolicy',
+  'restartPolicyRules',
+] as const;
 
-/** `isPod` is false for a pod template. */
-export function validateContainers(spec: PodSpec, path: string, isPod: boolean): FieldError[] {
-  const { volumes = [] } = spec;
-  const facts: PodFacts = {
-    isPod,
-    volumes: new Set(volumes.map(({ name }) => name)),
-    emptyVolumes: new Set(volumes.filter(({ emptyDir }) => emptyDir !== undefined).map(({ name }) => name)),
-    graceSeconds: spec.terminationGracePeriodSeconds ?? graceSecondsDefault,
-  };
+export function validateContainers(spec: PodSpec, path: string, facts: PodFacts): FieldError[] {
+  const graceSeconds = spec.terminationGracePeriodSeconds ?? graceSecondsDefault;
   const names = new Set<string>();
   const containers = spec.containers ?? [];
   const errors = containers.length === 0 ? [required(child(path, 'containers'))] : [];
   for (const list of ['containers', 'initContainers', 'ephemeralContainers'] as const) {
     for (const [index, container] of (spec[list] ?? []).entries()) {
       const place = at(child(path, list), index);
-      errors.push(...validateContainer(container, place, facts));
+      errors.push(
+        ...validateContainer(container, place, list === 'ephemeralContainers' ? { ...facts, isPod: true } : facts),
+      );
       if (container.resizePolicy !== undefined) {
         errors.push(...validateResizePolicy(container, child(place, 'resizePolicy'), spec.restartPolicy ?? 'Always'));
       }
-      if (names.has(container.name) && container.name !== '') {
-        errors.push(duplicate(child(place, 'name'), container.name));
-      }
-      names.add(container.name);
-      if (list === 'initContainers') errors.push(...validateInit(container, place));
+      if (names.has(container.name)) errors.push(duplicate(child(place, 'name'), container.name));
+      if (list !== 'initContainers' || container.name !== '') names.add(container.name);
       if (list === 'ephemeralContainers') errors.push(...validateEphemeral(container, place, spec));
+      else if (list === 'initContainers') errors.push(...validateInit(container, place, graceSeconds));
+      else errors.push(...validateProbes(container, place, graceSeconds), ...validateRestartRules(container, place));
+      // Init containers run one after the other, so they can use the same ports.
+      if (list === 'initContainers') errors.push(...validateHostPorts([container], child(path, list)));
     }
-    if (list === 'containers' && spec.hostNetwork === true) {
-      errors.push(...validateHostNetworkPorts(containers, child(path, list), isPod));
-    }
-    if (list !== 'ephemeralContainers') errors.push(...validateHostPorts(spec[list] ?? [], child(path, list)));
   }
-  return errors;
+  if (spec.hostNetwork === true) {
+    errors.push(...validateHostNetworkPorts(containers, child(path, 'containers'), facts.isPod));
+  }
+  return errors.concat(validateHostPorts(containers, child(path, 'containers')));
 }
 
-function validateInit(container: Container, path: string): FieldError[] {
-  if (container.restartPolicy === 'Always') return [];
-  return lastingFields
-    .filter((name) => container[name] !== undefined)
-    .map((name) => forbiddenField(child(path, name), initForbidden));
+function validateInit(container: Container, path: string, graceSeconds: number): FieldError[] {
+  const errors = validateRestartRules(container, path);
+  if (container.restartPolicy === 'Always') return errors.concat(validateProbes(container, path, graceSeconds));
+  for (const name of lastingFields) {
+    if (container[name] !== undefined) errors.push(forbiddenField(child(path, name), initForbidden));
+  }
+  return errors;
 }
 
 function validateEphemeral(container: EphemeralContainer, path: string, spec: PodSpec): FieldError[] {

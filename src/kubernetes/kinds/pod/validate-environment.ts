@@ -3,7 +3,13 @@
  * pkg/apis/core/validation ValidateEnv.
  */
 import { at, child, type FieldError, invalid, notSupported, required } from '../../api/field-error.ts';
-import { checkConfigKey, checkEnvironmentName, checkQualifiedName, checkSubdomain } from '../../api/names.ts';
+import {
+  checkConfigKey,
+  checkEnvironmentName,
+  checkPrefix,
+  checkQualifiedName,
+  checkSubdomain,
+} from '../../api/names.ts';
 import { checkedName, requiredName } from '../field-checks.ts';
 import type { EnvFromSource, EnvVar, EnvVarSource, FieldReference, KeySelector, ResourceReference } from './types.ts';
 
@@ -76,8 +82,11 @@ function validateSource(source: EnvVarSource, value: string, path: string): Fiel
   return errors;
 }
 
-function validateKey({ key }: KeySelector, path: string): FieldError[] {
-  return requiredName(child(path, 'key'), key, checkConfigKey);
+function validateKey({ name = '', key }: KeySelector, path: string): FieldError[] {
+  return [
+    ...checkedName(child(path, 'name'), name, checkSubdomain),
+    ...requiredName(child(path, 'key'), key, checkConfigKey),
+  ];
 }
 
 export function validateEnvironmentSources(sources: readonly EnvFromSource[], path: string): FieldError[] {
@@ -88,7 +97,11 @@ export function validateEnvironmentSources(sources: readonly EnvFromSource[], pa
     if (prefix !== '') errors.push(...checkedName(child(place, 'prefix'), prefix, checkEnvironmentName));
     const names = (['configMapRef', 'secretRef'] as const).filter((name) => source[name] !== undefined);
     for (const name of names) {
-      errors.push(...requiredName(child(child(place, name), 'name'), source[name]?.name, checkSubdomain));
+      errors.push(
+        ...requiredName(child(child(place, name), 'name'), source[name]?.name, (text) =>
+          checkPrefix(text, checkSubdomain),
+        ),
+      );
     }
     if (names.length === 0) errors.push(invalid(path, '', 'must specify one of: `configMapRef` or `secretRef`'));
     if (names.length > 1) errors.push(invalid(path, '', 'may not have more than one field specified at a time'));
@@ -111,17 +124,18 @@ function validateFieldReference(
   if (fieldPath === '') return [required(place)];
   const subscript = /^([^[]*)\['(.*)'\]$/.exec(fieldPath);
   const field = subscript === null ? fieldPath : (subscript[1] as string);
-  const unknown = apiVersion !== 'v1' ? `unsupported pod version: ${apiVersion}` : unknownField(field);
+  const unknown =
+    apiVersion === 'v1' ? unknownField(field, subscript !== null) : `unsupported pod version: ${apiVersion}`;
   if (unknown !== null) return [invalid(place, fieldPath, `error converting fieldPath: ${unknown}`)];
   if (subscript === null) return supported.includes(field) ? [] : [notSupported(place, field, supported)];
   const key = subscript[2] as string;
-  if (field === 'metadata.annotations') return checkedName(path, key.toLowerCase(), checkQualifiedName);
-  if (field === 'metadata.labels') return checkedName(path, key, checkQualifiedName);
-  return [invalid(path, field, 'does not support subscript')];
+  return checkedName(path, field === 'metadata.annotations' ? key.toLowerCase() : key, checkQualifiedName);
 }
 
-function unknownField(field: string): string | null {
-  return knownFields.has(field) ? null : `field label not supported: ${field}`;
+function unknownField(field: string, hasSubscript: boolean): string | null {
+  if (!hasSubscript) return knownFields.has(field) ? null : `field label not supported: ${field}`;
+  const isMap = field === 'metadata.annotations' || field === 'metadata.labels';
+  return isMap ? null : `field label does not support subscript: ${field}`;
 }
 
 /** With `isFile`, the reference must name a container, because a volume does not belong to one. */

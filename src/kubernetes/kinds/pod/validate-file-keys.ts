@@ -5,15 +5,15 @@
 
 import { at, child, type FieldError, invalid, notFoundValue } from '../../api/field-error.ts';
 import { checkEnvironmentName, checkLabel } from '../../api/names.ts';
-import { requiredName } from '../field-checks.ts';
+import { checkedNoBacksteps, requiredName, requiredText } from '../field-checks.ts';
 import type { EnvVar, FileKeySelector } from './types.ts';
-import { checkedFile } from './validate-volumes.ts';
+import type { Volume } from './volume-types.ts';
 
-/** The names of a pod's volumes. */
+/** The volumes of a pod. */
 export interface VolumeNames {
-  readonly volumes: ReadonlySet<string>;
-  /** The volumes of type emptyDir. */
-  readonly emptyVolumes: ReadonlySet<string>;
+  /** The valid volumes, by name. */
+  readonly volumes: ReadonlyMap<string, Volume>;
+  readonly allVolumes: readonly Volume[];
 }
 
 export function validateFileKeys(variables: readonly EnvVar[], path: string, volumes: VolumeNames): FieldError[] {
@@ -26,17 +26,18 @@ export function validateFileKeys(variables: readonly EnvVar[], path: string, vol
 function validateSelector(
   { volumeName, path: file, key }: FileKeySelector,
   path: string,
-  { volumes, emptyVolumes }: VolumeNames,
+  { allVolumes }: VolumeNames,
 ): FieldError[] {
   const place = child(path, 'volumeName');
   const errors = [
     ...requiredName(child(path, 'key'), key, checkEnvironmentName),
     ...requiredName(place, volumeName, checkLabel),
-    ...checkedFile(child(path, 'path'), file),
+    ...requiredText(child(path, 'path'), file),
+    ...checkedNoBacksteps(child(path, 'path'), file),
   ];
-  if ((volumeName ?? '') === '') return errors;
-  if (!volumes.has(volumeName)) errors.push(notFoundValue(place, volumeName));
-  else if (!emptyVolumes.has(volumeName))
-    errors.push(invalid(place, volumeName, 'must name a volume of type emptyDir'));
+  const volume = allVolumes.findLast(({ name }) => name === volumeName);
+  if (volume === undefined) errors.push(notFoundValue(place, volumeName));
+  else if (volume.emptyDir === undefined)
+    errors.push(invalid(place, volumeName, 'referenced volume must be of type emptyDir'));
   return errors;
 }

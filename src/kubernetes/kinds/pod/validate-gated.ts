@@ -7,7 +7,8 @@
 import { at, child, type FieldError, forbiddenField, invalid, notSupported } from '../../api/field-error.ts';
 import { checkSubdomain } from '../../api/names.ts';
 import type { Features } from '../features/features.ts';
-import { requiredName } from '../field-checks.ts';
+import { checkedChoice, requiredName } from '../field-checks.ts';
+import { allContainers } from './all-containers.ts';
 import type { Container, PodSpec } from './types.ts';
 import { validateCertificateSources } from './validate-certificate-sources.ts';
 
@@ -25,10 +26,8 @@ const stopSignals: ReadonlyMap<string, readonly string[]> = new Map([
 /** Returns the errors of an object whose pod spec is at `path`. `errors` are those that it has with default flags. */
 export function withGatedRules(errors: FieldError[], spec: PodSpec, path: string, features: Features): FieldError[] {
   const all = errors.length === 0 ? [] : errors.filter((error) => !isAllowed(error, spec, path, features));
-  for (const list of ['containers', 'initContainers', 'ephemeralContainers'] as const) {
-    for (const [index, container] of (spec[list] ?? []).entries()) {
-      all.push(...validateContainer(container, at(child(path, list), index), spec, features));
-    }
+  for (const placed of allContainers(spec, path)) {
+    all.push(...validateContainer(placed.container, placed.path, spec, features));
   }
   if (!features.allowsPrivileged && hasHostProcess(spec)) {
     all.push(forbiddenField(path, 'hostProcess containers are disallowed by cluster policy'));
@@ -41,7 +40,7 @@ export function withGatedRules(errors: FieldError[], spec: PodSpec, path: string
   return all.concat(validateCertificateSources(spec.volumes ?? [], child(path, 'volumes')));
 }
 
-/** Returns whether an error is about a value that an enabled gate allows. */
+/** Returns whether an error does not apply with the given gates. */
 function isAllowed({ field, body }: FieldError, spec: PodSpec, path: string, features: Features): boolean {
   if (field === child(path, 'securityContext.seLinuxChangePolicy')) {
     return features.isEnabled('SELinuxMount') && body.startsWith('Unsupported value: "MountOption"');
@@ -49,13 +48,23 @@ function isAllowed({ field, body }: FieldError, spec: PodSpec, path: string, fea
   if (field === child(path, 'hostNetwork') && spec.hostUsers === false) {
     return features.isEnabled('UserNamespacesHostNetworkSupport') && body.includes('`hostUsers`');
   }
+  // Without the gate, the policy has a stricter rule of its own.
+  if (/ontainers\[\d+\]\.restartPolicy$/.test(field) && body.startsWith('Unsupported')) {
+    return !features.isEnabled('ContainerRestartRules');
+  }
   const isComparison = field.startsWith(child(path, 'tolerations')) && /^Unsupported value: "[LG]t"/.test(body);
   return isComparison && features.isEnabled('TaintTolerationComparisonOperators');
 }
 
 function validateContainer(container: Container, path: string, spec: PodSpec, features: Features): FieldError[] {
-  const { securityContext, lifecycle, restartPolicyRules = [] } = container;
+  const { securityContext, lifecycle, restartPolicy, restartPolicyRules = [] } = container;
   const errors: FieldError[] = [];
+  if (restartPolicy !== undefined && !features.isEnabled('ContainerRestartRules')) {
+    const place = child(path, 'restartPolicy');
+    if (spec.initContainers?.includes(container)) errors.push(...checkedChoice(place, restartPolicy, ['Always']));
+    if (spec.containers?.includes(container))
+      errors.push(forbiddenField(place, 'may not be set for non-init containers'));
+  }
   if (securityContext?.privileged === true && !features.allowsPrivileged) {
     errors.push(forbiddenField(child(path, 'securityContext.privileged'), 'disallowed by cluster policy'));
   }
@@ -77,8 +86,8 @@ function checkedSignal(path: string, signal: string, { os }: PodSpec): FieldErro
 
 function hasHostProcess(spec: PodSpec): boolean {
   const ofPod = spec.securityContext?.windowsOptions?.hostProcess;
-  return [...(spec.containers ?? []), ...(spec.initContainers ?? []), ...(spec.ephemeralContainers ?? [])].some(
-    ({ securityContext }) => securityContext?.windowsOptions?.hostProcess ?? ofPod,
+  return allContainers(spec, '').some(
+    ({ container }) => container.securityContext?.windowsOptions?.hostProcess ?? ofPod,
   );
 }
 

@@ -3,16 +3,16 @@
  * are supported.
  * Models kubernetes pkg/apis/core/validation validatePodResources.
  */
+
 import { at, child, type FieldError, forbiddenField, invalid, notSupported } from '../../api/field-error.ts';
-import { checkQualifiedName } from '../../api/names.ts';
 import { formatQuantity, parseQuantity } from '../../api/quantity.ts';
-import { checkedName } from '../field-checks.ts';
+import { checkedResourceName, hugePagePrefix } from '../resource-checks.ts';
 import type { ResourceList } from '../resource-list.ts';
+import { allContainers } from './all-containers.ts';
 import { nanoAmountsOf, nanoArithmetic, neededAtOnce } from './requests.ts';
 import type { PodSpec, ResourceRequirements } from './types.ts';
 import { validateResources } from './validate-resources.ts';
 
-const hugePagePrefix = 'hugepages-';
 const supported = ['cpu', hugePagePrefix, 'memory'];
 
 export function validatePodResources(spec: PodSpec, path: string): FieldError[] {
@@ -31,7 +31,7 @@ export function validatePodResources(spec: PodSpec, path: string): FieldError[] 
 }
 
 function checkedPodResource(path: string, name: string): FieldError[] {
-  const errors = checkedName(path, name, checkQualifiedName);
+  const errors = checkedResourceName(path, name);
   if (errors.length > 0 || name === 'cpu' || name === 'memory' || name.startsWith(hugePagePrefix)) return errors;
   return [notSupported(path, name, supported)];
 }
@@ -52,7 +52,8 @@ function validateTotals(
     const amount = own[name] === undefined ? undefined : parseQuantity(own[name]);
     if (amount === undefined || nanos <= amount.nanos) return [];
     if (list === 'limits' && !name.startsWith(hugePagePrefix)) return [];
-    const sum = formatQuantity({ ...amount, nanos });
+    const [first] = allContainers(spec, '').flatMap(({ container }) => container.resources?.[list]?.[name] ?? []);
+    const sum = formatQuantity({ format: parseQuantity(first ?? '')?.format ?? amount.format, nanos });
     const detail = `must be greater than or equal to aggregate container ${list} of ${sum}`;
     return [invalid(at(child(path, list), name), formatQuantity(amount), detail)];
   });

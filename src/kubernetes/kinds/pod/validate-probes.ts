@@ -55,7 +55,9 @@ function validateHandler(handler: Handler & Pick<Probe, 'grpc'>, path: string, g
   for (const extra of types.slice(1)) {
     errors.push(forbiddenField(child(path, extra), 'may not specify more than 1 handler type'));
   }
-  const { exec, httpGet, tcpSocket, grpc, sleep } = handler;
+  const { exec, httpGet, tcpSocket, grpc, sleep }: typeof handler = Object.fromEntries(
+    types.slice(0, 1).map((name) => [name, handler[name]]),
+  );
   if (exec !== undefined && (exec.command ?? []).length === 0) {
     errors.push(required(child(child(path, 'exec'), 'command')));
   }

@@ -3,44 +3,46 @@
  * cannot change the quality of service class.
  * Models kubernetes pkg/apis/core/validation/validation.go ValidatePodResize and validateResizePolicy.
  */
-import { at, child, duplicate, type FieldError, forbiddenField, invalid, notSupported } from '../../api/field-error.ts';
+
+import { at, child, duplicate, type FieldError, forbiddenField, invalid } from '../../api/field-error.ts';
 import { equalSemantic } from '../../api/json/json.ts';
+import { Features } from '../features/features.ts';
+import { requiredChoice } from '../field-checks.ts';
 import type { ResourceList } from '../resource-list.ts';
 import { qosClassOf } from './quality.ts';
+import { hasOwnResources } from './requests.ts';
 import type { Container, Pod, ResourceRequirements } from './types.ts';
+import { mirrorAnnotation } from './validate-annotations.ts';
 
 const resizable: ReadonlySet<string> = new Set(['cpu', 'memory']);
 const restartPolicies = ['NotRequired', 'RestartContainer'];
-const mirrorAnnotation = 'kubernetes.io/config.mirror';
 
 type Lists = 'containers' | 'initContainers';
 
-/** Returns the errors in a resize of `old` to `wanted`. Only the resources of containers are compared. */
-export function validateResize(wanted: Pod, old: Pod): FieldError[] {
-  if (old.metadata.annotations?.[mirrorAnnotation] !== undefined) {
-    return [forbiddenField('', 'static pods cannot be resized')];
-  }
-  const reordered = [...orderErrors(wanted, old, 'containers'), ...orderErrors(wanted, old, 'initContainers')];
-  if (reordered.length > 0) return reordered;
+/** Returns the errors in a resize of `old` to `wanted`, which differs from it only in the fields of a resize. */
+export function validateResize(wanted: Pod, old: Pod, features: Features): FieldError[] {
+  const refusal = refusalOfResize(old, features);
+  if (refusal !== null) return [forbiddenField('[]', refusal)];
   const errors: FieldError[] = [];
-  const quality = qosClassOf(wanted);
-  if ((old.status?.qosClass ?? qosClassOf(old)) !== quality) {
+  const quality = old.status?.qosClass ?? qosClassOf(old);
+  if (quality !== qosClassOf(wanted)) {
     errors.push(invalid('spec', quality, 'Pod QOS Class may not change as a result of resizing'));
   }
   const running = old.status?.containerStatuses?.find(({ state }) => state?.running !== undefined);
   if (running !== undefined && running.resources === undefined) {
     errors.push(forbiddenField('spec', 'Pod running on node without support for resize'));
   }
-  return [
-    ...errors,
-    ...resourceErrors(
-      wanted,
-      old,
-      'initContainers',
-      'only cpu and memory resources for sidecar containers are mutable',
-    ),
-    ...resourceErrors(wanted, old, 'containers', 'only cpu and memory resources are mutable'),
-  ];
+  const reordered = [...orderErrors(wanted, old, 'containers'), ...orderErrors(wanted, old, 'initContainers')];
+  if (reordered.length > 0) return errors.concat(reordered);
+  return errors.concat(resourceErrors(wanted, old, 'initContainers'), resourceErrors(wanted, old, 'containers'));
+}
+
+function refusalOfResize({ metadata, spec }: Pod, features: Features): string | null {
+  if (hasOwnResources(spec) && !features.isEnabled('InPlacePodLevelResourcesVerticalScaling')) {
+    return 'pods with pod-level resources cannot be resized';
+  }
+  if (metadata.annotations?.[mirrorAnnotation] !== undefined) return 'static pods cannot be resized';
+  return spec.os?.name === 'windows' ? 'windows pods cannot be resized' : null;
 }
 
 function orderErrors(wanted: Pod, old: Pod, field: Lists): FieldError[] {
@@ -54,21 +56,25 @@ function orderErrors(wanted: Pod, old: Pod, field: Lists): FieldError[] {
   );
 }
 
-function resourceErrors(wanted: Pod, old: Pod, field: Lists, complaint: string): FieldError[] {
+function resourceErrors(wanted: Pod, old: Pod, field: Lists): FieldError[] {
   const next = wanted.spec[field] ?? [];
   return (old.spec[field] ?? []).flatMap((before, index) => {
-    const { resources = {}, resizePolicy } = next[index] ?? before;
+    const container = next[index] ?? before;
+    if (field === 'initContainers' && before.restartPolicy !== 'Always') {
+      const detail = 'resources for non-sidecar init containers are immutable';
+      return equalSemantic(container, before) ? [] : [forbiddenField('spec', detail)];
+    }
+    const { resources = {}, resizePolicy } = container;
     const path = at(child('spec', field), index);
     const errors = [
       ...removed(resources.requests, before.resources?.requests, child(path, 'resources.requests'), 'requests'),
       ...removed(resources.limits, before.resources?.limits, child(path, 'resources.limits'), 'limits'),
     ];
-    const isOpen = field === 'containers' || before.restartPolicy === 'Always';
     const isKept =
-      equalSemantic(fixedPart(resources, isOpen), fixedPart(before.resources ?? {}, isOpen)) &&
-      equalSemantic(resizePolicy ?? [], before.resizePolicy ?? []);
-    if (!isKept) errors.push(forbiddenField(field === 'containers' ? 'spec' : path, complaint));
-    return errors;
+      equalSemantic(fixedPart(resources), fixedPart(before.resources ?? {})) &&
+      equalSemantic(resizePolicy, before.resizePolicy);
+    const which = field === 'containers' ? '' : ' for sidecar containers';
+    return isKept ? errors : [...errors, forbiddenField('spec', `only cpu and memory resources${which} are mutable`)];
   });
 }
 
@@ -82,13 +88,10 @@ function removed(
   return isLess ? [forbiddenField(path, `resource ${field} cannot be removed`)] : [];
 }
 
-/**
- * Returns the part of the resources that a resize cannot change. For a container that cannot be resized, this is
- * everything.
- */
-function fixedPart({ requests, limits, claims }: ResourceRequirements, isOpen: boolean): object {
+/** Returns the part of the resources that a resize cannot change. */
+function fixedPart({ requests, limits, claims }: ResourceRequirements): object {
   const kept = (list: ResourceList = {}): object | undefined => {
-    const names = Object.entries(list).filter(([name]) => !isOpen || !resizable.has(name));
+    const names = Object.entries(list).filter(([name]) => !resizable.has(name));
     return names.length === 0 ? undefined : Object.fromEntries(names);
   };
   return { requests: kept(requests), limits: kept(limits), claims };
@@ -98,18 +101,14 @@ function fixedPart({ requests, limits, claims }: ResourceRequirements, isOpen: b
 export function validateResizePolicy({ resizePolicy = [] }: Container, path: string, podPolicy: string): FieldError[] {
   const names = new Set<string>();
   return resizePolicy.flatMap(({ resourceName, restartPolicy }, index) => {
-    const place = at(path, index);
-    const errors: FieldError[] = [];
-    if (names.has(resourceName)) errors.push(duplicate(child(place, 'resourceName'), resourceName));
+    const errors = names.has(resourceName) ? [duplicate(at(path, index), resourceName)] : [];
     names.add(resourceName);
-    if (!resizable.has(resourceName)) {
-      errors.push(notSupported(child(place, 'resourceName'), resourceName, [...resizable]));
-    }
-    if (!restartPolicies.includes(restartPolicy)) {
-      errors.push(notSupported(child(place, 'restartPolicy'), restartPolicy, restartPolicies));
-    } else if (podPolicy === 'Never' && restartPolicy !== 'NotRequired') {
-      const complaint = "must be 'NotRequired' when `restartPolicy` is 'Never'";
-      errors.push(invalid(child(place, 'restartPolicy'), restartPolicy, complaint));
+    errors.push(
+      ...requiredChoice(path, resourceName, [...resizable]),
+      ...requiredChoice(path, restartPolicy, restartPolicies),
+    );
+    if (podPolicy === 'Never' && restartPolicy !== 'NotRequired') {
+      errors.push(invalid(path, restartPolicy, "must be 'NotRequired' when `restartPolicy` is 'Never'"));
     }
     return errors;
   });

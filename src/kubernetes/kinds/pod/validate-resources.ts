@@ -2,16 +2,16 @@
  * Validates the requests and limits of a container. Models kubernetes pkg/apis/core/validation
  * ValidateContainerResourceRequirements.
  */
-import { at, child, type FieldError, forbiddenField, invalid, required } from '../../api/field-error.ts';
-import { checkQualifiedName } from '../../api/names.ts';
-import { compareQuantities, parseQuantity, type Quantity } from '../../api/quantity.ts';
-import { checkedName, negativeComplaint } from '../field-checks.ts';
-import type { ResourceRequirements } from './types.ts';
 
-const standardResources = new Set(['cpu', 'memory', 'ephemeral-storage']);
-const hugePagePrefix = 'hugepages-';
-const ownDomain = 'kubernetes.io/';
-const unit = 1_000_000_000n;
+import { at, child, type FieldError, forbiddenField, invalid, required } from '../../api/field-error.ts';
+import { compareQuantities, parseQuantity, type Quantity, valueOf } from '../../api/quantity.ts';
+import {
+  checkedContainerResourceName,
+  checkedResourceAmount,
+  hugePagePrefix,
+  isOvercommittable,
+} from '../resource-checks.ts';
+import type { ResourceRequirements } from './types.ts';
 
 /** Returns the errors in the name of a resource. */
 type ResourceNameCheck = (path: string, name: string) => readonly FieldError[];
@@ -19,7 +19,7 @@ type ResourceNameCheck = (path: string, name: string) => readonly FieldError[];
 export function validateResources(
   { limits = {}, requests = {} }: ResourceRequirements,
   path: string,
-  checkName: ResourceNameCheck = checkedResourceName,
+  checkName: ResourceNameCheck = checkedContainerResourceName,
 ): FieldError[] {
   const errors: FieldError[] = [];
   const [limitPath, requestPath] = [child(path, 'limits'), child(path, 'requests')];
@@ -39,12 +39,12 @@ export function validateResources(
 }
 
 function validateAmount(name: string, text: string, path: string): FieldError[] {
-  const quantity = parseQuantity(text);
-  if (quantity === undefined) return [];
-  const errors: FieldError[] = [];
-  if (quantity.nanos < 0n) errors.push(invalid(path, text, negativeComplaint));
-  if (!isNative(name) && quantity.nanos % unit !== 0n) errors.push(invalid(path, text, 'must be an integer'));
-  return errors;
+  const errors = checkedResourceAmount(path, name, text);
+  if (!name.startsWith(hugePagePrefix)) return errors;
+  const [amount, page] = [text, name.slice(hugePagePrefix.length)].map(parseQuantity);
+  const isWhole =
+    amount !== undefined && page !== undefined && page.nanos > 0n && valueOf(amount) % valueOf(page) === 0;
+  return isWhole ? errors : [...errors, invalid(path, text, `${text} is not positive integer multiple of ${name}`)];
 }
 
 function validateRequest(
@@ -56,7 +56,7 @@ function validateRequest(
 ): FieldError[] {
   const asked = parseQuantity(text);
   const allowed: Quantity | undefined = limit === undefined ? undefined : parseQuantity(limit);
-  const isElastic = isNative(name) && !name.startsWith(hugePagePrefix);
+  const isElastic = isOvercommittable(name);
   if (asked === undefined) return [];
   if (allowed === undefined) {
     return isElastic ? [] : [required(limitPath, 'Limit must be set for non overcommitable resources')];
@@ -67,20 +67,4 @@ function validateRequest(
   }
   if (order <= 0) return [];
   return [invalid(requestPath, text, `must be less than or equal to ${name} limit of ${limit as string}`)];
-}
-
-export function checkedResourceName(path: string, name: string): FieldError[] {
-  if (standardResources.has(name)) return [];
-  const errors = checkedName(path, name, checkQualifiedName);
-  if (errors.length > 0) return errors;
-  if (!name.includes('/')) {
-    return name.startsWith(hugePagePrefix) ? [] : [invalid(path, name, 'must be a standard resource for containers')];
-  }
-  const isExtended = !isNative(name) && !name.startsWith('requests.');
-  return isExtended || isNative(name) ? [] : [invalid(path, name, "doesn't follow extended resource name standard")];
-}
-
-/** Returns whether a resource belongs to Kubernetes. The names of other resources have a domain. */
-function isNative(name: string): boolean {
-  return !name.includes('/') || name.includes(ownDomain);
 }

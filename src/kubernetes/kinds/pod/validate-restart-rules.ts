@@ -1,19 +1,22 @@
 /** Validates the restart rules of containers. Models kubernetes pkg/apis/core/validation of restartPolicyRules. */
+
 import { at, child, type FieldError, notSupported, required, tooMany } from '../../api/field-error.ts';
+import { checkedChoice } from '../field-checks.ts';
 import type { Container, ContainerRestartRule } from './types.ts';
 
 const rulesMax = 20;
 const exitCodesMax = 255;
 const actions = ['Restart', 'RestartAllContainers'];
 const operators = ['In', 'NotIn'];
+const restartPolicies = ['Always', 'Never', 'OnFailure'];
 
 /** Validates restart rules. They are exceptions to the restart policy, so the container must also have one. */
 export function validateRestartRules(container: Container, path: string): FieldError[] {
   const rules = container.restartPolicyRules ?? [];
-  if (rules.length === 0) return [];
+  const errors = checkedChoice(child(path, 'restartPolicy'), container.restartPolicy, restartPolicies);
+  if (rules.length === 0) return errors;
   const place = child(path, 'restartPolicyRules');
-  const errors: FieldError[] = [];
-  if ((container.restartPolicy ?? '') === '') {
+  if (container.restartPolicy === undefined) {
     errors.push(required(child(path, 'restartPolicy'), 'must specify restartPolicy when restart rules are used'));
   }
   if (rules.length > rulesMax) errors.push(tooMany(place, rules.length, rulesMax));

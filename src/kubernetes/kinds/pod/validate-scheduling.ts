@@ -2,6 +2,7 @@
  * Validates the scheduling fields of a pod. Models kubernetes pkg/apis/core/validation, such as validateAffinity and
  * ValidateTolerations.
  */
+
 import {
   at,
   child,
@@ -12,9 +13,10 @@ import {
   notSupported,
   required,
 } from '../../api/field-error.ts';
-import { checkLabel, checkLabelValue, checkQualifiedName } from '../../api/names.ts';
+import { checkLabel, checkLabelValue, checkQualifiedName, checkSubdomain } from '../../api/names.ts';
 import { validateLabelSelector } from '../../api/selectors/label-selector.ts';
 import { checkedChoice, checkedName } from '../field-checks.ts';
+import { validateLabelKeys } from './label-keys.ts';
 import type {
   Affinity,
   NodeSelectorRequirement,
@@ -61,7 +63,7 @@ function validateToleration(toleration: Toleration, path: string): FieldError[] 
     errors.push(invalid(child(path, 'effect'), effect ?? '', detail));
   }
   if (operator === 'Exists' && value !== '') {
-    errors.push(invalid(child(path, 'operator'), toleration, "value must be empty when `operator` is 'Exists'"));
+    errors.push(invalid(child(path, 'operator'), value, "value must be empty when `operator` is 'Exists'"));
   } else if (operator === undefined || operator === 'Equal') {
     const complaints = checkLabelValue(value);
     if (complaints.length > 0) errors.push(invalid(child(path, 'operator'), value, complaints.join(';')));
@@ -85,7 +87,7 @@ function validateAffinity({ nodeAffinity, podAffinity, podAntiAffinity }: Affini
     const list = child(place, 'preferredDuringSchedulingIgnoredDuringExecution');
     for (const [index, term] of (nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution ?? []).entries()) {
       errors.push(...checkedWeight(child(at(list, index), 'weight'), term.weight));
-      errors.push(...validateNodeTerm(term.preference, child(at(list, index), 'preference')));
+      errors.push(...validatePreference(term.preference, child(at(list, index), 'preference')));
     }
   }
   if (podAffinity !== undefined) errors.push(...validatePodAffinity(podAffinity, child(path, 'podAffinity')));
@@ -102,6 +104,11 @@ export function validateNodeSelector(
   const list = child(path, 'nodeSelectorTerms');
   if (terms.length === 0) return [required(list, 'must have at least one node selector term')];
   return terms.flatMap((term, index) => validateNodeTerm(term, at(list, index)));
+}
+
+/** A preference can name values that no label can have. */
+function validatePreference(term: NodeSelectorTerm, path: string): FieldError[] {
+  return validateNodeTerm(term, path).filter(({ field }) => !/matchExpressions\[\d+\]\.values\[\d+\]$/.test(field));
 }
 
 function validateNodeTerm({ matchExpressions = [], matchFields = [] }: NodeSelectorTerm, path: string): FieldError[] {
@@ -151,8 +158,10 @@ function validateNodeField({ key = '', operator, values = [] }: NodeSelectorRequ
     const detail = "must be only one value when `operator` is 'In' or 'NotIn' for node field selector";
     errors.push(required(child(path, 'values'), detail));
   }
-  if (key !== 'metadata.name') errors.push(invalid(child(path, 'key'), key, 'not a valid field selector key'));
-  return errors;
+  if (key !== 'metadata.name') return [...errors, invalid(child(path, 'key'), key, 'not a valid field selector key')];
+  return errors.concat(
+    values.flatMap((name, index) => checkedName(at(child(path, 'values'), index), name, checkSubdomain)),
+  );
 }
 
 function validatePodAffinity(affinity: PodAffinity, path: string): FieldError[] {
@@ -180,6 +189,7 @@ function validatePodTerm(term: PodAffinityTerm, path: string): FieldError[] {
   for (const namespace of term.namespaces ?? []) {
     errors.push(...checkedName(child(path, 'namespace'), namespace, checkLabel));
   }
+  errors.push(...validateLabelKeys(term, path));
   const place = child(path, 'topologyKey');
   if ((term.topologyKey ?? '') === '') errors.push(required(place, 'can not be empty'));
   return errors.concat(checkedName(place, term.topologyKey ?? '', checkQualifiedName));
@@ -191,13 +201,14 @@ function checkedWeight(path: string, weight: number): FieldError[] {
 
 function validateSpread(constraints: readonly TopologySpreadConstraint[], path: string): FieldError[] {
   const errors: FieldError[] = [];
-  const known = new Set<string>();
+  const pairs = constraints.map(({ topologyKey, whenUnsatisfiable }) => `{${topologyKey}, ${whenUnsatisfiable}}`);
+  const lastIndexes = new Map(pairs.map((pair, index) => [pair, index]));
   for (const [index, constraint] of constraints.entries()) {
     const place = at(path, index);
     errors.push(...validateConstraint(constraint, place));
-    const pair = `{${constraint.topologyKey}, ${constraint.whenUnsatisfiable}}`;
-    if (known.has(pair)) errors.push(duplicate(child(place, '{topologyKey, whenUnsatisfiable}'), pair));
-    known.add(pair);
+    if (lastIndexes.get(pairs[index] as string) !== index) {
+      errors.push(duplicate(child(place, '{topologyKey, whenUnsatisfiable}'), pairs[index]));
+    }
   }
   return errors;
 }
@@ -205,12 +216,7 @@ function validateSpread(constraints: readonly TopologySpreadConstraint[], path: 
 function validateConstraint(constraint: TopologySpreadConstraint, path: string): FieldError[] {
   const { maxSkew = 0, topologyKey = '', whenUnsatisfiable, minDomains, labelSelector } = constraint;
   const errors = maxSkew > 0 ? [] : [invalid(child(path, 'maxSkew'), maxSkew, 'must be greater than zero')];
-  const place = child(path, 'topologyKey');
-  errors.push(
-    ...(topologyKey === ''
-      ? [required(place, 'can not be empty')]
-      : checkedName(place, topologyKey, checkQualifiedName)),
-  );
+  if (topologyKey === '') errors.push(required(child(path, 'topologyKey'), 'can not be empty'));
   if (!spreadActions.includes(whenUnsatisfiable)) {
     errors.push(notSupported(child(path, 'whenUnsatisfiable'), whenUnsatisfiable ?? '', spreadActions));
   }
@@ -226,12 +232,5 @@ function validateConstraint(constraint: TopologySpreadConstraint, path: string):
     errors.push(...checkedChoice(child(path, name), constraint[name], spreadPolicies));
   }
   if (labelSelector !== undefined) errors.push(...validateLabelSelector(labelSelector, child(path, 'labelSelector')));
-  for (const [index, key] of (constraint.matchLabelKeys ?? []).entries()) {
-    const keys = child(path, 'matchLabelKeys');
-    errors.push(...checkedName(at(keys, index), key, checkQualifiedName));
-    if (labelSelector === undefined) {
-      errors.push(forbiddenField(keys, 'must not be specified when labelSelector is not set'));
-    }
-  }
-  return errors;
+  return errors.concat(validateLabelKeys(constraint, path));
 }

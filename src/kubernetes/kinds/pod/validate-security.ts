@@ -2,36 +2,34 @@
  * Validation of security contexts. Models kubernetes pkg/apis/core/validation ValidateSecurityContext and
  * validatePodSecurityContext.
  */
-import {
-  at,
-  child,
-  duplicate,
-  type FieldError,
-  forbiddenField,
-  invalid,
-  notSupported,
-  required,
-} from '../../api/field-error.ts';
+
+import { at, child, duplicate, type FieldError, forbiddenField, invalid, required } from '../../api/field-error.ts';
 import { checkIdentity, checkSysctlName } from '../../api/names.ts';
-import { checkedChoice } from '../field-checks.ts';
+import { checkedChoice, checkedDescent, requiredName } from '../field-checks.ts';
+import { allContainers } from './all-containers.ts';
 import type { AppArmorProfile, PodSecurityContext, SeccompProfile, SecurityContext } from './security-types.ts';
 import type { PodSpec } from './types.ts';
 import { validateHostProcesses, validateWindowsOptions } from './validate-windows.ts';
 
+/** The sysctls of each namespace that a pod can share with its node. They can be written with dots or slashes. */
+const namespacedSysctls = [
+  ['hostNetwork', /^net[./]/],
+  ['hostIPC', /^(kernel[./](sem$|shm|msg)|fs[./]mqueue[./])/],
+] as const;
 const profileTypes = ['Localhost', 'RuntimeDefault', 'Unconfined'];
 
 export function validatePodSecurity(spec: PodSpec, path: string): FieldError[] {
   const errors: FieldError[] = [];
   if (spec.hostPID === true && spec.shareProcessNamespace === true) {
     const detail = 'ShareProcessNamespace and HostPID cannot both be enabled';
-    errors.push(invalid(child(path, 'shareProcessNamespace'), true, detail));
+    errors.push(invalid(child(path, 'securityContext.shareProcessNamespace'), true, detail));
   }
   errors.push(...validateHostUsers(spec, path), ...validateHostProcesses(spec, path));
   errors.push(...validateProcMounts(spec, path));
   const { securityContext } = spec;
   // Defaults give nearly every pod an empty security context.
   if (securityContext === undefined || Object.keys(securityContext).length === 0) return errors;
-  return errors.concat(validateContext(securityContext, child(path, 'securityContext')));
+  return errors.concat(validateContext(securityContext, spec, child(path, 'securityContext')));
 }
 
 /**
@@ -42,21 +40,26 @@ function validateHostUsers(spec: PodSpec, path: string): FieldError[] {
   if (spec.hostUsers !== false) return [];
   const detail = 'when `hostUsers` is false';
   const shared = { hostNetwork: spec.hostNetwork, HostPID: spec.hostPID, HostIPC: spec.hostIPC };
-  return Object.entries(shared)
-    .filter(([, isShared]) => isShared === true)
-    .map(([name]) => forbiddenField(child(path, name), detail));
+  return [
+    ...Object.entries(shared).flatMap(([name, isShared]) => (isShared === true ? child(path, name) : [])),
+    ...allContainers(spec, path).flatMap((placed) =>
+      placed.container.volumeDevices === undefined ? [] : child(placed.path, 'volumeDevices'),
+    ),
+  ].map((place) => forbiddenField(place, detail));
 }
 
 /** Only a pod with its own user namespace can see all files of /proc. */
 function validateProcMounts(spec: PodSpec, path: string): FieldError[] {
   if (spec.hostUsers === false) return [];
-  return (['initContainers', 'containers'] as const).flatMap((list) =>
-    (spec[list] ?? []).flatMap(({ securityContext }, index) => {
-      if (securityContext?.procMount !== 'Unmasked') return [];
-      const place = child(at(child(path, list), index), 'securityContext.procMount');
-      return [invalid(place, 'Unmasked', '`hostUsers` must be false to use `Unmasked`')];
-    }),
-  );
+  return allContainers(spec, path)
+    .filter(({ container }) => container.securityContext?.procMount === 'Unmasked')
+    .map((placed) =>
+      invalid(
+        child(placed.path, 'securityContext.procMount'),
+        'Unmasked',
+        '`hostUsers` must be false to use `Unmasked`',
+      ),
+    );
 }
 
 export function validateContainerSecurity(context: SecurityContext, path: string): FieldError[] {
@@ -78,7 +81,7 @@ export function validateContainerSecurity(context: SecurityContext, path: string
   return errors;
 }
 
-function validateContext(context: PodSecurityContext, path: string): FieldError[] {
+function validateContext(context: PodSecurityContext, spec: PodSpec, path: string): FieldError[] {
   return [
     ...checkedIdentity(child(path, 'fsGroup'), context.fsGroup),
     ...checkedIdentity(child(path, 'runAsUser'), context.runAsUser),
@@ -86,7 +89,7 @@ function validateContext(context: PodSecurityContext, path: string): FieldError[
     ...(context.supplementalGroups ?? []).flatMap((group, index) =>
       checkedIdentity(at(child(path, 'supplementalGroups'), index), group),
     ),
-    ...validateSysctls(context.sysctls ?? [], child(path, 'sysctls')),
+    ...validateSysctls(context.sysctls ?? [], spec, child(path, 'sysctls')),
     ...checkedChoice(child(path, 'fsGroupChangePolicy'), context.fsGroupChangePolicy, ['Always', 'OnRootMismatch']),
     ...checkedChoice(child(path, 'supplementalGroupsPolicy'), context.supplementalGroupsPolicy, ['Merge', 'Strict']),
     // `MountOption` belongs to the feature SELinuxMount, which is off in a kube-apiserver with default settings.
@@ -95,17 +98,19 @@ function validateContext(context: PodSecurityContext, path: string): FieldError[
   ];
 }
 
-function validateSysctls(sysctls: readonly { readonly name: string }[], path: string): FieldError[] {
+function validateSysctls(sysctls: readonly { readonly name: string }[], spec: PodSpec, path: string): FieldError[] {
   const errors: FieldError[] = [];
   const names = new Set<string>();
   for (const [index, { name = '' }] of sysctls.entries()) {
     const place = child(at(path, index), 'name');
-    if (name === '') errors.push(required(place));
-    else for (const complaint of checkSysctlName(name)) errors.push(invalid(place, name, complaint));
-    // A sysctl can be written with dots or slashes.
-    const setting = name.replaceAll('/', '.');
-    if (names.has(setting)) errors.push(duplicate(place, name));
-    names.add(setting);
+    const nameErrors = requiredName(place, name, checkSysctlName);
+    errors.push(...nameErrors);
+    if (nameErrors.length === 0 && names.has(name)) errors.push(duplicate(place, name));
+    names.add(name);
+    for (const [field, pattern] of namespacedSysctls) {
+      if (spec[field] === true && pattern.test(name))
+        errors.push(invalid(place, name, `may not be specified when '${field}' is true`));
+    }
   }
   return errors;
 }
@@ -129,14 +134,23 @@ function validateProfile(
   if (profile === undefined) return [];
   const { type = '', localhostProfile } = profile;
   const place = child(path, 'localhostProfile');
-  if (type === '') return [required(child(path, 'type'), `type is required when ${system}Profile is set`)];
-  if (!profileTypes.includes(type)) return [notSupported(child(path, 'type'), type, profileTypes)];
+  const field = system === 'seccomp' ? 'seccompProfile' : 'appArmorProfile';
+  const errors =
+    type === ''
+      ? [required(child(path, 'type'), `type is required when ${field} is set`)]
+      : checkedChoice(child(path, 'type'), type, profileTypes);
   if (type !== 'Localhost') {
-    const detail = `can only be set when ${system} type is Localhost`;
-    return localhostProfile === undefined ? [] : [invalid(place, localhostProfile, detail)];
+    if (localhostProfile === undefined || (system === 'AppArmor' && errors.length > 0)) return errors;
+    const shown = system === 'seccomp' ? profile : localhostProfile;
+    return [...errors, invalid(place, shown, `can only be set when ${system} type is Localhost`)];
   }
-  if ((localhostProfile ?? '') === '') return [required(place, `must be set when ${system} type is Localhost`)];
-  return [];
+  if (localhostProfile === undefined || (system === 'AppArmor' && localhostProfile === '')) {
+    return [required(place, `must be set when ${system} type is Localhost`)];
+  }
+  if (system === 'seccomp') return checkedDescent(place, localhostProfile);
+  return localhostProfile.trim() === localhostProfile
+    ? []
+    : [invalid(place, localhostProfile, 'must not be padded with whitespace')];
 }
 
 /** Validates a user id or group id. An absent one is valid. */

@@ -1,77 +1,68 @@
 /** Validation of volumes. Models kubernetes pkg/apis/core/validation ValidateVolumes and validateVolumeSource. */
 
-import {
-  at,
-  child,
-  duplicate,
-  type FieldError,
-  forbiddenField,
-  invalid,
-  notSupported,
-  required,
-} from '../../api/field-error.ts';
+import { at, child, duplicate, type FieldError, forbiddenField, invalid, required } from '../../api/field-error.ts';
 import { checkLabel, checkSubdomain } from '../../api/names.ts';
 import { parseQuantity } from '../../api/quantity.ts';
-import { requiredName } from '../field-checks.ts';
+import { checkedDescent, requiredChoice, requiredName, requiredText } from '../field-checks.ts';
 import { validateTemplateMetadata } from '../object-meta-rules.ts';
 import { validateClaimSpec } from '../persistentvolumeclaim/strategy.ts';
-import { checkedDriverName } from '../storage-checks.ts';
+import { validateVolumeSources } from '../volume-sources.ts';
+import { pullPolicies } from './validate-container.ts';
 import { validateFileField, validateResourceReference } from './validate-environment.ts';
 import type { DownwardVolumeFile, KeyToPath, Volume, VolumeProjection } from './volume-types.ts';
 
-const hostPathTypes = [
-  '',
-  'BlockDevice',
-  'CharDevice',
-  'Directory',
-  'DirectoryOrCreate',
-  'File',
-  'FileOrCreate',
-  'Socket',
-];
+/** The sources in the order in which Kubernetes looks for them. The first one that is set counts. */
+const sourceOrder = `emptyDir hostPath gitRepo gcePersistentDisk awsElasticBlockStore secret nfs iscsi glusterfs flocker
+  persistentVolumeClaim rbd cinder cephfs quobyte downwardAPI fc flexVolume configMap azureFile vsphereVolume
+  photonPersistentDisk portworxVolume azureDisk storageos projected scaleIO csi ephemeral image`.split(/\s+/);
 const tokenSecondsMin = 10 * 60;
 const tokenSecondsMax = 2 ** 32;
 const modeMax = 0o777;
 
-/** `podName` is null for a pod template. Then the names of generated claims are unknown, and images can be missing. */
-export function validateVolumes(volumes: readonly Volume[], path: string, podName: string | null): FieldError[] {
+/**
+ * Returns the errors, and the volumes without any by name. `podName` is null for a pod template. Then the names of
+ * generated claims are unknown, and images can be missing.
+ */
+export function validateVolumes(
+  volumes: readonly Volume[],
+  path: string,
+  podName: string | null,
+): { readonly errors: FieldError[]; readonly volumes: ReadonlyMap<string, Volume> } {
   const errors: FieldError[] = [];
   const ownClaims = new Set(
     podName === null
       ? []
       : volumes.filter(({ ephemeral }) => ephemeral !== undefined).map(({ name }) => `${podName}-${name}`),
   );
-  const names = new Set<string>();
+  const valid = new Map<string, Volume>();
   for (const [index, volume] of volumes.entries()) {
     const place = at(path, index);
     const name = volume.name ?? '';
-    errors.push(...validateSource(volume, place));
-    if (volume.ephemeral !== undefined) errors.push(...validateEphemeral(volume, place, podName ?? ''));
-    if (podName !== null && volume.image !== undefined) {
-      errors.push(...requiredText(child(child(place, 'image'), 'reference'), volume.image.reference));
-    }
-    errors.push(...requiredName(child(place, 'name'), name, checkLabel));
-    if (name !== '' && names.has(name)) errors.push(duplicate(child(place, 'name'), name));
-    names.add(name);
+    const own = [...validateSource(volume, place, podName), ...requiredName(child(place, 'name'), name, checkLabel)];
+    if (valid.has(name)) own.push(duplicate(child(place, 'name'), name));
+    if (own.length === 0) valid.set(name, volume);
+    errors.push(...own);
     const { claimName = '' } = volume.persistentVolumeClaim ?? {};
     if (ownClaims.has(claimName)) {
       const detail = 'must not reference a PVC that gets created for an ephemeral volume';
       errors.push(invalid(child(place, 'persistentVolumeClaim.claimName'), claimName, detail));
     }
   }
-  return errors;
+  return { errors, volumes: valid };
 }
 
-function validateSource(volume: Volume, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  const sources = Object.keys(volume).filter((key) => key !== 'name');
-  if (sources.length === 0) errors.push(required(path, 'must specify a volume type'));
-  for (const source of sources.slice(1)) {
-    errors.push(forbiddenField(child(path, source), 'may not specify more than 1 volume type'));
-  }
-  const { emptyDir, hostPath, configMap, secret, downwardAPI, projected, persistentVolumeClaim, nfs, csi } = volume;
+function validateSource(volume: Volume, path: string, podName: string | null): FieldError[] {
+  const { errors, source } = validateVolumeSources(volume, sourceOrder, path, {
+    name: volume.name,
+    isPersistent: false,
+  });
+  const { emptyDir, configMap, secret, downwardAPI, projected, ephemeral, image }: Partial<Volume> = source;
   if (emptyDir !== undefined) errors.push(...validateEmptyDir(emptyDir, child(path, 'emptyDir')));
-  if (hostPath !== undefined) errors.push(...validateHostPath(hostPath, child(path, 'hostPath')));
+  if (ephemeral !== undefined) errors.push(...validateEphemeral(volume, path, podName ?? ''));
+  if (image !== undefined) {
+    if (podName !== null) errors.push(...requiredText(child(path, 'image.reference'), image.reference));
+    errors.push(...requiredChoice(child(path, 'image.pullPolicy'), image.pullPolicy, pullPolicies));
+  }
   if (configMap !== undefined) {
     const place = child(path, 'configMap');
     errors.push(...requiredText(child(place, 'name'), configMap.name), ...validateFiles(configMap, place));
@@ -88,17 +79,8 @@ function validateSource(volume: Volume, path: string): FieldError[] {
   if (projected !== undefined) {
     const place = child(path, 'projected');
     errors.push(...checkedMode(child(place, 'defaultMode'), projected.defaultMode));
-    errors.push(...validateProjections(projected.sources ?? [], child(place, 'sources')));
+    errors.push(...validateProjections(projected.sources ?? [], place));
   }
-  if (persistentVolumeClaim !== undefined) {
-    const place = child(child(path, 'persistentVolumeClaim'), 'claimName');
-    errors.push(...requiredText(place, persistentVolumeClaim.claimName));
-  }
-  if (nfs !== undefined) {
-    errors.push(...requiredText(child(child(path, 'nfs'), 'server'), nfs.server));
-    errors.push(...requiredText(child(child(path, 'nfs'), 'path'), nfs.path));
-  }
-  if (csi !== undefined) errors.push(...checkedDriverName(child(child(path, 'csi'), 'driver'), csi.driver ?? ''));
   return errors;
 }
 
@@ -123,13 +105,6 @@ function validateEmptyDir({ sizeLimit }: NonNullable<Volume['emptyDir']>, path: 
   const quantity = sizeLimit === undefined ? undefined : parseQuantity(sizeLimit);
   if (quantity === undefined || quantity.nanos >= 0n) return [];
   return [forbiddenField(child(path, 'sizeLimit'), 'SizeLimit field must be a valid resource quantity')];
-}
-
-function validateHostPath({ path: target = '', type }: NonNullable<Volume['hostPath']>, path: string): FieldError[] {
-  const place = child(path, 'path');
-  const errors = target === '' ? [required(place)] : checkedSteps(place, target);
-  if (type === undefined || hostPathTypes.includes(type)) return errors;
-  return [...errors, notSupported(child(path, 'type'), type, hostPathTypes)];
 }
 
 function validateFiles(
@@ -170,22 +145,32 @@ function validateDownwardFiles(files: readonly DownwardVolumeFile[], path: strin
 
 function validateProjections(sources: readonly VolumeProjection[], path: string): FieldError[] {
   const errors: FieldError[] = [];
+  const files = new Set<string>();
+  const claim = (items: readonly { readonly path: string }[] = [], owner?: string): void => {
+    for (const { path: file } of items) {
+      if (files.has(file)) errors.push(invalid(path, owner ?? file, 'conflicting duplicate paths'));
+      if (file !== '') files.add(file);
+    }
+  };
   for (const [index, source] of sources.entries()) {
-    const place = at(path, index);
+    const place = at(child(path, 'sources'), index);
     if (Object.keys(source).length > 1) {
-      errors.push(forbiddenField(place, 'may not specify more than 1 volume type'));
+      errors.push(forbiddenField(place, 'may not specify more than 1 volume type per source'));
     }
     for (const name of ['secret', 'configMap'] as const) {
       const object = source[name];
       if (object === undefined) continue;
       errors.push(...requiredText(child(child(place, name), 'name'), object.name));
       errors.push(...validateItems(object.items ?? [], child(child(place, name), 'items')));
+      claim(object.items, object.name ?? '');
     }
     if (source.downwardAPI !== undefined) {
       errors.push(...validateDownwardFiles(source.downwardAPI.items ?? [], child(place, 'downwardAPI')));
+      claim(source.downwardAPI.items);
     }
     if (source.serviceAccountToken !== undefined) {
       errors.push(...validateToken(source.serviceAccountToken, child(place, 'serviceAccountToken')));
+      errors.push(...checkedFile(child(path, 'path'), source.serviceAccountToken.path));
     }
   }
   return errors;
@@ -200,7 +185,7 @@ function validateToken(token: NonNullable<VolumeProjection['serviceAccountToken'
   } else if (seconds > tokenSecondsMax) {
     errors.push(invalid(place, seconds, 'may not specify a duration larger than 2^32 seconds'));
   }
-  return errors.concat(checkedFile(child(path, 'path'), token.path));
+  return errors;
 }
 
 /**
@@ -212,24 +197,10 @@ export function checkedFile(path: string, target: string | undefined): FieldErro
   if (text === '') return [required(path)];
   const errors = checkedDescent(path, text);
   const isReserved = text.startsWith('..') && !text.startsWith('../');
-  return isReserved && text !== '..' ? [...errors, invalid(path, text, "must not start with '..'")] : errors;
-}
-
-/** Validates a relative path without `..`. */
-export function checkedDescent(path: string, target: string): FieldError[] {
-  const errors = target.startsWith('/') ? [invalid(path, target, 'must be a relative path')] : [];
-  return errors.concat(checkedSteps(path, target));
-}
-
-function checkedSteps(path: string, target: string): FieldError[] {
-  return target.split('/').includes('..') ? [invalid(path, target, "must not contain '..'")] : [];
+  return isReserved ? [...errors, invalid(path, text, "must not start with '..'")] : errors;
 }
 
 function checkedMode(path: string, mode: number | undefined): FieldError[] {
   if (mode === undefined || (mode >= 0 && mode <= modeMax)) return [];
   return [invalid(path, mode, 'must be a number between 0 and 0777 (octal), both inclusive')];
-}
-
-function requiredText(path: string, text: string | undefined): FieldError[] {
-  return (text ?? '') === '' ? [required(path)] : [];
 }

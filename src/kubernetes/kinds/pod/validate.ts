@@ -1,13 +1,16 @@
 /** Validates pods and pod templates. Models kubernetes pkg/apis/core/validation/validation.go ValidatePodSpec. */
+
 import { at, child, type FieldError, forbiddenField, invalid, required, tooLong } from '../../api/field-error.ts';
-import { checkAddress, checkLabel, checkQualifiedName, checkSubdomain } from '../../api/names.ts';
+import { checkAddress, checkLabel, checkQualifiedName, checkSearchDomain, checkSubdomain } from '../../api/names.ts';
 import { nameOf } from '../../api/object-meta.ts';
 import { validateLabels } from '../../api/selectors/label-selector.ts';
-import { checkedChoice, checkedName } from '../field-checks.ts';
+import { checkedChoice, checkedName, requiredChoice } from '../field-checks.ts';
 import { validateAnnotations } from '../object-meta-rules.ts';
 import type { Pod, PodSpec, PodTemplateSpec } from './types.ts';
+import { validatePodAnnotations } from './validate-annotations.ts';
 import { validatePodClaims } from './validate-claims.ts';
 import { validateContainers } from './validate-containers.ts';
+import { validateOperatingSystem } from './validate-os.ts';
 import { validatePodResources } from './validate-pod-resources.ts';
 import { validateResources } from './validate-resources.ts';
 import { validateScheduling } from './validate-scheduling.ts';
@@ -16,13 +19,27 @@ import { validateVolumes } from './validate-volumes.ts';
 
 const deadlineSecondsMax = 2 ** 31 - 1;
 
+export const preemptionPolicies = ['PreemptLowerPriority', 'Never'];
 const nameserversMax = 3;
 const searchesMax = 32;
 /** The limit of Linux. */
 const hostNameBytesMax = 64;
 
+const searchesLengthMax = 2048;
+
 export function validatePod(pod: Pod): FieldError[] {
-  return validatePodSpec(pod.spec, 'spec', nameOf(pod));
+  const { metadata, spec } = pod;
+  const errors = validatePodAnnotations(metadata.annotations, spec, 'metadata.annotations');
+  errors.push(...validatePodSpec(spec, 'spec', nameOf(pod)));
+  if (spec.serviceAccountName !== undefined) return errors;
+  for (const [index, { projected }] of (spec.volumes ?? []).entries()) {
+    for (const [place, { serviceAccountToken }] of (projected?.sources ?? []).entries()) {
+      if (serviceAccountToken === undefined) continue;
+      const path = `spec.volumes[${index}].projected.sources[${place}].serviceAccountToken`;
+      errors.push(forbiddenField(path, 'must not be specified when serviceAccountName is not set'));
+    }
+  }
+  return errors;
 }
 
 /** Validates the rules that only apply to new pods. Models ValidatePodCreate. */
@@ -37,16 +54,16 @@ export function validatePodCreate({ spec }: Pod): FieldError[] {
   return errors;
 }
 
-/**
- * Validates the template of a controller. If `foreverKind` is set, pods must run without a deadline. It is the name of
- * the controller's kind in messages.
- */
-export function validatePodTemplate(
-  template: PodTemplateSpec,
-  path: string,
-  restartPolicies: readonly string[],
-  foreverKind?: string,
-): FieldError[] {
+/** Validates the template of a controller whose pods run until they are deleted. `kind` is its name in messages. */
+export function validateLastingTemplate(template: PodTemplateSpec, path: string, kind: string): FieldError[] {
+  const errors = validatePodTemplate(template, path);
+  errors.push(...checkedChoice(child(path, 'spec.restartPolicy'), template.spec.restartPolicy, ['Always']));
+  if (template.spec.activeDeadlineSeconds === undefined) return errors;
+  const detail = `activeDeadlineSeconds in ${kind} is not Supported`;
+  return [...errors, forbiddenField(child(path, 'spec.activeDeadlineSeconds'), detail)];
+}
+
+export function validatePodTemplate(template: PodTemplateSpec, path: string): FieldError[] {
   const errors = validateLabels(template.metadata?.labels ?? {}, child(path, 'labels'));
   errors.push(...validateAnnotations(template.metadata?.annotations ?? {}, child(path, 'annotations')));
   const spec = child(path, 'spec');
@@ -54,19 +71,16 @@ export function validatePodTemplate(
     const detail = 'ephemeral containers not allowed in pod template';
     errors.push(forbiddenField(child(spec, 'ephemeralContainers'), detail));
   }
-  errors.push(...validatePodSpec(template.spec, spec, null));
-  errors.push(...checkedChoice(child(spec, 'restartPolicy'), template.spec.restartPolicy, restartPolicies));
-  if (template.spec.activeDeadlineSeconds !== undefined && foreverKind !== undefined) {
-    const detail = `activeDeadlineSeconds in ${foreverKind} is not Supported`;
-    errors.push(forbiddenField(child(spec, 'activeDeadlineSeconds'), detail));
-  }
-  return errors;
+  errors.push(...validatePodAnnotations(template.metadata?.annotations, template.spec, child(path, 'annotations')));
+  return errors.concat(validatePodSpec(template.spec, spec, null));
 }
 
 /** `podName` is null for a template. Fields that are set when pods are created can be missing there. */
 function validatePodSpec(spec: PodSpec, path: string, podName: string | null): FieldError[] {
-  const errors = validateVolumes(spec.volumes ?? [], child(path, 'volumes'), podName);
-  errors.push(...validatePodClaims(spec, path, podName), ...validateContainers(spec, path, podName !== null));
+  const allVolumes = spec.volumes ?? [];
+  const { errors, volumes } = validateVolumes(allVolumes, child(path, 'volumes'), podName);
+  const facts = { isPod: podName !== null, volumes, allVolumes };
+  errors.push(...validatePodClaims(spec, path), ...validateContainers(spec, path, facts));
   errors.push(...validatePodResources(spec, child(path, 'resources')));
   errors.push(...checkedChoice(child(path, 'restartPolicy'), spec.restartPolicy, ['Always', 'OnFailure', 'Never']));
   errors.push(
@@ -97,6 +111,7 @@ function validatePodSpec(spec: PodSpec, path: string, podName: string | null): F
     validateDns(spec, path),
     spec.hostAliases === undefined ? [] : validateHostAliases(spec.hostAliases, child(path, 'hostAliases')),
     validateRest(spec, path),
+    validateOperatingSystem(spec, path),
   );
 }
 
@@ -105,8 +120,8 @@ function validateHostNames(spec: PodSpec, path: string): FieldError[] {
     const value = spec[name];
     return value === undefined ? [] : checkedName(child(path, name), value, checkLabel);
   });
-  const { hostnameOverride = '' } = spec;
-  if (hostnameOverride === '') return errors;
+  const { hostnameOverride } = spec;
+  if (hostnameOverride === undefined) return errors;
   const place = child(path, 'hostnameOverride');
   errors.push(...checkedName(place, hostnameOverride, checkSubdomain));
   if (hostnameOverride.length > hostNameBytesMax) errors.push(tooLong(place, hostNameBytesMax));
@@ -120,11 +135,11 @@ function validateDns({ dnsConfig, dnsPolicy }: PodSpec, path: string): FieldErro
   if (dnsConfig === undefined && dnsPolicy !== 'None') return [];
   const place = child(path, 'dnsConfig');
   const { nameservers = [], searches = [], options = [] } = dnsConfig ?? {};
-  const errors: FieldError[] = [];
+  if (dnsConfig === undefined) return [required(place, 'must provide `dnsConfig` when `dnsPolicy` is None')];
   if (dnsPolicy === 'None' && nameservers.length === 0) {
-    const detail = 'must provide at least one DNS nameserver when `dnsPolicy` is None';
-    errors.push(required(child(place, 'nameservers'), detail));
+    return [required(child(place, 'nameservers'), 'must provide at least one DNS nameserver when `dnsPolicy` is None')];
   }
+  const errors: FieldError[] = [];
   if (nameservers.length > nameserversMax) {
     const detail = `must not have more than ${nameserversMax} nameservers`;
     errors.push(invalid(child(place, 'nameservers'), nameservers, detail));
@@ -134,6 +149,14 @@ function validateDns({ dnsConfig, dnsPolicy }: PodSpec, path: string): FieldErro
   }
   if (searches.length > searchesMax) {
     errors.push(invalid(child(place, 'searches'), searches, `must not have more than ${searchesMax} search paths`));
+  }
+  if (searches.join(' ').length > searchesLengthMax) {
+    const detail = `must not have more than ${searchesLengthMax} characters (including spaces) in the search list`;
+    errors.push(invalid(child(place, 'searches'), searches, detail));
+  }
+  for (const [index, domain] of searches.entries()) {
+    if (domain === '.') continue;
+    errors.push(...checkedName(at(child(place, 'searches'), index), domain.replace(/\.$/, ''), checkSearchDomain));
   }
   for (const [index, { name = '' }] of options.entries()) {
     if (name === '') errors.push(required(at(child(place, 'options'), index), 'must not be empty'));
@@ -163,8 +186,7 @@ function validateRest(spec: PodSpec, path: string): FieldError[] {
     errors.push(...validateResources({ limits: spec.overhead }, child(path, 'overhead')));
   }
   if (spec.preemptionPolicy !== undefined) {
-    const policies = ['Never', 'PreemptLowerPriority'];
-    errors.push(...checkedChoice(child(path, 'preemptionPolicy'), spec.preemptionPolicy, policies));
+    errors.push(...requiredChoice(child(path, 'preemptionPolicy'), spec.preemptionPolicy, preemptionPolicies));
   }
   if (spec.os !== undefined) {
     const place = child(child(path, 'os'), 'name');

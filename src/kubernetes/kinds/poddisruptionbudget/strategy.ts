@@ -6,10 +6,12 @@
 import { type FieldError, invalid } from '../../api/field-error.ts';
 import type { IntOrString } from '../../api/int-or-string.ts';
 import type { Mutable } from '../../api/json/json.ts';
+import { checkPathSegment } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
 import { type LabelSelectorSpec, validateLabelSelector } from '../../api/selectors/label-selector.ts';
 import type { KindBehaviour } from '../behaviour.ts';
 import type { Condition } from '../condition.ts';
+import { checkedConditions } from '../condition-checks.ts';
 import { checkedAmount, checkedChoice, checkedCounts, checkedShare } from '../field-checks.ts';
 
 export interface PodDisruptionBudgetSpec {
@@ -39,6 +41,8 @@ export interface PodDisruptionBudget extends KubeObject {
 export const podDisruptionBudgetBehaviour: KindBehaviour<PodDisruptionBudget> = {
   hasGeneration: true,
   needsVersion: true,
+  checkName: checkPathSegment,
+  allowsAnyFinalizer: true,
   prepareForCreate(budget) {
     (budget as Mutable<PodDisruptionBudget>).status = {
       disruptionsAllowed: 0,
@@ -48,8 +52,10 @@ export const podDisruptionBudgetBehaviour: KindBehaviour<PodDisruptionBudget> = 
     };
   },
   validate: ({ spec }) => validateSpec(spec ?? {}),
-  validateStatusUpdate: ({ status }) =>
-    checkedCounts('status', status, ['disruptionsAllowed', 'currentHealthy', 'desiredHealthy', 'expectedPods']),
+  validateStatusUpdate: ({ status }) => [
+    ...checkedConditions('status.conditions', status?.conditions ?? []),
+    ...checkedCounts('status', status, ['disruptionsAllowed', 'currentHealthy', 'desiredHealthy', 'expectedPods']),
+  ],
 };
 
 function validateSpec(spec: PodDisruptionBudgetSpec): FieldError[] {

@@ -7,7 +7,8 @@ import { type FieldError, forbiddenField } from '../../api/field-error.ts';
 import { setDefault } from '../../api/json/json.ts';
 import { type KubeObject, nameOf } from '../../api/object-meta.ts';
 import type { KindBehaviour } from '../behaviour.ts';
-import { checkedChoice } from '../field-checks.ts';
+import { checkedImmutable, requiredChoice } from '../field-checks.ts';
+import { preemptionPolicies } from '../pod/validate.ts';
 
 /** PriorityClass: a named priority for pods. */
 export interface PriorityClass extends KubeObject {
@@ -24,22 +25,18 @@ const systemValues: Readonly<Record<string, number>> = {
   'system-cluster-critical': 2_000_000_000,
   'system-node-critical': 2_000_001_000,
 };
-const policies = ['Never', 'PreemptLowerPriority'];
 
 export const priorityClassBehaviour: KindBehaviour<PriorityClass> = {
   hasGeneration: 'fixed',
   setDefaults: (priorityClass) => setDefault(priorityClass, 'preemptionPolicy', 'PreemptLowerPriority'),
-  validate: (priorityClass) => [
+  validateCreate: (priorityClass) => [
     ...validateValue(priorityClass),
-    ...checkedChoice('preemptionPolicy', priorityClass.preemptionPolicy, policies),
+    ...requiredChoice('preemptionPolicy', priorityClass.preemptionPolicy, preemptionPolicies),
   ],
   validateUpdate(next, old) {
     const errors: FieldError[] = [];
     if (next.value !== old.value) errors.push(forbiddenField('value', 'may not be changed in an update.'));
-    if (next.preemptionPolicy !== old.preemptionPolicy) {
-      errors.push(forbiddenField('preemptionPolicy', 'may not be changed in an update.'));
-    }
-    return errors;
+    return errors.concat(checkedImmutable('preemptionPolicy', next.preemptionPolicy, old.preemptionPolicy));
   },
 };
 

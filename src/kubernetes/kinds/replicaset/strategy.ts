@@ -7,7 +7,7 @@ import type { Condition } from '../condition.ts';
 import { checkedImmutable } from '../field-checks.ts';
 import { setPodTemplateDefaults } from '../pod/defaults.ts';
 import type { PodTemplateOwnerSpec } from '../pod/types.ts';
-import { validateTemplateOwner } from '../template-owner.ts';
+import { validateReplicaCounts, validateTemplateOwner } from '../template-owner.ts';
 
 export interface ReplicaSetStatus {
   readonly replicas: number;
@@ -39,4 +39,5 @@ export const replicaSetBehaviour: KindBehaviour<ReplicaSet> = {
   },
   validate: ({ spec }) => validateTemplateOwner(spec, 'replicaset'),
   validateUpdate: (next, old) => checkedImmutable('spec.selector', next.spec.selector, old.spec.selector),
+  validateStatusUpdate: ({ status }) => validateReplicaCounts(status, ['fullyLabeledReplicas']),
 };

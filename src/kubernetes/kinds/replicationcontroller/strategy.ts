@@ -3,16 +3,17 @@
  * and pkg/apis/core.
  */
 
-import { type FieldError, invalid, required } from '../../api/field-error.ts';
+import { type FieldError, required } from '../../api/field-error.ts';
 import { type Mutable, setDefault } from '../../api/json/json.ts';
 import type { KubeObject, ObjectMeta, StringMap } from '../../api/object-meta.ts';
-import { labelSelectorOfMap, matchesLabels, validateLabels } from '../../api/selectors/label-selector.ts';
+import { labelSelectorOfMap } from '../../api/selectors/label-selector.ts';
 import type { KindBehaviour } from '../behaviour.ts';
-import { checkedCounts, checkedNonNegative } from '../field-checks.ts';
+import { checkedNonNegative } from '../field-checks.ts';
 import { setPodTemplateDefaults } from '../pod/defaults.ts';
 import type { PodTemplateSpec } from '../pod/types.ts';
-import { validatePodTemplate } from '../pod/validate.ts';
+import { validateLastingTemplate } from '../pod/validate.ts';
 import type { ReplicaSetStatus } from '../replicaset/strategy.ts';
+import { validateMatch, validateReplicaCounts } from '../template-owner.ts';
 
 /** ReplicationController: the predecessor of the ReplicaSet. Its selector has no expressions. */
 export interface ReplicationController extends KubeObject {
@@ -46,20 +47,16 @@ export const replicationControllerBehaviour: KindBehaviour<ReplicationController
     (controller as Mutable<ReplicationController>).status = { replicas: 0 };
   },
   validate: ({ spec }) => validateSpec(spec),
-  validateStatusUpdate: ({ status }) =>
-    checkedCounts('status', status, ['replicas', 'fullyLabeledReplicas', 'readyReplicas', 'availableReplicas']),
+  validateStatusUpdate: ({ status }) => validateReplicaCounts(status, ['fullyLabeledReplicas']),
 };
 
 function validateSpec(spec: ReplicationController['spec']): FieldError[] {
   const errors = checkedNonNegative('spec.minReadySeconds', spec.minReadySeconds);
   const { selector = {}, template } = spec;
   if (Object.keys(selector).length === 0) errors.push(required('spec.selector'));
-  errors.push(...validateLabels(selector, 'spec.selector'));
+
   errors.push(...checkedNonNegative('spec.replicas', spec.replicas));
   if (template === undefined) return [...errors, required('spec.template')];
-  const labels = template.metadata?.labels ?? {};
-  if (!matchesLabels(labelSelectorOfMap(selector), labels)) {
-    errors.push(invalid('spec.template.metadata.labels', labels, '`selector` does not match template `labels`'));
-  }
-  return errors.concat(validatePodTemplate(template, 'spec.template', ['Always'], 'ReplicationController'));
+  errors.push(...validateMatch(labelSelectorOfMap(selector), template));
+  return errors.concat(validateLastingTemplate(template, 'spec.template', 'ReplicationController'));
 }

@@ -1,5 +1,7 @@
 /** The rules for creating and changing RuntimeClasses. Models kubernetes pkg/apis/node/validation. */
 
+import { repeatsIn } from '../../../base/repeats.ts';
+import { at, duplicate, type FieldError } from '../../api/field-error.ts';
 import { checkLabel } from '../../api/names.ts';
 import type { KubeObject, StringMap } from '../../api/object-meta.ts';
 import { validateLabels } from '../../api/selectors/label-selector.ts';
@@ -8,6 +10,7 @@ import { checkedImmutable, checkedName } from '../field-checks.ts';
 import type { Toleration } from '../pod/scheduling-types.ts';
 import { validateResources } from '../pod/validate-resources.ts';
 import { validateTolerations } from '../pod/validate-scheduling.ts';
+import { roundResources } from '../resource-checks.ts';
 import type { ResourceList } from '../resource-list.ts';
 
 /** RuntimeClass: selects the container runtime configuration for pods. */
@@ -23,11 +26,19 @@ export interface RuntimeClass extends KubeObject {
 export const runtimeClassBehaviour: KindBehaviour<RuntimeClass> = {
   allowsCreateOnUpdate: true,
   needsVersion: true,
+  allowsAnyFinalizer: true,
+  setDefaults: ({ overhead }) => roundResources(overhead?.podFixed),
   validate: ({ handler, overhead, scheduling }) => [
     ...checkedName('handler', handler, checkLabel),
     ...validateResources({ limits: overhead?.podFixed ?? {} }, 'overhead'),
     ...validateLabels(scheduling?.nodeSelector ?? {}, 'scheduling.nodeSelector'),
-    ...validateTolerations(scheduling?.tolerations ?? [], 'scheduling.tolerations'),
+    ...validateTolerations(scheduling?.tolerations ?? [], 'scheduling.tolerations.tolerations'),
+    ...validateUnique(scheduling?.tolerations ?? []),
   ],
   validateUpdate: (next, old) => checkedImmutable('handler', next.handler, old.handler),
 };
+
+function validateUnique(tolerations: readonly Toleration[]): FieldError[] {
+  const texts = tolerations.map(({ key, operator, value, effect }) => JSON.stringify([key, operator, value, effect]));
+  return [...repeatsIn(texts)].map((index) => duplicate(at('scheduling.tolerations', index), tolerations[index]));
+}

@@ -6,22 +6,23 @@
 import { at, child, type FieldError, forbiddenField, invalid } from '../../api/field-error.ts';
 import type { IntOrString } from '../../api/int-or-string.ts';
 import { equalSemantic, type Mutable, setDefault } from '../../api/json/json.ts';
+import { checkLabel } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
 import type { KindBehaviour } from '../behaviour.ts';
 import type { Condition } from '../condition.ts';
 import {
   checkedAmount,
   checkedChoice,
-  checkedCounts,
   checkedNonNegative,
   checkedShare,
   isNone,
+  optionalName,
 } from '../field-checks.ts';
-import { validateClaimSpec } from '../persistentvolumeclaim/strategy.ts';
+import { setClaimSpecDefaults, validateClaimSpec } from '../persistentvolumeclaim/strategy.ts';
 import type { PersistentVolumeClaim } from '../persistentvolumeclaim/types.ts';
 import { setPodTemplateDefaults } from '../pod/defaults.ts';
 import type { PodTemplateOwnerSpec, PodTemplateSpec } from '../pod/types.ts';
-import { validateTemplateOwner } from '../template-owner.ts';
+import { validateCollisionCount, validateReplicaCounts, validateTemplateOwner } from '../template-owner.ts';
 
 export interface StatefulSetSpec extends PodTemplateOwnerSpec {
   readonly serviceName?: string;
@@ -78,7 +79,7 @@ function validateStatefulSet({ spec }: StatefulSet): FieldError[] {
     errors.push(...checkedChoice(path, retention?.[name], ['Retain', 'Delete']));
   }
   errors.push(...checkedNonNegative('spec.ordinals.start', spec.ordinals?.start));
-  errors.push(...checkedNonNegative('spec.revisionHistoryLimit', spec.revisionHistoryLimit));
+  errors.push(...optionalName('spec.serviceName', spec.serviceName, checkLabel));
   return errors.concat(validateTemplateOwner({ ...spec, template: withClaims(spec) }, 'statefulset'));
 }
 
@@ -139,6 +140,8 @@ function isOneOf(value: string | undefined, ...supported: readonly string[]): bo
 
 export const statefulSetBehaviour: KindBehaviour<StatefulSet> = {
   hasGeneration: true,
+  // Pods get their host names from it.
+  checkName: checkLabel,
   setDefaults({ spec }, features) {
     if (spec === undefined) return;
     setSpecDefaults(spec);
@@ -153,26 +156,20 @@ export const statefulSetBehaviour: KindBehaviour<StatefulSet> = {
   validate: validateStatefulSet,
   validateCreate: validateClaimTemplates,
   validateUpdate: validateStatefulSetUpdate,
-  validateStatusUpdate: ({ status }) =>
-    checkedCounts('status', status, [
-      'replicas',
-      'readyReplicas',
-      'currentReplicas',
-      'updatedReplicas',
-      'availableReplicas',
-      'observedGeneration',
-      'collisionCount',
-    ]),
+  validateStatusUpdate: ({ status }, old) => [
+    ...validateReplicaCounts(status, ['currentReplicas', 'updatedReplicas']),
+    ...validateCollisionCount(status, old.status),
+  ],
 };
 
 function setSpecDefaults(spec: StatefulSetSpec): void {
   setDefault(spec, 'podManagementPolicy', 'OrderedReady');
   setDefault(spec, 'updateStrategy', {});
   const strategy = spec.updateStrategy as NonNullable<StatefulSetSpec['updateStrategy']>;
+  if (strategy.type === undefined) setDefault(strategy, 'rollingUpdate', {});
   setDefault(strategy, 'type', 'RollingUpdate');
-  if (strategy.type === 'RollingUpdate') {
-    setDefault(strategy, 'rollingUpdate', {});
-    if (strategy.rollingUpdate !== undefined) setDefault(strategy.rollingUpdate, 'partition', 0);
+  if (strategy.type === 'RollingUpdate' && strategy.rollingUpdate !== undefined) {
+    setDefault(strategy.rollingUpdate, 'partition', 0);
   }
   setDefault(spec, 'persistentVolumeClaimRetentionPolicy', {});
   const retention = spec.persistentVolumeClaimRetentionPolicy as { whenDeleted?: string; whenScaled?: string };
@@ -189,9 +186,9 @@ function setSpecDefaults(spec: StatefulSetSpec): void {
  * pkg/apis/core/v1/defaults.go.
  */
 function setClaimTemplateDefaults(claim: Mutable<PersistentVolumeClaim>): void {
-  claim.apiVersion ??= 'v1';
-  claim.kind ??= 'PersistentVolumeClaim';
-  if (claim.spec !== undefined) setDefault(claim.spec, 'volumeMode', 'Filesystem');
+  claim.apiVersion = 'v1';
+  claim.kind = 'PersistentVolumeClaim';
+  if (claim.spec !== undefined) setClaimSpecDefaults(claim.spec);
   claim.status ??= {};
   setDefault(claim.status, 'phase', 'Pending');
 }

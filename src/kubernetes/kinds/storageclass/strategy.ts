@@ -1,16 +1,10 @@
-/**
- * The rules for creating and changing StorageClasses. Models kubernetes pkg/apis/storage/validation
- * ValidateStorageClass and its defaults.
- */
-
-import { utf8 } from '../../../base/bytes.ts';
+import { repeatsIn } from '../../../base/repeats.ts';
 import {
   at,
   child,
   duplicate,
   type FieldError,
   forbiddenField,
-  invalid,
   notSupported,
   required,
 } from '../../api/field-error.ts';
@@ -20,6 +14,7 @@ import type { KubeObject, StringMap } from '../../api/object-meta.ts';
 import type { KindBehaviour } from '../behaviour.ts';
 import { checkedImmutable, checkedName } from '../field-checks.ts';
 import type { ReclaimPolicy } from '../persistentvolume/types.ts';
+import { checkedParameters } from '../storage-checks.ts';
 
 interface TopologySelectorTerm {
   readonly matchLabelExpressions?: readonly { readonly key: string; readonly values: readonly string[] }[];
@@ -39,8 +34,6 @@ export interface StorageClass extends KubeObject {
 
 const policies = ['Delete', 'Retain'];
 const bindingModes = ['Immediate', 'WaitForFirstConsumer'];
-const parametersMax = 512;
-const parametersBytesMax = 256 * 1024;
 
 export const storageClassBehaviour: KindBehaviour<StorageClass> = {
   setDefaults(storageClass) {
@@ -49,7 +42,7 @@ export const storageClassBehaviour: KindBehaviour<StorageClass> = {
   },
   validate: (storageClass) => [
     ...validateProvisioner(storageClass.provisioner ?? ''),
-    ...validateParameters(storageClass.parameters ?? {}),
+    ...checkedParameters(storageClass.parameters ?? {}),
     ...validateChoices(storageClass),
     ...validateTopologies(storageClass.allowedTopologies ?? []),
   ],
@@ -69,22 +62,9 @@ function validateProvisioner(provisioner: string): FieldError[] {
   return checkedName('provisioner', provisioner.toLowerCase(), checkQualifiedName);
 }
 
-function validateParameters(parameters: Readonly<Record<string, string>>): FieldError[] {
-  const entries = Object.entries(parameters);
-  if (entries.length > parametersMax)
-    return [invalid('parameters', parameters, `must have at most ${parametersMax} items`)];
-  const errors = entries
-    .filter(([name]) => name === '')
-    .map(([name]) => invalid('parameters', name, 'field can not be empty.'));
-  const bytes = entries.reduce((sum, [name, value]) => sum + utf8(name).length + utf8(value).length, 0);
-  if (bytes > parametersBytesMax)
-    errors.push(invalid('parameters', '', `must have at most ${parametersBytesMax} bytes`));
-  return errors;
-}
-
 function validateChoices({ reclaimPolicy, volumeBindingMode }: StorageClass): FieldError[] {
   const errors: FieldError[] = [];
-  if (reclaimPolicy !== undefined && !policies.includes(reclaimPolicy)) {
+  if (reclaimPolicy && !policies.includes(reclaimPolicy)) {
     errors.push(notSupported('reclaimPolicy', reclaimPolicy, policies));
   }
   if (volumeBindingMode === undefined) errors.push(required('volumeBindingMode'));
@@ -95,15 +75,20 @@ function validateChoices({ reclaimPolicy, volumeBindingMode }: StorageClass): Fi
 }
 
 function validateTopologies(terms: readonly TopologySelectorTerm[]): FieldError[] {
+  const repeated = repeatsIn(
+    terms.map(({ matchLabelExpressions = [] }) =>
+      JSON.stringify(matchLabelExpressions.map(({ key, values = [] }) => [key, [...new Set(values)].sort()]).sort()),
+    ),
+  );
   return terms.flatMap(({ matchLabelExpressions = [] }, index) => {
     const path = child(at('allowedTopologies', index), 'matchLabelExpressions');
-    const keys = new Set<string>();
-    return matchLabelExpressions.flatMap(({ key, values }, place): FieldError[] => {
-      const errors = checkedName(child(at(path, place), 'key'), key, checkQualifiedName);
-      if ((values ?? []).length === 0) errors.push(required(child(at(path, place), 'values')));
-      if (keys.has(key)) errors.push(duplicate(child(at(path, place), 'key'), key));
-      keys.add(key);
-      return errors;
-    });
+    const repeatedKeys = repeatsIn(matchLabelExpressions.map(({ key }) => key));
+    const errors = matchLabelExpressions.flatMap(({ key, values = [] }, place): FieldError[] => [
+      ...(values.length === 0 ? [required(child(at(path, place), 'values'))] : []),
+      ...[...repeatsIn(values)].map((which) => duplicate(at(child(at(path, place), 'values'), which), values[which])),
+      ...checkedName(child(at(path, place), 'key'), key, checkQualifiedName),
+      ...(repeatedKeys.has(place) ? [duplicate(child(at(path, place), 'key'), key)] : []),
+    ]);
+    return repeated.has(index) || matchLabelExpressions.length === 0 ? [...errors, duplicate(path, '')] : errors;
   });
 }

@@ -8,7 +8,12 @@ import { type Mutable, setDefault } from '../../api/json/json.ts';
 import { checkSubdomain } from '../../api/names.ts';
 import type { KubeObject, StringMap } from '../../api/object-meta.ts';
 import { clientMetadata, type KindBehaviour } from '../behaviour.ts';
-import { checkedImmutable, checkedName } from '../field-checks.ts';
+import { checkedImmutable, checkedName, requiredText } from '../field-checks.ts';
+import { validateInlineSpec } from '../persistentvolume/strategy.ts';
+import type { PersistentVolumeSpec } from '../persistentvolume/types.ts';
+import { roundResources } from '../resource-checks.ts';
+import { checkedDriverName } from '../storage-checks.ts';
+import { setVolumeSourceDefaults } from '../volume-sources.ts';
 
 interface VolumeError {
   readonly time?: string;
@@ -20,7 +25,7 @@ export interface VolumeAttachment extends KubeObject {
   readonly spec: {
     readonly attacher: string;
     readonly nodeName: string;
-    readonly source: { readonly persistentVolumeName?: string; readonly inlineVolumeSpec?: object };
+    readonly source: { readonly persistentVolumeName?: string; readonly inlineVolumeSpec?: PersistentVolumeSpec };
   };
   readonly status?: {
     readonly attached: boolean;
@@ -33,7 +38,10 @@ export interface VolumeAttachment extends KubeObject {
 export const volumeAttachmentBehaviour: KindBehaviour<VolumeAttachment> = {
   needsVersion: true,
   keptByStatus: clientMetadata,
-  setDefaults({ status }) {
+  setDefaults({ spec, status }) {
+    const inline = spec?.source?.inlineVolumeSpec;
+    if (inline !== undefined) setVolumeSourceDefaults(inline);
+    roundResources(inline?.capacity);
     if (status !== undefined) setDefault(status, 'attached', false);
   },
   prepareForCreate(attachment) {
@@ -47,19 +55,18 @@ function validateAttachment({ spec }: VolumeAttachment): FieldError[] {
   if (spec === undefined) return [required('spec')];
   const { attacher = '', nodeName = '', source = {} } = spec;
   const errors: FieldError[] = [];
-  if (attacher === '') errors.push(required('spec.attacher'));
-  else errors.push(...checkedName('spec.attacher', attacher, checkSubdomain));
-  const { persistentVolumeName = '', inlineVolumeSpec } = source;
-  if (inlineVolumeSpec === undefined && persistentVolumeName === '') {
-    errors.push(required('spec.source', 'must specify either inlineVolumeSpec and persistentVolumeName'));
-  }
-  if (inlineVolumeSpec !== undefined && persistentVolumeName !== '') {
-    errors.push(forbiddenField('spec.source', 'must specify either inlineVolumeSpec and persistentVolumeName'));
-  }
-  if (persistentVolumeName !== '') {
-    errors.push(...checkedName('spec.source.persistentVolumeName', persistentVolumeName, checkSubdomain));
-  }
-  if (nodeName === '') errors.push(required('spec.nodeName'));
-  else errors.push(...checkedName('spec.nodeName', nodeName, checkSubdomain));
-  return errors;
+  const { persistentVolumeName, inlineVolumeSpec } = source;
+  const detail = 'must specify exactly one of inlineVolumeSpec and persistentVolumeName';
+  errors.push(...requiredText('spec.attacher', attacher));
+  if (inlineVolumeSpec === undefined) {
+    if (persistentVolumeName === undefined) errors.push(required('spec.source', detail));
+    if (persistentVolumeName === '') {
+      errors.push(required('spec.source.persistentVolumeName', 'must specify non empty persistentVolumeName'));
+    }
+  } else if (persistentVolumeName !== undefined) errors.push(forbiddenField('spec.source', detail));
+  else errors.push(...validateInlineSpec(inlineVolumeSpec, 'spec.source.inlineVolumeSpec'));
+  errors.push(...checkedName('spec.nodeName', nodeName, checkSubdomain));
+  errors.push(...checkedDriverName('spec.attacher', attacher));
+  if (persistentVolumeName === undefined) return errors;
+  return errors.concat(checkedName('spec.source.persistentVolumeName', persistentVolumeName, checkSubdomain));
 }

@@ -1,17 +1,14 @@
 /** Warnings about the containers of a pod. Models kubernetes pkg/api/pod/warnings.go. */
+
 import { at, child } from '../../api/field-error.ts';
 import type { StringMap } from '../../api/object-meta.ts';
+import { allContainers, type PlacedContainer } from '../pod/all-containers.ts';
 import type { Container, ContainerPort, EnvVar, PodSpec } from '../pod/types.ts';
 import { fractionWarnings } from './amounts.ts';
 
 const bytes = ['memory', 'ephemeral-storage'];
 const seccompPrefix = 'container.seccomp.security.alpha.kubernetes.io/';
 const apparmorPrefix = 'container.apparmor.security.beta.kubernetes.io/';
-
-interface Placed {
-  readonly container: Container;
-  readonly path: string;
-}
 
 /**
  * The annotations of the pod or template, and their path. In a pod, old annotations were copied to fields when the pod
@@ -24,10 +21,7 @@ export interface Surroundings {
 }
 
 export function containerWarnings(spec: PodSpec, path: string, surroundings: Surroundings): readonly string[] {
-  const lists = ['initContainers', 'containers', 'ephemeralContainers'] as const;
-  const placed = lists.flatMap((list) =>
-    (spec[list] ?? []).map((container, index): Placed => ({ container, path: at(child(path, list), index) })),
-  );
+  const placed = allContainers(spec, path);
   return [
     ...placed.flatMap((each) => ownWarnings(each, surroundings)),
     ...portWarnings(placed),
@@ -35,7 +29,7 @@ export function containerWarnings(spec: PodSpec, path: string, surroundings: Sur
   ];
 }
 
-function ownWarnings({ container, path }: Placed, surroundings: Surroundings): readonly string[] {
+function ownWarnings({ container, path }: PlacedContainer, surroundings: Surroundings): readonly string[] {
   const { resources, env = [] } = container;
   return [
     ...profileWarnings(container, surroundings),
@@ -81,7 +75,7 @@ function environmentWarnings(env: readonly EnvVar[], path: string): readonly str
   });
 }
 
-function portWarnings(placed: readonly Placed[]): readonly string[] {
+function portWarnings(placed: readonly PlacedContainer[]): readonly string[] {
   const known: { readonly port: ContainerPort; readonly path: string }[] = [];
   const warnings: string[] = [];
   for (const { container, path } of placed) {
@@ -111,7 +105,7 @@ function clashOf(port: ContainerPort, other: ContainerPort): string | null {
   return isSamePort && (hostIP === '' || (other.hostIP ?? '') === '') ? 'dangerously ambiguous' : null;
 }
 
-function portNameWarnings(placed: readonly Placed[]): readonly string[] {
+function portNameWarnings(placed: readonly PlacedContainer[]): readonly string[] {
   const first = new Map<string, string>();
   return placed.flatMap(({ container, path }) =>
     (container.ports ?? []).flatMap(({ name = '' }, index) => {

@@ -4,12 +4,12 @@
  */
 
 import type { StringMap } from '../../../kubernetes/api/object-meta.ts';
-import { isExtendedResource } from '../../../kubernetes/kinds/devices/resource-name.ts';
 import { requiredNodes } from '../../../kubernetes/kinds/pod/node-selector.ts';
 import { type NanoAmounts, nanoAmountsOf, podRequests } from '../../../kubernetes/kinds/pod/requests.ts';
 import type { Taint } from '../../../kubernetes/kinds/pod/scheduling-types.ts';
 import { untoleratedTaint } from '../../../kubernetes/kinds/pod/toleration.ts';
 import type { ContainerPort, Pod } from '../../../kubernetes/kinds/pod/types.ts';
+import { isExtendedResource } from '../../../kubernetes/kinds/resource-checks.ts';
 import type { ResourceList } from '../../../kubernetes/kinds/resource-list.ts';
 import { isStatic } from '../context/critical-pod.ts';
 import { hostPortsOf } from '../context/host-ports.ts';

@@ -1,19 +1,14 @@
-/**
- * pods/ephemeralcontainers and pods/resize: subresources that change a part of a running pod's spec. Models the
- * strategies of the same names in kubernetes pkg/registry/core/pod.
- */
-
-import { forbiddenField } from '../../../../kubernetes/api/field-error.ts';
-import { equalSemantic, type Mutable } from '../../../../kubernetes/api/json/json.ts';
-import type { AnyObject } from '../../../../kubernetes/api/object-meta.ts';
+import type { FieldError } from '../../../../kubernetes/api/field-error.ts';
+import { cloneJson, type Mutable } from '../../../../kubernetes/api/json/json.ts';
+import { type AnyObject, uidOf } from '../../../../kubernetes/api/object-meta.ts';
 import { treeOf } from '../../../../kubernetes/api/object-tree.ts';
 import { invalidObject } from '../../../../kubernetes/api/status-errors.ts';
 import { patchOptions, writeOptions } from '../../../../kubernetes/http/options.ts';
 import { decodeObject } from '../../../../kubernetes/kinds/decoding/decode.ts';
-import { newFaults } from '../../../../kubernetes/kinds/former-faults.ts';
+import { Features } from '../../../../kubernetes/kinds/features/features.ts';
 import type { Container, Pod, PodSpec } from '../../../../kubernetes/kinds/pod/types.ts';
-import { validatePod } from '../../../../kubernetes/kinds/pod/validate.ts';
 import { validateResize } from '../../../../kubernetes/kinds/pod/validate-resize.ts';
+import { validateEphemeralContainersUpdate } from '../../../../kubernetes/kinds/pod/validate-update.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { admitted, mutated } from '../../admission/dynamic-admission.ts';
 import { admitPodResize } from '../../admission/resize.ts';
@@ -27,16 +22,16 @@ import type { ServedResource } from '../../objects/storage/stored-resource.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { applied } from './apply.ts';
 import { configurationOf } from './apply-body.ts';
+import { placeInNamespace } from './create.ts';
 import { readEntry } from './get.ts';
 import { applyPatch, decodePatched } from './patching.ts';
-import { checkVersion } from './sent-version.ts';
-import { answerChanged, targetOf } from './update.ts';
-
-/** Copies the part from `wanted` to `pod`, which is changed. Throws StatusError Invalid. */
-type TakePart = (pod: Pod, wanted: Pod) => void;
+import { checkUid, checkVersion } from './sent-version.ts';
+import { answerChanged, checkName, targetOf } from './update.ts';
 
 interface Part {
-  readonly take: TakePart;
+  /** Copies the part from `wanted` to `spec`, which is changed. */
+  readonly take: (spec: Mutable<PodSpec>, wanted: PodSpec) => void;
+  readonly validate: (pod: Pod, old: Pod, features: Features) => FieldError[];
   /** Throws StatusError Forbidden if a rule refuses the change. */
   readonly admit?: (
     environment: RequestEnvironment,
@@ -47,43 +42,45 @@ interface Part {
   ) => Flow<void>;
 }
 
-/** Copies the ephemeral containers. They can be added, but not changed or removed. */
-const takeEphemeralContainers: TakePart = (pod, wanted) => {
-  const before = pod.spec.ephemeralContainers ?? [];
-  const after = wanted.spec.ephemeralContainers ?? [];
-  const errors = before.flatMap((container) => {
-    const next = after.find(({ name }) => name === container.name);
-    const text = `existing ephemeral containers "${container.name}" may not be`;
-    if (next === undefined) return forbiddenField('spec.ephemeralContainers', `${text} removed`);
-    return equalSemantic(next, container) ? [] : forbiddenField('spec.ephemeralContainers', `${text} changed`);
+export const ephemeralContainers: Part = {
+  take(spec, wanted) {
+    if (wanted.ephemeralContainers === undefined) delete spec.ephemeralContainers;
+    else spec.ephemeralContainers = wanted.ephemeralContainers;
+  },
+  validate: validateEphemeralContainersUpdate,
+};
+
+export const containerResources: Part = {
+  take(spec, wanted) {
+    spec.containers = resized(spec.containers, wanted.containers ?? []);
+    const initContainers = resized(spec.initContainers ?? [], wanted.initContainers ?? []);
+    if (initContainers.length === 0) delete spec.initContainers;
+    else spec.initContainers = initContainers;
+  },
+  validate: validateResize,
+  admit: admitPodResize,
+};
+
+/** Takes the resources and their policies. If `wanted` has other containers, returns them for validation to refuse. */
+function resized(containers: readonly Container[], wanted: readonly Container[]): readonly Container[] {
+  if (containers.length !== wanted.length) return wanted;
+  return containers.map(({ resizePolicy: _, ...container }, index) => {
+    const { name, resources = {}, resizePolicy } = wanted[index] as Container;
+    return { ...container, name, resources, ...(resizePolicy === undefined ? {} : { resizePolicy }) };
   });
-  if (errors.length > 0) refuse(pod, errors);
-  (pod.spec as Mutable<PodSpec>).ephemeralContainers = after;
-};
-
-/** Copies the resources of containers. Ignores other differences of the spec. */
-const takeResources: TakePart = (pod, wanted) => {
-  const errors = validateResize(wanted, pod);
-  if (errors.length > 0) refuse(pod, errors);
-  for (const list of ['containers', 'initContainers'] as const) {
-    for (const [index, container] of (pod.spec[list] ?? []).entries()) {
-      const resources = wanted.spec[list]?.[index]?.resources;
-      if (resources !== undefined) (container as Mutable<Container>).resources = resources;
-    }
-  }
-};
-
-export const ephemeralContainers: Part = { take: takeEphemeralContainers };
-export const containerResources: Part = { take: takeResources, admit: admitPodResize };
+}
 
 export function* handleUpdatePart(environment: RequestEnvironment, call: Call, part: Part): Flow<Answer> {
   const options = writeOptions(call.request, 'UpdateOptions');
   const body = bodyOf(call);
   const object = decodeBodyAs(environment, call, call.served.info, body, options.fieldValidation);
+  placeInNamespace(object, call.served, call.request.namespace);
+  checkName(call, object);
   const ownership = updateBy(call, options.fieldManager, body);
-  const changed = yield* changePart(environment, call, options.isDryRun, part, (current) =>
-    decidePart(environment, call, current, object, part, ownership),
-  );
+  const changed = yield* changePart(environment, call, options.isDryRun, part, (current) => {
+    checkUid(call.served, call.request, object.metadata, uidOf(current.object));
+    return decidePart(environment, call, current, cloneJson(object), part, ownership);
+  });
   return yield* answerChanged(environment, call, changed);
 }
 
@@ -111,6 +108,8 @@ export function* handlePatchPart(environment: RequestEnvironment, call: Call, pa
       decodeObject(patched, info, environment.schemas, options.fieldValidation),
     );
     warn(call, warnings);
+    placeInNamespace(object, call.served, call.request.namespace);
+    checkName(call, object);
     return decidePart(environment, call, current, object, part, updateBy(call, options.fieldManager, patched));
   });
   return yield* answerChanged(environment, call, changed);
@@ -137,7 +136,7 @@ function* decidePart(
   call: Call,
   current: CacheEntry,
   sent: AnyObject,
-  { take }: Part,
+  { take, validate }: Part,
   ownership: Ownership,
 ): Flow<Decision> {
   const { served } = call;
@@ -147,16 +146,15 @@ function* decidePart(
   const old = current.object;
   served.strategy.setDefaults(sent);
   const wanted = yield* mutated(environment, call, { operation: 'UPDATE', object: sent, oldObject: old });
-  take(pod, wanted as Pod);
+  take(pod.spec, (wanted as Pod).spec);
   served.strategy.setDefaults(object);
   served.strategy.prepareForUpdate(object, old, environment.stamp.wallMs);
-  const errors = newFaults(validatePod(pod), object, old, () => validatePod(old as Pod));
-  if (errors.length > 0) refuse(pod, errors);
+  const errors = [
+    ...served.strategy.validateReplacement(object, old),
+    ...validate(pod, old as Pod, environment.features),
+  ];
+  if (errors.length > 0) throw invalidObject(served.info, current.name, errors);
   yield* admitted(environment, call, { operation: 'UPDATE', object, oldObject: old });
   updateManagedFields(object, old, entriesAfter(environment, served, old, object, ownership, 'object'));
   return { type: 'write', object };
-}
-
-function refuse(pod: Pod, errors: Parameters<typeof invalidObject>[2]): never {
-  throw invalidObject({ group: '', kind: 'Pod' }, pod.metadata.name ?? '', errors);
 }

@@ -1,0 +1,17 @@
+/** The rules for creating and changing PodTemplates. Models kubernetes pkg/registry/core/podtemplate/strategy.go. */
+
+import type { KubeObject } from '../../api/object-meta.ts';
+import type { KindBehaviour } from '../behaviour.ts';
+import { setPodTemplateDefaults } from '../pod/defaults.ts';
+import type { PodTemplateSpec } from '../pod/types.ts';
+import { validatePodTemplate } from '../pod/validate.ts';
+
+export interface PodTemplate extends KubeObject {
+  readonly template: PodTemplateSpec;
+}
+
+export const podTemplateBehaviour: KindBehaviour<PodTemplate> = {
+  hasGeneration: true,
+  setDefaults: ({ template }) => setPodTemplateDefaults(template),
+  validate: ({ template }) => validatePodTemplate(template, 'template'),
+};
