@@ -18,7 +18,7 @@ const chosenByServer: readonly (readonly [RegExp, string])[] = [
   [/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g, '<uid>'],
   [/\b10\.0\.0\.(?!1\b|0\b)\d+/g, '<cluster IP>'],
   [/\b(?!3000\d)3[0-2]\d{3}\b/g, '<node port>'],
-  [/(generated-|x{58})[a-z\d]{5}/g, '$1<suffix>'],
+  [/(generated-|x{58}(?!x{5}))[a-z\d]{5}/g, '$1<suffix>'],
   [/(ResourceVersion in [a-z ]+[:(] ?|ResourceVersion: |current: )\d+/g, '$1<revision>'],
   [/"(resourceVersion|continue|token)":"[^"]+"/g, '"$1":"<$1>"'],
   [/"\d+s( \(x\d+ over [^)]*\))?"/g, '"<age>"'],

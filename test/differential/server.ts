@@ -64,8 +64,9 @@ export class Server implements AsyncDisposable {
   }
 
   async send(request: Request): Promise<Response> {
-    const base = request.bodyFrom === undefined ? request.body : (await this.#get(request.bodyFrom)).body;
-    const body = edited(base, request.edits);
+    const read = request.bodyFrom === undefined ? undefined : await this.#get(request.bodyFrom);
+    if (read !== undefined && read.code !== 200) return read;
+    const body = edited(read?.body ?? request.body, request.edits);
     const endMs = performance.now() + untilTimeoutMs;
     let response = await this.#exchange(request, body);
     while (request.until?.(response) === false && performance.now() < endMs) {
@@ -123,7 +124,8 @@ export class Server implements AsyncDisposable {
       `--service-account-signing-key-file=${file('key')}`,
     ]);
     await this.#started('kube-apiserver', server, async () => (await this.#get('/readyz')).code === 200);
-    await this.#exchange({ method: 'POST', path: '/api/v1/namespaces' }, { metadata: { name: namespace } });
+    const made = await this.#exchange({ method: 'POST', path: '/api/v1/namespaces' }, { metadata: { name: namespace } });
+    if (made.code !== 201) throw new Error(`the namespace was refused: ${JSON.stringify(made.body)}`);
   }
 
   async #started(name: string, program: ChildProcess, isReady: () => Promise<boolean>): Promise<void> {
