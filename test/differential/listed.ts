@@ -24,6 +24,7 @@ export const listedDifferences: readonly ListedDifference[] = [
     rewrites: [
       [/(must be no more than \d+) characters/g, '$1 bytes'],
       [/"Equal", "Exists", "Lt", "Gt"/g, '"Equal", "Exists"'],
+      [/, `secretKeyRef` or `fileKeyRef`/g, ' or `secretKeyRef`'],
     ],
     matches: ({ real, ours }) => /^spec\.maxReplicas: .*greater than (0|or equal to 1) \(/.test(String(real ?? ours)),
   },
@@ -33,6 +34,8 @@ export const listedDifferences: readonly ListedDifference[] = [
     adjust(real, ours, { path }) {
       if (!isCustom(path)) dropNulls(real.body, ours.body);
     },
+    // There, an applied reference without `apiGroup` differs from the stored one, where it is null.
+    matches: ({ responses }) => /^Apply failed.*\.spec\.dataSource/s.test(responses.real.body?.message),
   },
   {
     title: "Go's types in messages",
@@ -41,19 +44,49 @@ export const listedDifferences: readonly ListedDifference[] = [
       [/(Invalid|Duplicate|Unsupported) value: (\{.*\}|\[.*\]|null)(?=: [^"{[]|$)/g, '$1 value: <value>'],
       [/(immutable after creation|previously negative\)|for bound claims|may not be (changed|removed))\n.*/gs, '$1'],
       [/(into Go struct field) \S+ of type \S+/g, '$1'],
+      [/(cannot be handled as a \w+): .*converting \(.*/gs, '$1'],
       [/^(patch: )?Invalid value: "(\{|map\[).*": (?=strict decoding error)/gs, 'Invalid value: <patch>: '],
       [/^Invalid value: "(\{|map\[).*/gs, 'Invalid value: <patch>'],
     ],
   },
   {
-    title: 'Malformed patches',
+    title: 'Malformed requests',
     reason: 'Kubernetes answers 500 for some errors of the client. Here they get 400, so that clients do not retry.',
-    matches: ({ request, place, responses: { real, ours } }) =>
-      request.method === 'PATCH' &&
+    matches: ({ place, responses: { real, ours } }) =>
       place === 'code' &&
       real.code === 500 &&
       ours.code === 400 &&
-      /typed patch object|merge key|unknown patch type|merging lists|invalid patch format/.test(ours.body.message),
+      /typed patch object|merge key|unknown patch type|merging lists|invalid patch format|^invalid resource version/.test(
+        ours.body.message,
+      ),
+  },
+  {
+    title: 'Wrong options of an eviction',
+    reason: 'They are refused at once. Kubernetes looks at them late, and may have marked the pod by then.',
+    matches: ({ request, responses }) =>
+      request.path.endsWith('/eviction') && responses.ours.body?.details?.kind === 'DeleteOptions',
+  },
+  {
+    title: 'List items without their key',
+    reason: 'Their fields get owners. Kubernetes drops all managedFields of an object with such an item.',
+    matches: ({ place, real, ours }) =>
+      place.endsWith('.managedFields') && real === undefined && JSON.stringify(ours).includes('"k:{}"'),
+  },
+  {
+    title: 'The field selfLink',
+    reason: 'It is always dropped. Kubernetes repeats it in the answer to a dry run.',
+    matches: ({ place, ours }) => place === '.metadata.selfLink' && ours === undefined,
+  },
+  {
+    title: 'The order of rules in a review',
+    reason: 'In Kubernetes it depends on the order of a hash map.',
+    adjust(real, ours) {
+      for (const { body } of [real, ours]) {
+        if (body?.kind !== 'SelfSubjectRulesReview') continue;
+        for (const list of ['resourceRules', 'nonResourceRules'])
+          body.status[list] = body.status[list].map((rule: Tree) => JSON.stringify(rule)).sort();
+      }
+    },
   },
   {
     title: 'A JSON patch that fails',

@@ -124,7 +124,10 @@ export class Server implements AsyncDisposable {
       `--service-account-signing-key-file=${file('key')}`,
     ]);
     await this.#started('kube-apiserver', server, async () => (await this.#get('/readyz')).code === 200);
-    const made = await this.#exchange({ method: 'POST', path: '/api/v1/namespaces' }, { metadata: { name: namespace } });
+    const made = await this.#exchange(
+      { method: 'POST', path: '/api/v1/namespaces' },
+      { metadata: { name: namespace } },
+    );
     if (made.code !== 201) throw new Error(`the namespace was refused: ${JSON.stringify(made.body)}`);
   }
 
@@ -134,7 +137,11 @@ export class Server implements AsyncDisposable {
       if (await isReady().catch(() => false)) return;
       await delay(100);
     }
-    throw new Error(`${name} did not start: ${readFileSync(join(this.folder, `${name}.log`), 'utf8').slice(-1_000)}`);
+    throw new Error(`${name} did not start: ${this.#log(name)}`);
+  }
+
+  #log(name: string): string {
+    return readFileSync(join(this.folder, `${name}.log`), 'utf8').slice(-1_000);
   }
 
   #remember({ method, path, query }: Request, { code, body }: Response): void {
@@ -204,7 +211,8 @@ export class Server implements AsyncDisposable {
           sent.destroy();
         });
       });
-      sent.on('error', reject).end(text);
+      sent.on('error', (cause) => reject(new Error(`${method} ${path}: ${this.#log('kube-apiserver')}`, { cause })));
+      sent.end(text);
     });
   }
 }

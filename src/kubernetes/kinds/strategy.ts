@@ -212,8 +212,8 @@ export class KindStrategy {
           (name === 'status' && isStatusApart) ||
           equal(object[name as keyof AnyObject], old[name as keyof AnyObject]),
       );
-    const generation = old.metadata.generation ?? 0;
-    (object.metadata as Mutable<ObjectMeta>).generation = isSame ? generation : generation + 1;
+    const generation = (old.metadata.generation ?? 0) + (isSame ? 0 : 1);
+    if (generation > 0) (object.metadata as Mutable<ObjectMeta>).generation = generation;
   }
 }
 

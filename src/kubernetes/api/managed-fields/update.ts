@@ -31,8 +31,8 @@ export interface Writer {
   /** The API version in which the object is written. */
   readonly apiVersion: string;
   readonly subresource: string;
-  /** A time in RFC 3339 with whole seconds. */
-  readonly time: string;
+  /** A time in RFC 3339 with whole seconds. Kubernetes records none for the subresource scale. */
+  readonly time: string | undefined;
   readonly tracked: TrackedFields;
 }
 

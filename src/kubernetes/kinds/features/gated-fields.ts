@@ -38,7 +38,7 @@ const podSpec: readonly GatedFields[] = [
   gated(
     'ContainerRestartRules',
     `${containers}.restartPolicyRules`,
-    'containers.*.restartPolicy',
+    'containers|ephemeralContainers.*.restartPolicy',
     'initContainers.*.restartPolicy!=Always',
   ),
   { ...gated('ContainerStopSignals', `${containers}.lifecycle.stopSignal`), dropsEmpty: true },

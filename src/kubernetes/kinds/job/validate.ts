@@ -13,7 +13,7 @@ import { checkedChoice, checkedImmutable, checkedNonNegative } from '../field-ch
 import type { Container, PodTemplateSpec } from '../pod/types.ts';
 import { validatePodTemplate } from '../pod/validate.ts';
 import { validateMatch } from '../template-owner.ts';
-import { generatedLabels } from './defaults.ts';
+import { formerNameLabel, formerUidLabel, generatedLabels } from './defaults.ts';
 import type { Job, JobSpec } from './types.ts';
 import { validateFailurePolicy, validateSuccessPolicy } from './validate-policies.ts';
 
@@ -36,7 +36,7 @@ export function validateJob({ spec }: Job): FieldError[] {
 
 export function validateJobCreate(job: Job): FieldError[] {
   const { completionMode, completions = 0, manualSelector } = job.spec;
-  const errors = manualSelector === true ? [] : validateGeneratedSelector(job);
+  const errors = manualSelector === true ? [] : validateGeneratedSelector(job, Object.keys(generatedLabels(job)));
   const lastHostName = `${nameOf(job)}-${completions - 1}`;
   if (completionMode !== 'Indexed' || completions <= 0 || checkLabel(lastHostName).length === 0) return errors;
   return [
@@ -46,12 +46,15 @@ export function validateJobCreate(job: Job): FieldError[] {
 }
 
 /** Refuses labels and selectors of the user that contradict the generated ones. */
-function validateGeneratedSelector(job: Job): FieldError[] {
+function validateGeneratedSelector(job: Job, keys: readonly string[]): FieldError[] {
   const { selector = {}, template } = job.spec;
   const [expected, labels = {}] = [generatedLabels(job), template.metadata?.labels];
-  const errors = Object.entries(expected)
-    .filter(([key, value]) => labels[key] !== value)
-    .map(([key, value]) => invalid(at('spec.template.metadata.labels', key), labels, `must be '${value}'`));
+  const errors = keys
+    .filter((key) => labels[key] !== expected[key])
+    .map((key) => {
+      const [path, detail] = [at('spec.template.metadata.labels', key), `must be '${expected[key]}'`];
+      return labels[key] === undefined ? required(path, detail) : invalid(path, labels, detail);
+    });
   if (validateLabelSelector(selector, '').length > 0 || matchesLabels(compileLabelSelector(selector), expected))
     return errors;
   return [...errors, invalid('spec.selector', selector, '`selector` not auto-generated')];
@@ -153,6 +156,8 @@ function validateTemplate(spec: JobSpec, path: string): FieldError[] {
 export function validateJobUpdate(next: Job, old: Job, features: Features): FieldError[] {
   const errors = validateCompletionsUpdate(next.spec, old.spec);
   errors.push(...checkedImmutable('spec.selector', next.spec.selector, old.spec.selector));
+  if (next.spec.manualSelector !== true)
+    errors.push(...validateGeneratedSelector(next, [formerUidLabel, formerNameLabel]));
   errors.push(...validateTemplateUpdate(next.spec.template, old, features));
   for (const name of [
     'completionMode',

@@ -32,8 +32,8 @@ export const namespaceBehaviour: KindBehaviour<Namespace> = {
   },
   prepareForCreate(namespace, _facts, features) {
     const own = namespace as Mutable<Namespace>;
-    // The defaults depend on the name, and a generated name is only known now.
-    namespaceBehaviour.setDefaults?.(namespace, features);
+    // The defaults depend on the name, and a generated name is only known now. A wrong name is one error, not two.
+    if (checkLabel(nameOf(namespace)).length === 0) namespaceBehaviour.setDefaults?.(namespace, features);
     const finalizers = own.spec?.finalizers ?? [];
     own.spec = { finalizers: finalizers.includes(ownFinalizer) ? finalizers : [...finalizers, ownFinalizer] };
     own.status = { phase: 'Active' };

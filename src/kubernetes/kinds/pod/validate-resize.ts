@@ -20,9 +20,7 @@ const restartPolicies = ['NotRequired', 'RestartContainer'];
 type Lists = 'containers' | 'initContainers';
 
 /** Returns the errors in a resize of `old` to `wanted`, which differs from it only in the fields of a resize. */
-export function validateResize(wanted: Pod, old: Pod, features: Features): FieldError[] {
-  const refusal = refusalOfResize(old, features);
-  if (refusal !== null) return [forbiddenField('[]', refusal)];
+export function validateResize(wanted: Pod, old: Pod): FieldError[] {
   const errors: FieldError[] = [];
   const quality = old.status?.qosClass ?? qosClassOf(old);
   if (quality !== qosClassOf(wanted)) {
@@ -37,7 +35,8 @@ export function validateResize(wanted: Pod, old: Pod, features: Features): Field
   return errors.concat(resourceErrors(wanted, old, 'initContainers'), resourceErrors(wanted, old, 'containers'));
 }
 
-function refusalOfResize({ metadata, spec }: Pod, features: Features): string | null {
+/** Returns why a pod cannot be resized at all, or null. */
+export function refusalOfResize({ metadata, spec }: Pod, features: Features): string | null {
   if (hasOwnResources(spec) && !features.isEnabled('InPlacePodLevelResourcesVerticalScaling')) {
     return 'pods with pod-level resources cannot be resized';
   }

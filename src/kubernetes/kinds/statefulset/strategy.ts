@@ -98,7 +98,7 @@ function withClaims({ template, volumeClaimTemplates }: StatefulSetSpec): PodTem
   const present = new Set(volumes.map(({ name }) => name));
   const added = (volumeClaimTemplates ?? [])
     .map(({ metadata }) => metadata?.name ?? '')
-    .filter((name) => name !== '' && !present.has(name))
+    .filter((name) => !present.has(name))
     .map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
   return added.length === 0 ? template : { ...template, spec: { ...template.spec, volumes: [...volumes, ...added] } };
 }

@@ -48,6 +48,7 @@ export const volumeAttachmentBehaviour: KindBehaviour<VolumeAttachment> = {
     (attachment as Mutable<VolumeAttachment>).status = { attached: false };
   },
   validate: validateAttachment,
+  validateCreate: validateNames,
   validateUpdate: (next, old) => checkedImmutable('spec', next.spec, old.spec),
 };
 
@@ -65,8 +66,13 @@ function validateAttachment({ spec }: VolumeAttachment): FieldError[] {
     }
   } else if (persistentVolumeName !== undefined) errors.push(forbiddenField('spec.source', detail));
   else errors.push(...validateInlineSpec(inlineVolumeSpec, 'spec.source.inlineVolumeSpec'));
-  errors.push(...checkedName('spec.nodeName', nodeName, checkSubdomain));
-  errors.push(...checkedDriverName('spec.attacher', attacher));
+  return errors.concat(checkedName('spec.nodeName', nodeName, checkSubdomain));
+}
+
+function validateNames({ spec }: VolumeAttachment): FieldError[] {
+  if (spec === undefined) return [];
+  const errors = [...checkedDriverName('spec.attacher', spec.attacher ?? '')];
+  const { persistentVolumeName } = spec.source ?? {};
   if (persistentVolumeName === undefined) return errors;
   return errors.concat(checkedName('spec.source.persistentVolumeName', persistentVolumeName, checkSubdomain));
 }

@@ -93,7 +93,7 @@ export function writerOf(
   subresource: string,
   part: Part,
 ): Writer {
-  const time = timestampSeconds(environment.stamp.wallMs);
+  const time = subresource === 'scale' ? undefined : timestampSeconds(environment.stamp.wallMs);
   return { name, apiVersion: apiVersionOf(served.info), subresource, time, tracked: trackedOf(served, part) };
 }
 

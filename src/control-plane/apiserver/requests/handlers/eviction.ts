@@ -58,7 +58,7 @@ export function* handleEviction(environment: RequestEnvironment, call: Call): Fl
   const options =
     given === undefined || given === null
       ? deleteOptions(call.request)
-      : deleteOptionsOfBody(given, environment.schemas);
+      : deleteOptionsOfBody(isJsonObject(given) ? { ...given, kind: 'DeleteOptions' } : given, environment.schemas);
   const object = evictionOf(call, body);
   yield* admitted(environment, call, { operation: 'CREATE', kind: evictionKind, object, oldObject: null });
   const target = unaskedTarget(call, options.isDryRun || hasParameter(call.request, 'dryRun'));

@@ -1,4 +1,4 @@
-import type { FieldError } from '../../../../kubernetes/api/field-error.ts';
+import { type FieldError, forbiddenField } from '../../../../kubernetes/api/field-error.ts';
 import { cloneJson, type Mutable } from '../../../../kubernetes/api/json/json.ts';
 import { type AnyObject, uidOf } from '../../../../kubernetes/api/object-meta.ts';
 import { treeOf } from '../../../../kubernetes/api/object-tree.ts';
@@ -7,7 +7,7 @@ import { patchOptions, writeOptions } from '../../../../kubernetes/http/options.
 import { decodeObject } from '../../../../kubernetes/kinds/decoding/decode.ts';
 import { Features } from '../../../../kubernetes/kinds/features/features.ts';
 import type { Container, Pod, PodSpec } from '../../../../kubernetes/kinds/pod/types.ts';
-import { validateResize } from '../../../../kubernetes/kinds/pod/validate-resize.ts';
+import { refusalOfResize, validateResize } from '../../../../kubernetes/kinds/pod/validate-resize.ts';
 import { validateEphemeralContainersUpdate } from '../../../../kubernetes/kinds/pod/validate-update.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { admitted, mutated } from '../../admission/dynamic-admission.ts';
@@ -31,7 +31,9 @@ import { answerChanged, checkName, targetOf } from './update.ts';
 interface Part {
   /** Copies the part from `wanted` to `spec`, which is changed. */
   readonly take: (spec: Mutable<PodSpec>, wanted: PodSpec) => void;
-  readonly validate: (pod: Pod, old: Pod, features: Features) => FieldError[];
+  readonly validate: (pod: Pod, old: Pod) => FieldError[];
+  /** Returns why the part of this pod can never change. No other error is reported then. */
+  readonly refusal?: (old: Pod, features: Features) => string | null;
   /** Throws StatusError Forbidden if a rule refuses the change. */
   readonly admit?: (
     environment: RequestEnvironment,
@@ -58,6 +60,7 @@ export const containerResources: Part = {
     else spec.initContainers = initContainers;
   },
   validate: validateResize,
+  refusal: refusalOfResize,
   admit: admitPodResize,
 };
 
@@ -136,7 +139,7 @@ function* decidePart(
   call: Call,
   current: CacheEntry,
   sent: AnyObject,
-  { take, validate }: Part,
+  { take, validate, refusal }: Part,
   ownership: Ownership,
 ): Flow<Decision> {
   const { served } = call;
@@ -149,10 +152,11 @@ function* decidePart(
   take(pod.spec, (wanted as Pod).spec);
   served.strategy.setDefaults(object);
   served.strategy.prepareForUpdate(object, old, environment.stamp.wallMs);
-  const errors = [
-    ...served.strategy.validateReplacement(object, old),
-    ...validate(pod, old as Pod, environment.features),
-  ];
+  const refused = refusal?.(old as Pod, environment.features) ?? null;
+  const errors =
+    refused === null
+      ? [...served.strategy.validateReplacement(object, old), ...validate(pod, old as Pod)]
+      : [forbiddenField('[]', refused)];
   if (errors.length > 0) throw invalidObject(served.info, current.name, errors);
   yield* admitted(environment, call, { operation: 'UPDATE', object, oldObject: old });
   updateManagedFields(object, old, entriesAfter(environment, served, old, object, ownership, 'object'));
