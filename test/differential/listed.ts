@@ -5,7 +5,7 @@
 import { registrationDifferences } from './built-in/listed-registrations.ts';
 import type { Difference } from './compare.ts';
 import { customDifferences } from './custom/listed.ts';
-import { isBranch, patchTypes, type Request, type Response, type Tree } from './request.ts';
+import { isBranch, noAnswer, patchTypes, type Request, type Response, type Tree } from './request.ts';
 
 export interface ListedDifference {
   readonly title: string;
@@ -59,6 +59,11 @@ export const listedDifferences: readonly ListedDifference[] = [
       /typed patch object|merge key|unknown patch type|merging lists|invalid patch format|^invalid resource version/.test(
         ours.body.message,
       ),
+  },
+  {
+    title: 'Panics',
+    reason: 'A few patches make kube-apiserver panic and close the connection. Here they are answered.',
+    matches: ({ responses: { real, ours } }) => real.code === noAnswer && ours.code < 500,
   },
   {
     title: 'Wrong options of an eviction',

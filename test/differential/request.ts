@@ -97,3 +97,6 @@ export function describeRequest({ method, path, query, headers, body, bodyFrom, 
     ),
   ].join('\n');
 }
+
+/** The code of a response if the server has closed the connection instead. */
+export const noAnswer = 0;

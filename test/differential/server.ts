@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parse as parseYaml } from 'yaml';
 import { freePort } from '../free-port.ts';
-import { edited, namespace, patchTypes, type Request, type Response, type Tree } from './request.ts';
+import { edited, namespace, noAnswer, patchTypes, type Request, type Response, type Tree } from './request.ts';
 
 export const adminToken = 'admin-token';
 const startTimeoutMs = 120_000;
@@ -211,7 +211,11 @@ export class Server implements AsyncDisposable {
           sent.destroy();
         });
       });
-      sent.on('error', (cause) => reject(new Error(`${method} ${path}: ${this.#log('kube-apiserver')}`, { cause })));
+      sent.on('error', (cause: NodeJS.ErrnoException) => {
+        if (cause.code === 'ECONNRESET')
+          resolve({ code: noAnswer, contentType: '', warnings: [], body: cause.message });
+        else reject(new Error(`${method} ${path}: ${this.#log('kube-apiserver')}`, { cause }));
+      });
       sent.end(text);
     });
   }
