@@ -119,8 +119,10 @@ test.each<[string, JsonObject, JsonObject, JsonObject]>([
 
 test('strategic merge refuses what makes no sense', () => {
   expect(() => strategic({ labels: {} }, { labels: { $patch: 'mend' } })).toThrow('unknown patch type found: mend');
-  expect(() => strategic({ items: [] }, { items: [{ x: 1 }] })).toThrow('does not contain declared merge key: name');
-  expect(() => strategic({}, { items: [{ name: 'a', $patch: 'merge' }] })).toThrow(
+  expect(() => strategic({ items: [{ name: 'a' }] }, { items: [{ x: 1 }] })).toThrow(
+    'does not contain declared merge key: name',
+  );
+  expect(() => strategic({ items: [] }, { items: [{ name: 'a', $patch: 'merge' }] })).toThrow(
     'merging lists cannot yet be specified',
   );
 });

@@ -376,7 +376,7 @@ describe('refusals', () => {
         '.spec.template.spec.containers: duplicate entries for key [name="main"]',
     );
     expect(apply(harness, web, deployment({}, [{ image: 'x' }]), 'me').body.message).toContain(
-      `element 0: associative list with keys has an element that omits all key fields ["name"] (and doesn't have default values for any key fields)`,
+      'spec.template.spec.containers[0].name: Required value',
     );
   });
 

@@ -134,7 +134,9 @@ test('a fault is new if its value is, or if there are more of them', () => {
 test('the size and the status of a faulty workload can change', () => {
   const call = damaged(cases['a StatefulSet'] as Case);
   expect(call('patch', merge({ spec: { replicas: 3 } }), '/scale').body.spec).toEqual({ replicas: 3 });
-  expect(call('patch', merge({ status: { readyReplicas: 1 } }), '/status').body.status.readyReplicas).toBe(1);
+  expect(call('patch', merge({ status: { replicas: 1, readyReplicas: 1 } }), '/status').body.status.readyReplicas).toBe(
+    1,
+  );
   expect(call('patch', merge({ status: { readyReplicas: -1 } }), '/status').status).toBe(422);
 });
 

@@ -106,8 +106,10 @@ describe('a custom resource', () => {
     expect(complaintOf('{"at":-9007199254740993}')).toContain(
       'Invalid value: -9007199254740993: spec.at in body should be greater than or equal to 0',
     );
-    expect(complaintOf('{"short":9007199254740993}')).toContain('must be of type int32: "9007199254740993"');
-    expect(complaintOf('{"at":9223372036854775808}')).toContain('spec.at in body must be of type integer: "number"');
+    expect(complaintOf('{"short":9007199254740993}')).toContain(
+      'must be of type integer with format int32 in spec.short',
+    );
+    expect(complaintOf('{"at":9223372036854775808}')).toContain('must be of type integer with format int64 in spec.at');
     expect(complaintOf('{"at":1718000000123456780}')).toContain('not that one');
     expect(complaintOf('{"at":9223372036854775807}')).toContain('integer overflow');
     expect(complaintOf(`{"list":[${time},${time}]}`)).toContain(`Duplicate value: ${time}`);

@@ -22,7 +22,10 @@ beforeEach(() => {
     { name: 'a', secret: { secretName: 'wanted' } },
     { name: 'b', configMap: { name: 'wanted' } },
   ];
-  harness.create(pods, pod('mine', { nodeName: 'one', volumes }));
+  harness.create(
+    pods,
+    pod('mine', { nodeName: 'one', volumes, resourceClaims: [{ name: 'a', resourceClaimTemplateName: 'a' }] }),
+  );
   harness.create(pods, pod('theirs', { nodeName: 'two' }));
   harness.create('core/v1//nodes', { metadata: { name: 'two' } });
 });

@@ -53,7 +53,7 @@ test('sidecars are resized, init containers that end are not; containers stay in
   const harness = withPod(base, { initContainers });
   const more = (name: string): object => ({ initContainers: [{ name, resources: { requests: { cpu: '150m' } } }] });
   expect(resize(harness, {}, more('side')).spec.initContainers[1].resources.requests.cpu).toBe('150m');
-  expect(resize(harness, {}, more('first')).message).toContain('for sidecar containers are mutable');
+  expect(resize(harness, {}, more('first')).message).toContain('non-sidecar init containers are immutable');
   const got = harness.get(`${pods}/web/resize`).body;
   got.spec.initContainers.reverse();
   expect(harness.update(`${pods}/web/resize`, got).body.message).toContain('may not be renamed or reordered on resize');

@@ -93,7 +93,7 @@ test.each([
   ['a negative overhead', { overhead: { podFixed: { cpu: '-1' } } }, 'overhead.limits[cpu]: Invalid value'],
   ['an unknown resource', { overhead: { podFixed: { nonsense: '1' } } }, 'must be a standard resource'],
   ['a selector that is no label', { scheduling: { nodeSelector: { 'a b': 'c' } } }, 'scheduling.nodeSelector'],
-  ['a toleration of nothing', { scheduling: { tolerations: [{}] } }, 'scheduling.tolerations[0].operator'],
+  ['a toleration of nothing', { scheduling: { tolerations: [{}] } }, 'tolerations[0].operator'],
 ])('a class with %s is refused', (_title, more, complaint) => {
   const made = harness.create(classes, classOf('wrong', more));
   expect(made.status).toBe(422);

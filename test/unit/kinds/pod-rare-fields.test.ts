@@ -118,6 +118,7 @@ test.each<[string, Json, readonly string[]]>([
       containers: [{ ...main, resources: { requests: { cpu: '1500m' }, limits: { cpu: '3' } } }],
     }),
     [
+      'spec.resources.claims[0]: Not found: "a": must be one of the names in pod.spec.resourceClaims which is empty',
       'spec.resources.claims: Forbidden: claims may not be set for Resources at pod-level',
       'spec.resources.requests[example.com/gpu]: Unsupported value: "example.com/gpu": supported values: "cpu", "hugepages-", "memory"',
       'spec.resources.limits: Required value: Limit must be set for non overcommitable resources',

@@ -8,7 +8,7 @@ const metadata = { name: 'x', namespace: 'default' };
 const main = { name: 'a', image: 'x:1' };
 
 function spec(extra: object): Json {
-  return { metadata, spec: { containers: [main], ...extra } } as Json;
+  return { metadata, spec: { containers: [main], serviceAccountName: 'default', ...extra } } as Json;
 }
 
 function container(extra: object, more: object = {}): Json {
@@ -188,7 +188,7 @@ test.each<[string, Json, readonly string[]]>([
   [
     'two projections in one',
     projected({ secret: { name: 's' }, configMap: { name: 'c' } }),
-    [`${v0}.projected.sources[0]: Forbidden: may not specify more than 1 volume type`],
+    [`${v0}.projected.sources[0]: Forbidden: may not specify more than 1 volume type per source`],
   ],
   [
     'a file that tells nothing',
@@ -233,7 +233,9 @@ test.each<[string, Json, readonly string[]]>([
     'a resource that only others could have',
     container({ resources: { limits: { gpus: '1' } } }),
     [
+      `${c0}.resources.limits[gpus]: Invalid value: "gpus": must be a standard resource type or fully qualified`,
       `${c0}.resources.limits[gpus]: Invalid value: "gpus": must be a standard resource for containers`,
+      `${c0}.resources.requests[gpus]: Invalid value: "gpus": must be a standard resource type or fully qualified`,
       `${c0}.resources.requests[gpus]: Invalid value: "gpus": must be a standard resource for containers`,
     ],
   ],
@@ -375,7 +377,7 @@ test.each<[string, Json, readonly string[]]>([
     spec({
       topologySpreadConstraints: [spread, spread],
     }),
-    ['spec.topologySpreadConstraints[1].{topologyKey, whenUnsatisfiable}: Duplicate value: "{zone, DoNotSchedule}"'],
+    ['spec.topologySpreadConstraints[0].{topologyKey, whenUnsatisfiable}: Duplicate value: "{zone, DoNotSchedule}"'],
   ],
   [
     'a toleration of everything that equals',
@@ -406,7 +408,7 @@ test.each<[string, Json, readonly string[]]>([
   ],
   [
     'name resolution by nobody',
-    spec({ dnsPolicy: 'None' }),
+    spec({ dnsPolicy: 'None', dnsConfig: {} }),
     ['spec.dnsConfig.nameservers: Required value: must provide at least one DNS nameserver when `dnsPolicy` is None'],
   ],
   [
@@ -460,7 +462,12 @@ test.each<[string, object, readonly string[]]>([
   [
     'nothing',
     {},
-    [`${fileKey}.key: Required value`, `${fileKey}.volumeName: Required value`, `${fileKey}.path: Required value`],
+    [
+      `${fileKey}.key: Required value`,
+      `${fileKey}.volumeName: Required value`,
+      `${fileKey}.path: Required value`,
+      `${fileKey}.volumeName: Not found: ""`,
+    ],
   ],
   ['an unknown volume', { volumeName: 'no', path: 'b.env', key: 'A' }, [`${fileKey}.volumeName: Not found: "no"`]],
   [
@@ -468,7 +475,7 @@ test.each<[string, object, readonly string[]]>([
     { volumeName: 'c', path: '../b.env', key: 'A' },
     [
       `${fileKey}.path: Invalid value: "../b.env": must not contain '..'`,
-      `${fileKey}.volumeName: Invalid value: "c": must name a volume of type emptyDir`,
+      `${fileKey}.volumeName: Invalid value: "c": referenced volume must be of type emptyDir`,
     ],
   ],
 ])('a variable from a file: %s', (_, fileKeyRef, want) => {

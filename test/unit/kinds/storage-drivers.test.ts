@@ -83,6 +83,7 @@ const rows: readonly {
       'spec.drivers[1].nodeID: Required value',
       'spec.drivers[1].name: Duplicate value: "disk.example.com"',
       'spec.drivers[2].name: Required value',
+      expect.stringContaining('spec.drivers[2].name: Invalid value: "": a lowercase RFC 1123 subdomain'),
     ],
   },
   { name: 'a capacity', bench: capacities, input: capacity({ capacity: '1Gi' }), want: [] },

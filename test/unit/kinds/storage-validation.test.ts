@@ -80,7 +80,12 @@ test.each<[string, KindBench, Json, readonly string[]]>([
     volume({ hostPath: { path: '/x' } }),
     ['spec.nfs: Forbidden: may not specify more than 1 volume type'],
   ],
-  ['a volume without size', volumes, volume({ capacity: undefined }), ['spec.capacity: Required value']],
+  [
+    'a volume without size',
+    volumes,
+    volume({ capacity: undefined }),
+    ['spec.capacity: Required value', 'spec.capacity: Unsupported value: null: supported values: "storage"'],
+  ],
   [
     'a local volume anywhere',
     volumes,
@@ -124,9 +129,14 @@ test.each<[string, KindBench, Json, readonly string[]]>([
     'an attachment of nothing',
     attachments,
     attachment({ source: {} }),
-    ['spec.source: Required value: must specify either inlineVolumeSpec and persistentVolumeName'],
+    ['spec.source: Required value: must specify exactly one of inlineVolumeSpec and persistentVolumeName'],
   ],
-  ['an attachment to nothing', attachments, attachment({ nodeName: '' }), ['spec.nodeName: Required value']],
+  [
+    'an attachment to nothing',
+    attachments,
+    attachment({ nodeName: '' }),
+    [expect.stringContaining('spec.nodeName: Invalid value: "": a lowercase')],
+  ],
 ])('%s', (_name, bench, tree, complaints) => {
   expect(bench.complaints(tree)).toEqual(complaints);
 });

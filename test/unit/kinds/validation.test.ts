@@ -185,7 +185,7 @@ test.each<[string, KindBench, Json, readonly string[]]>([
       },
     },
     [
-      'spec.taints[1]: Duplicate value: {"key":"a","effect":"NoSchedule"}: taints must be unique by key and effect pair',
+      'metadata.taints[1]: Duplicate value: {"key":"a","effect":"NoSchedule"}: taints must be unique by key and effect pair',
     ],
   ],
   [

@@ -70,7 +70,7 @@ const rolling = (rollingUpdate: object): object => ({
 test.each<[object, readonly string[]]>([
   [
     { ...webSpec, updateStrategy: { type: 'Never' } },
-    ['spec.updateStrategy.type: Unsupported value: "Never": supported values: "RollingUpdate", "OnDelete"'],
+    ['spec.updateStrategy: Unsupported value: {"type":"Never"}: supported values: "RollingUpdate", "OnDelete"'],
   ],
   [
     rolling({ maxUnavailable: 0, maxSurge: 0 }),
@@ -274,7 +274,7 @@ test.each<[object, readonly string[]]>([
   [
     { ...elastic, successPolicy: { rules: [{ succeededIndexes: '0,5' }, {}] } },
     [
-      'spec.successPolicy.rules[0].succeededIndexes: Invalid value: "0,5": index 5 must be less than completions 3',
+      'spec.successPolicy.rules[0].succeededIndexes: Invalid value: "0,5": error parsing succeededIndexes: too large index: "5"',
       'spec.successPolicy.rules[1]: Required value: at least one of succeededCount or succeededIndexes must be specified',
     ],
   ],
