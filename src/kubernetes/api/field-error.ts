@@ -89,7 +89,7 @@ export function notSupported(field: string, value: unknown, supported: readonly 
 }
 
 export function tooLong(field: string, bytesMax: number): FieldError {
-  return make('FieldValueTooLong', field, `may not be more than ${bytesMax} bytes`);
+  return make('FieldValueTooLong', field, `may not be more than ${bytesMax} ${bytesMax === 1 ? 'byte' : 'bytes'}`);
 }
 
 export function tooMany(field: string, count: number, countMax: number): FieldError {

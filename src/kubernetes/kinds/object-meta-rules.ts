@@ -16,7 +16,7 @@ import type { KubeObject, ObjectMeta, OwnerReference, StringMap } from '../api/o
 import { validateLabels } from '../api/selectors/label-selector.ts';
 import { checkedImmutable, checkedName, checkedNonNegative, optionalName } from './field-checks.ts';
 
-const standardFinalizers = new Set(['kubernetes', 'orphan', 'foregroundDeletion']);
+export const standardFinalizers = new Set(['kubernetes', 'orphan', 'foregroundDeletion']);
 const systemFields = [
   'uid',
   'creationTimestamp',

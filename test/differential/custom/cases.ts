@@ -162,8 +162,9 @@ function write(random: Random, path: string, object: Tree): Request {
     () => apply(object),
     () => apply({ ...mergePatch(object, edits), apiVersion, kind, metadata }),
   ];
+  // A scale without replicas cannot be read for a PUT.
   // In 1.34, an apply of a scale fails, and a write to the status takes over the labels that it cannot change.
-  if (path.endsWith('/scale')) return random.pick(updates)();
+  if (path.endsWith('/scale')) return random.pick(updates.slice(1))();
   const labels = path.endsWith('/status')
     ? []
     : [() => patch(path, random.chance(0.05) ? 'strategic' : 'merge', label, query)];

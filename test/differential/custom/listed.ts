@@ -1,6 +1,6 @@
 /** The listed differences that concern only custom kinds. */
 import type { ListedDifference } from '../listed.ts';
-import { isBranch, patchTypes } from '../request.ts';
+import { isBranch, patchTypes, type Tree } from '../request.ts';
 
 /** How the messages of generated rules begin. */
 const ruleMessages = 'failed rule|is not allowed|padded|computed|1 of a';
@@ -17,8 +17,9 @@ export const customDifferences: readonly ListedDifference[] = [
   {
     title: 'Custom kinds follow 1.36',
     reason:
-      'Since 1.35, formats of numbers are checked, and an apply that empties an object or list leaves it empty, not null.',
+      'Since 1.35, formats are checked for all types, and an apply leaves an emptied object empty, not null.',
     matches: ({ request, place, real, ours, responses }) =>
+      (place === 'warning' && /unrecognized format/.test(ours)) ||
       (place === 'cause' &&
         /(Checked|boundary) value must be|must be of type (int32|int64|float|double)/.test(
           responses.ours.body.message,
@@ -30,12 +31,32 @@ export const customDifferences: readonly ListedDifference[] = [
           (real === null && isBranch(ours) && Object.keys(ours).length === 0))),
   },
   {
+    title: 'Managed fields of custom resources',
+    reason: 'A write to the scale always owns the replicas. An invalid status that is dropped costs no entries.',
+    adjust(real, ours) {
+      for (const { body } of [real, ours]) {
+        for (const object of body?.items ?? body?.rows?.map((row: Tree) => row.object) ?? [body]) dropScaler(object);
+        // Kubernetes lists the managers of conflicts in a random order.
+        if (body?.details?.causes?.[0]?.reason !== 'FieldManagerConflict') continue;
+        body.details.causes.sort((left: Tree, right: Tree) => left.message.localeCompare(right.message));
+        body.message = body.message.split(/\n|conflicts: /).sort();
+      }
+    },
+    matches: ({ request, place, real }) =>
+      place === '.metadata.managedFields' &&
+      real === undefined &&
+      /example\.com\/v/.test(request.path) &&
+      /status/.test(JSON.stringify([request.body, request.edits])),
+  },
+  {
     title: 'Errors of the CEL compiler',
     reason: 'Only the first error of an expression is reported, and syntax errors and object types have other words.',
     rewrites: [
       [/selfType\d+[\w.@-]*?(?=\.\(|[,')])/g, 'object'],
       [/\nERROR: <input>.*/gs, ''],
       [/Syntax error: .*/g, 'Syntax error'],
+      [/(undeclared reference to|found no matching overload for) 'sign'.*/g, 'no method sign'],
+      [/no such overload: size/g, 'no such overload'],
     ],
   },
   {
@@ -54,3 +75,10 @@ export const customDifferences: readonly ListedDifference[] = [
       /uncorrelatable/.test(real) && /map-type: Unsupported/.test(responses.ours.body.message),
   },
 ];
+
+function dropScaler(object: Tree): void {
+  if (!/example\.com/.test(object?.metadata?.managedFields?.[0]?.apiVersion)) return;
+  const { metadata } = object;
+  metadata.managedFields = metadata.managedFields.filter(({ subresource }: Tree) => subresource !== 'scale');
+  if (metadata.managedFields.length === 0) delete metadata.managedFields;
+}

@@ -7,6 +7,8 @@ import { goType, goValue } from '../../api/json/go-values.ts';
 import { equalJson, fieldOf, isJsonObject, type Json, type JsonObject } from '../../api/json/json.ts';
 import type { ScalePaths } from '../customresourcedefinition/types.ts';
 
+type Validate = (path: string, value: Json) => FieldError[];
+
 const replicasMax = 2 ** 31 - 1;
 
 /** `part` is what the request writes. Values that `old` already has are not checked. */
@@ -17,22 +19,27 @@ export function validateScaleFields(
   old: JsonObject | undefined,
 ): FieldError[] {
   if (scale === undefined) return [];
-  const check = (path: string | undefined, validate: (path: string, value: Json) => FieldError[]): FieldError[] => {
-    const value = path === undefined ? undefined : follow(tree, path);
-    if (path === undefined || value === undefined) return [];
-    return old !== undefined && equalJson(value, follow(old, path)) ? [] : validate(path, value);
+  const check = (path: string | undefined, zero: Json, validate: Validate): FieldError[] => {
+    if (path === undefined) return [];
+    const { value, isBlocked } = follow(tree, path);
+    if (value === undefined || (old !== undefined && equalJson(value, follow(old, path).value))) return [];
+    return isBlocked ? [invalid(path, zero, mistyped(path, value, 'map[string]interface{}'))] : validate(path, value);
   };
   return [
-    ...(part === 'object' ? check(scale.specReplicasPath, validateReplicas) : []),
-    ...check(scale.statusReplicasPath, validateReplicas),
-    ...check(scale.labelSelectorPath, validateSelector),
+    ...(part === 'object' ? check(scale.specReplicasPath, 0, validateReplicas) : []),
+    ...check(scale.statusReplicasPath, 0, validateReplicas),
+    ...check(scale.labelSelectorPath, '', validateSelector),
   ];
 }
 
-function follow(tree: JsonObject, path: string): Json | undefined {
-  const step = (value: Json | undefined, name: string): Json | undefined =>
-    isJsonObject(value) ? fieldOf(value, name) : undefined;
-  return path.slice(1).split('.').reduce(step, tree);
+/** Returns the value at a path, or the value on the way that is not an object. */
+function follow(tree: JsonObject, path: string): { readonly value: Json | undefined; readonly isBlocked: boolean } {
+  let value: Json | undefined = tree;
+  for (const name of path.slice(1).split('.')) {
+    if (!isJsonObject(value)) return { value: value ?? undefined, isBlocked: true };
+    value = fieldOf(value, name);
+  }
+  return { value, isBlocked: false };
 }
 
 function validateReplicas(path: string, value: Json): FieldError[] {

@@ -163,7 +163,11 @@ export function patchTypeOf(call: Call): Exclude<PatchType, 'apply'> {
   }
   // The schemas of custom kinds contain no merge strategies.
   if (type === 'strategic' && call.served.custom !== null) {
-    throw unsupportedMediaType(['application/json-patch+json', 'application/merge-patch+json']);
+    throw unsupportedMediaType([
+      'application/json-patch+json',
+      'application/merge-patch+json',
+      'application/apply-patch+yaml',
+    ]);
   }
   return type;
 }
@@ -178,7 +182,8 @@ export function callForm(call: Call, includeObject: IncludeObject = 'Metadata'):
  */
 export function callSelection(call: Call, options: ListOptions): Selection {
   const { labelSelector: labels, fieldSelector: fields } = options;
-  const known = call.served.strategy.fieldLabels;
+  const hasNoNamespace = call.served.custom !== null && !call.served.info.isNamespaced;
+  const known = call.served.strategy.fieldLabels.filter((label) => !hasNoNamespace || label !== 'metadata.namespace');
   const unknown = fields.requirements.find(({ field }) => !known.includes(field));
   if (unknown !== undefined) throw badRequest(call.served.strategy.complaintOfField(unknown.field));
   const { strategy } = call.served;

@@ -13,6 +13,7 @@ import {
   serviceUnavailable,
 } from '../../../../kubernetes/api/status-errors.ts';
 import { writeOptions } from '../../../../kubernetes/http/options.ts';
+import { finalizerWarnings } from '../../../../kubernetes/kinds/customresource/warnings.ts';
 import { dropSystemFields } from '../../../../kubernetes/kinds/object-meta-rules.ts';
 import { warningsOf } from '../../../../kubernetes/kinds/warnings/warnings.ts';
 import type { Fence } from '../../../../kubernetes/protocol/apiserver.ts';
@@ -165,8 +166,11 @@ function* prepared(
   if (served.isConverted) errors.push(...served.strategy.validateServed(object, null, errors.splice(0)));
   if (errors.length === 0) errors.push(...(yield* complaintsOfParameters(environment, served, call, object, null)));
   if (errors.length > 0) throw invalidObject(info, object.metadata.name ?? '', errors);
-  if (call?.warnings !== undefined)
-    for (const text of warningsOf(info, object, null, environment.features)) call.warnings.add(text);
+  if (call?.warnings !== undefined) {
+    const texts =
+      served.custom === null ? warningsOf(info, object, null, environment.features) : finalizerWarnings(object, null);
+    for (const text of texts) call.warnings.add(text);
+  }
   yield* admitted(environment, call, { operation: 'CREATE', object, oldObject: null });
   setManagedFields(object, entries);
   return { object: yield* converting(environment, () => fromValidatedVersion(served, object)), chosen };

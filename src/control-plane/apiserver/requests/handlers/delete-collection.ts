@@ -27,7 +27,10 @@ export function* handleDeleteCollection(environment: RequestEnvironment, call: C
   // Convert the objects before the first deletion. If the conversion webhook fails, nothing is deleted.
   yield* prepareToShow(environment, form, items);
   for (const entry of page.entries) yield* deleteListed(environment, call, entry, options);
-  const metadata = { resourceVersion: String(page.revision) };
+  const metadata = {
+    resourceVersion: String(page.revision),
+    ...(call.served.custom !== null && call.request.output === 'object' ? { continue: '' } : {}),
+  };
   return complete(200, renderedList(environment, form, items, metadata, call.warnings !== undefined));
 }
 

@@ -5,9 +5,9 @@
 
 import { hasConfidentialValues, withoutPatchedObject } from '../../../../kubernetes/api/redaction.ts';
 import { StatusError, statusErrorOf } from '../../../../kubernetes/api/status.ts';
-import { methodNotAllowed, methodNotServed, notServed } from '../../../../kubernetes/api/status-errors.ts';
+import { methodNotAllowed, methodNotServed, notFound, notServed } from '../../../../kubernetes/api/status-errors.ts';
 import { deprecationWarning } from '../../../../kubernetes/kinds/features/lifecycle.ts';
-import { type ResourceInfo, subresourceOf } from '../../../../kubernetes/kinds/registry.ts';
+import { subresourceOf } from '../../../../kubernetes/kinds/registry.ts';
 import type { ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { authorizeRequest } from '../../access/authorization.ts';
@@ -223,20 +223,17 @@ function checkScope(request: ResourceRequest, isNamespaced: boolean): void {
   if (namespace === '' && (name !== '' || verb === 'create')) throw notServed();
 }
 
-function checkVerb({ info, custom }: ServedResource, { subresource, verb }: ResourceRequest): void {
+function checkVerb({ info, custom }: ServedResource, { subresource, verb, name }: ResourceRequest): void {
+  const found = subresourceOf(info, subresource);
+  if (custom !== null && subresource !== '' && found === undefined) throw notFound(info, name);
   // Existing objects can still be changed, so that their finalizers can be removed. Admission refuses new ones.
-  if (custom?.version.isTerminating === true) return checkSubresource(info, subresource);
+  if (custom?.version.isTerminating === true) return;
   if (subresource === '') {
     if (!info.verbs.includes(verb)) throw verb === 'watch' ? methodNotAllowed(info, verb) : methodNotServed();
     return;
   }
-  const found = subresourceOf(info, subresource);
   if (found === undefined) throw notServed();
   // Discovery does not list it.
   if (verb === 'options' && subresource === 'proxy') return;
   if (!found.verbs.includes(verb)) throw methodNotServed();
-}
-
-function checkSubresource(info: ResourceInfo, subresource: string): void {
-  if (subresource !== '' && subresourceOf(info, subresource) === undefined) throw notServed();
 }

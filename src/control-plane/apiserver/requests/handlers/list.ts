@@ -46,7 +46,7 @@ export function* handleList(environment: RequestEnvironment, call: Call): Flow<A
     page.next === null ? '' : formatContinue({ revision: page.revision, start: page.next.slice(prefix.length) });
   const metadata = {
     resourceVersion: String(page.revision),
-    ...(token === '' ? {} : { continue: token }),
+    ...(token === '' && (call.served.custom === null || call.request.output !== 'object') ? {} : { continue: token }),
     ...(page.remaining === undefined || token === '' ? {} : { remainingItemCount: page.remaining }),
   };
   const form = callForm(call, options.includeObject);

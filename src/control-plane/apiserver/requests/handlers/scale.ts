@@ -14,7 +14,7 @@ import {
   type LabelSelectorSpec,
   labelSelectorOfMap,
 } from '../../../../kubernetes/api/selectors/label-selector.ts';
-import { badRequest, invalidObject } from '../../../../kubernetes/api/status-errors.ts';
+import { badRequest, internalError, invalidObject } from '../../../../kubernetes/api/status-errors.ts';
 import { getOptions, patchOptions, writeOptions } from '../../../../kubernetes/http/options.ts';
 import { setValueAt, valueAt } from '../../../../kubernetes/kinds/customresource/version.ts';
 import { decodeObject } from '../../../../kubernetes/kinds/decoding/decode.ts';
@@ -44,6 +44,9 @@ const scaleKind = { group: 'autoscaling', version: 'v1', kind: 'Scale' };
 
 const scaleColumns = { group: 'autoscaling', version: 'v1', resource: 'scales' };
 
+/** Stands for absent replicas while a patch is applied, to see whether the patch sets them. */
+const unsetReplicas = -(2 ** 31);
+
 interface Scale extends KubeObject {
   readonly spec?: { readonly replicas?: number };
   readonly status?: { readonly replicas: number; readonly selector?: string };
@@ -56,6 +59,10 @@ interface Scalable extends KubeObject {
 
 export function* handleGetScale(environment: RequestEnvironment, call: Call): Flow<Answer> {
   const entry = yield* readEntry(environment, call);
+  if (call.served.custom !== null) {
+    const path = absentReplicas(call, yield* scalableOf(environment, call, entry));
+    if (path !== undefined) throw internalError(`the spec replicas field ${JSON.stringify(path)} does not exist`);
+  }
   return yield* answerScale(environment, call, entry.bytes);
 }
 
@@ -115,12 +122,18 @@ export function* handlePatchScale(environment: RequestEnvironment, call: Call): 
   const patch = bodyOf(call);
   warn(call, duplicatesInPatch(call, type, patch, options.fieldValidation));
   const changed = yield* change(environment, targetOf(call, options.isDryRun), function* (current) {
-    const scale = treeOf(scaleOf(call, yield* scalableOf(environment, call, current)));
+    const object = yield* scalableOf(environment, call, current);
+    const absent = absentReplicas(call, object);
+    const scale = treeOf(scaleOf(call, object));
+    if (absent !== undefined) setValueAt(scale, ['spec', 'replicas'], unsetReplicas);
     const patched = applyPatch(environment, scaleKind, type, scale, patch);
     const decoded = decodePatched(patched, () =>
       decodeObject(patched, scaleKind, environment.schemas, options.fieldValidation),
     );
     warn(call, decoded.warnings);
+    if (absent !== undefined && (decoded.object as Scale).spec?.replicas === unsetReplicas) {
+      throw badRequest(`the spec replicas field ${JSON.stringify(absent)} cannot be empty`);
+    }
     const ownership = updateBy(call, options.fieldManager, patched);
     return yield* decideScale(environment, call, current, decoded.object as Scale, ownership);
   });
@@ -159,7 +172,8 @@ function checkScale(call: Call, scale: Scale, current: CacheEntry): void {
   const errors = [
     ...validateMetadata({ metadata }, false, checkSubdomain),
     ...validateOwnFinalizers(metadata.finalizers ?? [], 'metadata.finalizers'),
-    ...checkedNonNegative('spec.replicas', scale.spec?.replicas),
+    // A custom resource is validated as a whole afterwards.
+    ...(call.served.custom === null ? checkedNonNegative('spec.replicas', scale.spec?.replicas) : []),
   ];
   if (errors.length > 0) throw invalidObject(scaleKind, name, errors);
   checkVersion(call.served, current, metadata);
@@ -194,6 +208,12 @@ function parentOf(call: Call, { metadata, spec }: JsonObject): JsonObject {
   const tree = JSON.parse(JSON.stringify(parent));
   if (replicas !== undefined) setReplicas(call, objectOf(tree) as Scalable, replicas);
   return tree;
+}
+
+/** Returns the path of the replicas of a custom resource, if it has none there. */
+function absentReplicas({ served }: Call, object: Scalable): string | undefined {
+  const path = served.custom?.version.scale?.specReplicasPath;
+  return path !== undefined && valueAt(object, path) === undefined ? path : undefined;
 }
 
 function setReplicas({ served }: Call, object: Scalable, replicas: number): void {

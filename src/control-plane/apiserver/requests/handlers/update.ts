@@ -20,6 +20,7 @@ import type { FieldValidationMode } from '../../../../kubernetes/api/request.ts'
 import { badRequest, invalidObject, notFound } from '../../../../kubernetes/api/status-errors.ts';
 import { patchOptions, writeOptions } from '../../../../kubernetes/http/options.ts';
 import type { StatusWrite } from '../../../../kubernetes/kinds/behaviour.ts';
+import { finalizerWarnings } from '../../../../kubernetes/kinds/customresource/warnings.ts';
 import type { Decoded } from '../../../../kubernetes/kinds/decoding/decode.ts';
 import { warningsOf } from '../../../../kubernetes/kinds/warnings/warnings.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
@@ -187,7 +188,9 @@ export function* decideUpdate(
     refuseInvalid(served, next, old, [...complaints, ...strategy.validateStatusUpdate(next, old, write)]);
   }
   if (part === 'object' && call?.warnings !== undefined) {
-    for (const text of warningsOf(stored.info, next, old, environment.features)) call.warnings.add(text);
+    const texts =
+      served.custom === null ? warningsOf(stored.info, next, old, environment.features) : finalizerWarnings(next, old);
+    for (const text of texts) call.warnings.add(text);
   }
   yield* admitted(environment, call, { operation: 'UPDATE', object: next, oldObject: old });
   updateManagedFields(next, old, entries);
