@@ -27,4 +27,22 @@ export const registrationDifferences: readonly ListedDifference[] = [
           /has been modified|conflicts? with "(kube-apiserver|api-priority)/.test(body?.message),
         )),
   },
+  {
+    title: 'The status of CertificateSigningRequests',
+    reason: 'Its writer owns the fields that it sends. In Kubernetes, it also owns the times that the server adds.',
+    matches: ({ request, place }) =>
+      request.path.includes('/certificatesigningrequests') && /\.managedFields.*f:status/.test(place),
+  },
+  {
+    title: 'Checks that only Kubernetes makes',
+    reason: 'A fieldRef in the status of a policy is not parsed, and every kind can be selected by metadata.namespace.',
+    matches: ({ real }) =>
+      /fieldRef: .*JSONPath|^400 field label not supported: metadata\.namespace/.test(String(real)),
+  },
+  {
+    title: 'The metadata of Events',
+    reason: 'Kubernetes reports errors in the metadata of an Event only if it has no others. Here all come at once.',
+    matches: ({ request, real, ours, responses }) =>
+      /\/events\b/.test(request.path) && responses.real.code === 422 && real === undefined && /^metadata\./.test(ours),
+  },
 ];

@@ -30,7 +30,7 @@ export function compileVariables(
   const inOrder = variables.map(({ name, expression }) => {
     const compiled = compileAdmission(expression, admissionVariables(declared), []);
     expressions.set(name, compiled);
-    known.set(name, compiled.type === 'program' ? compiled.result : dyn);
+    if (expression.trim() !== '') known.set(name, compiled.type === 'program' ? compiled.result : dyn);
     return compiled;
   });
   return { expressions, inOrder, declared };

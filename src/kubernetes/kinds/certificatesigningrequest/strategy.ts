@@ -38,13 +38,13 @@ export const certificateSigningRequestBehaviour: KindBehaviour<CertificateSignin
   prepareForStatusUpdate(request, old, write) {
     const { conditions = [], certificate } = request.status ?? {};
     const before = old.status?.conditions ?? [];
-    if (write.part === 'approval') {
-      (request as Owned).status = { ...old.status, conditions: withTimes(conditions, before, write) };
-      return;
-    }
-    const kept = hasSameTypes(conditions, before) ? withVerdictsOf(conditions, before) : conditions;
-    const status = { conditions: withTimes(kept, before, write) };
-    (request as Owned).status = certificate === undefined ? status : { ...status, certificate };
+    const isApproval = write.part === 'approval';
+    const kept = !isApproval && hasSameTypes(conditions, before) ? withVerdictsOf(conditions, before) : conditions;
+    const issued = isApproval ? old.status?.certificate : certificate;
+    (request as Owned).status = {
+      ...(kept.length === 0 ? {} : { conditions: withTimes(kept, before, write) }),
+      ...(issued === undefined ? {} : { certificate: issued }),
+    };
   },
   validate: validateRequest,
   validateStatusUpdate: (request, old, { part }) => [

@@ -110,7 +110,7 @@ export function eventCells(event: Event, wallMs: WallMs): Row {
     Source: instance === '' ? component : `${component}, ${instance}`,
     Message: (event.message ?? '').trim(),
     'First Seen': ageSince(first, wallMs),
-    Count: String(event.series?.count ?? (event.count || 1)),
+    Count: event.series?.count ?? (event.count || 1),
   };
 }
 

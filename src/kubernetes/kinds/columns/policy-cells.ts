@@ -21,9 +21,7 @@ export function bindingCells({ roleRef, subjects = [] }: Binding): Row {
     Role: `${roleRef.kind}/${roleRef.name}`,
     Users: named('User', ({ name }) => name),
     Groups: named('Group', ({ name }) => name),
-    ServiceAccounts: named('ServiceAccount', ({ name, namespace = '' }) =>
-      namespace === '' ? name : `${namespace}/${name}`,
-    ),
+    ServiceAccounts: named('ServiceAccount', ({ name, namespace = '' }) => `${namespace}/${name}`),
   };
 }
 

@@ -20,7 +20,6 @@ const verbs = ['create', 'delete', 'deletecollection', 'get', 'list', 'patch', '
 
 export const flowSchemaBehaviour: KindBehaviour<FlowSchema> = {
   hasGeneration: true,
-  allowsAnyFinalizer: true,
   keptByStatus: clientMetadata,
   setDefaults({ spec }) {
     if (spec !== undefined) setNumberDefault(spec, 'matchingPrecedence', 1_000);

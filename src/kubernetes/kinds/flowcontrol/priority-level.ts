@@ -18,7 +18,6 @@ const hashBitsMax = 60;
 
 export const priorityLevelBehaviour: KindBehaviour<PriorityLevelConfiguration> = {
   hasGeneration: true,
-  allowsAnyFinalizer: true,
   keptByStatus: clientMetadata,
   setDefaults({ spec }) {
     const { limited, exempt } = spec ?? {};
