@@ -23,7 +23,9 @@ test('apply warns of unknown fields, refuses them if it is strict, or ignores th
     expect(await cluster.apply(manifest)).toMatchObject([{ change, warnings: ['unknown field "date"'] }]);
   }
   expect((await cluster.apply(manifest, { validate: 'ignore' }))[0]?.warnings).toBeUndefined();
-  expect(warn.mock.calls.map(([text]) => text)).toEqual(Array(2).fill('ConfigMap shop: unknown field "date"'));
+  expect(warn.mock.calls.map(([text]) => text)).toEqual(
+    Array.from({ length: 2 }, () => 'ConfigMap shop: unknown field "date"'),
+  );
 });
 
 test('calls take their options, and refuse misspelt ones', async () => {
@@ -80,7 +82,9 @@ test('a status is not written to an object that has replaced its own', async () 
 
 test('a plan runs until it is aborted, and one with too many faults is refused', async () => {
   const step = { at: '1h', every: '1m', times: 1_000, pause: 'master-0', for: '1s' };
-  await expect(cluster.faults.run({ steps: Array(101).fill(step) })).rejects.toThrow('at most 100000 faults');
+  await expect(cluster.faults.run({ steps: Array.from({ length: 101 }, () => step) })).rejects.toThrow(
+    'at most 100000 faults',
+  );
   const abort = new AbortController();
   const running = cluster.faults.run({ steps: [step] }, { signal: abort.signal });
   expect(cluster.faults.isRunning).toBe(true);

@@ -31,7 +31,9 @@ export const registrationDifferences: readonly ListedDifference[] = [
     title: 'The status of CertificateSigningRequests',
     reason: 'Its writer owns the fields that it sends. In Kubernetes, it also owns the times that the server adds.',
     matches: ({ request, place }) =>
-      request.path.includes('/certificatesigningrequests') && /\.managedFields.*f:status/.test(place),
+      request.path.includes('/certificatesigningrequests') &&
+      /\/(status|approval)$/.test(request.path) &&
+      place.includes('.managedFields'),
   },
   {
     title: 'Checks that only Kubernetes makes',
@@ -43,6 +45,14 @@ export const registrationDifferences: readonly ListedDifference[] = [
     title: 'The metadata of Events',
     reason: 'Kubernetes reports errors in the metadata of an Event only if it has no others. Here all come at once.',
     matches: ({ request, real, ours, responses }) =>
-      /\/events\b/.test(request.path) && responses.real.code === 422 && real === undefined && /^metadata\./.test(ours),
+      /\/events\b/.test(request.path) &&
+      responses.real.code === 422 &&
+      real === undefined &&
+      String(ours).startsWith('metadata.'),
+  },
+  {
+    title: 'Keys in storage errors',
+    reason: 'The error about a wrong uid names the key of the object, which has the API group here.',
+    rewrites: [[/(Code: 4, Key: )[^,]+/g, '$1<key>']],
   },
 ];

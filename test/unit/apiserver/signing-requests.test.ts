@@ -68,7 +68,7 @@ test('to approve takes the right to approve for the signer, by its name or by it
 test('who approves does not sign, who signs does not approve, and a verdict stays', () => {
   const harness = new Harness();
   const made = harness.create(path, request()).body;
-  const certificate = Buffer.from('pem').toString('base64');
+  const certificate = btoa('-----BEGIN CERTIFICATE-----\nAA==\n-----END CERTIFICATE-----\n');
   const write = (part: string, status: object) =>
     harness.update(`${path}/a/${part}`, { ...harness.get(`${path}/a`).body, status }).body;
   expect(write('status', { conditions: [approved] }).message).toContain(

@@ -6,7 +6,10 @@ import {
   validateValidatingPolicy,
 } from '../../../src/kubernetes/kinds/admissionpolicy/validate.ts';
 import { validateRule } from '../../../src/kubernetes/kinds/admissionpolicy/validate-match.ts';
-import { validateRequest } from '../../../src/kubernetes/kinds/certificatesigningrequest/validate.ts';
+import {
+  validateRequest,
+  validateStatusChange,
+} from '../../../src/kubernetes/kinds/certificatesigningrequest/validate.ts';
 import { servedEventBehaviour } from '../../../src/kubernetes/kinds/event/served.ts';
 import { eventBehaviour } from '../../../src/kubernetes/kinds/event/strategy.ts';
 import { validateStatus } from '../../../src/kubernetes/kinds/flowcontrol/validate-status.ts';
@@ -31,6 +34,12 @@ test.each([
   ['example.com/a.', ['"a.": validating label "": a lowercase RFC 1123 subdomain']],
 ])('the signer %s', (signerName, parts) => {
   expect(errors(validateRequest, { spec: { signerName } }, 'spec.signerName')).toEqual(holding(...parts));
+});
+
+test('a signer must write a certificate as PEM', () => {
+  const signed = (text: string) => errors(validateStatusChange, { status: { certificate: btoa(text) } }, '', {}, false);
+  expect(signed('a')).toEqual(holding('at least one CERTIFICATE PEM block'));
+  expect(signed('-----BEGIN CERTIFICATE-----\nYQ==\n-----END CERTIFICATE-----')).toEqual([]);
 });
 
 test('only an event with eventTime can be about an object of another namespace', () => {

@@ -53,6 +53,7 @@ const domainMax = 253;
 const signerNameMax = 571;
 const finalTypes = ['Approved', 'Denied', 'Failed'];
 const requestBlock = /-----BEGIN CERTIFICATE REQUEST-----[\s\S]+-----END CERTIFICATE REQUEST-----/;
+const certificateBlock = /-----BEGIN CERTIFICATE-----[\s\S]+-----END CERTIFICATE-----/;
 
 export function validateRequest({ spec, status }: CertificateSigningRequest): FieldError[] {
   const { request = '', usages = [], signerName = '', expirationSeconds: seconds } = spec ?? {};
@@ -151,5 +152,7 @@ export function validateStatusChange(
   else if (issued !== '') {
     errors.push(forbiddenField('status.certificate', 'updates may not modify existing certificate content'));
   }
-  return errors;
+  if (certificate === '' || certificateBlock.test(utf8Text(decodeBase64(certificate)))) return errors;
+  const detail = 'must contain at least one CERTIFICATE PEM block';
+  return [...errors, invalid('status.certificate', '<certificate data>', detail)];
 }
