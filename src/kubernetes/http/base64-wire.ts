@@ -1,6 +1,6 @@
 /**
- * The text form of the channels of a WebSocket, `base64.channel.k8s.io`. A message begins with its channel, counted from
- * the character `0`, and the rest is base64. Models apimachinery pkg/util/httpstream/wsstream/conn.go.
+ * The text form of the channels of a WebSocket, `base64.channel.k8s.io`. A message begins with its channel, counted
+ * from the character `0`, and the rest is base64. Models apimachinery pkg/util/httpstream/wsstream/conn.go.
  */
 import { decodeBase64, encodeBase64 } from '../../base/base64.ts';
 import { concatBytes, utf8, utf8Text } from '../../base/bytes.ts';

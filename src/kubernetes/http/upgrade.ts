@@ -91,8 +91,8 @@ export function chooseWatchUpgrade(headers: Readonly<Record<string, string>>): S
 }
 
 /**
- * Returns the headers to replace if a token is among the subprotocols of a WebSocket; browsers have no other way to send
- * one. Models apiserver pkg/authentication/request/websocket.
+ * Returns the headers to replace if a token is among the subprotocols of a WebSocket; browsers have no other way to
+ * send one. Models apiserver pkg/authentication/request/websocket.
  */
 export function bearerHeaders(protocols: string | undefined): Readonly<Record<string, string>> {
   const offered = listOf(protocols);

@@ -150,3 +150,21 @@ test('an apply is validated before it is pruned, so null is refused', () => {
   });
   expect(body.message).toContain('spec.size in body must be of type string: "null"');
 });
+
+test('an update in another version keeps the managers of the first one', () => {
+  const api = served();
+  api.create(late, cup('c', 'v1', { size: 'S' }));
+  const { managedFields } = api.patch(`${old}/c`, 'merge', { metadata: { labels: { a: 'b' } } }).body.metadata;
+  const versions = managedFields.map(({ apiVersion }: Tree) => apiVersion);
+  expect(versions.toSorted()).toEqual(['example.com/v1', 'example.com/v1beta1']);
+});
+
+test('a scale without replicas cannot be read, and a patch must set them', () => {
+  const api = served();
+  api.create(old, cup('c', 'v1beta1', { size: 'S' }));
+  const patch = (spec: Tree): string => api.patch(`${late}/c/scale`, 'merge', { spec }).body.message;
+  expect(api.get(`${late}/c/scale`).body.message).toContain('the spec replicas field ".spec.handles" does not exist');
+  expect(patch({})).toBe('the spec replicas field ".spec.handles" cannot be empty');
+  expect(patch({ replicas: -1 })).toContain('.spec.handles: Invalid value: -1: should be a non-negative integer');
+  expect(api.get(`${old}/c/scale`).body.message).toBe('cups.example.com "c" not found');
+});

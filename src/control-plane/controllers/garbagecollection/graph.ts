@@ -214,8 +214,8 @@ export class Graph {
   }
 
   /**
-   * Finds the resource of an owner. As in client-go's RESTMapper, the kind may be in small letters, and the version must
-   * be served.
+   * Finds the resource of an owner. As in client-go's RESTMapper, the kind may be in small letters, and the version
+   * must be served.
    */
   #infoOf({ apiVersion, kind }: OwnerReference): ServedResource | undefined {
     const groupVersion = parseApiVersion(apiVersion);

@@ -1,6 +1,6 @@
 /**
- * Refuses keywords of JSON Schema that CustomResourceDefinitions cannot use, and invalid values of other keywords. These
- * rules apply everywhere in a schema, also in allOf, anyOf, oneOf and not.
+ * Refuses keywords of JSON Schema that CustomResourceDefinitions cannot use, and invalid values of other keywords.
+ * These rules apply everywhere in a schema, also in allOf, anyOf, oneOf and not.
  * Models apiextensions-apiserver pkg/apis/apiextensions/validation ValidateCustomResourceDefinitionOpenAPISchema.
  */
 import { child, type FieldError, forbiddenField, invalid, notSupported } from '../../api/field-error.ts';

@@ -1,4 +1,7 @@
-/** Warns about formats that have no effect. Models apiextensions-apiserver pkg/registry/customresourcedefinition/strategy.go. */
+/**
+ * Warns about formats that have no effect. Models apiextensions-apiserver
+ * pkg/registry/customresourcedefinition/strategy.go.
+ */
 import { type JsonObject, quoted } from '../../api/json/json.ts';
 import { isKnownFormat } from '../structural/formats.ts';
 import { junctorSchemas, memberSchemas } from './schema-tree.ts';

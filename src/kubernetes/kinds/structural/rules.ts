@@ -46,7 +46,9 @@ interface Ratcheting {
 export class RuleChecker {
   readonly #programs = new Map<string, CelProgram | null>();
 
-  /** Returns the errors that the rules find. `old` is the value before an update, and `path` is the path of the value. */
+  /**
+   * Returns the errors that the rules find. `old` is the value before an update, and `path` is the path of the value.
+   */
   check(value: Json, schema: StructuralSchema, old?: Json, path = '', ratcheting: Ratcheting = {}): FieldError[] {
     if (!schema.hasRules) return [];
     const walk = new Walk(this, ratcheting);

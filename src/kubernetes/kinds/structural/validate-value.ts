@@ -21,8 +21,8 @@ export function validateValue(value: Json, schema: StructuralSchema, path: strin
 class Validation {
   readonly errors: FieldError[] = [];
   /**
-   * How many checks were made and passed, counted as in Kubernetes. If no alternative of anyOf or oneOf fits, the errors
-   * of the one with the highest count are reported.
+   * How many checks were made and passed, counted as in Kubernetes. If no alternative of anyOf or oneOf fits, the
+   * errors of the one with the highest count are reported.
    */
   matches = 0;
 

@@ -183,8 +183,9 @@ export function callForm(call: Call, includeObject: IncludeObject = 'Metadata'):
 export function callSelection(call: Call, options: ListOptions): Selection {
   const { labelSelector: labels, fieldSelector: fields } = options;
   const hasNoNamespace = call.served.custom !== null && !call.served.info.isNamespaced;
-  const known = call.served.strategy.fieldLabels.filter((label) => !hasNoNamespace || label !== 'metadata.namespace');
-  const unknown = fields.requirements.find(({ field }) => !known.includes(field));
+  const known = new Set(call.served.strategy.fieldLabels);
+  if (hasNoNamespace) known.delete('metadata.namespace');
+  const unknown = fields.requirements.find(({ field }) => !known.has(field));
   if (unknown !== undefined) throw badRequest(call.served.strategy.complaintOfField(unknown.field));
   const { strategy } = call.served;
   const requirements = fields.requirements.map((each) => ({ ...each, field: strategy.storedLabel(each.field) }));

@@ -35,7 +35,8 @@ export function customVersions(shapes: ServedShapes, stored: StoredCustom): Vers
       const to = find(apiVersion);
       const converted = cloneJson(object);
       stored.convert(objectOf(converted), to.info);
-      const findings = checkConfiguration(shapes.custom(to), converted);
+      // The metadata are the same in all versions, and the shape does not describe managedFields.
+      const findings = checkConfiguration(shapes.custom(to), { ...converted, metadata: {} });
       if (findings.length > 0) throw new UnusableVersion(formatFindings(findings));
       return converted;
     },
