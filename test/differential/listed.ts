@@ -3,6 +3,7 @@
  * which a test checks. Whatever is not listed here fails the comparison.
  */
 import { registrationDifferences } from './built-in/listed-registrations.ts';
+import { listedFaults } from './built-in/listed-faults.ts';
 import type { Difference } from './compare.ts';
 import { customDifferences } from './custom/listed.ts';
 import { isBranch, noAnswer, patchTypes, type Request, type Response, type Tree } from './request.ts';
@@ -18,6 +19,7 @@ export interface ListedDifference {
 }
 
 export const listedDifferences: readonly ListedDifference[] = [
+  ...listedFaults,
   {
     title: 'The wording of 1.36',
     reason: 'An emulated version changes what is served, but not the texts, as in kube-apiserver.',
