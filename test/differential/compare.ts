@@ -72,7 +72,8 @@ export function differences(request: Request, real: Response, ours: Response): D
 }
 
 /** Returns a text that is equal for differences that probably have the same reason. */
-export function signature({ place, real, ours }: Difference): string {
+export function signature({ request, place, real, ours }: Difference): string {
+  if (place.includes('.cells[')) return `${request.path} ${place}`;
   const isText = place === 'cause' || place === 'warning' || place === 'code' || place === '.message';
   const values = [real, ours].map((value) => (isText || value === undefined ? String(value) : typeof value));
   return [place, ...values]

@@ -2,11 +2,13 @@
  * The differences from kube-apiserver 1.34 that are known and stay. Each title stands in bold in docs/deviations.md,
  * which a test checks. Whatever is not listed here fails the comparison.
  */
-import { registrationDifferences } from './built-in/listed-registrations.ts';
+
 import { listedFaults } from './built-in/listed-faults.ts';
+import { registrationDifferences } from './built-in/listed-registrations.ts';
 import type { Difference } from './compare.ts';
 import { customDifferences } from './custom/listed.ts';
 import { isBranch, noAnswer, patchTypes, type Request, type Response, type Tree } from './request.ts';
+import { listedAtStart } from './start/listed.ts';
 
 export interface ListedDifference {
   readonly title: string;
@@ -20,6 +22,7 @@ export interface ListedDifference {
 
 export const listedDifferences: readonly ListedDifference[] = [
   ...listedFaults,
+  ...listedAtStart,
   {
     title: 'The wording of 1.36',
     reason: 'An emulated version changes what is served, but not the texts, as in kube-apiserver.',

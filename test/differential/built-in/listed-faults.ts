@@ -5,12 +5,27 @@ export const listedFaults: readonly ListedDifference[] = [
   {
     title: 'Faults of kube-apiserver',
     reason:
-      'It panics at some strategic merge patches, answers 500 for a repeated node port, loses node ports until it repairs them, and gives IPAddresses a cell without a column.',
+      'It answers 500 for a repeated node port, loses node ports until it repairs them, and gives IPAddresses a cell without a column.',
     matches: ({ request, place, real, responses }) =>
-      responses.real.code === 0 ||
       /^duplicate nodePort/.test(responses.real.body?.message) ||
       /^spec\.\S*[nN]odePort: .*provided port is already allocated/.test(String(real)) ||
       (request.path.includes('/ipaddresses') && place.endsWith('.cells[2]')),
+  },
+  {
+    title: 'Errors of dynamic resource allocation',
+    reason:
+      'They are those of 1.36, which rewrote many of them and stops after the first of several related errors. Version 1.34 also keeps some fields whose gates are off.',
+    matches: ({ request, place, responses: { real, ours } }) =>
+      request.path.startsWith('/apis/resource.k8s.io/') &&
+      ((place === 'cause' && real.code === ours.code) ||
+        /tolerations|distinctAttribute/.test(JSON.stringify(real.body))),
+  },
+  {
+    title: 'Columns of 1.36',
+    reason: 'ServiceAccounts have no column Secrets. Rows of pods have no conditions.',
+    matches: ({ request, place }) =>
+      /\.rows\[\d+\]\.conditions$/.test(place) ||
+      (request.path.includes('/serviceaccounts') && /\.(cells|columnDefinitions)\[/.test(place)),
   },
   {
     title: 'The status of ServiceCIDRs',

@@ -58,11 +58,11 @@ export function namespaceCells({ status }: Namespace): Row {
 }
 
 export function configMapCells({ data, binaryData }: ConfigMap): Row {
-  return { Data: String(Object.keys(data ?? {}).length + Object.keys(binaryData ?? {}).length) };
+  return { Data: Object.keys(data ?? {}).length + Object.keys(binaryData ?? {}).length };
 }
 
 export function secretCells({ type, data }: Secret): Row {
-  return { Type: type ?? '', Data: String(Object.keys(data ?? {}).length) };
+  return { Type: type ?? '', Data: Object.keys(data ?? {}).length };
 }
 
 export function leaseCells({ spec }: Lease): Row {
@@ -92,7 +92,7 @@ export function endpointsCells({ subsets }: EndpointsObject): Row {
       (ports ?? []).length === 0 ? [ip] : (ports ?? []).map(({ port }) => joinHostPort(ip, port)),
     ),
   );
-  return { Endpoints: all.length === 0 ? none : shortened(all) };
+  return { Endpoints: (subsets ?? []).length === 0 ? none : shortened(all) };
 }
 
 export function eventCells(event: Event, wallMs: WallMs): Row {

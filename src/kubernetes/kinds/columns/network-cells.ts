@@ -31,7 +31,7 @@ export function ingressCells({ spec = {}, status }: Ingress): Row {
   return {
     Class: spec.ingressClassName ?? none,
     Hosts: hosts.length === 0 ? '*' : hosts.slice(0, hostsMax).join(',') + more,
-    Address: [...new Set(addresses.filter((address) => address !== ''))].join(','),
+    Address: [...new Set(addresses.filter((address) => address !== ''))].toSorted().join(','),
     Ports: (spec.tls ?? []).length > 0 ? '80, 443' : '80',
   };
 }

@@ -92,7 +92,7 @@ interface FlowSchema extends AnyObject {
 export function flowSchemaCells({ spec = {}, status }: FlowSchema): Row {
   return {
     PriorityLevel: spec.priorityLevelConfiguration?.name ?? '',
-    MatchingPrecedence: String(spec.matchingPrecedence ?? 0),
+    MatchingPrecedence: spec.matchingPrecedence ?? 0,
     DistinguisherMethod: spec.distinguisherMethod?.type ?? none,
     MissingPL: findCondition(status?.conditions, 'Dangling')?.status ?? '?',
   };
@@ -101,7 +101,6 @@ export function flowSchemaCells({ spec = {}, status }: FlowSchema): Row {
 interface PriorityLevel extends AnyObject {
   readonly spec?: {
     readonly type?: string;
-    readonly exempt?: { readonly nominalConcurrencyShares?: number };
     readonly limited?: {
       readonly nominalConcurrencyShares?: number;
       readonly limitResponse?: {
@@ -113,10 +112,9 @@ interface PriorityLevel extends AnyObject {
 
 export function priorityLevelCells({ spec = {} }: PriorityLevel): Row {
   const queuing = spec.limited?.limitResponse?.queuing;
-  const shares = spec.limited?.nominalConcurrencyShares ?? spec.exempt?.nominalConcurrencyShares;
   return {
     Type: spec.type ?? '',
-    NominalConcurrencyShares: shares ?? none,
+    NominalConcurrencyShares: spec.limited?.nominalConcurrencyShares ?? none,
     Queues: queuing?.queues ?? none,
     HandSize: queuing?.handSize ?? none,
     QueueLengthLimit: queuing?.queueLengthLimit ?? none,

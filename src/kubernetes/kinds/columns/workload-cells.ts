@@ -31,8 +31,8 @@ const none = '<none>';
 export function deploymentCells({ spec, status }: Deployment): Row {
   return {
     Ready: `${status?.readyReplicas ?? 0}/${spec.replicas ?? 0}`,
-    'Up-to-date': String(status?.updatedReplicas ?? 0),
-    Available: String(status?.availableReplicas ?? 0),
+    'Up-to-date': status?.updatedReplicas ?? 0,
+    Available: status?.availableReplicas ?? 0,
     ...templateCells(spec.template),
     Selector: selectorText(spec.selector),
   };
@@ -108,7 +108,7 @@ export function controllerRevisionCells(revision: ControllerRevision): Row {
   const kind = group === '' ? owner?.kind : `${owner?.kind}.${group}`;
   return {
     Controller: owner === undefined ? none : `${kind?.toLowerCase()}/${owner.name}`,
-    Revision: String(revision.revision ?? 0),
+    Revision: revision.revision ?? 0,
   };
 }
 
@@ -135,12 +135,12 @@ function selectorText(selector: LabelSelectorSpec | undefined): string {
   return formatLabelSelector(compileLabelSelector(selector)) || none;
 }
 
-function jobStatusText({ spec, status, metadata }: Job): string {
+function jobStatusText({ status, metadata }: Job): string {
   const { conditions } = status ?? {};
   if (isConditionTrue(conditions, 'Complete')) return 'Complete';
   if (isConditionTrue(conditions, 'Failed')) return 'Failed';
   if (metadata.deletionTimestamp !== undefined) return 'Terminating';
-  if (spec.suspend === true || isConditionTrue(conditions, 'Suspended')) return 'Suspended';
+  if (isConditionTrue(conditions, 'Suspended')) return 'Suspended';
   if (isConditionTrue(conditions, 'FailureTarget')) return 'FailureTarget';
   if (isConditionTrue(conditions, 'SuccessCriteriaMet')) return 'SuccessCriteriaMet';
   return 'Running';

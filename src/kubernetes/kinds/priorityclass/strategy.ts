@@ -40,6 +40,10 @@ export const priorityClassBehaviour: KindBehaviour<PriorityClass> = {
   },
 };
 
+export function isSystemPriorityClass(name: string): boolean {
+  return Object.hasOwn(systemValues, name);
+}
+
 function validateValue(priorityClass: PriorityClass): FieldError[] {
   const name = nameOf(priorityClass);
   if (name.startsWith(systemPrefix)) {

@@ -29,15 +29,15 @@ system:kube-aggregator: core endpoints,services glw
 system:kube-controller-manager: ${events}; coordination.k8s.io leases c; coordination.k8s.io leases=kube-controller-manager gu; core secrets,serviceaccounts c; core secrets d; core configmaps,namespaces,secrets,serviceaccounts g; core secrets,serviceaccounts u; authentication.k8s.io tokenreviews c; authorization.k8s.io subjectaccessreviews c; * * lw; core serviceaccounts/token c
 system:kube-dns: core endpoints,services lw
 system:kube-scheduler: ${events}; coordination.k8s.io leases c; coordination.k8s.io leases=kube-scheduler gu; core nodes glw; core pods dglw; core bindings,pods/binding c; core pods/status pu; core replicationcontrollers,services glw; apps,extensions replicasets glw; apps statefulsets glw; policy poddisruptionbudgets glw; core persistentvolumeclaims,persistentvolumes glw; authentication.k8s.io tokenreviews c; authorization.k8s.io subjectaccessreviews c; storage.k8s.io csinodes glw; core namespaces glw; storage.k8s.io csidrivers glw; storage.k8s.io csistoragecapacities glw; resource.k8s.io deviceclasses,resourceslices glw; resource.k8s.io resourceclaims cdglpuw; resource.k8s.io resourceclaims/binding,resourceclaims/status pu
-system:kubelet-api-admin: core nodes glw; core nodes +proxy; core nodes/log,nodes/metrics,nodes/proxy,nodes/stats *
-system:monitoring: - /healthz,/healthz/*,/livez,/livez/*,/metrics,/metrics/slis,/readyz,/readyz/* g
+system:kubelet-api-admin: core nodes glw; core nodes +proxy; core nodes/log,nodes/metrics,nodes/proxy,nodes/stats *; core nodes/configz,nodes/healthz,nodes/pods *
+system:monitoring: - /healthz,/healthz/*,/livez,/livez/*,/metrics,/metrics/slis,/readyz,/readyz/* g; core nodes/metrics g
 system:node: authentication.k8s.io tokenreviews c; authorization.k8s.io localsubjectaccessreviews,subjectaccessreviews c; core services glw; core nodes cglw; core nodes/status pu; core nodes pu; core events cpu; core pods glw; core pods cd; core pods/status pu; core pods/eviction c; core configmaps,secrets glw; core persistentvolumeclaims,persistentvolumes g; core endpoints g; certificates.k8s.io certificatesigningrequests cglw; coordination.k8s.io leases cdgpu; storage.k8s.io volumeattachments g; core serviceaccounts/token c; core persistentvolumeclaims/status gpu; storage.k8s.io csidrivers glw; storage.k8s.io csinodes cdgpu; node.k8s.io runtimeclasses glw; resource.k8s.io resourceclaims g; resource.k8s.io resourceslices cdxglpuw
 system:node-bootstrapper: certificates.k8s.io certificatesigningrequests cglw
 system:node-problem-detector: core nodes g; core nodes/status p; ${events}
 system:node-proxier: core endpoints,services lw; core nodes glw; ${events}; discovery.k8s.io endpointslices lw; networking.k8s.io servicecidrs lw
 system:persistent-volume-provisioner: core persistentvolumes cdglw; core persistentvolumeclaims gluw; storage.k8s.io storageclasses glw; core events w; ${events}
 system:public-info-viewer: - /healthz,/livez,/readyz,/version,/version/ g
-system:service-account-issuer-discovery: - /.well-known/openid-configuration,/openid/v1/jwks g
+system:service-account-issuer-discovery: - /.well-known/openid-configuration,/.well-known/openid-configuration/,/openid/v1/jwks,/openid/v1/jwks/ g
 system:volume-scheduler: core persistentvolumes glpuw; storage.k8s.io storageclasses glw; core persistentvolumeclaims glpuw
 `;
 

@@ -12,8 +12,9 @@ import type { Mutable } from '../../../../kubernetes/api/json/json.ts';
 import { type AnyObject, finalizersOf, type ObjectMeta, uidOf } from '../../../../kubernetes/api/object-meta.ts';
 import type { DeleteOptions, PropagationPolicy } from '../../../../kubernetes/api/request.ts';
 import { successStatus } from '../../../../kubernetes/api/status.ts';
-import { conflict } from '../../../../kubernetes/api/status-errors.ts';
+import { conflict, forbidden } from '../../../../kubernetes/api/status-errors.ts';
 import type { Pod } from '../../../../kubernetes/kinds/pod/types.ts';
+import { isSystemPriorityClass } from '../../../../kubernetes/kinds/priorityclass/strategy.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { admitDeletion } from '../../admission/dynamic-admission.ts';
 import { admitNamespaceDeletion } from '../../admission/namespace-lifecycle.ts';
@@ -73,6 +74,7 @@ export function* deleteObject(
   options: DeleteOptions,
 ): Flow<Changed> {
   admitNamespaceDeletion(target.served, target.name);
+  keepSystemPriority(target.served, target.name);
   return yield* change(environment, target, (current) => decideDeletion(environment, target, current, options));
 }
 
@@ -229,4 +231,9 @@ function namespaceFinalizers(object: AnyObject): readonly string[] {
 
 function terminating(status: unknown): object {
   return { ...(status as object | undefined), phase: 'Terminating' };
+}
+
+function keepSystemPriority({ info }: ServedResource, name: string): void {
+  if (info.group !== 'scheduling.k8s.io' || info.resource !== 'priorityclasses' || !isSystemPriorityClass(name)) return;
+  throw forbidden(info, name, 'this is a system priority class and cannot be deleted');
 }
