@@ -1,6 +1,6 @@
 /** Writes the address of the name server to the API, because the Service `kube-dns` selects no pods. */
 
-import { concatMap, ignoreElements, map, mergeMap, type Observable, retry, take, throwError, timer } from 'rxjs';
+import { concatMap, ignoreElements, map, mergeMap, type Observable, of, retry, take, throwError, timer } from 'rxjs';
 import { StatusError, statusErrorOf } from '../../src/kubernetes/api/status.ts';
 import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import { whenServing$ } from '../../src/kubernetes/informers/operators.ts';
@@ -27,8 +27,14 @@ export function published$(
   const { run$, now, scheduler } = context;
   const write$ = ({ resource, object }: Publication): Observable<unknown> => {
     const { name = '', namespace = '' } = object.metadata;
-    const subject = { verb: 'update', resource, namespace, name, body: object } as const;
-    return run$(() => api.client.send(subject, () => now().monotonicMs)).pipe(
+    const send$ = (subject: Parameters<typeof api.client.send>[0]) =>
+      run$(() => api.client.send(subject, () => now().monotonicMs));
+    return send$({ verb: 'update', resource, namespace, name, body: object }).pipe(
+      mergeMap((answer) =>
+        answer.type === 'refused' && answer.status.code === 404
+          ? send$({ verb: 'create', resource, namespace, body: object })
+          : of(answer),
+      ),
       map((answer) => {
         if (answer.type === 'refused') throw statusErrorOf(answer.status);
       }),

@@ -5,10 +5,11 @@ export const listedFaults: readonly ListedDifference[] = [
   {
     title: 'Faults of kube-apiserver',
     reason:
-      'It answers 500 for a repeated node port, loses node ports until it repairs them, and gives IPAddresses a cell without a column.',
+      'It answers 500 for a repeated node port, loses node ports until it repairs them, gives IPAddresses a cell without a column, and creates a Service that does not exist when its status is written.',
     matches: ({ request, place, real, responses }) =>
       /^duplicate nodePort/.test(responses.real.body?.message) ||
       /^spec\.\S*[nN]odePort: .*provided port is already allocated/.test(String(real)) ||
+      (/\/services\/.*\/status$/.test(request.path) && responses.ours.code === 404) ||
       (request.path.includes('/ipaddresses') && place.endsWith('.cells[2]')),
   },
   {
@@ -29,8 +30,8 @@ export const listedFaults: readonly ListedDifference[] = [
   },
   {
     title: 'The status of ServiceCIDRs',
-    reason: 'As in 1.36, its writer owns no other fields, whichever version is emulated.',
+    reason: 'As in 1.36, only the subresource changes it, and changes nothing else, whichever version is emulated.',
     matches: ({ request, place, responses: { real } }) =>
-      /\/servicecidrs\/.*\/status$/.test(request.path) && (place.includes('.managedFields') || real.code === 409),
+      request.path.includes('/servicecidrs') && (/\.managedFields|\.status\b/.test(place) || real.code === 409),
   },
 ];

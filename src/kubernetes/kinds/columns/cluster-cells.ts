@@ -70,7 +70,7 @@ export function leaseCells({ spec }: Lease): Row {
 }
 
 export function endpointSliceCells({ addressType, ports, endpoints }: EndpointSlice): Row {
-  const numbers = (ports ?? []).map(({ port }) => (port === undefined ? '*' : String(port)));
+  const numbers = (ports ?? []).map(({ port, name }) => String(port ?? name ?? '*'));
   const addresses = (endpoints ?? []).flatMap((endpoint) => endpoint.addresses ?? []);
   return {
     AddressType: addressType,
@@ -158,7 +158,7 @@ function externalText({ spec, status }: { spec: Service['spec']; status: Service
       return spec.externalName ?? '';
     case 'LoadBalancer': {
       const ingress = (status?.loadBalancer?.ingress ?? []).map(({ ip, hostname }) => ip || (hostname ?? ''));
-      const all = [...ingress, ...external];
+      const all = [...[...new Set(ingress.filter(Boolean))].toSorted(), ...external];
       return all.length === 0 ? '<pending>' : all.join(',');
     }
     default:

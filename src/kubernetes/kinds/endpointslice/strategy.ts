@@ -27,7 +27,6 @@ const protocols = ['SCTP', 'TCP', 'UDP'];
 export const endpointSliceBehaviour: KindBehaviour<EndpointSlice> = {
   hasGeneration: true,
   countedMetadata: ['labels'],
-  allowsCreateOnUpdate: true,
   setDefaults({ ports }) {
     for (const port of ports ?? []) {
       setDefault(port, 'name', '');

@@ -66,5 +66,5 @@ function validateRangeChange(ranges: readonly string[], former: readonly string[
   if (!isGrown && ranges.length !== former.length)
     return checkedImmutable(rangesPath, ranges.length === 0 ? null : ranges, former);
   const errors = former.flatMap((range, index) => checkedImmutable(at(rangesPath, index), ranges[index], range));
-  return isGrown && errors.length === 0 ? validateRanges(ranges) : errors;
+  return isGrown ? errors.concat(validateRanges(ranges)) : errors;
 }
