@@ -235,7 +235,7 @@ test('a table watch sends one table per event, a metadata watch sends metadata',
   harness.create(maps, configMap('one', { a: '1' }));
   harness.settle();
   expect(table.events).toMatchObject([
-    { type: 'ADDED', object: { kind: 'Table', rows: [{ cells: ['one', '1', '0s'] }] } },
+    { type: 'ADDED', object: { kind: 'Table', rows: [{ cells: ['one', 1, '0s'] }] } },
   ]);
   expect(metadata.events).toMatchObject([
     { type: 'ADDED', object: { kind: 'PartialObjectMetadata', metadata: { name: 'one' } } },
