@@ -5,9 +5,13 @@ import { gatedResources } from './served-registry.ts';
 
 /** The gates that rules ask for, besides those of fields and resources. A test compares this list with the sources. */
 const ruleGates: readonly FeatureGate[] = [
+  'ClearingNominatedNodeNameAfterBinding',
   'CrossNamespaceVolumeDataSource',
   'HPAScaleToZero',
+  'MatchLabelKeysInPodTopologySpreadSelectorMerge',
   'MutablePVNodeAffinity',
+  'MutablePodResourcesForSuspendedJobs',
+  'MutableSchedulingDirectivesForSuspendedJobs',
   'MutatingAdmissionPolicy',
   'RelaxedServiceNameValidation',
   'RestartAllContainersOnContainerExits',
