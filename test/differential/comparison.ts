@@ -1,6 +1,6 @@
 /** Sends cases to the real kube-apiserver and to Threemaster, and keeps the differences that are not listed. */
 import { type Difference, differences, normalized, signature } from './compare.ts';
-import { listedDifferences } from './listed.ts';
+import { type Exchange, listedDifferences } from './listed.ts';
 import { type Case, isBranch, type Response, type Tree } from './request.ts';
 import { Server } from './server.ts';
 
@@ -41,6 +41,7 @@ export class Comparison implements AsyncDisposable {
   /** Runs a case until its end, or until the servers may hold different objects. */
   async run(requests: Case): Promise<Finding[]> {
     const findings: Finding[] = [];
+    const earlier: Exchange[] = [];
     for (const [index, request] of requests.entries()) {
       const responses = await Promise.all([this.real.send(request), this.ours.send(request)]);
       const [real, ours] = responses.map((response) => rewritten(normalized(response))) as [Response, Response];
@@ -51,6 +52,8 @@ export class Comparison implements AsyncDisposable {
         if (!this.#isExcused(difference)) findings.push({ requests: requests.slice(0, index + 1), difference });
       }
       if (request.isNeeded === true && real.code >= 300) break;
+      if (listedDifferences.some(({ endsCase }) => endsCase?.({ request, ours }, earlier) === true)) break;
+      earlier.push({ request, ours });
       const hasWritten =
         request.method !== 'GET' && request.query?.dryRun !== 'All' && Math.min(real.code, ours.code) < 300;
       if (hasWritten && found.some(({ place }) => place !== 'warning')) break;

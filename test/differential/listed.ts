@@ -10,6 +10,11 @@ import { customDifferences } from './custom/listed.ts';
 import { isBranch, noAnswer, patchTypes, type Request, type Response, type Tree } from './request.ts';
 import { listedAtStart } from './start/listed.ts';
 
+export interface Exchange {
+  readonly request: Request;
+  readonly ours: Response;
+}
+
 export interface ListedDifference {
   readonly title: string;
   readonly reason: string;
@@ -18,6 +23,8 @@ export interface ListedDifference {
   /** Changes both responses before they are compared. */
   readonly adjust?: (real: Response, ours: Response, request: Request) => void;
   readonly matches?: (difference: Difference) => boolean;
+  /** Returns whether the servers now hold different objects, although their responses do not show it. */
+  readonly endsCase?: (last: Exchange, earlier: readonly Exchange[]) => boolean;
 }
 
 export const listedDifferences: readonly ListedDifference[] = [
@@ -44,11 +51,13 @@ export const listedDifferences: readonly ListedDifference[] = [
   },
   {
     title: "Go's types in messages",
-    reason: 'Kubernetes prints its internal structs, their differences, and the names of Go types.',
+    reason:
+      "Kubernetes prints its internal structs, their differences, the names of Go types, and errors of Go's parsers.",
     rewrites: [
       [/(Invalid|Duplicate|Unsupported) value: (\{.*\}|\[.*\]|null)(?=: [^"{[]|$)/g, '$1 value: <value>'],
       [/(immutable after creation|previously negative\)|for bound claims|may not be (changed|removed))\n.*/gs, '$1'],
       [/(into Go struct field) \S+ of type \S+/g, '$1'],
+      [/(continue key is not valid|<secret contents redacted>"): .*/g, '$1'],
       [/(cannot be handled as a \w+): .*converting \(.*/gs, '$1'],
       [/^(patch: )?Invalid value: "(\{|map\[).*": (?=strict decoding error)/gs, 'Invalid value: <patch>: '],
       [/^Invalid value: "(\{|map\[).*/gs, 'Invalid value: <patch>'],
@@ -66,15 +75,44 @@ export const listedDifferences: readonly ListedDifference[] = [
       ),
   },
   {
+    title: 'Several faults',
+    reason:
+      'If a read has more than one wrong option, or a wrong pod has an overhead, the error may name another fault.',
+    matches({ request: { method, query = {}, headers = {} }, responses: { real, ours } }) {
+      if (real.code === 422 && /Pod Overhead set without/.test(ours.body?.message)) return true;
+      const options = Object.values({ ...query, ...headers }).filter((value) => value !== 'app');
+      return method === 'GET' && options.length > 1 && [real, ours].every(({ code }) => code === 400 || code === 406);
+    },
+  },
+  {
+    title: 'A scale that changes nothing',
+    reason: 'It leaves the owners alone. Kubernetes splits the entry that owns `replicas`, and then loses one half.',
+    endsCase({ request, ours }, earlier) {
+      if (request.method === 'GET' || ours.body?.kind !== 'Scale') return false;
+      const before = earlier.findLast(
+        (each) => each.request.query?.dryRun !== 'All' && each.ours.body?.spec !== undefined,
+      );
+      return (before?.ours.body.spec.replicas ?? 0) === (ours.body.spec.replicas ?? 0);
+    },
+  },
+  {
+    title: 'Keys in TLS Secrets',
+    reason: 'They are not parsed, so there is no warning about a broken pair.',
+    matches: ({ place, real }) => place === 'warning' && /^299 - "tls: /.test(real),
+  },
+  {
     title: 'Panics',
-    reason: 'A few patches make kube-apiserver panic and close the connection. Here they are answered.',
-    matches: ({ responses: { real, ours } }) => real.code === noAnswer && ours.code < 500,
+    reason: 'A few patches make kube-apiserver panic, or fail on a null. Here they are answered.',
+    matches: ({ responses: { real, ours } }) =>
+      (real.code === noAnswer || /^expected a .*, but received a %!s\(<nil>\)/.test(real.body?.message)) &&
+      ours.code < 500,
   },
   {
     title: 'Wrong options of an eviction',
     reason: 'They are refused at once. Kubernetes looks at them late, and may have marked the pod by then.',
     matches: ({ request, responses }) =>
       request.path.endsWith('/eviction') && responses.ours.body?.details?.kind === 'DeleteOptions',
+    endsCase: ({ request, ours }) => request.path.endsWith('/eviction') && ours.code >= 400 && ours.code !== 404,
   },
   {
     title: 'List items without their key',

@@ -186,7 +186,7 @@ function validateAzureDisk({ cachingMode, kind, diskURI = '' }: Source, path: st
   const [start, form] =
     kind === 'Managed'
       ? ['/subscriptions/', '{sub-id}/resourcegroups/{group-name}/providers/microsoft.compute/disks/{disk-id}']
-      : ['https://', '{account-name}.blob.windows.net/{container-name}/{disk-name}.vhd'];
+      : ['https://', '{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd'];
   return [
     ...checkedChoice(child(path, 'cachingMode'), cachingMode, ['None', 'ReadOnly', 'ReadWrite']),
     ...checkedChoice(child(path, 'kind'), kind, ['Dedicated', 'Managed', 'Shared']),

@@ -202,11 +202,7 @@ class CaseGenerator {
       case 'binding':
         return post(other('v1', 'Binding', { target: { kind: 'Node', name: 'node' } }));
       case 'eviction':
-        // A refused eviction may have marked the pod.
-        return {
-          ...post(other('policy/v1', 'Eviction', { deleteOptions: choose(random, deleteOptions) })),
-          isNeeded: true,
-        };
+        return post(other('policy/v1', 'Eviction', { deleteOptions: choose(random, deleteOptions) }));
       case 'token':
         return post(
           other('authentication.k8s.io/v1', 'TokenRequest', { spec: { audiences: ['a'], expirationSeconds: 600 } }),

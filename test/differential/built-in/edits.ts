@@ -83,6 +83,6 @@ function withDirective(random: Random, patch: Tree, result: Tree): Tree {
     { ...patch, $patch: random.pick(['replace', 'delete', 'merge', 'other']) },
     { ...patch, $retainKeys: [name] },
     { ...patch, [`$setElementOrder/${name}`]: items.toReversed() },
-    { [`$deleteFromPrimitiveList/${name}`]: items.slice(0, 1) },
+    { [`$deleteFromPrimitiveList/${name}`]: items.slice(0, 1).filter((item) => !isBranch(item)) },
   ]);
 }

@@ -46,13 +46,14 @@ function check(shape: TypeShape, value: Json, path: readonly string[], findings:
   }
 }
 
-const expectations: Readonly<Record<Exclude<ScalarKind, 'any'>, readonly [type: string, text: string]>> = {
+const expectations: Readonly<Record<Exclude<ScalarKind, 'any' | 'json'>, readonly [type: string, text: string]>> = {
   string: ['string', 'expected string'],
   boolean: ['boolean', 'expected boolean'],
   numeric: ['number', 'expected numeric (int or float)'],
 };
 
 function checkScalar(kind: ScalarKind, value: Json, path: readonly string[], findings: string[]): void {
+  if (kind === 'json') return;
   if (kind === 'any') {
     if (typeof value === 'object') report(path, `expected scalar, got ${goTypeOf(value)}`, findings);
     return;

@@ -9,11 +9,11 @@
  */
 import type { Json } from '../json/json.ts';
 
-export type ScalarKind = 'string' | 'boolean' | 'numeric' | 'any';
+export type ScalarKind = 'string' | 'boolean' | 'numeric' | 'any' | 'json';
 
 interface ScalarShape {
   readonly type: 'scalar';
-  /** `any` for values that can be a number or a string, such as quantities and ports. */
+  /** `any` for values that can be a number or a string, such as quantities and ports. `json` for all values. */
   readonly kind: ScalarKind;
 }
 

@@ -63,7 +63,7 @@ const scalarKinds: Readonly<Record<Exclude<ScalarType, 'json'>, ScalarKind>> = {
 };
 
 /** Free-form JSON of a built-in kind has one owner. */
-const rawShape: TypeShape = { type: 'scalar', kind: 'any' };
+const rawShape: TypeShape = { type: 'scalar', kind: 'json' };
 
 /** The shapes of all served kinds. */
 export interface KindShapes {

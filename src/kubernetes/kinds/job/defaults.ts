@@ -11,8 +11,8 @@ import type { Job, JobSpec } from './types.ts';
 const uidLabel = 'batch.kubernetes.io/controller-uid';
 const nameLabel = 'batch.kubernetes.io/job-name';
 /** The names of both labels before Kubernetes 1.27. Older clients still use them in selectors. */
-export const formerUidLabel = 'controller-uid';
-export const formerNameLabel = 'job-name';
+const formerUidLabel = 'controller-uid';
+const formerNameLabel = 'job-name';
 
 export function setJobDefaults(job: Job): void {
   const { spec } = job;

@@ -13,7 +13,7 @@ import { checkedChoice, checkedImmutable, checkedNonNegative } from '../field-ch
 import type { Container, PodTemplateSpec } from '../pod/types.ts';
 import { validatePodTemplate } from '../pod/validate.ts';
 import { validateMatch } from '../template-owner.ts';
-import { formerNameLabel, formerUidLabel, generatedLabels } from './defaults.ts';
+import { generatedLabels } from './defaults.ts';
 import type { Job, JobSpec } from './types.ts';
 import { validateFailurePolicy, validateSuccessPolicy } from './validate-policies.ts';
 
@@ -156,8 +156,13 @@ function validateTemplate(spec: JobSpec, path: string): FieldError[] {
 export function validateJobUpdate(next: Job, old: Job, features: Features): FieldError[] {
   const errors = validateCompletionsUpdate(next.spec, old.spec);
   errors.push(...checkedImmutable('spec.selector', next.spec.selector, old.spec.selector));
-  if (next.spec.manualSelector !== true)
-    errors.push(...validateGeneratedSelector(next, [formerUidLabel, formerNameLabel]));
+  if (next.spec.manualSelector !== true && next.spec.selector !== undefined) {
+    // A Job of an earlier release may lack some of the labels.
+    const kept = Object.keys(generatedLabels(old)).filter(
+      (key) => old.spec.template.metadata?.labels?.[key] !== undefined,
+    );
+    errors.push(...validateGeneratedSelector(next, kept));
+  }
   errors.push(...validateTemplateUpdate(next.spec.template, old, features));
   for (const name of [
     'completionMode',

@@ -3,9 +3,9 @@
  */
 
 import { at, child, duplicate, type FieldError, forbiddenField, invalid, required } from '../../api/field-error.ts';
-import type { Mutable } from '../../api/json/json.ts';
+import { type Mutable, setDefault } from '../../api/json/json.ts';
 import { checkQualifiedName } from '../../api/names.ts';
-import type { KubeObject } from '../../api/object-meta.ts';
+import { type KubeObject, uidOf } from '../../api/object-meta.ts';
 import type { KindBehaviour } from '../behaviour.ts';
 import { checkedName } from '../field-checks.ts';
 import {
@@ -37,6 +37,7 @@ type AmountField = (typeof amountFields)[number];
 
 export const limitRangeBehaviour: KindBehaviour<LimitRange> = {
   allowsCreateOnUpdate: true,
+  prepareForCreate: (range) => setDefault(range.metadata, 'name', uidOf(range)),
   setDefaults({ spec }) {
     for (const item of spec?.limits ?? []) {
       roundResources(...amountFields.map((field) => item[field]));

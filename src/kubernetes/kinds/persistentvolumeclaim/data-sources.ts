@@ -57,11 +57,11 @@ export function validateDataSources(spec: PersistentVolumeClaimSpec, path: strin
   if (namespace !== '') errors.push(...checkedName(child(path, 'dataSourceRef.namespace'), namespace, checkLabel));
   if (dataSource === undefined || dataSourceRef === undefined) return errors;
   // Kubernetes shows the path of the field as its value.
-  const place = child(path, 'dataSource');
+
   if (namespace !== '') {
-    errors.push(invalid(path, place, 'may not be specified when dataSourceRef.namespace is specified'));
+    errors.push(invalid(path, dataSource, 'may not be specified when dataSourceRef.namespace is specified'));
   } else if (!equalSemantic(partsOf(dataSource), partsOf(dataSourceRef))) {
-    errors.push(invalid(path, place, 'must match dataSourceRef'));
+    errors.push(invalid(path, dataSource, 'must match dataSourceRef'));
   }
   return errors;
 }

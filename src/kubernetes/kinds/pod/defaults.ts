@@ -26,6 +26,7 @@ import type { Volume } from './volume-types.ts';
 const fileMode = 0o644;
 
 export function setPodDefaults(pod: Pod): void {
+  if (pod.status !== undefined) setPodStatusDefaults(pod.status);
   const spec = pod.spec as PodSpec | undefined;
   if (spec === undefined) return;
   setPodSpecDefaults(spec);
@@ -46,7 +47,7 @@ export function setPodDefaults(pod: Pod): void {
 }
 
 /** Keeps `podIP` equal to the first of `podIPs`. If they differ, `podIP` counts, because older clients only know it. */
-export function setPodStatusDefaults(status: Mutable<PodStatus>): void {
+function setPodStatusDefaults(status: Mutable<PodStatus>): void {
   const first = status.podIPs?.[0]?.ip;
   if (status.podIP === undefined) {
     if (first !== undefined && first !== '') status.podIP = first;

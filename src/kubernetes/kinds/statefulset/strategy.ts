@@ -96,8 +96,7 @@ function validateClaimTemplates({ spec }: StatefulSet): FieldError[] {
 function withClaims({ template, volumeClaimTemplates }: StatefulSetSpec): PodTemplateSpec {
   const volumes = template?.spec?.volumes ?? [];
   const present = new Set(volumes.map(({ name }) => name));
-  const added = (volumeClaimTemplates ?? [])
-    .map(({ metadata }) => metadata?.name ?? '')
+  const added = [...new Set((volumeClaimTemplates ?? []).map(({ metadata }) => metadata?.name ?? ''))]
     .filter((name) => !present.has(name))
     .map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
   return added.length === 0 ? template : { ...template, spec: { ...template.spec, volumes: [...volumes, ...added] } };

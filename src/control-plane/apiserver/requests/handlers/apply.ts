@@ -124,6 +124,12 @@ function resolve(
   const conceded = isUpgrading ? fieldsLastApplied(shape, live, writer.apiVersion) : noFields;
   const application = { live, configuration, managers, isForced: options.isForced, conceded };
   const result = applyConfiguration(application, shape, writer, versionsOf(environment, served));
-  if (result.type === 'conflict') throw fieldConflictError(result.conflicts);
+  if (result.type === 'conflict') {
+    // The applier of a Scale sees all managers in the version of that kind.
+    const version = request.subresource === 'scale' ? { apiVersion: 'autoscaling/v1' } : {};
+    throw fieldConflictError(
+      result.conflicts.map(({ manager, path }) => ({ manager: { ...manager, ...version }, path })),
+    );
+  }
   return isUpgrading ? { ...result, object: withNote(result.object, configuration) } : result;
 }

@@ -204,7 +204,7 @@ function exhausted({ metadata }: PodDisruptionBudget, wallMs: WallMs): Condition
 /** Sets the pod's condition DisruptionTarget. */
 function markDisrupted(current: CacheEntry, wallMs: WallMs): Decision {
   const pod = current.decode() as Pod;
-  if (isBeingDeleted(pod) || isConditionTrue(pod.status?.conditions, 'DisruptionTarget')) return { type: 'keep' };
+  if (isConditionTrue(pod.status?.conditions, 'DisruptionTarget')) return { type: 'keep' };
   const conditions = withCondition(pod.status?.conditions, {
     type: 'DisruptionTarget',
     status: 'True',

@@ -148,6 +148,8 @@ function* decidePart(
   const pod = object as Pod;
   const old = current.object;
   served.strategy.setDefaults(sent);
+  // As in Kubernetes, the writer also owns the changes outside of the part, which are dropped.
+  const entries = entriesAfter(environment, served, old, sent, ownership, 'object');
   const wanted = yield* mutated(environment, call, { operation: 'UPDATE', object: sent, oldObject: old });
   take(pod.spec, (wanted as Pod).spec);
   served.strategy.setDefaults(object);
@@ -159,6 +161,6 @@ function* decidePart(
       : [forbiddenField('[]', refused)];
   if (errors.length > 0) throw invalidObject(served.info, current.name, errors);
   yield* admitted(environment, call, { operation: 'UPDATE', object, oldObject: old });
-  updateManagedFields(object, old, entriesAfter(environment, served, old, object, ownership, 'object'));
+  updateManagedFields(object, old, entries);
   return { type: 'write', object };
 }

@@ -14,10 +14,9 @@ import {
   validateAccessReview,
 } from '../../../../kubernetes/kinds/accessreview/validate.ts';
 import { dropSystemFields } from '../../../../kubernetes/kinds/object-meta-rules.ts';
-import type { PolicyRule } from '../../../../kubernetes/kinds/role/strategy.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { staticUser } from '../../access/authentication.ts';
-import { decide, isMaster } from '../../access/authorization.ts';
+import { decide } from '../../access/authorization.ts';
 import type { Attributes } from '../../access/rbac/rule.ts';
 import { authenticateToken } from '../../access/tokens/authenticate-token.ts';
 import { apiAudiencesOf } from '../../access/tokens/claims.ts';
@@ -119,19 +118,11 @@ function userInfo({ name, uid = '', groups, extra = {} }: User): object {
   };
 }
 
-/**
- * Lists the rights of a user. The rights of system:masters come first, because another authorizer of kube-apiserver
- * reports them.
- */
 function* rulesStatus(environment: RequestEnvironment, call: Call, { namespace = '' }: ReviewSpec): Flow<object> {
   if (namespace === '') throw badRequest('no namespace on request');
-  const everything: readonly PolicyRule[] = [
-    { verbs: ['*'], apiGroups: ['*'], resources: ['*'] },
-    { verbs: ['*'], nonResourceURLs: ['*'] },
-  ];
   yield* awaitRights(environment);
   const held = environment.rights.rulesOf(call.user, namespace);
-  const rules = isMaster(call.user) ? [...everything, ...held.rules] : held.rules;
+  const { rules } = held;
   return {
     resourceRules: rules.filter((rule) => (rule.resources ?? []).length > 0),
     nonResourceRules: rules.filter((rule) => (rule.nonResourceURLs ?? []).length > 0),

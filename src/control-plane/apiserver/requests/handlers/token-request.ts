@@ -71,7 +71,7 @@ export function* handleTokenRequest(environment: RequestEnvironment, call: Call)
   const expirationTimestamp = timestampSeconds((wallMs + seconds * 1000) as WallMs);
   return completeJson(201, {
     ...request,
-    metadata: { ...request.metadata, creationTimestamp: timestampSeconds(wallMs) },
+    metadata: { ...request.metadata, uid: uidOf(account), creationTimestamp: timestampSeconds(wallMs) },
     spec: {
       audiences: granted,
       expirationSeconds: seconds,
