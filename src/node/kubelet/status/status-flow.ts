@@ -66,13 +66,22 @@ function* writeStatus(api: ApiServerClient, { pod, status }: DesiredPod): Flow<A
 
 /**
  * A strategic merge patch changes only what it names. So fields that a condition does not have any more are set to
- * null, and outdated conditions are deleted.
+ * null, and outdated conditions are deleted. Lists of addresses would be merged, so they are replaced.
  */
 function statusPatchOf(status: PodStatus): unknown {
   const conditions = (status.conditions ?? []).map((condition) => ({ reason: null, message: null, ...condition }));
   const present = new Set(conditions.map(({ type }) => type));
   const removed = resizeConditionTypes.filter((type) => !present.has(type)).map((type) => ({ $patch: 'delete', type }));
-  return { reason: null, message: null, ...status, conditions: [...conditions, ...removed] };
+  const addresses = (['podIPs', 'hostIPs'] as const)
+    .filter((list) => status[list] !== undefined)
+    .map((list) => [list, [...(status[list] ?? []), { $patch: 'replace' }]]);
+  return {
+    reason: null,
+    message: null,
+    ...status,
+    ...Object.fromEntries(addresses),
+    conditions: [...conditions, ...removed],
+  };
 }
 
 /**
