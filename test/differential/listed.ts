@@ -46,8 +46,10 @@ export const listedDifferences: readonly ListedDifference[] = [
     adjust(real, ours, { path }) {
       if (!isCustom(path)) dropNulls(real.body, ours.body);
     },
-    // There, an applied reference without `apiGroup` differs from the stored one, where it is null.
-    matches: ({ responses }) => /^Apply failed.*\.spec\.dataSource/s.test(responses.real.body?.message),
+    // There, such a time has an owner. And an applied reference without `apiGroup` differs from the stored one.
+    matches: ({ place, ours, responses }) =>
+      (/\.f:last\w+Time$/.test(place) && ours === undefined && responses.real.body.kind.startsWith('PartialObject')) ||
+      /^Apply failed.*\.spec\.dataSource/s.test(responses.real.body?.message),
   },
   {
     title: "Go's types in messages",
@@ -58,6 +60,7 @@ export const listedDifferences: readonly ListedDifference[] = [
       [/(immutable after creation|previously negative\)|for bound claims|may not be (changed|removed))\n.*/gs, '$1'],
       [/(into Go struct field) \S+ of type \S+/g, '$1'],
       [/(continue key is not valid|<secret contents redacted>"): .*/g, '$1'],
+      [/(illegal base64 data) at input byte \d+/g, '$1'],
       [/(cannot be handled as a \w+): .*converting \(.*/gs, '$1'],
       [/^(patch: )?Invalid value: "(\{|map\[).*": (?=strict decoding error)/gs, 'Invalid value: <patch>: '],
       [/^Invalid value: "(\{|map\[).*/gs, 'Invalid value: <patch>'],
@@ -70,7 +73,7 @@ export const listedDifferences: readonly ListedDifference[] = [
       place === 'code' &&
       real.code === 500 &&
       ours.code === 400 &&
-      /typed patch object|merge key|unknown patch type|merging lists|invalid patch format|^invalid resource version/.test(
+      /typed patch object|merge key|unknown patch type|merging lists|invalid patch format|^invalid resource version|cannot be handled as a/.test(
         ours.body.message,
       ),
   },
@@ -81,7 +84,7 @@ export const listedDifferences: readonly ListedDifference[] = [
     matches({ request: { method, query = {}, headers = {} }, responses: { real, ours } }) {
       if (real.code === 422 && /Pod Overhead set without/.test(ours.body?.message)) return true;
       const options = Object.values({ ...query, ...headers }).filter((value) => value !== 'app');
-      return method === 'GET' && options.length > 1 && [real, ours].every(({ code }) => code === 400 || code === 406);
+      return method === 'GET' && options.length > 1 && [real, ours].every(({ code }) => [400, 406, 422].includes(code));
     },
   },
   {
@@ -102,10 +105,10 @@ export const listedDifferences: readonly ListedDifference[] = [
   },
   {
     title: 'Panics',
-    reason: 'A few patches make kube-apiserver panic, or fail on a null. Here they are answered.',
+    reason:
+      'A few patches make kube-apiserver panic, or fail on a directive for a field that is no list. Here they are answered.',
     matches: ({ responses: { real, ours } }) =>
-      (real.code === noAnswer || /^expected a .*, but received a %!s\(<nil>\)/.test(real.body?.message)) &&
-      ours.code < 500,
+      (real.code === noAnswer || /^expected a .*, but received a /.test(real.body?.message)) && ours.code < 500,
   },
   {
     title: 'Wrong options of an eviction',
@@ -119,6 +122,11 @@ export const listedDifferences: readonly ListedDifference[] = [
     reason: 'Their fields get owners. Kubernetes drops all managedFields of an object with such an item.',
     matches: ({ place, real, ours }) =>
       place.endsWith('.managedFields') && real === undefined && JSON.stringify(ours).includes('"k:{}"'),
+  },
+  {
+    title: 'Owners in a TokenRequest',
+    reason: 'The answer has no managedFields, because it is not stored.',
+    matches: ({ request, place }) => request.path.endsWith('/token') && place === '.metadata.managedFields',
   },
   {
     title: 'The field selfLink',

@@ -114,6 +114,7 @@ export const daemonSetBehaviour: KindBehaviour<DaemonSet> = {
     const isSame = equalSemantic(daemonSet.spec.template, old.spec.template);
     setTemplateGeneration(daemonSet, templateGeneration(old) + (isSame ? 0 : 1));
   },
+  prepareForStatusUpdate: (daemonSet, old) => setTemplateGeneration(daemonSet, templateGeneration(old)),
   prepareForCreate(daemonSet) {
     setTemplateGeneration(daemonSet, Math.max(1, templateGeneration(daemonSet)));
     (daemonSet as { status: DaemonSet['status'] }).status = {

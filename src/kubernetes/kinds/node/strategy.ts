@@ -90,7 +90,10 @@ export const nodeBehaviour: KindBehaviour<Node> = {
   prepareForUpdate({ spec }, old) {
     if (!('configSource' in old.spec)) delete (spec as { configSource?: unknown }).configSource;
   },
-  prepareForStatusUpdate: offerExtendedResources,
+  prepareForStatusUpdate(node, old) {
+    if (!('config' in (old.status ?? {}))) delete (node.status as { config?: unknown } | undefined)?.config;
+    offerExtendedResources(node, old);
+  },
   validateStatusUpdate: ({ status = {} }) => [...validateAmounts(status), ...validateAddresses(status)],
   validate: validateNode,
   validateUpdate: (next, old) => [

@@ -188,12 +188,5 @@ function validateRest(spec: PodSpec, path: string): FieldError[] {
   if (spec.preemptionPolicy !== undefined) {
     errors.push(...requiredChoice(child(path, 'preemptionPolicy'), spec.preemptionPolicy, preemptionPolicies));
   }
-  if (spec.os !== undefined) {
-    const place = child(child(path, 'os'), 'name');
-    const { name } = spec.os;
-    errors.push(
-      ...(name === '' ? [required(place, 'cannot be empty')] : checkedChoice(place, name, ['linux', 'windows'])),
-    );
-  }
   return errors;
 }

@@ -18,8 +18,7 @@ import type { DeleteOptions } from '../../../../kubernetes/api/request.ts';
 import { compileLabelSelector, matchesLabels } from '../../../../kubernetes/api/selectors/label-selector.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
 import { badRequest, forbidden } from '../../../../kubernetes/api/status-errors.ts';
-import { deleteOptions } from '../../../../kubernetes/http/options.ts';
-import { hasParameter } from '../../../../kubernetes/http/query.ts';
+import { deleteOptions, writeOptions } from '../../../../kubernetes/http/options.ts';
 import { type Condition, isConditionTrue, withCondition } from '../../../../kubernetes/kinds/condition.ts';
 import { deleteOptionsOfBody } from '../../../../kubernetes/kinds/delete-options.ts';
 import type { Pod } from '../../../../kubernetes/kinds/pod/types.ts';
@@ -49,6 +48,7 @@ const violation = "Cannot evict pod as it would violate the pod's disruption bud
 const unobservedRetrySeconds = 10;
 
 export function* handleEviction(environment: RequestEnvironment, call: Call): Flow<Answer> {
+  const { isDryRun } = writeOptions(call.request, 'CreateOptions');
   const body = bodyOf(call);
   if (!isJsonObject(body)) throw badRequest('the body of an eviction must be an object');
   const { name, namespace = null } = isJsonObject(body['metadata']) ? body['metadata'] : {};
@@ -61,7 +61,7 @@ export function* handleEviction(environment: RequestEnvironment, call: Call): Fl
       : deleteOptionsOfBody(isJsonObject(given) ? { ...given, kind: 'DeleteOptions' } : given, environment.schemas);
   const object = evictionOf(call, body);
   yield* admitted(environment, call, { operation: 'CREATE', kind: evictionKind, object, oldObject: null });
-  const target = unaskedTarget(call, options.isDryRun || hasParameter(call.request, 'dryRun'));
+  const target = unaskedTarget(call, options.isDryRun || isDryRun);
   for (let attempt = 1; !(yield* grantAndMark(environment, call, target, options)); attempt += 1) {
     if (attempt === evictionAttemptsMax) throw refused('The pod changes faster than it can be judged.', 0);
   }

@@ -6,7 +6,13 @@ import { apiVersionOf } from '../../../../kubernetes/api/group-version.ts';
 import type { JsonObject, Mutable } from '../../../../kubernetes/api/json/json.ts';
 import { mergeConfiguration } from '../../../../kubernetes/api/managed-fields/merge.ts';
 import { checkSubdomain } from '../../../../kubernetes/api/names.ts';
-import { type AnyObject, type KubeObject, type StringMap, uidOf } from '../../../../kubernetes/api/object-meta.ts';
+import {
+  type AnyObject,
+  type KubeObject,
+  type ObjectMeta,
+  type StringMap,
+  uidOf,
+} from '../../../../kubernetes/api/object-meta.ts';
 import { objectOf, treeOf } from '../../../../kubernetes/api/object-tree.ts';
 import {
   compileLabelSelector,
@@ -158,8 +164,17 @@ function* decideScale(
   const scale = (yield* mutated(environment, call, { ...subject, object: sent })) as Scale;
   checkScale(call, scale, current);
   yield* admitted(environment, call, { ...subject, object: scale });
-  setReplicas(call, object, scale.spec?.replicas ?? 0);
-  return yield* decideUpdate(environment, parentTarget(call, false), current, object, 'object', ownership);
+  const replicas = scale.spec?.replicas ?? 0;
+  setReplicas(call, object, replicas);
+  const decision = yield* decideUpdate(environment, parentTarget(call, false), current, object, 'object', ownership);
+  if (decision.type === 'write' && replicas === 0) dropScalers(decision.object);
+  return decision;
+}
+
+/** A Scale omits 0 replicas, so an update to 0 leaves the field without an owner. */
+function dropScalers({ metadata }: AnyObject): void {
+  const kept = metadata.managedFields?.filter((entry) => entry.subresource !== 'scale' || entry.operation !== 'Update');
+  if (kept !== undefined) (metadata as Mutable<ObjectMeta>).managedFields = kept;
 }
 
 /** Checks a Scale. Throws StatusError BadRequest, Invalid or Conflict. */
