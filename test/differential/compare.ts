@@ -80,6 +80,8 @@ export function signature({ request, place, real, ours }: Difference): string {
     .join(' | ')
     .replace(/"(?:[^"\\]|\\.)*"|\{.*\}|\[[^\]]*\]|-?\b\d+\b|\.items|\.object/g, '')
     .replace(/(spec\.jobTemplate\.)?(spec\.)?template\.|(?<=\.)init(?=C)/g, '')
+    .replace(/\s+/g, ' ')
+    .trim()
     .toLowerCase();
 }
 

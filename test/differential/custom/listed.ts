@@ -16,8 +16,7 @@ export const customDifferences: readonly ListedDifference[] = [
   },
   {
     title: 'Custom kinds follow 1.36',
-    reason:
-      'Since 1.35, formats are checked for all types, and an apply leaves an emptied object empty, not null.',
+    reason: 'Since 1.35, formats are checked for all types, and an apply leaves an emptied object empty, not null.',
     matches: ({ request, place, real, ours, responses }) =>
       (place === 'warning' && /unrecognized format/.test(ours)) ||
       (place === 'cause' &&
