@@ -24,8 +24,9 @@ export function notServed(): StatusError {
   return new StatusError(404, 'NotFound', 'the server could not find the requested resource', {});
 }
 
-export function alreadyExists(resource: GroupResource, name: string): StatusError {
-  const message = `${formatGroupResource(resource)} ${quoted(name)} already exists`;
+export function alreadyExists(resource: GroupResource, name: string, isBeingDeleted = false): StatusError {
+  const prefix = isBeingDeleted ? 'object is being deleted: ' : '';
+  const message = `${prefix}${formatGroupResource(resource)} ${quoted(name)} already exists`;
   return new StatusError(409, 'AlreadyExists', message, resourceDetails(resource, name));
 }
 

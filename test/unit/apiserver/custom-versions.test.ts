@@ -168,3 +168,11 @@ test('a scale without replicas cannot be read, and a patch must set them', () =>
   expect(patch({ replicas: -1 })).toContain('.spec.handles: Invalid value: -1: should be a non-negative integer');
   expect(api.get(`${old}/c/scale`).body.message).toBe('cups.example.com "c" not found');
 });
+
+test('a name that an object in deletion still has is refused with that reason', () => {
+  const api = served();
+  const body = { ...cup('c', 'v1beta1', {}), metadata: { name: 'c', finalizers: ['keep'] } };
+  api.create(old, body);
+  api.delete(`${old}/c`);
+  expect(api.create(old, body).body.message).toBe('object is being deleted: cups.example.com "c" already exists');
+});

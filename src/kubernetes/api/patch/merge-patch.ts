@@ -39,3 +39,14 @@ export function makeMergePatch(source: Json, target: Json): Json {
   }
   return patch;
 }
+
+/** Returns the patch without the null fields of objects in lists. The RFC keeps them, but Kubernetes does not. */
+export function withoutNullsInLists(patch: Json, isInList = false): Json {
+  if (Array.isArray(patch)) return patch.map((item) => withoutNullsInLists(item, true));
+  if (!isJsonObject(patch)) return patch;
+  const result: JsonObject = {};
+  for (const [name, value] of Object.entries(patch)) {
+    if (value !== null || !isInList) setField(result, name, withoutNullsInLists(value as Json, isInList));
+  }
+  return result;
+}

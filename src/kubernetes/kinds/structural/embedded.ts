@@ -93,6 +93,7 @@ class Walk implements Coerced {
 
   #metadataOf(raw: Json, path: string): { readonly known: Json; readonly problem?: string } {
     const { schemas, dropsMalformed } = this.#options;
+    if (raw === null) return { known: {} };
     // If the metadata is not an object, there are no valid parts to keep, so the value stays unchanged.
     if (!isJsonObject(raw)) return dropsMalformed ? { known: raw } : { known: raw, problem: mismatch(raw) };
     const struct = must(schemas.struct('meta.v1.ObjectMeta'), 'the struct of metadata');

@@ -109,7 +109,9 @@ export function* createObject(environment: RequestEnvironment, creation: Creatio
     if (bytes !== null) return bytes;
     tried = object.metadata.name ?? '';
   }
-  throw isGenerated ? generateNameConflict(served.info, tried, 1) : alreadyExists(served.info, tried);
+  if (isGenerated) throw generateNameConflict(served.info, tried, 1);
+  const other = environment.cache.get(served.stored, namespace, tried);
+  throw alreadyExists(served.info, tried, other?.object.metadata.deletionTimestamp !== undefined);
 }
 
 /**

@@ -7,7 +7,7 @@ import { apiVersionOf, type GroupVersionKind } from '../../../../kubernetes/api/
 import { isJsonObject, type Json, type JsonObject } from '../../../../kubernetes/api/json/json.ts';
 import { jsonText } from '../../../../kubernetes/api/json/json-text.ts';
 import { applyJsonPatch } from '../../../../kubernetes/api/patch/json-patch.ts';
-import { applyMergePatch } from '../../../../kubernetes/api/patch/merge-patch.ts';
+import { applyMergePatch, withoutNullsInLists } from '../../../../kubernetes/api/patch/merge-patch.ts';
 import { applyStrategicMergePatch } from '../../../../kubernetes/api/patch/strategic-merge-patch.ts';
 import type { PatchType } from '../../../../kubernetes/api/request.ts';
 import {
@@ -31,7 +31,7 @@ export function applyPatch(
 ): Json {
   if (type === 'json') return jsonPatched(tree, patch);
   if (!isJsonObject(patch)) throw badRequest('the body of a merge patch must be an object');
-  if (type === 'merge') return applyMergePatch(tree, patch);
+  if (type === 'merge') return applyMergePatch(tree, withoutNullsInLists(patch));
   const shape = schemas.patchShape(must(schemas.kind(kind), `schema of ${kind.kind}`));
   // Ansible's k8s_scale sends the kind of the workload to its scale, and Kubernetes ignores it.
   return { ...applyStrategicMergePatch(tree, patch, shape), apiVersion: apiVersionOf(kind), kind: kind.kind };
