@@ -35,7 +35,7 @@ export function withFormerResources(
     const present = resources.find((row) => row['group'] === group && row['kind'] === kind);
     if (present === undefined) continue;
     const inGroup = all.filter((row) => row['group'] === group);
-    const before = inGroup.filter((row) => row['version'] === version).at(-1) ?? inGroup.at(-1) ?? present;
+    const before = inGroup.findLast((row) => row['version'] === version) ?? inGroup.at(-1) ?? present;
     all.splice(all.indexOf(before) + 1, 0, { ...present, version });
   }
   return all;

@@ -30,7 +30,7 @@ export function featureGateRows(list: string, release: string): readonly Row[] {
   return (parse(list) as readonly FeatureGate[]).map(({ name, versionedSpecs }) => {
     const now = versionedSpecs.at(-1);
     if (now === undefined) throw new Error(`the feature gate ${name} has no stage`);
-    const earlier = minors.map((minor) => versionedSpecs.filter(({ version }) => minorNumber(version) <= minor).at(-1));
+    const earlier = minors.map((minor) => versionedSpecs.findLast(({ version }) => minorNumber(version) <= minor));
     return {
       name,
       ...stateCells(now),

@@ -99,6 +99,6 @@ function cidrs(...texts: readonly string[]): readonly Cidr[] {
 /** Returns whether there is at most one address or range, or one for IPv4 and one for IPv6. */
 export function isOneForEachFamily(texts: readonly string[]): boolean {
   if (texts.length <= 1) return true;
-  const sizes = texts.map((text) => parseSloppyAddress(text.split('/')[0] as string)?.bits);
-  return texts.length === 2 && sizes.includes(32) && sizes.includes(128);
+  const sizes = new Set(texts.map((text) => parseSloppyAddress(text.split('/')[0] as string)?.bits));
+  return texts.length === 2 && sizes.has(32) && sizes.has(128);
 }

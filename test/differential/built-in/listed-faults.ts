@@ -7,7 +7,7 @@ export const listedFaults: readonly ListedDifference[] = [
     reason:
       'It answers 500 for a repeated node port, loses node ports until it repairs them, gives IPAddresses a cell without a column, and creates a Service that does not exist when its status is written.',
     matches: ({ request, place, real, responses }) =>
-      /^duplicate nodePort/.test(responses.real.body?.message) ||
+      String(responses.real.body?.message).startsWith('duplicate nodePort') ||
       /^spec\.\S*[nN]odePort: .*provided port is already allocated/.test(String(real)) ||
       (/\/services\/.*\/status$/.test(request.path) && responses.ours.code === 404) ||
       (request.path.includes('/ipaddresses') && place.endsWith('.cells[2]')),

@@ -26,7 +26,7 @@ export interface GatedPart {
   readonly fields: readonly GatedFields[];
 }
 
-export const containers = 'containers|initContainers|ephemeralContainers.*';
+const containers = 'containers|initContainers|ephemeralContainers.*';
 const statuses = 'status.containerStatuses|initContainerStatuses|ephemeralContainerStatuses.*';
 
 function gated(gate: FeatureGate, ...paths: readonly string[]): GatedFields {

@@ -15,7 +15,7 @@ import type { User } from '../calls/user.ts';
 const levels = ['None', 'Metadata', 'Request', 'RequestResponse'] as const;
 const stages = ['RequestReceived', 'ResponseStarted', 'ResponseComplete', 'Panic'] as const;
 
-export type AuditLevel = (typeof levels)[number];
+type AuditLevel = (typeof levels)[number];
 export type AuditStage = (typeof stages)[number];
 
 /** A Policy of audit.k8s.io/v1. The first rule that matches a request decides. */
@@ -86,10 +86,10 @@ function matchesRequest({ verbs, resources, namespaces, nonResourceURLs }: Audit
 function matchesResource({ group, resources, resourceNames }: GroupResources, request: ResourceRequestInfo): boolean {
   const { resource, subresource } = request;
   const own = subresource === '' ? [resource] : [`${resource}/${subresource}`, `*/${subresource}`];
-  const patterns = ['*', `${resource}/*`, ...own];
+  const patterns = new Set(['*', `${resource}/*`, ...own]);
   return (
     (group ?? '') === request.group &&
-    admits(resources, (pattern) => patterns.includes(pattern)) &&
+    admits(resources, (pattern) => patterns.has(pattern)) &&
     admits(resourceNames, (name) => name === request.name)
   );
 }

@@ -215,7 +215,8 @@ function nodePorts(spec: ServiceSpec): readonly number[] {
 
 function freeValue({ random }: ObjectEnvironment, band: Band, isFree: (value: number) => boolean): number | undefined {
   const { min, preferredMin, max } = band;
-  for (let draw = 0; draw < drawsMax && preferredMin <= max; draw += 1) {
+  const draws = preferredMin <= max ? drawsMax : 0;
+  for (let draw = 0; draw < draws; draw += 1) {
     const value = random.integer(preferredMin, max);
     if (isFree(value)) return value;
   }
