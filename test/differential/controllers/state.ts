@@ -11,6 +11,7 @@ export function comparableState(objects: readonly Tree[]): Record<string, Tree> 
     const text = JSON.stringify(sorted(withoutHistory(object)));
     return replacements
       .reduce((result, [from, to]) => result.replaceAll(from, to), text)
+      .replace(/[a-z\d]{5}(?=\\" is forbidden)/g, '*')
       .replace(/(?!2020-)\d{4}-\d\d-\d\dT[\d:.]+Z/g, '<time>')
       .replace(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g, '<uid>');
   });
