@@ -49,7 +49,7 @@ export const listedDifferences: readonly ListedDifference[] = [
     // There, such a time has an owner. And an applied reference without `apiGroup` differs from the stored one.
     matches: ({ place, ours, responses }) =>
       (/\.f:last\w+Time$/.test(place) && ours === undefined && responses.real.body.kind.startsWith('PartialObject')) ||
-      /^Apply failed.*\.spec\.dataSource/s.test(responses.real.body?.message),
+      (responses.real.code === 409 && /\.spec\.dataSource/.test(responses.real.body.message)),
   },
   {
     title: "Go's types in messages",
@@ -135,7 +135,9 @@ export const listedDifferences: readonly ListedDifference[] = [
   },
   {
     title: 'The order of rules in a review',
-    reason: 'In Kubernetes it depends on the order of a hash map.',
+    reason: 'In Kubernetes it depends on the order of a hash map. So does the binding that a review names.',
+    matches: ({ place, real, ours }) =>
+      place === '.status.reason' && [real, ours].every((text) => /^RBAC: allowed/.test(text)),
     adjust(real, ours) {
       for (const { body } of [real, ours]) {
         if (body?.kind !== 'SelfSubjectRulesReview') continue;

@@ -60,9 +60,7 @@ const type = 'kubernetes.Quantity';
 export const quantityFunctions: FunctionTable = {
   quantity: [[`(string) ${type}`, parsed]],
   isQuantity: [['(string) bool', (text: string) => parseQuantity(text) !== undefined]],
-  sign: [
-    [`(${type}) int`, sign],
-  ],
+  sign: [[`(${type}) int`, sign]],
   isGreaterThan: [[`${type}.(${type}) bool`, (left: Amount, right: Amount) => compare(left, right) > 0]],
   isLessThan: [[`${type}.(${type}) bool`, (left: Amount, right: Amount) => compare(left, right) < 0]],
   compareTo: [[`${type}.(${type}) int`, (left: Amount, right: Amount) => BigInt(compare(left, right))]],

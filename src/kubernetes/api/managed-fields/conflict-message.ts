@@ -20,13 +20,14 @@ function messageOf(conflicts: readonly FieldConflict[]): string {
   if (first !== undefined && conflicts.length === 1) {
     return `Apply failed with 1 conflict: conflict with ${nameForPeople(first.manager)}: ${formatPath(first.path)}`;
   }
-  const byManager = new Map<FieldManager, string[]>();
+  const byManager = new Map<string, string[]>();
   for (const { manager, path } of conflicts) {
-    const lines = byManager.get(manager) ?? [];
+    const name = nameForPeople(manager);
+    const lines = byManager.get(name) ?? [];
     lines.push(`- ${formatPath(path)}`);
-    byManager.set(manager, lines);
+    byManager.set(name, lines);
   }
-  const parts = [...byManager].flatMap(([manager, lines]) => [`conflicts with ${nameForPeople(manager)}:`, ...lines]);
+  const parts = [...byManager].flatMap(([name, lines]) => [`conflicts with ${name}:`, ...lines]);
   return `Apply failed with ${conflicts.length} conflicts: ${parts.join('\n')}`;
 }
 
