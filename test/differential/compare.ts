@@ -21,7 +21,7 @@ const chosenByServer: readonly (readonly [RegExp, string])[] = [
   [/(generated-|x{58}(?!x{5}))[a-z\d]{5}/g, '$1<suffix>'],
   [/(ResourceVersion in [a-z ]+[:(] ?|ResourceVersion: |current: )\d+/g, '$1<revision>'],
   [/"(resourceVersion|continue|token)":"[^"]+"/g, '"$1":"<$1>"'],
-  [/"\d+s( \(x\d+ over [^)]*\))?"/g, '"<age>"'],
+  [/"(\d+m)?\d+[sm]( \(x\d+ over [^)]*\))?"/g, '"<age>"'],
 ];
 
 /** Returns the response with placeholders for the values that its server has chosen. */

@@ -106,9 +106,11 @@ export const listedDifferences: readonly ListedDifference[] = [
   {
     title: 'Panics',
     reason:
-      'A few patches make kube-apiserver panic, or fail on a directive for a field that is no list. Here they are answered.',
+      'A few patches make kube-apiserver panic, or fail on a directive for a field that cannot be merged. Here they are answered.',
     matches: ({ responses: { real, ours } }) =>
-      (real.code === noAnswer || /^expected a .*, but received a /.test(real.body?.message)) && ours.code < 500,
+      (real.code === noAnswer ||
+        /^expected a .*, but received a |^cannot merge lists without merge key/.test(real.body?.message)) &&
+      ours.code < 500,
   },
   {
     title: 'Wrong options of an eviction',
@@ -122,6 +124,12 @@ export const listedDifferences: readonly ListedDifference[] = [
     reason: 'Their fields get owners. Kubernetes drops all managedFields of an object with such an item.',
     matches: ({ place, real, ours }) =>
       place.endsWith('.managedFields') && real === undefined && JSON.stringify(ours).includes('"k:{}"'),
+  },
+  {
+    title: 'Extended resources of nodes',
+    reason: 'A change of their capacity is allocatable at once. In Kubernetes, the kubelet copies it later.',
+    matches: ({ request, place }) =>
+      /\/nodes\/.*\/status$/.test(request.path) && /^\.status\.allocatable\..*\//.test(place),
   },
   {
     title: 'Owners in a TokenRequest',

@@ -47,7 +47,7 @@ export function setPodDefaults(pod: Pod): void {
 }
 
 /** Keeps `podIP` equal to the first of `podIPs`. If they differ, `podIP` counts, because older clients only know it. */
-function setPodStatusDefaults(status: Mutable<PodStatus>): void {
+export function setPodStatusDefaults(status: Mutable<PodStatus>): void {
   const first = status.podIPs?.[0]?.ip;
   if (status.podIP === undefined) {
     if (first !== undefined && first !== '') status.podIP = first;

@@ -4,7 +4,7 @@ import { timestampSeconds } from '../../../base/time.ts';
 import { type Mutable, setDefault } from '../../api/json/json.ts';
 import type { KindBehaviour } from '../behaviour.ts';
 import type { Condition } from '../condition.ts';
-import { setPodDefaults } from './defaults.ts';
+import { setPodDefaults, setPodStatusDefaults } from './defaults.ts';
 import { mergeLabelKeys } from './label-keys.ts';
 import { qosClassOf } from './quality.ts';
 import type { Pod } from './types.ts';
@@ -59,6 +59,8 @@ export const podBehaviour: KindBehaviour<Pod> = {
   },
   prepareForStatusUpdate({ status }, old) {
     if (status === undefined) return;
+    // A patch that leaves the spec alone has not got its defaults.
+    setPodStatusDefaults(status);
 
     if (old.status?.qosClass !== undefined) setDefault(status, 'qosClass', old.status.qosClass);
   },
