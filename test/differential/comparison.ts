@@ -5,7 +5,7 @@ import { type Case, isBranch, type Response, type Tree } from './request.ts';
 import { Server } from './server.ts';
 
 /** The release of the real programs. */
-export const peerVersion = '1.34';
+const peerVersion = '1.34';
 
 export interface Finding {
   /** The case up to the request that shows the difference. */

@@ -48,7 +48,9 @@ export const listedDifferences: readonly ListedDifference[] = [
     },
     // There, such a time has an owner. And an applied reference without `apiGroup` differs from the stored one.
     matches: ({ place, ours, responses }) =>
-      (/\.f:last\w+Time$/.test(place) && ours === undefined && responses.real.body.kind.startsWith('PartialObject')) ||
+      (/\.f:last\w+Time$/.test(place) &&
+        ours === undefined &&
+        /^(PartialObject|Table)/.test(responses.real.body.kind)) ||
       (responses.real.code === 409 && /\.spec\.dataSource/.test(responses.real.body.message)),
   },
   {
@@ -101,7 +103,7 @@ export const listedDifferences: readonly ListedDifference[] = [
   {
     title: 'Keys in TLS Secrets',
     reason: 'They are not parsed, so there is no warning about a broken pair.',
-    matches: ({ place, real }) => place === 'warning' && /^299 - "tls: /.test(real),
+    matches: ({ place, real }) => place === 'warning' && String(real).startsWith('299 - "tls: '),
   },
   {
     title: 'Panics',
@@ -109,7 +111,9 @@ export const listedDifferences: readonly ListedDifference[] = [
       'A few patches make kube-apiserver panic, or fail on a directive for a field that cannot be merged. Here they are answered.',
     matches: ({ responses: { real, ours } }) =>
       (real.code === noAnswer ||
-        /^expected a .*, but received a |^cannot merge lists without merge key/.test(real.body?.message)) &&
+        /^expected a .*, but received a |^cannot merge lists without merge key|declared merge key: $/.test(
+          real.body?.message,
+        )) &&
       ours.code < 500,
   },
   {
@@ -137,15 +141,19 @@ export const listedDifferences: readonly ListedDifference[] = [
     matches: ({ request, place }) => request.path.endsWith('/token') && place === '.metadata.managedFields',
   },
   {
-    title: 'The field selfLink',
-    reason: 'It is always dropped. Kubernetes repeats it in the answer to a dry run.',
-    matches: ({ place, ours }) => place === '.metadata.selfLink' && ours === undefined,
+    title: 'Metadata that only the server sets',
+    reason:
+      'They are always dropped. Kubernetes repeats `selfLink` in the answer to a dry run, and lets an apply create an object that is being deleted.',
+    matches: ({ request, place, ours, responses }) =>
+      ours === undefined &&
+      (place === '.metadata.selfLink' ||
+        (request.method === 'PATCH' && responses.real.code === 201 && place.startsWith('.metadata.deletion'))),
   },
   {
     title: 'The order of rules in a review',
     reason: 'In Kubernetes it depends on the order of a hash map. So does the binding that a review names.',
     matches: ({ place, real, ours }) =>
-      place === '.status.reason' && [real, ours].every((text) => /^RBAC: allowed/.test(text)),
+      place === '.status.reason' && [real, ours].every((text) => String(text).startsWith('RBAC: allowed')),
     adjust(real, ours) {
       for (const { body } of [real, ours]) {
         if (body?.kind !== 'SelfSubjectRulesReview') continue;
@@ -174,7 +182,7 @@ export const listedDifferences: readonly ListedDifference[] = [
     matches: ({ place, real, responses }) =>
       /^(\.object)?\.columnDefinitions\[\d+\]\.description$/.test(place) ||
       real === 'meta.k8s.io/v1beta1' ||
-      /^you requested PartialObjectMetadata/.test(responses.real.body?.message),
+      String(responses.real.body?.message).startsWith('you requested PartialObjectMetadata'),
   },
   ...registrationDifferences,
   ...customDifferences,

@@ -32,10 +32,10 @@ export const builtInKinds: Area = {
 };
 
 /** ComponentStatuses cannot be written, Bindings are a subresource of pods, and CRDs have an area of their own. */
-const withoutExamples = ['ComponentStatus', 'Binding', 'CustomResourceDefinition'];
+const withoutExamples = new Set(['ComponentStatus', 'Binding', 'CustomResourceDefinition']);
 
 export function examplesFor({ apiVersion, kind }: Resource): readonly Tree[] {
-  const found = examples[`${apiVersion} ${kind}`] ?? examples[kind] ?? (withoutExamples.includes(kind) ? [] : null);
+  const found = examples[`${apiVersion} ${kind}`] ?? examples[kind] ?? (withoutExamples.has(kind) ? [] : null);
   if (found === null) throw new Error(`there is no example of ${kind} in ${apiVersion}`);
   return found;
 }

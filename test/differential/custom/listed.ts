@@ -37,7 +37,9 @@ export const customDifferences: readonly ListedDifference[] = [
         for (const object of body?.items ?? body?.rows?.map((row: Tree) => row.object) ?? [body]) dropScaler(object);
         // Kubernetes lists the managers of conflicts in a random order.
         if (body?.details?.causes?.[0]?.reason !== 'FieldManagerConflict') continue;
-        body.details.causes.sort((left: Tree, right: Tree) => left.message.localeCompare(right.message));
+        body.details.causes.sort((left: Tree, right: Tree) =>
+          (left.message + left.field).localeCompare(right.message + right.field),
+        );
         body.message = body.message.split(/\n|conflicts: /).sort();
       }
     },

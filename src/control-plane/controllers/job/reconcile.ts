@@ -37,7 +37,16 @@ import {
   withJobCondition,
 } from './job-target.ts';
 import { type PodChange, type PodView, podChange } from './manage.ts';
-import { hasFailed, indexedPod, isTracked, noFailures, plainPod, trackingFinalizer, untrack, untrackUnchanged } from './pods.ts';
+import {
+  hasFailed,
+  indexedPod,
+  isTracked,
+  noFailures,
+  plainPod,
+  trackingFinalizer,
+  untrack,
+  untrackUnchanged,
+} from './pods.ts';
 import { isSameStatus, jobStatus } from './status.ts';
 import { failuresWith, type Tally, tallyOf } from './tally.ts';
 
@@ -95,7 +104,12 @@ function reconcileJob(job: Job, claimed: Claim<Pod>, context: ReconcileContext, 
 }
 
 /** Returns the pods that go without counting as failed: those of a Job that continues, or that has succeeded. */
-function uncountedPods(job: Job, { active, terminating }: PodView, { deletions }: PodChange, target: JobTarget | null): readonly Pod[] {
+function uncountedPods(
+  job: Job,
+  { active, terminating }: PodView,
+  { deletions }: PodChange,
+  target: JobTarget | null,
+): readonly Pod[] {
   if (target === null) return deletions;
   return target.type === 'SuccessCriteriaMet' ? [...active, ...terminating.filter((pod) => !hasFailed(job, pod))] : [];
 }

@@ -1,13 +1,12 @@
 /**
  * JSON Merge Patch (RFC 7386): objects are merged field by field, null removes a field, and any other value replaces
- * it. As in Kubernetes, null fields of the objects in a list are dropped, too.
+ * it.
  */
 import { cloneJson, equalJson, fieldOf, isJsonObject, type Json, type JsonObject, setField } from '../json/json.ts';
 
 /** Returns the patched value. It shares unchanged parts with `target`. Neither argument is changed. */
 export function applyMergePatch(target: Json | undefined, patch: Json): Json {
-  if (Array.isArray(patch)) return patch.map((item) => applyMergePatch(undefined, item));
-  if (!isJsonObject(patch)) return patch;
+  if (!isJsonObject(patch)) return cloneJson(patch);
   const result: JsonObject = {};
   if (isJsonObject(target)) {
     for (const name of Object.keys(target)) {
@@ -38,15 +37,4 @@ export function makeMergePatch(source: Json, target: Json): Json {
     } else if (!equalJson(before, after)) setField(patch, name, cloneJson(after));
   }
   return patch;
-}
-
-/** Returns the patch without the null fields of objects in lists. The RFC keeps them, but Kubernetes does not. */
-export function withoutNullsInLists(patch: Json, isInList = false): Json {
-  if (Array.isArray(patch)) return patch.map((item) => withoutNullsInLists(item, true));
-  if (!isJsonObject(patch)) return patch;
-  const result: JsonObject = {};
-  for (const [name, value] of Object.entries(patch)) {
-    if (value !== null || !isInList) setField(result, name, withoutNullsInLists(value as Json, isInList));
-  }
-  return result;
 }

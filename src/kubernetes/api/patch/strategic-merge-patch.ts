@@ -66,7 +66,7 @@ function mergeValue(before: Json | undefined, change: Json, field: PatchField, n
   return mergeLists(before, change, field, name, orderOf(patch, name));
 }
 
-/** Returns a value that has nothing to be merged with. Objects with `$patch` have nothing to act on, and are dropped. */
+/** Returns a value that has nothing to be merged with. Objects with `$patch` are dropped from it. */
 function newValue(change: Json): Json {
   if (Array.isArray(change)) return change.filter((item) => !hasDirective(item)).map(newValue);
   if (!isJsonObject(change)) return change;

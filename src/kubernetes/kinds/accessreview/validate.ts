@@ -32,7 +32,7 @@ interface SelectorAttributes {
 /** `metadata` has the namespace of the request, and none of the fields that only a server sets. */
 export function validateAccessReview(kind: string, metadata: ObjectMeta, spec: AccessReviewSpec): FieldError[] {
   const { user = '', groups = [], resourceAttributes, nonResourceAttributes } = spec;
-  const { namespace, managedFields: _, ...others } = metadata;
+  const { namespace, ...others } = { ...metadata, managedFields: undefined };
   const isLocal = kind === 'LocalSubjectAccessReview';
   const errors = validateAttributes(spec);
   if (kind !== 'SelfSubjectAccessReview' && user === '' && groups.length === 0) {

@@ -3,11 +3,11 @@
  * ValidateControllerRevision.
  */
 
-import { required } from '../../api/field-error.ts';
-import type { JsonObject } from '../../api/json/json.ts';
+import { invalid, required } from '../../api/field-error.ts';
+import { equalJson, type JsonObject } from '../../api/json/json.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
 import type { KindBehaviour } from '../behaviour.ts';
-import { checkedImmutable, checkedNonNegative } from '../field-checks.ts';
+import { checkedNonNegative } from '../field-checks.ts';
 
 /**
  * ControllerRevision: an earlier or the present template of a DaemonSet or StatefulSet. Only its revision number can
@@ -25,5 +25,6 @@ export const controllerRevisionBehaviour: KindBehaviour<ControllerRevision> = {
     ...checkedNonNegative('revision', revision),
     ...(data === undefined || data === null ? [required('data', 'data is mandatory')] : []),
   ],
-  validateUpdate: (next, old) => checkedImmutable('data', next.data, old.data),
+  validateUpdate: (next, old) =>
+    equalJson(next.data ?? null, old.data ?? null) ? [] : [invalid('data', next.data, 'field is immutable')],
 };

@@ -4,7 +4,12 @@
  */
 import { type Mutable, setDefault } from '../../api/json/json.ts';
 import type { KindBehaviour } from '../behaviour.ts';
-import { type CustomResourceDefinition, type DefinitionConversion, type DefinitionNames, storageVersionOf } from './types.ts';
+import {
+  type CustomResourceDefinition,
+  type DefinitionConversion,
+  type DefinitionNames,
+  storageVersionOf,
+} from './types.ts';
 import { validateDefinition, validateDefinitionUpdate, validateStoredVersions } from './validate.ts';
 
 export const customResourceDefinitionBehaviour: KindBehaviour<CustomResourceDefinition> = {

@@ -73,7 +73,11 @@ class Walk {
   #rules(tree: JsonObject, schema: StructuralSchema, place: Place, isRoot: boolean): void {
     const self = celTypeOf(schema, isRoot);
     if (self === undefined) {
-      this.errors.push({ reason: 'InternalError', field: child(place.path, 'x-kubernetes-validations'), body: untyped });
+      this.errors.push({
+        reason: 'InternalError',
+        field: child(place.path, 'x-kubernetes-validations'),
+        body: untyped,
+      });
       return;
     }
     const sent = fieldOf(tree, 'x-kubernetes-validations') as readonly JsonObject[];
@@ -87,7 +91,8 @@ class Walk {
     const variables = ruleVariables(rule, self);
     const path = child(place.path, 'rule');
     const program = this.#compiled(rule.rule, variables, 'bool', path, sent);
-    if (rule.messageExpression !== '' && program !== undefined) this.#message(rule.messageExpression, variables, place, sent, self);
+    if (rule.messageExpression !== '' && program !== undefined)
+      this.#message(rule.messageExpression, variables, place, sent, self);
     if (program?.usesOldSelf !== true && fieldOf(sent, 'optionalOldSelf') !== undefined) {
       const detail = 'may not be set if oldSelf is not used in rule';
       this.errors.push(invalid(child(place.path, 'optionalOldSelf'), rule.optionalOldSelf, detail));
@@ -131,7 +136,10 @@ class Walk {
 export function uncompiledRules(schema: StructuralSchema, path: string): FieldError[] {
   const self = celTypeOf(schema, schema.isEmbeddedResource);
   return schema.rules.flatMap((rule) => {
-    const compiled = self === undefined || rule.rule.trim() === '' ? undefined : compileTyped(rule.rule, ruleVariables(rule, self), 'bool');
+    const compiled =
+      self === undefined || rule.rule.trim() === ''
+        ? undefined
+        : compileTyped(rule.rule, ruleVariables(rule, self), 'bool');
     return typeof compiled === 'string' ? [invalid(path, schema.type ?? '', `rule compile error: ${compiled}`)] : [];
   });
 }
@@ -147,7 +155,8 @@ function ruleVariables({ optionalOldSelf }: ValidationRule, self: StaticType): V
 function compileTyped(text: string, variables: Variables, wanted: 'bool' | 'string'): CelProgram | string {
   const compiled = compileExpression(text, variables);
   const isMessage = wanted === 'string';
-  if (compiled.type === 'malformed') return `${isMessage ? 'messageExpression ' : ''}compilation failed: ${compiled.message}`;
+  if (compiled.type === 'malformed')
+    return `${isMessage ? 'messageExpression ' : ''}compilation failed: ${compiled.message}`;
   if (compiled.result.name === wanted) return compiled.program;
   return isMessage ? 'messageExpression must evaluate to a string' : 'cel expression must evaluate to a bool';
 }

@@ -8,7 +8,10 @@ import { junctorSchemas, memberSchemas } from './schema-tree.ts';
 import type { CustomResourceDefinition } from './types.ts';
 
 /** Formats that `old` already has are not named again. */
-export function definitionWarnings(definition: CustomResourceDefinition, old: CustomResourceDefinition | null): readonly string[] {
+export function definitionWarnings(
+  definition: CustomResourceDefinition,
+  old: CustomResourceDefinition | null,
+): readonly string[] {
   const formats = (each: CustomResourceDefinition | null): readonly string[] =>
     (each?.spec.versions ?? []).flatMap(({ schema }) => unknownFormats(schema?.openAPIV3Schema ?? {}));
   const present = formats(definition);

@@ -153,7 +153,7 @@ function requestAsAWhole(spec: PodSpec, resources: ResourceRequirements): void {
   if (Object.keys(requests).length > 0) (resources as { requests: ResourceList }).requests = requests;
 }
 
-/** Limits the huge pages of a pod with pod-level resources to the sum of its containers, unless it names them itself. */
+/** Limits the huge pages of a pod with pod-level resources to the sum of its containers, unless it names them. */
 function limitHugePages(spec: PodSpec, resources: Mutable<ResourceRequirements>): void {
   if (resources.limits === undefined && resources.requests === undefined) return;
   for (const [name, amount] of containerTotals(spec, 'limits')) {

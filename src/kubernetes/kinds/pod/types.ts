@@ -82,7 +82,7 @@ export interface VolumeMount {
   readonly recursiveReadOnly?: string;
 }
 
-export interface VolumeDevice {
+interface VolumeDevice {
   readonly name: string;
   readonly devicePath: string;
 }

@@ -7,7 +7,7 @@ import { apiVersionOf, type GroupVersionKind } from '../../../../kubernetes/api/
 import { isJsonObject, type Json, type JsonObject } from '../../../../kubernetes/api/json/json.ts';
 import { jsonText } from '../../../../kubernetes/api/json/json-text.ts';
 import { applyJsonPatch } from '../../../../kubernetes/api/patch/json-patch.ts';
-import { applyMergePatch, withoutNullsInLists } from '../../../../kubernetes/api/patch/merge-patch.ts';
+import { applyMergePatch } from '../../../../kubernetes/api/patch/merge-patch.ts';
 import { applyStrategicMergePatch } from '../../../../kubernetes/api/patch/strategic-merge-patch.ts';
 import type { PatchType } from '../../../../kubernetes/api/request.ts';
 import {

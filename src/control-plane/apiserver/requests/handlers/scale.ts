@@ -21,6 +21,7 @@ import {
   labelSelectorOfMap,
 } from '../../../../kubernetes/api/selectors/label-selector.ts';
 import { badRequest, internalError, invalidObject } from '../../../../kubernetes/api/status-errors.ts';
+import { partialMetadata } from '../../../../kubernetes/api/table.ts';
 import { getOptions, patchOptions, writeOptions } from '../../../../kubernetes/http/options.ts';
 import { setValueAt, valueAt } from '../../../../kubernetes/kinds/customresource/version.ts';
 import { decodeObject } from '../../../../kubernetes/kinds/decoding/decode.ts';
@@ -245,7 +246,9 @@ function* answerScale(
 ): Flow<Answer> {
   const shown = yield* converting(environment, () => call.served.custom?.shown(bytes) ?? bytes);
   const scale = scaleOf(call, JSON.parse(utf8Text(shown)) as Scalable);
-  const answer = call.request.output === 'table' ? tableOf(environment, call, scale) : scale;
+  const { output } = call.request;
+  const answer =
+    output === 'table' ? tableOf(environment, call, scale) : output === 'metadata' ? partialMetadata(scale) : scale;
   return complete(200, utf8(JSON.stringify(answer)), warnings);
 }
 
