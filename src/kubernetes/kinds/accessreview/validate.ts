@@ -32,13 +32,13 @@ interface SelectorAttributes {
 /** `metadata` has the namespace of the request, and none of the fields that only a server sets. */
 export function validateAccessReview(kind: string, metadata: ObjectMeta, spec: AccessReviewSpec): FieldError[] {
   const { user = '', groups = [], resourceAttributes, nonResourceAttributes } = spec;
-  const { namespace, ...others } = { ...metadata, managedFields: undefined };
+  const { namespace } = metadata;
   const isLocal = kind === 'LocalSubjectAccessReview';
   const errors = validateAttributes(spec);
   if (kind !== 'SelfSubjectAccessReview' && user === '' && groups.length === 0) {
     errors.push(invalid('spec.user', user, 'at least one of user or group must be specified'));
   }
-  if (Object.keys(others).length > 0) {
+  if (Object.keys(metadata).some((name) => name !== 'namespace' && name !== 'managedFields')) {
     errors.push(invalid('metadata', metadata, isLocal ? 'must be empty except for namespace' : 'must be empty'));
   }
   if (isLocal && resourceAttributes !== undefined && resourceAttributes.namespace !== namespace) {

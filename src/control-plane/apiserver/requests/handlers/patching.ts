@@ -31,7 +31,7 @@ export function applyPatch(
 ): Json {
   if (type === 'json') return jsonPatched(tree, patch);
   if (!isJsonObject(patch)) throw badRequest('the body of a merge patch must be an object');
-  if (type === 'merge') return applyMergePatch(tree, withoutNullsInLists(patch));
+  if (type === 'merge') return applyMergePatch(tree, patch);
   const shape = schemas.patchShape(must(schemas.kind(kind), `schema of ${kind.kind}`));
   // Ansible's k8s_scale sends the kind of the workload to its scale, and Kubernetes ignores it.
   return { ...applyStrategicMergePatch(tree, patch, shape), apiVersion: apiVersionOf(kind), kind: kind.kind };
