@@ -75,7 +75,9 @@ export function differences(request: Request, real: Response, ours: Response): D
 export function signature({ request, place, real, ours }: Difference): string {
   if (place.includes('.cells[')) return `${request.path} ${place}`;
   const isText = place === 'cause' || place === 'warning' || place === 'code' || place === '.message';
-  const values = [real, ours].map((value) => (isText || value === undefined ? String(value) : typeof value));
+  const values = [real, ours].map((value) =>
+    isText || value === undefined ? String(value).replace(/^299 - "(.*)"$/, '$1') : typeof value,
+  );
   return [place, ...values]
     .join(' | ')
     .replace(/"(?:[^"\\]|\\.)*"|\{.*\}|\[[^\]]*\]|-?\b\d+\b|\.items|\.object/g, '')

@@ -50,8 +50,8 @@ export interface KindBehaviour<T extends KubeObject> {
    * (former-faults.ts).
    */
   readonly comparesValues?: boolean;
-  /** True if `setDefaults` also completes the status. Otherwise it is not called while the spec stays the same. */
-  readonly hasStatusDefaults?: boolean;
+  /** Completes the status. It is called instead of `setDefaults` while the spec stays the same. */
+  setStatusDefaults?(object: T, features: Features): void;
   /** Returns what is wrong with the name of an object. */
   checkName?(name: string, features: Features): readonly string[];
   /** Fields that field selectors can use, in addition to metadata.name and metadata.namespace. */

@@ -53,10 +53,6 @@ export class KindStrategy {
 
   readonly checkName: NameCheck = (name) => this.#behaviour.checkName?.(name, this.#features) ?? checkSubdomain(name);
 
-  get hasStatusDefaults(): boolean {
-    return this.#behaviour.hasStatusDefaults ?? false;
-  }
-
   get allowsCreateOnUpdate(): boolean {
     return this.#behaviour.allowsCreateOnUpdate ?? false;
   }
@@ -100,6 +96,10 @@ export class KindStrategy {
 
   setDefaults(object: AnyObject): void {
     this.#behaviour.setDefaults?.(object, this.#features);
+  }
+
+  setStatusDefaults(object: AnyObject): void {
+    this.#behaviour.setStatusDefaults?.(object, this.#features);
   }
 
   prepareForCreate(object: AnyObject, facts: CreationFacts): void {

@@ -175,14 +175,15 @@ describe('who changes an object', () => {
     harness.create(deployments, deployment('web'), by('first'));
     harness.patch(`${deployments}/web/scale`, 'merge', { spec: { replicas: 3 } }, by('scaler'));
     const { body } = harness.get(`${deployments}/web`);
-    expect(managed(body)[1]).toMatchObject({
+    // The entry of a scale has no time, so it comes first.
+    expect(managed(body)[0]).toMatchObject({
       manager: 'scaler',
       operation: 'Update',
       apiVersion: 'apps/v1',
       subresource: 'scale',
       fieldsV1: { 'f:spec': { 'f:replicas': {} } },
     });
-    expect(managed(body)[0].fieldsV1['f:spec']['f:replicas']).toBeUndefined();
+    expect(managed(body)[1].fieldsV1['f:spec']['f:replicas']).toBeUndefined();
   });
 
   test('the time is that of the last change, and a write that changes nothing writes nothing', () => {

@@ -26,7 +26,7 @@ import type { Volume } from './volume-types.ts';
 const fileMode = 0o644;
 
 export function setPodDefaults(pod: Pod): void {
-  if (pod.status !== undefined) setPodStatusDefaults(pod.status);
+  setPodStatusDefaults(pod);
   const spec = pod.spec as PodSpec | undefined;
   if (spec === undefined) return;
   setPodSpecDefaults(spec);
@@ -47,7 +47,9 @@ export function setPodDefaults(pod: Pod): void {
 }
 
 /** Keeps `podIP` equal to the first of `podIPs`. If they differ, `podIP` counts, because older clients only know it. */
-export function setPodStatusDefaults(status: Mutable<PodStatus>): void {
+export function setPodStatusDefaults(pod: Pod): void {
+  const status = pod.status as Mutable<PodStatus> | undefined;
+  if (status === undefined) return;
   const first = status.podIPs?.[0]?.ip;
   if (status.podIP === undefined) {
     if (first !== undefined && first !== '') status.podIP = first;

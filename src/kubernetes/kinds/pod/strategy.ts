@@ -47,6 +47,7 @@ export const podBehaviour: KindBehaviour<Pod> = {
     'status.nominatedNodeName': status?.nominatedNodeName ?? '',
   }),
   setDefaults: setPodDefaults,
+  setStatusDefaults: setPodStatusDefaults,
   prepareForCreate(pod, { wallMs }, features) {
     mergeLabelKeys(pod, features);
     const qosClass = (pod.spec.containers ?? []).length === 0 ? 'BestEffort' : qosClassOf(pod);
@@ -59,8 +60,6 @@ export const podBehaviour: KindBehaviour<Pod> = {
   },
   prepareForStatusUpdate({ status }, old) {
     if (status === undefined) return;
-    // A patch that leaves the spec alone has not got its defaults.
-    setPodStatusDefaults(status);
 
     if (old.status?.qosClass !== undefined) setDefault(status, 'qosClass', old.status.qosClass);
   },

@@ -10,7 +10,7 @@ import { validateService, validateServiceStatus, validateServiceUpdate } from '.
 
 export const serviceBehaviour: KindBehaviour<Service> = {
   allowsCreateOnUpdate: true,
-  hasStatusDefaults: true,
+  setStatusDefaults: setServiceDefaults,
   checkName: checkServiceName,
   fieldLabels: ['spec.clusterIP', 'spec.type'],
   selectableFields: ({ spec }) => ({ 'spec.clusterIP': spec.clusterIP ?? '', 'spec.type': spec.type ?? '' }),

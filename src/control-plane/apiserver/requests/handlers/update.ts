@@ -171,7 +171,8 @@ export function* decideUpdate(
 
   const sent = toValidatedVersion(served, object);
   const strategy = strategyOf(served);
-  if (sent.spec === undefined || sent.spec !== old.spec || strategy.hasStatusDefaults) strategy.setDefaults(sent);
+  if (sent.spec === undefined || sent.spec !== old.spec) strategy.setDefaults(sent);
+  else if (sent.status !== old.status) strategy.setStatusDefaults(sent);
   const entries = yield* converting(environment, () => entriesAfter(environment, served, old, sent, ownership, part));
   const next = yield* mutated(environment, call, { operation: 'UPDATE', object: sent, oldObject: old });
   if (next !== sent) placeInNamespace(next, served, current.namespace);
