@@ -108,7 +108,10 @@ test('a story can end at a moment', () => {
   const seat = put?.names[0] ?? '';
   const { messages } = run.until(`${seat} created`);
   expect(messages.at(0)).toEqual(put);
-  expect(messages.at(-1)?.answers).toBe(put?.number);
+  // The answer tells of the key first, unless a watch is faster.
+  const answer = run.about(seat).messages.find(({ answers }) => answers === put?.number);
+  expect(messages.map(({ type }) => type)).toContain('append');
+  expect(messages.at(-1)?.number).toBeLessThanOrEqual(answer?.number ?? 0);
   expect(run.about(seat, `message ${put?.number}`).messages).toEqual([put]);
 });
 
