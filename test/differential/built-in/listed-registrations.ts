@@ -24,7 +24,7 @@ export const registrationDifferences: readonly ListedDifference[] = [
       ((/\.status\b|\.managedFields|\.cells\[(2|5)\]|^\.message/.test(place) &&
         !(place === '.message' && real.code !== 409)) ||
         [real, ours].some(({ body }) =>
-          /has been modified|conflicts? with "(kube-apiserver|api-priority)/.test(body?.message),
+          /has been modified|merge key: type|conflicts? with "(kube-apiserver|api-priority)/.test(body?.message),
         )),
   },
   {
