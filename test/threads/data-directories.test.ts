@@ -2,7 +2,7 @@
  * Goal: new versions can read the data directories of earlier ones, and damage is always reported. Method: directories
  * of an earlier version are started. In the logs of clusters with one and with three masters, one byte is changed.
  */
-import { createHash } from 'node:crypto';
+import { createHash, X509Certificate } from 'node:crypto';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,7 +25,10 @@ test.for(['one', 'three'] as const)('directory %s of an earlier version is a clu
   const cluster = await Cluster.start({ dataDirectory: folder, name, nodes: name === 'one' ? 0 : 1 });
   try {
     expect(cluster.masters()).toHaveLength(name === 'one' ? 1 : 3);
-    expect(cluster.access).toMatchObject({ token: identity.adminToken, authority: identity.certificates.authority });
+    expect(cluster.access.token).toBe(identity.adminToken);
+    // The certificate has got a key identifier. Its key is the same, so former kubeconfigs keep working.
+    const former = new X509Certificate(identity.certificates.authority);
+    expect(new X509Certificate(cluster.access.authority).verify(former.publicKey)).toBe(true);
     const { keyValues } = await cluster.store.range({ start: '', end: null });
     const found = new Map(keyValues.map((keyValue) => [keyValue.key, keyValue]));
     const objects = Object.entries(keys).filter(([key]) => key.startsWith('/registry/'));
