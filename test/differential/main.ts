@@ -47,6 +47,7 @@ const open = new Set(options.open === 'allow' ? readFileSync(openFile, 'utf8').s
 await using comparison = await Comparison.start(options.assets, options.flag);
 const generate = await caseGenerator();
 const counts = new Map<string, number>();
+const tolerated = new Set<string>();
 const endMs = performance.now() + options.seconds * 1_000;
 const firstSeed = options.seed ?? options.from;
 let seed = firstSeed;
@@ -58,6 +59,7 @@ do {
 
 for (const [title, count] of comparison.excused) console.log(`listed, ${count} times: ${title}`);
 console.log(`${comparison.compared} requests of the seeds ${firstSeed} to ${seed - 1}`);
+if (options.open === 'allow') console.log(`${tolerated.size} differences of open.txt`);
 console.log(`${counts.size} unlisted differences, and ${unrepeated} that did not repeat`);
 if (options.open === 'record')
   writeFileSync(
@@ -80,7 +82,10 @@ async function caseGenerator(): Promise<(seed: number) => Case> {
 /** Prints the first finding of each signature. The caches of the real server lag, so it must show twice. */
 async function report({ requests, difference }: Finding): Promise<void> {
   const wanted = signature(difference);
-  if (open.has(wanted)) return;
+  if (open.has(wanted)) {
+    tolerated.add(wanted);
+    return;
+  }
   let smallest = counts.has(wanted) ? undefined : await comparison.find(requests, wanted);
   if (!counts.has(wanted) && smallest === undefined) unrepeated += 1;
   else counts.set(wanted, (counts.get(wanted) ?? 0) + 1);
