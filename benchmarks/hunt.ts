@@ -8,16 +8,16 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { build } from 'esbuild';
-import { runTest } from '../actors/lab/again/run-test.ts';
-import { searchFor } from '../actors/lab/hunt/searches.ts';
-import { tryOut } from '../actors/lab/hunt/try-out.ts';
+import { runTest } from '../actors/lab/engine/run-trial.ts';
+import { searchFor } from '../actors/lab/fuzz/setups.ts';
+import { tryOut } from '../actors/lab/fuzz/try-out.ts';
 import { paced, wholeCluster } from '../actors/lab/stress/paced.ts';
 import { bugNames, switchBugs } from '../src/base/bugs.ts';
 import { Random } from '../src/base/random.ts';
 import type { Disturbance } from '../src/runtime/host/faults.ts';
 import type { SentMessage } from '../src/runtime/host/inspector.ts';
-import type { PlainTest } from '../src/tools/lab/again/failure.ts';
-import { WayChanger } from '../src/tools/lab/again/way-changer.ts';
+import type { Trial } from '../src/tools/lab/engine/failure.ts';
+import { MessageInterceptor } from '../src/tools/lab/engine/interceptor.ts';
 import { readyFaultPlans } from '../src/tools/lab/faults/ready-plans.ts';
 import { type Figure, median, processorMsOf } from './statistics.ts';
 
@@ -95,14 +95,14 @@ function randomRuns(module: string | null, random: Random): NextRun {
       module === null
         ? { options: { ...wholeCluster, workloads: paced(), faults }, placed: null }
         : { options: { cluster: wholeCluster }, crashes: '', placed: faults };
-    const test: PlainTest = { seed, module, ...own, changes: [], moments: [] };
+    const test: Trial = { seed, module, ...own, changes: [], moments: [] };
     const way = new CountingWay(test, null);
     const { verdict } = await runTest(test, { inspector: way, way, onCluster: () => {} });
     return { messages: way.messages, isViolated: verdict.outcome === 'violated' };
   };
 }
 
-class CountingWay extends WayChanger {
+class CountingWay extends MessageInterceptor {
   messages = 0;
 
   override sends(message: SentMessage, planned: Disturbance): Disturbance {

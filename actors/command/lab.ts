@@ -11,10 +11,10 @@ import { type ComparisonOptions, measureFailover, type Setup } from '../lab/fail
 import type { StressProgress, WorkloadName } from '../lab/stress/options.ts';
 import { stress } from '../lab/stress/stress.ts';
 import { faultPlanNamed } from './fault-plans.ts';
-import { repeatFailure } from './lab-again.ts';
 import { runDesigns } from './lab-designs.ts';
-import { runHunt } from './lab-hunt.ts';
+import { runHunt } from './lab-fuzz.ts';
 import { testOperator } from './lab-operator.ts';
+import { repeatFailure } from './lab-replay.ts';
 import { writeReports } from './lab-reports.ts';
 import { runScore } from './lab-score.ts';
 import type { Terminal } from './terminal.ts';

@@ -1,7 +1,6 @@
 /** The entry `threemaster/lab`: experiments with clusters, and checks of the results. */
 
 export type { BugName } from '../../src/base/bugs.ts';
-export type { RunChange } from '../../src/tools/lab/again/changed-test.ts';
 export { type CrashPoint, type CrashType } from '../../src/tools/lab/crashes/crash-point.ts';
 export type { CrashReport, CrashRun } from '../../src/tools/lab/crashes/crash-report.ts';
 export type { DesignRow, Figure, LatencyFigures } from '../../src/tools/lab/designs/figures.ts';
@@ -31,12 +30,12 @@ export {
   parseHistory,
 } from '../../src/tools/lab/linearizability/history.ts';
 export type { ProgramFailure, ProgramReport } from '../../src/tools/lab/programs/program-report.ts';
+export type { RunChange } from '../../src/tools/lab/replay/changed-trial.ts';
 export type { BugScore, ControlFailure, ScoreReport, Sighting } from '../../src/tools/lab/score/score-report.ts';
 export type { Distribution } from '../../src/tools/lab/statistics.ts';
 export type { MeterReading, OutcomeFigures, OutcomeKind } from '../../src/tools/lab/stress/meter.ts';
 export type { Finding, SlowMaster, StressVerdict, WorkloadFigures } from '../../src/tools/lab/stress/verdict.ts';
 export type { TimelineEntry } from '../../src/tools/lab/timeline/entry.ts';
-export { again, Run } from './again/again.ts';
 export { type ClientNodeConfig, kubeConfigFor } from './client-node/kube-config.ts';
 export { compare } from './compare.ts';
 export type { Controller, ControllerContext } from './crashes/controller-run.ts';
@@ -50,13 +49,14 @@ export {
   measureFailover,
   type Setup,
 } from './failover/measure-failover.ts';
-export { type HuntOptions, hunt } from './hunt/hunt.ts';
+export { type HuntOptions, hunt } from './fuzz/fuzz.ts';
 export { builtInInvariants } from './invariants/built-in.ts';
 export { type KeyChange, keys$ } from './invariants/feed.ts';
 export { leaders$, type ObjectsSeen, objects$ } from './invariants/streams.ts';
 export { type InvariantWatch, type Violation, watchInvariants } from './invariants/watch-invariants.ts';
 export type { ProgramCrashOptions } from './programs/explore-program.ts';
 export type { ScenarioStep } from './programs/scenario.ts';
+export { again, Run } from './replay/replay.ts';
 export { type ScoreOptions, score } from './score/score.ts';
 export { shrink } from './shrink.ts';
 export type { StressFaults } from './stress/faults.ts';

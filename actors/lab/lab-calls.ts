@@ -23,14 +23,14 @@ import { collect } from '../../src/tools/options/row.ts';
 import { clusterOptions } from '../../src/tools/options/table.ts';
 import { faultRule, signal } from '../cluster/cluster-calls.ts';
 import { requireOption } from '../cluster/options/options-error.ts';
-import type { TestModule } from './again/test-module.ts';
 import type { CrashOptions } from './crashes/options.ts';
 import type { DesignOptions } from './designs/compare-designs.ts';
 import type { ComparisonOptions } from './failover/measure-failover.ts';
-import type { HuntOptions } from './hunt/hunt.ts';
+import type { HuntOptions } from './fuzz/fuzz.ts';
 import type { ProgramCrashOptions } from './programs/explore-program.ts';
 import type { ScoreOptions } from './score/score.ts';
 import type { StressOptions, WorkloadOptions } from './stress/options.ts';
+import type { TestModule } from './test-module.ts';
 
 type Fields<Options> = Readonly<Record<keyof Options, Check>>;
 

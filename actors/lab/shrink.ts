@@ -1,9 +1,9 @@
 /** Finds the smallest fault plan that still causes a failure. */
 
 import { callback } from '../../src/base/argument-checks.ts';
+import { smallerPlans } from '../../src/tools/lab/engine/reducer.ts';
 import { parseFaultPlan } from '../../src/tools/lab/faults/parse-plan.ts';
 import type { FaultPlan } from '../../src/tools/lab/faults/plan.ts';
-import { smallerPlans } from '../../src/tools/lab/shrinking/smaller-plans.ts';
 import { checkArguments } from './lab-calls.ts';
 
 /**

@@ -7,11 +7,11 @@ import { memberOf } from '../../../src/runtime/actor/address.ts';
 import type { FaultRule } from '../../../src/runtime/host/faults.ts';
 import type { DiskFault } from '../../../src/runtime/host/faulty-disk.ts';
 import type { HostFaults } from '../../../src/runtime/host/host-faults.ts';
-import type { LinkTrouble, PlannedAction } from '../../../src/tools/lab/faults/parse-plan.ts';
+import type { LinkFault, PlannedAction } from '../../../src/tools/lab/faults/parse-plan.ts';
 import type { PodChoice } from '../../../src/tools/lab/faults/pod-targets.ts';
 import {
-  type Cast,
   chooseTargets,
+  type Membership,
   type Needs,
   needsOf,
   type TargetChoice,
@@ -43,7 +43,7 @@ export interface InjectorSources {
   readonly faults: Faults;
   readonly masters: Pick<Masters, 'add' | 'remove'>;
   /** Resolves with the members. If leaders are needed, waits up to a time limit for an election. */
-  readonly cast: (needs: Needs) => Promise<Cast>;
+  readonly membership: (needs: Needs) => Promise<Membership>;
   /** Deletes some pods, and resolves with their names. */
   readonly deletePods: (choice: PodChoice, random: Random) => Promise<readonly string[]>;
 }
@@ -220,11 +220,11 @@ export class FaultInjector {
     random: Random,
     mayBeClients = false,
   ): Promise<readonly (readonly string[])[]> {
-    const { cast: castOf, faults } = this.#sources;
-    const cast = await castOf(needsOf(groups.flat()));
+    const { membership: readMembership, faults } = this.#sources;
+    const membership = await readMembership(needsOf(groups.flat()));
     const taken: string[] = [];
     return groups.map((choices) => {
-      const chosen = chooseTargets(choices, cast, random, taken);
+      const chosen = chooseTargets(choices, membership, random, taken);
       if (chosen.type === 'nobody') throw new NotInjectedError(chosen.reason);
       for (const name of chosen.names) if (!mayBeClients || !faults.clients.has(name)) faults.assertEnd(name);
       taken.push(...chosen.names);
@@ -237,7 +237,7 @@ export class FaultInjector {
 function linkRules(
   targets: readonly string[],
   others: readonly string[] | null,
-  trouble: LinkTrouble,
+  trouble: LinkFault,
   oneWay: boolean,
 ): FaultRule[] {
   if (others === null) {

@@ -7,7 +7,7 @@ import { type PlannedFaults, parseFaultPlan } from '../../../src/tools/lab/fault
 import { type FaultMoment, type FaultPlan, faultMoments } from '../../../src/tools/lab/faults/plan.ts';
 import { FaultPlanError, shown } from '../../../src/tools/lab/faults/plan-error.ts';
 import type { FaultProgress, FaultReport } from '../../../src/tools/lab/faults/report.ts';
-import type { Cast, Needs } from '../../../src/tools/lab/faults/targets.ts';
+import type { Membership, Needs } from '../../../src/tools/lab/faults/targets.ts';
 import { checkCalls } from '../../custom/checked-calls.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import { planCalls } from '../cluster-calls.ts';
@@ -50,7 +50,7 @@ export interface FaultRunOptions {
 /** How long a fault that needs a leader waits for an election. */
 const electionMs = 2_000;
 const pollMs = 20;
-const noLeaders: Cast['leaders'] = { store: null, controllers: null, scheduler: null };
+const noLeaders: Membership['leaders'] = { store: null, controllers: null, scheduler: null };
 
 /** A leader of the store. */
 interface Leader {
@@ -85,7 +85,7 @@ export class FaultPlans {
     this.#sources = sources;
     this.#injector = new FaultInjector({
       ...sources,
-      cast: (needs) => this.#cast(needs),
+      membership: (needs) => this.#membership(needs),
       deletePods: (choice, random) => deletePods(sources.api, choice, random),
     });
   }
@@ -239,7 +239,7 @@ export class FaultPlans {
     return merge(elected$, happened$);
   }
 
-  async #cast(needs: Needs): Promise<Cast> {
+  async #membership(needs: Needs): Promise<Membership> {
     const { members, nodes, faults } = this.#sources;
     const leaders = needs.leaders ? await this.#leaders() : noLeaders;
     const labels = needs.labels ? await nodeLabels(this.#sources.api) : new Map<string, StringMap>();
@@ -247,7 +247,7 @@ export class FaultPlans {
     return { masters: members(), nodes: nodes(), clients, labels, leaders };
   }
 
-  async #leaders(): Promise<Cast['leaders']> {
+  async #leaders(): Promise<Membership['leaders']> {
     const { fabric, status } = this.#sources;
     const endMs = fabric.monotonicMs() + electionMs;
     let store = await status.leader();

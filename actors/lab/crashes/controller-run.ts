@@ -4,9 +4,9 @@
  */
 import { utf8Text } from '../../../src/base/bytes.ts';
 import type { ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
-import type { MessageLog } from '../../../src/tools/lab/again/message-log.ts';
-import { controllerPath } from '../../../src/tools/lab/again/places.ts';
-import type { Asked, CrashPoint, CrashType } from '../../../src/tools/lab/crashes/crash-point.ts';
+import type { CrashPoint, CrashType, RecordedRequests } from '../../../src/tools/lab/crashes/crash-point.ts';
+import type { MessageLog } from '../../../src/tools/lab/replay/message-log.ts';
+import { controllerPath } from '../../../src/tools/lab/replay/places.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { type Cluster, partsOf } from '../../cluster/cluster.ts';
 import { type ClientNodeConfig, kubeConfigFor } from '../client-node/kube-config.ts';
@@ -73,7 +73,7 @@ export class ControllerRun {
     this.#staleReads = new StaleReads(cluster);
   }
 
-  get asked(): Asked {
+  get asked(): RecordedRequests {
     return { requests: this.#requests, behind: this.#behind, watches: this.#watches };
   }
 

@@ -6,7 +6,6 @@
 
 import { object } from '../../../src/base/argument-checks.ts';
 import { Random } from '../../../src/base/random.ts';
-import { replayAdvice } from '../../../src/tools/lab/again/failure.ts';
 import {
   type CrashPoint,
   crashPoints,
@@ -14,9 +13,10 @@ import {
   pointsAfter,
 } from '../../../src/tools/lab/crashes/crash-point.ts';
 import { type CrashReport, crashReport } from '../../../src/tools/lab/crashes/crash-report.ts';
+import { replayAdvice } from '../../../src/tools/lab/engine/failure.ts';
 import type { ProgramReport } from '../../../src/tools/lab/programs/program-report.ts';
 import { prepareOutputFile } from '../../io/output-file.ts';
-import { checkPlain, plainOptions } from '../again/failure-file.ts';
+import { checkPlain, plainOptions } from '../engine/failure-file.ts';
 import { checkArguments, givenCrashOptions } from '../lab-calls.ts';
 import { exploreProgram, type ProgramCrashOptions } from '../programs/explore-program.ts';
 import { type CrashModuleOptions, type CrashOptions, completeOptions } from './options.ts';

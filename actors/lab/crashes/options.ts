@@ -3,8 +3,8 @@
 import type { BugName } from '../../../src/base/bugs.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
-import { importOptions, type ModuleForm, type TestModule } from '../again/test-module.ts';
 import { checkArguments, crashOptions } from '../lab-calls.ts';
+import { importOptions, type ModuleForm, type TestModule } from '../test-module.ts';
 import type { Controller } from './controller-run.ts';
 
 export interface CrashOptions {

@@ -1,11 +1,12 @@
 /** Writes the file of a controller's failure, and repeats its run for `again`. */
-import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
+
 import { type CrashPoint, pointsOf, scheduleText } from '../../../src/tools/lab/crashes/crash-point.ts';
 import { crashClaim, crashVerdict } from '../../../src/tools/lab/crashes/crash-verdict.ts';
+import type { Trial } from '../../../src/tools/lab/engine/failure.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { packageVersion, plainOptions, writeFailure } from '../again/failure-file.ts';
-import { pathOfModule } from '../again/test-module.ts';
+import { packageVersion, plainOptions, writeFailure } from '../engine/failure-file.ts';
 import type { FinishedRun } from '../stress/new-cluster.ts';
+import { pathOfModule } from '../test-module.ts';
 import { type CrashModuleOptions, completeOptions } from './options.ts';
 import { type CrashLooks, runOnce } from './run-once.ts';
 import { inTurn } from './uncaught.ts';
@@ -32,7 +33,7 @@ export async function saveCrashes(
   });
 }
 
-export async function repeatCrashes(test: PlainTest, looks: CrashLooks): Promise<FinishedRun> {
+export async function repeatCrashes(test: Trial, looks: CrashLooks): Promise<FinishedRun> {
   const { module, seed, placed } = test;
   const options = await completeOptions({ ...test.options, module: module ?? '' });
   let failing: Promise<unknown> = Promise.resolve();

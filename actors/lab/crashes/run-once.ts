@@ -1,8 +1,8 @@
 /** One run of the scenario of a controller, in a new simulated cluster. */
 import type { Inspector } from '../../../src/runtime/host/inspector.ts';
-import type { MessageLog } from '../../../src/tools/lab/again/message-log.ts';
-import type { Asked, CrashPoint } from '../../../src/tools/lab/crashes/crash-point.ts';
+import type { CrashPoint, RecordedRequests } from '../../../src/tools/lab/crashes/crash-point.ts';
 import type { CrashRun } from '../../../src/tools/lab/crashes/crash-report.ts';
+import type { MessageLog } from '../../../src/tools/lab/replay/message-log.ts';
 import { Cluster, partsOf, startInspected } from '../../cluster/cluster.ts';
 import { ControllerRun } from './controller-run.ts';
 import type { CrashOptions } from './options.ts';
@@ -14,7 +14,7 @@ const checkAgainMs = 1_000;
 
 export interface Outcome {
   readonly run: CrashRun;
-  readonly asked: Asked;
+  readonly asked: RecordedRequests;
   /** The digest of all messages between threads, and the time of the cluster at the end. */
   readonly trace: string;
   readonly endMs: number;

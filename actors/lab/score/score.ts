@@ -14,7 +14,7 @@ import {
 } from '../../../src/tools/lab/score/score-report.ts';
 import { prepareOutputFolder } from '../../io/output-file.ts';
 import { WorkerPool } from '../../io/worker-pool.ts';
-import { packageVersion, writeFailure } from '../again/failure-file.ts';
+import { packageVersion, writeFailure } from '../engine/failure-file.ts';
 import { checkArguments, scoreOptions } from '../lab-calls.ts';
 import type { SeenRun, SightingTask } from './sighting.ts';
 

@@ -1,10 +1,10 @@
 /** Runs `stress` in simulated clusters that have a known bug, to see whether its checks notice it. */
 import { type BugName, switchBugs } from '../../../src/base/bugs.ts';
-import type { Failure } from '../../../src/tools/lab/again/failure.ts';
-import { WayChanger } from '../../../src/tools/lab/again/way-changer.ts';
+import type { Failure } from '../../../src/tools/lab/engine/failure.ts';
+import { MessageInterceptor } from '../../../src/tools/lab/engine/interceptor.ts';
 import type { FaultStep } from '../../../src/tools/lab/faults/plan.ts';
 import type { Sighting } from '../../../src/tools/lab/score/score-report.ts';
-import { runTest } from '../again/run-test.ts';
+import { runTest } from '../engine/run-trial.ts';
 import type { TestOptions } from '../stress/new-cluster.ts';
 import { bareCluster, paced, wholeCluster } from '../stress/paced.ts';
 
@@ -104,7 +104,7 @@ export async function sightingOf({ bug, seed }: SightingTask): Promise<SeenRun |
         changes: [],
         moments: [],
       };
-      const way = new WayChanger(test, null);
+      const way = new MessageInterceptor(test, null);
       const { verdict, trace } = await runTest(test, { inspector: way, way, onCluster: () => {} });
       const violated = verdict.findings.find(({ outcome }) => outcome === 'violated');
       if (violated === undefined) continue;

@@ -2,10 +2,10 @@
 import { Random } from '../../../src/base/random.ts';
 import type { KubernetesObject } from '../../../src/kubernetes/api/kubernetes-object.ts';
 import { isNotFound } from '../../../src/kubernetes/api/status-errors.ts';
-import { Claim } from '../../../src/tools/lab/stress/claim.ts';
 import type { LongestGap } from '../../../src/tools/lab/stress/longest-gap.ts';
 import type { Meter, OutcomeKind } from '../../../src/tools/lab/stress/meter.ts';
 import type { Finding } from '../../../src/tools/lab/stress/verdict.ts';
+import { WorkloadInvariant } from '../../../src/tools/lab/stress/workload-invariant.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { type Cluster, clientOf, runningOf } from '../../cluster/cluster.ts';
 import { type Attempt, attempt } from './attempt.ts';
@@ -89,8 +89,12 @@ export class WorkloadContext {
   }
 
   /** Returns a new claim of this workload. */
-  claim(text: string): Claim {
-    return new Claim(text, { about: this.name, nowMs: () => this.cluster.nowMs(), onViolation: this.onViolation });
+  invariant(text: string): WorkloadInvariant {
+    return new WorkloadInvariant(text, {
+      about: this.name,
+      nowMs: () => this.cluster.nowMs(),
+      onViolation: this.onViolation,
+    });
   }
 
   /** Must be called when the run is over. Ends all waits. */

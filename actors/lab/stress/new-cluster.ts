@@ -1,6 +1,6 @@
 /** A stress run on a new cluster, which is stopped afterwards. `stress`, `again` and `hunt` use it. */
 import type { Inspector } from '../../../src/runtime/host/inspector.ts';
-import type { Asked } from '../../../src/tools/lab/crashes/crash-point.ts';
+import type { RecordedRequests } from '../../../src/tools/lab/crashes/crash-point.ts';
 import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
 import type { StressVerdict } from '../../../src/tools/lab/stress/verdict.ts';
 import { Cluster, partsOf, startInspected } from '../../cluster/cluster.ts';
@@ -31,7 +31,7 @@ export interface FinishedRun {
   /** The digest of all messages between threads. Null on real threads. */
   readonly trace: string | null;
   /** The requests and watches of a tested controller. */
-  readonly asked?: Asked;
+  readonly asked?: RecordedRequests;
 }
 
 /** Rejects with ClusterOptionsError for invalid options, and with FaultPlanError for an invalid plan. */

@@ -3,12 +3,12 @@
 import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { interval, Subscription } from 'rxjs';
-import { namesIn } from '../../../src/tools/lab/again/names.ts';
 import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
 import { oneLeaderATerm } from '../../../src/tools/lab/invariants/built-in.ts';
 import { each, type Invariant, never } from '../../../src/tools/lab/invariants/operators.ts';
 import { LongestGap } from '../../../src/tools/lab/stress/longest-gap.ts';
 import { Meter, type OutcomeKind } from '../../../src/tools/lab/stress/meter.ts';
+import { namesIn } from '../../../src/tools/lab/stress/names.ts';
 import {
   type Finding,
   findingOf,

@@ -3,13 +3,13 @@
  * with the state of the cluster. All times are in the time of the cluster, and all random numbers are seeded, so a
  * simulated run can be repeated with its seed.
  */
-import { replayAdvice } from '../../../src/tools/lab/again/failure.ts';
+import { replayAdvice } from '../../../src/tools/lab/engine/failure.ts';
 import { type StressVerdict, withAdvice } from '../../../src/tools/lab/stress/verdict.ts';
 import { Cluster } from '../../cluster/cluster.ts';
 import { type ClusterOptions, ClusterOptionsError } from '../../cluster/options/options.ts';
-import { checkSavable, saveFailure } from '../again/failure-file.ts';
-import { optionsWithModule, type TestModule } from '../again/test-module.ts';
+import { checkSavable, saveFailure } from '../engine/failure-file.ts';
 import { checkArguments, stressOptions, testOptions } from '../lab-calls.ts';
+import { optionsWithModule, type TestModule } from '../test-module.ts';
 import { stressNewCluster, type TestOptions } from './new-cluster.ts';
 import type { StressOptions } from './options.ts';
 import { StressRun } from './run.ts';

@@ -2,9 +2,9 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import type { BugName } from '../../base/bugs.ts';
 import { bugs, wholeNumber } from './argument-forms.ts';
-import { type AgainRequest, addAgainCommand } from './lab-again.ts';
-import { addHuntCommand, type HuntRequest } from './lab-hunt.ts';
+import { addHuntCommand, type HuntRequest } from './lab-fuzz.ts';
 import { addOperatorCommand, type OperatorRequest } from './lab-operator.ts';
+import { type AgainRequest, addAgainCommand } from './lab-replay.ts';
 import { type LabSetup, labSetup, setupHelp } from './lab-setup.ts';
 
 const labFaults = ['kill', 'pause', 'partition'] as const;

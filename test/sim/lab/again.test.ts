@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Cluster } from '../../../actors/cluster/index.ts';
-import { repeatFailure } from '../../../actors/command/lab-again.ts';
-import { repeat } from '../../../actors/lab/again/repeat.ts';
+import { repeatFailure } from '../../../actors/command/lab-replay.ts';
 import { again, exploreCrashes, type Run, type StressVerdict, stress } from '../../../actors/lab/index.ts';
+import { repeat } from '../../../actors/lab/replay/repeat.ts';
 import { parseCommandLine } from '../../../src/tools/cli/command-line.ts';
-import { storyUntil } from '../../../src/tools/lab/again/story.ts';
+import { storyUntil } from '../../../src/tools/lab/replay/story.ts';
 
 const module = new URL('seats.mjs', import.meta.url);
 const folder = mkdtempSync(join(tmpdir(), 'again-'));

@@ -3,12 +3,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { Runner } from '../../../actors/lab/again/runner.ts';
-import { smallestFailure } from '../../../actors/lab/hunt/smallest-failure.ts';
+import type { Runner } from '../../../actors/lab/engine/trial-pool.ts';
+import { smallestFailure } from '../../../actors/lab/fuzz/smallest-failure.ts';
 import { again, hunt } from '../../../actors/lab/index.ts';
 import { stressNewCluster } from '../../../actors/lab/stress/new-cluster.ts';
 import { bareCluster } from '../../../actors/lab/stress/paced.ts';
-import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
+import type { Trial } from '../../../src/tools/lab/engine/failure.ts';
 
 const module = new URL('seats.mjs', import.meta.url);
 
@@ -50,11 +50,11 @@ test('a hunt finds the fault that a controller does not survive, and its file re
 test('faults are left out as long as the run fails in the same way', async () => {
   const steps = Array.from({ length: 12 }, (_, index) => ({ message: index, kill: 'leader', for: '1s' }));
   const needed = steps.filter(({ message }) => message === 2 || message === 9);
-  const tryOut = async ({ placed }: PlainTest) => {
+  const tryOut = async ({ placed }: Trial) => {
     const fails = needed.every((step) => placed?.steps.includes(step));
     return { trace: 'smaller', violations: [{ claim: fails ? 'seat 7' : 'another claim' }] };
   };
-  const failed = { test: { placed: { steps } } as unknown as PlainTest, trace: '', violation: { claim: 'seat 1' } };
+  const failed = { test: { placed: { steps } } as unknown as Trial, trace: '', violation: { claim: 'seat 1' } };
   const smallest = await smallestFailure({ tryOut } as unknown as Runner, failed);
   expect(smallest).toMatchObject({ trace: 'smaller', test: { placed: { steps: needed } } });
 });

@@ -1,7 +1,7 @@
 /** For each known bug, a short test that it fails with most seeds, and what the story of its failure must say. */
 import type { FaultPlan } from '../../../actors/cluster/index.ts';
 import type { BugName, WorkloadName } from '../../../actors/lab/index.ts';
-import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
+import type { Trial } from '../../../src/tools/lab/engine/failure.ts';
 
 type Steps = FaultPlan['steps'];
 
@@ -33,7 +33,7 @@ const plans: Readonly<Record<BugName, readonly [workload: WorkloadName, rate: nu
 };
 
 /** Without `isPlanted`, it is the same test on a correct cluster. */
-export function testFor(bug: BugName, seed: number, isPlanted = true): PlainTest {
+export function testFor(bug: BugName, seed: number, isPlanted = true): Trial {
   const [run, rate, seconds, steps] = plans[bug];
   const cluster = { masters: 3, nodes: run === 'rollouts' ? 1 : 0, bugs: isPlanted ? [bug] : [] };
   const faults = steps.length === 0 ? null : { seed, steps };

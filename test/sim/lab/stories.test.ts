@@ -3,11 +3,11 @@
  * cluster gets no remark. Method: a short test for each bug, with seeds until it fails. The story does not know the bug.
  */
 import { afterAll, expect, test } from 'vitest';
-import { Runner } from '../../../actors/lab/again/runner.ts';
+import { Runner } from '../../../actors/lab/engine/trial-pool.ts';
 import { type BugName, bugNames } from '../../../src/base/bugs.ts';
-import { brokenPromises } from '../../../src/tools/lab/again/remarks/rules.ts';
-import { storyOf } from '../../../src/tools/lab/again/story.ts';
-import { violationsOf } from '../../../src/tools/lab/again/violation.ts';
+import { violationsOf } from '../../../src/tools/lab/engine/violation.ts';
+import { brokenPromises } from '../../../src/tools/lab/replay/remarks/rules.ts';
+import { storyOf } from '../../../src/tools/lab/replay/story.ts';
 import { atSwitch, testFor } from './planted-runs.ts';
 
 const seedsMax = 20;

@@ -1,21 +1,21 @@
 /** The parts of `again` and `hunt` that decide: the story of a violation, changed tests, and reports. */
 import { expect, test } from 'vitest';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
-import { changesText } from '../../../src/tools/lab/again/change.ts';
-import { changedTest } from '../../../src/tools/lab/again/changed-test.ts';
-import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
-import { Lateness } from '../../../src/tools/lab/again/lateness.ts';
-import { messageText } from '../../../src/tools/lab/again/lines.ts';
-import { findMoment } from '../../../src/tools/lab/again/moment.ts';
-import { preventionText } from '../../../src/tools/lab/again/prevention-text.ts';
-import { withMasterNames } from '../../../src/tools/lab/again/replica-names.ts';
-import { mention, type RunMessage } from '../../../src/tools/lab/again/run-message.ts';
-import { storyOf } from '../../../src/tools/lab/again/story.ts';
-import { Subject } from '../../../src/tools/lab/again/subject.ts';
-import { hasViolation, violationsOf } from '../../../src/tools/lab/again/violation.ts';
+import type { Trial } from '../../../src/tools/lab/engine/failure.ts';
+import { changesText } from '../../../src/tools/lab/engine/message-change.ts';
+import { hasViolation, violationsOf } from '../../../src/tools/lab/engine/violation.ts';
+import { changedTest } from '../../../src/tools/lab/replay/changed-trial.ts';
+import { Lateness } from '../../../src/tools/lab/replay/lateness.ts';
+import { messageText } from '../../../src/tools/lab/replay/lines.ts';
+import { findMoment } from '../../../src/tools/lab/replay/moment.ts';
+import { preventionText } from '../../../src/tools/lab/replay/prevention-text.ts';
+import { withMasterNames } from '../../../src/tools/lab/replay/replica-names.ts';
+import { mention, type RunMessage } from '../../../src/tools/lab/replay/run-message.ts';
+import { storyOf } from '../../../src/tools/lab/replay/story.ts';
+import { Subject } from '../../../src/tools/lab/replay/subject.ts';
 import { findingOf } from '../../../src/tools/lab/stress/verdict.ts';
 
-const plain: PlainTest = { seed: 1, module: null, options: {}, placed: null, changes: [], moments: [] };
+const plain: Trial = { seed: 1, module: null, options: {}, placed: null, changes: [], moments: [] };
 
 function message(number: number, from: string, to: string, type: string, ...names: readonly string[]): RunMessage {
   const keys = names.filter((_, index) => index % 2 === 0);

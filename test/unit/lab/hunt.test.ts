@@ -1,12 +1,17 @@
 /** The tests that a hunt draws. */
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
-import type { PlainTest } from '../../../src/tools/lab/again/failure.ts';
-import { type Asked, crashPoints, pointsOf, scheduleText } from '../../../src/tools/lab/crashes/crash-point.ts';
+import {
+  crashPoints,
+  pointsOf,
+  type RecordedRequests,
+  scheduleText,
+} from '../../../src/tools/lab/crashes/crash-point.ts';
+import type { Trial } from '../../../src/tools/lab/engine/failure.ts';
 import { parseFaultPlan } from '../../../src/tools/lab/faults/parse-plan.ts';
-import { ControllerDrawer } from '../../../src/tools/lab/hunt/controller-drawer.ts';
-import { huntReport } from '../../../src/tools/lab/hunt/hunt-report.ts';
-import { type Setup, WorkloadDrawer } from '../../../src/tools/lab/hunt/workload-drawer.ts';
+import { ControllerGenerator } from '../../../src/tools/lab/fuzz/controller-generator.ts';
+import { huntReport } from '../../../src/tools/lab/fuzz/report.ts';
+import { type Setup, WorkloadGenerator } from '../../../src/tools/lab/fuzz/workload-generator.ts';
 
 const places = ['append', 'vote', 'snapshot'].map((kind, index) => ({
   number: index + 1,
@@ -19,8 +24,8 @@ function setupWith(messages: number): Setup {
   return { module: null, options: { messages }, members: ['master-0'], seconds: 3 };
 }
 
-function drawn(setups: readonly Setup[], count: number): readonly PlainTest[] {
-  const drawer = new WorkloadDrawer(setups, new Random(1));
+function drawn(setups: readonly Setup[], count: number): readonly Trial[] {
+  const drawer = new WorkloadGenerator(setups, new Random(1));
   return Array.from({ length: count }, () => {
     const next = drawer.next();
     drawer.learn(next, { messages: Number(next.options['messages']), news: 1, hasFailed: false, places });
@@ -54,16 +59,20 @@ test('earlier runs get one more fault, at kinds of messages that had none yet', 
 });
 
 test('runs that have not ended count, so that several threads do not all take the same set-up', () => {
-  const drawer = new WorkloadDrawer([setupWith(1), setupWith(2)], new Random(1));
+  const drawer = new WorkloadGenerator([setupWith(1), setupWith(2)], new Random(1));
   expect([drawer.next(), drawer.next()].map(({ options }) => options['messages'])).toEqual([1, 2]);
 });
 
-const plain: Asked = { requests: ['list', 'create', 'update'], watches: ['pods'] };
+const plain: RecordedRequests = { requests: ['list', 'create', 'update'], watches: ['pods'] };
 /** After a crash, the controller lists again, and can then get an old answer. */
-const restarted: Asked = { requests: [...plain.requests, 'list'], behind: [0, 0, 0, 1], watches: ['pods', 'pods'] };
+const restarted: RecordedRequests = {
+  requests: [...plain.requests, 'list'],
+  behind: [0, 0, 0, 1],
+  watches: ['pods', 'pods'],
+};
 
-function drawnForController(count: number, fails: (crashes: string) => boolean = () => false): readonly PlainTest[] {
-  const drawer = new ControllerDrawer({ module: 'operator.mjs', options: {} }, new Random(1));
+function drawnForController(count: number, fails: (crashes: string) => boolean = () => false): readonly Trial[] {
+  const drawer = new ControllerGenerator({ module: 'operator.mjs', options: {} }, new Random(1));
   return Array.from({ length: count }, () => {
     const next = drawer.next();
     const { crashes = '' } = next;

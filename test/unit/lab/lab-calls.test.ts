@@ -5,9 +5,9 @@ import { dirname, join } from 'node:path';
 import { NEVER } from 'rxjs';
 import { expect, onTestFinished, test } from 'vitest';
 import { asTyped } from '../../../actors/command/typed-command.ts';
-import { writeFailure } from '../../../actors/lab/again/failure-file.ts';
+import { writeFailure } from '../../../actors/lab/engine/failure-file.ts';
 import * as lab from '../../../actors/lab/index.ts';
-import { type Failure, replayAdvice } from '../../../src/tools/lab/again/failure.ts';
+import { type Failure, replayAdvice } from '../../../src/tools/lab/engine/failure.ts';
 
 const { again, always, compare, eventually, exploreCrashes, hunt, measureFailover, score, shrink, stress } =
   lab as unknown as Record<keyof typeof lab, (...args: unknown[]) => unknown>;

@@ -4,9 +4,9 @@
  */
 import type { KubernetesObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
 import { isNotFound } from '../../../../src/kubernetes/api/status-errors.ts';
-import type { Claim } from '../../../../src/tools/lab/stress/claim.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
+import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
 import { attempt } from '../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
@@ -24,14 +24,14 @@ const steps: readonly ((api: ApiClient, reference: string) => Promise<unknown>)[
 
 export class Finalizers implements Workload {
   readonly #context: WorkloadContext;
-  readonly #kept: Claim;
-  readonly #removed: Claim;
+  readonly #kept: WorkloadInvariant;
+  readonly #removed: WorkloadInvariant;
   #made = 0;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
-    this.#kept = context.claim('an object exists as long as it has a finalizer');
-    this.#removed = context.claim('a deleted object is gone with its last finalizer');
+    this.#kept = context.invariant('an object exists as long as it has a finalizer');
+    this.#removed = context.invariant('a deleted object is gone with its last finalizer');
   }
 
   async operate(client: number): Promise<OutcomeKind> {

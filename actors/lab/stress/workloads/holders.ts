@@ -5,10 +5,10 @@
 import { utf8 } from '../../../../src/base/bytes.ts';
 import { putOperation } from '../../../../src/store/mvcc/transaction.ts';
 import { fenced } from '../../../../src/store/replica/recipes/election.ts';
-import type { Claim } from '../../../../src/tools/lab/stress/claim.ts';
 import { checkHoldings, type Holding } from '../../../../src/tools/lab/stress/holdings.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { type Finding, findingOf } from '../../../../src/tools/lab/stress/verdict.ts';
+import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import type { Held } from '../../../cluster/api/coordination.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { attempt } from '../attempt.ts';
@@ -25,11 +25,11 @@ const lateWriteChance = 0.2;
 
 export class Holders implements Workload {
   readonly #context: WorkloadContext;
-  readonly #claim: string;
+  readonly #invariant: string;
   readonly #win: Win;
   readonly #holdings: Holding[] = [];
   #written = 0;
-  readonly #fenced: Claim;
+  readonly #fenced: WorkloadInvariant;
 
   /** Returns the workload for locks. */
   static locks(context: WorkloadContext): Holders {
@@ -45,9 +45,9 @@ export class Holders implements Workload {
 
   private constructor(context: WorkloadContext, claim: string, win: Win) {
     this.#context = context;
-    this.#claim = claim;
+    this.#invariant = claim;
     this.#win = win;
-    this.#fenced = context.claim('nobody writes without the lock');
+    this.#fenced = context.invariant('nobody writes without the lock');
   }
 
   async operate(client: number): Promise<OutcomeKind> {
@@ -79,7 +79,7 @@ export class Holders implements Workload {
 
   async judge(): Promise<readonly Finding[]> {
     const { name } = this.#context;
-    return [findingOf(name, this.#claim, checkHoldings(this.#holdings)), this.#fenced.finding()];
+    return [findingOf(name, this.#invariant, checkHoldings(this.#holdings)), this.#fenced.finding()];
   }
 
   async clear(): Promise<void> {

@@ -10,7 +10,7 @@ import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
 import { feedsCaughtUp } from '../../invariants/feed.ts';
 import { attempt } from '../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
-import { PodClaims } from '../pod-claims.ts';
+import { PodInvariants } from '../pod-invariants.ts';
 
 const completions = 3;
 const parallelism = 2;
@@ -19,13 +19,13 @@ const withPods = { body: { propagationPolicy: 'Background' } };
 
 export class Jobs implements Workload {
   readonly #context: WorkloadContext;
-  readonly #claims: PodClaims;
+  readonly #invariants: PodInvariants;
   readonly #successes = new Successes();
   #made = 0;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
-    this.#claims = new PodClaims(context, {
+    this.#invariants = new PodInvariants(context, {
       'no Job runs more pods at a time than its parallelism': activeAtMost(parallelism),
       'no Job starts more pods than it needs': usefulAtMost(completions),
       'a Job counts each succeeded pod once': this.#successes,
@@ -50,7 +50,7 @@ export class Jobs implements Workload {
   }
 
   judge(): Promise<readonly Finding[]> {
-    return this.#claims.findings();
+    return this.#invariants.findings();
   }
 
   clear(): Promise<void> {

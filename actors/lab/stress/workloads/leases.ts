@@ -6,9 +6,9 @@ import { emptyBytes } from '../../../../src/base/bytes.ts';
 import { prefixRange } from '../../../../src/store/mvcc/key-range.ts';
 import type { LeaseId } from '../../../../src/store/mvcc/key-value.ts';
 import { putOperation } from '../../../../src/store/mvcc/transaction.ts';
-import type { Claim } from '../../../../src/tools/lab/stress/claim.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { type Finding, findingOf, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
+import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 
 /** As short as possible: a new leader of the store gives each lease its full time again, which hides a wrong end. */
@@ -22,12 +22,12 @@ const endedClaim = 'a key is gone when its lease has ended';
 
 export class Leases implements Workload {
   readonly #context: WorkloadContext;
-  readonly #kept: Claim;
+  readonly #kept: WorkloadInvariant;
   #made = 0;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
-    this.#kept = context.claim('a key exists while its lease is renewed');
+    this.#kept = context.invariant('a key exists while its lease is renewed');
   }
 
   async operate(client: number): Promise<OutcomeKind> {

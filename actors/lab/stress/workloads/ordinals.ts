@@ -5,7 +5,7 @@ import { startedInOrder } from '../../../../src/tools/lab/stress/pod-checks.ts';
 import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
 import { attempt } from '../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
-import { PodClaims } from '../pod-claims.ts';
+import { PodInvariants } from '../pod-invariants.ts';
 
 interface StatefulSet extends KubernetesObject {
   readonly status?: { readonly readyReplicas?: number };
@@ -16,12 +16,12 @@ const readyWithinMs = 30_000;
 
 export class Ordinals implements Workload {
   readonly #context: WorkloadContext;
-  readonly #claims: PodClaims;
+  readonly #invariants: PodInvariants;
   #made = 0;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
-    this.#claims = new PodClaims(context, { 'the pods of a StatefulSet start in order': startedInOrder() });
+    this.#invariants = new PodInvariants(context, { 'the pods of a StatefulSet start in order': startedInOrder() });
   }
 
   async operate(): Promise<OutcomeKind> {
@@ -38,7 +38,7 @@ export class Ordinals implements Workload {
   }
 
   judge(): Promise<readonly Finding[]> {
-    return this.#claims.findings();
+    return this.#invariants.findings();
   }
 
   clear(): Promise<void> {

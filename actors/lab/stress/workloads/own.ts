@@ -3,9 +3,9 @@
  * a finding.
  */
 import type { Random } from '../../../../src/base/random.ts';
-import type { Claim } from '../../../../src/tools/lab/stress/claim.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
+import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 import type { KeyAnswer, KeyCall } from '../histories.ts';
@@ -31,12 +31,12 @@ export type OwnWorkload = (context: OwnWorkloadContext) => Promise<unknown>;
 export class Own implements Workload {
   readonly #context: WorkloadContext;
   readonly #run: OwnWorkload;
-  readonly #claim: Claim;
+  readonly #invariant: WorkloadInvariant;
 
   constructor(context: WorkloadContext, run: OwnWorkload) {
     this.#context = context;
     this.#run = run;
-    this.#claim = context.claim('nothing went wrong');
+    this.#invariant = context.invariant('nothing went wrong');
     context.histories.allowEarlierValues();
   }
 
@@ -54,11 +54,11 @@ export class Own implements Workload {
       }),
     );
     if (outcome.type !== 'failed' || outcome.error.name === 'AbortError') return outcome.type;
-    this.#claim.note(String(outcome.error));
+    this.#invariant.note(String(outcome.error));
     return outcome.type;
   }
 
   async judge(): Promise<readonly Finding[]> {
-    return [this.#claim.finding()];
+    return [this.#invariant.finding()];
   }
 }

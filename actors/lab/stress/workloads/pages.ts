@@ -3,9 +3,9 @@
  * the state at the version of the first one.
  */
 import type { KubernetesObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
-import type { Claim } from '../../../../src/tools/lab/stress/claim.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
+import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import { buildRequest } from '../../../cluster/api/build-request.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 
@@ -19,12 +19,12 @@ const perPage = 2;
 
 export class Pages implements Workload {
   readonly #context: WorkloadContext;
-  readonly #claim: Claim;
+  readonly #invariant: WorkloadInvariant;
   readonly #names: readonly string[];
 
   constructor(context: WorkloadContext) {
     this.#context = context;
-    this.#claim = context.claim('all pages of a list show one state');
+    this.#invariant = context.invariant('all pages of a list show one state');
     this.#names = Array.from({ length: objects }, (_, index) => `${context.prefix}-${index}`);
   }
 
@@ -52,7 +52,7 @@ export class Pages implements Workload {
   }
 
   async judge(): Promise<readonly Finding[]> {
-    return [this.#claim.finding()];
+    return [this.#invariant.finding()];
   }
 
   async clear(): Promise<void> {
@@ -70,10 +70,10 @@ export class Pages implements Workload {
 
   #check(items: readonly KubernetesObject[], version: number): void {
     const names = items.map(({ metadata }) => metadata.name).join(', ');
-    if (names !== this.#names.join(', ')) this.#claim.note(`the list at version ${version} has ${names}`);
+    if (names !== this.#names.join(', ')) this.#invariant.note(`the list at version ${version} has ${names}`);
     for (const { name, resourceVersion } of items.map(({ metadata }) => metadata)) {
       if (Number(resourceVersion) > version)
-        this.#claim.note(`${name} has the version ${resourceVersion} in the list at version ${version}`);
+        this.#invariant.note(`${name} has the version ${resourceVersion} in the list at version ${version}`);
     }
   }
 }

@@ -12,7 +12,7 @@ import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
 import { buildRequest } from '../../../cluster/api/build-request.ts';
 import { attempt } from '../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
-import { PodClaims } from '../pod-claims.ts';
+import { PodInvariants } from '../pod-invariants.ts';
 
 interface Node extends KubernetesObject {
   readonly status?: { readonly allocatable?: { readonly cpu?: string } };
@@ -25,12 +25,12 @@ const image = 'registry.k8s.io/pause:3.10';
 
 export class Placements implements Workload {
   readonly #context: WorkloadContext;
-  readonly #claims: PodClaims;
+  readonly #invariants: PodInvariants;
   #made = 0;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
-    this.#claims = new PodClaims(context, {
+    this.#invariants = new PodInvariants(context, {
       'no node gets more pods than it has room for': placedAtMost(1),
       'no pod is bound twice': boundOnce(),
     });
@@ -53,7 +53,7 @@ export class Placements implements Workload {
   }
 
   judge(): Promise<readonly Finding[]> {
-    return this.#claims.findings();
+    return this.#invariants.findings();
   }
 
   clear(): Promise<void> {

@@ -3,9 +3,9 @@
  * with a quota of its own.
  */
 import type { KubernetesObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
-import type { Claim } from '../../../../src/tools/lab/stress/claim.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
+import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import { partsOf } from '../../../cluster/cluster.ts';
 import { withinTime } from '../../../cluster/fabric/deadline.ts';
 import { attempt } from '../attempt.ts';
@@ -23,13 +23,13 @@ const countedMs = 500;
 
 export class Quotas implements Workload {
   readonly #context: WorkloadContext;
-  readonly #claim: Claim;
+  readonly #invariant: WorkloadInvariant;
   readonly #namespaces: readonly string[];
   #made = 0;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
-    this.#claim = context.claim('a quota is not exceeded');
+    this.#invariant = context.invariant('a quota is not exceeded');
     this.#namespaces = Array.from({ length: context.clients }, (_, client) => `${context.prefix}-${client}`);
   }
 
@@ -48,13 +48,13 @@ export class Quotas implements Workload {
       await this.#makeRoom(namespace);
       const admitted = await this.#createAtOnce(namespace);
       if (admitted.length > allowed)
-        this.#claim.note(`${admitted.join(', ')} were created, but the quota allows ${allowed}`);
+        this.#invariant.note(`${admitted.join(', ')} were created, but the quota allows ${allowed}`);
     });
     return type;
   }
 
   async judge(): Promise<readonly Finding[]> {
-    return [this.#claim.finding()];
+    return [this.#invariant.finding()];
   }
 
   async clear(): Promise<void> {

@@ -4,9 +4,9 @@
  */
 import type { KubernetesObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
 import { isNotFound } from '../../../../src/kubernetes/api/status-errors.ts';
-import type { Claim } from '../../../../src/tools/lab/stress/claim.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
+import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
 import { partsOf } from '../../../cluster/cluster.ts';
 import { withinTime } from '../../../cluster/fabric/deadline.ts';
@@ -19,16 +19,16 @@ const raceMs = 500;
 
 export class Races implements Workload {
   readonly #context: WorkloadContext;
-  readonly #oneCreation: Claim;
-  readonly #isFound: Claim;
-  readonly #oneChange: Claim;
+  readonly #oneCreation: WorkloadInvariant;
+  readonly #isFound: WorkloadInvariant;
+  readonly #oneChange: WorkloadInvariant;
   #made = 0;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
-    this.#oneCreation = context.claim('only one creation of a name succeeds');
-    this.#isFound = context.claim('an object can be changed as soon as it is created');
-    this.#oneChange = context.claim('only one write of a version succeeds');
+    this.#oneCreation = context.invariant('only one creation of a name succeeds');
+    this.#isFound = context.invariant('an object can be changed as soon as it is created');
+    this.#oneChange = context.invariant('only one write of a version succeeds');
   }
 
   async operate(): Promise<OutcomeKind> {

@@ -3,9 +3,9 @@
  * that has lost something in a restart or with a snapshot, as long as it does not lead.
  */
 import type { Revision } from '../../../../src/store/mvcc/key-value.ts';
-import type { Claim } from '../../../../src/tools/lab/stress/claim.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { type Finding, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
+import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import { storePath } from '../../../cluster/topology/names.ts';
 import { attempt } from '../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
@@ -15,11 +15,11 @@ const followMs = 200;
 
 export class Replicas implements Workload {
   readonly #context: WorkloadContext;
-  readonly #claim: Claim;
+  readonly #invariant: WorkloadInvariant;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
-    this.#claim = context.claim('all replicas have the same keys at one revision');
+    this.#invariant = context.invariant('all replicas have the same keys at one revision');
   }
 
   async operate(): Promise<OutcomeKind> {
@@ -36,7 +36,7 @@ export class Replicas implements Workload {
     const read = await this.#context.read(() => cluster.store.revision());
     const doubt =
       read === null ? 'the store does not answer' : await this.#context.settle(() => this.#compare(read.value));
-    const finding = this.#claim.finding();
+    const finding = this.#invariant.finding();
     return [doubt === null || finding.outcome === 'violated' ? finding : unknownFinding(name, finding.claim, doubt)];
   }
 
@@ -59,7 +59,7 @@ export class Replicas implements Workload {
       }
       const { digest } = answer.value;
       first ??= { master, digest };
-      if (digest !== first.digest) this.#claim.note(`${first.master} and ${master} differ at revision ${revision}`);
+      if (digest !== first.digest) this.#invariant.note(`${first.master} and ${master} differ at revision ${revision}`);
     }
     return doubt;
   }

@@ -7,7 +7,7 @@ import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { activeAtMost } from '../../../../src/tools/lab/stress/pod-checks.ts';
 import { type Finding, findingOf, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
-import { PodClaims } from '../pod-claims.ts';
+import { PodInvariants } from '../pod-invariants.ts';
 
 interface Deployment extends KubernetesObject {
   readonly spec: {
@@ -29,13 +29,15 @@ export class Rollouts implements Workload {
   readonly #context: WorkloadContext;
   /** The possible final images of each client: the last acknowledged one, and later ones with unclear outcome. */
   readonly #images: string[][];
-  readonly #claims: PodClaims;
+  readonly #invariants: PodInvariants;
   #made = 0;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
     this.#images = Array.from({ length: context.clients }, () => ['web:0']);
-    this.#claims = new PodClaims(context, { 'no ReplicaSet has more pods than replicas': activeAtMost(replicas) });
+    this.#invariants = new PodInvariants(context, {
+      'no ReplicaSet has more pods than replicas': activeAtMost(replicas),
+    });
   }
 
   async begin(): Promise<void> {
@@ -63,7 +65,7 @@ export class Rollouts implements Workload {
   }
 
   async judge(): Promise<readonly Finding[]> {
-    return [await this.#judgeImages(), ...(await this.#claims.findings())];
+    return [await this.#judgeImages(), ...(await this.#invariants.findings())];
   }
 
   async #judgeImages(): Promise<Finding> {

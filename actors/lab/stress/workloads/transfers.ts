@@ -6,9 +6,9 @@ import { utf8 } from '../../../../src/base/bytes.ts';
 import { prefixRange, singleKey } from '../../../../src/store/mvcc/key-range.ts';
 import type { KeyValue } from '../../../../src/store/mvcc/key-value.ts';
 import { type Compare, putOperation, type Transaction } from '../../../../src/store/mvcc/transaction.ts';
-import type { Claim } from '../../../../src/tools/lab/stress/claim.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { type Finding, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
+import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import { textOf } from '../../../cluster/api/store-client.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 
@@ -19,11 +19,11 @@ const thinkMs = 100;
 
 export class Transfers implements Workload {
   readonly #context: WorkloadContext;
-  readonly #claim: Claim;
+  readonly #invariant: WorkloadInvariant;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
-    this.#claim = context.claim('transfers keep the sum of all accounts');
+    this.#invariant = context.invariant('transfers keep the sum of all accounts');
   }
 
   async begin(): Promise<void> {
@@ -46,9 +46,9 @@ export class Transfers implements Workload {
 
   async judge(): Promise<readonly Finding[]> {
     const found = await this.#context.read(() => this.#readAll());
-    const finding = this.#claim.finding();
+    const finding = this.#invariant.finding();
     if (found !== null || finding.outcome === 'violated') return [finding];
-    return [unknownFinding(this.#context.name, this.#claim.text, 'the store does not answer')];
+    return [unknownFinding(this.#context.name, this.#invariant.text, 'the store does not answer')];
   }
 
   async clear(): Promise<void> {
@@ -61,7 +61,7 @@ export class Transfers implements Workload {
     const { keyValues } = await cluster.store.range(prefixRange(`${prefix}/`));
     const sum = keyValues.reduce((total, account) => total + Number(textOf(account)), 0);
     if (sum !== 0 || keyValues.length !== accounts)
-      this.#claim.note(`${prefix}/ has ${keyValues.length} accounts with the sum ${sum}, not ${accounts} with 0`);
+      this.#invariant.note(`${prefix}/ has ${keyValues.length} accounts with the sum ${sum}, not ${accounts} with 0`);
     return keyValues;
   }
 }

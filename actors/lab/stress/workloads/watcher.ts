@@ -5,8 +5,8 @@ import type { KubernetesObject } from '../../../../src/kubernetes/api/kubernetes
 import type { ResourceInfo } from '../../../../src/kubernetes/kinds/registry.ts';
 import { prefixRange } from '../../../../src/store/mvcc/key-range.ts';
 import type { KeyValue } from '../../../../src/store/mvcc/key-value.ts';
-import type { Claim } from '../../../../src/tools/lab/stress/claim.ts';
 import { type Sighting, Sightings } from '../../../../src/tools/lab/stress/sightings.ts';
+import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
 import { buildRequest } from '../../../cluster/api/build-request.ts';
 import type { ApiEvent } from '../../../cluster/api/lasting-watch.ts';
@@ -28,7 +28,7 @@ const moveChance = 0.2;
 export class Watcher {
   readonly #context: WorkloadContext;
   readonly #client: number;
-  readonly #claim: Claim;
+  readonly #invariant: WorkloadInvariant;
   readonly #names: readonly string[];
   readonly #sightings = new Sightings();
   readonly #gone = new Set<string>();
@@ -36,11 +36,11 @@ export class Watcher {
   #isOver = false;
 
   /** `names` are those of all notes. */
-  constructor(context: WorkloadContext, client: number, claim: Claim, names: readonly string[]) {
+  constructor(context: WorkloadContext, client: number, claim: WorkloadInvariant, names: readonly string[]) {
     this.#names = names;
     this.#context = context;
     this.#client = client;
-    this.#claim = claim;
+    this.#invariant = claim;
   }
 
   /**
@@ -163,7 +163,7 @@ export class Watcher {
     if (type === 'BOOKMARK') return version;
     if (version <= reached) {
       const change = `${object.metadata.name} changed at resourceVersion ${version}`;
-      this.#claim.note(`watcher ${this.#client}: ${change}, but the watch had reached ${reached}`);
+      this.#invariant.note(`watcher ${this.#client}: ${change}, but the watch had reached ${reached}`);
     }
     this.#takeEvent(type, object);
     return version;
@@ -182,7 +182,7 @@ export class Watcher {
 
   #take(sighting: Sighting): void {
     const fault = this.#sightings.take(sighting);
-    if (fault !== null) this.#claim.note(`watcher ${this.#client}: ${fault}`);
+    if (fault !== null) this.#invariant.note(`watcher ${this.#client}: ${fault}`);
   }
 }
 

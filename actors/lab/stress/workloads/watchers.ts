@@ -3,9 +3,10 @@
  * each watcher notices missing or repeated changes. At the end, every watcher must have seen the same state as a list
  * shows. Then the objects are deleted, and every watcher must see that.
  */
-import type { Claim } from '../../../../src/tools/lab/stress/claim.ts';
+
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { type Finding, findingOf, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
+import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 import { type Note, Watcher } from './watcher.ts';
 
@@ -15,11 +16,11 @@ const goneClaim = 'each watcher sees every deletion';
 export class Watchers implements Workload {
   readonly #context: WorkloadContext;
   readonly #watchers: Watcher[] = [];
-  readonly #claim: Claim;
+  readonly #invariant: WorkloadInvariant;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
-    this.#claim = context.claim(claim);
+    this.#invariant = context.invariant(claim);
   }
 
   async begin(): Promise<void> {
@@ -33,7 +34,7 @@ export class Watchers implements Workload {
       await cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data });
     }
     for (let client = 0; client < clients; client += 1) {
-      const watcher = new Watcher(this.#context, client, this.#claim, names);
+      const watcher = new Watcher(this.#context, client, this.#invariant, names);
       if (client % 2 === 0) watcher.openStore(from);
       else if (client % 4 === 1) watcher.openApi();
       else await watcher.openMoving(info);
@@ -63,7 +64,7 @@ export class Watchers implements Workload {
       const faults = this.#watchers.flatMap((watcher) => watcher.difference(present) ?? []);
       return faults.length === 0 ? null : faults.join('; ');
     });
-    const finding = this.#claim.finding();
+    const finding = this.#invariant.finding();
     if (missed !== null) return [{ ...finding, outcome: 'violated', details: [...finding.details, missed] }];
     return finding.outcome === 'holds' ? [finding, await this.#judgeDeletions([...present.keys()])] : [finding];
   }

@@ -28,7 +28,7 @@ export interface CrashPoint {
 }
 
 /** The requests and watches of a controller in one run. */
-export interface Asked {
+export interface RecordedRequests {
   /** The verb of each request, such as `create`. */
   readonly requests: readonly string[];
   /** The number of changes that may be missing in the answer of each request. Absent if there are none. */
@@ -51,7 +51,7 @@ const pointForm = /^(\D+) ([1-9]\d*)(?: by ([1-9]\d*))?$/;
 const separator = ', then ';
 
 /** Returns every possible fault, in the order in which a run reaches them. */
-export function crashPoints({ requests, behind = [], watches }: Asked): readonly CrashPoint[] {
+export function crashPoints({ requests, behind = [], watches }: RecordedRequests): readonly CrashPoint[] {
   return [
     ...watches.map((_, index): CrashPoint => ({ type: 'lateWatch', number: index + 1 })),
     ...requests.flatMap((verb, index) => [
@@ -68,7 +68,11 @@ export function crashPoints({ requests, behind = [], watches }: Asked): readonly
  * controller's next lives, and `before` those of a run without the last of them. Each combination is returned once. A
  * late watch comes before a request.
  */
-export function pointsAfter(points: readonly CrashPoint[], before: Asked, asked: Asked): readonly CrashPoint[] {
+export function pointsAfter(
+  points: readonly CrashPoint[],
+  before: RecordedRequests,
+  asked: RecordedRequests,
+): readonly CrashPoint[] {
   const last = points.at(-1);
   const watch = last?.type === 'lateWatch' ? last.number : before.watches.length;
   const request = points.findLast(({ type }) => type !== 'lateWatch')?.number ?? 0;

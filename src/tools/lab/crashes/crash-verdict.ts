@@ -1,5 +1,5 @@
 /** One run of a controller in the form of a stress run, which `again` can explain. */
-import { controllerPath } from '../again/places.ts';
+import { controllerPath } from '../replay/places.ts';
 import { findingOf, type StressVerdict, verdictOf } from '../stress/verdict.ts';
 import { type CrashPoint, scheduleText } from './crash-point.ts';
 import type { CrashRun } from './crash-report.ts';

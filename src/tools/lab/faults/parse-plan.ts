@@ -10,7 +10,7 @@ import { type FaultName, faultForms, faultNames, planFields, timingFields } from
 import type { TargetChoice } from './targets.ts';
 
 /** The effect of a network fault on messages. */
-export interface LinkTrouble {
+export interface LinkFault {
   readonly drop?: number;
   readonly delayMinMs?: number;
   readonly delayMaxMs?: number;
@@ -35,7 +35,7 @@ export type PlannedAction =
       /** Null for all others. */
       readonly to: readonly TargetChoice[] | null;
       readonly oneWay: boolean;
-      readonly trouble: LinkTrouble;
+      readonly trouble: LinkFault;
     }
   | {
       readonly type: 'disk';
@@ -206,7 +206,7 @@ function actionOf(fault: FaultName, values: Values): PlannedAction {
   const targets = values[fault] as readonly TargetChoice[];
   const oneWay = values['oneWay'] === true;
   const chance = values['chance'] as number;
-  const links = (trouble: LinkTrouble): PlannedAction => {
+  const links = (trouble: LinkFault): PlannedAction => {
     const to = (values['to'] as readonly TargetChoice[] | undefined) ?? null;
     return { type: 'links', targets, to, oneWay, trouble };
   };

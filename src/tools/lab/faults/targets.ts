@@ -32,7 +32,7 @@ export interface Needs {
 }
 
 /** The members and leaders at the time when a fault begins. */
-export interface Cast {
+export interface Membership {
   readonly masters: readonly string[];
   readonly nodes: readonly string[];
   /** The clients in the program that can be paused by themselves. */
@@ -105,33 +105,38 @@ export function needsOf(choices: readonly TargetChoice[]): Needs {
 /** Chooses members. No member is chosen twice. Members in `taken` are chosen only by name or as leaders. */
 export function chooseTargets(
   choices: readonly TargetChoice[],
-  cast: Cast,
+  membership: Membership,
   random: Random,
   taken: readonly string[] = [],
 ): Chosen {
   const names: string[] = [];
   for (const choice of choices) {
-    const chosen = chooseOne(choice, cast, [...taken, ...names], random);
+    const chosen = chooseOne(choice, membership, [...taken, ...names], random);
     if (chosen.length === 0) return { type: 'nobody', reason: reasonOf(choice) };
     names.push(...chosen.filter((name) => !names.includes(name)));
   }
   return { type: 'chosen', names };
 }
 
-function chooseOne(choice: TargetChoice, cast: Cast, taken: readonly string[], random: Random): readonly string[] {
+function chooseOne(
+  choice: TargetChoice,
+  membership: Membership,
+  taken: readonly string[],
+  random: Random,
+): readonly string[] {
   if (choice.type === 'name') return [choice.name];
   const withPart = (name: string): string => (choice.part === '' ? name : `${name}/${choice.part}`);
   if (choice.type === 'leader') {
-    const leader = cast.leaders[choice.of];
+    const leader = membership.leaders[choice.of];
     return leader === null ? [] : [withPart(leader)];
   }
-  const group = groupOf(choice.of, choice.labels, cast).map(withPart);
+  const group = groupOf(choice.of, choice.labels, membership).map(withPart);
   const free = group.filter((name) => !taken.includes(name));
   return takeShare(free, choice.share, group.length, random);
 }
 
-function groupOf(group: Group, selector: LabelSelector | null, cast: Cast): readonly string[] {
-  const { masters, nodes, clients, labels, leaders } = cast;
+function groupOf(group: Group, selector: LabelSelector | null, membership: Membership): readonly string[] {
+  const { masters, nodes, clients, labels, leaders } = membership;
   if (selector !== null) return nodes.filter((name) => matchesLabels(selector, labels.get(name) ?? {}));
   if (group === 'client') return clients;
   if (group === 'node') return nodes;

@@ -2,7 +2,7 @@
 
 import { alignedColumns } from '../../../base/aligned-columns.ts';
 import type { BugName } from '../../../base/bugs.ts';
-import { replayAdvice } from '../again/failure.ts';
+import { replayAdvice } from '../engine/failure.ts';
 import { knownBugs } from './known-bugs.ts';
 
 /** The first violation that a bug has caused. */

@@ -12,7 +12,7 @@ import { FaultPlanError } from '../../../../src/tools/lab/faults/plan-error.ts';
 import { readyFaultPlans } from '../../../../src/tools/lab/faults/ready-plans.ts';
 import { faultPlanSchema } from '../../../../src/tools/lab/faults/schema.ts';
 import { faultForms, faultNames } from '../../../../src/tools/lab/faults/step-forms.ts';
-import { type Cast, chooseTargets, readTarget } from '../../../../src/tools/lab/faults/targets.ts';
+import { chooseTargets, type Membership, readTarget } from '../../../../src/tools/lab/faults/targets.ts';
 import { beginsOf, momentsOf } from '../../../../src/tools/lab/faults/timing.ts';
 import { fits } from './json-schema.ts';
 
@@ -152,7 +152,7 @@ test('random times are within their bounds, in order, and the same for equal see
 });
 
 describe('targets', () => {
-  const cast: Cast = {
+  const cast: Membership = {
     masters: ['master-0', 'master-1', 'master-2'],
     nodes: ['node-0', 'node-1', 'node-2', 'node-3'],
     labels: new Map([

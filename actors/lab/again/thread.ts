@@ -1,3 +1,0 @@
-/** A worker thread of Piscina for simulated runs. It shares its code with the modules of users' tests. */
-export { tryOut } from '../hunt/try-out.ts';
-export { repeat } from './repeat.ts';

@@ -1,0 +1,155 @@
+/** Repeats a failed simulated run from its file, with all messages, and runs it with changes. */
+import { accepting, listOf, text } from '../../../src/base/argument-checks.ts';
+import type { Trial } from '../../../src/tools/lab/engine/failure.ts';
+import { type RunViolation, violationsOf } from '../../../src/tools/lab/engine/violation.ts';
+import { changedTest, placeOfChange, type RunChange } from '../../../src/tools/lab/replay/changed-trial.ts';
+import { type Comparison, comparisonOf } from '../../../src/tools/lab/replay/comparison.ts';
+import { type FoundMoment, findMoment } from '../../../src/tools/lab/replay/moment.ts';
+import { pageOf } from '../../../src/tools/lab/replay/page.ts';
+import type { RunMessage } from '../../../src/tools/lab/replay/run-message.ts';
+import { type Story, storyAbout, storyOf, storyUntil } from '../../../src/tools/lab/replay/story.ts';
+import type { StressVerdict } from '../../../src/tools/lab/stress/verdict.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { readFailure } from '../engine/failure-file.ts';
+import { Runner } from '../engine/trial-pool.ts';
+import { checkArguments, preventionOptions, runChange } from '../lab-calls.ts';
+import { clusterAt } from './cluster-at.ts';
+import { findPreventions, type Prevention, type PreventionOptions } from './preventions.ts';
+import type { Repeated, RepeatTask, RunLog } from './repeat.ts';
+
+const passed = 'Nothing was violated.';
+
+/**
+ * Repeats the run of a file that `stress`, `hunt` or `exploreCrashes` has written. Rejects with FailureFileError if
+ * the file cannot be used. If the test has changed since, the run can be another one: see `isSame`.
+ */
+export async function again(file: string): Promise<Run> {
+  checkArguments({ file: [file, text('the path of a failure file')] });
+  const failure = await readFailure(file);
+  const runner = new Runner();
+  const task = { test: failure, delays: null, withMessages: true };
+  return new Run(runner, task, await runner.repeat(task), failure.trace);
+}
+
+export class Run implements Disposable {
+  readonly verdict: StressVerdict;
+  /** The digest of all messages between threads. Equal runs have equal digests. */
+  readonly trace: string;
+  /** Whether this is the run that failed. Always false for changed runs. */
+  readonly isSame: boolean;
+  /** The first violation, or null. */
+  readonly violation: RunViolation | null;
+  readonly violations: readonly RunViolation[];
+  readonly #runner: Runner;
+  readonly #task: RepeatTask;
+  readonly #log: RunLog;
+
+  constructor(runner: Runner, task: RepeatTask, { verdict, trace, log }: Repeated, expected: string | null) {
+    if (log === null) throw new TypeError('a run needs its messages');
+    this.#runner = runner;
+    this.#task = task;
+    this.#log = log;
+    this.verdict = verdict;
+    this.trace = trace;
+    this.isSame = trace === expected;
+    this.violations = violationsOf(verdict);
+    this.violation = this.violations[0] ?? null;
+  }
+
+  get outcome(): StressVerdict['outcome'] {
+    return this.verdict.outcome;
+  }
+
+  /** All messages, in the order in which they were sent. */
+  get messages(): readonly RunMessage[] {
+    return this.#log.messages;
+  }
+
+  /** Returns the messages that led to a violation, and the faults and elections between them. */
+  before(violation: RunViolation | null): Story {
+    return violation === null ? { messages: [], events: [], remarks: [], text: passed } : storyOf(this.#log, violation);
+  }
+
+  /**
+   * Returns the messages that led to a moment; see `at`. They are about the key or object of the moment, or else about
+   * those of the violation. Throws ClusterOptionsError if the run has no such moment.
+   */
+  until(moment: string): Story {
+    const found = this.#find(moment);
+    return storyUntil(this.#log, found, found.names.length > 0 ? found.names : (this.violation?.names ?? []));
+  }
+
+  /**
+   * Returns all messages about a key, an object or a value, and the faults and elections between them. With `until`,
+   * only those up to this moment.
+   */
+  about(name: string, until?: string): Story {
+    checkArguments({ name: [name, text('a key, an object or a value')] });
+    return storyAbout(this.#log, name, until === undefined ? undefined : this.#find(until).number);
+  }
+
+  /**
+   * Resolves with a simulated cluster in the state of a moment: `3.040 s`, `message 4711`, `pod/web-1 deleted` or
+   * `master-0 killed`. It is a fork: fault plans continue in it, but the clients of the test do not. Rejects with
+   * ClusterOptionsError if the run has no such moment, and with ForkError.
+   */
+  async at(moment: string): Promise<Cluster> {
+    return clusterAt(this.#task.test, this.#task.delays, this.#find(moment).atMs);
+  }
+
+  /** Returns a page with a line for each member, and the messages that led to the violation in colour. */
+  toHtml(): string {
+    return pageOf(this.#log, this.before(this.violation), this.violation?.claim ?? passed);
+  }
+
+  /**
+   * Resolves with the same run after one or more changes. It has the same random delays, so it differs only where the
+   * changes have an effect. Rejects with ClusterOptionsError if there is no message with that number.
+   */
+  async change(...changes: readonly RunChange[]): Promise<Run> {
+    checkArguments({ changes: [changes, listOf(runChange)] });
+    for (const change of changes) this.#check(placeOfChange(change));
+    const test = changedTest(this.#task.test, changes, this.messages);
+    const task = { test, delays: this.#log.delays, withMessages: true };
+    return new Run(this.#runner, task, await this.#runner.repeat(task), null);
+  }
+
+  /** Returns the first difference between two runs, and what followed in each. */
+  compare(other: Run): Comparison {
+    checkArguments({ other: [other, accepting('a Run', (value) => value instanceof Run)] });
+    const names = (this.violation ?? other.violation)?.names ?? [];
+    return comparisonOf({ ...this.#log, outcome: this.outcome }, { ...other.#log, outcome: other.outcome }, names);
+  }
+
+  /**
+   * Tries which single message would have prevented the first violation, by losing it or letting it arrive at once.
+   * This takes some tens of runs, on all processors.
+   */
+  async preventions(options: PreventionOptions = {}): Promise<Prevention> {
+    checkArguments({ options: [options, preventionOptions] });
+    const { violation } = this;
+    if (violation === null) return { changes: [], runs: 0, text: passed };
+    const story = this.before(violation);
+    const { delays } = this.#log;
+    const changed = (changes: readonly RunChange[]): Trial => changedTest(this.#task.test, changes, this.messages);
+    return findPreventions({ runner: this.#runner, changed, violation, story, delays }, options);
+  }
+
+  /** Ends the threads for changed runs. They also end by themselves when they are idle. */
+  [Symbol.dispose](): void {
+    this.#runner.close();
+  }
+
+  #find(moment: string): FoundMoment {
+    const found = findMoment(this.#log, String(moment));
+    if (found.type === 'missing') throw new ClusterOptionsError(found.reason);
+    return found;
+  }
+
+  #check(number: number): void {
+    const { length } = this.messages;
+    if (Number.isInteger(number) && number >= 1 && number <= length) return;
+    throw new ClusterOptionsError(`there is no message ${String(number)}: this run has messages 1 to ${length}`);
+  }
+}

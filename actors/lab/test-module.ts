@@ -1,0 +1,57 @@
+/** Options of a test that a module exports by default, because they contain functions. */
+import { resolve } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { ClusterOptionsError } from '../cluster/options/options.ts';
+import { loadModule } from '../io/load-module.ts';
+import type { TestOptions } from './stress/new-cluster.ts';
+
+export interface TestModule {
+  /** An ES module whose default export has the options: a path, or a `file:` URL. */
+  readonly module: string | URL;
+}
+
+/** How the options of one kind of test look. */
+export interface ModuleForm {
+  /** Each such test has one of these options. */
+  readonly needed: readonly string[];
+  readonly example: string;
+}
+
+const stressModule: ModuleForm = { needed: ['workloads'], example: '{ masters: 3, workloads: [buy] }' };
+
+/** The number of imports. Each gives a new module, so that no run sees variables of an earlier one. */
+let imports = 0;
+
+/** Adds the options of the module to the given ones, which take precedence. Rejects with ClusterOptionsError. */
+export async function optionsWithModule(given: Partial<TestModule & TestOptions>): Promise<TestOptions> {
+  const { module, ...own } = given;
+  const others = module === undefined ? {} : await importOptions<TestOptions>(module, stressModule);
+  const { faults, ...merged } = { workloads: [], ...others, ...own };
+  return isNone(faults) ? merged : { ...merged, faults };
+}
+
+/** A hunt replaces the faults of a module by none. In a file, only null can say so. */
+function isNone(faults: TestOptions['faults'] | null): faults is undefined {
+  return faults === undefined || faults === null;
+}
+
+export function pathOfModule(module: string | URL): string {
+  return module instanceof URL || module.startsWith('file:') ? fileURLToPath(module) : resolve(module);
+}
+
+/** Resolves with the default export of a new instance of the module. Rejects with ClusterOptionsError. */
+export async function importOptions<Options>(module: string | URL, { needed, example }: ModuleForm): Promise<Options> {
+  const path = pathOfModule(module);
+  imports += 1;
+  let exported: { readonly default?: unknown };
+  try {
+    exported = (await loadModule(`${pathToFileURL(path).href}?run=${imports}`)) as { readonly default?: unknown };
+  } catch (cause) {
+    throw new ClusterOptionsError(`${path} cannot be imported: ${(cause as Error).message}`);
+  }
+  const { default: options } = exported;
+  if (typeof options === 'object' && options !== null && needed.some((name) => name in options))
+    return options as Options;
+  const came = options === undefined ? 'has no default export' : 'exports something else by default';
+  throw new ClusterOptionsError(`${path} ${came}: it must export the options of a test, such as ${example}`);
+}

@@ -1,0 +1,87 @@
+/**
+ * A failed simulated run as plain data, with everything that repeats it, and its file format. The checksum of a file
+ * shows whether somebody has changed it.
+ */
+
+import { RunningHash } from '../../../base/hash.ts';
+import { quoted } from '../../../base/shell-word.ts';
+import type { FaultPlan } from '../faults/plan.ts';
+import type { MessageChange } from './message-change.ts';
+
+/** A simulated test that can be repeated on any thread. */
+export interface Trial {
+  readonly seed: number;
+  /** The file with further options of the test, because they contain functions. Null if there is none. */
+  readonly module: string | null;
+  /** Options of the test, without functions. They take precedence over those of the module. */
+  readonly options: Readonly<Record<string, unknown>>;
+  /** For a test of `exploreCrashes`: the faults of the controller, as in its report. Absent for `stress`. */
+  readonly crashes?: string;
+  /** Faults at messages, in addition to those of the options. */
+  readonly placed: FaultPlan | null;
+  readonly changes: readonly MessageChange[];
+  /**
+   * The messages of placed faults that come after a change, and the times at which these messages were sent before it.
+   */
+  readonly moments: readonly (readonly [message: number, atMs: number])[];
+}
+
+export interface Failure extends Trial {
+  /** The version of threemaster that ran the test. */
+  readonly version: string;
+  /** The violated claims, such as `cluster: nobody has two seats`. */
+  readonly violated: readonly string[];
+  /** The digest of all messages between threads. */
+  readonly trace: string;
+}
+
+/** The file is not usable. The message says why, and what to do. */
+export class FailureFileError extends Error {
+  constructor(message: string) {
+    super(message);
+    this.name = 'FailureFileError';
+  }
+}
+
+/** Returns the line of a report with the command that replays a failure. */
+export function replayAdvice(file: string): string {
+  return `again: threemaster lab again ${quoted(file.startsWith('-') ? `./${file}` : file)}`;
+}
+
+export function failureText(failure: Failure): string {
+  return `${JSON.stringify({ ...failure, checksum: checksumOf(failure) }, null, 2)}\n`;
+}
+
+/** Parses a failure file. Throws FailureFileError if it is none, is changed, or is from another version. */
+export function parseFailure(text: string, file: string, version: string): Failure {
+  const { checksum, ...failure } = objectOf(text, file);
+  if (typeof checksum !== 'string' || typeof failure.trace !== 'string')
+    throw new FailureFileError(`${file} is not a failure file: \`stress\` writes one with the option failureFile`);
+  if (failure.version !== version) {
+    const remedy = `install threemaster@${failure.version}, or run the test again with this version`;
+    throw new FailureFileError(
+      `${file} was written by version ${failure.version}, and this is ${version}, in which the same seed gives another run: ${remedy}`,
+    );
+  }
+  if (checksum !== checksumOf(failure))
+    throw new FailureFileError(
+      `${file} was changed after it was written, so it does not describe the failed run: use the original file`,
+    );
+  return failure;
+}
+
+function objectOf(text: string, file: string): Failure & { readonly checksum?: unknown } {
+  try {
+    const value: unknown = JSON.parse(text);
+    if (typeof value === 'object' && value !== null) return value as Failure;
+  } catch {
+    // The error below says what was expected.
+  }
+  throw new FailureFileError(`${file} is not a failure file: it must be a JSON object`);
+}
+
+function checksumOf(failure: Failure): string {
+  const hash = new RunningHash();
+  hash.addText(JSON.stringify(failure));
+  return hash.digest();
+}

@@ -1,0 +1,70 @@
+/** Repeats a run with changes of single messages. */
+import type { MonotonicMs } from '../../../base/brand.ts';
+import { operation } from '../../../runtime/host/envelope.ts';
+import type { Disturbance } from '../../../runtime/host/faults.ts';
+import type { Inspector, SentMessage } from '../../../runtime/host/inspector.ts';
+import type { Trial } from './failure.ts';
+import { type MessageChange, messageOf } from './message-change.ts';
+import { DelayPlayer, type RecordedDelays } from './recorded-delays.ts';
+
+/** A healthy cluster sends some thousand messages a second. */
+export const floodMessages = 30_000;
+const floodMs = 1_000;
+
+export class MessageInterceptor implements Inspector {
+  /** Is called once, if there are more messages in a simulated second than `floodMessages`. */
+  onFlood: (message: SentMessage) => void = () => {};
+  #secondBeganMs = 0;
+  #inSecond = 0;
+  readonly #changes: ReadonlyMap<number, MessageChange>;
+  readonly #delays: DelayPlayer | null;
+  readonly #moments: ReadonlyMap<number, number>;
+  /** The links whose next batch arrives at once. */
+  readonly #hurried = new Set<string>();
+
+  /** Without `delays`, all delays are those that the simulation draws. */
+  constructor({ changes, moments }: Pick<Trial, 'changes' | 'moments'>, delays: RecordedDelays | null) {
+    this.#moments = new Map(moments);
+    this.#changes = new Map(changes.map((change) => [messageOf(change), change]));
+    this.#delays = delays === null ? null : new DelayPlayer(delays);
+  }
+
+  sends(message: SentMessage, planned: Disturbance): Disturbance {
+    this.#count(message);
+    const { number, thread, peer, envelope } = message;
+    const change = this.#changes.get(number);
+    if (change === undefined) return planned;
+    if ('lose' in change) return { ...planned, copies: 0 };
+    if ('late' in change) return { ...planned, delayMs: planned.delayMs + change.byMs };
+    this.#hurried.add(`${thread} ${peer}`);
+    // Only messages without an answer can overtake others of the same sender.
+    return { copies: 1, delayMs: 0, reorder: envelope[0] === operation.tell };
+  }
+
+  arrived(): void {}
+
+  handles(): void {}
+
+  momentOf(number: number): number | null {
+    return this.#moments.get(number) ?? null;
+  }
+
+  latencyMs(from: string, to: string, nowMs: MonotonicMs, drawnMs: number): number {
+    const link = `${from} ${to}`;
+    const usualMs = this.#delays?.delayMs(link, nowMs) ?? drawnMs;
+    return this.#hurried.delete(link) ? 0 : usualMs;
+  }
+
+  turnDelayMs(thread: string, nowMs: MonotonicMs, drawnMs: number): number {
+    return this.#delays?.delayMs(thread, nowMs) ?? drawnMs;
+  }
+
+  #count(message: SentMessage): void {
+    if (message.atMs - this.#secondBeganMs >= floodMs) {
+      this.#secondBeganMs = message.atMs;
+      this.#inSecond = 0;
+    }
+    this.#inSecond += 1;
+    if (this.#inSecond === floodMessages) this.onFlood(message);
+  }
+}

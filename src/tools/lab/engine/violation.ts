@@ -1,0 +1,43 @@
+/** The violations in a verdict, each with its time and the names that lead to its messages. */
+
+import { namesInText } from '../stress/names.ts';
+import type { Finding, StressVerdict } from '../stress/verdict.ts';
+
+export interface RunViolation {
+  /** The violated claim, such as `cluster: nobody has two seats`. */
+  readonly claim: string;
+  readonly text: string;
+  /** In the time of the cluster. Null if the violation was only found at the end. */
+  readonly atMs: number | null;
+  /** The keys, objects and values that the violation names. */
+  readonly names: readonly string[];
+}
+
+/** Returns the violations in order. Those that were only found at the end come last. */
+export function violationsOf({ findings }: Pick<StressVerdict, 'findings'>): readonly RunViolation[] {
+  const violated = findings.filter(({ outcome }) => outcome === 'violated');
+  return violated.flatMap(ofFinding).toSorted((left, right) => (left.atMs ?? Infinity) - (right.atMs ?? Infinity) || 0);
+}
+
+function ofFinding({ about, claim, details, seen = [] }: Finding): readonly RunViolation[] {
+  const named = { claim: `${about}: ${claim}` };
+  if (seen.length === 0) {
+    const text = details[0] ?? claim;
+    return [{ ...named, text, atMs: null, names: namesInText(text) }];
+  }
+  return seen.map(({ atMs, names }, index) => ({ ...named, text: details[index] ?? claim, atMs, names }));
+}
+
+/** Returns whether a run has the same violation, perhaps at another time. */
+export function hasViolation(verdict: Pick<StressVerdict, 'findings'>, violation: RunViolation): boolean {
+  return violationsOf(verdict).some(
+    ({ claim, names }) =>
+      kindOfClaim(claim) === kindOfClaim(violation.claim) &&
+      (violation.names.length === 0 || names.some((name) => violation.names.includes(name))),
+  );
+}
+
+/** Returns a claim without its figures, such as `registers: # operations are linearizable`. */
+export function kindOfClaim(claim: string): string {
+  return claim.replace(/\d+/g, '#');
+}

@@ -1,0 +1,245 @@
+/**
+ * Records all messages of a simulated run, each with the message that caused it. The receiver gets no number with a
+ * message, because that would change the run. So the log recognizes each message when it arrives.
+ */
+import type { MonotonicMs } from '../../../base/brand.ts';
+import type { ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
+import type { InputBody } from '../../../runtime/actor/input.ts';
+import type { Body } from '../../../runtime/actor/protocol.ts';
+import type { OwnedEnvelope } from '../../../runtime/host/codec.ts';
+import { type Envelope, operation } from '../../../runtime/host/envelope.ts';
+import type { Disturbance } from '../../../runtime/host/faults.ts';
+import type { Inspector, SentMessage } from '../../../runtime/host/inspector.ts';
+import { DelayRecorder, type RecordedDelays } from '../engine/recorded-delays.ts';
+import { Lateness } from './lateness.ts';
+import { apiRequestIn, describe } from './messages/describe.ts';
+import { controllerPath, isProgram, isStore } from './places.ts';
+import { Repetitions } from './repetitions.ts';
+import { withMasterNames } from './replica-names.ts';
+import type { Part, RunEvent, RunMessage } from './run-message.ts';
+
+/** The port by which the program acts on the cluster. */
+const programPort = 'code';
+
+type Question = Pick<RunMessage, 'number' | 'from' | 'to' | 'names'> & { readonly body: Body };
+
+/** A request or a watch that is about to be sent. */
+export interface Announcement
+  extends Pick<ResourceRequest, 'verb' | 'resource'>,
+    Partial<Pick<ResourceRequest, 'name' | 'body'>> {
+  /** The controller gets the changes of this watch late. */
+  readonly isLate?: boolean;
+}
+
+export class MessageLog implements Inspector {
+  readonly messages: RunMessage[] = [];
+  readonly events: RunEvent[] = [];
+  readonly #way: Inspector;
+  readonly #delays = new DelayRecorder();
+  readonly #lateness = new Lateness();
+  readonly #repetitions = new Repetitions();
+  /** The numbers of messages that have not arrived, by their identity; see identityOf. */
+  readonly #onTheirWay = new Map<string, number[]>();
+  readonly #numbers = new WeakMap<object, number>();
+  /** The last message that each actor has handled, also by the names in it. */
+  readonly #handled = new Map<string, number>();
+  /** The message that was the last input of each actor, if that was a message. */
+  readonly #handling = new Map<string, number | undefined>();
+  /** The watches, and the questions without an answer. */
+  readonly #asked = new Map<string, Question>();
+  readonly #announced: Announcement[] = [];
+  /** The last term in which each store has led. */
+  readonly #terms = new Map<string, number>();
+
+  /** `way` decides about messages and delays. */
+  constructor(way: Inspector) {
+    this.#way = way;
+  }
+
+  get delays(): RecordedDelays {
+    return this.#delays.delays();
+  }
+
+  /** Adds an event of the cluster. */
+  tell(atMs: number, about: string, text: string): void {
+    const handling = text.startsWith('failed') ? this.#handling.get(about) : undefined;
+    if (text === 'killed') this.#lateness.forget(about);
+    this.events.push({
+      after: this.messages.length,
+      atMs,
+      about,
+      text: isStore(about) ? withMasterNames(text) : text,
+      ...(handling === undefined ? {} : { handling }),
+    });
+  }
+
+  /** Takes note that the next such request of the program is one of the tested controller. */
+  announce(request: Announcement): void {
+    this.#announced.push(request);
+  }
+
+  sends(message: SentMessage, planned: Disturbance): Disturbance {
+    const decided = this.#way.sends(message, planned);
+    const { number, atMs, thread, peer, to, envelope } = message;
+    const question = this.#questionOf(message);
+    const { type, parts, leadsTerm } = describe(message, question?.body ?? null);
+    const repeated = this.#repeatedBy(message, parts, question);
+    const announced = repeated === null ? this.#takeAnnouncement(envelope) : null;
+    const from = repeated?.from ?? (announced === null ? message.from : controllerPath);
+    const lateMs = this.#lateness.of(message, decided);
+    const isItem = envelope[0] === operation.item;
+    const own = parts.flatMap(({ name, related }) => (name === '' ? [] : [name, ...related]));
+    // An answer concerns what the question named.
+    const names = [...new Set(question === null || isItem ? own : [...question.names, ...own])];
+    const fault = decided.copies === 0 ? 'lost' : decided.delayMs > 0 || announced?.isLate === true ? 'late' : null;
+    this.messages.push({
+      number,
+      atMs,
+      from,
+      to: question?.from ?? to,
+      type,
+      names,
+      parts,
+      cause: this.#causeOf(message.from, names),
+      ...(question === null ? {} : isItem ? { watch: question.number } : { answers: question.number }),
+      ...(fault === null ? {} : { fault }),
+      ...(lateMs === 0 ? {} : { lateMs }),
+      ...(repeated === null ? {} : { repeats: repeated.number }),
+    });
+    if (envelope[0] === operation.ask || envelope[0] === operation.subscribe)
+      this.#asked.set(`${thread} ${envelope[0]} ${envelope[4]}`, { number, from, to, names, body: envelope[6] });
+    if (leadsTerm !== undefined && leadsTerm > (this.#terms.get(from) ?? 0)) {
+      this.#terms.set(from, leadsTerm);
+      this.events.push({ after: number - 1, atMs, about: from, text: `leads the store in term ${leadsTerm}` });
+    }
+    const identity = decided.copies === 0 ? null : identityOf(thread, peer, envelope);
+    if (identity !== null) {
+      const numbers = this.#onTheirWay.get(identity) ?? [];
+      this.#onTheirWay.set(identity, numbers);
+      for (let copy = 0; copy < decided.copies; copy += 1) numbers.push(number);
+    }
+    return decided;
+  }
+
+  arrived(thread: string, peer: string, messages: readonly OwnedEnvelope[]): void {
+    for (const { envelope } of messages) {
+      const identity = identityOf(peer, thread, envelope);
+      const numbers = identity === null ? undefined : this.#onTheirWay.get(identity);
+      const number = numbers?.shift();
+      if (numbers?.length === 0) this.#onTheirWay.delete(identity ?? '');
+      const body = bodyOf(envelope);
+      if (number !== undefined && typeof body === 'object' && body !== null) this.#numbers.set(body, number);
+    }
+  }
+
+  handles(path: string, input: InputBody): void {
+    // An event of a disk continues the work on an earlier message. Timers and the program begin something new.
+    if (input.type === 'timer' || (input.type === 'io' && input.port === programPort)) this.#handled.delete(path);
+    const body = 'body' in input ? (input.body as unknown) : null;
+    const number = typeof body === 'object' && body !== null ? this.#numbers.get(body) : undefined;
+    this.#handling.set(path, number);
+    if (number === undefined) return;
+    this.#handled.set(path, number);
+    for (const name of this.messages[number - 1]?.names ?? []) this.#handled.set(`${path} ${name}`, number);
+  }
+
+  momentOf(number: number): number | null {
+    return this.#way.momentOf(number);
+  }
+
+  latencyMs(from: string, to: string, nowMs: MonotonicMs, drawnMs: number): number {
+    const delayMs = this.#way.latencyMs(from, to, nowMs, drawnMs);
+    this.#delays.add(`${from} ${to}`, nowMs, delayMs);
+    return delayMs;
+  }
+
+  turnDelayMs(thread: string, nowMs: MonotonicMs, drawnMs: number): number {
+    const delayMs = this.#way.turnDelayMs(thread, nowMs, drawnMs);
+    this.#delays.add(thread, nowMs, delayMs);
+    return delayMs;
+  }
+
+  /** An actor can handle several messages in a turn. The one about the same key or object is the cause. */
+  #causeOf(from: string, names: readonly string[]): number {
+    for (const name of names) {
+      const number = this.#handled.get(`${from} ${name}`);
+      if (number !== undefined) return number;
+    }
+    return this.#handled.get(from) ?? 0;
+  }
+
+  /** Returns the question to which an answer or an item belongs, or null. */
+  #questionOf({ peer, envelope }: SentMessage): Question | null {
+    if (envelope[0] === operation.item) return this.#asked.get(`${peer} ${operation.subscribe} ${envelope[1]}`) ?? null;
+    if (envelope[0] !== operation.reply && envelope[0] !== operation.askFailed) return null;
+    const id = `${peer} ${operation.ask} ${envelope[1]}`;
+    const question = this.#asked.get(id) ?? null;
+    this.#asked.delete(id);
+    return question;
+  }
+
+  /** Returns the earlier attempt that a write repeats, or null. Must be called for each message. */
+  #repeatedBy({ number, envelope }: SentMessage, parts: readonly Part[], question: Question | null): RunMessage | null {
+    const answered = question === null ? null : apiRequestIn(question.to, question.body);
+    if (question !== null && answered !== null) this.#repetitions.answered(answered, question.number, envelope);
+    if (envelope[0] !== operation.ask || parts[0]?.type !== 'write') return null;
+    const request = apiRequestIn(envelope[1], envelope[6]);
+    const earlier = request === null ? null : this.#repetitions.add(request, number);
+    return earlier === null ? null : (this.messages[earlier - 1] ?? null);
+  }
+
+  #takeAnnouncement(envelope: Envelope): Announcement | null {
+    if (envelope[0] !== operation.ask && envelope[0] !== operation.subscribe) return null;
+    const request = isProgram(envelope[2]) ? apiRequestIn(envelope[1], envelope[6]) : null;
+    const index = request?.type === 'resource' ? this.#announced.findIndex((each) => isAnnounced(request, each)) : -1;
+    return index === -1 ? null : (this.#announced.splice(index, 1)[0] ?? null);
+  }
+}
+
+function isAnnounced(request: ResourceRequest, { verb, resource, name, body }: Announcement): boolean {
+  if (request.verb !== verb || request.resource !== resource) return false;
+  return verb === 'watch' || (request.name === name && request.body?.bytes.length === body?.bytes.length);
+}
+
+function bodyOf(envelope: Envelope): unknown {
+  switch (envelope[0]) {
+    case operation.tell:
+      return envelope[4];
+    case operation.ask:
+    case operation.subscribe:
+      return envelope[6];
+    case operation.reply:
+      return envelope[2];
+    case operation.item:
+      return envelope[3];
+    default:
+      return null;
+  }
+}
+
+/** Returns a text that is the same when a message is sent and when it arrives, or null for messages between hosts. */
+function identityOf(sender: string, receiver: string, envelope: Envelope): string | null {
+  const way = `${sender} ${receiver} ${envelope[0]}`;
+  switch (envelope[0]) {
+    case operation.tell:
+      return `${way} ${envelope[1]} ${envelope[2]} ${contentOf(envelope[4])}`;
+    case operation.ask:
+    case operation.subscribe:
+      return `${way} ${envelope[4]}`;
+    case operation.reply:
+      return `${way} ${envelope[1]}`;
+    case operation.item:
+      return `${way} ${envelope[1]} ${envelope[2]}`;
+    default:
+      return null;
+  }
+}
+
+/** Distinguishes messages that can be lost or overtake each other. */
+function contentOf({ type, message }: Body): string {
+  const { message: inner } = (message ?? {}) as { readonly message?: Readonly<Record<string, unknown>> };
+  if (inner === undefined) return type;
+  const { type: kind, term, index, previousIndex, commit, readContext, entries } = inner;
+  const count = Array.isArray(entries) ? entries.length : 0;
+  return `${type} ${[kind, term, index, previousIndex, commit, readContext, count].join(' ')}`;
+}

@@ -1,0 +1,105 @@
+/** Tells what happened to some keys or objects: the messages about them, and the faults and elections between. */
+
+import type { RunViolation } from '../engine/violation.ts';
+import { aligned, eventRow, messageRow, remarkRow, seconds } from './lines.ts';
+import type { FoundMoment } from './moment.ts';
+import { isProgram, memberOf } from './places.ts';
+import type { Remark } from './remarks/remark.ts';
+import type { RunEvent, RunMessage, RunRecord } from './run-message.ts';
+import { type Selection, select } from './selection.ts';
+import { Subject } from './subject.ts';
+
+export interface Story {
+  /** The messages, in order. */
+  readonly messages: readonly RunMessage[];
+  /** The faults and elections between them. */
+  readonly events: readonly RunEvent[];
+  /** What is wrong or notable about some of the messages. */
+  readonly remarks: readonly Remark[];
+  readonly text: string;
+}
+
+const listedMax = 200;
+const eventsMax = 10;
+const detailMax = 160;
+/** Faults shortly before the first message belong to the story. */
+const lookBackMs = 500;
+const legend = 'Messages by number and time. Each write has the next revision.';
+
+/** Events of fault plans that other events or the messages tell more clearly. */
+const repeatedEvent = /^((kill|pause|delay) (begins|ends)|stopped)$/;
+const leading = /^leads the store/;
+
+/** Returns the messages that led to a violation, with a line for each. */
+export function storyOf(record: RunRecord, violation: RunViolation): Story {
+  const { claim, text, atMs, names } = violation;
+  const subject = new Subject(names, record.messages);
+  const [, revision] = /\brevision (\d+)/.exec(text) ?? [];
+  const later = atMs === null ? -1 : record.messages.findIndex((message) => message.atMs >= atMs);
+  const ending = { number: later === -1 ? null : later, revision: revision === undefined ? null : Number(revision) };
+  const head = `VIOLATED  ${claim}, ${atMs === null ? 'found at the end' : `at ${seconds(atMs)}`}`;
+  // The messages show the content of a record better.
+  const detail = text.includes('{"') && names.length > 0 ? names.join(', ') : shortened(text);
+  return tell(record, select(record, subject, ending), subject, [`${head}: ${detail}`, legend]);
+}
+
+function shortened(text: string): string {
+  return text.length <= detailMax ? text : `${text.slice(0, text.lastIndexOf(' ', detailMax))} ...`;
+}
+
+/** Returns the messages about some names that led to a moment, with a line for each. */
+export function storyUntil(record: RunRecord, { number, atMs }: FoundMoment, names: readonly string[]): Story {
+  const subject = new Subject(names, record.messages);
+  const selection = select(record, subject, { number, revision: null });
+  return tell(record, selection, subject, [`Until ${seconds(atMs)}, message ${number}:`]);
+}
+
+/** Returns all messages about a key, an object or a value up to the message `end`, with a line for each. */
+export function storyAbout(record: RunRecord, name: string, end = record.messages.length): Story {
+  const subject = new Subject([name], record.messages);
+  const about = record.messages.slice(0, end).filter((message) => subject.concerns(message));
+  const head = about.length === 0 ? `No message is about ${name}.` : `${about.length} messages are about ${name}.`;
+  const leftOut = Math.max(0, about.length - listedMax);
+  return tell(record, { messages: about.slice(-listedMax), remarks: [], end, leftOut }, subject, [head]);
+}
+
+function tell(record: RunRecord, selection: Selection, subject: Subject, head: readonly string[]): Story {
+  const { messages, remarks, leftOut } = selection;
+  const note = leftOut > 0 ? [`(${leftOut} earlier messages are left out)`] : [];
+  const events = eventsOf(record, selection);
+  const lines = [
+    ...messages.map((message) => ({ at: message.number, row: messageRow(message, subject) })),
+    ...remarks.map((remark) => ({ at: remark.about, row: remarkRow(remark) })),
+    ...events.map((event) => ({ at: event.after + 0.5, row: eventRow(withUnanswered(event, messages, record)) })),
+  ];
+  const rows = lines.toSorted((one, other) => one.at - other.at).map(({ row }) => row);
+  return { messages, events, remarks, text: [...head, ...note, ...aligned(rows)].join('\n') };
+}
+
+/** Returns the leader at the beginning of a story, and the events that concern its members. */
+function eventsOf({ events, messages: all }: RunRecord, { messages, end }: Selection): readonly RunEvent[] {
+  const fromMs = (messages[0]?.atMs ?? 0) - lookBackMs;
+  const untilMs = all[end]?.atMs ?? Number.POSITIVE_INFINITY;
+  if (messages.length === 0) return [];
+  const members = new Set(messages.flatMap(({ from, to }) => [memberOf(from), memberOf(to)]));
+  const told = events.filter(({ atMs, about, text }) => {
+    if (atMs > untilMs || repeatedEvent.test(text)) return false;
+    if (isProgram(about)) return true;
+    const isOfMember = about === '' || about.split(', ').some((path) => members.has(memberOf(path)));
+    return atMs >= fromMs && (isOfMember || leading.test(text) || text === 'killed');
+  });
+  const leader = events.findLast(({ atMs, text }) => atMs < fromMs && leading.test(text));
+  const major = told.filter(({ text }) => !/ (begins|ends)$/.test(text));
+  return [...(leader === undefined ? [] : [leader]), ...(told.length > eventsMax ? major : told)];
+}
+
+/** Adds the requests that a member had not answered when it was killed. */
+function withUnanswered(event: RunEvent, told: readonly RunMessage[], { messages }: RunRecord): RunEvent {
+  const { after, about, text } = event;
+  if (text !== 'killed') return event;
+  const answered = new Set(messages.slice(0, after).map(({ answers }) => answers));
+  const isOpen = ({ number, from, to, type }: RunMessage): boolean =>
+    number <= after && isProgram(from) && type !== 'watch' && memberOf(to) === memberOf(about) && !answered.has(number);
+  const open = told.filter(isOpen).map(({ number }) => number);
+  return open.length === 0 ? event : { ...event, text: `${text}; the client gets no answer to ${open.join(', ')}` };
+}
