@@ -103,6 +103,6 @@ function withoutCauses(response: Response): Tree {
   return { ...body, message: body.message.split(' is invalid')[0], details: { ...body.details, causes: undefined } };
 }
 
-function summary({ code, body }: Response): string {
+export function summary({ code, body }: Response): string {
   return code < 300 ? String(code) : `${code} ${body?.message ?? body}`;
 }

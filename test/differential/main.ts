@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { Random } from '../../src/base/random.ts';
 import { areas } from './areas.ts';
-import { signature } from './compare.ts';
+import { signature, summary } from './compare.ts';
 import { Comparison, type Finding } from './comparison.ts';
 import { reduce } from './reduce.ts';
 import { type Case, describeRequest } from './request.ts';
@@ -96,9 +96,11 @@ async function report({ requests, difference }: Finding): Promise<void> {
     return finding !== undefined;
   };
   await reduce(smallest.requests, shows, options.tries);
-  const { place, real, ours } = smallest.difference;
+  const { place, real, ours, responses } = smallest.difference;
   const shown = options.tries === 0 ? smallest.requests.slice(-1) : smallest.requests;
   console.log(`seed ${seed}: ${place}\n  real: ${JSON.stringify(real)}\n  ours: ${JSON.stringify(ours)}`);
+  const answers = [responses.real, responses.ours].map(summary);
+  if (place !== 'code' && place !== '.message') console.log(`  answers: ${answers.join('\n       and ')}`);
   console.log(`${shown.map(describeRequest).join('\n')}\n`);
 }
 

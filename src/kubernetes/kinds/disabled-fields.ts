@@ -27,16 +27,20 @@ interface DisabledFeature {
 
 /** The disabled features of one resource. */
 export class DisabledFields {
-  readonly #features: readonly DisabledFeature[];
+  readonly #read: () => readonly DisabledFeature[];
+  /** Read at the first write, because most resources of a cluster get none. */
+  #features: readonly DisabledFeature[] | undefined;
 
   constructor({ group, resource }: GroupResource, features: Features) {
-    this.#features = gatedParts(`${group}/${resource}`).flatMap(({ root, fields }) =>
-      fields.filter(({ gate }) => !features.isEnabled(gate)).map((each) => disabledFeature(root, each)),
-    );
+    this.#read = () =>
+      gatedParts(`${group}/${resource}`).flatMap(({ root, fields }) =>
+        fields.filter(({ gate }) => !features.isEnabled(gate)).map((each) => disabledFeature(root, each)),
+      );
   }
 
   /** Drops the fields that `old` does not have either. `old` is null for a new object. Changes `object`. */
   drop(object: AnyObject, old: AnyObject | null): void {
+    this.#features ??= this.#read();
     for (const { fields, root, paths, keptBy } of this.#features) {
       const used = paths.filter((path) => holdersOf(object, path).length > 0);
       if (used.length === 0 || (old !== null && keptBy.some((path) => holdersOf(old, path).length > 0))) continue;

@@ -4,8 +4,9 @@
  */
 
 import type { WallMs } from '../../../../base/brand.ts';
+import { timestampSeconds } from '../../../../base/time.ts';
 import { cloneJson, type Mutable } from '../../../../kubernetes/api/json/json.ts';
-import type { AnyObject } from '../../../../kubernetes/api/object-meta.ts';
+import type { AnyObject, ManagedFieldsEntry } from '../../../../kubernetes/api/object-meta.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { singleKey } from '../../../../store/mvcc/key-range.ts';
 import { type Operation, putOperation, type Transaction } from '../../../../store/mvcc/transaction.ts';
@@ -19,6 +20,9 @@ import { type ServedResource, storageKey } from './stored-resource.ts';
 
 const etcdPutsMax = 100;
 const ownWrite: Ownership = { type: 'update', manager: 'kube-apiserver', subresource: '', isReset: false };
+
+/** A thread that simulates many clusters determines the fields of each default role only once. */
+const entriesByObject = new WeakMap<object, readonly ManagedFieldsEntry[]>();
 
 export interface Original {
   readonly group: string;
@@ -77,7 +81,13 @@ function prepared(environment: ObjectEnvironment, original: Original): Put {
   const { random, stamp } = environment;
   const object = cloneJson(original.object) as AnyObject;
   stored.strategy.setDefaults(object);
-  setManagedFields(object, entriesOfNew(environment, served, object, ownWrite));
+  const entries = entriesByObject.get(original.object) ?? entriesOfNew(environment, served, object, ownWrite);
+  entriesByObject.set(original.object, entries);
+  const time = timestampSeconds(stamp.wallMs);
+  setManagedFields(
+    object,
+    entries.map((entry) => ({ ...entry, time })),
+  );
   stored.strategy.prepareForCreate(object, { uid: newUid(random), wallMs: stamp.wallMs, random });
   if (original.statusAt !== undefined) (object as Mutable<AnyObject>).status = original.statusAt(stamp.wallMs);
   const { namespace = '', name = '' } = object.metadata;

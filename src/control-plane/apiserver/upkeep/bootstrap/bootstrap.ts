@@ -190,12 +190,15 @@ function serviceRange(ranges: readonly Cidr[]): Original {
   };
 }
 
+let flows: readonly Original[] | undefined;
+
 function flowControl(): readonly Original[] {
   const group = 'flowcontrol.apiserver.k8s.io';
-  return [mandatoryObjects(), suggestedObjects()].flatMap(({ flowschemas, prioritylevelconfigurations: levels }) => [
+  flows ??= [mandatoryObjects(), suggestedObjects()].flatMap(({ flowschemas, prioritylevelconfigurations: levels }) => [
     ...flowschemas.map((object) => ({ group, resource: 'flowschemas', object, statusAt: levelIsFound(object) })),
     ...levels.map((object) => ({ group, resource: 'prioritylevelconfigurations', object })),
   ]);
+  return flows;
 }
 
 function levelIsFound(schema: object): (wallMs: WallMs) => object {
