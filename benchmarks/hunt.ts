@@ -5,20 +5,19 @@
  * neither reduces its failure. HUNT_BUGS limits the bugs and operators. HUNT_ROUNDS sets the number of hunts whose
  * median counts. Random searches take much longer, so there are a quarter as many.
  */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { build } from 'esbuild';
-import { runTest } from '../actors/lab/engine/run-trial.ts';
-import { searchFor } from '../actors/lab/fuzz/setups.ts';
-import { tryOut } from '../actors/lab/fuzz/try-out.ts';
+import type { RecordedTrial } from '../actors/lab/engine/recorded-trial.ts';
+import { recordTrial } from '../actors/lab/engine/recorded-trial.ts';
+import { generatorFor } from '../actors/lab/fuzz/setups.ts';
 import { paced, wholeCluster } from '../actors/lab/stress/paced.ts';
 import { bugNames, switchBugs } from '../src/base/bugs.ts';
 import { Random } from '../src/base/random.ts';
-import type { Disturbance } from '../src/runtime/host/faults.ts';
-import type { SentMessage } from '../src/runtime/host/inspector.ts';
-import type { Trial } from '../src/tools/lab/engine/failure.ts';
-import { MessageInterceptor } from '../src/tools/lab/engine/interceptor.ts';
+import type { Trial } from '../src/tools/lab/engine/trial.ts';
 import { readyFaultPlans } from '../src/tools/lab/faults/ready-plans.ts';
+import { Fuzzer } from '../src/tools/lab/fuzz/fuzzer.ts';
 import { type Figure, median, processorMsOf } from './statistics.ts';
 
 const operators = ['forgotten-child', 'missed-event', 'reused-name', 'stale-cache'];
@@ -29,7 +28,7 @@ const huntMaxMs = 30_000;
 const lead = 12;
 
 /** Makes the next run of a search. */
-type NextRun = () => Promise<{ readonly messages: number; readonly isViolated: boolean }>;
+type NextRun = () => Promise<RecordedTrial>;
 
 interface Cost {
   readonly messages: number;
@@ -77,38 +76,26 @@ async function compared(name: string, module: string | null): Promise<Figure> {
 }
 
 function hunting(module: string | null, random: Random): NextRun {
-  const searching = searchFor(module, [], random);
+  const starting = generatorFor(module, [], random).then((generator) => new Fuzzer(generator));
   return async () => {
-    const search = await searching;
-    const test = search.next();
-    const tried = await tryOut(test);
-    search.learn(test, tried);
-    return { messages: tried.messages, isViolated: tried.violations.length > 0 };
+    const fuzzer = await starting;
+    const trial = fuzzer.next();
+    const result = await recordTrial({ trial, record: 'coverage' });
+    fuzzer.learn(trial, result);
+    return result;
   };
 }
 
 function randomRuns(module: string | null, random: Random): NextRun {
-  return async () => {
+  return () => {
     const seed = random.integer(1, 2 ** 31);
-    const faults = { ...random.pick(Object.values(readyFaultPlans)), seed };
-    const own =
+    const { steps } = random.pick(Object.values(readyFaultPlans));
+    const trial: Trial =
       module === null
-        ? { options: { ...wholeCluster, workloads: paced(), faults }, placed: null }
-        : { options: { cluster: wholeCluster }, crashes: '', placed: faults };
-    const test: Trial = { seed, module, ...own, changes: [], moments: [] };
-    const way = new CountingWay(test, null);
-    const { verdict } = await runTest(test, { inspector: way, way, onCluster: () => {} });
-    return { messages: way.messages, isViolated: verdict.outcome === 'violated' };
+        ? { seed, subject: 'workloads', module, options: { ...wholeCluster, workloads: paced() }, steps }
+        : { seed, subject: 'controller', module, options: { cluster: wholeCluster }, steps };
+    return recordTrial({ trial, record: 'coverage' });
   };
-}
-
-class CountingWay extends MessageInterceptor {
-  messages = 0;
-
-  override sends(message: SentMessage, planned: Disturbance): Disturbance {
-    this.messages = message.number;
-    return super.sends(message, planned);
-  }
 }
 
 async function medianCost(searches: readonly NextRun[], limitMs: number): Promise<Cost> {
@@ -125,9 +112,9 @@ async function costOf(nextRun: NextRun, limitMs: number): Promise<Cost> {
   const cost = { messages: 0, processorMs: 0, isFound: false };
   while (!cost.isFound && cost.processorMs < limitMs) {
     const spentMs = await processorMsOf(async () => {
-      const { messages, isViolated } = await nextRun();
-      cost.messages += messages;
-      cost.isFound = isViolated;
+      const { coverage, verdict } = await nextRun();
+      cost.messages += coverage?.messages ?? 0;
+      cost.isFound = verdict.outcome === 'violated';
     });
     cost.processorMs += spentMs;
   }

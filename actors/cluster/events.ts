@@ -2,7 +2,7 @@
 
 import type { LogEntry } from '../../src/runtime/host/cell.ts';
 import type { ActorFault } from '../../src/runtime/host/host-world.ts';
-import type { FaultName } from '../../src/tools/lab/faults/step-forms.ts';
+import type { FaultName } from '../../src/tools/lab/faults/kinds.ts';
 
 export type ClusterEvent =
   | { readonly type: 'ready'; readonly wallMs: number; readonly startMs: number }

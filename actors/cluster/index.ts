@@ -122,6 +122,7 @@ export type {
   PartStatus,
   ThreadStatus,
 } from '../../src/tools/cli/cluster-status.ts';
+export type { FaultName } from '../../src/tools/lab/faults/kinds.ts';
 export type {
   FaultAction,
   FaultDuration,
@@ -135,7 +136,6 @@ export type {
 export { FaultPlanError } from '../../src/tools/lab/faults/plan-error.ts';
 export { readyFaultPlans } from '../../src/tools/lab/faults/ready-plans.ts';
 export type { FaultProgress, FaultReport, InjectedFault } from '../../src/tools/lab/faults/report.ts';
-export type { FaultName } from '../../src/tools/lab/faults/step-forms.ts';
 export type { SpentTime } from '../../src/tools/why/spent-time.ts';
 export type { Why, WhyStep } from '../../src/tools/why/why.ts';
 export type { Container, ContainerMain } from '../container/container.ts';

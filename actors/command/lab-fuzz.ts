@@ -1,20 +1,26 @@
-/** Runs `threemaster lab hunt`, and prints the failures that it finds. */
-import type { HuntRequest } from '../../src/tools/cli/lab-fuzz.ts';
+/** Runs `threemaster lab fuzz`, and prints the failures that it finds. */
+
+import type { FuzzRequest } from '../../src/tools/cli/lab-fuzz.ts';
 import { progressText } from '../../src/tools/lab/fuzz/report.ts';
-import { hunt } from '../lab/fuzz/fuzz.ts';
+import { fuzz } from '../lab/fuzz/fuzz.ts';
+import { EndSignals } from './end-signals.ts';
 import type { Terminal } from './terminal.ts';
 
-/** Returns 0 only if there is no failure. */
-export async function runHunt(request: HuntRequest, terminal: Terminal): Promise<number> {
+/** Returns 0 only if faults happened, and all runs have passed. Ctrl-C ends the search with the report so far. */
+export async function runFuzz(request: FuzzRequest, terminal: Terminal): Promise<number> {
   const { module, minutes, failuresMax, seed, bugs } = request;
-  const report = await hunt(module, {
+  const signals = new EndSignals();
+  const interrupt = new AbortController();
+  void signals.asked.then(() => interrupt.abort());
+  const report = await fuzz(module, {
+    signal: interrupt.signal,
     minutes,
     seed,
     ...(failuresMax === null ? {} : { failuresMax }),
     bugs,
     onProgress: (figures) => terminal.progress(progressText(figures)),
-  });
+  }).finally(() => signals.close());
   terminal.progress('');
   terminal.print(report.text);
-  return report.failures.length === 0 ? 0 : 1;
+  return report.ok ? 0 : 1;
 }

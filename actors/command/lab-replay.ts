@@ -1,14 +1,15 @@
-/** Runs `threemaster lab again`: prints what led to a violation, and what would have prevented it. */
+/** Runs `threemaster lab replay`: prints what led to a violation, and what would have prevented it. */
+
 import { writeFile } from 'node:fs/promises';
-import type { AgainRequest } from '../../src/tools/cli/lab-replay.ts';
-import { again, type Run } from '../lab/replay/replay.ts';
+import type { ReplayRequest } from '../../src/tools/cli/lab-replay.ts';
+import { type Run, replay } from '../lab/replay/replay.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Returns 0 if the run passes, as after a correction of the test. */
-export async function repeatFailure(request: AgainRequest, terminal: Terminal): Promise<number> {
+export async function runReplay(request: ReplayRequest, terminal: Terminal): Promise<number> {
   const { file, changes, about, until, html, tries } = request;
   terminal.progress(`repeating the run of ${file}`);
-  using original = await again(file);
+  using original = await replay(file);
   const run = changes.length === 0 ? original : await original.change(...changes);
   terminal.progress('');
   if (!original.isSame)
@@ -24,7 +25,7 @@ export async function repeatFailure(request: AgainRequest, terminal: Terminal): 
   return run.outcome === 'ok' ? 0 : 1;
 }
 
-function storyAsked(run: Run, { about, until }: AgainRequest): string {
+function storyAsked(run: Run, { about, until }: ReplayRequest): string {
   if (about !== null) return run.about(about, until ?? undefined).text;
   return (until === null ? run.before(run.violation) : run.until(until)).text;
 }

@@ -9,12 +9,12 @@ import { prepareOutputFile } from '../io/output-file.ts';
 import { compare } from '../lab/compare.ts';
 import { type ComparisonOptions, measureFailover, type Setup } from '../lab/failover/measure-failover.ts';
 import type { StressProgress, WorkloadName } from '../lab/stress/options.ts';
-import { stress } from '../lab/stress/stress.ts';
+import { stress } from '../lab/stress.ts';
 import { faultPlanNamed } from './fault-plans.ts';
 import { runDesigns } from './lab-designs.ts';
-import { runHunt } from './lab-fuzz.ts';
+import { runFuzz } from './lab-fuzz.ts';
 import { testOperator } from './lab-operator.ts';
-import { repeatFailure } from './lab-replay.ts';
+import { runReplay } from './lab-replay.ts';
 import { writeReports } from './lab-reports.ts';
 import { runScore } from './lab-score.ts';
 import type { Terminal } from './terminal.ts';
@@ -30,8 +30,8 @@ export async function runLab(request: LabRequest, plain: Terminal): Promise<numb
   if (request.type === 'operator') return testOperator(request, terminal);
   if (request.type === 'score') return runScore(request, terminal);
   if (request.type === 'designs') return runDesigns(request, terminal);
-  if (request.type === 'hunt') return runHunt(request, terminal);
-  if (request.type === 'again') return repeatFailure(request, terminal);
+  if (request.type === 'hunt') return runFuzz(request, terminal);
+  if (request.type === 'again') return runReplay(request, terminal);
   return request.type === 'stress' ? runStress(request, terminal) : runFailovers(request, terminal);
 }
 

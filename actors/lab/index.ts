@@ -11,6 +11,7 @@ export type { Regions } from '../../src/tools/lab/failover/regions.ts';
 export { FailoverReport } from '../../src/tools/lab/failover/report.ts';
 export type { FailoverRow, FailoverSetup, TrafficRow } from '../../src/tools/lab/failover/results.ts';
 export type { FailoverFault, FailoverPhase, FailoverRound } from '../../src/tools/lab/failover/round.ts';
+export type { FuzzFailure, FuzzProgress, FuzzReport } from '../../src/tools/lab/fuzz/report.ts';
 export {
   always,
   type Breach,
@@ -39,9 +40,9 @@ export type { TimelineEntry } from '../../src/tools/lab/timeline/entry.ts';
 export { type ClientNodeConfig, kubeConfigFor } from './client-node/kube-config.ts';
 export { compare } from './compare.ts';
 export type { Controller, ControllerContext } from './crashes/controller-run.ts';
-export { exploreCrashes } from './crashes/explore-crashes.ts';
 export type { CrashModuleOptions, CrashOptions, CrashProgress } from './crashes/options.ts';
 export type { Design, DesignOptions, DesignProgress } from './designs/compare-designs.ts';
+export { exploreCrashes } from './explore-crashes.ts';
 export {
   type ComparisonOptions,
   type FailoverOptions,
@@ -49,19 +50,19 @@ export {
   measureFailover,
   type Setup,
 } from './failover/measure-failover.ts';
-export { type HuntOptions, hunt } from './fuzz/fuzz.ts';
+export { type FuzzOptions, type FuzzOptions as HuntOptions, fuzz, fuzz as hunt } from './fuzz/fuzz.ts';
 export { builtInInvariants } from './invariants/built-in.ts';
 export { type KeyChange, keys$ } from './invariants/feed.ts';
 export { leaders$, type ObjectsSeen, objects$ } from './invariants/streams.ts';
 export { type InvariantWatch, type Violation, watchInvariants } from './invariants/watch-invariants.ts';
 export type { ProgramCrashOptions } from './programs/explore-program.ts';
 export type { ScenarioStep } from './programs/scenario.ts';
-export { again, Run } from './replay/replay.ts';
+export { Run, replay, replay as again } from './replay/replay.ts';
 export { type ScoreOptions, score } from './score/score.ts';
 export { shrink } from './shrink.ts';
 export type { StressFaults } from './stress/faults.ts';
 export type { KeyAnswer, KeyCall } from './stress/histories.ts';
 export type { StressOptions, StressProgress, WorkloadName, WorkloadOptions } from './stress/options.ts';
-export { stress } from './stress/stress.ts';
 export type { OwnWorkload, OwnWorkloadContext } from './stress/workloads/own.ts';
+export { stress } from './stress.ts';
 export { Timeline, type TimelineOptions } from './timeline.ts';

@@ -1,4 +1,5 @@
 /** The arguments of the functions of `threemaster/lab`. The options of clusters are checked when one starts. */
+
 import {
   accepting,
   anything,
@@ -26,7 +27,7 @@ import { requireOption } from '../cluster/options/options-error.ts';
 import type { CrashOptions } from './crashes/options.ts';
 import type { DesignOptions } from './designs/compare-designs.ts';
 import type { ComparisonOptions } from './failover/measure-failover.ts';
-import type { HuntOptions } from './fuzz/fuzz.ts';
+import type { FuzzOptions } from './fuzz/fuzz.ts';
 import type { ProgramCrashOptions } from './programs/explore-program.ts';
 import type { ScoreOptions } from './score/score.ts';
 import type { StressOptions, WorkloadOptions } from './stress/options.ts';
@@ -78,7 +79,8 @@ export const testOptions: Check = exactFields(
   { ...stressFields, module: pathOrUrl, endsEarly: trueOrFalse, ...clusterFields },
 );
 
-export const huntOptions: Check = options({
+export const fuzzOptions: Check = options({
+  signal,
   minutes: positive,
   runsMax: numberFrom(1),
   failuresMax: numberFrom(1),
@@ -87,7 +89,7 @@ export const huntOptions: Check = options({
   folder: text('the path of a folder'),
   bugs,
   onProgress: callback,
-} satisfies Fields<HuntOptions>);
+} satisfies Fields<FuzzOptions>);
 
 export const scoreOptions: Check = options({
   bugs,

@@ -1,9 +1,10 @@
 /** Finds the smallest fault plan that still causes a failure. */
 
 import { callback } from '../../src/base/argument-checks.ts';
-import { smallerPlans } from '../../src/tools/lab/engine/reducer.ts';
 import { parseFaultPlan } from '../../src/tools/lab/faults/parse-plan.ts';
 import type { FaultPlan } from '../../src/tools/lab/faults/plan.ts';
+import { FaultPlanError } from '../../src/tools/lab/faults/plan-error.ts';
+import { reduce } from './engine/reduce.ts';
 import { checkArguments } from './lab-calls.ts';
 
 /**
@@ -18,18 +19,18 @@ export async function shrink(
   checkArguments({ fails: [fails, callback] });
   parseFaultPlan(plan);
   if (!(await fails(plan))) throw new RangeError('this plan does not fail, so there is no smaller plan that fails');
-  let smallest = plan;
-  for (;;) {
-    const smaller = await firstThatFails(smallerPlans(smallest), fails);
-    if (smaller === null) return smallest;
-    smallest = smaller;
-  }
+  const failsWith = (steps: FaultPlan['steps']): boolean | Promise<boolean> =>
+    isPlan({ ...plan, steps }) && fails({ ...plan, steps });
+  return { ...plan, steps: await reduce(plan.steps, failsWith) };
 }
 
-async function firstThatFails(
-  plans: readonly FaultPlan[],
-  fails: (plan: FaultPlan) => boolean | Promise<boolean>,
-): Promise<FaultPlan | null> {
-  for (const plan of plans) if (await fails(plan)) return plan;
-  return null;
+/** A plan needs a step, and a removed step may have been named by another one. */
+function isPlan(plan: FaultPlan): boolean {
+  try {
+    parseFaultPlan(plan);
+    return true;
+  } catch (error: unknown) {
+    if (error instanceof FaultPlanError) return false;
+    throw error;
+  }
 }

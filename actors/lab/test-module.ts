@@ -3,7 +3,6 @@ import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
 import { loadModule } from '../io/load-module.ts';
-import type { TestOptions } from './stress/new-cluster.ts';
 
 export interface TestModule {
   /** An ES module whose default export has the options: a path, or a `file:` URL. */
@@ -17,23 +16,8 @@ export interface ModuleForm {
   readonly example: string;
 }
 
-const stressModule: ModuleForm = { needed: ['workloads'], example: '{ masters: 3, workloads: [buy] }' };
-
 /** The number of imports. Each gives a new module, so that no run sees variables of an earlier one. */
 let imports = 0;
-
-/** Adds the options of the module to the given ones, which take precedence. Rejects with ClusterOptionsError. */
-export async function optionsWithModule(given: Partial<TestModule & TestOptions>): Promise<TestOptions> {
-  const { module, ...own } = given;
-  const others = module === undefined ? {} : await importOptions<TestOptions>(module, stressModule);
-  const { faults, ...merged } = { workloads: [], ...others, ...own };
-  return isNone(faults) ? merged : { ...merged, faults };
-}
-
-/** A hunt replaces the faults of a module by none. In a file, only null can say so. */
-function isNone(faults: TestOptions['faults'] | null): faults is undefined {
-  return faults === undefined || faults === null;
-}
 
 export function pathOfModule(module: string | URL): string {
   return module instanceof URL || module.startsWith('file:') ? fileURLToPath(module) : resolve(module);

@@ -1,9 +1,11 @@
 /** A client in this program: its access to the store and the API servers, and its pauses. */
+
 import type { Random } from '../../../src/base/random.ts';
 import type { ApiServerRef } from '../../../src/kubernetes/protocol/apiserver.ts';
 import type { StoreRef } from '../../../src/kubernetes/protocol/store.ts';
 import type { Bridge } from '../fabric/bridge.ts';
-import { ClientBridge, type ClientPlace } from '../fabric/client-bridge.ts';
+import type { ClientOptions } from '../fabric/client-bridge.ts';
+import { ClientBridge } from '../fabric/client-bridge.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 import { ApiClient, type ApiClientParts } from './api-client.ts';
 import { StoreClient } from './store-client.ts';
@@ -25,8 +27,8 @@ export class ProgramClient {
   readonly #bridge: ClientBridge;
   readonly #fabric: Fabric;
 
-  constructor({ bridge, fabric, random, replicas, apiServers }: ProgramClientParts, place?: ClientPlace) {
-    this.#bridge = new ClientBridge(bridge, fabric, place);
+  constructor({ bridge, fabric, random, replicas, apiServers }: ProgramClientParts, options: ClientOptions) {
+    this.#bridge = new ClientBridge(bridge, fabric, options);
     this.#fabric = fabric;
     this.parts = { bridge: this.#bridge, fabric, random };
     this.store = new StoreClient(this.#bridge, fabric, replicas);
@@ -48,8 +50,22 @@ export class ProgramClient {
     this.#bridge.resume();
   }
 
+  /** Disconnects this client from all members, until `reconnect` has been called as often. */
+  cutOff(): void {
+    this.#bridge.cutOff();
+  }
+
+  reconnect(): void {
+    this.#bridge.reconnect();
+  }
+
+  /** Resolves as soon as the client is not paused. */
+  whenRunning(): Promise<void> {
+    return this.#bridge.whenRunning(undefined);
+  }
+
   /** Resolves after this time. If the client is paused then, it notices the time after its pause. */
   sleep(durationMs: number): Promise<void> {
-    return this.#fabric.drive(this.#fabric.sleep(durationMs).then(() => this.#bridge.whenRunning(undefined)));
+    return this.#fabric.drive(this.#fabric.sleep(durationMs).then(() => this.whenRunning()));
   }
 }

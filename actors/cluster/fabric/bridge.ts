@@ -35,6 +35,8 @@ export class Bridge {
   emit: (effects: readonly Effect[]) => void = (effects) => this.emitted(effects);
   /** Answers the requests that actors send to the program. */
   answer: (asked: Ask<MembershipProtocol>) => Promise<MemberChangeReply> = () => new Promise(() => {});
+  /** The name of the client that has sent each request, for the stories of simulated runs. */
+  readonly senders = new WeakMap<object, string>();
   readonly #exchanges = new Exchanges();
   readonly #watches = new Map<string, Set<(input: Extract<Input, { type: 'watched' }>) => void>>();
   #toActors: (effects: readonly Effect[]) => void = () => {};

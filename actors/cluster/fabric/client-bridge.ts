@@ -1,36 +1,73 @@
 /**
- * The connection of one client to the actors. A client is a part of the program that can be paused by itself, or the
+ * The connection of one client to the actors. A client is a part of the program that can have faults of its own, or the
  * whole program. While it is paused, its calls do not leave and answers do not arrive, but time passes. For the cluster
- * this looks the same as a process that sleeps, whether the cluster is simulated or not.
+ * this looks the same as a process that sleeps, whether the cluster is simulated or not. While it is cut off, its
+ * messages wait as in a TCP connection, but it runs, and its requests time out.
  */
+
 import { concatMap, from, map, type Observable, of } from 'rxjs';
+import { sendFailures } from '../../../src/runtime/actor/failure.ts';
 import type { AskOutcome } from '../../../src/runtime/actor/flow.ts';
 import type { ActorRef, ItemOf, Protocol, ReplyOf, RequestOf } from '../../../src/runtime/actor/protocol.ts';
-import type { Bridge } from './bridge.ts';
+import { Bridge } from './bridge.ts';
 import type { Fabric } from './fabric.ts';
 
 /** What clients of the store and of the API servers use. */
 export type ActorCalls = Pick<Bridge, 'ask' | 'stream' | 'isClosed'>;
 
-export interface ClientPlace {
-  /** Returns how long a message travels between the client and an actor, in milliseconds. */
-  readonly delayMs: (path: string) => number;
+export interface ClientOptions {
+  /** The name in fault plans and stories. */
+  readonly name?: string;
+  /** Default: the same place as all members. */
+  readonly place?: {
+    /** Returns how long a message travels between the client and an actor, in milliseconds. */
+    readonly delayMs: (path: string) => number;
+  };
 }
 
-/** A client in the same place as all members. */
-const nearby: ClientPlace = { delayMs: () => 0 };
+/** Holds its callers while it is closed. */
+class Gate {
+  #closed: { readonly opened: Promise<void>; readonly open: () => void } | null = null;
+
+  get isClosed(): boolean {
+    return this.#closed !== null;
+  }
+
+  close(): void {
+    if (this.#closed !== null) return;
+    let open = (): void => {};
+    const opened = new Promise<void>((resolve) => {
+      open = resolve;
+    });
+    this.#closed = { opened, open };
+  }
+
+  open(): void {
+    const closed = this.#closed;
+    this.#closed = null;
+    closed?.open();
+  }
+
+  async pass<T>(value: T): Promise<T> {
+    while (this.#closed !== null) await this.#closed.opened;
+    return value;
+  }
+}
+
+const timedOut = { type: 'failed', failure: sendFailures.deadlineExceeded } as const;
 
 export class ClientBridge implements ActorCalls {
-  readonly #bridge: ActorCalls;
-  readonly #fabric: Pick<Fabric, 'after'>;
-  readonly #place: ClientPlace;
-  /** Set while the client is paused. */
-  #pause: { readonly ended: Promise<void>; readonly end: () => void } | null = null;
+  readonly #bridge: Bridge;
+  readonly #fabric: Pick<Fabric, 'after' | 'monotonicMs'>;
+  readonly #options: ClientOptions;
+  readonly #process = new Gate();
+  readonly #network = new Gate();
+  #cuts = 0;
 
-  constructor(bridge: ActorCalls, fabric: Pick<Fabric, 'after'>, place: ClientPlace = nearby) {
+  constructor(bridge: Bridge, fabric: Pick<Fabric, 'after' | 'monotonicMs'>, options: ClientOptions) {
     this.#bridge = bridge;
     this.#fabric = fabric;
-    this.#place = place;
+    this.#options = options;
   }
 
   get isClosed(): boolean {
@@ -38,24 +75,26 @@ export class ClientBridge implements ActorCalls {
   }
 
   pause(): void {
-    if (this.#pause !== null) return;
-    let end = (): void => {};
-    const ended = new Promise<void>((resolve) => {
-      end = resolve;
-    });
-    this.#pause = { ended, end };
+    this.#process.close();
   }
 
   resume(): void {
-    const pause = this.#pause;
-    this.#pause = null;
-    pause?.end();
+    this.#process.open();
+  }
+
+  cutOff(): void {
+    this.#cuts += 1;
+    this.#network.close();
+  }
+
+  reconnect(): void {
+    this.#cuts = Math.max(0, this.#cuts - 1);
+    if (this.#cuts === 0) this.#network.open();
   }
 
   /** Resolves with `value` as soon as the client is not paused. */
-  async whenRunning<T>(value: T): Promise<T> {
-    while (this.#pause !== null) await this.#pause.ended;
-    return value;
+  whenRunning<T>(value: T): Promise<T> {
+    return this.#process.pass(value);
   }
 
   async ask<P extends Protocol, Type extends keyof P['asks'] & string>(
@@ -63,20 +102,23 @@ export class ClientBridge implements ActorCalls {
     body: { readonly type: Type; readonly request: RequestOf<P['asks'][Type]> },
     timeoutMs: number,
   ): Promise<AskOutcome<ReplyOf<P['asks'][Type]>>> {
-    if (this.#pause !== null) await this.whenRunning(null);
-    const delayMs = this.#place.delayMs(to);
+    if (this.#process.isClosed) await this.whenRunning(null);
+    const endMs = this.#fabric.monotonicMs() + timeoutMs;
+    if (this.#network.isClosed && !(await this.#reconnectsBefore(endMs))) return this.whenRunning(timedOut);
+    const delayMs = this.#options.place?.delayMs(to) ?? 0;
     if (delayMs > 0) await this.#travel(delayMs);
-    const outcome = await this.#bridge.ask(to, body, timeoutMs);
+    const outcome = await this.#bridge.ask(to, this.#signed(body), timeoutMs);
     if (delayMs > 0) await this.#travel(delayMs);
-    return this.#pause === null ? outcome : this.whenRunning(outcome);
+    if (this.#network.isClosed && !(await this.#reconnectsBefore(endMs))) return this.whenRunning(timedOut);
+    return this.#process.isClosed ? this.whenRunning(outcome) : outcome;
   }
 
   stream<P extends Protocol, Type extends keyof P['streams'] & string>(
     to: ActorRef<P>,
     body: { readonly type: Type; readonly request: RequestOf<P['streams'][Type]> },
   ): Observable<ItemOf<P['streams'][Type]>> {
-    const items$ = this.#bridge.stream(to, body);
-    const delayMs = this.#place.delayMs(to);
+    const items$ = this.#bridge.stream(to, this.#signed(body));
+    const delayMs = this.#options.place?.delayMs(to) ?? 0;
     const arriving$ =
       delayMs === 0
         ? items$
@@ -84,7 +126,26 @@ export class ClientBridge implements ActorCalls {
             map((item) => ({ item, arrived: this.#travel(delayMs) })),
             concatMap(arrival),
           );
-    return arriving$.pipe(concatMap((item) => (this.#pause === null ? of(item) : from(this.whenRunning(item)))));
+    return arriving$.pipe(
+      concatMap((item) => {
+        if (!this.#network.isClosed && !this.#process.isClosed) return of(item);
+        return from(this.#network.pass(item).then(() => this.whenRunning(item)));
+      }),
+    );
+  }
+
+  #signed<Body extends { readonly request: unknown }>(body: Body): Body {
+    const { name } = this.#options;
+    const { request } = body;
+    if (name !== undefined && typeof request === 'object' && request !== null) this.#bridge.senders.set(request, name);
+    return body;
+  }
+
+  #reconnectsBefore(endMs: number): Promise<boolean> {
+    return new Promise((resolve) => {
+      const cancel = this.#fabric.after(Math.max(0, endMs - this.#fabric.monotonicMs()), () => resolve(false));
+      void this.#network.pass(true).then(resolve).then(cancel);
+    });
   }
 
   #travel(delayMs: number): Promise<void> {

@@ -19,9 +19,11 @@ export const wholeCluster = 'cluster';
 export const wholeProgram = 'program';
 
 /** A client in this program. */
-export interface PausableClient {
+interface FaultyClient {
   pause(): void;
   resume(): void;
+  cutOff(): void;
+  reconnect(): void;
 }
 
 /** How much a slow member works: for `runMs` in each period of `ofMs`. */
@@ -40,8 +42,8 @@ export class Faults {
   readonly #assembly: Assembly;
   readonly #emit: (event: ClusterEvent) => void;
   readonly #hasReplicas: boolean;
-  /** The program, and clients in it that can be paused by themselves, by name. */
-  readonly clients = new Map<string, PausableClient>();
+  /** The program, and clients in it that can be paused or cut off by themselves, by name. */
+  readonly clients = new Map<string, FaultyClient>();
   #partition: readonly FaultRule[] = [];
   #disturbances: readonly FaultRule[] = [];
   /** Rules in addition to those of `disturb` and partitions. Each list ends separately. */
@@ -167,7 +169,7 @@ export class Faults {
     await this.#applyToHosts();
   }
 
-  #pauseClient(name: string, client: PausableClient, forMs: number | undefined): void {
+  #pauseClient(name: string, client: FaultyClient, forMs: number | undefined): void {
     this.#paused.set(name, []);
     client.pause();
     this.#emit({ type: 'paused', wallMs: this.#fabric.wallMs(), name });
@@ -352,6 +354,7 @@ export class Faults {
       clocks: all.flatMap(({ clocks = [] }) => clocks),
       disks: all.flatMap(({ disks = [] }) => disks),
       processors: all.flatMap(({ processors = [] }) => processors),
+      refusals: all.flatMap(({ refusals = [] }) => refusals),
     });
   }
 

@@ -2,12 +2,15 @@
  * Injects the faults of a plan. Each fault is added to those that are already active, and ends independently of them.
  */
 
+import { InvariantError } from '../../../src/base/assert.ts';
 import type { Random } from '../../../src/base/random.ts';
+import { errorResponse } from '../../../src/control-plane/apiserver/objects/calls/answer.ts';
+import { internalError } from '../../../src/kubernetes/api/status-errors.ts';
 import { memberOf } from '../../../src/runtime/actor/address.ts';
 import type { FaultRule } from '../../../src/runtime/host/faults.ts';
 import type { DiskFault } from '../../../src/runtime/host/faulty-disk.ts';
 import type { HostFaults } from '../../../src/runtime/host/host-faults.ts';
-import type { LinkFault, PlannedAction } from '../../../src/tools/lab/faults/parse-plan.ts';
+import type { LinkFault, PlannedAction } from '../../../src/tools/lab/faults/actions.ts';
 import type { PodChoice } from '../../../src/tools/lab/faults/pod-targets.ts';
 import {
   chooseTargets,
@@ -20,7 +23,7 @@ import { type Faults, wholeCluster } from '../fabric/faults.ts';
 import { HeldMembers } from '../fabric/held-members.ts';
 import { ownMember, partitionRules } from '../fabric/partitions.ts';
 import type { Masters } from '../membership/masters.ts';
-import { storePath } from '../topology/names.ts';
+import { apiServerPath, storePath } from '../topology/names.ts';
 
 /** The parts of a cluster in which faults are injected and healed. */
 interface World {
@@ -44,9 +47,13 @@ export interface InjectorSources {
   readonly masters: Pick<Masters, 'add' | 'remove'>;
   /** Resolves with the members. If leaders are needed, waits up to a time limit for an election. */
   readonly membership: (needs: Needs) => Promise<Membership>;
+  /** Compacts the store up to its newest revision. */
+  readonly compact: () => Promise<unknown>;
   /** Deletes some pods, and resolves with their names. */
   readonly deletePods: (choice: PodChoice, random: Random) => Promise<readonly string[]>;
 }
+
+const writeVerbs = ['create', 'update', 'patch', 'delete', 'deletecollection'];
 
 /** The fault cannot be injected. The message says why. */
 class NotInjectedError extends Error {}
@@ -75,7 +82,7 @@ export class FaultInjector {
    * Injects a fault into targets that `random` chooses. If that fails, rejects and undoes the parts that were injected.
    */
   async inject(action: PlannedAction, random: Random): Promise<Injection> {
-    const { faults, masters } = this.#sources;
+    const { faults } = this.#sources;
     switch (action.type) {
       case 'kill': {
         const targets = await this.#choose(action.targets, random);
@@ -96,8 +103,11 @@ export class FaultInjector {
         return { targets, heal: await this.#disturbHosts({ processors: faults.slowProcessors(targets, action) }) };
       }
       case 'isolate': {
-        const targets = await this.#choose(action.targets, random);
-        return { targets, heal: await this.#disturbLinks(partitionRules([targets], action)) };
+        const targets = await this.#choose(action.targets, random, true);
+        const members = targets.filter((name) => !faults.clients.has(name));
+        const clients = targets.filter((name) => faults.clients.has(name)).map((name) => () => this.#cutOff(name));
+        const rules = members.length === 0 ? [] : partitionRules([members], action);
+        return { targets, heal: await this.#all([() => this.#disturbLinks(rules), ...clients]) };
       }
       case 'partition': {
         const groups = await this.#chooseGroups(action.groups, random);
@@ -106,7 +116,7 @@ export class FaultInjector {
       case 'links': {
         const targets = await this.#choose(action.targets, random);
         const others = action.to === null ? null : await this.#choose(action.to, random);
-        const rules = linkRules(targets, others, action.trouble, action.oneWay);
+        const rules = linkRules(targets, others, action.fault, action.oneWay);
         return { targets, heal: await this.#disturbLinks(rules) };
       }
       case 'disk': {
@@ -119,6 +129,26 @@ export class FaultInjector {
         const clocks = targets.flatMap((name) => this.#threadsOf(name)).map((thread) => ({ thread, offsetMs, rate }));
         return { targets, heal: await this.#disturbHosts({ clocks }) };
       }
+      case 'refuseWrites': {
+        const targets = await this.#choose(action.targets, random);
+        const reply = errorResponse(internalError('a fault plan has refused this write'));
+        const refusals = targets.map((name) => {
+          return { of: apiServerPath(memberOf(name)), chance: action.chance, verbs: writeVerbs, reply };
+        });
+        return { targets, heal: await this.#disturbHosts({ refusals }) };
+      }
+      default:
+        return this.#change(action, random);
+    }
+  }
+
+  /** Injects the faults that change the data or the members of the cluster. */
+  async #change(action: PlannedAction, random: Random): Promise<Injection> {
+    const { masters } = this.#sources;
+    switch (action.type) {
+      case 'compact':
+        await this.#sources.compact();
+        return { targets: [], heal: async () => {} };
       case 'deletePods': {
         const targets: string[] = [];
         for (const choice of action.pods) targets.push(...(await this.#sources.deletePods(choice, random)));
@@ -141,7 +171,15 @@ export class FaultInjector {
         };
         return { targets, heal: await this.#all(targets.map(leave)) };
       }
+      default:
+        throw new InvariantError(`${action.type} changes neither data nor members`);
     }
+  }
+
+  /** A client may end before it is connected again. */
+  async #cutOff(name: string): Promise<Heal> {
+    this.#world.faults.clients.get(name)?.cutOff();
+    return async ({ faults }) => faults.clients.get(name)?.reconnect();
   }
 
   /** Pauses a member or a client. A client may end before its pause does. */
@@ -212,8 +250,8 @@ export class FaultInjector {
   }
 
   /**
-   * Chooses the groups of a partition. A member is in two groups only if the plan names it in both. Only a pause can
-   * have clients as targets.
+   * Chooses the groups of a partition. A member is in two groups only if the plan names it in both. Only `pause` and
+   * `isolate` can have clients as targets.
    */
   async #chooseGroups(
     groups: readonly (readonly TargetChoice[])[],
@@ -237,13 +275,13 @@ export class FaultInjector {
 function linkRules(
   targets: readonly string[],
   others: readonly string[] | null,
-  trouble: LinkFault,
+  fault: LinkFault,
   oneWay: boolean,
 ): FaultRule[] {
   if (others === null) {
     const except = [ownMember];
-    const out = targets.map((from): FaultRule => ({ from, to: '*', except, ...trouble }));
-    const back = targets.map((to): FaultRule => ({ from: '*', to, except: [...except, ...targets], ...trouble }));
+    const out = targets.map((from): FaultRule => ({ from, to: '*', except, ...fault }));
+    const back = targets.map((to): FaultRule => ({ from: '*', to, except: [...except, ...targets], ...fault }));
     return oneWay ? out : [...out, ...back];
   }
   const pairs = targets.flatMap((from) =>
@@ -251,6 +289,6 @@ function linkRules(
   );
   return [...new Set(pairs)].map((pair) => {
     const [from = '', to = ''] = pair.split(' ');
-    return { from, to, ...trouble };
+    return { from, to, ...fault };
   });
 }

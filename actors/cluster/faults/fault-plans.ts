@@ -1,4 +1,5 @@
 /** `cluster.faults`: runs fault plans against a cluster. */
+
 import { filter, map, merge, type Observable, Subject } from 'rxjs';
 import type { StringMap } from '../../../src/kubernetes/api/object-meta.ts';
 import { readStrictYaml } from '../../../src/kubernetes/api/yaml/yaml-text.ts';
@@ -10,6 +11,7 @@ import type { FaultProgress, FaultReport } from '../../../src/tools/lab/faults/r
 import type { Membership, Needs } from '../../../src/tools/lab/faults/targets.ts';
 import { checkCalls } from '../../custom/checked-calls.ts';
 import type { ApiClient } from '../api/api-client.ts';
+import { StoreClient } from '../api/store-client.ts';
 import { planCalls } from '../cluster-calls.ts';
 import type { ClusterEvent, Leadership } from '../events.ts';
 import type { Fabric } from '../fabric/fabric.ts';
@@ -35,6 +37,7 @@ export interface FaultPlanSources {
   readonly leadership$: Observable<Leadership>;
   readonly emit: (event: ClusterEvent) => void;
   readonly api: Pick<ApiClient, 'list' | 'delete'>;
+  readonly store: Pick<StoreClient, 'revision' | 'request'>;
 }
 
 export interface FaultRunOptions {
@@ -86,6 +89,10 @@ export class FaultPlans {
     this.#injector = new FaultInjector({
       ...sources,
       membership: (needs) => this.#membership(needs),
+      compact: async () => {
+        const { store } = sources;
+        return store.request({ type: 'compact', revision: await store.revision() }, 'compacted');
+      },
       deletePods: (choice, random) => deletePods(sources.api, choice, random),
     });
   }
@@ -122,7 +129,7 @@ export class FaultPlans {
   #checkNames(planned: PlannedFaults): void {
     const { faults, members, nodes } = this.#sources;
     for (const { path, name } of namedTargets(planned)) {
-      if (name === wholeCluster || (path.endsWith('.pause') && faults.clients.has(name))) continue;
+      if (name === wholeCluster || (/\.(pause|isolate)$/.test(path) && faults.clients.has(name))) continue;
       try {
         faults.assertEnd(name);
       } catch {

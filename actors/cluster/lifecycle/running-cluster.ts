@@ -22,7 +22,7 @@ import type { SavedSnapshot } from '../api/snapshot.ts';
 import { StoreClient } from '../api/store-client.ts';
 import type { Assembly } from '../fabric/assembly.ts';
 import type { Bridge } from '../fabric/bridge.ts';
-import type { ClientPlace } from '../fabric/client-bridge.ts';
+import type { ClientOptions } from '../fabric/client-bridge.ts';
 import type { Errand, Fabric } from '../fabric/fabric.ts';
 import { Faults, wholeProgram } from '../fabric/faults.ts';
 import type { ThreadSupervisor } from '../fabric/thread-supervisor.ts';
@@ -147,7 +147,8 @@ export class RunningCluster {
     });
   }
 
-  #makeClient(place?: ClientPlace): ProgramClient {
+  #makeClient(options: ClientOptions = {}): ProgramClient {
+    const { place } = options;
     const { bridge, fabric, random } = this.parts;
     const nearest = <Path extends string>(paths: readonly Path[]): readonly Path[] =>
       place === undefined
@@ -155,18 +156,18 @@ export class RunningCluster {
         : paths.toSorted((left, right) => place.delayMs(left) - place.delayMs(right)).slice(0, 1);
     const replicas = () => nearest(this.#replicas());
     const apiServers = () => nearest(this.apiServers());
-    return new ProgramClient({ bridge, fabric, random, replicas, apiServers }, place);
+    return new ProgramClient({ bridge, fabric, random, replicas, apiServers }, options);
   }
 
   /**
    * Adds a client to the program, which can be paused by itself. A client with a place always uses the nearest master
    * that runs. `close` removes the client.
    */
-  openClient(place?: ClientPlace): { readonly client: ProgramClient; readonly close: () => void } {
+  openClient(options: ClientOptions = {}): { readonly client: ProgramClient; readonly close: () => void } {
     const { clients } = this.faults;
     this.#openedClients += 1;
-    const name = `client-${this.#openedClients - 1}`;
-    const client = this.#makeClient(place);
+    const { name = `client-${this.#openedClients - 1}` } = options;
+    const client = this.#makeClient({ ...options, name });
     clients.set(name, client);
     const close = (): void => {
       client.resume();
@@ -187,6 +188,7 @@ export class RunningCluster {
       events$: this.reports.events$,
       leadership$: leadershipOf(this.parts),
       api: this.api,
+      store: this.store,
       emit: (event) => this.reports.emit(event),
     });
   }

@@ -8,7 +8,6 @@ import { errorResponse } from '../../../src/control-plane/apiserver/objects/call
 import { conflict, internalError, timeout } from '../../../src/kubernetes/api/status-errors.ts';
 import type { ApiRequest, ApiResponse, ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
 import type { CrashPoint } from '../../../src/tools/lab/crashes/crash-point.ts';
-import type { Announcement } from '../../../src/tools/lab/replay/message-log.ts';
 import type { ApiGate } from '../../cluster/api/api-gate.ts';
 import type { Fabric } from '../../cluster/fabric/fabric.ts';
 import type { StaleReads } from './stale-reads.ts';
@@ -18,8 +17,6 @@ export interface LifeOptions {
   /** Records a request or a watch, and returns the fault that happens to it, or null. */
   readonly onRequest: (request: ResourceRequest) => CrashPoint | null;
   readonly onWatch: (resource: string) => CrashPoint | null;
-  /** Is called before a request or a watch of the controller is sent. */
-  readonly onSend: (request: Announcement) => void;
   readonly staleReads: StaleReads;
   /** Is called when a fault of a request crashes the controller. */
   readonly onCrash: () => void;
@@ -57,11 +54,7 @@ export class ControllerLife implements ApiGate {
     if (this.signal.aborted) return never();
     if (request.type !== 'resource') return this.ifAlive(send());
     const point = this.#options.onRequest(request);
-    const announced = (): Promise<ApiResponse> => {
-      this.#options.onSend(request);
-      return send();
-    };
-    return this.ifAlive(point === null ? announced() : this.#answer(point, request, announced));
+    return this.ifAlive(point === null ? send() : this.#answer(point, request, send));
   }
 
   async #answer(
@@ -69,7 +62,7 @@ export class ControllerLife implements ApiGate {
     request: ResourceRequest,
     send: () => Promise<ApiResponse>,
   ): Promise<ApiResponse> {
-    if (trouble === 'staleRead') return this.#options.staleReads.answer(request, behind, this.#options.onSend);
+    if (trouble === 'staleRead') return this.#options.staleReads.answer(request, behind);
     if (trouble === 'conflict') return errorResponse(conflict(request, request.name));
     if (trouble === 'refusal') return errorResponse(internalError('the lab refused this request'));
     if (trouble === 'crashBefore') {
@@ -86,7 +79,6 @@ export class ControllerLife implements ApiGate {
     return new Observable((subscriber) => {
       if (this.signal.aborted) return;
       const isLate = this.#options.onWatch(resource) !== null;
-      this.#options.onSend({ verb: 'watch', resource, isLate });
       // The initial state is not delayed. It ends with the first bookmark, or for client-node, which lists first, with
       // the head of the answer.
       let isNews = false;

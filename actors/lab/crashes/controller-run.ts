@@ -2,14 +2,15 @@
  * Runs a controller through one scenario. Records its requests, crashes it at one point, and restarts it after a crash
  * or a failure.
  */
+
 import { utf8Text } from '../../../src/base/bytes.ts';
 import type { ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
 import type { CrashPoint, CrashType, RecordedRequests } from '../../../src/tools/lab/crashes/crash-point.ts';
-import type { MessageLog } from '../../../src/tools/lab/replay/message-log.ts';
 import { controllerPath } from '../../../src/tools/lab/replay/places.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
-import { type Cluster, partsOf } from '../../cluster/cluster.ts';
+import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
 import { type ClientNodeConfig, kubeConfigFor } from '../client-node/kube-config.ts';
+import type { SubjectContext } from '../subject.ts';
 import { ControllerLife } from './controller-life.ts';
 import { StaleReads } from './stale-reads.ts';
 
@@ -57,23 +58,24 @@ export class ControllerRun {
   readonly #controller: Controller;
   readonly #points: readonly CrashPoint[];
   readonly #staleReads: StaleReads;
-  readonly #log: MessageLog | null;
+  readonly #api: ApiClient;
+  readonly #tell: SubjectContext['tell'];
   #life: ControllerLife | null = null;
   #activeMs = 0;
   #failures = 0;
   #isDown = false;
   #hits = 0;
 
-  /** `log` is told which messages are those of the controller, and what happens to it. */
-  constructor(cluster: Cluster, controller: Controller, points: readonly CrashPoint[], log: MessageLog | null) {
-    this.#log = log;
+  constructor(cluster: Cluster, controller: Controller, points: readonly CrashPoint[], tell: SubjectContext['tell']) {
+    this.#tell = tell;
+    this.#api = runningOf(cluster).openClient({ name: 'controller' }).client.api;
     this.#cluster = cluster;
     this.#controller = controller;
     this.#points = points;
-    this.#staleReads = new StaleReads(cluster);
+    this.#staleReads = new StaleReads(cluster, this.#api);
   }
 
-  get asked(): RecordedRequests {
+  get requests(): RecordedRequests {
     return { requests: this.#requests, behind: this.#behind, watches: this.#watches };
   }
 
@@ -94,12 +96,11 @@ export class ControllerRun {
       fabric: partsOf(this.#cluster).fabric,
       onRequest: (request) => this.#noteRequest(request),
       onWatch: (resource) => this.#noteWatch(resource),
-      onSend: (request) => this.#log?.announce(request),
       onCrash: () => this.#startAgain(),
       staleReads: this.#staleReads,
     });
     this.#life = life;
-    const api = this.#cluster.api.behind(life);
+    const api = this.#api.behind(life);
     const context: ControllerContext = {
       api,
       kubeConfig: (KubeConfig) => kubeConfigFor({ api }, KubeConfig),
@@ -170,7 +171,7 @@ export class ControllerRun {
 
   /** `context` is for stories, which do not have a line for each request. */
   #note(text: string, context = ''): void {
-    this.#log?.tell(this.#cluster.nowMs(), controllerPath, `${context}${text}`);
+    this.#tell(controllerPath, `${context}${text}`);
     this.steps.push(`     ${text}`);
   }
 }

@@ -3,6 +3,7 @@
  * resourceVersion 0, or with a version that is old enough. A read without a resourceVersion returns the newest state,
  * in Kubernetes and here.
  */
+
 import type { Subscription } from 'rxjs';
 import { utf8, utf8Text } from '../../../src/base/bytes.ts';
 import { errorResponse } from '../../../src/control-plane/apiserver/objects/calls/answer.ts';
@@ -14,6 +15,7 @@ import type { ApiResponse, ResourceRequest } from '../../../src/kubernetes/proto
 import type { WatchItem } from '../../../src/kubernetes/protocol/store.ts';
 import { prefixRange } from '../../../src/store/mvcc/key-range.ts';
 import type { Revision } from '../../../src/store/mvcc/key-value.ts';
+import { ApiClient } from '../../cluster/api/api-client.ts';
 import { type Cluster, partsOf } from '../../cluster/cluster.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 
@@ -32,10 +34,13 @@ const behindMsMax = 10_000;
 
 export class StaleReads {
   readonly #cluster: Cluster;
+  readonly #api: ApiClient;
   readonly #changes: Change[] = [];
   readonly #watching: Subscription;
 
-  constructor(cluster: Cluster) {
+  /** `api` is the client of the controller. */
+  constructor(cluster: Cluster, api: ApiClient) {
+    this.#api = api;
     this.#cluster = cluster;
     const options = { range: prefixRange(registryPrefix), startRevision: 0 as Revision };
     const body = { type: 'watch', request: { options, progressMs: 0 } } as const;
@@ -59,22 +64,14 @@ export class StaleReads {
     return this.#missing(request).length;
   }
 
-  /** Resolves with the answer without the last changes. `onSend` gets the request that is sent for it. */
-  async answer(
-    request: ResourceRequest,
-    behind: number,
-    onSend: (sent: ResourceRequest) => void,
-  ): Promise<ApiResponse> {
+  /** Resolves with the answer without the last changes. */
+  async answer(request: ResourceRequest, behind: number): Promise<ApiResponse> {
     const first = this.#missing(request)[behind - 1];
-    const send = (sent: ResourceRequest): Promise<ApiResponse> => {
-      onSend(sent);
-      return this.#cluster.api.send(sent);
-    };
-    if (first === undefined) return send(request);
+    if (first === undefined) return this.#api.send(request);
     const { name, parameters } = request;
     const at = { resourceVersion: String(first.revision - 1), resourceVersionMatch: 'Exact', limit: '0' };
     const named: Record<string, string> = name === '' ? {} : { fieldSelector: `metadata.name=${name}` };
-    const listed = await send({
+    const listed = await this.#api.send({
       ...request,
       verb: 'list',
       name: '',

@@ -16,6 +16,7 @@ import { Cluster } from '../../cluster/cluster.ts';
 import { masterName } from '../../cluster/folder/roster.ts';
 import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
 import { nodeName } from '../../cluster/topology/names.ts';
+import { runEach } from '../engine/search.ts';
 import { checkArguments, designOptions, designs as validDesigns } from '../lab-calls.ts';
 import type { OwnWorkload } from '../stress/workloads/own.ts';
 import { type DesignLoad, measureDesign } from './measure-design.ts';
@@ -70,15 +71,16 @@ export async function compareDesigns(
   if (planned.length === 0)
     throw new ClusterOptionsError("there must be at least one design, such as { '3 masters': { masters: 3 } }");
   const runs: DesignRun[] = [];
-  for (let seed = firstSeed; seed < firstSeed + seeds; seed += 1) {
-    for (const { name, cluster: wanted, places, load } of planned) {
-      if (signal?.aborted === true) break;
-      await using cluster = await Cluster.start({ ...wanted, simulated: { seed } });
-      const last = { design: name, ...(await measureDesign(cluster, places, load, seed)) };
-      runs.push(last);
-      onProgress?.({ done: runs.length, runs: seeds * planned.length, last });
-    }
-  }
+  const trials = Array.from({ length: seeds }, (_, index) =>
+    planned.map((each) => ({ ...each, seed: firstSeed + index })),
+  );
+  const measure = async ({ name, cluster: wanted, places, load, seed }: (typeof trials)[0][0]): Promise<void> => {
+    await using cluster = await Cluster.start({ ...wanted, simulated: { seed } });
+    const last = { design: name, ...(await measureDesign(cluster, places, load, seed)) };
+    runs.push(last);
+    onProgress?.({ done: runs.length, runs: seeds * planned.length, last });
+  };
+  await runEach(trials.flat(), measure, { signal });
   return new DesignReport(
     planned.map(({ name }) => name),
     runs,

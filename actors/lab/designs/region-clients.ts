@@ -53,7 +53,7 @@ export class RegionClients {
 
   async #work(region: string, index: number, count: number): Promise<void> {
     const { client, close } = runningOf(this.#cluster).openClient({
-      delayMs: (path) => this.#places.delayMs(region, path),
+      place: { delayMs: (path) => this.#places.delayMs(region, path) },
     });
     const cluster = clientOf(this.#cluster, client);
     const random = this.#random.fork(`client ${index}`);

@@ -5,14 +5,12 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { type Failure, FailureFileError, failureText, parseFailure } from '../../../src/tools/lab/engine/failure.ts';
-import type { StressVerdict } from '../../../src/tools/lab/stress/verdict.ts';
+import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { prepareOutputFile } from '../../io/output-file.ts';
 import { readTextFile, type TextFileError } from '../../io/text-file.ts';
-import type { TestOptions } from '../stress/new-cluster.ts';
 import { pathOfModule, type TestModule } from '../test-module.ts';
-
-export type GivenOptions = Partial<TestModule & TestOptions>;
+import type { FailedTrial } from './reduce.ts';
 
 /** Options that do not affect the run, or that the file has in another place. */
 const leftOut: ReadonlySet<string> = new Set([
@@ -27,52 +25,25 @@ const leftOut: ReadonlySet<string> = new Set([
   'progress',
 ]);
 
-/** Throws ClusterOptionsError if a failure of this test could not be saved although it should be. */
-export function checkSavable(given: GivenOptions): void {
-  if (given.failureFile === undefined) return;
-  if (given.simulated === undefined && given.module === undefined)
-    throw new ClusterOptionsError(
-      'failureFile needs a simulated run, because only such a run can be repeated: add simulated: { seed: 1 }',
-    );
-  checkPlain(plainOptions(given));
-  prepareOutputFile(given.failureFile);
-}
-
-/** Throws ClusterOptionsError if options cannot be written to a file. */
-export function checkPlain(options: Readonly<Record<string, unknown>>): void {
-  const place = functionIn(options, 'options');
-  if (place === null) return;
+/** Throws ClusterOptionsError if a failure of a test with these options could not be written to the file. */
+export function checkSavable(file: string, given: object): void {
+  const place = functionIn(plainOptions(given), 'options');
+  if (place === null) return prepareOutputFile(file);
   const remedy = "export them from a module by default, and pass its name: module: './my-test.mjs'";
   throw new ClusterOptionsError(`failureFile needs options without functions, but ${place} has one; ${remedy}`);
 }
 
-export interface FailedRun {
-  readonly given: GivenOptions;
-  readonly verdict: StressVerdict;
-  readonly trace: string;
-  readonly simulatedSeed: number;
-}
-
-/** Writes the file of a violated run, and returns its path. */
-export function saveFailure(file: string, { given, verdict, trace, simulatedSeed }: FailedRun): string {
-  return writeFailure(file, {
-    version: packageVersion(),
-    violated: violatedClaims(verdict),
-    seed: simulatedSeed,
-    module: given.module === undefined ? null : pathOfModule(given.module),
-    options: plainOptions(given),
-    placed: null,
-    changes: [],
-    moments: [],
-    trace,
-  });
+/** Returns the part of a trial that names the test which a user has given. */
+export function testOf(given: Partial<TestModule>): Pick<Trial, 'module' | 'options'> {
+  return { module: given.module === undefined ? null : pathOfModule(given.module), options: plainOptions(given) };
 }
 
 /**
- * Returns the path of the written file. A failure can take hours to find: if `file` cannot be written, it goes to a
- * temporary folder.
+ * Writes the file of a failed trial, and returns its path. A failure can take hours to find: if `file` cannot be
+ * written, it goes to a temporary folder.
  */
-export function writeFailure(file: string, failure: Failure): string {
+export function writeFailure(file: string, { trial, trace, violation }: FailedTrial): string {
+  const failure = { version: packageVersion(), violated: [violation.claim], ...trial, trace: trace ?? '' };
   try {
     return writeAt(file, failure);
   } catch {
@@ -98,19 +69,15 @@ export async function readFailure(file: string): Promise<Failure> {
   return failure.module === null ? failure : { ...failure, module: join(dirname(resolve(file)), failure.module) };
 }
 
-function violatedClaims({ findings }: Pick<StressVerdict, 'findings'>): readonly string[] {
-  return findings.flatMap(({ about, claim, outcome }) => (outcome === 'violated' ? [`${about}: ${claim}`] : []));
-}
-
 /** Returns the version of this package. */
-export function packageVersion(): string {
+function packageVersion(): string {
   const worker = createRequire(import.meta.url).resolve('#workers/history');
   const { version } = JSON.parse(readFileSync(join(worker, '../../../package.json'), 'utf8')) as { version: string };
   return version;
 }
 
 /** Returns the options that a file needs. */
-export function plainOptions(given: object): Readonly<Record<string, unknown>> {
+function plainOptions(given: object): Readonly<Record<string, unknown>> {
   return Object.fromEntries(Object.entries(given).filter(([name, value]) => !leftOut.has(name) && value !== undefined));
 }
 

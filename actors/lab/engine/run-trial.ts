@@ -1,53 +1,71 @@
-/** Runs a test that is given as plain data, and ends it if its cluster floods itself with messages. */
+/** Runs a trial on this thread, in a new cluster. Every experiment runs its trials here. */
+
 import type { Inspector } from '../../../src/runtime/host/inspector.ts';
-import type { Trial } from '../../../src/tools/lab/engine/failure.ts';
-import { floodMessages, type MessageInterceptor } from '../../../src/tools/lab/engine/interceptor.ts';
-import type { MessageLog } from '../../../src/tools/lab/replay/message-log.ts';
-import { findingOf, verdictOf } from '../../../src/tools/lab/stress/verdict.ts';
-import { type Cluster, partsOf } from '../../cluster/cluster.ts';
-import { repeatCrashes } from '../crashes/repeat-crashes.ts';
-import { type FinishedRun, stressNewCluster, type TestOptions } from '../stress/new-cluster.ts';
-import { optionsWithModule } from '../test-module.ts';
+import { FloodMeter } from '../../../src/tools/lab/engine/flood.ts';
+import { MessageInterceptor } from '../../../src/tools/lab/engine/interceptor.ts';
+import type { RecordedDelays } from '../../../src/tools/lab/engine/recorded-delays.ts';
+import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
+import { clusterFaults } from '../../../src/tools/lab/engine/trial.ts';
+import { bareVerdict, findingOf } from '../../../src/tools/lab/stress/verdict.ts';
+import { Cluster, partsOf, startInspected } from '../../cluster/cluster.ts';
+import { controllerSubject } from '../crashes/controller-subject.ts';
+import { workloadsSubject } from '../stress/workloads-subject.ts';
+import type { SubjectResult, TrialSubject } from '../subject.ts';
 
-export interface TestLooks {
-  /** Sees all messages, and passes them to `way`. */
-  readonly inspector: Inspector;
-  readonly way: MessageInterceptor;
-  readonly onCluster: (cluster: Cluster) => void;
-  /** Is told what a tested controller does. */
-  readonly log?: MessageLog | null;
+export interface TrialResult extends SubjectResult {
+  /** The digest of all messages between threads. Null on real threads. */
+  readonly trace: string | null;
 }
 
-export async function runTest(test: Trial, looks: TestLooks): Promise<FinishedRun> {
-  if (test.crashes !== undefined) return repeatCrashes(test, looks);
-  const { inspector, way, onCluster } = looks;
-  const { module, options, seed, placed } = test;
-  const given = { ...(options as Partial<TestOptions>), simulated: { seed } };
-  const complete = await optionsWithModule(module === null ? given : { ...given, module });
-  return new Promise<FinishedRun>((resolve, reject) => {
-    const flooded = new AbortController();
-    const begin = (cluster: Cluster): void => {
-      way.onFlood = ({ number }) => {
-        partsOf(cluster).fabric.afterMessage(number + 1, () => {
-          resolve(endFlood(cluster, seed));
-          flooded.abort();
-        });
-      };
-      onCluster(cluster);
+export interface TrialObserver {
+  /** The delays of an earlier run, which are used again. Default: those of the seed. */
+  readonly delays?: RecordedDelays | null;
+  /** Returns an inspector that sees all messages, and passes them to the given one. */
+  readonly inspect?: (interceptor: Inspector) => Inspector;
+  /** Is called before the subject begins. */
+  readonly onCluster?: (cluster: Cluster) => void;
+  readonly tell?: (atMs: number, about: string, text: string) => void;
+}
+
+const subjects: Readonly<Record<Trial['subject'], (trial: Trial) => Promise<TrialSubject>>> = {
+  workloads: workloadsSubject,
+  controller: controllerSubject,
+};
+
+/** Rejects with ClusterOptionsError for invalid options, and with FaultPlanError for an invalid plan. */
+export async function runTrial(trial: Trial, observer: TrialObserver = {}): Promise<TrialResult> {
+  const { seed } = trial;
+  const subject = await subjects[trial.subject](trial);
+  const interceptor = new MessageInterceptor(trial, observer.delays ?? null);
+  const inspector = observer.inspect?.(interceptor) ?? interceptor;
+  await using cluster = await (seed === null
+    ? Cluster.start(subject.cluster)
+    : startInspected({ ...subject.cluster, simulated: { seed } }, inspector));
+  observer.onCluster?.(cluster);
+  const flooded = new AbortController();
+  const flood = firstFlood(cluster, interceptor, seed ?? 0).finally(() => flooded.abort());
+  const tell = (about: string, text: string): void => observer.tell?.(cluster.nowMs(), about, text);
+  const running = subject.run(cluster, { faults: clusterFaults(trial), signal: flooded.signal, tell });
+  const result = await Promise.race([flood, running]);
+  return { trace: partsOf(cluster).fabric.traceHash(), ...result };
+}
+
+/** Ends a cluster that floods itself with messages. Its clients would wait for a simulated minute, which takes hours. */
+function firstFlood(cluster: Cluster, interceptor: MessageInterceptor, seed: number): Promise<TrialResult> {
+  const { fabric, options } = partsOf(cluster);
+  const meter = new FloodMeter(options.nodes);
+  return new Promise((resolve) => {
+    interceptor.onMessage = (message) => {
+      if (!meter.isFlood(message)) return;
+      interceptor.onMessage = () => {};
+      const { number, from, to, atMs } = message;
+      const detail = `members send messages again and again, such as ${from} to ${to}`;
+      const finding = findingOf('cluster', 'it does not flood itself with messages', [detail]);
+      fabric.afterMessage(number + 1, () => {
+        const verdict = bareVerdict([{ ...finding, seen: [{ atMs, names: [from, to] }] }], seed, atMs);
+        resolve({ verdict, trace: fabric.traceHash() });
+        void fabric.close();
+      });
     };
-    stressNewCluster(complete, { inspector, placed, signal: flooded.signal, onCluster: begin }).then(resolve, reject);
   });
-}
-
-/** The clients of such a run would wait for a minute of simulated time, which takes hours. */
-function endFlood(cluster: Cluster, seed: number): FinishedRun {
-  const { fabric } = partsOf(cluster);
-  const trace = fabric.traceHash();
-  const atMs = cluster.nowMs();
-  void fabric.close();
-  const claim = `it sends fewer than ${floodMessages} messages a second`;
-  const finding = findingOf('cluster', claim, ['the same members send each other messages again and again']);
-  const findings = [{ ...finding, seen: [{ atMs, names: [] }] }];
-  const nothing = { workloads: [], slowMasters: [], faults: undefined, history: [] };
-  return { verdict: verdictOf({ seed, seconds: atMs / 1_000, findings, ...nothing }), trace };
 }

@@ -1,44 +1,41 @@
-/** Repeats simulated runs on other threads, as many at a time as there are processors. */
+/** Runs simulated trials on other threads, by default as many at a time as there are processors. */
 
 import { availableParallelism } from 'node:os';
-import type { Trial } from '../../../src/tools/lab/engine/failure.ts';
-import type { TriedOut } from '../../../src/tools/lab/fuzz/search.ts';
+import { bareVerdict, unknownFinding } from '../../../src/tools/lab/stress/verdict.ts';
 import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
 import { WorkerPool } from '../../io/worker-pool.ts';
-import type { Repeated, RepeatTask } from '../replay/repeat.ts';
+import type { RecordedTrial, TrialTask } from './recorded-trial.ts';
 
 /** A run can take for ever, for example if a workload does not end. Others take a tenth of this time. */
 const runMaxMs = 120_000;
 
-/** Turns the error of a run that does not end into null. */
-export function unlessEndless(error: Error): null {
-  if (error.name === 'AbortError') return null;
-  throw error;
-}
-
-/** An error from another thread has lost its class, and has its name only in its stack. */
-function rethrowTyped(error: Error): never {
-  throw error.stack?.startsWith('ClusterOptionsError:') ? new ClusterOptionsError(error.message) : error;
-}
-
-export class Runner {
+export class TrialPool implements Disposable {
+  readonly threads: number;
   readonly #pool: WorkerPool;
 
-  constructor(threads = availableParallelism()) {
+  /** `signal` ends the running trials. Their results then say nothing. */
+  constructor(threads = availableParallelism(), signal?: AbortSignal) {
+    this.threads = threads;
     this.#pool = new WorkerPool('#workers/lab', threads);
+    signal?.addEventListener('abort', () => this.#pool.close(), { once: true });
   }
 
-  /** Rejects with the error of the test, or with an AbortError if the run does not end. */
-  repeat(task: RepeatTask): Promise<Repeated> {
-    return this.#pool.run<RepeatTask, Repeated>('repeat', task, runMaxMs).catch(rethrowTyped);
+  /** Rejects with the error of the test. A run that does not end is undecided, and has no trace. */
+  async run(task: TrialTask): Promise<RecordedTrial> {
+    try {
+      return await this.#pool.run<TrialTask, RecordedTrial>('recordTrial', task, runMaxMs);
+    } catch (caught: unknown) {
+      const { name, message, stack } = caught as Error;
+      // An error from another thread has lost its class, and has its name only in its stack.
+      if (stack?.startsWith('ClusterOptionsError:') === true) throw new ClusterOptionsError(message);
+      if (name !== 'AbortError') throw caught;
+      const reason = 'the run was given up after two minutes; the test may contain a loop';
+      const verdict = bareVerdict([unknownFinding('cluster', 'a run ends', reason)], task.trial.seed ?? 0, 0);
+      return { verdict, trace: null };
+    }
   }
 
-  /** Resolves with null if the run does not end. Rejects with the error of the test. */
-  tryOut(test: Trial): Promise<TriedOut | null> {
-    return this.#pool.run<Trial, TriedOut>('tryOut', test, runMaxMs).catch(rethrowTyped).catch(unlessEndless);
-  }
-
-  close(): void {
+  [Symbol.dispose](): void {
     this.#pool.close();
   }
 }

@@ -1,13 +1,13 @@
-/** The search for a module or for the built-in workloads. Its options replace those of the test. */
+/** The set-ups of `fuzz`, for a module or for the built-in workloads. Its options replace those of the test. */
+
 import type { BugName } from '../../../src/base/bugs.ts';
 import type { Random } from '../../../src/base/random.ts';
 import { ControllerGenerator } from '../../../src/tools/lab/fuzz/controller-generator.ts';
-import { rareSituations } from '../../../src/tools/lab/fuzz/rare-situations.ts';
-import { Search } from '../../../src/tools/lab/fuzz/search.ts';
+import type { FuzzGenerator } from '../../../src/tools/lab/fuzz/feedback.ts';
 import { type Setup, WorkloadGenerator } from '../../../src/tools/lab/fuzz/workload-generator.ts';
 import type { CrashOptions } from '../crashes/options.ts';
-import type { TestOptions } from '../stress/new-cluster.ts';
 import { bareCluster, paced, wholeCluster } from '../stress/paced.ts';
+import type { TestOptions } from '../stress/workloads-subject.ts';
 import { importOptions, type ModuleForm } from '../test-module.ts';
 
 const secondsUsual = 4;
@@ -39,23 +39,26 @@ const huntModule: ModuleForm = {
 };
 
 /** Without a module, the search has the built-in workloads. Rejects with ClusterOptionsError for an unusable module. */
-export async function searchFor(module: string | null, bugs: readonly BugName[], random: Random): Promise<Search> {
+export async function generatorFor(
+  module: string | null,
+  bugs: readonly BugName[],
+  random: Random,
+): Promise<FuzzGenerator> {
   const planted = bugs.length === 0 ? {} : { bugs };
   const given = module === null ? null : await importOptions<TestOptions | CrashOptions>(module, huntModule);
-  if (given !== null && 'controller' in given)
-    return new Search(new ControllerGenerator({ module, options: planted }, random), []);
-  // The hunt chooses the faults itself.
+  if (given !== null && 'controller' in given) return new ControllerGenerator({ module, options: planted }, random);
+  // The search chooses the faults itself.
   const common = { ...planted, faults: null, endsEarly: true };
   const setups =
     given === null
-      ? builtIn.map((options) => ({ module, options: { ...options, ...common }, ...sizeOf(options) }))
+      ? builtIn.map((options) => ({ module, options: { ...options, ...common }, ...sizeOf(options), masters: null }))
       : [{ module, options: common, ...sizeOf(given) }];
-  return new Search(new WorkloadGenerator(setups, random), rareSituations);
+  return new WorkloadGenerator(setups, random);
 }
 
-function sizeOf({ masters = 1, nodes = 1, seconds = secondsUsual }: TestOptions): Pick<Setup, 'members' | 'seconds'> {
-  const named = (kind: string, count: number): readonly string[] =>
-    Array.from({ length: count }, (_, index) => `${kind}-${index}`);
-  // Nodes are less interesting, and there can be many.
-  return { members: [...named('master', masters), ...named('node', Math.min(nodes, 1))], seconds };
+function sizeOf(test: TestOptions): Omit<Setup, 'module' | 'options'> {
+  const { masters = 1, nodes = 1, seconds = secondsUsual, controllers, scheduler = true } = test;
+  const hasControllers = !Array.isArray(controllers) || controllers.length > 0;
+  const roles = [...(hasControllers ? ['controllers'] : []), ...(scheduler === false ? [] : ['scheduler'])];
+  return { masters, nodes, parts: ['store', 'apiserver', ...roles], seconds };
 }

@@ -1,11 +1,11 @@
 /** Repeats a test on this thread, and forks its cluster at a moment. */
 
-import type { Trial } from '../../../src/tools/lab/engine/failure.ts';
 import { MessageInterceptor } from '../../../src/tools/lab/engine/interceptor.ts';
 import type { RecordedDelays } from '../../../src/tools/lab/engine/recorded-delays.ts';
+import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 import { type Cluster, forkInspected, partsOf } from '../../cluster/cluster.ts';
 import { ForkError } from '../../cluster/lifecycle/fork-error.ts';
-import { runTest } from '../engine/run-trial.ts';
+import { runTrial } from '../engine/run-trial.ts';
 
 /** The fork comes after everything that happens at the moment itself. */
 const afterMs = 1e-6;
@@ -16,19 +16,18 @@ const busyMs = 1;
  * Resolves with the fork when the test has ended, so that nothing of the test runs beside it. A moment during the start
  * gives the cluster as it is after the start. Rejects with ForkError.
  */
-export async function clusterAt(test: Trial, delays: RecordedDelays | null, atMs: number): Promise<Cluster> {
+export async function clusterAt(trial: Trial, delays: RecordedDelays | null, atMs: number): Promise<Cluster> {
   const forking: Promise<Cluster | Error>[] = [];
   const forkIn = (cluster: Cluster, delayMs: number): void => {
     const fork = (): Promise<Cluster | Error> =>
-      forkInspected(cluster, new MessageInterceptor(test, delays)).catch((error: Error) => {
+      forkInspected(cluster, new MessageInterceptor(trial, delays)).catch((error: Error) => {
         if (error instanceof ForkError && error.code === 'busy') forkIn(cluster, busyMs);
         return error;
       });
     partsOf(cluster).fabric.after(delayMs, () => forking.push(fork()));
   };
-  const way = new MessageInterceptor(test, delays);
   const onCluster = (cluster: Cluster): void => forkIn(cluster, Math.max(0, atMs - cluster.nowMs()) + afterMs);
-  await runTest(test, { inspector: way, way, onCluster });
+  await runTrial(trial, { delays, onCluster });
   const fork = (await forking.at(-1)) ?? new ForkError('stopped', 'the cluster had stopped at that moment');
   if (fork instanceof Error) throw fork;
   return fork;

@@ -1,15 +1,16 @@
 /** Finds out which single message would have prevented a violation, by trying. */
 
-import type { Trial } from '../../../src/tools/lab/engine/failure.ts';
 import { type MessageChange, messageOf } from '../../../src/tools/lab/engine/message-change.ts';
 import type { RecordedDelays } from '../../../src/tools/lab/engine/recorded-delays.ts';
+import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 import { hasViolation, type RunViolation } from '../../../src/tools/lab/engine/violation.ts';
 import { isProgram } from '../../../src/tools/lab/replay/places.ts';
 import { bySuspicion, preventionText } from '../../../src/tools/lab/replay/prevention-text.ts';
 import type { RunMessage } from '../../../src/tools/lab/replay/run-message.ts';
 import type { Story } from '../../../src/tools/lab/replay/story.ts';
 import { Subject } from '../../../src/tools/lab/replay/subject.ts';
-import { type Runner, unlessEndless } from '../engine/trial-pool.ts';
+import { runEach } from '../engine/search.ts';
+import { TrialPool } from '../engine/trial-pool.ts';
 
 export interface PreventionOptions {
   /** The largest number of runs. Default: 40. */
@@ -27,7 +28,7 @@ export interface Prevention {
 }
 
 export interface PreventionTask {
-  readonly runner: Runner;
+  readonly pool: TrialPool;
   /** Returns the test with changes. */
   readonly changed: (changes: readonly MessageChange[]) => Trial;
   readonly violation: RunViolation;
@@ -40,22 +41,19 @@ const runsMaxUsual = 40;
 const lateMs = 100;
 
 export async function findPreventions(
-  { runner, changed, violation, story, delays }: PreventionTask,
+  { pool, changed, violation, story, delays }: PreventionTask,
   { runsMax = runsMaxUsual, onProgress = () => {} }: PreventionOptions,
 ): Promise<Prevention> {
   const tries = changesOf(story).slice(0, runsMax);
   let done = 0;
-  const results = await Promise.all(
-    tries.map(async (changes) => {
-      const task = { test: changed(changes), delays, withMessages: false };
-      // A changed run that does not end prevents nothing.
-      const run = await runner.repeat(task).catch(unlessEndless);
-      done += 1;
-      onProgress({ done, runs: tries.length });
-      const isPrevented = run !== null && !hasViolation(run.verdict, violation);
-      return { changes, isPrevented, isOk: run?.verdict.outcome === 'ok' };
-    }),
-  );
+  const tryOne = async (changes: readonly MessageChange[]) => {
+    const { verdict, trace } = await pool.run({ trial: changed(changes), delays });
+    done += 1;
+    onProgress({ done, runs: tries.length });
+    // A changed run that does not end prevents nothing.
+    return { changes, isPrevented: trace !== null && !hasViolation(verdict, violation), isOk: verdict.ok };
+  };
+  const results = await runEach(tries, tryOne, { threads: pool.threads });
   const found = results.filter(({ isPrevented }) => isPrevented);
   const changes = withoutMore(found.map((each) => each.changes));
   const subject = new Subject(violation.names, story.messages);

@@ -1,8 +1,10 @@
 /** Repeats a failed simulated run from its file, with all messages, and runs it with changes. */
+
 import { accepting, listOf, text } from '../../../src/base/argument-checks.ts';
-import type { Trial } from '../../../src/tools/lab/engine/failure.ts';
+import { FailureFileError } from '../../../src/tools/lab/engine/failure.ts';
+import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 import { type RunViolation, violationsOf } from '../../../src/tools/lab/engine/violation.ts';
-import { changedTest, placeOfChange, type RunChange } from '../../../src/tools/lab/replay/changed-trial.ts';
+import { changedTrial, placeOfChange, type RunChange } from '../../../src/tools/lab/replay/changed-trial.ts';
 import { type Comparison, comparisonOf } from '../../../src/tools/lab/replay/comparison.ts';
 import { type FoundMoment, findMoment } from '../../../src/tools/lab/replay/moment.ts';
 import { pageOf } from '../../../src/tools/lab/replay/page.ts';
@@ -12,24 +14,22 @@ import type { StressVerdict } from '../../../src/tools/lab/stress/verdict.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { readFailure } from '../engine/failure-file.ts';
-import { Runner } from '../engine/trial-pool.ts';
+import type { RecordedTrial, RunLog, TrialTask } from '../engine/recorded-trial.ts';
+import { TrialPool } from '../engine/trial-pool.ts';
 import { checkArguments, preventionOptions, runChange } from '../lab-calls.ts';
 import { clusterAt } from './cluster-at.ts';
 import { findPreventions, type Prevention, type PreventionOptions } from './preventions.ts';
-import type { Repeated, RepeatTask, RunLog } from './repeat.ts';
-
-const passed = 'Nothing was violated.';
 
 /**
- * Repeats the run of a file that `stress`, `hunt` or `exploreCrashes` has written. Rejects with FailureFileError if
+ * Replays the run of a file that `stress`, `fuzz` or `exploreCrashes` has written. Rejects with FailureFileError if
  * the file cannot be used. If the test has changed since, the run can be another one: see `isSame`.
  */
-export async function again(file: string): Promise<Run> {
+export async function replay(file: string): Promise<Run> {
   checkArguments({ file: [file, text('the path of a failure file')] });
   const failure = await readFailure(file);
-  const runner = new Runner();
-  const task = { test: failure, delays: null, withMessages: true };
-  return new Run(runner, task, await runner.repeat(task), failure.trace);
+  const pool = new TrialPool();
+  const task: TrialTask = { trial: failure, record: 'messages' };
+  return new Run(pool, task, await pool.run(task), failure.trace);
 }
 
 export class Run implements Disposable {
@@ -41,13 +41,14 @@ export class Run implements Disposable {
   /** The first violation, or null. */
   readonly violation: RunViolation | null;
   readonly violations: readonly RunViolation[];
-  readonly #runner: Runner;
-  readonly #task: RepeatTask;
+  readonly #pool: TrialPool;
+  readonly #task: TrialTask;
   readonly #log: RunLog;
 
-  constructor(runner: Runner, task: RepeatTask, { verdict, trace, log }: Repeated, expected: string | null) {
-    if (log === null) throw new TypeError('a run needs its messages');
-    this.#runner = runner;
+  /** Throws FailureFileError for a run that did not end. */
+  constructor(pool: TrialPool, task: TrialTask, { verdict, trace, log }: RecordedTrial, expected: string | null) {
+    if (log === undefined || trace === null) throw new FailureFileError(verdict.findings[0]?.details[0] ?? '');
+    this.#pool = pool;
     this.#task = task;
     this.#log = log;
     this.verdict = verdict;
@@ -68,7 +69,8 @@ export class Run implements Disposable {
 
   /** Returns the messages that led to a violation, and the faults and elections between them. */
   before(violation: RunViolation | null): Story {
-    return violation === null ? { messages: [], events: [], remarks: [], text: passed } : storyOf(this.#log, violation);
+    if (violation !== null) return storyOf(this.#log, violation);
+    return { messages: [], events: [], remarks: [], text: this.#withoutViolation() };
   }
 
   /**
@@ -95,12 +97,13 @@ export class Run implements Disposable {
    * ClusterOptionsError if the run has no such moment, and with ForkError.
    */
   async at(moment: string): Promise<Cluster> {
-    return clusterAt(this.#task.test, this.#task.delays, this.#find(moment).atMs);
+    return clusterAt(this.#task.trial, this.#task.delays ?? null, this.#find(moment).atMs);
   }
 
   /** Returns a page with a line for each member, and the messages that led to the violation in colour. */
   toHtml(): string {
-    return pageOf(this.#log, this.before(this.violation), this.violation?.claim ?? passed);
+    const title = this.violation === null ? `Outcome: ${this.outcome}` : `Violated: "${this.violation.claim}"`;
+    return pageOf(this.#log, this.before(this.violation), title);
   }
 
   /**
@@ -110,9 +113,9 @@ export class Run implements Disposable {
   async change(...changes: readonly RunChange[]): Promise<Run> {
     checkArguments({ changes: [changes, listOf(runChange)] });
     for (const change of changes) this.#check(placeOfChange(change));
-    const test = changedTest(this.#task.test, changes, this.messages);
-    const task = { test, delays: this.#log.delays, withMessages: true };
-    return new Run(this.#runner, task, await this.#runner.repeat(task), null);
+    const trial = changedTrial(this.#task.trial, changes, this.messages);
+    const task: TrialTask = { trial, delays: this.#log.delays, record: 'messages' };
+    return new Run(this.#pool, task, await this.#pool.run(task), null);
   }
 
   /** Returns the first difference between two runs, and what followed in each. */
@@ -129,16 +132,20 @@ export class Run implements Disposable {
   async preventions(options: PreventionOptions = {}): Promise<Prevention> {
     checkArguments({ options: [options, preventionOptions] });
     const { violation } = this;
-    if (violation === null) return { changes: [], runs: 0, text: passed };
+    if (violation === null) return { changes: [], runs: 0, text: this.#withoutViolation() };
     const story = this.before(violation);
     const { delays } = this.#log;
-    const changed = (changes: readonly RunChange[]): Trial => changedTest(this.#task.test, changes, this.messages);
-    return findPreventions({ runner: this.#runner, changed, violation, story, delays }, options);
+    const changed = (changes: readonly RunChange[]): Trial => changedTrial(this.#task.trial, changes, this.messages);
+    return findPreventions({ pool: this.#pool, changed, violation, story, delays }, options);
   }
 
   /** Ends the threads for changed runs. They also end by themselves when they are idle. */
   [Symbol.dispose](): void {
-    this.#runner.close();
+    this.#pool[Symbol.dispose]();
+  }
+
+  #withoutViolation(): string {
+    return this.outcome === 'ok' ? 'Nothing was violated.' : this.verdict.text;
   }
 
   #find(moment: string): FoundMoment {

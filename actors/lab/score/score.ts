@@ -1,11 +1,14 @@
 /**
- * `score`: plants known bugs in simulated clusters, and tells which of them the checks of `stress` notice. The clusters
- * run on threads of their own, whose code can have these bugs.
+ * `score` is mutation testing: it plants known bugs in simulated clusters, and tells which of them the checks of
+ * `stress` notice.
  */
 
-import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { type BugName, bugNames } from '../../../src/base/bugs.ts';
+import { listed } from '../../../src/tools/lab/engine/generator.ts';
+import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
+import { undecidedOf, violationsOf } from '../../../src/tools/lab/engine/violation.ts';
+import type { Sighting } from '../../../src/tools/lab/score/score-report.ts';
 import {
   type BugScore,
   type ControlFailure,
@@ -13,10 +16,13 @@ import {
   scoreReport,
 } from '../../../src/tools/lab/score/score-report.ts';
 import { prepareOutputFolder } from '../../io/output-file.ts';
-import { WorkerPool } from '../../io/worker-pool.ts';
-import { packageVersion, writeFailure } from '../engine/failure-file.ts';
+import { writeFailure } from '../engine/failure-file.ts';
+import type { FailedTrial } from '../engine/reduce.ts';
+import type { TrialResult } from '../engine/run-trial.ts';
+import { runEach, search } from '../engine/search.ts';
+import { TrialPool } from '../engine/trial-pool.ts';
 import { checkArguments, scoreOptions } from '../lab-calls.ts';
-import type { SeenRun, SightingTask } from './sighting.ts';
+import { scoreTrials } from './score-trials.ts';
 
 export interface ScoreOptions {
   /** The bugs to look for. Default: all. */
@@ -34,55 +40,53 @@ export interface ScoreOptions {
 }
 
 const seedsDefault = 20;
-/** A bug can cause a loop that sends no messages and does not end. This is ten times as long as other runs take. */
-const runMaxMs = 120_000;
 
 /** Rejects with ClusterOptionsError for invalid options. */
 export async function score(options: ScoreOptions = {}): Promise<ScoreReport> {
   checkArguments({ options: [options, scoreOptions] });
   prepareOutputFolder(options.folder ?? '');
   const { bugs = bugNames, seeds = seedsDefault, control = seedsDefault, onProgress = () => {} } = options;
-  const pool = new WorkerPool('#workers/score', options.threads ?? availableParallelism());
-  const run = (task: SightingTask): Promise<SeenRun | null> =>
-    pool.run<SightingTask, SeenRun | null>('sightingOf', task, runMaxMs).catch((error: Error) => {
-      if (error.name !== 'AbortError') throw error;
-      return { seen: { seed: task.seed, by: 'cluster', claim: 'a run ends' }, failure: null };
-    });
-  const told = (found: BugScore): BugScore => {
+  using pool = new TrialPool(options.threads);
+  const { threads } = pool;
+  const lookFor = async (bug: BugName): Promise<BugScore> => {
+    const failed = await firstFailure(pool, trialsOf(bug, 1, seeds));
+    const found = { bug, seeds: failed?.trial.seed ?? seeds, seen: failed === null ? null : sightingOf(failed) };
     onProgress(found);
     return found;
   };
-  try {
-    const [planted, failures] = await Promise.all([
-      Promise.all(bugs.map(async (bug) => told(await firstSighting(bug, seeds, run)))),
-      controlFailures(control, run, options.folder ?? ''),
-    ]);
-    const clean = control === 0 ? [] : [told({ bug: null, seeds: control, seen: failures[0]?.seen ?? null })];
-    return scoreReport([...planted, ...clean], failures);
-  } finally {
-    pool.close();
-  }
-}
-
-type Run = (task: SightingTask) => Promise<SeenRun | null>;
-
-async function firstSighting(bug: BugName, seeds: number, run: Run): Promise<BugScore> {
-  for (let seed = 1; seed <= seeds; seed += 1) {
-    const found = await run({ bug, seed });
-    if (found !== null) return { bug, seeds: seed, seen: found.seen };
-  }
-  return { bug, seeds, seen: null };
-}
-
-/** Each file is written as soon as its run has failed, because a thousand seeds take long. */
-async function controlFailures(seeds: number, run: Run, folder: string): Promise<readonly ControlFailure[]> {
-  const failuresOf = async (seed: number): Promise<readonly ControlFailure[]> => {
-    const found = await run({ bug: null, seed });
-    if (found === null) return [];
-    const { seen, failure } = found;
-    if (failure === null) return [{ seen, file: null }];
-    const file = writeFailure(join(folder, `score-${seed}.json`), { version: packageVersion(), ...failure });
-    return [{ seen, file }];
+  // Each file is written as soon as its run has failed, because a thousand seeds take long.
+  const runControl = async (seed: number): Promise<readonly ControlFailure[]> => {
+    const failed = await firstFailure(pool, trialsOf(null, seed, seed));
+    if (failed === null) return [];
+    return [{ seen: sightingOf(failed), file: writeFailure(join(options.folder ?? '', `score-${seed}.json`), failed) }];
   };
-  return (await Promise.all(Array.from({ length: seeds }, (_, index) => failuresOf(index + 1)))).flat();
+  const planted = await runEach(bugs, lookFor, { threads });
+  const controlSeeds = Array.from({ length: control }, (_, index) => index + 1);
+  const failures = (await runEach(controlSeeds, runControl, { threads })).flat();
+  const clean = control === 0 ? [] : [{ bug: null, seeds: control, seen: failures[0]?.seen ?? null }];
+  for (const each of clean) onProgress(each);
+  return scoreReport([...planted, ...clean], failures);
+}
+
+function* trialsOf(bug: BugName | null, firstSeed: number, lastSeed: number): Generator<Trial> {
+  for (let seed = firstSeed; seed <= lastSeed; seed += 1) yield* scoreTrials(bug, seed);
+}
+
+/** A run that does not end is a failure. Other undecided runs are one only without a bug: they notice nothing. */
+async function firstFailure(pool: TrialPool, trials: Iterable<Trial>): Promise<FailedTrial | null> {
+  let failed: FailedTrial | null = null;
+  await search<Trial, TrialResult>(listed(trials), (trial) => pool.run({ trial }), {
+    isOver: () => failed !== null,
+    onResult: (trial, { verdict, trace }) => {
+      const undecided = trace === null || trial.options['bugs'] === undefined ? undecidedOf(verdict) : [];
+      const [violation] = [...violationsOf(verdict), ...undecided];
+      if (violation !== undefined) failed = { trial, trace, violation };
+    },
+  });
+  return failed;
+}
+
+function sightingOf({ trial, violation }: FailedTrial): Sighting {
+  const [by = '', ...claim] = violation.claim.split(': ');
+  return { seed: trial.seed ?? 0, by, claim: claim.join(': ') };
 }

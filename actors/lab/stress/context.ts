@@ -71,7 +71,12 @@ export class WorkloadContext {
     this.#random = Array.from({ length: given.clients }, (_, client) => new Random(seed, given.name, client));
   }
 
-  /** Returns the cluster as one client sees it. Faults can pause the client by itself. */
+  /** Gives all clients their names, in order, so that a plan can name them from its beginning. */
+  openClients(): void {
+    for (let client = 0; client < this.clients; client += 1) this.clusterOf(client);
+  }
+
+  /** Returns the cluster as one client sees it. Faults can pause or cut off the client by itself. */
   clusterOf(client: number): Cluster {
     const known = this.#clients.get(client);
     if (known !== undefined) return known.cluster;

@@ -10,6 +10,7 @@ import { type SendFailureCode, sendFailures } from '../actor/failure.ts';
 import type { AnyProtocol, Ask } from '../actor/protocol.ts';
 import type { Cell } from './cell.ts';
 import { type Envelope, operation } from './envelope.ts';
+import { FaultPlane } from './faults.ts';
 import type { Arrival, Kernel } from './kernel.ts';
 
 type AskEffect = Extract<Effect, { type: 'ask' }>;
@@ -33,6 +34,7 @@ interface Request {
 
 export class AskTable {
   readonly #kernel: Kernel;
+  readonly #faults: FaultPlane;
   readonly #outstanding = new Map<number, Outstanding>();
   readonly #requests = new Map<number, Request>();
   /** For each asking thread: the local request by the ask number of that thread. */
@@ -40,7 +42,8 @@ export class AskTable {
   #lastAsk = 0;
   #lastRequest = 0;
 
-  constructor(kernel: Kernel) {
+  constructor(kernel: Kernel, faults: FaultPlane) {
+    this.#faults = faults;
     this.#kernel = kernel;
   }
 
@@ -78,6 +81,8 @@ export class AskTable {
       this.#kernel.send(peer, to, from, [operation.askFailed, askId, 'noSuchActor']);
       return;
     }
+    const refusal = this.#faults.refusalOf(to, body.request);
+    if (refusal !== undefined) return void this.#kernel.send(peer, to, from, [operation.reply, askId, refusal.reply]);
     this.#lastRequest += 1;
     const request = this.#lastRequest;
     this.#requests.set(request, { cell, peer, from, askId });

@@ -2,8 +2,10 @@
  * Decides all faults of links between actors. A rule names two ends and one direction. The decisions use a seeded
  * Random, and the sending host carries them out. Without rules, the check is one comparison.
  */
+
 import type { Random } from '../../base/random.ts';
 import { isWithin, memberOf } from '../actor/address.ts';
+import type { Refusal } from './host-faults.ts';
 
 export interface FaultRule {
   /** A member or a path. `*` stands for every member. */
@@ -37,6 +39,7 @@ const dropped: Disturbance = { copies: 0, delayMs: 0, reorder: false };
 /** Decides what happens to each message that leaves a host. */
 export class FaultPlane {
   readonly #random: Random;
+  refusals: readonly Refusal[] = [];
   #rules: readonly FaultRule[] = [];
 
   constructor(random: Random) {
@@ -74,6 +77,15 @@ export class FaultPlane {
       }
     }
     return delayMs === 0 && copies === 1 && !reorder ? undisturbed : { copies, delayMs, reorder };
+  }
+
+  /** Returns the refusal of a request that arrives for an actor, or undefined. */
+  refusalOf(path: string, request: unknown): Refusal | undefined {
+    if (this.refusals.length === 0) return undefined;
+    const { verb = '' } = (request ?? {}) as { readonly verb?: string };
+    return this.refusals.find(
+      ({ of, verbs, chance }) => of === path && verbs.includes(verb) && this.#random.chance(chance),
+    );
   }
 
   /** Returns whether all messages from one end to the other are lost. */

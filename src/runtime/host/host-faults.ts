@@ -1,9 +1,20 @@
-/** Faults of a thread's own clock, disks and processor. Faults of links are in faults.ts. */
+/** Faults of a thread's own clock, disks, processor and actors. Faults of links are in faults.ts. */
 import type { DiskFault } from './faulty-disk.ts';
 import type { ClockFault } from './host-clock.ts';
 import type { ProcessorFault } from './slow-processor.ts';
 
+/** The host answers some requests to an actor itself, so that the actor never sees them. */
+export interface Refusal {
+  /** The path of the actor. */
+  readonly of: string;
+  /** The probability that a request with one of these verbs gets the reply. */
+  readonly chance: number;
+  readonly verbs: readonly string[];
+  readonly reply: unknown;
+}
+
 export interface HostFaults {
+  readonly refusals?: readonly Refusal[];
   readonly clocks: readonly ClockFault[];
   readonly disks: readonly DiskFault[];
   readonly processors: readonly ProcessorFault[];

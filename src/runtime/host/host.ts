@@ -110,7 +110,7 @@ export class Host implements Kernel {
       nowMs: () => this.#stamp.monotonicMs,
       randomOf: (path) => new Random(this.#clusterSeed, path, 'disk faults'),
     });
-    const asks = new AskTable(this);
+    const asks = new AskTable(this, this.#faults);
     const streams = new StreamTable(this);
     const watches = new WatchTable(this);
     const { clusterSeed, roles, world, memo = new Memo() } = options;
@@ -250,7 +250,8 @@ export class Host implements Kernel {
   }
 
   /** Replaces the faults of clocks and disks. Ignores faults of other threads. */
-  setHostFaults({ clocks, disks }: HostFaults): void {
+  setHostFaults({ clocks, disks, refusals = [] }: HostFaults): void {
+    this.#faults.refusals = refusals;
     this.#clock.setFaults(clocks.filter(({ thread }) => thread === this.thread));
     this.#disks.setFaults(disks);
     this.#refreshStamp();

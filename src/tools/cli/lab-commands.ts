@@ -2,9 +2,9 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import type { BugName } from '../../base/bugs.ts';
 import { bugs, wholeNumber } from './argument-forms.ts';
-import { addHuntCommand, type HuntRequest } from './lab-fuzz.ts';
+import { addFuzzCommand, type FuzzRequest } from './lab-fuzz.ts';
 import { addOperatorCommand, type OperatorRequest } from './lab-operator.ts';
-import { type AgainRequest, addAgainCommand } from './lab-replay.ts';
+import { addReplayCommand, type ReplayRequest } from './lab-replay.ts';
 import { type LabSetup, labSetup, setupHelp } from './lab-setup.ts';
 
 const labFaults = ['kill', 'pause', 'partition'] as const;
@@ -71,8 +71,8 @@ export type LabRequest =
   | StressRequest
   | ScoreRequest
   | OperatorRequest
-  | AgainRequest
-  | HuntRequest;
+  | ReplayRequest
+  | FuzzRequest;
 
 interface StressOptionsGiven extends Pick<StressRequest, 'masters' | 'nodes' | 'seconds' | 'workloads'> {
   readonly faults?: string;
@@ -114,7 +114,7 @@ export function addLabCommands(lab: Command, take: (request: LabRequest) => void
       'pods',
     ])
     .option('--faults <plan>', 'a fault plan: a file, or one of `threemaster faults list`')
-    .option('--save <file>', 'the file for `lab again` if a simulated run fails (default: failure-SEED.json)')
+    .option('--save <file>', 'the file for `lab replay` if a simulated run fails (default: failure-SEED.json)')
     .allowExcessArguments(false)
     .action((module: string | undefined, given: StressOptionsGiven, command: Command) => {
       const { faults, simulated, save, ...rest } = given;
@@ -134,8 +134,8 @@ export function addLabCommands(lab: Command, take: (request: LabRequest) => void
       take({ type: 'score', bugs: chosen ?? null, ...rest }),
     );
   addOperatorCommand(lab, take);
-  addAgainCommand(lab, take);
-  addHuntCommand(lab, take);
+  addReplayCommand(lab, take);
+  addFuzzCommand(lab, take);
 }
 
 interface ComparisonGiven extends Omit<GivenOptions, 'faults'> {

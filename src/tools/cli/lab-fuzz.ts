@@ -1,14 +1,14 @@
-/** The command line of `threemaster lab hunt`, which searches for failures of a test. */
+/** The command line of `threemaster lab fuzz`, which searches for failures of a test. */
 import type { Command } from 'commander';
 import type { BugName } from '../../base/bugs.ts';
 import { bugs, wholeNumber } from './argument-forms.ts';
 
-export interface HuntRequest {
+export interface FuzzRequest {
   readonly type: 'hunt';
   /** A file that exports a test, or null for the built-in workloads. */
   readonly module: string | null;
   readonly minutes: number;
-  /** The number of different failures after which the hunt ends, or null. */
+  /** The number of different failures after which the search ends, or null. */
   readonly failuresMax: number | null;
   readonly seed: number;
   /** Known bugs that the clusters have. */
@@ -23,10 +23,11 @@ interface Given {
 }
 
 /** Adds the command to `lab`. `take` is called with the parsed command. */
-export function addHuntCommand(lab: Command, take: (request: HuntRequest) => void): void {
+export function addFuzzCommand(lab: Command, take: (request: FuzzRequest) => void): void {
   lab
-    .command('hunt')
-    .description('search for failures with all processors; the exit code is 0 only if there is none')
+    .command('fuzz')
+    .alias('hunt')
+    .description('search for failures with all processors; the exit code is 0 only if all runs have passed')
     .argument(
       '[module]',
       'a file that exports a test: { masters: 3, workloads: [buy] } or { controller, scenario, check } (default: built-in workloads)',

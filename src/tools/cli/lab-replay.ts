@@ -1,4 +1,4 @@
-/** The command line of `threemaster lab again`, which repeats a failed simulated run. */
+/** The command line of `threemaster lab replay`, which repeats a failed simulated run. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { wholeNumber } from './argument-forms.ts';
 
@@ -9,7 +9,7 @@ type ChangeRequest =
   | { readonly first: number }
   | { readonly kill: { readonly member: string; readonly at: number } };
 
-export interface AgainRequest {
+export interface ReplayRequest {
   readonly type: 'again';
   readonly file: string;
   readonly changes: readonly ChangeRequest[];
@@ -38,11 +38,12 @@ const numberMax = 1_000_000_000;
 const number = wholeNumber(1, numberMax);
 
 /** Adds the command to `lab`. `take` is called with the parsed command. */
-export function addAgainCommand(lab: Command, take: (request: AgainRequest) => void): void {
+export function addReplayCommand(lab: Command, take: (request: ReplayRequest) => void): void {
   lab
-    .command('again')
+    .command('replay')
+    .alias('again')
     .description('repeat a failed simulated run, and tell what led to the violation and what would have prevented it')
-    .argument('<file>', 'the file that `lab stress`, `lab hunt` or `exploreCrashes` wrote')
+    .argument('<file>', 'the file that `lab stress`, `lab fuzz` or `exploreCrashes` wrote')
     .option('--lose <number>', 'repeat it without this message; can be repeated, like all changes', each(number))
     .option('--late <number:ms>', 'let this message arrive later by some milliseconds', each(lateMessage))
     .option('--first <number>', 'let this message arrive at once', each(number))

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Cluster } from '../../../actors/cluster/index.ts';
-import { repeatFailure } from '../../../actors/command/lab-replay.ts';
+import { runReplay } from '../../../actors/command/lab-replay.ts';
+import { recordTrial } from '../../../actors/lab/engine/recorded-trial.ts';
 import { again, exploreCrashes, type Run, type StressVerdict, stress } from '../../../actors/lab/index.ts';
-import { repeat } from '../../../actors/lab/replay/repeat.ts';
 import { parseCommandLine } from '../../../src/tools/cli/command-line.ts';
 import { storyUntil } from '../../../src/tools/lab/replay/story.ts';
 
@@ -122,7 +122,7 @@ test('lab again --until prints the story up to the moment, and tries no changes'
     throw new Error('the command is not understood');
   const lines: string[] = [];
   const print = (line: string): void => void lines.push(line);
-  expect(await repeatFailure(invocation.request, { print, warn: print, progress() {} })).toBe(1);
+  expect(await runReplay(invocation.request, { print, warn: print, progress() {} })).toBe(1);
   expect(lines).toEqual([run.until(`message ${number}`).text]);
   expect(lines[0]).toMatch(new RegExp(`^Until \\S+ s, message ${number}:\n[^]*\n +${number} .* append .* ms late\\)$`));
 });
@@ -134,8 +134,8 @@ test('a story says that the client library repeats a write to which it got no an
   ];
   const workloads = [{ run: 'counters', rate: 200 }];
   const options = { masters: 3, nodes: 0, controllers: [], workloads, seconds: 0.5, faults: { seed: 1, steps } };
-  const plain = { seed: 1, module: null, options, placed: null, changes: [], moments: [] };
-  const { log } = await repeat({ test: plain, conditions: null, withMessages: true });
+  const plain = { seed: 1, subject: 'workloads', module: null, options, steps: [] } as const;
+  const { log } = await recordTrial({ trial: plain, record: 'messages' });
   const repeating = log?.messages.filter(({ repeats }) => repeats !== undefined) ?? [];
   const [second] = repeating;
   if (log === null || second === undefined) throw new Error('no write was repeated');

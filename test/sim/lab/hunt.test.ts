@@ -3,12 +3,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { Runner } from '../../../actors/lab/engine/trial-pool.ts';
-import { smallestFailure } from '../../../actors/lab/fuzz/smallest-failure.ts';
+import { reduceTrial } from '../../../actors/lab/engine/reduce.ts';
+import { runTrial } from '../../../actors/lab/engine/run-trial.ts';
 import { again, hunt } from '../../../actors/lab/index.ts';
-import { stressNewCluster } from '../../../actors/lab/stress/new-cluster.ts';
 import { bareCluster } from '../../../actors/lab/stress/paced.ts';
-import type { Trial } from '../../../src/tools/lab/engine/failure.ts';
+import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
+import { bareVerdict, findingOf } from '../../../src/tools/lab/stress/verdict.ts';
 
 const module = new URL('seats.mjs', import.meta.url);
 
@@ -20,8 +20,8 @@ test('a hunt finds the moment of a kill, and its file repeats the failure', asyn
     expect(failure?.claim).toBe('buy: nothing went wrong');
     // The kill, and perhaps faults that delay the answer until then.
     expect(failure?.placed?.steps.length).toBeLessThanOrEqual(3);
-    // These runs are too short for a snapshot, and the failure needs a kill during a request.
-    expect(report.neverReached).toContain('a snapshot sent to a follower');
+    // This cluster has no nodes, and the failure needs a kill during a request.
+    expect(report.neverTried).toContain('kill of a node');
     expect(report.neverReached).not.toContain('a request whose receiver died');
     expect(report.text).toContain(`again: threemaster lab again ${join(folder, 'seats-1.json')}`);
     using run = await again(failure?.file ?? '');
@@ -50,13 +50,17 @@ test('a hunt finds the fault that a controller does not survive, and its file re
 test('faults are left out as long as the run fails in the same way', async () => {
   const steps = Array.from({ length: 12 }, (_, index) => ({ message: index, kill: 'leader', for: '1s' }));
   const needed = steps.filter(({ message }) => message === 2 || message === 9);
-  const tryOut = async ({ placed }: Trial) => {
-    const fails = needed.every((step) => placed?.steps.includes(step));
-    return { trace: 'smaller', violations: [{ claim: fails ? 'seat 7' : 'another claim' }] };
+  const run = async (trial: Trial) => {
+    const fails = needed.every((step) => trial.steps.includes(step));
+    return {
+      trace: 'smaller',
+      verdict: bareVerdict([findingOf('a', fails ? 'seat 7' : 'another claim', ['no'])], 1, 0),
+    };
   };
-  const failed = { test: { placed: { steps } } as unknown as Trial, trace: '', violation: { claim: 'seat 1' } };
-  const smallest = await smallestFailure({ tryOut } as unknown as Runner, failed);
-  expect(smallest).toMatchObject({ trace: 'smaller', test: { placed: { steps: needed } } });
+  const trial: Trial = { seed: 1, subject: 'workloads', module: null, options: {}, steps };
+  const violation = { claim: 'a: seat 1', text: '', atMs: null, names: [] };
+  const smallest = await reduceTrial({ trial, trace: '', violation }, run);
+  expect(smallest).toMatchObject({ trace: 'smaller', trial: { steps: needed } });
 });
 
 test('a run of a search ends at its first violation, and its clients do nothing more', async () => {
@@ -69,8 +73,8 @@ test('a run of a search ends at its first violation, and its clients do nothing 
     { run: failThird, rate: 10 },
     { run: 'watchers', clients: 4 },
   ] as const;
-  const options = { ...bareCluster, simulated: { seed: 1 }, seconds: 60, workloads, endsEarly: true };
-  const { verdict } = await stressNewCluster(options);
+  const options = { ...bareCluster, seconds: 60, workloads, endsEarly: true };
+  const { verdict } = await runTrial({ seed: 1, subject: 'workloads', module: null, options, steps: [] });
   expect(verdict.findings).toMatchObject([{ about: 'failThird', outcome: 'violated', details: ['Error: wrong'] }]);
   expect(calls).toBe(3);
 });

@@ -1,7 +1,7 @@
 /** For each known bug, a short test that it fails with most seeds, and what the story of its failure must say. */
 import type { FaultPlan } from '../../../actors/cluster/index.ts';
 import type { BugName, WorkloadName } from '../../../actors/lab/index.ts';
-import type { Trial } from '../../../src/tools/lab/engine/failure.ts';
+import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 
 type Steps = FaultPlan['steps'];
 
@@ -36,9 +36,8 @@ const plans: Readonly<Record<BugName, readonly [workload: WorkloadName, rate: nu
 export function testFor(bug: BugName, seed: number, isPlanted = true): Trial {
   const [run, rate, seconds, steps] = plans[bug];
   const cluster = { masters: 3, nodes: run === 'rollouts' ? 1 : 0, bugs: isPlanted ? [bug] : [] };
-  const faults = steps.length === 0 ? null : { seed, steps };
-  const options = { ...cluster, workloads: [{ run, rate }], seconds, faults };
-  return { seed, module: null, options, placed: null, changes: [], moments: [] };
+  const options = { ...cluster, workloads: [{ run, rate }], seconds };
+  return { seed, subject: 'workloads', module: null, options, steps };
 }
 
 /** The message or the decision at the switch of each bug, as a story tells it. */

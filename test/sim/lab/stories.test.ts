@@ -3,7 +3,7 @@
  * cluster gets no remark. Method: a short test for each bug, with seeds until it fails. The story does not know the bug.
  */
 import { afterAll, expect, test } from 'vitest';
-import { Runner } from '../../../actors/lab/engine/trial-pool.ts';
+import { TrialPool } from '../../../actors/lab/engine/trial-pool.ts';
 import { type BugName, bugNames } from '../../../src/base/bugs.ts';
 import { violationsOf } from '../../../src/tools/lab/engine/violation.ts';
 import { brokenPromises } from '../../../src/tools/lab/replay/remarks/rules.ts';
@@ -12,13 +12,13 @@ import { atSwitch, testFor } from './planted-runs.ts';
 
 const seedsMax = 20;
 const linesMax = 45;
-const runner = new Runner(1);
+const pool = new TrialPool(1);
 
-afterAll(() => runner.close());
+afterAll(() => pool[Symbol.dispose]());
 
 async function storyWith(bug: BugName): Promise<string> {
   for (let seed = 1; seed <= seedsMax; seed += 1) {
-    const { verdict, log } = await runner.repeat({ test: testFor(bug, seed), conditions: null, withMessages: true });
+    const { verdict, log } = await pool.run({ trial: testFor(bug, seed), record: 'messages' });
     const [violation] = violationsOf(verdict);
     if (violation !== undefined && log !== null) return storyOf(log, violation).text;
   }
@@ -40,6 +40,6 @@ test.for<BugName>([
   'lost-update',
   'old-owner',
 ])('without %s, the same test has no message with a remark', async (bug) => {
-  const { log } = await runner.repeat({ test: testFor(bug, 1, false), conditions: null, withMessages: true });
+  const { log } = await pool.run({ trial: testFor(bug, 1, false), record: 'messages' });
   expect(brokenPromises({ messages: log?.messages ?? [], matters: () => true }).flat()).toEqual([]);
 });

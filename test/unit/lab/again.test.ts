@@ -1,10 +1,10 @@
 /** The parts of `again` and `hunt` that decide: the story of a violation, changed tests, and reports. */
 import { expect, test } from 'vitest';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
-import type { Trial } from '../../../src/tools/lab/engine/failure.ts';
 import { changesText } from '../../../src/tools/lab/engine/message-change.ts';
+import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 import { hasViolation, violationsOf } from '../../../src/tools/lab/engine/violation.ts';
-import { changedTest } from '../../../src/tools/lab/replay/changed-trial.ts';
+import { changedTrial } from '../../../src/tools/lab/replay/changed-trial.ts';
 import { Lateness } from '../../../src/tools/lab/replay/lateness.ts';
 import { messageText } from '../../../src/tools/lab/replay/lines.ts';
 import { findMoment } from '../../../src/tools/lab/replay/moment.ts';
@@ -15,7 +15,7 @@ import { storyOf } from '../../../src/tools/lab/replay/story.ts';
 import { Subject } from '../../../src/tools/lab/replay/subject.ts';
 import { findingOf } from '../../../src/tools/lab/stress/verdict.ts';
 
-const plain: Trial = { seed: 1, module: null, options: {}, placed: null, changes: [], moments: [] };
+const plain: Trial = { seed: 1, subject: 'workloads', module: null, options: {}, steps: [] };
 
 function message(number: number, from: string, to: string, type: string, ...names: readonly string[]): RunMessage {
   const keys = names.filter((_, index) => index % 2 === 0);
@@ -150,10 +150,10 @@ test('the same violation can have another time and other figures', () => {
 
 test('faults after a change keep their times, because messages get other numbers', () => {
   const steps = [2, 5].map((at) => ({ message: at, kill: 'master-0', for: '1s' }));
-  const changed = changedTest({ ...plain, placed: { steps } }, [{ lose: 3 }], messages);
-  expect(changed).toMatchObject({ changes: [{ lose: 3 }], placed: { steps }, moments: [[5, 5]] });
-  const killed = changedTest(plain, [{ kill: { member: 'master-1', at: 4, forMs: 10 } }], messages);
-  expect(killed.placed).toEqual({ steps: [{ message: 4, kill: 'master-1', for: 10 }] });
+  const changed = changedTrial({ ...plain, steps }, [{ lose: 3 }], messages);
+  expect(changed).toMatchObject({ steps: [...steps, { lose: 3 }], moments: [[5, 5]] });
+  const killed = changedTrial(plain, [{ kill: { member: 'master-1', at: 4, forMs: 10 } }], messages);
+  expect(killed.steps).toEqual([{ message: 4, kill: 'master-1', for: 10 }]);
   expect(changesText([{ lose: 3 }, { lose: 4 }])).toBe('messages 3 and 4 are lost');
   expect(changesText([{ late: 3, byMs: 50 }])).toBe('message 3 arrives 50 ms later');
 });

@@ -103,5 +103,5 @@ test('of two faults the earliest pair is shown, and what was left out is said', 
 
 test('a controller that fails without any fault is told apart', () => {
   expect(crashReport([runOf(null, 'no pod')], 1).text).toMatch(/^The controller fails even if nothing goes wrong:/);
-  expect(crashReport([runOf(null, null)], 1).ok).toBe(true);
+  expect(crashReport([runOf(null, null)], 1)).toMatchObject({ ok: false, outcome: 'unknown' });
 });

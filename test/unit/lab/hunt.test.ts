@@ -1,4 +1,4 @@
-/** The tests that a hunt draws. */
+/** The trials that a search generates, and its report. */
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import {
@@ -7,13 +7,16 @@ import {
   type RecordedRequests,
   scheduleText,
 } from '../../../src/tools/lab/crashes/crash-point.ts';
-import type { Trial } from '../../../src/tools/lab/engine/failure.ts';
+import { clusterFaults, type Trial } from '../../../src/tools/lab/engine/trial.ts';
+import { faultNames } from '../../../src/tools/lab/faults/kinds.ts';
 import { parseFaultPlan } from '../../../src/tools/lab/faults/parse-plan.ts';
 import { ControllerGenerator } from '../../../src/tools/lab/fuzz/controller-generator.ts';
-import { huntReport } from '../../../src/tools/lab/fuzz/report.ts';
-import { type Setup, WorkloadGenerator } from '../../../src/tools/lab/fuzz/workload-generator.ts';
+import { Fuzzer } from '../../../src/tools/lab/fuzz/fuzzer.ts';
+import { fuzzReport } from '../../../src/tools/lab/fuzz/report.ts';
+import { type Setup, sizeLabels, WorkloadGenerator } from '../../../src/tools/lab/fuzz/workload-generator.ts';
+import { bareVerdict, type Finding, unknownFinding } from '../../../src/tools/lab/stress/verdict.ts';
 
-const places = ['append', 'vote', 'snapshot'].map((kind, index) => ({
+const injectionPoints = ['append', 'vote', 'snapshot'].map((kind, index) => ({
   number: index + 1,
   kind,
   members: ['master-0'],
@@ -21,14 +24,15 @@ const places = ['append', 'vote', 'snapshot'].map((kind, index) => ({
 
 /** Each run of the set-up has this number of messages. */
 function setupWith(messages: number): Setup {
-  return { module: null, options: { messages }, members: ['master-0'], seconds: 3 };
+  return { module: null, options: { messages }, masters: 3, nodes: 1, parts: ['store'], seconds: 3 };
 }
 
 function drawn(setups: readonly Setup[], count: number): readonly Trial[] {
-  const drawer = new WorkloadGenerator(setups, new Random(1));
+  const generator = new WorkloadGenerator(setups, new Random(1));
   return Array.from({ length: count }, () => {
-    const next = drawer.next();
-    drawer.learn(next, { messages: Number(next.options['messages']), news: 1, hasFailed: false, places });
+    const next = generator.next();
+    const messages = Number(next.options['messages']);
+    generator.learn(next, { messages, newPoints: 1, hasFailed: false, injectionPoints, clients: ['client-0'] });
     return next;
   });
 }
@@ -36,7 +40,19 @@ function drawn(setups: readonly Setup[], count: number): readonly Trial[] {
 test('equal seeds draw equal tests, whose plans are valid', () => {
   const tests = drawn([setupWith(1_000)], 200);
   expect(drawn([setupWith(1_000)], 200)).toEqual(tests);
-  for (const { placed } of tests) expect(() => parseFaultPlan(placed)).not.toThrow();
+  for (const each of tests) expect(() => parseFaultPlan(clusterFaults(each))).not.toThrow();
+});
+
+test('every kind of fault is drawn early, also for clients, nodes and parts of masters', () => {
+  const steps = drawn([setupWith(1_000)], 150).flatMap((each) => each.steps);
+  expect(faultNames.filter((name) => !steps.some((step) => name in step))).toEqual([]);
+  for (const target of [{ pause: 'client-0' }, { isolate: 'client-0' }, { kill: 'node-0' }, { kill: 'leader/store' }])
+    expect(steps).toContainEqual(expect.objectContaining(target));
+});
+
+test('a set-up without a number of masters gets one to five, and learners', () => {
+  const sizes = drawn([{ ...setupWith(1_000), masters: null }], 150).flatMap(({ options }) => sizeLabels(options));
+  expect(new Set(sizes)).toEqual(new Set(['1 master', '2 masters', '3 masters', '4 masters', '5 masters', 'learners']));
 });
 
 test('short runs come first', () => {
@@ -50,17 +66,17 @@ test('a set-up whose runs cost nine times as much gets a ninth of the runs', () 
 
 test('earlier runs get one more fault, at kinds of messages that had none yet', () => {
   const tests = drawn([setupWith(1_000)], 50);
-  const continued = tests.filter(({ placed }) => placed?.steps.at(-1)?.message !== undefined);
-  const [first, second] = continued.map(({ placed }) => placed?.steps.at(-1)?.message);
+  const messageOf = (trial: Trial) => clusterFaults(trial)?.steps.at(-1)?.message;
+  const continued = tests.filter((each) => messageOf(each) !== undefined);
+  const [first, second] = continued.map(messageOf);
   expect(second).toBeDefined();
   expect(second).not.toBe(first);
-  for (const { placed, ...rest } of continued)
-    expect(tests).toContainEqual({ ...rest, placed: { ...placed, steps: placed?.steps.slice(0, -1) } });
+  for (const each of continued) expect(tests).toContainEqual({ ...each, steps: each.steps.slice(0, -1) });
 });
 
 test('runs that have not ended count, so that several threads do not all take the same set-up', () => {
-  const drawer = new WorkloadGenerator([setupWith(1), setupWith(2)], new Random(1));
-  expect([drawer.next(), drawer.next()].map(({ options }) => options['messages'])).toEqual([1, 2]);
+  const generator = new WorkloadGenerator([setupWith(1), setupWith(2)], new Random(1));
+  expect([generator.next(), generator.next()].map(({ options }) => options['messages'])).toEqual([1, 2]);
 });
 
 const plain: RecordedRequests = { requests: ['list', 'create', 'update'], watches: ['pods'] };
@@ -71,29 +87,38 @@ const restarted: RecordedRequests = {
   watches: ['pods', 'pods'],
 };
 
+const crashesOf = (trial: Trial): string => scheduleText(pointsOf(trial));
+
 function drawnForController(count: number, fails: (crashes: string) => boolean = () => false): readonly Trial[] {
-  const drawer = new ControllerGenerator({ module: 'operator.mjs', options: {} }, new Random(1));
+  const generator = new ControllerGenerator({ module: 'operator.mjs', options: {} }, new Random(1));
   return Array.from({ length: count }, () => {
-    const next = drawer.next();
-    const { crashes = '' } = next;
-    const asked = crashes.includes('crash') ? restarted : plain;
-    drawer.learn(next, { messages: 1, news: 0, hasFailed: fails(crashes), places: [], asked });
+    const next = generator.next();
+    const crashes = crashesOf(next);
+    const requests = crashes.includes('crash') ? restarted : plain;
+    generator.learn(next, {
+      messages: 1,
+      newPoints: 0,
+      hasFailed: fails(crashes),
+      injectionPoints: [],
+      clients: [],
+      requests,
+    });
     return next;
   });
 }
 
 test('a controller runs without faults first, then with each single fault', () => {
   const singles = crashPoints(plain).map((point) => scheduleText([point]));
-  const [first, ...others] = drawnForController(singles.length + 1).map(({ crashes }) => crashes);
+  const [first, ...others] = drawnForController(singles.length + 1).map(crashesOf);
   expect(first).toBe('');
   expect(others.toSorted()).toEqual(singles.toSorted());
 });
 
 test('a fault that only another one makes possible is in the first pair', () => {
   const pair = drawnForController(100).find(
-    (each) => pointsOf(each).length === 2 && !/conflict|late/.test(each.crashes ?? ''),
+    (each) => pointsOf(each).length === 2 && !/conflict|late/.test(crashesOf(each)),
   );
-  expect(pair?.crashes).toMatch(/^crash .*, then stale answer to request 4 by 1$/);
+  expect(pair && crashesOf(pair)).toMatch(/^crash .*, then stale answer to request 4 by 1$/);
 });
 
 test('no test of a controller comes twice, and each extends a run that has passed', () => {
@@ -104,31 +129,52 @@ test('no test of a controller comes twice, and each extends a run that has passe
     const points = pointsOf(each);
     const earlier = scheduleText(points.slice(0, -1));
     if (points.length > 0) expect(seen.has(`${each.seed} ${earlier}`) && !fails(earlier)).toBe(true);
-    seen.add(`${each.seed} ${each.crashes}`);
+    seen.add(`${each.seed} ${crashesOf(each)}`);
   }
   expect(seen.size).toBe(tests.length);
   expect(new Set(tests.map((each) => pointsOf(each).length))).toEqual(new Set([0, 1, 2, 3]));
   expect(new Set(tests.map(({ seed }) => seed)).size).toBeGreaterThan(1);
 });
 
-test('a report names what no run has reached, and counts the runs that did not end', () => {
-  const rare = new Set(['a refused vote'] as const);
-  const figures = {
-    seconds: 60,
-    threads: 2,
-    runs: 1_240,
-    endless: 2,
-    situations: 3,
-    quietSeconds: 12,
-    rare,
-    failures: 0,
-  };
-  const { text, neverReached } = huntReport([], figures, ['a refused vote', 'a stream that lost an item']);
-  expect(neverReached).toEqual(['a stream that lost an item']);
-  expect(text.split('\n')).toEqual([
-    '60 s, 2 threads: 1,240 runs, 3 situations reached, the last new one 12 s ago',
-    'never reached: a stream that lost an item',
-    'not judged: 2 of the runs did not end. The test may contain a loop.',
-    'No failure.',
+const progress = { seconds: 60, threads: 2, runs: 1_240, endless: 0, situations: 3, quietSeconds: 12, failures: 0 };
+const ran = { messages: 1, points: [], rare: [], faults: [], injectionPoints: [], clients: [] };
+
+function reportAfter(...runs: readonly { faults: readonly string[]; findings?: readonly Finding[] }[]) {
+  const fuzzer = new Fuzzer(new WorkloadGenerator([setupWith(1)], new Random(1)));
+  for (const { faults, findings = [] } of runs) {
+    const verdict = {
+      ...bareVerdict(findings, 1, 0),
+      workloads: [{ workload: 'pods', clients: 1, rate: 1, outcomes: {} }],
+    };
+    fuzzer.learn(fuzzer.next(), { verdict, coverage: { ...ran, faults } });
+  }
+  return fuzzReport([], [], { ...progress, rare: fuzzer.rare }, fuzzer.gaps());
+}
+
+test('a report names what no run has tried or reached', () => {
+  const { text, neverTried, ok } = reportAfter({ faults: ['kill of a master', 'compact'] });
+  expect(ok).toBe(true);
+  expect(neverTried).toContain('pause of a client');
+  expect(neverTried).not.toContain('compact');
+  expect(text).toMatch(
+    /^60 s, 2 threads: 1,240 runs, 3 coverage points.*\nnever tried: .*\nnever reached: .*\nNo failure.$/,
+  );
+});
+
+test('a search proves nothing without a fault, or if a workload was never served', () => {
+  const unserved = { faults: ['compact'], findings: [unknownFinding('pods', 'it was tested', 'nothing succeeded')] };
+  expect(reportAfter({ faults: [] })).toMatchObject({ outcome: 'unknown', doubts: ['no fault happened'] });
+  expect(reportAfter(unserved)).toMatchObject({ ok: false, text: expect.not.stringContaining('No failure') });
+  expect(reportAfter(unserved, { faults: [] }).ok).toBe(true);
+});
+
+test('an undecided run makes the search undecided', () => {
+  const run = { claim: 'cluster: a run ends', runs: 2, firstRun: 1, placed: null, wrong: 'A loop.', file: 'a.json' };
+  const gaps = { neverTried: [], neverReached: [], doubts: [] };
+  const { outcome, text } = fuzzReport([], [run], { ...progress, rare: new Set() }, gaps);
+  expect(outcome).toBe('unknown');
+  expect(text.split('\n').slice(1)).toEqual([
+    'UNDECIDED  cluster: a run ends (2 runs). A loop.',
+    'again: threemaster lab again a.json',
   ]);
 });

@@ -7,7 +7,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { asTyped } from '../../../actors/command/typed-command.ts';
 import { writeFailure } from '../../../actors/lab/engine/failure-file.ts';
 import * as lab from '../../../actors/lab/index.ts';
-import { type Failure, replayAdvice } from '../../../src/tools/lab/engine/failure.ts';
+import type { FailedTrial } from '../../../actors/lab/engine/reduce.ts';
+import { replayAdvice } from '../../../src/tools/lab/engine/failure.ts';
 
 const { again, always, compare, eventually, exploreCrashes, hunt, measureFailover, score, shrink, stress } =
   lab as unknown as Record<keyof typeof lab, (...args: unknown[]) => unknown>;
@@ -44,7 +45,7 @@ test.each<readonly [() => unknown, string]>([
 
 test('a failure is written to a new folder, or to a temporary one if its own cannot be made', () => {
   const folder = mkdtempSync(join(tmpdir(), 'lab-calls-'));
-  const failure = { module: null } as Failure;
+  const failure = { trial: { module: null }, violation: {} } as FailedTrial;
   const wanted = join(folder, 'new/failure.json');
   expect(writeFailure(wanted, failure)).toBe(wanted);
   writeFileSync(join(folder, 'taken'), '');

@@ -25,7 +25,7 @@ const lateWriteChance = 0.2;
 
 export class Holders implements Workload {
   readonly #context: WorkloadContext;
-  readonly #invariant: string;
+  readonly #claim: string;
   readonly #win: Win;
   readonly #holdings: Holding[] = [];
   #written = 0;
@@ -45,8 +45,9 @@ export class Holders implements Workload {
 
   private constructor(context: WorkloadContext, claim: string, win: Win) {
     this.#context = context;
-    this.#invariant = claim;
+    this.#claim = claim;
     this.#win = win;
+    context.openClients();
     this.#fenced = context.invariant('nobody writes without the lock');
   }
 
@@ -79,7 +80,7 @@ export class Holders implements Workload {
 
   async judge(): Promise<readonly Finding[]> {
     const { name } = this.#context;
-    return [findingOf(name, this.#invariant, checkHoldings(this.#holdings)), this.#fenced.finding()];
+    return [findingOf(name, this.#claim, checkHoldings(this.#holdings)), this.#fenced.finding()];
   }
 
   async clear(): Promise<void> {

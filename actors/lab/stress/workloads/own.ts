@@ -38,6 +38,7 @@ export class Own implements Workload {
     this.#run = run;
     this.#invariant = context.invariant('nothing went wrong');
     context.histories.allowEarlierValues();
+    context.openClients();
   }
 
   async operate(client: number): Promise<OutcomeKind> {

@@ -1,5 +1,8 @@
 /** Faults that can happen to one request or watch of a controller, and their text form. */
 
+import type { RequestFault, Trial } from '../engine/trial.ts';
+import { requestFaults } from '../engine/trial.ts';
+
 /**
  * The type of a fault.
  * - `crashBefore`: the controller dies, and the request is not sent.
@@ -101,9 +104,13 @@ export function parseSchedule(text: string): readonly CrashPoint[] {
   return text.split(separator).map(parseCrashPoint);
 }
 
-/** Returns the faults of the controller in a test. A run without faults has an empty text. */
-export function pointsOf({ crashes = '' }: { readonly crashes?: string }): readonly CrashPoint[] {
-  return crashes === '' ? [] : parseSchedule(crashes);
+/** Returns the faults of the controller in a trial. */
+export function pointsOf(trial: Pick<Trial, 'steps'>): readonly CrashPoint[] {
+  return requestFaults(trial).map(parseCrashPoint);
+}
+
+export function stepsOf(points: readonly CrashPoint[]): readonly RequestFault[] {
+  return points.map((point) => ({ request: crashPointText(point) }));
 }
 
 /** Parses a text of `crashPointText`. Throws RangeError for other texts. */

@@ -16,8 +16,10 @@ export interface CrashRun {
 }
 
 export interface CrashReport {
-  /** True if the check passed in every run. */
+  /** True if the outcome is `ok`. */
   readonly ok: boolean;
+  /** `ok` if the check passed in every run. `unknown` if it did, but no fault happened. */
+  readonly outcome: 'ok' | 'violated' | 'unknown';
   /** The number of runs in which all planned faults happened, and the number of all runs. */
   readonly hit: number;
   readonly points: number;
@@ -35,11 +37,13 @@ export function crashReport(runs: readonly CrashRun[], seed: number, omitted = 0
   const points = faulty.length;
   const [shortest, ...others] = failures;
   const left = omitted === 0 ? '' : ` ${omitted} pairs were left out.`;
+  const outcome = shortest !== undefined ? 'violated' : hit === 0 ? 'unknown' : 'ok';
+  const passed = hit === 0 ? 'Nothing was tested, because no fault happened' : 'The controller came through';
   const text =
     shortest === undefined
-      ? `The controller came through: ${hit} of ${points} points hit (seed ${seed}).${left}`
+      ? `${passed}: ${hit} of ${points} points hit (seed ${seed}).${left}`
       : [...failureLines(shortest, seed), ...otherLines(others), `${hit} of ${points} points hit.${left}`].join('\n');
-  return { ok: shortest === undefined, hit, points, omitted, failures, text };
+  return { ok: outcome === 'ok', outcome, hit, points, omitted, failures, text };
 }
 
 /** Orders runs by their number of faults, then by how early the faults happen. */

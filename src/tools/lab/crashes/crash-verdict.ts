@@ -1,10 +1,11 @@
 /** One run of a controller in the form of a stress run, which `again` can explain. */
+
 import { controllerPath } from '../replay/places.ts';
-import { findingOf, type StressVerdict, verdictOf } from '../stress/verdict.ts';
+import { bareVerdict, findingOf, type StressVerdict } from '../stress/verdict.ts';
 import { type CrashPoint, scheduleText } from './crash-point.ts';
 import type { CrashRun } from './crash-report.ts';
 
-export function crashClaim(points: readonly CrashPoint[]): string {
+function crashClaim(points: readonly CrashPoint[]): string {
   return points.length === 0 ? 'it works if nothing goes wrong' : `it survives '${scheduleText(points)}'`;
 }
 
@@ -12,6 +13,5 @@ export function crashClaim(points: readonly CrashPoint[]): string {
 export function crashVerdict({ points, wrong }: CrashRun, seed: number, endMs: number): StressVerdict {
   const finding = findingOf('controller', crashClaim(points), wrong === null ? [] : [wrong]);
   const findings = [wrong === null ? finding : { ...finding, seen: [{ atMs: endMs, names: [controllerPath] }] }];
-  const nothing = { workloads: [], slowMasters: [], faults: undefined, history: [] };
-  return verdictOf({ seed, seconds: endMs / 1_000, findings, ...nothing });
+  return bareVerdict(findings, seed, endMs);
 }

@@ -1,30 +1,12 @@
 /**
- * A failed simulated run as plain data, with everything that repeats it, and its file format. The checksum of a file
- * shows whether somebody has changed it.
+ * The file of a failed trial, with everything that repeats it. Its checksum shows whether somebody has changed it.
  */
 
 import { RunningHash } from '../../../base/hash.ts';
 import { quoted } from '../../../base/shell-word.ts';
 import type { FaultPlan } from '../faults/plan.ts';
 import type { MessageChange } from './message-change.ts';
-
-/** A simulated test that can be repeated on any thread. */
-export interface Trial {
-  readonly seed: number;
-  /** The file with further options of the test, because they contain functions. Null if there is none. */
-  readonly module: string | null;
-  /** Options of the test, without functions. They take precedence over those of the module. */
-  readonly options: Readonly<Record<string, unknown>>;
-  /** For a test of `exploreCrashes`: the faults of the controller, as in its report. Absent for `stress`. */
-  readonly crashes?: string;
-  /** Faults at messages, in addition to those of the options. */
-  readonly placed: FaultPlan | null;
-  readonly changes: readonly MessageChange[];
-  /**
-   * The messages of placed faults that come after a change, and the times at which these messages were sent before it.
-   */
-  readonly moments: readonly (readonly [message: number, atMs: number])[];
-}
+import type { Trial } from './trial.ts';
 
 export interface Failure extends Trial {
   /** The version of threemaster that ran the test. */
@@ -33,6 +15,13 @@ export interface Failure extends Trial {
   readonly violated: readonly string[];
   /** The digest of all messages between threads. */
   readonly trace: string;
+}
+
+/** Files of earlier commits have the steps in three fields. */
+interface FormerSteps {
+  readonly placed: FaultPlan | null;
+  readonly changes: readonly MessageChange[];
+  readonly crashes?: string;
 }
 
 /** The file is not usable. The message says why, and what to do. */
@@ -67,7 +56,13 @@ export function parseFailure(text: string, file: string, version: string): Failu
     throw new FailureFileError(
       `${file} was changed after it was written, so it does not describe the failed run: use the original file`,
     );
-  return failure;
+  return 'placed' in failure ? withSteps(failure as Failure & FormerSteps) : failure;
+}
+
+function withSteps({ placed, changes, crashes, ...failure }: Failure & FormerSteps): Failure {
+  const requests = crashes === undefined || crashes === '' ? [] : crashes.split(', then ');
+  const steps = [...(placed?.steps ?? []), ...changes, ...requests.map((request) => ({ request }))];
+  return { ...failure, subject: crashes === undefined ? 'workloads' : 'controller', steps };
 }
 
 function objectOf(text: string, file: string): Failure & { readonly checksum?: unknown } {

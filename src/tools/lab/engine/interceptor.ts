@@ -1,21 +1,17 @@
-/** Repeats a run with changes of single messages. */
+/** Sees each message of a simulated trial, and carries out the steps that change single messages. */
+
 import type { MonotonicMs } from '../../../base/brand.ts';
 import { operation } from '../../../runtime/host/envelope.ts';
 import type { Disturbance } from '../../../runtime/host/faults.ts';
 import type { Inspector, SentMessage } from '../../../runtime/host/inspector.ts';
-import type { Trial } from './failure.ts';
 import { type MessageChange, messageOf } from './message-change.ts';
 import { DelayPlayer, type RecordedDelays } from './recorded-delays.ts';
-
-/** A healthy cluster sends some thousand messages a second. */
-export const floodMessages = 30_000;
-const floodMs = 1_000;
+import type { Trial } from './trial.ts';
+import { messageChanges } from './trial.ts';
 
 export class MessageInterceptor implements Inspector {
-  /** Is called once, if there are more messages in a simulated second than `floodMessages`. */
-  onFlood: (message: SentMessage) => void = () => {};
-  #secondBeganMs = 0;
-  #inSecond = 0;
+  /** Is called with each message, before it is sent. */
+  onMessage: (message: SentMessage) => void = () => {};
   readonly #changes: ReadonlyMap<number, MessageChange>;
   readonly #delays: DelayPlayer | null;
   readonly #moments: ReadonlyMap<number, number>;
@@ -23,14 +19,14 @@ export class MessageInterceptor implements Inspector {
   readonly #hurried = new Set<string>();
 
   /** Without `delays`, all delays are those that the simulation draws. */
-  constructor({ changes, moments }: Pick<Trial, 'changes' | 'moments'>, delays: RecordedDelays | null) {
-    this.#moments = new Map(moments);
-    this.#changes = new Map(changes.map((change) => [messageOf(change), change]));
+  constructor(trial: Trial, delays: RecordedDelays | null) {
+    this.#moments = new Map(trial.moments);
+    this.#changes = new Map(messageChanges(trial).map((change) => [messageOf(change), change]));
     this.#delays = delays === null ? null : new DelayPlayer(delays);
   }
 
   sends(message: SentMessage, planned: Disturbance): Disturbance {
-    this.#count(message);
+    this.onMessage(message);
     const { number, thread, peer, envelope } = message;
     const change = this.#changes.get(number);
     if (change === undefined) return planned;
@@ -57,14 +53,5 @@ export class MessageInterceptor implements Inspector {
 
   turnDelayMs(thread: string, nowMs: MonotonicMs, drawnMs: number): number {
     return this.#delays?.delayMs(thread, nowMs) ?? drawnMs;
-  }
-
-  #count(message: SentMessage): void {
-    if (message.atMs - this.#secondBeganMs >= floodMs) {
-      this.#secondBeganMs = message.atMs;
-      this.#inSecond = 0;
-    }
-    this.#inSecond += 1;
-    if (this.#inSecond === floodMessages) this.onFlood(message);
   }
 }

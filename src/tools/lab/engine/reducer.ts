@@ -1,56 +1,60 @@
-/** Makes a fault plan smaller, one change at a time. */
+/** Shrinks a fault plan that causes a failure, by delta debugging. */
 import { parseDurationMs } from '../../../base/duration.ts';
-import { parseFaultPlan } from '../faults/parse-plan.ts';
-import type { FaultPlan, FaultStep } from '../faults/plan.ts';
-import { FaultPlanError } from '../faults/plan-error.ts';
+
+/** Yields smaller plans. The caller answers whether each one still fails. */
+type Reduction<Step> = Generator<readonly Step[], readonly Step[], boolean>;
 
 /** The times of a step that can be shortened. */
 const timesOfStep = ['for', 'at', 'within'] as const;
 /** The limit for shortened times. */
 const shortestMs = 10;
 
-/**
- * Returns all plans that are one change smaller, the largest savings first: some steps removed, fewer repetitions, or a
- * time halved.
- */
-export function smallerPlans(plan: FaultPlan): readonly FaultPlan[] {
-  const plans = [...withoutSteps(plan), ...plan.steps.flatMap((_, index) => withSmallerStep(plan, index))];
-  return plans.filter(isPlan);
+/** Returns steps of which none can be left out, repeated less often, or have one of its times halved. */
+export function* reduceSteps<Step extends object>(all: readonly Step[]): Reduction<Step> {
+  if (all.length === 0 || (yield [])) return [];
+  let steps = all;
+  let former: readonly Step[];
+  do {
+    former = steps;
+    steps = yield* withShorterSteps(yield* withFewerSteps(steps));
+  } while (steps !== former);
+  return steps;
 }
 
-function withoutSteps(plan: FaultPlan): readonly FaultPlan[] {
-  const plans: FaultPlan[] = [];
-  const { length } = plan.steps;
-  for (let size = Math.floor(length / 2); size >= 1; size = Math.floor(size / 2)) {
-    for (let start = 0; start < length; start += size)
-      plans.push({ ...plan, steps: plan.steps.toSpliced(start, size) });
+/** Leaves out each half, each quarter, and so on. Later steps go first, because that keeps more of a run as it was. */
+function* withFewerSteps<Step>(all: readonly Step[]): Reduction<Step> {
+  let steps = all;
+  for (let size = Math.ceil(all.length / 2); size > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
+    for (let end = steps.length; end > 0; end -= size) {
+      const fewer = steps.filter((_, index) => index < end - size || index >= end);
+      if (fewer.length > 0 && (yield fewer)) steps = fewer;
+    }
   }
-  return plans;
+  return steps;
 }
 
-function withSmallerStep(plan: FaultPlan, index: number): readonly FaultPlan[] {
-  const step = plan.steps[index] as FaultStep & Readonly<Record<string, unknown>>;
-  const changed = (change: object): FaultPlan => ({
-    ...plan,
-    steps: plan.steps.with(index, { ...step, ...change } as FaultStep),
-  });
-  const { times = 1 } = step;
-  const fewer = times > 1 ? [changed({ times: Math.floor(times / 2) }), changed({ times: times - 1 })] : [];
+function* withShorterSteps<Step extends object>(all: readonly Step[]): Reduction<Step> {
+  let steps = all;
+  for (const [index, step] of all.entries()) {
+    const untried = smallerSteps(step);
+    for (let smaller = untried.shift(); smaller !== undefined; smaller = untried.shift()) {
+      const shorter = steps.with(index, smaller);
+      if (!(yield shorter)) continue;
+      steps = shorter;
+      untried.splice(0, untried.length, ...smallerSteps(smaller));
+    }
+  }
+  return steps;
+}
+
+function smallerSteps<Step extends object>(step: Step): Step[] {
+  const fields = step as Readonly<Record<string, unknown>>;
+  const times = Number(fields['times'] ?? 1);
+  const fewer = times > 1 ? [...new Set([Math.floor(times / 2), times - 1])] : [];
   const shorter = timesOfStep.flatMap((name) => {
-    const value = step[name];
+    const value = fields[name];
     const halfMs = Math.floor((typeof value === 'string' ? (parseDurationMs(value) ?? 0) : Number(value ?? 0)) / 2);
-    return halfMs < shortestMs ? [] : [changed({ [name]: `${halfMs}ms` })];
+    return halfMs < shortestMs ? [] : [{ ...step, [name]: `${halfMs}ms` }];
   });
-  return [...fewer, ...shorter];
-}
-
-/** A removed step may have been named by another step. */
-function isPlan(plan: FaultPlan): boolean {
-  try {
-    parseFaultPlan(plan);
-    return true;
-  } catch (error: unknown) {
-    if (error instanceof FaultPlanError) return false;
-    throw error;
-  }
+  return [...fewer.map((count) => ({ ...step, times: count })), ...shorter];
 }

@@ -2,6 +2,7 @@
 
 import { namesInText } from '../stress/names.ts';
 import type { Finding, StressVerdict } from '../stress/verdict.ts';
+import type { Trial } from './trial.ts';
 
 export interface RunViolation {
   /** The violated claim, such as `cluster: nobody has two seats`. */
@@ -17,6 +18,16 @@ export interface RunViolation {
 export function violationsOf({ findings }: Pick<StressVerdict, 'findings'>): readonly RunViolation[] {
   const violated = findings.filter(({ outcome }) => outcome === 'violated');
   return violated.flatMap(ofFinding).toSorted((left, right) => (left.atMs ?? Infinity) - (right.atMs ?? Infinity) || 0);
+}
+
+/** Returns the claims that could not be decided, except those that only say that a workload was not tested. */
+export function undecidedOf({ findings }: Pick<StressVerdict, 'findings'>): readonly RunViolation[] {
+  return findings.filter((finding) => finding.outcome === 'unknown' && !isUntested(finding)).flatMap(ofFinding);
+}
+
+/** Faults can leave a workload no time for its work. Other runs of a search can make up for that. */
+export function isUntested({ claim }: Finding): boolean {
+  return claim === 'it was tested' || claim === 'it was served most of the time';
 }
 
 function ofFinding({ about, claim, details, seen = [] }: Finding): readonly RunViolation[] {
@@ -37,7 +48,12 @@ export function hasViolation(verdict: Pick<StressVerdict, 'findings'>, violation
   );
 }
 
+/** Failures of one kind count as one. The claim of a controller names its faults, so the error of its check decides. */
+export function kindOfFailure({ subject }: Trial, { claim, text }: RunViolation): string {
+  return kindOfClaim(subject === 'workloads' ? claim : text);
+}
+
 /** Returns a claim without its figures, such as `registers: # operations are linearizable`. */
-export function kindOfClaim(claim: string): string {
+function kindOfClaim(claim: string): string {
   return claim.replace(/\d+/g, '#');
 }

@@ -2,7 +2,9 @@
  * The forms of the fields in a fault plan. Each form parses a value, and has a JSON schema that accepts the same
  * values.
  */
+
 import { parseDurationMs } from '../../../base/duration.ts';
+import { stepTimesMax } from './limits.ts';
 import { faultMoments } from './plan.ts';
 import { type PodChoice, podsPattern, readPodChoice } from './pod-targets.ts';
 import { readTarget, type TargetChoice, targetPattern } from './targets.ts';
@@ -122,7 +124,13 @@ export const text: Form<string> = {
   read: (value) => (typeof value === 'string' && value !== '' ? value : undefined),
 };
 
-export const happening: Form<(typeof faultMoments)[number]> = {
+export const history: Form<'history'> = {
+  expected: 'the word history',
+  schema: { enum: ['history'] },
+  read: (value) => (value === 'history' ? value : undefined),
+};
+
+const happening: Form<(typeof faultMoments)[number]> = {
   expected: `one of ${faultMoments.join(', ')}`,
   schema: { enum: faultMoments },
   read: (value) => faultMoments.find((each) => each === value),
@@ -170,3 +178,17 @@ export const groups: Form<readonly (readonly TargetChoice[])[]> = {
     return read.length === value.length ? read : undefined;
   },
 };
+
+/** Fields that every step can have. */
+export const timingFields = {
+  name: text,
+  at: moment,
+  when: happening,
+  message: count(1_000_000_000),
+  after: text,
+  times: count(stepTimesMax),
+  every: duration,
+  within: duration,
+};
+
+export const planFields = { name: text, description: text, seed, patience: duration };

@@ -1,5 +1,6 @@
 /** Finds the members that a plan names. */
-import type { PlannedAction, PlannedFaults } from './parse-plan.ts';
+import type { PlannedAction } from './actions.ts';
+import type { PlannedFaults } from './parse-plan.ts';
 import type { TargetChoice } from './targets.ts';
 
 export interface NamedTarget {
@@ -24,6 +25,7 @@ export function namedTargets({ steps }: PlannedFaults): readonly NamedTarget[] {
 function choicesOf(action: PlannedAction): readonly TargetChoice[] {
   switch (action.type) {
     case 'addMasters':
+    case 'compact':
     case 'deletePods':
       return [];
     case 'partition':

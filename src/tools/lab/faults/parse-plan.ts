@@ -1,59 +1,12 @@
 /** Checks a fault plan, and converts it into a form that can be run. */
 
-import { assert } from '../../../base/assert.ts';
+import type { PlannedAction } from './actions.ts';
 import type { Form } from './forms.ts';
+import { planFields, timingFields } from './forms.ts';
+import { type FaultName, faultKinds, faultNames } from './kinds.ts';
 import { planFaultsMax } from './limits.ts';
 import type { FaultMoment } from './plan.ts';
 import { FaultPlanError, shown } from './plan-error.ts';
-import type { PodChoice } from './pod-targets.ts';
-import { type FaultName, faultForms, faultNames, planFields, timingFields } from './step-forms.ts';
-import type { TargetChoice } from './targets.ts';
-
-/** The effect of a network fault on messages. */
-export interface LinkFault {
-  readonly drop?: number;
-  readonly delayMinMs?: number;
-  readonly delayMaxMs?: number;
-  readonly duplicate?: number;
-  readonly reorder?: number;
-}
-
-export type PlannedAction =
-  | { readonly type: 'kill' | 'pause'; readonly targets: readonly TargetChoice[] }
-  | {
-      readonly type: 'slow';
-      readonly targets: readonly TargetChoice[];
-      /** The targets run for this time in each period of `ofMs`. */
-      readonly runMs: number;
-      readonly ofMs: number;
-    }
-  | { readonly type: 'isolate'; readonly targets: readonly TargetChoice[]; readonly oneWay: boolean }
-  | { readonly type: 'partition'; readonly groups: readonly (readonly TargetChoice[])[]; readonly oneWay: boolean }
-  | {
-      readonly type: 'links';
-      readonly targets: readonly TargetChoice[];
-      /** Null for all others. */
-      readonly to: readonly TargetChoice[] | null;
-      readonly oneWay: boolean;
-      readonly trouble: LinkFault;
-    }
-  | {
-      readonly type: 'disk';
-      readonly targets: readonly TargetChoice[];
-      readonly slowerByMs: number;
-      readonly isFull: boolean;
-      /** The probability that a write fails. */
-      readonly failure: number;
-    }
-  | {
-      readonly type: 'clock';
-      readonly targets: readonly TargetChoice[];
-      readonly offsetMs: number;
-      readonly rate: number;
-    }
-  | { readonly type: 'deletePods'; readonly pods: readonly PodChoice[] }
-  | { readonly type: 'addMasters'; readonly count: number }
-  | { readonly type: 'removeMasters'; readonly targets: readonly TargetChoice[] };
 
 /** The moment from which the times of a step count. */
 type Anchor =
@@ -112,7 +65,7 @@ function objectAt(value: unknown, path: string): Values {
 function parseStep(step: Values, index: number, names: readonly unknown[]): PlannedStep {
   const path = `steps[${index}]`;
   const fault = faultOf(step, path);
-  const { subject, needs, may } = faultForms[fault];
+  const { subject, needs, may, action } = faultKinds[fault];
   const fields = { ...timingFields, [fault]: subject, ...needs, ...may };
   const values = readFields(step, path, fields, Object.keys(fields));
   for (const [name, { expected }] of Object.entries(needs)) {
@@ -121,7 +74,12 @@ function parseStep(step: Values, index: number, names: readonly unknown[]): Plan
   const { run, of } = values;
   if (fault === 'slow' && (run as number) >= (of as number))
     throw new FaultPlanError(`${path}.run`, `a time shorter than ${shown(step['of'])}`, shown(step['run']));
-  return { index, fault, action: actionOf(fault, values), ...timingOf(values, path, index, names) };
+  return {
+    index,
+    fault,
+    action: action(values[fault] as never, values as never),
+    ...timingOf(values, path, index, names),
+  };
 }
 
 function faultOf(step: Values, path: string): FaultName {
@@ -200,50 +158,4 @@ function anchorOf(
   const step = index === 0 ? -1 : names.lastIndexOf(after, index - 1);
   if (step !== -1) return { type: 'step', step };
   throw new FaultPlanError(`${path}.after`, 'the name of a step before it', shown(after));
-}
-
-function actionOf(fault: FaultName, values: Values): PlannedAction {
-  const targets = values[fault] as readonly TargetChoice[];
-  const oneWay = values['oneWay'] === true;
-  const chance = values['chance'] as number;
-  const links = (trouble: LinkFault): PlannedAction => {
-    const to = (values['to'] as readonly TargetChoice[] | undefined) ?? null;
-    return { type: 'links', targets, to, oneWay, trouble };
-  };
-  const healthy = { type: 'disk', targets, slowerByMs: 0, isFull: false, failure: 0 } as const;
-  switch (fault) {
-    case 'kill':
-    case 'pause':
-    case 'removeMasters':
-      return { type: fault, targets };
-    case 'slow':
-      return { type: fault, targets, runMs: values['run'] as number, ofMs: values['of'] as number };
-    case 'isolate':
-      return { type: fault, targets, oneWay };
-    case 'partition':
-      return { type: fault, groups: values[fault] as readonly (readonly TargetChoice[])[], oneWay };
-    case 'delay': {
-      const [delayMinMs, delayMaxMs] = values['by'] as readonly [number, number];
-      return links({ delayMinMs, delayMaxMs });
-    }
-    case 'drop':
-    case 'duplicate':
-    case 'reorder':
-      return links({ [fault]: chance });
-    case 'slowDisk':
-      return { ...healthy, slowerByMs: values['by'] as number };
-    case 'fullDisk':
-      return { ...healthy, isFull: true };
-    case 'failingDisk':
-      return { ...healthy, failure: chance };
-    case 'skewClock':
-      return { type: 'clock', targets, offsetMs: values['by'] as number, rate: 1 };
-    case 'driftClock':
-      return { type: 'clock', targets, offsetMs: 0, rate: values['rate'] as number };
-    case 'deletePods':
-      return { type: fault, pods: values[fault] as readonly PodChoice[] };
-    case 'addMasters':
-      assert(typeof values[fault] === 'number', 'the form of the field is checked');
-      return { type: fault, count: values[fault] };
-  }
 }

@@ -88,7 +88,10 @@ export type FaultAction =
    * Makes the targets slow, but not dead: in each period `of`, they run only for the time `run`, as on a busy machine.
    */
   | ({ readonly slow: FaultTarget; readonly run: FaultDuration; readonly of: FaultDuration } & Lasting)
-  /** Disconnects the targets, as one group, from all others. With `oneWay`, only messages from the targets are lost. */
+  /**
+   * Disconnects the targets, as one group, from all others. With `oneWay`, only messages from the targets are lost.
+   * `program` and `random client` are targets, too.
+   */
   | ({ readonly isolate: FaultTarget; readonly oneWay?: boolean } & Lasting)
   /**
    * Disconnects groups from each other. With `oneWay`, only messages from a group to later groups in the list are lost.
@@ -112,6 +115,10 @@ export type FaultAction =
   | ({ readonly skewClock: FaultTarget; readonly by: FaultDuration } & Lasting)
   /** Changes the speed of the targets' clocks. At a rate of 1.1, a clock is 6 s ahead after a minute. */
   | ({ readonly driftClock: FaultTarget; readonly rate: number } & Lasting)
+  /** Makes the API servers of these masters refuse writes with this probability, with status 500. */
+  | ({ readonly refuseWrites: FaultTarget; readonly chance: number } & Lasting)
+  /** Compacts the store up to its newest revision. Watches that are behind must list again. */
+  | { readonly compact: 'history' }
   /** Deletes pods at once, like `kubectl delete --force`. Their controllers replace them. */
   | { readonly deletePods: FaultPods }
   /** Adds this number of masters. With `for`, they are removed at the end. */

@@ -1,5 +1,5 @@
 /** The report of a fault plan. */
-import type { FaultName } from './step-forms.ts';
+import type { FaultName } from './kinds.ts';
 
 /** A fault that a plan injected or tried to inject. */
 export interface InjectedFault {

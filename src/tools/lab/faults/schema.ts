@@ -1,8 +1,7 @@
 /** The JSON schema of a fault plan, for editors and other programs. It comes from the same tables as the parser. */
-import { definitions, type Form } from './forms.ts';
-import { type FaultForm, faultForms, planFields, timingFields } from './step-forms.ts';
-
-type Fields = Readonly<Record<string, Form<unknown>>>;
+import { definitions, planFields, timingFields } from './forms.ts';
+import type { FaultKind, Fields } from './kinds.ts';
+import { faultKinds } from './kinds.ts';
 
 /** Properties that all steps have. */
 const timing = {
@@ -37,13 +36,13 @@ export function faultPlanSchema(): object {
     additionalProperties: false,
     properties: {
       ...schemasOf(planFields),
-      steps: { type: 'array', minItems: 1, items: { oneOf: Object.entries(faultForms).map(stepSchema) } },
+      steps: { type: 'array', minItems: 1, items: { oneOf: Object.entries(faultKinds).map(stepSchema) } },
     },
     $defs: { ...definitions, timing },
   };
 }
 
-function stepSchema([fault, { subject, needs, may }]: readonly [string, FaultForm]): object {
+function stepSchema([fault, { subject, needs, may }]: readonly [string, FaultKind]): object {
   return {
     title: fault,
     type: 'object',

@@ -1,15 +1,16 @@
 /**
- * Draws the tests of a hunt for a controller. Each test is a run that has passed, with one more fault at a later
+ * Generates the trials of `fuzz` for a controller. Each trial is a run that has passed, with one more fault at a later
  * request or watch. The single faults of the first seed come first. Then runs have other seeds, and up to three faults.
  *
  * The type of fault that was tried least often is next. So a fault that only another one makes possible is tried early,
  * such as an old answer after a restart.
  */
+
 import { must } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
-import { type CrashPoint, pointsAfter, type RecordedRequests, scheduleText } from '../crashes/crash-point.ts';
-import type { Trial } from '../engine/failure.ts';
-import type { Drawer, Experience } from '../engine/generator.ts';
+import { type CrashPoint, pointsAfter, type RecordedRequests, stepsOf } from '../crashes/crash-point.ts';
+import type { Trial } from '../engine/trial.ts';
+import type { Feedback, FuzzGenerator } from './feedback.ts';
 
 /** A test that has not ended. */
 interface Candidate {
@@ -27,7 +28,8 @@ const faultCounts = [0, 1, 1, 1, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 3, 3, 3, 3]
 const candidatesMax = 1_000;
 const seedMax = 2 ** 31;
 
-export class ControllerGenerator implements Drawer {
+export class ControllerGenerator implements FuzzGenerator {
+  readonly aims = [];
   readonly #given: Pick<Trial, 'module' | 'options'>;
   readonly #random: Random;
   /** The candidates by their number of faults, and by the type of their last fault. No list is empty. */
@@ -46,20 +48,20 @@ export class ControllerGenerator implements Drawer {
   next(): Trial {
     const candidate = this.#take(this.#faultCount());
     const { seed, points } = candidate;
-    const test = { ...this.#given, seed, crashes: scheduleText(points), placed: null, changes: [], moments: [] };
-    this.#running.set(test, candidate);
-    return test;
+    const trial: Trial = { seed, subject: 'controller', ...this.#given, steps: stepsOf(points) };
+    this.#running.set(trial, candidate);
+    return trial;
   }
 
-  learn(test: Trial, { hasFailed, asked }: Experience): void {
-    const { seed, points, before } = must(this.#running.get(test), 'a test was drawn, and ends once');
-    this.#running.delete(test);
-    if (hasFailed || asked === undefined || points.length === faultsMax) return;
+  learn(trial: Trial, { hasFailed, requests }: Feedback): void {
+    const { seed, points, before } = must(this.#running.get(trial), 'a trial was generated, and ends once');
+    this.#running.delete(trial);
+    if (hasFailed || requests === undefined || points.length === faultsMax) return;
     // With several threads, several runs without faults begin at once. One of them is enough for now.
     if (points.length === 0 && (this.#singlesLeft ?? 0) > 0) return;
-    const further = pointsAfter(points, before, asked);
+    const further = pointsAfter(points, before, requests);
     this.#singlesLeft ??= further.length;
-    for (const point of further) this.#keep(typeOf(point), { seed, points: [...points, point], before: asked });
+    for (const point of further) this.#keep(typeOf(point), { seed, points: [...points, point], before: requests });
   }
 
   #faultCount(): number {

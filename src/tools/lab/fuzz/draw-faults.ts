@@ -1,24 +1,30 @@
 /**
- * Draws faults. A new run has only one or two types of faults, but repeats them: bugs often need the same fault several
- * times, and a mix of all types seldom has that (Groce and others, "Swarm Testing", 2012).
+ * Draws faults from the table of kinds. A new run has only one or two kinds, but repeats them: bugs often need the same
+ * fault several times, and a mix of all kinds seldom has that (Groce and others, "Swarm Testing", 2012).
  */
-import type { Random } from '../../../base/random.ts';
+
+import { Random } from '../../../base/random.ts';
+import type { FaultName, TargetType } from '../faults/kinds.ts';
+import { faultKinds, faultNames } from '../faults/kinds.ts';
 import type { FaultAction, FaultStep } from '../faults/plan.ts';
 
-type Draw = (member: string, random: Random) => FaultAction;
+/** The names of the possible targets in a cluster. For `part`, the ends of the names, such as `store`. */
+export type TargetNames = Readonly<Record<TargetType, readonly string[]>>;
 
-const oneOf = (random: Random, ...choicesMs: readonly number[]): string => `${random.pick(choicesMs)}ms`;
+/** A kind of fault with a type of target. */
+export interface FaultChoice {
+  readonly fault: FaultName;
+  readonly target: TargetType;
+  readonly weight: number;
+}
 
-const kill: Draw = (member, random) => ({ kill: member, for: oneOf(random, 20, 100, 300, 1_000) });
-const draws: readonly Draw[] = [
-  kill,
-  kill,
-  (member, random) => ({ pause: member, for: oneOf(random, 100, 500, 2_000) }),
-  (member, random) => ({ isolate: member, for: oneOf(random, 100, 300, 1_000) }),
-  (member, random) => ({ isolate: member, oneWay: true, for: oneOf(random, 100, 300, 1_000) }),
-  (member, random) => ({ delay: member, by: oneOf(random, 20, 100), for: oneOf(random, 500, 2_000) }),
-  (member, random) => ({ slowDisk: member, by: oneOf(random, 20, 100), for: oneOf(random, 500, 2_000) }),
-];
+export const faultChoices: readonly FaultChoice[] = faultNames.flatMap((fault) =>
+  Object.entries(faultKinds[fault].weights).map(([target, weight]) => ({
+    fault,
+    target: target as TargetType,
+    weight,
+  })),
+);
 
 /** Most protocols have more to do when their leader fails. */
 const leaderChance = 0.5;
@@ -29,25 +35,69 @@ const faultyPart = 0.85;
 const gapsMs = [300, 600, 1_200];
 const stepsMax = 20;
 
-/** Returns a fault of any type, for one of the members or for the leader. */
-export function drawFault(members: readonly string[], random: Random): FaultAction {
-  return random.pick(draws)(random.chance(leaderChance) ? 'leader' : random.pick(members), random);
+/** Returns a name for reports, such as `pause of a client`. */
+export function faultLabel(fault: FaultName, target: TargetType): string {
+  if (Object.keys(faultKinds[fault].weights).length === 1) return fault;
+  return `${fault} of a ${target === 'part' ? 'part of a master' : target}`;
+}
+
+export function targetType(name: string): TargetType {
+  if (name.includes('/')) return 'part';
+  return name.startsWith('client-') ? 'client' : name.startsWith('node-') ? 'node' : 'master';
+}
+
+/** Chooses by weight among the faults that have a target. */
+export function drawChoice(names: TargetNames, random: Random, among = faultChoices): FaultChoice | undefined {
+  const possible = among.filter(({ target }) => names[target].length > 0);
+  let rest = random.fraction() * possible.reduce((sum, { weight }) => sum + weight, 0);
+  return possible.find(({ weight }) => {
+    rest -= weight;
+    return rest < 0;
+  });
+}
+
+/** Returns a fault of any length for one of the targets. */
+export function drawFault(choice: FaultChoice, names: TargetNames, seconds: number, random: Random): FaultAction {
+  const target = drawTarget(choice, names, leaderChance, random);
+  return faultKinds[choice.fault].draw(target, `${random.pick(drawLengths(seconds, random))}ms`, random);
 }
 
 /** Returns the faults of a new run, at random times. */
-export function drawSteps(members: readonly string[], seconds: number, random: Random): readonly FaultStep[] {
-  const chosen = [random.pick(draws), random.pick(draws)];
+export function drawSteps(
+  chosen: readonly FaultChoice[],
+  names: TargetNames,
+  seconds: number,
+  random: Random,
+): readonly FaultStep[] {
+  const lengthsMs = drawLengths(seconds, random);
   const lastMs = seconds * 1_000 * faultyPart;
-  const gapMs = Math.min(lastMs, Math.max(random.pick(gapsMs), lastMs / stepsMax));
+  // Long faults would otherwise hold all members down together.
+  const gapMs = Math.min(lastMs, Math.max(random.pick(gapsMs), lastMs / stepsMax, Math.min(...lengthsMs)));
   const shareOfLeader = random.pick([0, leaderChance, 1]);
+  const draw = (choice: FaultChoice, share: number): FaultAction =>
+    faultKinds[choice.fault].draw(drawTarget(choice, names, share, random), `${random.pick(lengthsMs)}ms`, random);
   const steps = Array.from({ length: Math.floor(lastMs / gapMs) }, (_, index): FaultStep => {
-    const member = random.chance(shareOfLeader) ? 'leader' : random.pick(members);
-    return { at: `${Math.round((index + random.fraction()) * gapMs)}ms`, ...random.pick(chosen)(member, random) };
+    return { at: `${Math.round((index + random.fraction()) * gapMs)}ms`, ...draw(random.pick(chosen), shareOfLeader) };
   });
   const links = random.pick([[], [oneBehind(seconds)], [slowLinks(seconds, 1, 20)], [slowLinks(seconds, 20, 100)]]);
   if (!random.chance(newLeadersChance)) return [...links, ...steps];
-  const timing = { when: 'leaderElected', at: oneOf(random, 0, 10, 50), times: steps.length + 1 } as const;
-  return [...links, ...steps, { ...timing, ...random.pick(chosen)('leader', random) }];
+  const timing = { when: 'leaderElected', at: `${random.pick([0, 10, 50])}ms`, times: steps.length + 1 } as const;
+  return [...links, ...steps, { ...timing, ...draw(random.pick(chosen), 1) }];
+}
+
+/** Faults are shorter than an election, about as long as one, or so long that leases and grace periods end. */
+function drawLengths(seconds: number, random: Random): readonly number[] {
+  const long = [0.3, 0.5, 0.8].map((share) => Math.max(1_500, Math.round(share * seconds * 1_000)));
+  return random.pick([[20, 100, 300], [100, 300, 1_000], [300, 1_000, 2_000], long]);
+}
+
+function drawTarget({ target }: FaultChoice, names: TargetNames, shareOfLeader: number, random: Random): string {
+  if (target === 'node' || target === 'client') return random.pick(names[target]);
+  const isLeader = names.master.length === 0 || random.chance(shareOfLeader);
+  if (target === 'master') return isLeader ? 'leader' : random.pick(names.master);
+  const part = random.pick(names.part);
+  const leader = part === 'controllers' || part === 'scheduler' ? `${part} leader` : 'leader';
+  return `${isLeader ? leader : random.pick(names.master)}/${part}`;
 }
 
 /** Old answers only show if one master lags behind the others. A slow leader would slow down all of them. */

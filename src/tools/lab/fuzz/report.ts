@@ -1,40 +1,55 @@
-/** The result of a hunt, for programs and for people. */
+/** The result of `fuzz`, for programs and for people. */
 import { replayAdvice } from '../engine/failure.ts';
 import type { FaultPlan, FaultStep } from '../faults/plan.ts';
 import type { RareSituation } from './rare-situations.ts';
 
-export interface HuntFailure {
-  /** The violated claim, such as `cluster: nobody has two seats`. */
+export interface FuzzFailure {
+  /** The violated or undecided claim, such as `cluster: nobody has two seats`. */
   readonly claim: string;
-  /** The number of runs that violated it. */
+  /** The number of runs with this result. */
   readonly runs: number;
-  /** The number of the run that violated it first. */
+  /** The number of the first of them. */
   readonly firstRun: number;
-  /** The smallest faults at messages that still cause it. Null if it needs none. */
+  /** The smallest fault plan that still causes it. Null if it needs none. */
   readonly placed: FaultPlan | null;
-  /** For a controller: the error of its check. The claim names its faults. */
+  /** For a controller: the error of its check. The claim names its faults. For an undecided run: the reason. */
   readonly wrong?: string;
-  /** The file for `again`. */
+  /** The file for `replay`. */
   readonly file: string;
   readonly text: string;
 }
 
-export interface HuntReport {
-  readonly failures: readonly HuntFailure[];
-  readonly runs: number;
-  readonly situations: number;
+export interface FuzzGaps {
+  /** The faults and the sizes of clusters that no run had. */
+  readonly neverTried: readonly string[];
   readonly neverReached: readonly RareSituation[];
+  /** The reasons why the runs prove nothing, such as `no fault happened`. */
+  readonly doubts: readonly string[];
+}
+
+export interface FuzzReport extends FuzzGaps {
+  /** True if the outcome is `ok`. */
+  readonly ok: boolean;
+  /** `unknown`: nothing was violated, but runs were undecided, or there are doubts. */
+  readonly outcome: 'ok' | 'violated' | 'unknown';
+  readonly failures: readonly FuzzFailure[];
+  /** Runs in which nothing was violated, but something could not be decided. */
+  readonly undecided: readonly FuzzFailure[];
+  readonly runs: number;
+  /** The number of coverage points that the runs have reached. */
+  readonly situations: number;
   readonly text: string;
 }
 
-export interface HuntFigures {
+export interface FuzzProgress {
   readonly seconds: number;
   readonly threads: number;
   readonly runs: number;
   /** The number of runs that were given up, because they did not end. */
   readonly endless: number;
+  /** The number of coverage points that the runs have reached. */
   readonly situations: number;
-  /** The time since the last run that reached a new situation. */
+  /** The time since the last run that reached a new one. */
   readonly quietSeconds: number;
   /** The rare situations that some run has reached. */
   readonly rare: ReadonlySet<RareSituation>;
@@ -42,40 +57,53 @@ export interface HuntFigures {
   readonly failures: number;
 }
 
-export function huntReport(
-  failures: readonly HuntFailure[],
-  figures: HuntFigures,
-  aims: readonly RareSituation[],
-): HuntReport {
-  const { runs, endless, situations, rare } = figures;
-  const neverReached = aims.filter((situation) => !rare.has(situation));
-  const found = failures.length === 0 ? ['No failure.'] : failures.map(({ text }) => text);
-  const never = neverReached.length === 0 ? [] : [`never reached: ${neverReached.join('; ')}`];
-  const unjudged =
-    endless === 0 ? [] : [`not judged: ${endless} of the runs did not end. The test may contain a loop.`];
-  const text = [progressText(figures), ...never, ...unjudged, ...found].join('\n');
-  return { failures, runs, situations, neverReached, text };
+type Found = Omit<FuzzFailure, 'text'>;
+
+export function fuzzReport(
+  violated: readonly Found[],
+  unknown: readonly Found[],
+  progress: FuzzProgress,
+  gaps: FuzzGaps,
+): FuzzReport {
+  const failures = violated.map((found) => ({ ...found, text: violationText(found) }));
+  const undecided = unknown.map((found) => ({ ...found, text: foundText('UNDECIDED', found, found.wrong ?? '') }));
+  const doubts = failures.length > 0 ? [] : gaps.doubts;
+  const outcome = failures.length > 0 ? 'violated' : undecided.length + doubts.length > 0 ? 'unknown' : 'ok';
+  const listed = (head: string, all: readonly string[]): string[] =>
+    all.length === 0 ? [] : [`${head}: ${all.join('; ')}`];
+  const text = [
+    progressText(progress),
+    ...listed('never tried', gaps.neverTried),
+    ...listed('never reached', gaps.neverReached),
+    ...doubts.map((doubt) => `UNDECIDED  ${doubt}`),
+    ...[...undecided, ...failures].map((each) => each.text),
+    ...(outcome === 'ok' ? ['No failure.'] : []),
+  ].join('\n');
+  const { runs, situations } = progress;
+  return { ok: outcome === 'ok', outcome, failures, undecided, runs, situations, ...gaps, doubts, text };
 }
 
-export function progressText({ seconds, threads, runs, situations, quietSeconds }: HuntFigures): string {
-  const count = `${runs.toLocaleString('en')} ${runs === 1 ? 'run' : 'runs'}`;
-  const reached = `${situations.toLocaleString('en')} situations reached, the last new one ${Math.round(quietSeconds)} s ago`;
-  return `${Math.round(seconds)} s, ${threads} ${threads === 1 ? 'thread' : 'threads'}: ${count}, ${reached}`;
+export function progressText({ seconds, threads, runs, situations, quietSeconds }: FuzzProgress): string {
+  const reached = `${counted(situations, 'coverage point')}, the last new one ${Math.round(quietSeconds)} s ago`;
+  return `${Math.round(seconds)} s, ${counted(threads, 'thread')}: ${counted(runs, 'run')}, ${reached}`;
 }
 
-export function failureLines({ claim, runs, placed, wrong, file }: Omit<HuntFailure, 'text'>): string {
-  const often = `${runs} ${runs === 1 ? 'run' : 'runs'}`;
+function violationText(found: Found): string {
+  const { placed, wrong } = found;
   const plan = placed === null ? 'It needs no fault' : `Smallest plan: ${placed.steps.map(stepText).join(', then ')}`;
-  const cause = wrong === undefined ? plan : `In the end: ${wrong}`;
-  return `VIOLATED  ${claim} (${often}). ${cause}\n${replayAdvice(file)}`;
+  return foundText('VIOLATED', found, wrong === undefined ? plan : `In the end: ${wrong}`);
+}
+
+function foundText(head: string, { claim, runs, file }: Found, cause: string): string {
+  return `${head}  ${claim} (${counted(runs, 'run')}). ${cause}\n${replayAdvice(file)}`;
+}
+
+function counted(count: number, thing: string): string {
+  return `${count.toLocaleString('en')} ${thing}${count === 1 ? '' : 's'}`;
 }
 
 /** Returns a step as words, such as `kill master-0 for 100ms after message 4709`. */
-function stepText(step: FaultStep & { readonly for?: unknown }): string {
-  const { message, at, when, times, for: duration, ...fault } = step;
-  const [[name, target] = [], ...details] = Object.entries(fault);
-  const more = details.map(([field, value]) => ` ${field} ${String(value)}`).join('');
+function stepText({ message, at, when, times, ...fault }: FaultStep): string {
   const time = when === undefined ? `at ${at ?? 0}` : `${at ?? 0} after ${when}, up to ${times ?? 1} times`;
-  const place = message === undefined ? time : `after message ${message}`;
-  return `${name} ${String(target)}${more} for ${String(duration)} ${place}`;
+  return [...Object.entries(fault).flat(), message === undefined ? time : `after message ${message}`].join(' ');
 }

@@ -2,9 +2,11 @@
  * The definition of the kind FaultPlan, with which every client of Kubernetes can run fault plans. It describes the
  * fields for `kubectl explain`. Admission checks the plan itself, with the parser of all plans.
  */
+
 import type { JsonObject } from '../../../kubernetes/api/json/json.ts';
 import type { Form } from '../faults/forms.ts';
-import { faultForms, planFields, timingFields } from '../faults/step-forms.ts';
+import { planFields, timingFields } from '../faults/forms.ts';
+import { faultKinds } from '../faults/kinds.ts';
 
 const group = 'threemaster.dev';
 const version = 'v1';
@@ -70,7 +72,7 @@ function planSchema(): JsonObject {
 /** The fields of all faults. If faults have different forms of a field, the description has each of them. */
 function stepFields(): Fields {
   const fields: Record<string, Form<unknown>> = { ...timingFields };
-  for (const [fault, { subject, needs, may }] of Object.entries(faultForms)) {
+  for (const [fault, { subject, needs, may }] of Object.entries(faultKinds)) {
     for (const [name, form] of Object.entries({ [fault]: subject, ...needs, ...may })) {
       const known = fields[name];
       const isNew = known === undefined || known.expected.includes(form.expected);

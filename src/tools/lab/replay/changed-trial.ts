@@ -1,8 +1,9 @@
-/** Adds changes to a test that has run. */
+/** Adds changes to a trial that has run. */
 
-import type { Trial } from '../engine/failure.ts';
-import { type MessageChange, messageOf } from '../engine/message-change.ts';
-import type { FaultPlan } from '../faults/plan.ts';
+import type { MessageChange } from '../engine/message-change.ts';
+import { messageOf } from '../engine/message-change.ts';
+import type { Trial, TrialStep } from '../engine/trial.ts';
+import { clusterFaults } from '../engine/trial.ts';
 import type { RunMessage } from './run-message.ts';
 
 /** A change of a run: of a message, or a member that is killed. */
@@ -19,28 +20,23 @@ export function placeOfChange(change: RunChange): number {
 }
 
 /** `messages` are those of the run before the changes. */
-export function changedTest(
-  test: Trial,
+export function changedTrial(
+  trial: Trial,
   changes: readonly RunChange[],
   messages: readonly Pick<RunMessage, 'atMs'>[],
 ): Trial {
-  const kills = changes.flatMap((change) => ('kill' in change ? [change.kill] : []));
-  const placed = kills.map(({ member, at, forMs = killMs }) => ({ message: at, kill: member, for: forMs }));
-  const former = test.placed?.steps ?? [];
   const from = Math.min(...changes.map(placeOfChange));
   // After the first change, messages have other numbers. So faults that come later keep their times.
-  const later = former.flatMap(({ message = 0 }) => {
+  const later = (clusterFaults(trial)?.steps ?? []).flatMap(({ message = 0 }) => {
     const atMs = messages[message - 1]?.atMs;
     return message <= from || atMs === undefined ? [] : [[message, atMs] as const];
   });
-  return {
-    ...test,
-    changes: [...test.changes, ...changes.flatMap((change) => ('kill' in change ? [] : [change]))],
-    placed: planOf(test.placed, [...former, ...placed]),
-    moments: [...later.filter(([number]) => !test.moments.some(([known]) => known === number)), ...test.moments],
-  };
+  const moments = [...new Map([...later, ...(trial.moments ?? [])])];
+  return { ...trial, steps: [...trial.steps, ...changes.map(stepOf)], moments };
 }
 
-function planOf(former: FaultPlan | null, steps: FaultPlan['steps']): FaultPlan | null {
-  return steps.length === 0 ? null : { ...former, steps };
+function stepOf(change: RunChange): TrialStep {
+  if (!('kill' in change)) return change;
+  const { member, at, forMs = killMs } = change.kill;
+  return { message: at, kill: member, for: forMs };
 }

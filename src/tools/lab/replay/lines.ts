@@ -28,8 +28,6 @@ export function messageText(message: RunMessage, subject: Subject | null): strin
 
 function faultText({ fault, lateMs }: RunMessage): string {
   if (lateMs !== undefined) return `(${lateMs < 1 ? 'under 1 ms' : duration(lateMs)} late)`;
-  // Without a delay of its own, it is a watch whose events the lab holds back.
-  if (fault === 'late') return '(its events arrive late)';
   return fault === undefined ? '' : `(${fault})`;
 }
 
@@ -50,7 +48,7 @@ export function messageRow(message: RunMessage, subject: Subject): Row {
 }
 
 export function eventRow({ about, text, atMs }: RunEvent): Row {
-  return ['', seconds(atMs), placeOf(about), '', text];
+  return ['', seconds(atMs), about.split(', ').map(placeOf).join(', '), '', text];
 }
 
 export function remarkRow({ text }: Remark): Row {

@@ -2,18 +2,19 @@
  * Records all messages of a simulated run, each with the message that caused it. The receiver gets no number with a
  * message, because that would change the run. So the log recognizes each message when it arrives.
  */
+
 import type { MonotonicMs } from '../../../base/brand.ts';
-import type { ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
 import type { InputBody } from '../../../runtime/actor/input.ts';
 import type { Body } from '../../../runtime/actor/protocol.ts';
 import type { OwnedEnvelope } from '../../../runtime/host/codec.ts';
 import { type Envelope, operation } from '../../../runtime/host/envelope.ts';
 import type { Disturbance } from '../../../runtime/host/faults.ts';
-import type { Inspector, SentMessage } from '../../../runtime/host/inspector.ts';
+import type { SentMessage } from '../../../runtime/host/inspector.ts';
 import { DelayRecorder, type RecordedDelays } from '../engine/recorded-delays.ts';
+import { Recorder } from '../engine/recorder.ts';
 import { Lateness } from './lateness.ts';
 import { apiRequestIn, describe } from './messages/describe.ts';
-import { controllerPath, isProgram, isStore } from './places.ts';
+import { clientPath, isStore, pathOfTarget } from './places.ts';
 import { Repetitions } from './repetitions.ts';
 import { withMasterNames } from './replica-names.ts';
 import type { Part, RunEvent, RunMessage } from './run-message.ts';
@@ -23,18 +24,9 @@ const programPort = 'code';
 
 type Question = Pick<RunMessage, 'number' | 'from' | 'to' | 'names'> & { readonly body: Body };
 
-/** A request or a watch that is about to be sent. */
-export interface Announcement
-  extends Pick<ResourceRequest, 'verb' | 'resource'>,
-    Partial<Pick<ResourceRequest, 'name' | 'body'>> {
-  /** The controller gets the changes of this watch late. */
-  readonly isLate?: boolean;
-}
-
-export class MessageLog implements Inspector {
+export class MessageLog extends Recorder {
   readonly messages: RunMessage[] = [];
   readonly events: RunEvent[] = [];
-  readonly #way: Inspector;
   readonly #delays = new DelayRecorder();
   readonly #lateness = new Lateness();
   readonly #repetitions = new Repetitions();
@@ -47,14 +39,8 @@ export class MessageLog implements Inspector {
   readonly #handling = new Map<string, number | undefined>();
   /** The watches, and the questions without an answer. */
   readonly #asked = new Map<string, Question>();
-  readonly #announced: Announcement[] = [];
   /** The last term in which each store has led. */
   readonly #terms = new Map<string, number>();
-
-  /** `way` decides about messages and delays. */
-  constructor(way: Inspector) {
-    this.#way = way;
-  }
 
   get delays(): RecordedDelays {
     return this.#delays.delays();
@@ -67,31 +53,26 @@ export class MessageLog implements Inspector {
     this.events.push({
       after: this.messages.length,
       atMs,
-      about,
+      about: about.split(', ').map(pathOfTarget).join(', '),
       text: isStore(about) ? withMasterNames(text) : text,
       ...(handling === undefined ? {} : { handling }),
     });
   }
 
-  /** Takes note that the next such request of the program is one of the tested controller. */
-  announce(request: Announcement): void {
-    this.#announced.push(request);
-  }
-
-  sends(message: SentMessage, planned: Disturbance): Disturbance {
-    const decided = this.#way.sends(message, planned);
+  override sends(message: SentMessage, planned: Disturbance): Disturbance {
+    const decided = super.sends(message, planned);
     const { number, atMs, thread, peer, to, envelope } = message;
     const question = this.#questionOf(message);
     const { type, parts, leadsTerm } = describe(message, question?.body ?? null);
     const repeated = this.#repeatedBy(message, parts, question);
-    const announced = repeated === null ? this.#takeAnnouncement(envelope) : null;
-    const from = repeated?.from ?? (announced === null ? message.from : controllerPath);
+    const client = this.clientOf(message);
+    const from = client === undefined ? message.from : clientPath(client);
     const lateMs = this.#lateness.of(message, decided);
     const isItem = envelope[0] === operation.item;
     const own = parts.flatMap(({ name, related }) => (name === '' ? [] : [name, ...related]));
     // An answer concerns what the question named.
     const names = [...new Set(question === null || isItem ? own : [...question.names, ...own])];
-    const fault = decided.copies === 0 ? 'lost' : decided.delayMs > 0 || announced?.isLate === true ? 'late' : null;
+    const fault = decided.copies === 0 ? 'lost' : decided.delayMs > 0 ? 'late' : null;
     this.messages.push({
       number,
       atMs,
@@ -121,7 +102,7 @@ export class MessageLog implements Inspector {
     return decided;
   }
 
-  arrived(thread: string, peer: string, messages: readonly OwnedEnvelope[]): void {
+  override arrived(thread: string, peer: string, messages: readonly OwnedEnvelope[]): void {
     for (const { envelope } of messages) {
       const identity = identityOf(peer, thread, envelope);
       const numbers = identity === null ? undefined : this.#onTheirWay.get(identity);
@@ -132,7 +113,7 @@ export class MessageLog implements Inspector {
     }
   }
 
-  handles(path: string, input: InputBody): void {
+  override handles(path: string, input: InputBody): void {
     // An event of a disk continues the work on an earlier message. Timers and the program begin something new.
     if (input.type === 'timer' || (input.type === 'io' && input.port === programPort)) this.#handled.delete(path);
     const body = 'body' in input ? (input.body as unknown) : null;
@@ -143,18 +124,14 @@ export class MessageLog implements Inspector {
     for (const name of this.messages[number - 1]?.names ?? []) this.#handled.set(`${path} ${name}`, number);
   }
 
-  momentOf(number: number): number | null {
-    return this.#way.momentOf(number);
-  }
-
-  latencyMs(from: string, to: string, nowMs: MonotonicMs, drawnMs: number): number {
-    const delayMs = this.#way.latencyMs(from, to, nowMs, drawnMs);
+  override latencyMs(from: string, to: string, nowMs: MonotonicMs, drawnMs: number): number {
+    const delayMs = super.latencyMs(from, to, nowMs, drawnMs);
     this.#delays.add(`${from} ${to}`, nowMs, delayMs);
     return delayMs;
   }
 
-  turnDelayMs(thread: string, nowMs: MonotonicMs, drawnMs: number): number {
-    const delayMs = this.#way.turnDelayMs(thread, nowMs, drawnMs);
+  override turnDelayMs(thread: string, nowMs: MonotonicMs, drawnMs: number): number {
+    const delayMs = super.turnDelayMs(thread, nowMs, drawnMs);
     this.#delays.add(thread, nowMs, delayMs);
     return delayMs;
   }
@@ -187,18 +164,6 @@ export class MessageLog implements Inspector {
     const earlier = request === null ? null : this.#repetitions.add(request, number);
     return earlier === null ? null : (this.messages[earlier - 1] ?? null);
   }
-
-  #takeAnnouncement(envelope: Envelope): Announcement | null {
-    if (envelope[0] !== operation.ask && envelope[0] !== operation.subscribe) return null;
-    const request = isProgram(envelope[2]) ? apiRequestIn(envelope[1], envelope[6]) : null;
-    const index = request?.type === 'resource' ? this.#announced.findIndex((each) => isAnnounced(request, each)) : -1;
-    return index === -1 ? null : (this.#announced.splice(index, 1)[0] ?? null);
-  }
-}
-
-function isAnnounced(request: ResourceRequest, { verb, resource, name, body }: Announcement): boolean {
-  if (request.verb !== verb || request.resource !== resource) return false;
-  return verb === 'watch' || (request.name === name && request.body?.bytes.length === body?.bytes.length);
 }
 
 function bodyOf(envelope: Envelope): unknown {

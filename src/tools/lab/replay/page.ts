@@ -27,7 +27,7 @@ export function pageOf({ messages }: RunRecord, story: Story, title: string): st
   const height = top + (rows.length + 1) * rowHeight;
   const columns = new Map(members.map((member, index) => [member, left + (index + 0.5) * columnWidth]));
   const lines = Array.from(columns, ([member, x]) => {
-    const name = `<text x="${x}" y="16" text-anchor="middle">${escapeHtml(member === 'main' ? 'client' : member)}</text>`;
+    const name = `<text x="${x}" y="16" text-anchor="middle">${escapeHtml(member)}</text>`;
     return `${name}<line class="grid" x1="${x}" x2="${x}" y1="24" y2="${height}"/>`;
   });
   const marks = rows.map((row, index) => rowMark(row, top + (index + 0.5) * rowHeight, columns));

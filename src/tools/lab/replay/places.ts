@@ -1,13 +1,24 @@
 /** The senders and receivers of messages, and their names for people. */
 import type { RunMessage } from './run-message.ts';
 
-const clientPath = 'main/bridge';
-/** The controller that `exploreCrashes` tests. Its messages leave the program like those of other clients. */
+/** The actor of the program. It stands for all code of a test that is not a client with a name. */
+const programPath = 'main/bridge';
+/** The controller that `exploreCrashes` tests. */
 export const controllerPath = 'main/controller';
+
+export function clientPath(name: string): string {
+  return `main/${name}`;
+}
+
+/** Faults name clients and the program without a member. */
+export function pathOfTarget(target: string): string {
+  if (target === 'program') return programPath;
+  return isProgram(clientPath(target)) ? clientPath(target) : target;
+}
 
 /** Returns whether an actor is a part of the test. */
 export function isProgram(path: string): boolean {
-  return path === clientPath || path === controllerPath;
+  return /^main\/(bridge|controller|client-\d+)$/.test(path);
 }
 
 export function isStore(path: string): boolean {
@@ -29,10 +40,12 @@ export function isInner({ from, to }: RunMessage): boolean {
 
 /** Returns the name of an actor for people. */
 export function placeOf(path: string): string {
-  if (isProgram(path)) return path === clientPath ? 'client' : 'controller';
+  if (isProgram(path)) return path === programPath ? 'client' : path.slice(clientPath('').length);
   return path.replace('/controllers/', '/');
 }
 
+/** Each client counts as a member of its own. */
 export function memberOf(path: string): string {
+  if (isProgram(path)) return placeOf(path);
   return path.split('/', 1)[0] ?? '';
 }

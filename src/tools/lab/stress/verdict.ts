@@ -79,6 +79,12 @@ export function verdictOf(run: Omit<StressVerdict, 'ok' | 'outcome' | 'text'>): 
   return { ...run, ok: outcome === 'ok', outcome, text: textOf(run, outcome) };
 }
 
+/** Returns the verdict of a run without workloads, which has ended at this time. */
+export function bareVerdict(findings: readonly Finding[], seed: number, endMs: number): StressVerdict {
+  const nothing = { workloads: [], slowMasters: [], faults: undefined, history: [] };
+  return verdictOf({ seed, seconds: endMs / 1_000, findings, ...nothing });
+}
+
 /** Adds what the user can do next. */
 export function withAdvice(verdict: StressVerdict, advice: string): StressVerdict {
   return { ...verdict, text: `${verdict.text}\n${advice}` };

@@ -7,11 +7,11 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { faultPlanSchemaText } from '../../../../scripts/limits.ts';
 import { Random } from '../../../../src/base/random.ts';
+import { faultKinds, faultNames } from '../../../../src/tools/lab/faults/kinds.ts';
 import { type PlannedStep, parseFaultPlan } from '../../../../src/tools/lab/faults/parse-plan.ts';
 import { FaultPlanError } from '../../../../src/tools/lab/faults/plan-error.ts';
 import { readyFaultPlans } from '../../../../src/tools/lab/faults/ready-plans.ts';
 import { faultPlanSchema } from '../../../../src/tools/lab/faults/schema.ts';
-import { faultForms, faultNames } from '../../../../src/tools/lab/faults/step-forms.ts';
 import { chooseTargets, type Membership, readTarget } from '../../../../src/tools/lab/faults/targets.ts';
 import { beginsOf, momentsOf } from '../../../../src/tools/lab/faults/timing.ts';
 import { fits } from './json-schema.ts';
@@ -77,7 +77,7 @@ const values = fc.constantFrom<unknown>(
 ); // biome-ignore format: a table
 
 test('the schema takes what the parser takes', () => {
-  const fields = Object.values(faultForms).flatMap(({ needs, may }) => Object.keys({ ...needs, ...may }));
+  const fields = Object.values(faultKinds).flatMap(({ needs, may }) => Object.keys({ ...needs, ...may }));
   const names = [...new Set([...fields, 'name', 'at', 'when', 'after', 'times', 'every', 'within', 'other'])];
   const step = fc.record({
     fault: fc.constantFrom(...faultNames),
@@ -98,7 +98,7 @@ test('the schema takes what the parser takes', () => {
     rest: object;
     isWhole: boolean;
   }): boolean => {
-    const needs = Object.keys(faultForms[fault].needs) as (keyof typeof whole)[];
+    const needs = Object.keys(faultKinds[fault].needs) as (keyof typeof whole)[];
     const needed = isWhole ? Object.fromEntries(needs.map((name) => [name, whole[name]])) : {};
     const plan = {
       steps: [

@@ -1,24 +1,10 @@
-/** Runs `stress` in simulated clusters that have a known bug, to see whether its checks notice it. */
-import { type BugName, switchBugs } from '../../../src/base/bugs.ts';
-import type { Failure } from '../../../src/tools/lab/engine/failure.ts';
-import { MessageInterceptor } from '../../../src/tools/lab/engine/interceptor.ts';
+/** The trials with which `score` looks for a known bug. */
+
+import { type BugName } from '../../../src/base/bugs.ts';
+import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 import type { FaultStep } from '../../../src/tools/lab/faults/plan.ts';
-import type { Sighting } from '../../../src/tools/lab/score/score-report.ts';
-import { runTest } from '../engine/run-trial.ts';
-import type { TestOptions } from '../stress/new-cluster.ts';
 import { bareCluster, paced, wholeCluster } from '../stress/paced.ts';
-
-export interface SightingTask {
-  /** Null for a run without a bug. */
-  readonly bug: BugName | null;
-  readonly seed: number;
-}
-
-export interface SeenRun {
-  readonly seen: Sighting;
-  /** What repeats the run. Null if the run did not end. */
-  readonly failure: Omit<Failure, 'version'> | null;
-}
+import type { TestOptions } from '../stress/workloads-subject.ts';
 
 /** Faults as any cluster can have them: late and lost messages, dead leaders, and a paused one. */
 const storm: readonly FaultStep[] = [
@@ -63,8 +49,10 @@ const handovers: readonly FaultStep[] = [
   { at: '100ms', within: '2500ms', times: 2, kill: 'random node', for: '300ms' },
 ];
 
+type Run = TestOptions & { readonly steps: readonly FaultStep[] };
+
 /** These runs take long, so a seed has only one of them. */
-function alternatingRun(seed: number): TestOptions {
+function alternatingRun(seed: number): Run {
   if (seed % 2 === 0) {
     const workloads = [
       { run: 'rollouts', clients: 1, rate: 1 },
@@ -72,47 +60,29 @@ function alternatingRun(seed: number): TestOptions {
       { run: 'owners', rate: 8 },
       ...paced(['ordinals', 'placements']),
     ] as const;
-    return { ...wholeCluster, seconds: 3, workloads, faults: { seed, steps: handovers } };
+    return { ...wholeCluster, seconds: 3, workloads, steps: handovers };
   }
   const store = { ...bareCluster.store, historyMs: 200 };
   const workloads = paced(['objects', 'watchers', 'replicas']);
-  return { ...bareCluster, store, seconds: 5, workloads, faults: { seed, steps: absences } };
+  return { ...bareCluster, store, seconds: 5, workloads, steps: absences };
 }
 
 /** The runs of one seed. */
-function runsOf(seed: number): readonly TestOptions[] {
+function runsOf(seed: number): readonly Run[] {
   const light = [{ run: 'registers', clients: 4, rate: 20 }] as const;
   const lasting = [...light, { run: 'leases', clients: 2 }, { run: 'watchers', clients: 4, rate: 6 }] as const;
   return [
-    { ...wholeCluster, seconds: 8, workloads: paced(), faults: { seed, steps: storm } },
-    { ...bareCluster, threadsPerMaster: 1, seconds: 60, workloads: light, faults: { seed, steps: elections } },
-    { ...bareCluster, threadsPerMaster: 1, seconds: 15, workloads: lasting, faults: { seed, steps: outages } },
+    { ...wholeCluster, seconds: 8, workloads: paced(), steps: storm },
+    { ...bareCluster, threadsPerMaster: 1, seconds: 60, workloads: light, steps: elections },
+    { ...bareCluster, threadsPerMaster: 1, seconds: 15, workloads: lasting, steps: outages },
     alternatingRun(seed),
   ];
 }
 
-/** Resolves with the first violation, or null. The thread must not run anything else. */
-export async function sightingOf({ bug, seed }: SightingTask): Promise<SeenRun | null> {
-  switchBugs(bug === null ? [] : [bug]);
-  try {
-    for (const options of runsOf(seed)) {
-      const test = {
-        seed,
-        module: null,
-        options: { ...options, endsEarly: true },
-        placed: null,
-        changes: [],
-        moments: [],
-      };
-      const way = new MessageInterceptor(test, null);
-      const { verdict, trace } = await runTest(test, { inspector: way, way, onCluster: () => {} });
-      const violated = verdict.findings.find(({ outcome }) => outcome === 'violated');
-      if (violated === undefined) continue;
-      const { about: by, claim } = violated;
-      return { seen: { seed, by, claim }, failure: { violated: [`${by}: ${claim}`], ...test, trace: trace ?? '' } };
-    }
-    return null;
-  } finally {
-    switchBugs([]);
-  }
+/** Returns the trials of one seed, for a cluster with a bug or with none. */
+export function scoreTrials(bug: BugName | null, seed: number): readonly Trial[] {
+  return runsOf(seed).map(({ steps, ...test }) => {
+    const options = { ...test, ...(bug === null ? {} : { bugs: [bug] }), endsEarly: true };
+    return { seed, subject: 'workloads', module: null, options, steps };
+  });
 }

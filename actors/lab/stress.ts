@@ -3,16 +3,20 @@
  * with the state of the cluster. All times are in the time of the cluster, and all random numbers are seeded, so a
  * simulated run can be repeated with its seed.
  */
-import { replayAdvice } from '../../../src/tools/lab/engine/failure.ts';
-import { type StressVerdict, withAdvice } from '../../../src/tools/lab/stress/verdict.ts';
-import { Cluster } from '../../cluster/cluster.ts';
-import { type ClusterOptions, ClusterOptionsError } from '../../cluster/options/options.ts';
-import { checkSavable, saveFailure } from '../engine/failure-file.ts';
-import { checkArguments, stressOptions, testOptions } from '../lab-calls.ts';
-import { optionsWithModule, type TestModule } from '../test-module.ts';
-import { stressNewCluster, type TestOptions } from './new-cluster.ts';
-import type { StressOptions } from './options.ts';
-import { StressRun } from './run.ts';
+
+import { replayAdvice } from '../../src/tools/lab/engine/failure.ts';
+import type { Trial } from '../../src/tools/lab/engine/trial.ts';
+import { violationsOf } from '../../src/tools/lab/engine/violation.ts';
+import { type StressVerdict, withAdvice } from '../../src/tools/lab/stress/verdict.ts';
+import { Cluster } from '../cluster/cluster.ts';
+import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../cluster/options/options.ts';
+import { checkSavable, testOf, writeFailure } from './engine/failure-file.ts';
+import { runTrial } from './engine/run-trial.ts';
+import { checkArguments, stressOptions, testOptions } from './lab-calls.ts';
+import type { StressOptions } from './stress/options.ts';
+import { StressRun } from './stress/run.ts';
+import { clusterOptionsOf, completeTest, type TestOptions } from './stress/workloads-subject.ts';
+import { type TestModule } from './test-module.ts';
 
 /**
  * Runs a stress test on a running cluster. Resolves with a verdict, even if checks fail. Rejects for invalid options,
@@ -36,17 +40,21 @@ export async function stress(
     return new StressRun(given, options).run();
   }
   checkArguments({ options: [given, testOptions] });
-  checkSavable(given);
-  const complete = await optionsWithModule(given);
-  const { verdict, trace } = await stressNewCluster(complete);
-  if (verdict.outcome !== 'violated' || trace === null) return verdict;
-  if (given.failureFile !== undefined) {
-    const file = saveFailure(given.failureFile, {
-      given,
-      verdict,
-      trace,
-      simulatedSeed: complete.simulated?.seed ?? 0,
-    });
+  const { module = null, ...own } = given;
+  const { failureFile } = given;
+  if (failureFile !== undefined && given.simulated === undefined && module === null)
+    throw new ClusterOptionsError(
+      'failureFile needs a simulated run, because only such a run can be repeated: add simulated: { seed: 1 }',
+    );
+  if (failureFile !== undefined) checkSavable(failureFile, given);
+  const complete = await completeTest(module, own);
+  const seed = checkAgainstTable(clusterOptionsOf(complete)).simulated?.seed ?? null;
+  const trial: Trial = { seed, subject: 'workloads', module: null, options: { ...complete }, steps: [] };
+  const { verdict, trace } = await runTrial(trial);
+  const [violation] = violationsOf(verdict);
+  if (violation === undefined || trace === null) return verdict;
+  if (failureFile !== undefined) {
+    const file = writeFailure(failureFile, { trial: { ...trial, ...testOf(given) }, trace, violation });
     return withAdvice(verdict, replayAdvice(file));
   }
   return canShrink(complete) ? withAdvice(verdict, shrinkingAdvice) : verdict;

@@ -1,0 +1,60 @@
+/** Runs a trial on any thread, and returns what it has recorded as plain data. */
+
+import { Random } from '../../../src/base/random.ts';
+import type { RecordedDelays } from '../../../src/tools/lab/engine/recorded-delays.ts';
+import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
+import type { Coverage } from '../../../src/tools/lab/fuzz/coverage.ts';
+import { CoverageRecorder } from '../../../src/tools/lab/fuzz/coverage.ts';
+import { MessageLog } from '../../../src/tools/lab/replay/message-log.ts';
+import type { RunRecord } from '../../../src/tools/lab/replay/run-message.ts';
+import type { StressVerdict } from '../../../src/tools/lab/stress/verdict.ts';
+import { Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
+import { happeningOf } from '../../cluster/reports/happenings.ts';
+import type { TrialResult } from './run-trial.ts';
+import { runTrial } from './run-trial.ts';
+
+export interface TrialTask {
+  readonly trial: Trial;
+  /** Default: only the result. */
+  readonly record?: 'coverage' | 'messages';
+  /** The delays of an earlier run, which are used again. Default: those of the seed. */
+  readonly delays?: RecordedDelays;
+}
+
+export interface RecordedTrial extends TrialResult {
+  readonly coverage?: Coverage;
+  readonly log?: RunLog;
+}
+
+export interface RunLog extends RunRecord {
+  readonly delays: RecordedDelays;
+}
+
+export async function recordTrial({ trial, record, delays }: TrialTask): Promise<RecordedTrial> {
+  const log = record === 'messages' ? new MessageLog() : null;
+  const coverage = record === 'coverage' ? new CoverageRecorder(new Random(trial.seed ?? 0, 'places')) : null;
+  const recorder = log ?? coverage;
+  const onCluster = (cluster: Cluster): void => {
+    const { bridge } = partsOf(cluster);
+    recorder?.open((request) => bridge.senders.get(request));
+    // A subscription of user code to `cluster.events$` could change when time passes.
+    runningOf(cluster).reports.events$.subscribe((event) => {
+      coverage?.happened(event);
+      const told = happeningOf(event);
+      if (told !== null) log?.tell(cluster.nowMs(), told.about, told.text);
+    });
+  };
+  const result = await runTrial(trial, {
+    delays: delays ?? null,
+    inspect: (interceptor) => recorder?.around(interceptor) ?? interceptor,
+    onCluster,
+    tell: (...event) => log?.tell(...event),
+  });
+  return {
+    ...result,
+    // The result of a user's fault function may be something that cannot be sent to another thread.
+    verdict: JSON.parse(JSON.stringify(result.verdict)) as StressVerdict,
+    ...(log === null ? {} : { log: { messages: log.messages, events: log.events, delays: log.delays } }),
+    ...(coverage === null ? {} : { coverage: coverage.coverage() }),
+  };
+}

@@ -1,0 +1,93 @@
+/**
+ * Checks whether a controller survives its own crashes. Runs a scenario once without faults. Then runs it again for
+ * each request of the controller, with a crash or a failure at that request. Each run has a new simulated cluster with
+ * the same seed, and ends with the user's check. It can also try pairs of faults.
+ */
+
+import { object } from '../../src/base/argument-checks.ts';
+import { Random } from '../../src/base/random.ts';
+import {
+  type CrashPoint,
+  crashPoints,
+  parseSchedule,
+  pointsAfter,
+  stepsOf,
+} from '../../src/tools/lab/crashes/crash-point.ts';
+import { type CrashReport, crashReport } from '../../src/tools/lab/crashes/crash-report.ts';
+import { replayAdvice } from '../../src/tools/lab/engine/failure.ts';
+import type { Trial } from '../../src/tools/lab/engine/trial.ts';
+import { violationsOf } from '../../src/tools/lab/engine/violation.ts';
+import type { ProgramReport } from '../../src/tools/lab/programs/program-report.ts';
+import { type CrashModuleOptions, type CrashOptions, completeOptions } from './crashes/options.ts';
+import { checkSavable, testOf, writeFailure } from './engine/failure-file.ts';
+import type { TrialResult } from './engine/run-trial.ts';
+import { runTrial } from './engine/run-trial.ts';
+import { runEach } from './engine/search.ts';
+import { checkArguments, givenCrashOptions } from './lab-calls.ts';
+import { exploreProgram, type ProgramCrashOptions } from './programs/explore-program.ts';
+
+const pairsMaxUsual = 500;
+
+/**
+ * Resolves with the report. Rejects with ClusterOptionsError for invalid options of the cluster, and with RangeError
+ * for an invalid `only`. With `program`, tests a program in any language on real threads, instead of a controller in
+ * simulation.
+ */
+export function exploreCrashes(options: ProgramCrashOptions): Promise<ProgramReport>;
+export function exploreCrashes(options: CrashModuleOptions): Promise<CrashReport>;
+export function exploreCrashes(options: CrashOptions): Promise<CrashReport>;
+export async function exploreCrashes(
+  options: CrashOptions | CrashModuleOptions | ProgramCrashOptions,
+): Promise<CrashReport | ProgramReport> {
+  checkArguments({ options: [options, object()] });
+  if ('program' in options) return exploreProgram(options);
+  return exploreController(options);
+}
+
+type ControllerResult = NonNullable<TrialResult['controller']>;
+
+async function exploreController(given: CrashOptions | CrashModuleOptions): Promise<CrashReport> {
+  checkArguments({ options: [given, givenCrashOptions] });
+  const { failureFile } = given;
+  if (failureFile !== undefined) checkSavable(failureFile, given);
+  const options = await completeOptions(given);
+  const seed = options.cluster?.simulated?.seed ?? 1;
+  const report = await explore(options, seed);
+  const [shortest] = report.failures;
+  if (failureFile === undefined || shortest === undefined || !('module' in given)) return report;
+  // The file needs the trace of a run with a new instance of the module.
+  const trial: Trial = { seed, subject: 'controller', ...testOf(given), steps: stepsOf(shortest.points) };
+  const { verdict, trace } = await runTrial(trial);
+  const [violation] = violationsOf(verdict);
+  if (violation === undefined) return report;
+  return { ...report, text: `${report.text}\n${replayAdvice(writeFailure(failureFile, { trial, trace, violation }))}` };
+}
+
+async function explore(options: CrashOptions, seed: number): Promise<CrashReport> {
+  const { faultsPerRun = 1, pairsMax = pairsMaxUsual, only, onProgress } = options;
+  const { module: _, ...own } = options as CrashModuleOptions;
+  const runOne = async (points: readonly CrashPoint[]): Promise<ControllerResult> => {
+    const trial: Trial = { seed, subject: 'controller', module: null, options: own, steps: stepsOf(points) };
+    const { controller, verdict } = await runTrial(trial);
+    const run = { point: points[0] ?? null, points, isHit: true, steps: [], wrong: verdict.text };
+    // A flood of messages ends a run before the controller is judged.
+    return controller ?? { run, requests: { requests: [], watches: [] } };
+  };
+  const runAll = (schedules: readonly (readonly CrashPoint[])[]): Promise<readonly ControllerResult[]> =>
+    runEach([...schedules.entries()], ([done, points]) => {
+      onProgress?.({ done, points: schedules.length });
+      return runOne(points);
+    });
+  if (only !== undefined) return crashReport([(await runOne(parseSchedule(only))).run], seed);
+  const plain = await runOne([]);
+  // A scenario that fails without faults says nothing about crashes.
+  const singles = await runAll(plain.run.wrong === null ? crashPoints(plain.requests).map((point) => [point]) : []);
+  const runs = [plain, ...singles].map(({ run }) => run);
+  // The shortest failing schedule is found. Longer ones would fail for the same reason.
+  if (faultsPerRun === 1 || runs.some(({ wrong }) => wrong !== null)) return crashReport(runs, seed);
+  const pairs = singles.flatMap(({ run: { point, isHit }, requests }) =>
+    point === null || !isHit ? [] : pointsAfter([point], plain.requests, requests).map((second) => [point, second]),
+  );
+  const chosen = pairs.length <= pairsMax ? pairs : new Random(seed, 'pairs').shuffle(pairs).slice(0, pairsMax);
+  return crashReport([...runs, ...(await runAll(chosen)).map(({ run }) => run)], seed, pairs.length - chosen.length);
+}

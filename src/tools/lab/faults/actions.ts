@@ -1,0 +1,43 @@
+/** What is injected for a step of a plan. Several kinds of faults can have the same type of action. */
+
+import type { PodChoice } from './pod-targets.ts';
+import type { TargetChoice } from './targets.ts';
+
+export type Targets = readonly TargetChoice[];
+
+/** The effect of a network fault on messages. */
+export interface LinkFault {
+  readonly drop?: number;
+  readonly delayMinMs?: number;
+  readonly delayMaxMs?: number;
+  readonly duplicate?: number;
+  readonly reorder?: number;
+}
+
+export type PlannedAction =
+  | { readonly type: 'kill' | 'pause' | 'removeMasters'; readonly targets: Targets }
+  /** The targets run for `runMs` in each period of `ofMs`. */
+  | { readonly type: 'slow'; readonly targets: Targets; readonly runMs: number; readonly ofMs: number }
+  | { readonly type: 'isolate'; readonly targets: Targets; readonly oneWay: boolean }
+  | { readonly type: 'partition'; readonly groups: readonly Targets[]; readonly oneWay: boolean }
+  | {
+      readonly type: 'links';
+      readonly targets: Targets;
+      /** Null for all others. */
+      readonly to: Targets | null;
+      readonly oneWay: boolean;
+      readonly fault: LinkFault;
+    }
+  | {
+      readonly type: 'disk';
+      readonly targets: Targets;
+      readonly slowerByMs: number;
+      readonly isFull: boolean;
+      /** The probability that a write fails. */
+      readonly failure: number;
+    }
+  | { readonly type: 'clock'; readonly targets: Targets; readonly offsetMs: number; readonly rate: number }
+  | { readonly type: 'refuseWrites'; readonly targets: Targets; readonly chance: number }
+  | { readonly type: 'compact' }
+  | { readonly type: 'deletePods'; readonly pods: readonly PodChoice[] }
+  | { readonly type: 'addMasters'; readonly count: number };

@@ -1,0 +1,21 @@
+/** What the generators of `fuzz` learn from a run. */
+
+import type { RecordedRequests } from '../crashes/crash-point.ts';
+import type { TrialGenerator } from '../engine/generator.ts';
+import type { Trial } from '../engine/trial.ts';
+import type { Coverage } from './coverage.ts';
+
+export interface Feedback extends Pick<Coverage, 'messages' | 'injectionPoints' | 'clients'> {
+  /** The number of coverage points that no earlier run had reached. */
+  readonly newPoints: number;
+  /** A failed run gets no further faults, because they would only hide its failure. */
+  readonly hasFailed: boolean;
+  /** The requests and watches of a tested controller. Absent for workloads. */
+  readonly requests?: RecordedRequests | undefined;
+}
+
+export interface FuzzGenerator extends Required<TrialGenerator<Trial, Feedback>> {
+  next(): Trial;
+  /** What the trials should try, so that a report can say what they never did. */
+  readonly aims: readonly string[];
+}

@@ -1,0 +1,71 @@
+/** The state of `fuzz` between its runs: what they have reached and tried, and which trial comes next. */
+
+import type { RecordedRequests } from '../crashes/crash-point.ts';
+import type { CrashRun } from '../crashes/crash-report.ts';
+import type { TrialGenerator } from '../engine/generator.ts';
+import type { Trial } from '../engine/trial.ts';
+import { isUntested, undecidedOf } from '../engine/violation.ts';
+import type { StressVerdict } from '../stress/verdict.ts';
+import type { Coverage } from './coverage.ts';
+import type { FuzzGenerator } from './feedback.ts';
+import type { RareSituation } from './rare-situations.ts';
+import { rareSituations } from './rare-situations.ts';
+import type { FuzzGaps } from './report.ts';
+import { sizeLabels } from './workload-generator.ts';
+
+/** The result of one run. A run that did not end has no coverage. */
+export interface FuzzResult {
+  readonly verdict: StressVerdict;
+  readonly coverage?: Coverage;
+  readonly controller?: { readonly run: CrashRun; readonly requests: RecordedRequests };
+}
+
+/** A run that does not end counts as a very long one. */
+const endless: Coverage = { messages: 1_000_000, points: [], rare: [], faults: [], injectionPoints: [], clients: [] };
+
+export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
+  readonly points = new Set<number>();
+  readonly rare = new Set<RareSituation>();
+  readonly #generator: FuzzGenerator;
+  readonly #tried = new Set<string>();
+  /** Whether any run has tested each workload. */
+  readonly #isTested = new Map<string, boolean>();
+  #hasFaults = false;
+
+  constructor(generator: FuzzGenerator) {
+    this.#generator = generator;
+  }
+
+  next(): Trial {
+    return this.#generator.next();
+  }
+
+  learn(trial: Trial, { verdict, coverage = endless, controller }: FuzzResult): void {
+    const known = this.points.size;
+    for (const point of coverage.points) this.points.add(point);
+    for (const situation of coverage.rare) this.rare.add(situation);
+    for (const label of [...coverage.faults, ...sizeLabels(trial.options)]) this.#tried.add(label);
+    this.#hasFaults ||= coverage.faults.length > 0 || (controller?.run.isHit === true && trial.steps.length > 0);
+    for (const { workload } of verdict.workloads) {
+      const isTested = !verdict.findings.some((finding) => finding.about === workload && isUntested(finding));
+      this.#isTested.set(workload, isTested || this.#isTested.get(workload) === true);
+    }
+    const hasFailed = verdict.outcome === 'violated' || undecidedOf(verdict).length > 0;
+    const newPoints = this.points.size - known;
+    this.#generator.learn(trial, { ...coverage, newPoints, hasFailed, requests: controller?.requests });
+  }
+
+  /** Returns what the runs so far have left out. */
+  gaps(): FuzzGaps {
+    const { aims } = this.#generator;
+    const untested = [...this.#isTested].flatMap(([workload, isTested]) => (isTested ? [] : [workload]));
+    return {
+      neverTried: aims.filter((aim) => !this.#tried.has(aim)),
+      neverReached: aims.length === 0 ? [] : rareSituations.filter((situation) => !this.rare.has(situation)),
+      doubts: [
+        ...(this.#hasFaults ? [] : ['no fault happened']),
+        ...untested.map((workload) => `the workload ${workload} was not served in any run`),
+      ],
+    };
+  }
+}
