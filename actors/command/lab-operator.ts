@@ -14,7 +14,8 @@ import { ownCommand } from './typed-command.ts';
 
 /** Returns 0 only if the program survives. Ctrl-C ends the test after the current run, with a report until then. */
 export async function testOperator(request: OperatorRequest, terminal: Terminal): Promise<number> {
-  const { masters, nodes, bugs, only } = request;
+  const { program, scenario, replicas, faultsPerRun, runsMax, minutesMax, quietMs, settleMs } = request;
+  const { only, masters, nodes, controllers, bugs } = request;
   if (only !== null) checkFaults(only);
   const files = (await Promise.all(request.prepare.map(manifestsAt))).flat();
   const interrupt = new AbortController();
@@ -23,15 +24,16 @@ export async function testOperator(request: OperatorRequest, terminal: Terminal)
   terminal.progress('two runs without faults');
   const report = await exploreProgram(
     {
-      program: request.program,
-      scenario: request.scenario,
-      faultsPerRun: request.faultsPerRun,
-      runsMax: request.runsMax,
-      minutesMax: request.minutesMax,
-      quietMs: request.quietMs,
-      settleMs: request.settleMs,
+      program,
+      scenario,
+      replicas,
+      faultsPerRun,
+      runsMax,
+      minutesMax,
+      quietMs,
+      settleMs,
       ...(only === null ? {} : { only }),
-      cluster: { masters, nodes, bugs },
+      cluster: { nodes, bugs, ...(masters && { masters }), ...(controllers && { controllers }) },
       prepare: (cluster) => applyAll(cluster, files),
       signal: interrupt.signal,
       onProgress: ({ done, points }) => {
@@ -73,13 +75,18 @@ async function applyAll(cluster: Cluster, files: readonly string[]): Promise<voi
 }
 
 /** Returns the command that repeats these faults. */
-function commandFor({ scenario, prepare, program, masters, nodes, bugs }: OperatorRequest, faults: string): string {
+function commandFor(request: OperatorRequest, faults: string): string {
+  const { scenario, prepare, program, replicas, masters, nodes, controllers, bugs, quietMs, settleMs } = request;
   return [
     ownCommand(),
     'lab operator',
     `--scenario ${quoted(scenario.join(','))}`,
     ...(prepare.length === 0 ? [] : [`--prepare ${quoted(prepare.join(','))}`]),
-    ...(masters === 1 ? [] : [`--masters ${masters}`]),
+    ...(replicas === 1 ? [] : [`--replicas ${replicas}`]),
+    ...(masters === undefined ? [] : [`--masters ${masters}`]),
+    ...(controllers === undefined ? [] : [`--controllers=${quoted(controllers.join())}`]),
+    ...(quietMs === 700 ? [] : [`--quiet ${quietMs}ms`]),
+    ...(settleMs === 10_000 ? [] : [`--settle ${settleMs}ms`]),
     ...(nodes === 1 ? [] : [`--nodes ${nodes}`]),
     ...(bugs.length === 0 ? [] : [`--bug ${bugs.join()}`]),
     `--only ${quoted(faults)}`,

@@ -30,7 +30,8 @@ export {
   type HistoryVerdict,
   parseHistory,
 } from '../../src/tools/lab/linearizability/history.ts';
-export type { ProgramFailure, ProgramReport } from '../../src/tools/lab/programs/program-report.ts';
+export type { FailoverTimes, UnleasedWrite } from '../../src/tools/lab/programs/election.ts';
+export type { ProgramFailover, ProgramFailure, ProgramReport } from '../../src/tools/lab/programs/program-report.ts';
 export type { RunChange } from '../../src/tools/lab/replay/changed-trial.ts';
 export type { BugScore, ControlFailure, ScoreReport, Sighting } from '../../src/tools/lab/score/score-report.ts';
 export type { Distribution } from '../../src/tools/lab/statistics.ts';

@@ -127,9 +127,14 @@ export const crashOptions: Check = (value) =>
 
 export const programOptions: Check = exactFields(
   { program: listOf(text(), 'a list with a program and its arguments'), scenario: listOf(anything, 'a list of steps') },
-  { ...explorationFields, runsMax: numberFrom(0), minutesMax: positive, quietMs: positive, signal } satisfies Fields<
-    Omit<ProgramCrashOptions, 'program' | 'scenario'>
-  >,
+  {
+    ...explorationFields,
+    replicas: explorationFields.faultsPerRun,
+    runsMax: numberFrom(0),
+    minutesMax: positive,
+    quietMs: positive,
+    signal,
+  } satisfies Fields<Omit<ProgramCrashOptions, 'program' | 'scenario'>>,
 );
 
 const comparisonFields: Fields<ComparisonOptions> = {

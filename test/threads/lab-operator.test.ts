@@ -1,6 +1,6 @@
 /**
- * Faults of an operator that is a program of its own. It deletes the volume of a site by name, although another site can
- * have that name. Method: one fault of a report is repeated, by the command and by the library.
+ * Faults of operators that are programs of their own. Method: the examples run with and without their mistakes, through
+ * the command and through the library.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -28,7 +28,7 @@ test('the command tells how an old API server makes an operator delete the wrong
   const [create, remove] = [join(folder, 'create.yaml'), join(folder, 'delete.yaml')];
   writeFileSync(create, site);
   writeFileSync(remove, deletion);
-  const scenario = `--scenario ${create},${remove},${create}`;
+  const scenario = `--scenario ${create},${remove},${create} --settle 1s --controllers garbage-collector-controller`;
   const line = `${process.execPath} dist/command.js lab operator ${scenario} --only '${fault}' -- node ${program}`;
   const { code, stdout } = await command.type(line);
   expect(stdout).toContain(`The program does not survive: ${fault}\n`);
@@ -43,10 +43,97 @@ test('an operator that deletes only its own volume survives every fault', { time
   const report = await exploreCrashes({
     program: [process.execPath, ...program, '--by-uid'],
     scenario: [site, ({ api }) => api.delete('configmap/shop'), site],
+    settleMs: 3_000,
     onProgress: ({ done }) => tested.push(done),
   });
   expect(report).toMatchObject({ ok: true, hit: tested.length, omitted: 0, failures: [], unsteady: [] });
   expect(tested.length).toBeGreaterThan(15);
+});
+
+const sized = (size: number): string => site.replace('{', `{"data":{"size":"${size}"},`);
+const replicated = [process.execPath, 'examples/operators/replicated.mjs'];
+const apiOnly = { nodes: 0, controllers: [], scheduler: false };
+
+test('an operator that ends with its Lease survives a failover of each kind', async () => {
+  const report = await exploreCrashes({
+    program: replicated,
+    replicas: 2,
+    cluster: apiOnly,
+    scenario: [sized(1), sized(2)],
+    check: async ({ api }) => expect(await api.get('secret/shop')).toMatchObject({ data: { size: btoa('2') } }),
+    settleMs: 2_000,
+    only: [
+      'kill leader before step 1',
+      'pause leader at create secrets default/shop in step 1',
+      'fail over masters before step 2',
+      'cut off leader at update secrets default/shop in step 2',
+    ].join(', then '),
+  });
+  expect(report.text).toMatch(/^The program survives.*master-\d, which leads the masters, was killed/s);
+  const [killed, paused, , cutOff] = report.failovers[0]?.times ?? [];
+  for (const times of [killed, paused, cutOff]) expect(times?.takeoverMs).toEqual(expect.any(Number));
+  expect(report.failovers[0]?.writes).toContainEqual(
+    expect.objectContaining({ type: 'inFlight', request: 'create secrets default/shop' }),
+  );
+});
+
+test('an operator that keeps working after the loss of its Lease does not survive', async () => {
+  const report = await exploreCrashes({
+    program: [...replicated, '--keep-working', '--lease-seconds', '2'],
+    replicas: 2,
+    cluster: { masters: 1, ...apiOnly },
+    scenario: [sized(1)],
+    check: () => {},
+    settleMs: 1_000,
+    only: 'pause leader before step 1',
+  });
+  expect(report.outcome).toBe('violated');
+  expect(report.failures[0]?.errors[0]).toMatch(
+    /^replica \d began to update secrets default\/shop .* had lost the Lease/,
+  );
+});
+
+/** Returns a program that lists ConfigMaps, and then runs the script, in which `core` and `leases` are clients. */
+function scripted(script: string): readonly string[] {
+  const beginning = `import * as k8s from '@kubernetes/client-node';
+    const config = new k8s.KubeConfig();
+    config.loadFromDefault();
+    const [core, leases] = [k8s.CoreV1Api, k8s.CoordinationV1Api].map((api) => config.makeApiClient(api));
+    const namespace = 'default';
+    const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+    setInterval(() => {}, 1000);
+    await core.listNamespacedConfigMap({ namespace });`;
+  return [process.execPath, '--input-type=module', '--eval', `${beginning}\n${script}`];
+}
+
+test('a write after a requeue gets its faults, and an exit of the program is reported', async () => {
+  const report = await exploreCrashes({
+    program: scripted(`
+      while (!(await core.readNamespacedConfigMap({ namespace, name: 'shop' }).catch(() => null))) await sleep(20);
+      await sleep(600);
+      const create = core.createNamespacedSecret({ namespace, body: { metadata: { name: 'key' } } });
+      await create.catch(({ code }) => code === 409 || process.exit(3));`),
+    cluster: apiOnly,
+    scenario: [site],
+    check: () => {},
+    quietMs: 200,
+    settleMs: 2_500,
+    only: 'lost answer to create secrets default/key in step 1',
+  });
+  expect(report).toMatchObject({ outcome: 'ok', exits: [expect.stringMatching(/^lost answer .*: with exit code 3/)] });
+});
+
+test('a program that changes nothing is not tested, and one that waits for a Lease is told so', async () => {
+  const options = { cluster: apiOnly, scenario: [site], quietMs: 200, settleMs: 200 };
+  const report = await exploreCrashes({ program: scripted(''), ...options });
+  expect(report).toMatchObject({ outcome: 'unknown', ok: false, points: 0 });
+  const waiting = scripted('').map((word) =>
+    word.replace('await core.list', "await leases.readNamespacedLease({ namespace, name: 'lock' }).catch(() => {});$&"),
+  );
+  await expect(exploreCrashes({ program: waiting, ...options })).rejects.toThrow('waits for the Lease default/lock');
+  await expect(exploreCrashes({ program: waiting, only: 'kill leader before step 1', ...options })).rejects.toThrow(
+    "'kill leader before step 1' needs 2 replicas, not 1",
+  );
 });
 
 test('a program that cannot be run is an error, and so is a scenario without steps', async () => {

@@ -1,58 +1,84 @@
 /**
- * Everything that a program asks its cluster passes here. The gate recognizes each request, and makes the faults of the
- * run happen: crashes and lost answers at a request, silent watches, and an API server with an old cache.
+ * Everything that the replicas of a program ask their cluster passes here. The gate recognizes each request, and makes
+ * the faults of the run happen: those at a request, dropped watch events, a stale cache, and a replica that is cut off.
  */
-import type { IncomingMessage } from 'node:http';
-import { concatBytes, utf8Text } from '../../../src/base/bytes.ts';
+import { buffer } from 'node:stream/consumers';
+import { utf8Text } from '../../../src/base/bytes.ts';
 import { forbiddenField } from '../../../src/kubernetes/api/field-error.ts';
-import { isJsonObject } from '../../../src/kubernetes/api/json/json.ts';
+import { isJsonObject, type JsonObject } from '../../../src/kubernetes/api/json/json.ts';
 import { readJson } from '../../../src/kubernetes/api/json/json-text.ts';
 import type { Query, ResourceRequestInfo } from '../../../src/kubernetes/api/request.ts';
 import { StatusError } from '../../../src/kubernetes/api/status.ts';
 import { expired, invalidObject } from '../../../src/kubernetes/api/status-errors.ts';
 import { parseTarget } from '../../../src/kubernetes/http/path.ts';
 import { flagOf, valueOf } from '../../../src/kubernetes/http/query.ts';
+import type { Lease } from '../../../src/kubernetes/kinds/lease/strategy.ts';
+import type { Election } from '../../../src/tools/lab/programs/election.ts';
+import {
+  type InjectionPoint,
+  isWrite,
+  PointCounter,
+  type ProgramRequest,
+  pointText,
+  requestText,
+} from '../../../src/tools/lab/programs/injection-point.ts';
 import { nameInBody } from '../../../src/tools/lab/programs/name-in-body.ts';
 import { isRestless, lagOf, metadataOf, type ObjectHistory } from '../../../src/tools/lab/programs/object-history.ts';
-import { isWrite, type Place, PlaceCounter, placeText } from '../../../src/tools/lab/programs/place.ts';
 import type { ProgramFault } from '../../../src/tools/lab/programs/program-fault.ts';
-import type { Story } from '../../../src/tools/lab/programs/story.ts';
-import { ProgramWatch } from './program-watch.ts';
+import type { Trace, TraceEntry } from '../../../src/tools/lab/programs/trace.ts';
 import type { ProxiedExchange } from './proxied-exchange.ts';
 
-type RequestFault = Extract<ProgramFault, { readonly place: Place }>;
+export type RequestFault = Extract<ProgramFault, { readonly point: InjectionPoint }>;
 
-/** The cache of an API server that is behind. */
-interface OldCache {
-  readonly revision: number;
-  /** Null if all resources are old. */
-  readonly resource: string | null;
+/** What the replicas cannot see. Replicas have numbers from 1. */
+export interface Blindness {
+  /** The resources whose watch events are dropped. */
+  readonly dropped: readonly string[];
+  /** The cache of an API server that is behind. Without a resource, all are stale. */
+  readonly stale: { readonly revision: number; readonly resource: string | null } | null;
+  /** A replica whose watch events wait. */
+  readonly delayed: number | null;
+  /** A replica whose requests and watch events wait. */
+  readonly cutOff: number | null;
 }
 
 export interface GateOptions {
   readonly history: ObjectHistory;
-  readonly story: Story;
+  readonly trace: Trace;
+  /** Null for a single replica. */
+  readonly election: Election | null;
   readonly faults: readonly RequestFault[];
-  /** Is called at each request that shows that the program is at work. */
-  readonly onWork: () => void;
-  /** Kills the program. */
-  readonly onCrash: (fault: RequestFault) => void;
+  readonly nowMs: () => number;
+  /** Is called at each request that shows that a replica is at work, or that it waits for a Lease. */
+  readonly onRequest: (replica: number, type: 'work' | 'lease') => void;
+  /** Is called when the cluster has accepted a write. */
+  readonly onWritten: (replica: number) => void;
+  /** Is called when the request of a fault has come, before or after the cluster gets it. */
+  readonly onFault: (fault: RequestFault, replica: number) => Promise<void>;
+}
+
+/** A request for a resource. */
+interface Call {
+  readonly exchange: ProxiedExchange;
+  readonly replica: number;
+  readonly request: ProgramRequest;
+  readonly query: Query;
 }
 
 export class ProgramGate {
   /** The requests that have changed something. */
-  readonly writes: Place[] = [];
+  readonly writes: InjectionPoint[] = [];
   readonly watched = new Set<string>();
-  /** The leases that the program has written, as `namespace/name`. */
-  readonly leases = new Set<string>();
-  readonly hit = new Set<ProgramFault>();
+  /** The leases that the program has asked for, as `namespace/name`, and whether it has written them. */
+  readonly leases = new Map<string, boolean>();
   readonly #options: GateOptions;
-  readonly #counter = new PlaceCounter();
-  readonly #watches = new Set<ProgramWatch>();
-  readonly #silent = new Set<string>();
+  readonly #counter = new PointCounter();
+  readonly #watches = new Set<Call>();
   /** Resources whose changes the program has missed. It has to list them before it can watch them again. */
   readonly #missed = new Set<string>();
-  #oldCache: OldCache | null = null;
+  /** The requests of the replica that is cut off. */
+  readonly #waiting: (() => void)[] = [];
+  #blindness: Blindness = { dropped: [], stale: null, delayed: null, cutOff: null };
 
   constructor(options: GateOptions) {
     this.#options = options;
@@ -63,115 +89,151 @@ export class ProgramGate {
     return this.#missed.size > 0;
   }
 
-  /** Forwards a request or answers it. Rejects if the cluster breaks the connection. */
-  async take(exchange: ProxiedExchange): Promise<void> {
-    const parsed = parsedTargetOf(exchange);
-    if (parsed === null || parsed.info.type === 'nonResource') return exchange.pass(await exchange.send());
-    const { info, query } = parsed;
-    if (info.resource === 'leases') this.#noteLease(info, exchange);
-    // Reviews ask who a user is and what it may do.
-    if (isRestless(info.resource) || info.resource.endsWith('reviews')) return exchange.pass(await exchange.send());
-    if (info.verb !== 'get') this.#options.onWork();
-    if (info.verb === 'watch') return this.#watch(exchange, info, query);
-    if (info.verb === 'list') return this.#list(exchange, info, query);
-    return this.#call(exchange, info);
+  get blindness(): Blindness {
+    return this.#blindness;
   }
 
-  /** Holds back the watches of a resource. */
-  silence(resource: string): void {
-    this.#silent.add(resource);
-    for (const watch of this.#watches) if (watch.resource === resource) watch.hold();
-  }
-
-  /** Ends the silence. What happened since then is lost for the program, and it has to list the resource. */
-  reveal(resource: string): void {
-    this.#silent.delete(resource);
+  /** Changes what the replicas cannot see. After dropped events, the program has to list their resource. */
+  blind(change: Partial<Blindness>): void {
+    const ended = new Set(this.#blindness.dropped.filter((resource) => change.dropped?.includes(resource) === false));
+    this.#blindness = { ...this.#blindness, ...change };
     for (const watch of this.#watches) {
-      if (watch.resource !== resource) continue;
-      this.#missed.add(resource);
-      watch.end();
+      if (ended.has(watch.request.resource)) {
+        this.#missed.add(watch.request.resource);
+        watch.exchange.end();
+      } else watch.exchange.hold(this.#isHeld(watch));
     }
+    if (this.#blindness.cutOff === null) for (const proceed of this.#waiting.splice(0)) proceed();
   }
 
-  /** From now on, lists and watches show an old state. */
-  age(cache: OldCache): void {
-    this.#oldCache = cache;
+  /** Forwards a request or answers it. Rejects if a connection breaks. */
+  async take(exchange: ProxiedExchange, replica: number): Promise<void> {
+    const parsed = parsedTargetOf(exchange);
+    if (parsed === null || parsed.info.type === 'nonResource') return this.#pass({ exchange, replica });
+    const { info, query } = parsed;
+    const { verb, subresource } = info;
+    const resource = subresource === '' ? info.resource : `${info.resource}/${subresource}`;
+    const request = { step: this.#options.history.step, verb, resource, object: objectOf(info, exchange) };
+    const call: Call = { exchange, replica, request, query };
+    if (resource === 'leases') return this.#lease(call);
+    // Reviews ask who a user is and what it may do. Even a former leader records an event, which says that it stops.
+    if (resource === 'events' || resource.endsWith('reviews')) return this.#pass(call);
+    const isWork = !isRestless(info.resource);
+    if (isWork && verb !== 'get') this.#options.onRequest(replica, 'work');
+    if (isWrite(request)) return this.#write(call, isWork ? this.#counter.next(request) : null);
+    if (verb === 'watch') return this.#watch(call);
+    return isWork && verb === 'list' ? this.#list(call) : this.#pass(call);
   }
 
-  catchUp(): void {
-    this.#oldCache = null;
-    for (const watch of this.#watches) watch.release();
+  async #pass(call: Pick<Call, 'exchange' | 'replica'>): Promise<void> {
+    await this.#untilConnected(call);
+    call.exchange.pass(await call.exchange.send());
   }
 
-  async #call(exchange: ProxiedExchange, info: ResourceRequestInfo): Promise<void> {
-    const { story, history, onCrash } = this.#options;
-    const place = this.#counter.next({ ...this.#asked(info), object: objectOf(info, exchange) });
-    const told = story.request(place);
-    if (!isWrite(place)) return exchange.pass(await exchange.send());
-    const fault = this.#faultAt(place);
-    if (fault?.type === 'crashBefore') return onCrash(fault);
+  /** Waits while a replica is cut off. Rejects if it has given up the request by then. */
+  async #untilConnected({ exchange, replica }: Pick<Call, 'exchange' | 'replica'>): Promise<void> {
+    if (this.#blindness.cutOff !== replica) return;
+    await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    if (exchange.isAbandoned) throw Object.assign(new Error('the program has gone'), { code: 'ECONNRESET' });
+  }
+
+  /** `point` is null for the writes of restless resources. */
+  async #write(call: Call, point: InjectionPoint | null): Promise<void> {
+    const { exchange, replica, request } = call;
+    const { history, election, faults, nowMs, onFault, onWritten } = this.#options;
+    const entry = this.#trace(call);
+    const sent = election?.writeBegun(replica, requestText(request), nowMs());
+    const fault = faults.find((each) => point !== null && pointText(each.point) === pointText(point));
+    if (fault?.type === 'crashBefore') return onFault(fault, replica);
+    if (fault?.type === 'failover') await onFault(fault, replica);
+    entry.annotation = this.#blindness.cutOff === replica ? 'held up' : '';
+    await this.#untilConnected(call);
+    sent?.(nowMs());
+    const outcome = entry.annotation === '' ? entry : this.#trace(call, ' arrives');
     const { revision } = history;
     const answer = await exchange.send();
-    const body = await bodyOf(answer);
+    const body = await buffer(answer);
     const { statusCode = 0, statusMessage = '' } = answer;
-    if (statusCode >= 400) told.remark = `${statusCode} ${statusMessage}`.trim();
-    else if (hasChanged(body, revision)) this.writes.push(place);
-    else told.isIdle = true;
-    if (fault === null) return exchange.answer(answer, body);
-    if (fault.type === 'crashAfter') return onCrash(fault);
-    story.news('the connection broke: the request was done, the program does not know');
+    // Deletions can answer without an object.
+    const version = Number(metadataOf(parsedBody(body))['resourceVersion'] ?? revision + 1);
+    if (statusCode >= 400) outcome.annotation = `${statusCode} ${statusMessage}`.trim();
+    else if (point !== null && version > revision) this.writes.push(point);
+    else outcome.isIdle = outcome === entry && (election?.deadlineMs(replica) ?? null) === null;
+    if (statusCode < 400) onWritten(replica);
+    if (fault === undefined || fault.type === 'failover') return exchange.answer(answer, body);
+    await onFault(fault, replica);
     exchange.cut();
   }
 
-  async #list(exchange: ProxiedExchange, info: ResourceRequestInfo, query: Query): Promise<void> {
-    const { story, history } = this.#options;
-    const told = story.request({ ...this.#asked(info), object: info.namespace });
-    const old = this.#ageOf(info.resource);
-    const isOld = old !== null && allowsOldState(query, old);
-    if (isOld) {
-      const now = history.at(Number.POSITIVE_INFINITY, info.resource);
-      const lag = lagOf(history.at(old, info.resource), now);
-      if (lag.length > 0) told.remark = `old, ${lag.join(', ')}`;
+  async #lease(call: Call): Promise<void> {
+    const { exchange, replica, request } = call;
+    const { election, trace, nowMs, onRequest } = this.#options;
+    const { object: lease, verb } = request;
+    election?.asked(replica, lease);
+    onRequest(replica, 'lease');
+    if (verb === 'get' && !this.leases.has(lease)) this.leases.set(lease, false);
+    if (verb === 'watch') return this.#watch(call);
+    if (!isWrite(request)) return this.#pass(call);
+    await this.#untilConnected(call);
+    exchange.acceptJson();
+    const answer = await exchange.send();
+    const body = await buffer(answer);
+    if ((answer.statusCode ?? 500) < 400) {
+      this.leases.set(lease, true);
+      const { spec = {} } = (verb === 'delete' ? {} : parsedBody(body)) as Pick<Lease, 'spec'>;
+      const record = { holder: spec.holderIdentity ?? '', durationMs: (spec.leaseDurationSeconds ?? 15) * 1_000 };
+      const former = election?.leader;
+      election?.leaseWritten(replica, lease, record, nowMs());
+      if (former !== replica && election?.leader === replica) trace.note(`replica ${replica} holds the Lease ${lease}`);
     }
-    const answer = await exchange.send(isOld ? targetAt(exchange.target, old) : exchange.target);
-    if (!isOld) this.#missed.delete(info.resource);
+    exchange.answer(answer, body);
+  }
+
+  async #list(call: Call): Promise<void> {
+    const { exchange, request, query } = call;
+    const { history } = this.#options;
+    await this.#untilConnected(call);
+    const entry = this.#trace(call);
+    const stale = this.#staleRevision(request.resource);
+    const isStale = stale !== null && allowsOldState(query, stale);
+    if (isStale) {
+      const lag = lagOf(history.at(stale, request.resource), history.at(Number.POSITIVE_INFINITY, request.resource));
+      if (lag.length > 0) entry.annotation = `old, ${lag.join(', ')}`;
+    }
+    const answer = await exchange.send(isStale ? targetAt(exchange.target, stale) : exchange.target);
+    if (!isStale) this.#missed.delete(request.resource);
     exchange.pass(answer);
   }
 
-  async #watch(exchange: ProxiedExchange, info: ResourceRequestInfo, query: Query): Promise<void> {
-    const { resource } = info;
-    this.watched.add(resource);
-    // Many clusters do not have this feature. Without it, clients list first, also from an old cache.
+  async #watch(call: Call): Promise<void> {
+    const { exchange, request, query } = call;
+    await this.#untilConnected(call);
+    if (!isRestless(request.resource)) this.watched.add(request.resource);
+    // Many clusters do not have this feature. Without it, clients list first, also from a stale cache.
     if (flagOf(query, 'sendInitialEvents')) return exchange.refuse(noInitialEvents());
-    if (this.#missed.has(resource)) return exchange.refuse(expired('too old resource version'));
+    if (this.#missed.has(request.resource)) return exchange.refuse(expired('too old resource version'));
     const answer = await exchange.send();
-    const isHeld = this.#ageOf(resource) !== null || this.#silent.has(resource);
-    const watch = new ProgramWatch(resource, exchange, answer, isHeld);
-    this.#watches.add(watch);
-    exchange.onEnd(() => this.#watches.delete(watch));
+    this.#watches.add(call);
+    exchange.onEnd(() => this.#watches.delete(call));
+    exchange.hold(this.#isHeld(call));
+    exchange.pass(answer);
   }
 
-  /** Returns the revision of the old cache of a resource, or null if it is current. */
-  #ageOf(resource: string): number | null {
-    const { resource: old = null, revision = 0 } = this.#oldCache ?? {};
-    return this.#oldCache !== null && (old === null || old === resource) ? revision : null;
+  #isHeld({ replica, request: { resource } }: Call): boolean {
+    const { dropped, delayed, cutOff } = this.#blindness;
+    if (replica === cutOff || isRestless(resource)) return replica === cutOff;
+    return replica === delayed || dropped.includes(resource) || this.#staleRevision(resource) !== null;
   }
 
-  #asked({ verb, resource, subresource }: ResourceRequestInfo): Omit<Place, 'object' | 'time'> {
-    const { step } = this.#options.history;
-    return { step, verb, resource: subresource === '' ? resource : `${resource}/${subresource}` };
+  /** Returns the revision of the stale cache of a resource, or null if it is current. */
+  #staleRevision(resource: string): number | null {
+    const { stale } = this.#blindness;
+    return stale !== null && (stale.resource ?? resource) === resource ? stale.revision : null;
   }
 
-  #faultAt(place: Place): RequestFault | null {
-    const text = placeText(place);
-    const fault = this.#options.faults.find((each) => placeText(each.place) === text);
-    if (fault === undefined) return null;
-    this.hit.add(fault);
-    return fault;
-  }
-
-  #noteLease(info: ResourceRequestInfo, exchange: ProxiedExchange): void {
-    if (isWrite(info)) this.leases.add(objectOf(info, exchange));
+  #trace({ replica, request }: Call, suffix = ''): TraceEntry {
+    const { trace, election } = this.#options;
+    return trace.request(`${election === null ? '' : `replica ${replica}: `}${requestText(request)}${suffix}`);
   }
 }
 
@@ -212,20 +274,12 @@ function noInitialEvents(): StatusError {
   return invalidObject(kind, '', [forbiddenField('sendInitialEvents', reason)]);
 }
 
-async function bodyOf(answer: IncomingMessage): Promise<Uint8Array> {
-  const parts: Uint8Array[] = [];
-  for await (const part of answer) parts.push(part as Uint8Array);
-  return concatBytes(parts);
-}
-
-/** Whether a write that was sent at a revision has changed its object. Deletions can answer without an object. */
-function hasChanged(body: Uint8Array, revision: number): boolean {
+/** Returns the object in an answer. It is empty if the answer is not JSON. */
+function parsedBody(body: Uint8Array): JsonObject {
   try {
     const object = readJson(utf8Text(body));
-    const version = isJsonObject(object) ? metadataOf(object)['resourceVersion'] : undefined;
-    return version === undefined || Number(version) > revision;
+    return isJsonObject(object) ? object : {};
   } catch {
-    // An extension API server has answered in another format.
-    return true;
+    return {};
   }
 }

@@ -15,6 +15,7 @@ export interface ProcessOptions {
   readonly program: readonly string[];
   /** The text of the file to which the variable KUBECONFIG leads. */
   readonly kubeconfig: string;
+  readonly variables?: Readonly<Record<string, string>>;
   /** Is called when the program has ended, but not after `kill`. */
   readonly onExit: (code: number | null) => void;
 }
@@ -45,14 +46,15 @@ export class ProgramProcess {
 
   /** The last lines that the program has written, of all its lives. */
   get output(): readonly string[] {
-    return this.#output.trimEnd().split('\n').slice(-outputLinesMax);
+    return this.#output === '' ? [] : this.#output.trimEnd().split('\n').slice(-outputLinesMax);
   }
 
   /** Resolves when the program runs. Rejects with ClusterOptionsError if it cannot be run. */
   async start(): Promise<void> {
     const [file = '', ...words] = this.#options.program;
     const own = join(this.#folder, 'program');
-    const env = { ...process.env, KUBECONFIG: join(own, 'kubeconfig'), [markVariable]: `${own}/1` };
+    const variables = { ...this.#options.variables, KUBECONFIG: join(own, 'kubeconfig'), [markVariable]: `${own}/1` };
+    const env = { ...process.env, ...variables };
     const child = spawn(file, words, { env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
     for (const stream of [child.stdout, child.stderr])
       stream.setEncoding('utf8').on('data', (text) => this.#note(text));
@@ -70,6 +72,12 @@ export class ProgramProcess {
       throw new ClusterOptionsError(`the program cannot be run: ${(error as Error).message}`);
     }
     this.#guard.add(child.pid ?? 0);
+  }
+
+  /** Pauses or resumes the program with all its processes. Needs a POSIX system. */
+  signal(name: 'SIGSTOP' | 'SIGCONT'): void {
+    const pid = this.#child?.pid;
+    if (pid !== undefined) process.kill(-pid, name);
   }
 
   /** Kills the program with all its processes. Resolves when it has ended. */

@@ -4,178 +4,224 @@ import type { JsonObject } from '../../../src/kubernetes/api/json/json.ts';
 import { readJson } from '../../../src/kubernetes/api/json/json-text.ts';
 import type { AnyObject } from '../../../src/kubernetes/api/object-meta.ts';
 import type { ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
-import type { RunRecord, StepRecord } from '../../../src/tools/lab/programs/choose-faults.ts';
+import { type RunRecord, stepRecords } from '../../../src/tools/lab/programs/choose-faults.ts';
+import { Election, type FailoverTimes } from '../../../src/tools/lab/programs/election.ts';
+import { isCompared } from '../../../src/tools/lab/programs/end-state.ts';
 import { nameInBody } from '../../../src/tools/lab/programs/name-in-body.ts';
-import {
-  metadataOf,
-  type ObjectChange,
-  ObjectHistory,
-  type ObjectState,
-} from '../../../src/tools/lab/programs/object-history.ts';
-import type { ProgramFault } from '../../../src/tools/lab/programs/program-fault.ts';
-import { Story } from '../../../src/tools/lab/programs/story.ts';
+import { metadataOf, ObjectHistory, type ObjectState } from '../../../src/tools/lab/programs/object-history.ts';
+import type { FailoverFault, ProgramFault } from '../../../src/tools/lab/programs/program-fault.ts';
+import { Trace } from '../../../src/tools/lab/programs/trace.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterCertificates } from '../../cluster/folder/certificates.ts';
 import { feedsCaughtUp, type KeyChange, keys$ } from '../invariants/feed.ts';
-import { ProgramGate } from './program-gate.ts';
-import { ProgramLives } from './program-lives.ts';
-import { ProgramProcess } from './program-process.ts';
-import { ProgramProxy } from './program-proxy.ts';
+import { Failover } from './failover.ts';
+import { ProgramGate, type RequestFault } from './program-gate.ts';
+import { Replica } from './replica.ts';
 import { gateOfScenario, type ReadStep } from './scenario.ts';
-
-type Gap = Extract<ProgramFault, { type: 'gap' }>;
 
 export interface RunOptions {
   readonly program: readonly string[];
+  readonly replicas: number;
   readonly scenario: readonly ReadStep[];
   readonly certificates: ClusterCertificates;
   /** The cluster is at rest when nobody has changed anything for this time. */
   readonly quietMs: number;
-  /** A step ends after this time, even if the cluster is not at rest. */
-  readonly stepMs: number;
+  readonly settleMs: number;
+  /** How long the program is busy with each step, from step 0. A step does not end earlier, so requeues take place. */
+  readonly busyMs: readonly number[];
 }
 
 const pollMs = 20;
+/** A step ends this long after the program should be done, even if the cluster is not at rest. */
+const stepMs = 30_000;
 const verbs: Readonly<Record<string, string>> = { create: 'created', delete: 'deleted', deletecollection: 'deleted' };
 
 export class ProgramRun {
-  readonly story = new Story();
+  readonly trace = new Trace();
+  readonly history = new ObjectHistory();
+  readonly election = new Election();
+  readonly times: FailoverTimes[] = [];
+  /** How the program has ended by itself, unless it had lost its Lease. */
+  readonly exits: string[] = [];
+  /** For each step: the time from its beginning to its last change of an object. */
+  readonly busyMs: number[] = [];
   readonly #options: RunOptions;
   readonly #cluster: Cluster;
   readonly #faults: readonly ProgramFault[];
-  readonly #history = new ObjectHistory();
+  readonly #triggered = new Set<ProgramFault>();
   readonly #gate: ProgramGate;
-  readonly #lives: ProgramLives;
+  readonly #replicas: Replica[] = [];
   /** The objects that the scenario has written, as `sites default/shop`. */
   readonly #written = new Set<string>();
-  /** The resources of which the program hears nothing at the moment. */
-  readonly #gaps = new Set<string>();
-  #proxy: ProgramProxy | null = null;
-  #process: ProgramProcess | null = null;
+  #failover: Failover | null = null;
   #feed: Subscription | null = null;
-  /** When something has last changed. */
+  #error: unknown = null;
+  #hasWorked = false;
+  /** When something has last changed, and when the step has begun. */
   #activeMs = 0;
-  #feedError: unknown = null;
+  #stepBegunMs = 0;
 
   constructor(options: RunOptions, cluster: Cluster, faults: readonly ProgramFault[]) {
     this.#options = options;
     this.#cluster = cluster;
     this.#faults = faults;
     this.#gate = new ProgramGate({
-      history: this.#history,
-      story: this.story,
-      faults: faults.flatMap((fault) => ('place' in fault ? [fault] : [])),
-      onWork: () => {
+      history: this.history,
+      trace: this.trace,
+      election: options.replicas > 1 ? this.election : null,
+      faults: faults.flatMap((fault) => ('point' in fault ? [fault] : [])),
+      nowMs: () => cluster.nowMs(),
+      onRequest: (replica, type) => {
+        // Waiting for the Lease is all that a second replica has to do.
+        if (type === 'work' || options.replicas > 1) this.#replicas[replica - 1]?.worked();
+        if (type === 'lease') return;
+        this.#hasWorked = true;
         this.#activeMs = cluster.nowMs();
-        this.#lives.worked();
       },
-      onCrash: (fault) => {
-        const isBack = fault.type !== 'crashAfter' || fault.downUntil === null;
-        this.story.news(
-          `the program crashed: ${fault.type === 'crashBefore' ? 'the request was not sent' : 'the request was done'}`,
-        );
-        this.#lives.crash(isBack);
-      },
-    });
-    this.#lives = new ProgramLives({
-      cluster,
-      disconnect: () => this.#proxy?.disconnect(),
-      leases: this.#gate.leases,
-      tell: (text) => this.story.news(text),
+      onWritten: (replica) => this.#failover?.written(replica),
+      onFault: (fault, replica) => this.#inject(fault, replica),
     });
   }
 
-  /** All changes of objects in the run. */
-  get changes(): readonly ObjectChange[] {
-    return this.#history.changes;
-  }
-
-  /** The last lines that the program has written. */
+  /** The last lines that the replicas have written. */
   get output(): readonly string[] {
-    return this.#process?.output ?? [];
+    return this.#replicas.flatMap(({ output }) => output);
   }
 
   /** Whether all faults have happened. */
-  get isHit(): boolean {
-    return this.#faults.every((fault) => this.#gate.hit.has(fault));
+  get isTriggered(): boolean {
+    return this.#faults.every((fault) => this.#triggered.has(fault));
   }
 
   get record(): RunRecord {
-    const steps = this.#history.steps((state) => this.#isOfScenario(state));
-    const stepOf = (changes: readonly ObjectChange[], step: number): StepRecord => {
-      const all = this.changes.filter((change) => change.step === step);
-      const resourcesOf = (some: readonly ObjectChange[]) => [
-        ...new Set(some.flatMap(({ before, after }) => (after ?? before)?.resource ?? [])),
-      ];
-      return {
-        changes: changes.map(({ after }) => ({ isDeletion: after === null || after.isDeleting })),
-        resources: resourcesOf(all),
-        written: resourcesOf(changes),
-      };
-    };
-    return { writes: this.#gate.writes, watched: [...this.#gate.watched], steps: steps.map(stepOf) };
+    const { writes, watched } = this.#gate;
+    const steps = stepRecords(this.history.changes, this.#scenarioChanges());
+    return { writes, replicas: this.#options.replicas, watched: [...watched], steps };
   }
 
-  /** Plays the scenario. Rejects if a step is refused or the program does not stay up. */
+  /** Plays the scenario. Rejects if a step is refused, or if the program does not stay up or never gets its Lease. */
   async play(): Promise<void> {
-    const { program, certificates, scenario } = this.#options;
-    const { access } = this.#cluster;
+    const { replicas, scenario, settleMs } = this.#options;
     this.#feed = keys$(this.#cluster, '/registry/').subscribe({
       next: (change) => this.#note(change),
       error: (error: unknown) => {
-        this.#feedError = error;
+        this.#error = error;
       },
     });
     await feedsCaughtUp(this.#cluster);
-    this.#history.step = 0;
-    this.#proxy = await ProgramProxy.open({ access, certificates, take: (exchange) => this.#gate.take(exchange) });
-    this.#process = await ProgramProcess.prepare({
-      program,
-      kubeconfig: this.#proxy.kubeconfig,
-      onExit: (code) => this.#lives.ended(code, this.output.at(-1) ?? ''),
-    });
-    await this.#lives.begin(this.#process);
-    await this.rest();
+    this.history.step = 0;
+    for (let number = 1; number <= replicas; number += 1) this.#replicas.push(await this.#start(number));
+    const hasBegun = (): boolean => this.#hasWorked && (replicas === 1 || this.election.leader !== null);
+    if (!(await this.#until(hasBegun, stepMs))) throw new Error(this.#awaitedLease() ?? this.#silence());
+    await this.#rest();
+    await this.#finishFailover();
     for (const [index, step] of scenario.entries()) await this.#step(index + 1, step);
-  }
-
-  /**
-   * Resolves when the cluster is at rest, or when the step has taken too long. Rejects if the program does not use the
-   * cluster.
-   */
-  async rest(): Promise<void> {
-    const { quietMs, stepMs } = this.#options;
-    const begunMs = this.#cluster.nowMs();
-    this.#activeMs = begunMs;
-    const isAtRest = (nowMs: number): boolean =>
-      this.#lives.isSettled && !this.#gate.isBehind && nowMs - this.#activeMs >= quietMs;
-    for (;;) {
-      await this.#cluster.sleep(pollMs);
-      if (this.#feedError !== null) throw this.#feedError;
-      const nowMs = this.#cluster.nowMs();
-      if (isAtRest(nowMs)) return feedsCaughtUp(this.#cluster);
-      if (nowMs - begunMs < stepMs) continue;
-      if (this.#lives.isSettled) return feedsCaughtUp(this.#cluster);
-      const hint = 'it finds the cluster through the variable KUBECONFIG';
-      throw new Error(`the program has asked its cluster for nothing in ${stepMs / 1_000} s; ${hint}`);
-    }
+    const awaited = this.#gate.writes.length === 0 ? this.#awaitedLease() : null;
+    if (awaited !== null) throw new Error(awaited);
+    // A former leader that is still there can have a timer.
+    await this.#until(() => !this.#hasFormerLeader() || this.election.errors.length > 0, settleMs);
   }
 
   async close(): Promise<void> {
-    await this.#lives.close();
-    this.#proxy?.close();
+    await Promise.all(this.#replicas.map((replica) => replica.close()));
     this.#feed?.unsubscribe();
+  }
+
+  #start(number: number): Promise<Replica> {
+    const { program, replicas, certificates } = this.#options;
+    const isAlone = replicas === 1;
+    const name = isAlone ? 'the program' : `replica ${number}`;
+    return Replica.start({
+      program: isAlone ? program : program.map((word) => word.replaceAll('{replica}', String(number))),
+      variables: isAlone ? {} : { POD_NAME: `replica-${number}`, HOSTNAME: `replica-${number}` },
+      access: this.#cluster.access,
+      certificates,
+      take: (exchange) => this.#gate.take(exchange, number),
+      onEnd: (reason) => {
+        const hasLost = this.#gate.blindness.cutOff === number || this.election.deadlineMs(number) !== null;
+        if (reason !== null) this.trace.note(`${name} ended ${reason}`);
+        if (reason !== null && !hasLost) this.exits.push(reason);
+        this.election.ended(number);
+      },
+      onRestart: async () => {
+        if (isAlone) await this.#deleteLeases();
+        // A last renewal of the former process can have arrived after its end.
+        this.election.ended(number);
+        this.trace.note(isAlone ? 'started again' : `${name} started again`);
+      },
+    });
+  }
+
+  /** Deletes the leases of a single replica. The next process would wait until they expire, and change nothing else. */
+  async #deleteLeases(): Promise<void> {
+    for (const [lease, isOwn] of this.#gate.leases) {
+      const [namespace = '', name = ''] = lease.split('/');
+      if (isOwn) await this.#cluster.api.delete(`lease/${name}`, { namespace }).catch(() => {});
+    }
+  }
+
+  /** Says which Lease the program waits for. Returns null if it holds one, or has asked for none. */
+  #awaitedLease(): string | null {
+    const leases = [...this.#gate.leases];
+    if (leases.length === 0 || leases.some(([, isOwn]) => isOwn)) return null;
+    const names = leases.map(([lease]) => lease).join(' and ');
+    return `the program waits for the Lease ${names}, and has not got it; give it a Lease that nobody else holds`;
+  }
+
+  #silence(): string {
+    const time = `in ${stepMs / 1_000} s`;
+    return this.#hasWorked
+      ? `the replicas have not competed for a Lease ${time}; turn on their leader election, as with --leader-elect`
+      : `the program has asked its cluster for nothing ${time}; it finds the cluster through the variable KUBECONFIG`;
+  }
+
+  /** Resolves with true as soon as the condition holds, or with false after the time. Rejects if the run has failed. */
+  async #until(condition: () => boolean, timeoutMs: number): Promise<boolean> {
+    const endMs = this.#cluster.nowMs() + timeoutMs;
+    for (;;) {
+      const error = this.#error ?? this.#replicas.find((replica) => replica.error !== null)?.error ?? null;
+      if (error !== null) throw error;
+      if (condition()) return true;
+      if (this.#cluster.nowMs() >= endMs) return false;
+      await this.#cluster.sleep(pollMs);
+    }
+  }
+
+  /** Resolves when the cluster is at rest, or when the step has taken too long. */
+  async #rest(): Promise<void> {
+    const { quietMs, busyMs } = this.#options;
+    const leastMs = busyMs[this.history.step] ?? 0;
+    const doneMs = this.#cluster.nowMs() + leastMs;
+    const isUp = (): boolean => this.#replicas.every(({ isStarting }) => !isStarting);
+    const isQuiet = (): boolean => this.#cluster.nowMs() - Math.max(this.#activeMs, doneMs) >= quietMs;
+    await this.#until(() => isUp() && !this.#gate.isBehind && isQuiet(), leastMs + stepMs);
+    if (!isUp()) throw new Error(`the program has asked its cluster for nothing in ${stepMs / 1_000} s after a start`);
+    await feedsCaughtUp(this.#cluster);
   }
 
   async #step(step: number, { objects, apply }: ReadStep): Promise<void> {
     await this.#untilGone(objects);
-    this.#history.step = step;
-    for (const fault of this.#faults) if (fault.type === 'gap' && fault.from === step) this.#beginGap(fault);
-    await apply(this.#cluster.api.behind(gateOfScenario((request) => this.#tellWrite(request))));
-    await this.rest();
-    if (this.#endFaults(step)) await this.rest();
-    for (const fault of this.#faults)
-      if ('after' in fault && fault.after === step) await this.#restartAtOldServer(fault);
+    for (const fault of this.#faults) {
+      if (!('before' in fault && fault.before === step)) continue;
+      await this.#beginFailover(fault, this.election.leader);
+      await this.#finishFailover();
+    }
+    this.history.step = step;
+    this.#stepBegunMs = this.#cluster.nowMs();
+    for (const fault of this.#faults) {
+      if (fault.type !== 'droppedEvents' || fault.from !== step) continue;
+      this.trace.note(`from now on, the program hears nothing of ${fault.resource}`);
+      this.#gate.blind({ dropped: [...this.#gate.blindness.dropped, fault.resource] });
+    }
+    // A former leader sees the step first. Otherwise the leader could leave it nothing to do.
+    const delayed = this.#hasFormerLeader() ? this.election.leader : null;
+    this.#gate.blind({ delayed });
+    await apply(this.#cluster.api.behind(gateOfScenario((request) => this.#noteWrite(request))));
+    await this.#rest();
+    this.#gate.blind({ delayed: null });
+    if (this.#endFaults(step) || delayed !== null) await this.#rest();
+    await this.#finishFailover();
+    for (const fault of this.#faults) if ('after' in fault && fault.after === step) await this.#restartStale(fault);
   }
 
   /**
@@ -188,72 +234,111 @@ export class ProgramRun {
         const { name, namespace = 'default' } = metadataOf(object);
         return object['kind'] === kind && metadata.name === name && (metadata.namespace ?? 'default') === namespace;
       });
-    const remaining = () => [...this.#history.objects.values()].filter((each) => each.isDeleting && isWanted(each));
+    const remaining = () => [...this.history.objects.values()].filter((each) => each.isDeleting && isWanted(each));
     if (remaining().length === 0) return;
-    this.story.news(`you wait until ${remaining().map(({ name }) => name)} is gone`);
+    this.trace.note(`you wait until ${remaining().map(({ name }) => name)} is gone`);
     this.#endFaults(Number.POSITIVE_INFINITY);
-    const endMs = this.#cluster.nowMs() + this.#options.stepMs;
-    while (remaining().length > 0 && this.#cluster.nowMs() < endMs) await this.#cluster.sleep(pollMs);
-    await this.rest();
+    await this.#until(() => remaining().length === 0, stepMs);
+    await this.#rest();
   }
 
-  #beginGap({ resource }: Gap): void {
-    this.story.news(`from now on, the program hears nothing of ${resource}`);
-    this.#gate.silence(resource);
-    this.#gaps.add(resource);
+  async #inject(fault: RequestFault, number: number): Promise<void> {
+    if (fault.type === 'failover') return this.#beginFailover(fault, number);
+    this.#triggered.add(fault);
+    const done = fault.type === 'crashBefore' ? 'the request was not sent' : 'the request was done';
+    if (fault.type === 'lostAnswer') return this.trace.note(`the connection broke: ${done}, the program does not know`);
+    this.trace.note(`the program crashed: ${done}`);
+    this.#replicas[0]?.crash();
+    if (fault.type !== 'crashAfter' || fault.downUntil === null) this.#replicas[0]?.restart();
   }
 
   /** Ends the faults that last until this step, and returns whether there were any. */
   #endFaults(step: number): boolean {
+    const [replica] = this.#replicas;
     const ending = this.#faults.filter(
       (fault) =>
-        (fault.type === 'gap' && fault.to <= step && this.#gaps.delete(fault.resource)) ||
-        (fault.type === 'crashAfter' && (fault.downUntil ?? step + 1) <= step && this.#lives.isDown),
+        (fault.type === 'droppedEvents' && fault.to <= step && this.#gate.blindness.dropped.includes(fault.resource)) ||
+        (fault.type === 'crashAfter' && (fault.downUntil ?? step + 1) <= step && replica?.isDown),
     );
     for (const fault of ending) {
-      this.#gate.hit.add(fault);
-      if (fault.type !== 'gap') {
-        this.#lives.comeBack();
-        continue;
-      }
-      this.story.news(`the program hears of ${fault.resource} again, but not what it has missed`);
-      this.#gate.reveal(fault.resource);
+      if (fault.type === 'droppedEvents') {
+        this.#triggered.add(fault);
+        this.trace.note(`the program hears of ${fault.resource} again, but not what it has missed`);
+        this.#gate.blind({ dropped: this.#gate.blindness.dropped.filter((each) => each !== fault.resource) });
+      } else replica?.restart();
     }
     return ending.length > 0;
   }
 
-  async #restartAtOldServer(fault: Extract<ProgramFault, { readonly after: number }>): Promise<void> {
-    const steps = this.#history.steps((state) => this.#isOfScenario(state));
-    const change = steps[fault.step]?.[fault.change - 1];
+  async #restartStale(fault: Extract<ProgramFault, { readonly after: number }>): Promise<void> {
+    const change = this.#scenarioChanges()[fault.step]?.[fault.change - 1];
     if (change === undefined) return;
-    this.#gate.hit.add(fault);
+    this.#triggered.add(fault);
     const { revision, before, after } = change;
-    const resource = fault.type === 'oldCache' ? ((after ?? before)?.resource ?? null) : null;
-    this.story.news(
-      `the program crashed, and reaches an API server with an old cache${resource === null ? '' : ` of ${resource}`}`,
-    );
-    this.#gate.age({ revision, resource });
-    this.#lives.crash(true);
-    await this.rest();
-    this.story.news('the API server has caught up');
-    this.#gate.catchUp();
-    await this.rest();
+    const resource = fault.type === 'staleCache' ? ((after ?? before)?.resource ?? null) : null;
+    const cache = `an old cache${resource === null ? '' : ` of ${resource}`}`;
+    this.trace.note(`the program crashed, and reaches an API server with ${cache}`);
+    this.#gate.blind({ stale: { revision, resource } });
+    this.#replicas[0]?.crash();
+    this.#replicas[0]?.restart();
+    await this.#rest();
+    this.trace.note('the API server has caught up');
+    this.#gate.blind({ stale: null });
+    await this.#rest();
+  }
+
+  /** Begins a fault, if the replica leads and no other failover is under way. */
+  async #beginFailover(fault: FailoverFault, number: number | null): Promise<void> {
+    const { election, trace } = this;
+    const replica = this.#replicas[(number ?? 0) - 1];
+    if (number === null || number !== election.leader || replica === undefined || this.#failover !== null) return;
+    this.#triggered.add(fault);
+    this.#failover = new Failover({
+      election,
+      trace,
+      fault,
+      replica,
+      number,
+      cluster: this.#cluster,
+      gate: this.#gate,
+      settleMs: this.#options.settleMs,
+      until: (condition, timeoutMs) => this.#until(condition, timeoutMs),
+      rest: () => this.#rest(),
+    });
+    // `finish` throws the error.
+    await this.#failover.begun.catch(() => {});
+  }
+
+  async #finishFailover(): Promise<void> {
+    while (this.#failover !== null) {
+      this.times.push(await this.#failover.finish());
+      this.#failover = null;
+      await this.#rest();
+    }
+  }
+
+  /** Whether a process that has lost the Lease still runs. */
+  #hasFormerLeader(): boolean {
+    return this.#replicas.some((_, index) => this.election.deadlineMs(index + 1) !== null);
   }
 
   #note({ key, value, previous, revision }: KeyChange): void {
     const read = (text: string | null) => (text === null ? null : (readJson(text) as JsonObject));
-    const change = this.#history.take({ key, object: read(value), former: read(previous), revision });
-    if (change !== null) this.#activeMs = this.#cluster.nowMs();
+    const change = this.history.take({ key, object: read(value), former: read(previous), revision });
+    if (change === null) return;
+    this.#activeMs = this.#cluster.nowMs();
+    if (change.step > 0 && isCompared(change)) this.busyMs[change.step] = this.#activeMs - this.#stepBegunMs;
   }
 
-  #tellWrite({ verb, resource, namespace, name, body }: ResourceRequest): void {
+  #noteWrite({ verb, resource, namespace, name, body }: ResourceRequest): void {
     const own = name === '' && body !== null ? nameInBody(body.encoding, body.bytes) : name;
     const place = [namespace, own].filter((part) => part !== '').join('/');
     this.#written.add(`${resource} ${place}`);
-    this.story.news(`you ${verbs[verb] ?? 'changed'} ${resource} ${place}`);
+    this.trace.note(`you ${verbs[verb] ?? 'changed'} ${resource} ${place}`);
   }
 
-  #isOfScenario({ resource, place }: ObjectState): boolean {
-    return this.#written.has(`${resource} ${place}`);
+  /** Returns the changes of the objects that the scenario has written, by step. */
+  #scenarioChanges(): ReturnType<ObjectHistory['steps']> {
+    return this.history.steps(({ resource, place }) => this.#written.has(`${resource} ${place}`));
   }
 }

@@ -20,6 +20,10 @@ export class ProxiedExchange {
   readonly #request: IncomingMessage;
   readonly #response: ServerResponse;
   readonly #upstream: Upstream;
+  /** The answer whose body flows to the program. */
+  #passed: IncomingMessage | null = null;
+  #isHeld = false;
+  #accept: OutgoingHttpHeaders = {};
 
   constructor(request: IncomingMessage, response: ServerResponse, body: Uint8Array, upstream: Upstream) {
     this.method = request.method ?? 'GET';
@@ -34,6 +38,16 @@ export class ProxiedExchange {
     return this.#request.headers['content-type'] ?? '';
   }
 
+  /** Whether the program has closed its connection. */
+  get isAbandoned(): boolean {
+    return this.#request.socket.destroyed;
+  }
+
+  /** Asks the cluster for an answer in JSON. Clients that prefer protobuf accept it, too. */
+  acceptJson(): void {
+    this.#accept = { accept: 'application/json' };
+  }
+
   /** Calls `run` when the program has got the whole answer, or has gone. */
   onEnd(run: () => void): void {
     this.#response.once('close', run);
@@ -44,7 +58,7 @@ export class ProxiedExchange {
     return new Promise((resolve, reject) => {
       const { url, agent } = this.#upstream;
       const length = this.body.length === 0 ? {} : { 'content-length': this.body.length };
-      const headers = { ...forwardedHeaders(this.#request, this.#upstream.token), ...length };
+      const headers = { ...forwardedHeaders(this.#request, this.#upstream.token), ...length, ...this.#accept };
       const upstream = openRequest(new URL(target, url), { agent, method: this.method, headers }, resolve);
       upstream.on('error', reject);
       // A program that has gone no longer needs its watches. A write that is on its way continues.
@@ -53,31 +67,29 @@ export class ProxiedExchange {
     });
   }
 
-  /** Gives the program the head of an answer. The body follows with `write` and `end`. */
-  begin(answer: IncomingMessage): void {
-    this.#response.writeHead(answer.statusCode ?? 502, endToEndHeaders(answer.rawHeaders));
-    // The client of a watch waits for the headers, and the first event may come much later.
-    this.#response.flushHeaders();
+  /** Gives the program an answer as it arrives. */
+  pass(answer: IncomingMessage): void {
+    this.#begin(answer);
+    this.#passed = answer.on('error', () => this.cut());
+    if (!this.#isHeld) answer.pipe(this.#response);
   }
 
-  write(bytes: Uint8Array): void {
-    this.#response.write(bytes);
+  /** Holds back the body of a passed answer, or lets it flow again. */
+  hold(isHeld: boolean): void {
+    if (isHeld === this.#isHeld || this.#response.writableEnded) return;
+    this.#isHeld = isHeld;
+    if (isHeld) this.#passed?.unpipe(this.#response);
+    else this.#passed?.pipe(this.#response);
   }
 
+  /** Ends an answer that is held back. The program does not get the rest. */
   end(): void {
     this.#response.end();
   }
 
-  /** Gives the program a whole answer. */
-  pass(answer: IncomingMessage): void {
-    this.begin(answer);
-    answer.on('error', () => this.cut());
-    answer.pipe(this.#response);
-  }
-
   /** Gives the program an answer whose body has been read. */
   answer(head: IncomingMessage, body: Uint8Array): void {
-    this.begin(head);
+    this.#begin(head);
     this.#response.end(body);
   }
 
@@ -93,6 +105,12 @@ export class ProxiedExchange {
   /** Breaks the connection. */
   cut(): void {
     this.#request.socket.destroy();
+  }
+
+  #begin(answer: IncomingMessage): void {
+    this.#response.writeHead(answer.statusCode ?? 502, endToEndHeaders(answer.rawHeaders));
+    // The client of a watch waits for the headers, and the first event may come much later.
+    this.#response.flushHeaders();
   }
 }
 

@@ -1,7 +1,9 @@
 /** The command line of `threemaster lab operator`, which tests a program with faults. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { BugName } from '../../base/bugs.ts';
+import { clusterOptions } from '../options/table.ts';
 import { bugs, duration, wholeNumber } from './argument-forms.ts';
+import { parser } from './option-flags.ts';
 
 export interface OperatorRequest {
   readonly type: 'operator';
@@ -18,13 +20,17 @@ export interface OperatorRequest {
   readonly minutesMax: number;
   readonly quietMs: number;
   readonly settleMs: number;
-  readonly masters: number;
+  readonly replicas: 1 | 2;
+  /** By default, the number follows from that of the replicas. */
+  readonly masters?: number;
   readonly nodes: number;
+  readonly controllers?: readonly string[];
   /** Known bugs that the masters have. */
   readonly bugs: readonly BugName[];
 }
 
-interface Given extends Pick<OperatorRequest, 'scenario' | 'faultsPerRun' | 'masters' | 'nodes'> {
+interface Given
+  extends Pick<OperatorRequest, 'scenario' | 'faultsPerRun' | 'replicas' | 'masters' | 'nodes' | 'controllers'> {
   readonly prepare?: readonly string[];
   readonly only?: string;
   readonly runs: number;
@@ -38,18 +44,25 @@ const example = `
 A file of the scenario is applied as with \`kubectl apply\`, when the cluster is at rest after the one before. Objects with
 the field \`$patch: delete\` are deleted. The program finds its cluster through the variable KUBECONFIG.
 
-Example:
-  threemaster lab operator --prepare config/crd/bases --scenario create.yaml,scale.yaml,delete.yaml -- ./bin/manager`;
+With two replicas, {replica} in an argument of the program becomes 1 or 2.
+
+Examples:
+  threemaster lab operator --prepare config/crd/bases --scenario create.yaml,scale.yaml,delete.yaml -- ./bin/manager
+  threemaster lab operator --replicas 2 --scenario create.yaml,scale.yaml -- ./bin/manager --leader-elect`;
 
 /** Adds the command to `lab`. `take` is called with the parsed command. */
 export function addOperatorCommand(lab: Command, take: (request: OperatorRequest) => void): void {
+  const { controllers } = clusterOptions;
   lab
     .command('operator')
-    .description('find the crash, lost answer or old cache that an operator in any language does not survive')
+    .description(
+      'find the crash, lost answer, stale cache or failover that an operator in any language does not survive',
+    )
     .usage('[options] --scenario <files> -- <program...>')
     .argument('<program...>', 'the operator and its arguments')
     .requiredOption('--scenario <files>', 'manifests separated by commas, one for each step; can be repeated', files)
     .option('--prepare <files>', 'manifests or folders to apply before the program starts, such as its CRDs', files)
+    .option('--replicas <count>', 'with 2, test the failover between two replicas that share a Lease', one, 1)
     .option('--only <faults>', 'repeat only these faults, as a report names them')
     .option('--faults-per-run <count>', 'with 2, also try pairs of faults if the program survives each one', one, 1)
     .option('--runs <count>', 'the largest number of faults to try', wholeNumber(1, 100_000), 100)
@@ -60,12 +73,13 @@ export function addOperatorCommand(lab: Command, take: (request: OperatorRequest
         .default(700, '700ms'),
     )
     .addOption(
-      new Option('--settle <duration>', 'how long the program may take to correct the end state')
+      new Option('--settle <duration>', 'how long the program may take to reach the right state after a step')
         .argParser(duration)
         .default(10_000, '10s'),
     )
-    .option('--masters <count>', 'number of masters, 1 to 7', wholeNumber(1, 7), 1)
+    .option('--masters <count>', 'number of masters, 1 to 7 (default: 1, or 3 with two replicas)', wholeNumber(1, 7))
     .option('--nodes <count>', 'number of worker nodes', wholeNumber(0, 1_000), 1)
+    .option(controllers.flag.usage, controllers.flag.help.replaceAll('`', ''), parser(controllers))
     .option('--bug <names>', 'give the masters these known bugs, as `threemaster lab score` names them', bugs)
     .addHelpText('after', example)
     .action((program: readonly string[], { only, prepare, bug, runs, minutes, quiet, settle, ...given }: Given) =>

@@ -3,11 +3,16 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { differencesOf, endStateOf, noiseOf } from '../../../src/tools/lab/programs/end-state.ts';
 import { ObjectHistory } from '../../../src/tools/lab/programs/object-history.ts';
-import { faultsText, type ProgramFault, parseFaults } from '../../../src/tools/lab/programs/program-fault.ts';
+import {
+  failoverActions,
+  faultsText,
+  type ProgramFault,
+  parseFaults,
+} from '../../../src/tools/lab/programs/program-fault.ts';
 
 const step = fc.nat(20);
 const name = fc.stringMatching(/^[a-z0-9]([a-z0-9.:-]{0,12}[a-z0-9])?$/);
-const place = fc.record({
+const point = fc.record({
   step,
   verb: fc.constantFrom('create', 'update', 'patch', 'delete', 'deletecollection'),
   resource: fc.constantFrom('secrets', 'sites', 'sites/status', 'pods/eviction'),
@@ -19,12 +24,15 @@ const place = fc.record({
   ),
   time: fc.integer({ min: 1, max: 99 }),
 });
+const failover = { type: fc.constant('failover' as const), action: fc.constantFrom(...failoverActions) };
 const fault: fc.Arbitrary<ProgramFault> = fc.oneof(
-  fc.record({ type: fc.constantFrom('crashBefore' as const, 'lostAnswer' as const), place }),
-  fc.record({ type: fc.constant('crashAfter' as const), place, downUntil: fc.option(step) }),
-  fc.record({ type: fc.constant('gap' as const), resource: fc.constant('sites'), from: step, to: step }),
+  fc.record({ ...failover, point }),
+  fc.record({ ...failover, before: step }),
+  fc.record({ type: fc.constantFrom('crashBefore' as const, 'lostAnswer' as const), point }),
+  fc.record({ type: fc.constant('crashAfter' as const), point, downUntil: fc.option(step) }),
+  fc.record({ type: fc.constant('droppedEvents' as const), resource: fc.constant('sites'), from: step, to: step }),
   fc.record({
-    type: fc.constantFrom('oldCache' as const, 'oldServer' as const),
+    type: fc.constantFrom('staleCache' as const, 'staleServer' as const),
     after: step,
     step,
     change: fc.integer({ min: 1, max: 99 }),

@@ -2,20 +2,22 @@
  * Chooses the faults for the runs of a program, the most promising ones first: crashes after writes, and restarts at a
  * server that still shows a deleted object.
  */
-import { type Place, placeText } from './place.ts';
-import type { ProgramFault } from './program-fault.ts';
+import { type InjectionPoint, pointText } from './injection-point.ts';
+import type { ObjectChange } from './object-history.ts';
+import { failoverActions, type ProgramFault } from './program-fault.ts';
 
 /** What a run without faults has shown. */
 export interface RunRecord {
   /** The requests of the program that have changed something, in order. */
-  readonly writes: readonly Place[];
+  readonly writes: readonly InjectionPoint[];
+  readonly replicas: number;
   /** The resources that the program watches. */
   readonly watched: readonly string[];
   /** What the scenario's objects went through, by step. */
   readonly steps: readonly StepRecord[];
 }
 
-export interface StepRecord {
+interface StepRecord {
   /** The changes of the objects that the scenario writes, in order. */
   readonly changes: readonly { readonly isDeletion: boolean }[];
   /** The resources of which any object has changed. */
@@ -30,20 +32,40 @@ interface Ranked {
   readonly rank: number;
 }
 
-const ranks = { deletion: 0, crash: 1, down: 2, lostAnswer: 3, gap: 4, oldState: 5, crashBefore: 6 } as const;
+const ranks = { deletion: 0, crash: 1, down: 2, lostAnswer: 3, dropped: 4, stale: 5, crashBefore: 6 } as const;
 /** Repeated requests, and those that only write a status, are less likely to be special. */
 const repetition = 4;
 const status = 3;
 
+/** Describes the steps of a run. `ofScenario` has the changes of the objects that the scenario writes, by step. */
+export function stepRecords(
+  all: readonly ObjectChange[],
+  ofScenario: readonly (readonly ObjectChange[])[],
+): readonly StepRecord[] {
+  const resourcesOf = (some: readonly ObjectChange[]): readonly string[] => [
+    ...new Set(some.flatMap(({ before, after }) => (after ?? before)?.resource ?? [])),
+  ];
+  return ofScenario.map((changes, step) => ({
+    changes: changes.map(({ after }) => ({ isDeletion: after === null || after.isDeleting })),
+    resources: resourcesOf(all.filter((change) => change.step === step)),
+    written: resourcesOf(changes),
+  }));
+}
+
 /** Returns all faults that can happen in a run like the recorded one, the most promising first. */
 export function chooseFaults(record: RunRecord): readonly ProgramFault[] {
-  const ranked = [...ofWrites(record), ...ofOldCaches(record.steps), ...ofGaps(record)];
+  const ranked =
+    record.replicas > 1
+      ? ofFailovers(record)
+      : [...ofWrites(record), ...ofStaleCaches(record.steps), ...ofDroppedEvents(record)];
   return ranked.toSorted((left, right) => left.rank - right.rank).map(({ fault }) => fault);
 }
 
-/** Returns restarts at a server whose caches are all old. That is more than one fault, so single faults come first. */
-export function chooseOldServers(record: RunRecord): readonly ProgramFault[] {
-  return chooseFaults(record).flatMap((fault) => (fault.type === 'oldCache' ? [{ ...fault, type: 'oldServer' }] : []));
+/** Returns restarts at a server whose caches are all stale. That is more than one fault, so single faults come first. */
+export function chooseStaleServers(record: RunRecord): readonly ProgramFault[] {
+  return chooseFaults(record).flatMap((fault) =>
+    fault.type === 'staleCache' ? [{ ...fault, type: 'staleServer' }] : [],
+  );
 }
 
 /**
@@ -63,28 +85,40 @@ export function choosePairs(
 
 function ofWrites({ writes, steps }: RunRecord): readonly Ranked[] {
   const last = steps.length - 1;
-  const begun = new Set<number>();
-  return writes.flatMap((place) => {
-    const penalty = (place.time - 1) * repetition + (place.resource.includes('/') ? status : 0);
-    const isFirst = !begun.has(place.step);
-    begun.add(place.step);
+  return writes.flatMap((point) => {
+    const penalty = (point.time - 1) * repetition + (point.resource.includes('/') ? status : 0);
     const faults: readonly (Ranked | null)[] = [
-      { fault: { type: 'crashAfter', place, downUntil: null }, rank: ranks.crash },
-      place.step === last
+      { fault: { type: 'crashAfter', point, downUntil: null }, rank: ranks.crash },
+      point.step === last
         ? null
-        : { fault: { type: 'crashAfter', place, downUntil: place.step + 1 }, rank: ranks.down },
-      { fault: { type: 'lostAnswer', place }, rank: ranks.lostAnswer },
-      // Later in the step it has the same effect as a crash after the request before.
-      isFirst ? { fault: { type: 'crashBefore', place }, rank: ranks.crashBefore } : null,
+        : { fault: { type: 'crashAfter', point, downUntil: point.step + 1 }, rank: ranks.down },
+      { fault: { type: 'lostAnswer', point }, rank: ranks.lostAnswer },
+      // It differs from a crash after the request before if the program does something outside the cluster between.
+      { fault: { type: 'crashBefore', point }, rank: ranks.crashBefore },
     ];
     return faults.flatMap((each) => (each === null ? [] : [{ ...each, rank: each.rank + penalty }]));
   });
 }
 
 /**
+ * Each action at each write, the first writes first. A leader that comes back also fails before each step, which then
+ * shows whether it still works.
+ */
+function ofFailovers({ writes, steps }: RunRecord): readonly Ranked[] {
+  const points = writes.filter(({ step }) => step > 0);
+  const moments = [
+    ...points.map((point, rank) => ({ moment: { point }, rank, actions: failoverActions })),
+    ...steps.slice(1).map((_, rank) => ({ moment: { before: rank + 1 }, rank, actions: failoverActions.slice(0, 2) })),
+  ];
+  return moments.flatMap(({ moment, rank, actions }) =>
+    actions.map((action) => ({ fault: { type: 'failover' as const, action, ...moment }, rank })),
+  );
+}
+
+/**
  * A restart after each step, at a server with each former state of the scenario's objects. The last steps come first.
  */
-function ofOldCaches(steps: readonly StepRecord[]): readonly Ranked[] {
+function ofStaleCaches(steps: readonly StepRecord[]): readonly Ranked[] {
   const states = steps.flatMap(({ changes }, step) =>
     changes.map(({ isDeletion }, index) => ({ step, change: index + 1, isDeletion })),
   );
@@ -92,34 +126,37 @@ function ofOldCaches(steps: readonly StepRecord[]): readonly Ranked[] {
     // The last state is the current one.
     const former = states.filter(({ step }) => step <= after).slice(0, -1);
     return former.map(({ step, change, isDeletion }) => ({
-      fault: { type: 'oldCache' as const, after, step, change },
-      rank: isDeletion ? ranks.deletion : ranks.oldState,
+      fault: { type: 'staleCache' as const, after, step, change },
+      rank: isDeletion ? ranks.deletion : ranks.stale,
     }));
   });
   return faults.toReversed().flat();
 }
 
-function ofGaps({ watched, steps }: RunRecord): readonly Ranked[] {
+function ofDroppedEvents({ watched, steps }: RunRecord): readonly Ranked[] {
   return steps.flatMap(({ resources, written }, from) =>
     resources
       .filter((resource) => from > 0 && watched.includes(resource))
       .flatMap((resource) => {
         // What the scenario does in one step arrives at the end of the step. Only with the next one, a state is missed.
         const to = written.includes(resource) ? from + 1 : from;
-        return to < steps.length ? [{ fault: { type: 'gap', resource, from, to }, rank: ranks.gap } as const] : [];
+        return to < steps.length
+          ? [{ fault: { type: 'droppedEvents', resource, from, to }, rank: ranks.dropped } as const]
+          : [];
       }),
   );
 }
 
-function isAfter(first: ProgramFault, second: ProgramFault, writes: readonly Place[]): boolean {
+function isAfter(first: ProgramFault, second: ProgramFault, writes: readonly InjectionPoint[]): boolean {
   return momentOf(second, writes) > momentOf(first, writes);
 }
 
 /** Returns when a fault happens: the step, and as a fraction the request. */
-function momentOf(fault: ProgramFault, writes: readonly Place[]): number {
-  if (fault.type === 'gap') return fault.from;
-  if (!('place' in fault)) return fault.after + 1;
-  const text = placeText(fault.place);
-  const index = writes.findIndex((place) => placeText(place) === text);
-  return fault.place.step + (index + 1) / (writes.length + 2);
+function momentOf(fault: ProgramFault, writes: readonly InjectionPoint[]): number {
+  if (fault.type === 'droppedEvents') return fault.from;
+  if ('before' in fault) return fault.before;
+  if (!('point' in fault)) return fault.after + 1;
+  const text = pointText(fault.point);
+  const index = writes.findIndex((point) => pointText(point) === text);
+  return fault.point.step + (index + 1) / (writes.length + 2);
 }

@@ -1,10 +1,10 @@
 /**
- * Compares the end of a run with the end of a run without faults: which objects there are, how many, and what they
- * want. Times, uids, versions, the status and the random ends of names do not count, nor does anything that also
- * differs between two runs without faults.
+ * Compares the end of a run with the end of a run without faults: which objects there are, how many, and their content,
+ * status, labels, finalizers and owners. Times, uids, versions, addresses in a status and the random ends of names do
+ * not count, nor does anything that also differs between two runs without faults.
  */
 
-import { type Json, type JsonObject, sortedJson } from '../../../kubernetes/api/json/json.ts';
+import { isJsonObject, type Json, type JsonObject, sortedJson } from '../../../kubernetes/api/json/json.ts';
 import { redacted } from '../../../kubernetes/api/redaction.ts';
 import { contentOf, metadataOf, type ObjectChange, type ObjectState } from './object-history.ts';
 
@@ -42,7 +42,8 @@ const chosen: Readonly<Record<string, readonly string[]>> = {
   Pod: ['nodeName'],
   Service: ['clusterIP', 'clusterIPs', 'healthCheckNodePort'],
 };
-const chosenAnywhere: ReadonlySet<string> = new Set(['nodePort', 'uid', 'resourceVersion']);
+const chosenAnywhere: ReadonlySet<string> = new Set(['nodePort', 'observedGeneration', 'resourceVersion', 'uid']);
+const address = /\b\d{1,3}(?:\.\d{1,3}){3}\b/g;
 /** Resources whose objects the cluster deletes itself when it replaces them. */
 const replaced: ReadonlySet<string> = new Set(['controllerrevisions', 'pods', 'replicasets']);
 const random =
@@ -84,6 +85,12 @@ export function noiseOf(one: (noise: Noise) => EndState, other: (noise: Noise) =
   const grouped: Noise = { prefixes, ignored: new Set() };
   const ignored = differencesOf(one(grouped), other(grouped), grouped).map(({ place }) => place);
   return { prefixes, ignored: new Set(ignored) };
+}
+
+/** Whether a change alters something that is compared. The renewal of a timestamp does not. */
+export function isCompared({ before, after }: ObjectChange): boolean {
+  const [left, right] = [before, after].map((state) => state && sortedJson(Object.fromEntries(fieldsOf(state))));
+  return left !== right;
 }
 
 export interface Difference {
@@ -178,22 +185,23 @@ function within(value: number, min: number, max: number): boolean {
 /** `isVersion` finds texts that can be a resourceVersion of the run. Some programs write them into labels. */
 function entryOf(states: readonly ObjectState[], steps: Entry['steps'], isVersion: (text: string) => boolean): Entry {
   const values = new Map<string, string[]>();
-  for (const { object, isDeleting } of states) {
-    for (const [path, value] of fieldsOf(object, isDeleting))
+  for (const state of states) {
+    for (const [path, value] of fieldsOf(state))
       values.set(path, [...(values.get(path) ?? []), isVersion(value) ? '*' : value]);
   }
   const fields = new Map([...values].map(([path, each]) => [path, each.toSorted().join(' ')]));
   return { count: states.length, fields, steps };
 }
 
-/** Returns the fields that a user or a program has set, with their paths. */
-function fieldsOf(object: JsonObject, isDeleting: boolean): readonly (readonly [string, string])[] {
-  const { finalizers = [] } = metadataOf(object);
+/** Returns the fields that are compared, with their paths. */
+function fieldsOf({ object, isDeleting }: ObjectState): readonly (readonly [string, string])[] {
+  const { finalizers, labels = {}, ownerReferences } = metadataOf(object);
   const left = new Set(chosen[String(object['kind'])]);
   const fields: (readonly [string, string])[] = [];
   const walk = (value: Json, path: string): void => {
     if (typeof value !== 'object' || value === null) {
-      fields.push([path, sortedJson(value).replaceAll(random, '*')]);
+      const text = sortedJson(value).replaceAll(random, '*');
+      fields.push([path, path.startsWith('status') ? text.replaceAll(address, '*') : text]);
       return;
     }
     for (const [name, inner] of Object.entries(value) as [string, Json][]) {
@@ -201,8 +209,26 @@ function fieldsOf(object: JsonObject, isDeleting: boolean): readonly (readonly [
       walk(inner, Array.isArray(value) ? `${path}[${name}]` : path === '' ? name : `${path}.${name}`);
     }
   };
-  walk({ finalizers, ...contentOf(object) }, '');
+  const metadata = { finalizers: sorted(finalizers), labels, ownerReferences: sorted(ownerReferences) };
+  walk({ ...metadata, ...contentOf(object), status: comparedStatus(object) }, '');
   return [...fields, [deletion, String(isDeleting)]];
+}
+
+/** Returns the items of a list whose order means nothing. */
+function sorted(list: Json | undefined): Json {
+  const key = (item: Json): string => sortedJson(item).replaceAll(random, '*');
+  return Array.isArray(list) ? list.toSorted((left, right) => (key(left) < key(right) ? -1 : 1)) : [];
+}
+
+/** Returns the status with its conditions by type, without their messages, which often tell the way to the state. */
+function comparedStatus({ kind, status = {} }: JsonObject): Json {
+  if (!isJsonObject(status)) return status;
+  // The rest tells where and how often the kubelet has started the containers.
+  const own = kind === 'Pod' ? { phase: status['phase'] ?? null } : status;
+  const { conditions } = status;
+  if (!Array.isArray(conditions) || !conditions.every(isJsonObject)) return own;
+  const byType = conditions.map(({ type, message: _message, ...condition }) => [String(type), condition]);
+  return { ...own, conditions: Object.fromEntries(byType) };
 }
 
 /** Returns the name of an object with `*` in place of its random parts. */

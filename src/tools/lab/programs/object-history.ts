@@ -105,7 +105,7 @@ export class ObjectHistory {
     const steps: ObjectChange[][] = Array.from({ length: this.step + 1 }, () => []);
     for (const change of this.#changes) {
       const state = change.after ?? change.before;
-      if (state !== null && isMeant(state) && isNews(change)) steps[change.step]?.push(change);
+      if (state !== null && isMeant(state) && isSignificant(change)) steps[change.step]?.push(change);
     }
     return steps;
   }
@@ -121,12 +121,12 @@ export function lagOf(
     const deleting = state.isDeleting ? ', which is being deleted' : '';
     if (current === undefined) return [`still has ${state.name}${deleting}`];
     if (current.uid !== state.uid) return [`still has the former ${state.name}${deleting}`];
-    return isNews({ before: state, after: current }) ? [`has an old ${state.name}${deleting}`] : [];
+    return isSignificant({ before: state, after: current }) ? [`has an old ${state.name}${deleting}`] : [];
   });
   return [...old, ...[...now].flatMap(([key, { name }]) => (then.has(key) ? [] : [`lacks ${name}`]))];
 }
 
-function isNews({ before, after }: Pick<ObjectChange, 'before' | 'after'>): boolean {
+function isSignificant({ before, after }: Pick<ObjectChange, 'before' | 'after'>): boolean {
   if (before === null || after === null) return before !== after;
   if (before.uid !== after.uid || before.isDeleting !== after.isDeleting) return true;
   return !equalJson(contentOf(before.object), contentOf(after.object));

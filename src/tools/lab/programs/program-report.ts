@@ -1,13 +1,15 @@
 /** The report about a program that was tested with faults, for programs and for people. */
-import { faultsText, type ProgramFault } from './program-fault.ts';
+import { type FailoverTimes, secondsText, type UnleasedWrite } from './election.ts';
 
 /** The runs with the same faults. */
 export interface ProgramFailure {
-  /** The faults as text, for `only`. Empty if the program fails without a fault. */
+  /** The faults as text, for `only`. */
   readonly faults: string;
   /** What happened, one line each. */
   readonly steps: readonly string[];
   /** What is wrong in the end. */
+  readonly errors: readonly string[];
+  /** The same as `errors`. */
   readonly wrong: readonly string[];
   /** How many runs with these faults ended wrong, of how many. */
   readonly failed: number;
@@ -16,11 +18,26 @@ export interface ProgramFailure {
   readonly output: readonly string[];
 }
 
+/** A run with two replicas. */
+export interface ProgramFailover {
+  /** The faults as text, for `only`. */
+  readonly faults: string;
+  /** One item for each fault that happened. */
+  readonly times: readonly FailoverTimes[];
+  /** The writes of replicas that did not hold the Lease. */
+  readonly writes: readonly UnleasedWrite[];
+}
+
 export interface ProgramReport {
-  /** True if no fault was found that the program does not survive. */
+  /** `unknown` if no fault happened, or if a run failed once but not again. */
+  readonly outcome: 'ok' | 'violated' | 'unknown';
+  /** True if the outcome is `ok`. */
   readonly ok: boolean;
-  /** The number of tested faults that happened, and of all tested faults. Pairs count as one. */
+  /** The number of tested faults that happened. Pairs count as one. */
+  readonly triggered: number;
+  /** The same as `triggered`. */
   readonly hit: number;
+  /** The number of all tested faults. */
   readonly points: number;
   /** The number of faults that were left out because of `runsMax` or `minutesMax`. */
   readonly omitted: number;
@@ -28,61 +45,107 @@ export interface ProgramReport {
   readonly failures: readonly ProgramFailure[];
   /** Faults after which a run ended wrong, but not again when it was repeated. */
   readonly unsteady: readonly ProgramFailure[];
+  /** Empty with one replica. */
+  readonly failovers: readonly ProgramFailover[];
+  /** When and how the program has ended by itself, one line each. A former leader that ends is not listed. */
+  readonly exits: readonly string[];
   readonly text: string;
 }
 
-/** What was tested: some faults, and how it ended. */
-export interface TestedFaults {
-  readonly faults: readonly ProgramFault[];
-  readonly isHit: boolean;
-  /** What happened in the last run. */
-  readonly steps: readonly string[];
-  /** Null if the run ended well. */
-  readonly failure: Omit<ProgramFailure, 'faults'> | null;
+/** The runs with the same faults, and the first of them that failed, or else the last one. */
+export interface ProgramResult extends Omit<ProgramFailure, 'wrong'>, ProgramFailover {
+  readonly isTriggered: boolean;
+  readonly exits: readonly string[];
 }
 
-/** `again` returns the command that repeats a run with these faults. */
+const writeTitles: Readonly<Record<UnleasedWrite['type'], string>> = {
+  late: 'begun after the deadline of the former leader',
+  beforeDeadline: 'begun before the former leader had to notice its loss (no failure)',
+  inFlight: 'already on the way when the Lease was lost (no failure)',
+  standby: 'begun by a replica that had not led (no failure)',
+};
+const listedMax = 3;
+
+/** `baseline` is a run without faults. `advice` returns how to repeat a run with these faults. */
 export function programReport(
-  tested: readonly TestedFaults[],
+  baseline: Pick<ProgramResult, 'exits'>,
+  results: readonly ProgramResult[],
   omitted: number,
-  again: (faults: string) => string,
+  advice: (faults: string) => string,
 ): ProgramReport {
-  const failed = tested.flatMap(({ faults, failure }) =>
-    failure === null ? [] : [{ ...failure, faults: faultsText(faults) }],
+  const all = results.map(({ faults, steps, errors, failed, runs, output }) => {
+    return { faults, steps, errors, wrong: errors, failed, runs, output };
+  });
+  const failures = all.filter(({ failed }) => failed > 1);
+  const unsteady = all.filter(({ failed }) => failed === 1);
+  const failovers = results.flatMap(({ faults, times, writes }) =>
+    times.length > 0 ? [{ faults, times, writes }] : [],
   );
-  const failures = failed.filter(({ failed: times }) => times > 1);
-  const unsteady = failed.filter(({ failed: times }) => times === 1);
-  const faulty = tested.filter(({ faults }) => faults.length > 0);
-  const hit = faulty.filter(({ isHit }) => isHit).length;
+  const exits = [{ ...baseline, faults: 'without faults' }, ...results].flatMap(({ faults, exits: some }) =>
+    [...new Set(some)].map((exit) => `${faults}: ${exit}`),
+  );
+  const triggered = results.filter(({ isTriggered }) => isTriggered).length;
   const [first, ...others] = failures;
-  const counts = `${hit} of ${faulty.length} faults happened${omitted === 0 ? '' : `, ${omitted} were left out`}.`;
+  const outcome = first !== undefined ? 'violated' : triggered === 0 || unsteady.length > 0 ? 'unknown' : 'ok';
   // If only one thing was tested, somebody wants to know how it went.
-  const story = tested.length === 1 ? (tested[0]?.steps ?? []) : [];
+  const trace = results.length === 1 ? (results[0]?.steps ?? []) : [];
+  const headline = outcome === 'ok' ? 'The program survives.' : unknownText(triggered, results.length + omitted);
   const text = [
-    ...(first === undefined ? ['The program survives.', ...indented(story)] : failureLines(first, again)),
-    ...namesOf('It does not survive these either:', others),
-    ...namesOf('These ended wrong once, but not again:', unsteady),
-    counts,
+    ...(first === undefined ? [headline, ...indented(trace)] : failureLines(first, advice)),
+    ...section('It does not survive these either:', others.map(summary)),
+    ...section('These ended wrong once, but not again:', unsteady.map(summary)),
+    ...section('Failovers:', failovers.flatMap(failoverLines)),
+    ...section('The program ended by itself, and was started again:', exits),
+    `${triggered} of ${results.length} faults happened${omitted === 0 ? '' : `, ${omitted} were left out`}.`,
   ].join('\n');
-  return { ok: failures.length === 0, hit, points: faulty.length, omitted, failures, unsteady, text };
+  const counts = { triggered, hit: triggered, points: results.length, omitted };
+  return { outcome, ok: outcome === 'ok', ...counts, failures, unsteady, failovers, exits, text };
+}
+
+function unknownText(triggered: number, planned: number): string {
+  if (triggered > 0) return 'Undecided: a run failed, but not when it was repeated.';
+  return planned > 0
+    ? 'Nothing was tested: no fault happened.'
+    : 'Nothing was tested: the program changes no object in this scenario.';
 }
 
 function failureLines(
-  { faults, steps, wrong, failed, runs }: ProgramFailure,
-  again: (faults: string) => string,
+  { faults, steps, errors, failed, runs }: ProgramFailure,
+  advice: (faults: string) => string,
 ): readonly string[] {
   return [
     `The program does not survive: ${faults}`,
     ...indented(steps),
-    ...wrong.map((text, index) => `${index === 0 ? 'In the end: ' : '            '}${text}`),
-    `This happened in ${failed} of ${runs} runs. Again: ${again(faults)}`,
+    ...errors.map((text, index) => `${index === 0 ? 'In the end: ' : '            '}${text}`),
+    `This happened in ${failed} of ${runs} runs. Again: ${advice(faults)}`,
   ];
 }
 
-function indented(steps: readonly string[]): readonly string[] {
-  return steps.map((step) => `  ${step}`);
+function failoverLines({ faults, times, writes }: ProgramFailover): readonly string[] {
+  const durations = times.map(({ takeoverMs, firstWriteMs }) => {
+    const lease =
+      takeoverMs === null
+        ? 'the Lease stayed with its holder'
+        : `the other replica led after ${secondsText(takeoverMs)}`;
+    return firstWriteMs === null ? lease : `${lease}; first write after ${secondsText(firstWriteMs)}`;
+  });
+  const groups = Object.entries(writeTitles).flatMap(([type, title]) => {
+    const some = writes.filter((write) => write.type === type).map(({ request }) => request);
+    const listed = [...new Set(some)];
+    const requests = [...listed.slice(0, listedMax), ...(listed.length > listedMax ? ['...'] : [])].join(', ');
+    return some.length === 0 ? [] : [`${some.length} ${some.length === 1 ? 'write' : 'writes'} ${title}: ${requests}`];
+  });
+  return [faults, ...indented([...durations, ...groups])];
 }
 
-function namesOf(title: string, failures: readonly ProgramFailure[]): readonly string[] {
-  return failures.length === 0 ? [] : [title, ...failures.map(({ faults, wrong }) => `  ${faults}: ${wrong[0] ?? ''}`)];
+function summary({ faults, errors }: ProgramFailure): string {
+  return `${faults}: ${errors[0] ?? ''}`;
+}
+
+function section(title: string, lines: readonly string[]): readonly string[] {
+  return lines.length === 0 ? [] : [title, ...indented(lines)];
+}
+
+function indented(lines: readonly string[]): readonly string[] {
+  return lines.map((line) => `  ${line}`);
 }

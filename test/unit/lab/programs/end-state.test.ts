@@ -1,10 +1,14 @@
 /** What differs between the ends of two runs, and what an old list lacks. */
 import { expect, test } from 'vitest';
 import type { JsonObject } from '../../../../src/kubernetes/api/json/json.ts';
-import { differencesOf, endStateOf, noiseOf, noNoise } from '../../../../src/tools/lab/programs/end-state.ts';
+import {
+  differencesOf,
+  endStateOf,
+  isCompared,
+  noiseOf,
+  noNoise,
+} from '../../../../src/tools/lab/programs/end-state.ts';
 import { lagOf, ObjectHistory } from '../../../../src/tools/lab/programs/object-history.ts';
-import { programReport } from '../../../../src/tools/lab/programs/program-report.ts';
-import { Story } from '../../../../src/tools/lab/programs/story.ts';
 
 /** One change: the step, the name of a secret, and its new content. Null deletes it. */
 type Step = readonly [step: number, name: string, content: JsonObject | null, metadata?: JsonObject];
@@ -47,15 +51,42 @@ test('missing objects, other counts and other fields are reported', () => {
   ]);
 });
 
-test('times, uids, versions, labels and the status do not count', () => {
+test('the status, labels, finalizers and owners count', () => {
+  const conditions = [{ type: 'Ready', status: 'True' }];
+  const metadata = { labels: { role: 'primary' }, finalizers: ['a'], ownerReferences: [{ name: 'shop', uid: 'u' }] };
+  const usual: Step[] = [[1, 'a', { status: { phase: 'Ready', conditions } }, metadata]];
+  const found: Step[] = [[1, 'a', { status: { conditions: [{ type: 'Ready', status: 'False' }] } }]];
+  expect(textsOf(usual, found).map((text) => text.replace(' if nothing goes wrong', ''))).toEqual([
+    'finalizers[0] of secret/a is absent; it is "a"',
+    'labels.role of secret/a is absent; it is "primary"',
+    'ownerReferences[0].name of secret/a is absent; it is "shop"',
+    'status.phase of secret/a is absent; it is "Ready"',
+    'status.conditions.Ready.status of secret/a is "False"; it is "True"',
+  ]);
+});
+
+test('generations, addresses, the messages and times of conditions, and the order of sets do not count', () => {
+  const state = (run: number, order: (items: JsonObject[]) => JsonObject[]): Step => {
+    const details = { observedGeneration: run, lastTransitionTime: `2026-01-0${run}T00:00:00Z`, message: `${run}` };
+    const conditions = order(['Ready', 'Synced'].map((type) => ({ type, status: 'True', ...details })));
+    const status = { conditions, observedGeneration: run, url: `http://10.0.0.${run}:80` };
+    return [1, 'a', { status }, { ownerReferences: order([{ name: 'x' }, { name: 'y' }]) }];
+  };
+  const [one, other] = [state(1, (items) => items), state(2, (items) => items.toReversed())];
+  expect(textsOf([one], [other])).toEqual([]);
+  const { changes } = historyOf([one, other, [1, 'a', { status: { phase: 'Ready' } }], [1, 'a', null]]);
+  expect(changes.map(isCompared)).toEqual([true, false, true, true]);
+});
+
+test('times, uids and versions do not count', () => {
   const [early, late] = ['2026-01-01T00:00:00Z', '2026-01-02T00:00:00Z'];
   const uid = '0f3c2a10-aaaa-4bbb-8ccc-0123456789ab';
   const one: Step[] = [
-    [1, 'a', { data: { made: early, version: '1' }, status: { ready: 1 } }, { resourceVersion: '1' }],
+    [1, 'a', { data: { made: early, version: '1' } }, { resourceVersion: '1' }],
     [1, 'b', {}],
   ];
   const other: Step[] = [
-    [1, 'a', { data: { made: late, version: '2' }, status: { ready: 2 } }, { resourceVersion: '9', labels: {} }],
+    [1, 'a', { data: { made: late, version: '2' } }, { resourceVersion: '9', labels: {} }],
     [1, 'b', {}],
   ];
   expect(textsOf(one, other)).toEqual([]);
@@ -125,28 +156,4 @@ test('an old list still has deleted objects, and lacks new ones', () => {
   expect(lagAt(3)).toEqual(['lacks secret/shop', 'lacks secret/page']);
   expect(lagAt(5)).toEqual([]);
   expect(history.steps(({ place }) => place === 'default/shop').map((changes) => changes.length)).toEqual([0, 1, 2, 1]);
-});
-
-test('a report tells the shortest story and the command that repeats it', () => {
-  const story = new Story();
-  const place = { step: 1, resource: 'secrets', object: 'default/volume' };
-  story.request({ ...place, verb: 'get' });
-  story.news('you created sites default/shop');
-  story.request({ ...place, verb: 'create' }).remark = '409 Conflict';
-  story.request({ ...place, verb: 'create' }).remark = '409 Conflict';
-  const fault = { type: 'crashAfter', place: { ...place, verb: 'create', time: 1 }, downUntil: null } as const;
-  const wrong = ['secret/volume is missing; it exists if nothing goes wrong'];
-  const failure = { steps: story.lines, wrong, failed: 2, runs: 2, output: [] };
-  const tested = { faults: [fault], isHit: true, steps: story.lines, failure };
-  const report = programReport([tested], 3, (faults) => `again --only '${faults}'`);
-  expect(report).toMatchObject({ ok: false, hit: 1, points: 1, omitted: 3 });
-  expect(report.text).toBe(`\
-The program does not survive: crash after create secrets default/volume in step 1
-       you created sites default/shop
-    1  create secrets default/volume: 409 Conflict (2 times)
-In the end: secret/volume is missing; it exists if nothing goes wrong
-This happened in 2 of 2 runs. Again: again --only 'crash after create secrets default/volume in step 1'
-1 of 1 faults happened, 3 were left out.`);
-  const once = { ...tested, failure: { ...failure, failed: 1, runs: 3 } };
-  expect(programReport([once], 0, String)).toMatchObject({ ok: true, failures: [], unsteady: [{ failed: 1 }] });
 });

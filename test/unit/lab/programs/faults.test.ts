@@ -1,18 +1,18 @@
 /** The faults of a program: where they can happen, which come first, and how a report writes them. */
 import { expect, test } from 'vitest';
 import { chooseFaults, choosePairs, type RunRecord } from '../../../../src/tools/lab/programs/choose-faults.ts';
+import { PointCounter, type ProgramRequest, pointText } from '../../../../src/tools/lab/programs/injection-point.ts';
 import { nameInBody } from '../../../../src/tools/lab/programs/name-in-body.ts';
-import { type Asked, PlaceCounter, placeText } from '../../../../src/tools/lab/programs/place.ts';
-import { faultsText, faultText, parseFaults } from '../../../../src/tools/lab/programs/program-fault.ts';
+import { faultsText, faultText, obstacleTo, parseFaults } from '../../../../src/tools/lab/programs/program-fault.ts';
 
-const asked = (step: number, text: string): Asked => {
+const asked = (step: number, text: string): ProgramRequest => {
   const [verb = '', resource = '', object = ''] = text.split(' ');
   return { step, verb, resource, object };
 };
 
-function recordOf(requests: readonly Asked[], steps: RunRecord['steps']): RunRecord {
-  const counter = new PlaceCounter();
-  return { writes: requests.map((each) => counter.next(each)), watched: ['sites', 'secrets'], steps };
+function recordOf(requests: readonly ProgramRequest[], steps: RunRecord['steps']): RunRecord {
+  const counter = new PointCounter();
+  return { replicas: 1, writes: requests.map((each) => counter.next(each)), watched: ['sites', 'secrets'], steps };
 }
 
 const nothing = { changes: [], resources: [], written: [] };
@@ -20,9 +20,9 @@ const created = { changes: [{ isDeletion: false }], resources: ['sites', 'secret
 const deleted = { ...created, changes: [{ isDeletion: true }, { isDeletion: true }] };
 
 test('equal requests in one step are counted, and the next step begins anew', () => {
-  const counter = new PlaceCounter();
+  const counter = new PointCounter();
   const requests = [asked(1, 'create secrets default/a'), asked(1, 'create secrets default/a')];
-  const texts = [...requests, asked(2, 'create secrets default/a')].map((each) => placeText(counter.next(each)));
+  const texts = [...requests, asked(2, 'create secrets default/a')].map((each) => pointText(counter.next(each)));
   expect(texts).toEqual([
     'create secrets default/a in step 1',
     'create secrets default/a #2 in step 1',
@@ -49,6 +49,49 @@ test('a restart at an old cache that shows a deletion comes first, then crashes 
     'crash before create secrets default/a in step 1',
     'crash before delete secrets default/a in step 2',
   ]);
+});
+
+test('a crash is tried before every write', () => {
+  const requests = [asked(1, 'patch sites default/a'), asked(1, 'patch sites/status default/a')];
+  const faults = chooseFaults(recordOf(requests, [nothing, nothing]));
+  expect(faults.filter(({ type }) => type === 'crashBefore').map(faultText)).toEqual([
+    'crash before patch sites default/a in step 1',
+    'crash before patch sites/status default/a in step 1',
+  ]);
+});
+
+test('two replicas get failovers, each action early', () => {
+  const requests = [asked(0, 'create secrets default/ca'), asked(1, 'create secrets default/a')];
+  const record = recordOf([...requests, asked(2, 'delete secrets default/a')], [nothing, created, deleted]);
+  const faults = chooseFaults({ ...record, replicas: 2 });
+  expect(faults.slice(0, 7).map(faultText)).toEqual([
+    'pause leader at create secrets default/a in step 1',
+    'cut off leader at create secrets default/a in step 1',
+    'kill leader at create secrets default/a in step 1',
+    'fail over masters at create secrets default/a in step 1',
+    'pause leader before step 1',
+    'cut off leader before step 1',
+    'pause leader at delete secrets default/a in step 2',
+  ]);
+  expect(faults).toHaveLength(12);
+});
+
+test.each([
+  ['kill leader before step 1', 1, 3, 'linux', 'needs 2 replicas, not 1'],
+  ['crash before create secrets default/a in step 1', 2, 3, 'linux', 'needs 1 replica, not 2'],
+  ['fail over masters before step 1', 2, 2, 'linux', 'needs at least 3 masters, not 2'],
+  ['pause leader before step 1', 2, 3, 'win32', 'needs the signal SIGSTOP, which Windows lacks'],
+  ['pause leader before step 1', 2, 1, 'linux', null],
+])('%s with %i replicas and %i masters on %s: %s', (text, replicas, masters, platform, obstacle) => {
+  expect(parseFaults(text).map((fault) => obstacleTo(fault, replicas, masters, platform))).toEqual([obstacle]);
+});
+
+test.each([
+  ['dropped watch events of sites from step 1 to 2', 'no news of sites from step 1 to 2'],
+  ['stale cache after step 2 as of change 1 in step 1', 'old cache after step 2 as of change 1 in step 1'],
+  ['stale server after step 2 as of change 1 in step 1', 'old server after step 2 as of change 1 in step 1'],
+])('%s has a second spelling', (one, other) => {
+  expect(parseFaults(one)).toEqual(parseFaults(other));
 });
 
 test('repeated writes and those of a status come later', () => {
@@ -83,6 +126,8 @@ test.each([
   'crash after step 3',
   'crash before create secrets default/a in step 1 until step 2',
   'no news from step 1 to 2',
+  'pause leader',
+  'kill leader at step 1',
   'lost answer to create secrets default/a',
 ])('%j is not a fault, and the error shows the forms', (text) => {
   expect(() => parseFaults(text)).toThrow(/is not a fault.*\n {2}crash before create/);

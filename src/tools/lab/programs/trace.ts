@@ -1,41 +1,43 @@
 /** What happened in one run, as lines: the requests of the program, the changes of the scenario, and the faults. */
-import { type Asked, askedText, isWrite } from './place.ts';
 
-export interface ToldRequest {
-  readonly type: 'request';
-  readonly asked: Asked;
+export interface TraceEntry {
+  readonly text: string;
+  readonly isRequest: boolean;
   /** What is special about the answer, such as `409 Conflict`. */
-  remark: string;
-  /** A request without an effect is not told. */
+  annotation: string;
+  /** A request without an effect is left out. */
   isIdle: boolean;
 }
 
-export type Told = ToldRequest | { readonly type: 'news'; readonly text: string };
+interface Line {
+  readonly text: string;
+  readonly isRequest: boolean;
+  times: number;
+}
 
 const linesMax = 60;
 const repeatedLinesMax = 6;
 
-export class Story {
-  readonly #told: Told[] = [];
+export class Trace {
+  readonly #entries: TraceEntry[] = [];
 
   /** Adds a request, and returns it, so that its answer can be described later. */
-  request(asked: Asked): ToldRequest {
-    const told: ToldRequest = { type: 'request', asked, remark: '', isIdle: !isWrite(asked) && asked.verb !== 'list' };
-    this.#told.push(told);
-    return told;
+  request(text: string): TraceEntry {
+    const entry: TraceEntry = { text, isRequest: true, annotation: '', isIdle: false };
+    this.#entries.push(entry);
+    return entry;
   }
 
-  news(text: string): void {
-    this.#told.push({ type: 'news', text });
+  note(text: string): void {
+    this.#entries.push({ text, isRequest: false, annotation: '', isIdle: false });
   }
 
   /** Returns the lines. Requests have numbers. Lines that are repeated in turn are told once. */
   get lines(): readonly string[] {
     const lines: Line[] = [];
-    for (const told of this.#told) {
-      if (told.type === 'request' && told.isIdle) continue;
-      const isRequest = told.type === 'request';
-      lines.push({ text: isRequest ? requestText(told) : told.text, isRequest, times: 1 });
+    for (const { text, isRequest, annotation, isIdle } of this.#entries) {
+      if (isIdle) continue;
+      lines.push({ text: annotation === '' ? text : `${text}: ${annotation}`, isRequest, times: 1 });
       foldRepetition(lines);
     }
     let number = 0;
@@ -48,12 +50,6 @@ export class Story {
   }
 }
 
-interface Line {
-  readonly text: string;
-  readonly isRequest: boolean;
-  times: number;
-}
-
 /** If the last lines are the same as those before, counts them there. */
 function foldRepetition(lines: Line[]): void {
   for (let length = 1; length <= repeatedLinesMax; length += 1) {
@@ -64,8 +60,4 @@ function foldRepetition(lines: Line[]): void {
     for (const line of before) line.times += 1;
     return;
   }
-}
-
-function requestText({ asked, remark }: ToldRequest): string {
-  return remark === '' ? askedText(asked) : `${askedText(asked)}: ${remark}`;
 }

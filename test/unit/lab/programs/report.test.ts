@@ -1,0 +1,59 @@
+/** The outcome and the text of the report about a program. */
+import { expect, test } from 'vitest';
+import { type ProgramResult, programReport } from '../../../../src/tools/lab/programs/program-report.ts';
+import { Trace } from '../../../../src/tools/lab/programs/trace.ts';
+
+const faults = 'crash after create secrets default/volume in step 1';
+const nothing = { steps: [], errors: [], output: [], times: [], writes: [], exits: [] };
+const passed: ProgramResult = { faults, isTriggered: true, failed: 0, runs: 1, ...nothing };
+const reportOf = (results: readonly ProgramResult[], omitted = 0, exits: readonly string[] = []) =>
+  programReport({ exits }, results, omitted, (only) => `again --only '${only}'`);
+
+test('a report has the trace of a failure and the command that repeats it', () => {
+  const trace = new Trace();
+  trace.request('update secrets default/volume').isIdle = true;
+  trace.note('you created sites default/shop');
+  trace.request('create secrets default/volume').annotation = '409 Conflict';
+  trace.request('create secrets default/volume').annotation = '409 Conflict';
+  const errors = ['secret/volume is missing; it exists if nothing goes wrong'];
+  const report = reportOf([{ ...passed, steps: trace.lines, errors, failed: 2, runs: 2 }], 3);
+  expect(report).toMatchObject({ outcome: 'violated', ok: false, triggered: 1, hit: 1, points: 1, omitted: 3 });
+  expect(report.failures).toMatchObject([{ errors, wrong: errors }]);
+  expect(report.text).toBe(`\
+The program does not survive: crash after create secrets default/volume in step 1
+       you created sites default/shop
+    1  create secrets default/volume: 409 Conflict (2 times)
+In the end: secret/volume is missing; it exists if nothing goes wrong
+This happened in 2 of 2 runs. Again: again --only 'crash after create secrets default/volume in step 1'
+1 of 1 faults happened, 3 were left out.`);
+});
+
+test.each<[string, readonly ProgramResult[], number, string]>([
+  ['without a planned fault', [], 0, 'Nothing was tested: the program changes no object'],
+  ['if all faults were left out', [], 4, 'Nothing was tested: no fault happened'],
+  ['if no fault happened', [{ ...passed, isTriggered: false }], 0, 'Nothing was tested: no fault happened'],
+  ['after a single failed run', [passed, { ...passed, errors: ['lost'], failed: 1, runs: 3 }], 0, 'Undecided'],
+])('the outcome is unknown %s', (_name, results, omitted, headline) => {
+  const report = reportOf(results, omitted);
+  expect(report).toMatchObject({ outcome: 'unknown', ok: false, failures: [] });
+  expect(report.text).toContain(headline);
+  expect(report.text).not.toContain('survives');
+});
+
+test('exits, the times of failovers and unavoidable writes are facts, and no failures', () => {
+  const write = { type: 'inFlight', replica: 1, request: 'create secrets default/a', afterLossMs: 900 } as const;
+  const failover = { faults: 'pause leader before step 1', times: [{ takeoverMs: 15_240, firstWriteMs: 15_400 }] };
+  const exits = ['with exit code 2: panic'];
+  const report = reportOf([{ ...passed, ...failover, writes: [write], exits }], 0, ['by a signal: bye']);
+  expect(report).toMatchObject({ outcome: 'ok', ok: true, failovers: [{ ...failover, writes: [write] }] });
+  expect(report.text).toBe(`\
+The program survives.
+Failovers:
+  pause leader before step 1
+    the other replica led after 15.2 s; first write after 15.4 s
+    1 write already on the way when the Lease was lost (no failure): create secrets default/a
+The program ended by itself, and was started again:
+  without faults: by a signal: bye
+  pause leader before step 1: with exit code 2: panic
+1 of 1 faults happened.`);
+});
