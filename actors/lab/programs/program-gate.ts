@@ -50,7 +50,7 @@ export interface GateOptions {
   readonly faults: readonly RequestFault[];
   readonly nowMs: () => number;
   /** Is called at each request that shows that a replica is at work, or that it waits for a Lease. */
-  readonly onRequest: (replica: number, type: 'work' | 'lease') => void;
+  readonly onRequest: (replica: number, request: ProgramRequest) => void;
   /** Is called when the cluster has accepted a write. */
   readonly onWritten: (replica: number) => void;
   /** Is called when the request of a fault has come, before or after the cluster gets it. */
@@ -119,7 +119,7 @@ export class ProgramGate {
     // Reviews ask who a user is and what it may do. Even a former leader records an event, which says that it stops.
     if (resource === 'events' || resource.endsWith('reviews')) return this.#pass(call);
     const isWork = !isRestless(info.resource);
-    if (isWork && verb !== 'get') this.#options.onRequest(replica, 'work');
+    if (isWork && verb !== 'get') this.#options.onRequest(replica, request);
     if (isWrite(request)) return this.#write(call, isWork ? this.#counter.next(request) : null);
     if (verb === 'watch') return this.#watch(call);
     return isWork && verb === 'list' ? this.#list(call) : this.#pass(call);
@@ -170,7 +170,7 @@ export class ProgramGate {
     const { election, trace, nowMs, onRequest } = this.#options;
     const { object: lease, verb } = request;
     election?.asked(replica, lease);
-    onRequest(replica, 'lease');
+    onRequest(replica, request);
     if (verb === 'get' && !this.leases.has(lease)) this.leases.set(lease, false);
     if (verb === 'watch') return this.#watch(call);
     if (!isWrite(request)) return this.#pass(call);

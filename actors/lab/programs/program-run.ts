@@ -7,6 +7,7 @@ import type { ResourceRequest } from '../../../src/kubernetes/protocol/apiserver
 import { type RunRecord, stepRecords } from '../../../src/tools/lab/programs/choose-faults.ts';
 import { Election, type FailoverTimes } from '../../../src/tools/lab/programs/election.ts';
 import { isCompared } from '../../../src/tools/lab/programs/end-state.ts';
+import { type ProgramRequest, requestText } from '../../../src/tools/lab/programs/injection-point.ts';
 import { nameInBody } from '../../../src/tools/lab/programs/name-in-body.ts';
 import { metadataOf, ObjectHistory, type ObjectState } from '../../../src/tools/lab/programs/object-history.ts';
 import type { FailoverFault, ProgramFault } from '../../../src/tools/lab/programs/program-fault.ts';
@@ -34,6 +35,8 @@ export interface RunOptions {
 const pollMs = 20;
 /** A step ends this long after the program should be done, even if the cluster is not at rest. */
 const stepMs = 30_000;
+/** A program that repeats a request more often is polling. That does not keep the cluster from its rest. */
+const repetitionsMax = 3;
 const verbs: Readonly<Record<string, string>> = { create: 'created', delete: 'deleted', deletecollection: 'deleted' };
 
 export class ProgramRun {
@@ -53,6 +56,8 @@ export class ProgramRun {
   readonly #replicas: Replica[] = [];
   /** The objects that the scenario has written, as `sites default/shop`. */
   readonly #written = new Set<string>();
+  /** How often each request was made since the last rest or start. */
+  readonly #repetitions = new Map<string, number>();
   #failover: Failover | null = null;
   #feed: Subscription | null = null;
   #error: unknown = null;
@@ -71,13 +76,7 @@ export class ProgramRun {
       election: options.replicas > 1 ? this.election : null,
       faults: faults.flatMap((fault) => ('point' in fault ? [fault] : [])),
       nowMs: () => cluster.nowMs(),
-      onRequest: (replica, type) => {
-        // Waiting for the Lease is all that a second replica has to do.
-        if (type === 'work' || options.replicas > 1) this.#replicas[replica - 1]?.worked();
-        if (type === 'lease') return;
-        this.#hasWorked = true;
-        this.#activeMs = cluster.nowMs();
-      },
+      onRequest: (replica, request) => this.#noteRequest(replica, request),
       onWritten: (replica) => this.#failover?.written(replica),
       onFault: (fault, replica) => this.#inject(fault, replica),
     });
@@ -145,6 +144,7 @@ export class ProgramRun {
       },
       onRestart: async () => {
         if (isAlone) await this.#deleteLeases();
+        this.#repetitions.clear();
         // A last renewal of the former process can have arrived after its end.
         this.election.ended(number);
         this.trace.note(isAlone ? 'started again' : `${name} started again`);
@@ -196,6 +196,7 @@ export class ProgramRun {
     const isQuiet = (): boolean => this.#cluster.nowMs() - Math.max(this.#activeMs, doneMs) >= quietMs;
     await this.#until(() => isUp() && !this.#gate.isBehind && isQuiet(), leastMs + stepMs);
     if (!isUp()) throw new Error(`the program has asked its cluster for nothing in ${stepMs / 1_000} s after a start`);
+    this.#repetitions.clear();
     await feedsCaughtUp(this.#cluster);
   }
 
@@ -328,6 +329,18 @@ export class ProgramRun {
     if (change === null) return;
     this.#activeMs = this.#cluster.nowMs();
     if (change.step > 0 && isCompared(change)) this.busyMs[change.step] = this.#activeMs - this.#stepBegunMs;
+  }
+
+  #noteRequest(number: number, request: ProgramRequest): void {
+    const isWork = request.resource !== 'leases';
+    // Waiting for the Lease is all that a second replica has to do.
+    if (isWork || this.#options.replicas > 1) this.#replicas[number - 1]?.worked();
+    if (!isWork) return;
+    this.#hasWorked = true;
+    const key = `${number} ${requestText(request)}`;
+    const count = (this.#repetitions.get(key) ?? 0) + 1;
+    this.#repetitions.set(key, count);
+    if (count <= repetitionsMax) this.#activeMs = this.#cluster.nowMs();
   }
 
   #noteWrite({ verb, resource, namespace, name, body }: ResourceRequest): void {
