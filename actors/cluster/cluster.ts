@@ -60,6 +60,8 @@ import { SpawnedActor } from './spawned-actor.ts';
 export let partsOf: (cluster: Cluster) => ClusterParts;
 /** Returns the same cluster for another client in this program. */
 export let clientOf: (cluster: Cluster, client: ProgramClient) => Cluster;
+/** Returns the client in this program that makes the calls of a cluster. */
+export let clientBehind: (cluster: Cluster) => ProgramClient;
 /** Returns what implements a cluster, for the command. */
 export let runningOf: (cluster: Cluster) => RunningCluster;
 /** Starts a simulated cluster whose messages are inspected from the first one on. */
@@ -70,6 +72,7 @@ export let forkInspected: (cluster: Cluster, inspector: Inspector) => Promise<Cl
 export class Cluster implements AsyncDisposable {
   static {
     clientOf = (cluster, client) => new Cluster(cluster.#running, client);
+    clientBehind = (cluster) => cluster.#client;
     partsOf = (cluster) => cluster.#running.parts;
     runningOf = (cluster) => cluster.#running;
     startInspected = async (options, inspector) => new Cluster(await startCluster(options, undefined, inspector));

@@ -52,7 +52,9 @@ async function exploreController(given: CrashOptions | CrashModuleOptions): Prom
   if (failureFile !== undefined) checkSavable(failureFile, given);
   const options = await completeOptions(given);
   const seed = options.cluster?.simulated?.seed ?? 1;
-  const report = await explore(options, seed);
+  const warnings = new Set<string>();
+  const explored = await explore(options, seed, (warning) => warnings.add(`warning: ${warning}`));
+  const report = { ...explored, text: [explored.text, ...warnings].join('\n') };
   const [shortest] = report.failures;
   if (failureFile === undefined || shortest === undefined || !('module' in given)) return report;
   // The file needs the trace of a run with a new instance of the module.
@@ -63,12 +65,13 @@ async function exploreController(given: CrashOptions | CrashModuleOptions): Prom
   return { ...report, text: `${report.text}\n${replayAdvice(writeFailure(failureFile, { trial, trace, violation }))}` };
 }
 
-async function explore(options: CrashOptions, seed: number): Promise<CrashReport> {
+async function explore(options: CrashOptions, seed: number, warn: (text: string) => void): Promise<CrashReport> {
   const { faultsPerRun = 1, pairsMax = pairsMaxUsual, only, onProgress } = options;
   const { module: _, ...own } = options as CrashModuleOptions;
   const runOne = async (points: readonly CrashPoint[]): Promise<ControllerResult> => {
     const trial: Trial = { seed, subject: 'controller', module: null, options: own, steps: stepsOf(points) };
     const { controller, verdict } = await runTrial(trial);
+    if (verdict.warning !== undefined) warn(verdict.warning);
     const run = { point: points[0] ?? null, points, isHit: true, steps: [], wrong: verdict.text };
     // A flood of messages ends a run before the controller is judged.
     return controller ?? { run, requests: { requests: [], watches: [] } };

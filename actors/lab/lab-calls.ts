@@ -66,6 +66,7 @@ const stressFields: Fields<StressOptions> = {
   faults: either('a fault plan or a function', object(), callback, exactly(null)),
   invariants: callback,
   outageMaxMs: positive,
+  fakeTimers: trueOrFalse,
   seed,
   onProgress: callback,
   historyFile: file,
@@ -116,6 +117,7 @@ const crashFields: Fields<CrashOptions & TestModule> = {
   ...explorationFields,
   module: pathOrUrl,
   bugs,
+  fakeTimers: trueOrFalse,
   pairsMax: wholeNumber(1, 1_000_000),
   failureFile: file,
 };

@@ -15,7 +15,7 @@ import { runTrial } from './engine/run-trial.ts';
 import { checkArguments, stressOptions, testOptions } from './lab-calls.ts';
 import type { StressOptions } from './stress/options.ts';
 import { StressRun } from './stress/run.ts';
-import { clusterOptionsOf, completeTest, type TestOptions } from './stress/workloads-subject.ts';
+import { clusterOptionsOf, completeTest, runWorkloads, type TestOptions } from './stress/workloads-subject.ts';
 import { type TestModule } from './test-module.ts';
 
 /**
@@ -37,7 +37,7 @@ export async function stress(
       throw new ClusterOptionsError(
         'failureFile needs a run from the start: leave out the cluster, and pass its options to stress',
       );
-    return new StressRun(given, options).run();
+    return (await runWorkloads(given, options, new StressRun(given, options))).verdict;
   }
   checkArguments({ options: [given, testOptions] });
   const { module = null, ...own } = given;

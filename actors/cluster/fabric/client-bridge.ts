@@ -5,7 +5,8 @@
  * messages wait as in a TCP connection, but it runs, and its requests time out.
  */
 
-import { concatMap, from, map, type Observable, of } from 'rxjs';
+import { AsyncResource } from 'node:async_hooks';
+import { concatMap, from, map, Observable, of } from 'rxjs';
 import { sendFailures } from '../../../src/runtime/actor/failure.ts';
 import type { AskOutcome } from '../../../src/runtime/actor/flow.ts';
 import type { ActorRef, ItemOf, Protocol, ReplyOf, RequestOf } from '../../../src/runtime/actor/protocol.ts';
@@ -126,12 +127,13 @@ export class ClientBridge implements ActorCalls {
             map((item) => ({ item, arrived: this.#travel(delayMs) })),
             concatMap(arrival),
           );
-    return arriving$.pipe(
+    const received$ = arriving$.pipe(
       concatMap((item) => {
         if (!this.#network.isClosed && !this.#process.isClosed) return of(item);
         return from(this.#network.pass(item).then(() => this.whenRunning(item)));
       }),
     );
+    return inAsyncContext(received$);
   }
 
   #signed<Body extends { readonly request: unknown }>(body: Body): Body {
@@ -151,6 +153,18 @@ export class ClientBridge implements ActorCalls {
   #travel(delayMs: number): Promise<void> {
     return new Promise((resolve) => void this.#fabric.after(delayMs, resolve));
   }
+}
+
+/** Subscribers keep their AsyncLocalStorage, as with the callbacks of Node.js. */
+function inAsyncContext<Item>(items$: Observable<Item>): Observable<Item> {
+  return new Observable((subscriber) => {
+    const context = new AsyncResource('ClientStream');
+    return items$.subscribe({
+      next: (item) => context.runInAsyncScope(() => subscriber.next(item)),
+      error: (error: unknown) => context.runInAsyncScope(() => subscriber.error(error)),
+      complete: () => context.runInAsyncScope(() => subscriber.complete()),
+    });
+  });
 }
 
 /** Items travel at the same time, and arrive in their order. */

@@ -6,6 +6,9 @@
  * while a program with an open subscription reads a file, and equal seeds give equal runs.
  */
 
+// The global timers can be fake ones.
+import { clearTimeout, setTimeout } from 'node:timers';
+
 export interface IdleProgramOptions {
   /** Returns whether the program awaits a call to the cluster. */
   readonly isCalling: () => boolean;

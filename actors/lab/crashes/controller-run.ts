@@ -3,14 +3,17 @@
  * or a failure.
  */
 
+import { AsyncResource } from 'node:async_hooks';
 import { utf8Text } from '../../../src/base/bytes.ts';
 import type { ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
 import type { CrashPoint, CrashType, RecordedRequests } from '../../../src/tools/lab/crashes/crash-point.ts';
 import { controllerPath } from '../../../src/tools/lab/replay/places.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
+import { ProgramClient } from '../../cluster/api/program-client.ts';
 import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
 import { type ClientNodeConfig, kubeConfigFor } from '../client-node/kube-config.ts';
 import type { SubjectContext } from '../subject.ts';
+import { asTimerOwner } from '../timers/timer-scope.ts';
 import { ControllerLife } from './controller-life.ts';
 import { StaleReads } from './stale-reads.ts';
 
@@ -58,8 +61,9 @@ export class ControllerRun {
   readonly #controller: Controller;
   readonly #points: readonly CrashPoint[];
   readonly #staleReads: StaleReads;
-  readonly #api: ApiClient;
+  readonly #client: ProgramClient;
   readonly #tell: SubjectContext['tell'];
+  readonly #scope = new AsyncResource('ControllerRun');
   #life: ControllerLife | null = null;
   #activeMs = 0;
   #failures = 0;
@@ -68,11 +72,11 @@ export class ControllerRun {
 
   constructor(cluster: Cluster, controller: Controller, points: readonly CrashPoint[], tell: SubjectContext['tell']) {
     this.#tell = tell;
-    this.#api = runningOf(cluster).openClient({ name: 'controller' }).client.api;
+    this.#client = runningOf(cluster).openClient({ name: 'controller' }).client;
     this.#cluster = cluster;
     this.#controller = controller;
     this.#points = points;
-    this.#staleReads = new StaleReads(cluster, this.#api);
+    this.#staleReads = new StaleReads(cluster, this.#client.api);
   }
 
   get requests(): RecordedRequests {
@@ -100,17 +104,18 @@ export class ControllerRun {
       staleReads: this.#staleReads,
     });
     this.#life = life;
-    const api = this.#api.behind(life);
+    const api = this.#client.api.behind(life);
     const context: ControllerContext = {
       api,
       kubeConfig: (KubeConfig) => kubeConfigFor({ api }, KubeConfig),
       sleep: (durationMs) => life.ifAlive(this.#cluster.sleep(durationMs)),
       signal: life.signal,
     };
-    const running = (async () => this.#controller(context))();
-    running.catch((error: unknown) => {
+    const onError = (error: unknown): void => {
       if (!life.signal.aborted) this.fail(error);
-    });
+    };
+    const owner = { whenRunning: () => this.#client.whenRunning(), onError, signal: life.signal };
+    asTimerOwner(owner, async () => this.#controller(context)).catch(onError);
   }
 
   /** Takes an error that the controller did not catch. The error would have ended its process. */
@@ -132,11 +137,13 @@ export class ControllerRun {
   #startAgain(): void {
     this.#life?.end();
     this.#isDown = true;
-    partsOf(this.#cluster).fabric.after(downMs, () => {
+    const start = (): void => {
       if (this.#life === null) return;
       this.#note('started again');
       this.start();
-    });
+    };
+    // The next life has the clock of the test, too.
+    partsOf(this.#cluster).fabric.after(downMs, () => this.#scope.runInAsyncScope(start));
   }
 
   #noteRequest(request: ResourceRequest): CrashPoint | null {

@@ -6,6 +6,7 @@ import { crashVerdict } from '../../../src/tools/lab/crashes/crash-verdict.ts';
 import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 import { Cluster } from '../../cluster/cluster.ts';
 import type { TrialSubject } from '../subject.ts';
+import { withTimers } from '../timers/with-timers.ts';
 import { ControllerRun } from './controller-run.ts';
 import type { CrashOptions } from './options.ts';
 import { completeOptions } from './options.ts';
@@ -21,22 +22,23 @@ export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
   const given = trial.options as Partial<CrashOptions>;
   const options = await completeOptions(module === null ? (given as CrashOptions) : { ...given, module });
   const points = pointsOf(trial);
+  const explore: TrialSubject['run'] = async (cluster, { faults, tell }) => {
+    const over = new AbortController();
+    const failing = faults === null ? null : cluster.faults.run(faults, { signal: over.signal });
+    // Its error is thrown after the run, and is not the controller's.
+    failing?.catch(() => {});
+    const controller = new ControllerRun(cluster, options.controller, points, tell);
+    const wrong = await inTurn(() => runScenario(options, cluster, controller));
+    const { requests, isHit, steps } = controller;
+    const run: CrashRun = { point: points[0] ?? null, points, isHit, steps, wrong };
+    const verdict = crashVerdict(run, seed ?? 0, cluster.nowMs());
+    over.abort();
+    await failing;
+    return { verdict, controller: { run, requests } };
+  };
   return {
     cluster: { ...options.cluster, ...(options.bugs === undefined ? {} : { bugs: options.bugs }) },
-    run: async (cluster, { faults, tell }) => {
-      const over = new AbortController();
-      const failing = faults === null ? null : cluster.faults.run(faults, { signal: over.signal });
-      // Its error is thrown after the run, and is not the controller's.
-      failing?.catch(() => {});
-      const controller = new ControllerRun(cluster, options.controller, points, tell);
-      const wrong = await inTurn(() => runScenario(options, cluster, controller));
-      const { requests, isHit, steps } = controller;
-      const run: CrashRun = { point: points[0] ?? null, points, isHit, steps, wrong };
-      const verdict = crashVerdict(run, seed ?? 0, cluster.nowMs());
-      over.abort();
-      await failing;
-      return { verdict, controller: { run, requests } };
-    },
+    run: (cluster, context) => withTimers(cluster, options.fakeTimers ?? false, () => explore(cluster, context)),
   };
 }
 

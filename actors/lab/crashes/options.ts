@@ -19,6 +19,11 @@ export interface CrashOptions {
   readonly scenario: (cluster: Cluster) => unknown;
   /** Throws if the final state of the cluster is wrong. */
   readonly check: (cluster: Cluster) => unknown;
+  /**
+   * Gives the controller `setTimeout`, `setInterval`, `Date` and `performance.now` in the time of the cluster. A crash
+   * ends its timers. Default: false.
+   */
+  readonly fakeTimers?: boolean;
   /** Runs only these faults, in the form of the report, such as `crash after request 3`. */
   readonly only?: string;
   /** With 2, a controller that has survived every single fault is also tested with pairs of faults. Default: 1. */

@@ -14,11 +14,17 @@ export type Attempt<T> =
 function kindOf(error: unknown): Exclude<OutcomeKind, 'done' | 'seen'> {
   if (error instanceof WaitTimeoutError) return 'late';
   if (error instanceof StoreRequestError) return error.definite ? 'refused' : 'unclear';
-  if (!(error instanceof StatusError)) return 'failed';
-  const { code } = error.status;
+  const code = error instanceof StatusError ? error.status.code : codeOfClientNode(error);
+  if (code === undefined) return 'failed';
   if (code === 409) return 'conflict';
   // After a 504, the outcome is unknown. All other codes are answers, or mean that the request had no effect.
   return code === 504 ? 'unclear' : 'refused';
+}
+
+/** Returns the status of an ApiException of @kubernetes/client-node. */
+function codeOfClientNode(error: unknown): number | undefined {
+  if (!(error instanceof Error && 'code' in error && 'body' in error && 'headers' in error)) return undefined;
+  return typeof error.code === 'number' ? error.code : undefined;
 }
 
 export async function attempt<T>(run: () => Promise<T>): Promise<Attempt<T>> {

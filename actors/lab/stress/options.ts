@@ -89,6 +89,11 @@ export interface StressOptions {
    * available.
    */
   readonly outageMaxMs?: number;
+  /**
+   * In simulation, gives your workloads `setTimeout`, `setInterval`, `Date` and `performance.now` in the time of the
+   * cluster. The timers of a paused client wait. Default: false.
+   */
+  readonly fakeTimers?: boolean;
   /** The seed of the workloads' random choices. Default: the seed of a simulated cluster, or a random one. */
   readonly seed?: number;
   /** Is called each half second of the cluster's time. It must not throw. */

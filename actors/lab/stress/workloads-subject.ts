@@ -2,10 +2,12 @@
 
 import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 import { clusterOptions } from '../../../src/tools/options/table.ts';
+import { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
-import type { TrialSubject } from '../subject.ts';
+import type { SubjectResult, TrialSubject } from '../subject.ts';
 import type { ModuleForm } from '../test-module.ts';
 import { importOptions } from '../test-module.ts';
+import { withTimers } from '../timers/with-timers.ts';
 import type { StressOptions } from './options.ts';
 import { checkOptions } from './options.ts';
 import { StressRun } from './run.ts';
@@ -25,12 +27,20 @@ export async function workloadsSubject(trial: Trial): Promise<TrialSubject> {
   checkOptions(options);
   return {
     cluster: clusterOptionsOf(options),
-    run: async (cluster, { faults, signal }) => {
+    run: (cluster, { faults, signal }) => {
       const run = new StressRun(cluster, options, { placed: faults, endsEarly: options.endsEarly ?? false });
       signal.addEventListener('abort', () => run.end());
-      return { verdict: await run.run() };
+      return runWorkloads(cluster, options, run);
     },
   };
+}
+
+export function runWorkloads(cluster: Cluster, options: StressOptions, run: StressRun): Promise<SubjectResult> {
+  const work = async (): Promise<SubjectResult> => ({ verdict: await run.run() });
+  const hasOwnCode = options.workloads.some(
+    (each) => typeof (typeof each === 'object' ? each.run : each) === 'function',
+  );
+  return hasOwnCode ? withTimers(cluster, options.fakeTimers ?? false, work) : work();
 }
 
 export function clusterOptionsOf(test: TestOptions): ClusterOptions {

@@ -170,7 +170,7 @@ test('a search proves nothing without a fault, or if a workload was never served
 
 test('an undecided run makes the search undecided', () => {
   const run = { claim: 'cluster: a run ends', runs: 2, firstRun: 1, placed: null, wrong: 'A loop.', file: 'a.json' };
-  const gaps = { neverTried: [], neverReached: [], doubts: [] };
+  const gaps = { neverTried: [], neverReached: [], warnings: [], doubts: [] };
   const { outcome, text } = fuzzReport([], [run], { ...progress, rare: new Set() }, gaps);
   expect(outcome).toBe('unknown');
   expect(text.split('\n').slice(1)).toEqual([

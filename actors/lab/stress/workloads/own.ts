@@ -2,11 +2,17 @@
  * Runs a function of the user as a workload. The function is called repeatedly. An error that a cluster cannot cause is
  * a finding.
  */
+
 import type { Random } from '../../../../src/base/random.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
 import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
+import { clientBehind } from '../../../cluster/cluster.ts';
+import type { TimerOwner } from '../../timers/timer-scope.ts';
+import { asTimerOwner } from '../../timers/timer-scope.ts';
+import type { Attempt } from '../attempt.ts';
+import { attempt } from '../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 import type { KeyAnswer, KeyCall } from '../histories.ts';
 
@@ -45,18 +51,19 @@ export class Own implements Workload {
     const { signal, histories, name } = this.#context;
     const cluster = this.#context.clusterOf(client);
     const random = this.#context.randomOf(client);
-    const outcome = await this.#context.measure(() =>
-      this.#run({
-        cluster,
-        client,
-        random,
-        signal,
-        record: (call, run) => histories.record(`${name}-${client}`, call, run),
-      }),
-    );
-    if (outcome.type !== 'failed' || outcome.error.name === 'AbortError') return outcome.type;
-    this.#invariant.note(String(outcome.error));
+    const record: OwnWorkloadContext['record'] = (call, run) => histories.record(`${name}-${client}`, call, run);
+    const owner: TimerOwner = {
+      whenRunning: () => clientBehind(cluster).whenRunning(),
+      onError: (error) => void attempt(() => Promise.reject(error)).then((outcome) => this.#judge(outcome)),
+    };
+    const run = (): Promise<unknown> => this.#run({ cluster, client, random, signal, record });
+    const outcome = await this.#context.measure(() => asTimerOwner(owner, run));
+    this.#judge(outcome);
     return outcome.type;
+  }
+
+  #judge(outcome: Attempt<unknown>): void {
+    if (outcome.type === 'failed' && outcome.error.name !== 'AbortError') this.#invariant.note(String(outcome.error));
   }
 
   async judge(): Promise<readonly Finding[]> {

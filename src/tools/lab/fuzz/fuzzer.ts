@@ -30,6 +30,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
   readonly #tried = new Set<string>();
   /** Whether any run has tested each workload. */
   readonly #isTested = new Map<string, boolean>();
+  readonly #warnings = new Set<string>();
   #hasFaults = false;
 
   constructor(generator: FuzzGenerator) {
@@ -46,6 +47,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     for (const situation of coverage.rare) this.rare.add(situation);
     for (const label of [...coverage.faults, ...sizeLabels(trial.options)]) this.#tried.add(label);
     this.#hasFaults ||= coverage.faults.length > 0 || (controller?.run.isHit === true && trial.steps.length > 0);
+    if (verdict.warning !== undefined) this.#warnings.add(verdict.warning);
     for (const { workload } of verdict.workloads) {
       const isTested = !verdict.findings.some((finding) => finding.about === workload && isUntested(finding));
       this.#isTested.set(workload, isTested || this.#isTested.get(workload) === true);
@@ -62,6 +64,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     return {
       neverTried: aims.filter((aim) => !this.#tried.has(aim)),
       neverReached: aims.length === 0 ? [] : rareSituations.filter((situation) => !this.rare.has(situation)),
+      warnings: [...this.#warnings],
       doubts: [
         ...(this.#hasFaults ? [] : ['no fault happened']),
         ...untested.map((workload) => `the workload ${workload} was not served in any run`),

@@ -23,6 +23,8 @@ export interface FuzzGaps {
   /** The faults and the sizes of clusters that no run had. */
   readonly neverTried: readonly string[];
   readonly neverReached: readonly RareSituation[];
+  /** The warnings of the verdicts. */
+  readonly warnings: readonly string[];
   /** The reasons why the runs prove nothing, such as `no fault happened`. */
   readonly doubts: readonly string[];
 }
@@ -75,6 +77,7 @@ export function fuzzReport(
     progressText(progress),
     ...listed('never tried', gaps.neverTried),
     ...listed('never reached', gaps.neverReached),
+    ...gaps.warnings.map((warning) => `warning: ${warning}`),
     ...doubts.map((doubt) => `UNDECIDED  ${doubt}`),
     ...[...undecided, ...failures].map((each) => each.text),
     ...(outcome === 'ok' ? ['No failure.'] : []),

@@ -12,6 +12,7 @@ import type { Disturbance } from '../../../runtime/host/faults.ts';
 import type { SentMessage } from '../../../runtime/host/inspector.ts';
 import { DelayRecorder, type RecordedDelays } from '../engine/recorded-delays.ts';
 import { Recorder } from '../engine/recorder.ts';
+import { expiries } from './expiries.ts';
 import { Lateness } from './lateness.ts';
 import { apiRequestIn, describe } from './messages/describe.ts';
 import { clientPath, isStore, pathOfTarget } from './places.ts';
@@ -26,7 +27,7 @@ type Question = Pick<RunMessage, 'number' | 'from' | 'to' | 'names'> & { readonl
 
 export class MessageLog extends Recorder {
   readonly messages: RunMessage[] = [];
-  readonly events: RunEvent[] = [];
+  readonly #events: RunEvent[] = [];
   readonly #delays = new DelayRecorder();
   readonly #lateness = new Lateness();
   readonly #repetitions = new Repetitions();
@@ -42,6 +43,11 @@ export class MessageLog extends Recorder {
   /** The last term in which each store has led. */
   readonly #terms = new Map<string, number>();
 
+  /** The faults, elections and expiries, in order. */
+  get events(): readonly RunEvent[] {
+    return [...this.#events, ...expiries(this.messages)].toSorted((one, other) => one.after - other.after);
+  }
+
   get delays(): RecordedDelays {
     return this.#delays.delays();
   }
@@ -50,7 +56,7 @@ export class MessageLog extends Recorder {
   tell(atMs: number, about: string, text: string): void {
     const handling = text.startsWith('failed') ? this.#handling.get(about) : undefined;
     if (text === 'killed') this.#lateness.forget(about);
-    this.events.push({
+    this.#events.push({
       after: this.messages.length,
       atMs,
       about: about.split(', ').map(pathOfTarget).join(', '),
@@ -91,7 +97,7 @@ export class MessageLog extends Recorder {
       this.#asked.set(`${thread} ${envelope[0]} ${envelope[4]}`, { number, from, to, names, body: envelope[6] });
     if (leadsTerm !== undefined && leadsTerm > (this.#terms.get(from) ?? 0)) {
       this.#terms.set(from, leadsTerm);
-      this.events.push({ after: number - 1, atMs, about: from, text: `leads the store in term ${leadsTerm}` });
+      this.#events.push({ after: number - 1, atMs, about: from, text: `leads the store in term ${leadsTerm}` });
     }
     const identity = decided.copies === 0 ? null : identityOf(thread, peer, envelope);
     if (identity !== null) {

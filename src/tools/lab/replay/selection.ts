@@ -1,7 +1,9 @@
 /** Chooses the few messages of a run that explain a violation. */
+
 import { isInner, isProgram, isStore, placeOf } from './places.ts';
+import { lastRace } from './remarks/races.ts';
 import { type Evidence, type Remark, said, whileAsked } from './remarks/remark.ts';
-import { circumstances } from './remarks/requests.ts';
+import { circumstances, namedWrite } from './remarks/requests.ts';
 import { brokenPromises } from './remarks/rules.ts';
 import type { RunMessage, RunRecord } from './run-message.ts';
 import type { Subject } from './subject.ts';
@@ -40,7 +42,10 @@ export function select(record: RunRecord, subject: Subject, ending: Ending): Sel
   const { messages } = record;
   const evidence: Evidence = { messages, matters: (part) => subject.isVague || subject.has(part) };
   const { remarks: found, end } = remarksOf(evidence, ending);
-  const remarks = [...found, ...failures(record, subject, end)];
+  const explained = [...found, ...failures(record, subject, end)];
+  // Clients race all the time. That is only a cause if the cluster has kept its promises.
+  const isOfCluster = explained.some(({ text }) => text !== namedWrite);
+  const remarks = isOfCluster ? explained : [...explained, ...lastRace(evidence, record.events, end)];
   const needed = new Set(remarks.flatMap((remark) => neededFor(remark, messages, subject)));
   const about = messages.slice(0, end).filter((message) => subject.concerns(message) && isTelling(message));
   const others = withoutRepetitions(about, subject).filter((message) => !needed.has(message));

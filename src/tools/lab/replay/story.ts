@@ -3,7 +3,7 @@
 import type { RunViolation } from '../engine/violation.ts';
 import { aligned, eventRow, messageRow, remarkRow, seconds } from './lines.ts';
 import type { FoundMoment } from './moment.ts';
-import { isProgram, memberOf } from './places.ts';
+import { controllerPath, isProgram, memberOf, placeOf } from './places.ts';
 import type { Remark } from './remarks/remark.ts';
 import type { RunEvent, RunMessage, RunRecord } from './run-message.ts';
 import { type Selection, select } from './selection.ts';
@@ -84,12 +84,12 @@ function eventsOf({ events, messages: all }: RunRecord, { messages, end }: Selec
   const members = new Set(messages.flatMap(({ from, to }) => [memberOf(from), memberOf(to)]));
   const told = events.filter(({ atMs, about, text }) => {
     if (atMs > untilMs || repeatedEvent.test(text)) return false;
-    if (isProgram(about)) return true;
+    if (about === controllerPath) return true;
     const isOfMember = about === '' || about.split(', ').some((path) => members.has(memberOf(path)));
     return atMs >= fromMs && (isOfMember || leading.test(text) || text === 'killed');
   });
   const leader = events.findLast(({ atMs, text }) => atMs < fromMs && leading.test(text));
-  const major = told.filter(({ text }) => !/ (begins|ends)$/.test(text));
+  const major = told.filter(({ about, text }) => isProgram(about) || !/ (begins|ends)$/.test(text));
   return [...(leader === undefined ? [] : [leader]), ...(told.length > eventsMax ? major : told)];
 }
 
@@ -100,6 +100,6 @@ function withUnanswered(event: RunEvent, told: readonly RunMessage[], { messages
   const answered = new Set(messages.slice(0, after).map(({ answers }) => answers));
   const isOpen = ({ number, from, to, type }: RunMessage): boolean =>
     number <= after && isProgram(from) && type !== 'watch' && memberOf(to) === memberOf(about) && !answered.has(number);
-  const open = told.filter(isOpen).map(({ number }) => number);
-  return open.length === 0 ? event : { ...event, text: `${text}; the client gets no answer to ${open.join(', ')}` };
+  const open = told.filter(isOpen).map(({ from, number }) => `; ${placeOf(from)} gets no answer to ${number}`);
+  return { ...event, text: `${text}${open.join('')}` };
 }

@@ -56,6 +56,8 @@ export interface StressVerdict {
   readonly faults: unknown;
   /** Operations on keys that are not linearizable or could not be decided. With `keepHistory`, all operations. */
   readonly history: readonly HistoryRecord[];
+  /** A mistake of the test that makes its result doubtful, such as a timer in real time. Absent if there is none. */
+  readonly warning?: string;
   /** The verdict as a text for people. */
   readonly text: string;
 }
@@ -83,6 +85,10 @@ export function verdictOf(run: Omit<StressVerdict, 'ok' | 'outcome' | 'text'>): 
 export function bareVerdict(findings: readonly Finding[], seed: number, endMs: number): StressVerdict {
   const nothing = { workloads: [], slowMasters: [], faults: undefined, history: [] };
   return verdictOf({ seed, seconds: endMs / 1_000, findings, ...nothing });
+}
+
+export function withWarning(verdict: StressVerdict, warning: string): StressVerdict {
+  return withAdvice({ ...verdict, warning }, `warning: ${warning}`);
 }
 
 /** Adds what the user can do next. */

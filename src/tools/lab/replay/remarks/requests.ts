@@ -3,6 +3,8 @@ import { isInner, isStore, placeOf } from '../places.ts';
 import type { RunMessage } from '../run-message.ts';
 import { byName, type Evidence, type Remark, type Said, said, whileAsked } from './remark.ts';
 
+export const namedWrite = 'The violation names this write.';
+
 /** The number of earlier writes of the same kind that are shown with a wrong one. */
 const alikeMax = 4;
 
@@ -88,7 +90,7 @@ export function circumstances(evidence: Evidence, answer: RunMessage): readonly 
       number < answer.number && to === request.from && evidence.messages[answers - 1]?.type === request.type,
   );
   const cites = alike.slice(-alikeMax).map(({ message }) => message.number);
-  return [{ about: answer.number, cites, text: 'The violation names this write.' }, ...unseenWrites(evidence, request)];
+  return [{ about: answer.number, cites, text: namedWrite }, ...unseenWrites(evidence, request)];
 }
 
 function unseenWrites(evidence: Evidence, { number, from, parts: [asked] }: RunMessage): readonly Remark[] {

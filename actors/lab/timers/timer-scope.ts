@@ -1,0 +1,35 @@
+/**
+ * Decides which clock the code of a test sees. The decision follows the code through its awaits and callbacks, so the
+ * rest of the process keeps the real clock, and each client has timers of its own.
+ */
+
+import { AsyncLocalStorage } from 'node:async_hooks';
+import type { Fabric } from '../../cluster/fabric/fabric.ts';
+
+/** The code of one client, or the rest of a test. */
+export interface TimerOwner {
+  /** Resolves when the owner is not paused. */
+  readonly whenRunning: () => Promise<void>;
+  /** Takes the error of a timer's function. */
+  readonly onError: (error: unknown) => void;
+  /** Ends its timers. */
+  readonly signal?: AbortSignal;
+}
+
+export interface TimerScope {
+  readonly fabric: Pick<Fabric, 'after' | 'wallMs' | 'monotonicMs'>;
+  /** False if the test keeps the real clock. Its use is then reported to `onRealClock`. */
+  readonly isFake: boolean;
+  readonly onRealClock: (name: string) => void;
+  /** Aborted at the end of the test. */
+  readonly ended: AbortSignal;
+  readonly owner: TimerOwner;
+}
+
+export const timerScopes = new AsyncLocalStorage<TimerScope>();
+
+/** Runs a function whose timers belong to one client. Outside of `withTimers`, it only runs the function. */
+export function asTimerOwner<T>(owner: TimerOwner, run: () => T): T {
+  const scope = timerScopes.getStore();
+  return scope === undefined ? run() : timerScopes.run({ ...scope, owner }, run);
+}

@@ -1,0 +1,49 @@
+/**
+ * Finds the leases of clients that have expired. The store sends no message for that, so it shows in an entry of the
+ * log, or in a watch that sees a key of the lease go away.
+ */
+import { isProgram } from './places.ts';
+import type { RunEvent, RunMessage } from './run-message.ts';
+
+interface HeldLease {
+  readonly client: string;
+  readonly keys: Set<string>;
+}
+
+/** Returns an event for each lease that nobody asked to end, about the client that held it. */
+export function expiries(messages: readonly RunMessage[]): readonly RunEvent[] {
+  const leases = new Map<string, HeldLease>();
+  const leaseOfKey = new Map<string, string>();
+  const events: RunEvent[] = [];
+  for (const { number, atMs, from, to, type, parts } of messages) {
+    for (const part of parts) {
+      const { name } = part;
+      if (part.type === 'renewal' && isProgram(to) && !leases.has(name))
+        leases.set(name, { client: to, keys: new Set() });
+      if (part.type === 'write' && isProgram(from)) {
+        const [lease = ''] = part.holders;
+        leaseOfKey.set(name, lease);
+        leases.get(lease)?.keys.add(name);
+      }
+      const isDeletion = part.type === 'event' && part.action === 'deleted';
+      const ended = part.type === 'revocation' ? name : isDeletion ? (leaseOfKey.get(name) ?? '') : '';
+      const held = leases.get(ended);
+      if (held === undefined) continue;
+      leases.delete(ended);
+      if (isProgram(from) || type === 'end') continue;
+      events.push({
+        after: number - 1,
+        atMs,
+        about: held.client,
+        text: `loses ${lossText(ended, held)}: it has expired`,
+      });
+    }
+  }
+  return events;
+}
+
+function lossText(lease: string, { keys: [key] }: HeldLease): string {
+  const [, type, name] = /^\/?(lock|election)s\/(.+)\/[^/]+$/.exec(key ?? '') ?? [];
+  if (type !== undefined) return `the ${type} ${name}`;
+  return key === undefined ? lease : `${lease} of ${key}`;
+}
