@@ -2,12 +2,15 @@
  * An HTTP server through which `status`, `kill` and other commands reach a cluster in another process. It listens on
  * loopback and requires a token.
  */
+
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { controlBodyMax, controlPath, type PlainCommand, parseControlCommand } from '../../src/tools/cli/control.ts';
 import type { FaultPlan } from '../../src/tools/lab/faults/plan.ts';
+import type { TypedFault } from '../../src/tools/lab/faults/typed-fault.ts';
+import { planOfTyped } from '../../src/tools/lab/faults/typed-fault.ts';
 import { rolloutsOf } from '../cluster/api/rollouts.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { MembershipError } from '../cluster/membership/membership-error.ts';
@@ -57,7 +60,8 @@ async function answer(
   if (body === null) return end(response, 413, { error: `a command has at most ${controlBodyMax} bytes` });
   const parsed = parseControlCommand(body);
   if (parsed.type === 'malformed') return end(response, 400, { error: parsed.message });
-  if (parsed.command.type === 'runFaults') return runFaults(cluster, parsed.command.plan as FaultPlan, response);
+  if (parsed.command.type === 'runFaults' || parsed.command.type === 'injectFault')
+    return runFaults(cluster, parsed.command, response);
   if (parsed.command.type === 'holdLock') return holdLock(cluster, parsed.command, response);
   try {
     end(response, 200, await carryOut(cluster, parsed.command));
@@ -71,11 +75,16 @@ async function answer(
  * Runs a fault plan while the client is connected. Sends a space from time to time, because clients time out when they
  * receive nothing.
  */
-async function runFaults(cluster: Cluster, plan: FaultPlan, response: ServerResponse): Promise<void> {
+async function runFaults(
+  cluster: Cluster,
+  asked: { readonly plan: object } | TypedFault,
+  response: ServerResponse,
+): Promise<void> {
   const left = new AbortController();
   response.on('close', () => left.abort());
   const sign = setInterval(() => response.write(' '), signMs);
   try {
+    const plan = 'plan' in asked ? (asked.plan as FaultPlan) : planOfTyped(asked);
     const report = await cluster.faults.run(plan, { signal: left.signal });
     response.end(JSON.stringify(report));
   } catch (error) {

@@ -1,13 +1,15 @@
-/** `threemaster faults run` and `list`: runs fault plans against a cluster in another process. */
+/** `threemaster faults`: runs fault plans against a cluster in another process. */
 
 import { alignedColumns } from '../../src/base/aligned-columns.ts';
 import { readStrictYaml } from '../../src/kubernetes/api/yaml/yaml-text.ts';
+import type { ControlCommand } from '../../src/tools/cli/control.ts';
 import type { FaultsRequest, OutputFormat } from '../../src/tools/cli/invocation.ts';
 import { parseFaultPlan } from '../../src/tools/lab/faults/parse-plan.ts';
 import type { FaultPlan } from '../../src/tools/lab/faults/plan.ts';
 import { FaultPlanError } from '../../src/tools/lab/faults/plan-error.ts';
 import { readyFaultPlans } from '../../src/tools/lab/faults/ready-plans.ts';
 import type { FaultReport } from '../../src/tools/lab/faults/report.ts';
+import { describeKinds } from '../../src/tools/lab/faults/typed-fault.ts';
 import { readTextFile } from '../io/text-file.ts';
 import { CommandError } from './command-error.ts';
 import { ask, type Surroundings } from './control.ts';
@@ -23,6 +25,17 @@ export function listFaultPlans({ terminal }: Surroundings, output: OutputFormat)
   return 0;
 }
 
+export function listFaultKinds({ terminal }: Surroundings, output: OutputFormat): number {
+  const kinds = describeKinds();
+  const rows = kinds.map(({ name, help, fields }) => [
+    name,
+    fields.map((field) => (field.isNeeded ? field.name : `[${field.name}]`)).join(' '),
+    help,
+  ]);
+  printResult(terminal, output, alignedColumns([['KIND', 'FIELDS', 'WHAT HAPPENS'], ...rows]), { kinds });
+  return 0;
+}
+
 /** Runs a plan until all its faults have ended. Returns 0 only if every fault happened. */
 export async function runFaultPlan(
   surroundings: Surroundings,
@@ -31,8 +44,22 @@ export async function runFaultPlan(
   output: OutputFormat,
 ): Promise<number> {
   const found = await faultPlanNamed(wanted);
-  const plan = seed === null ? found : { ...found, seed };
-  const report = (await ask(surroundings, name, { type: 'runFaults', plan })) as FaultReport;
+  return askForFaults(
+    surroundings,
+    name,
+    { type: 'runFaults', plan: seed === null ? found : { ...found, seed } },
+    output,
+  );
+}
+
+/** Returns when all faults have ended: 0 only if each of them happened. */
+export async function askForFaults(
+  surroundings: Surroundings,
+  name: string,
+  command: Extract<ControlCommand, { readonly type: 'runFaults' | 'injectFault' }>,
+  output: OutputFormat,
+): Promise<number> {
+  const report = (await ask(surroundings, name, command)) as FaultReport;
   printResult(surroundings.terminal, output, reportText(report), report);
   return report.faults.every(({ prevented }) => prevented === null) ? 0 : 1;
 }

@@ -1,11 +1,12 @@
 /** Parses the command line, and runs the command. */
+
 import { readFileSync } from 'node:fs';
 import { parseCommandLine } from '../../src/tools/cli/command-line.ts';
 import type { Invocation } from '../../src/tools/cli/invocation.ts';
 import { control, deleteCluster, listClusters, type Surroundings, showStatus, showWhy } from './control.ts';
 import { showDemo } from './demo-cluster.ts';
 import { serveDetached, startDetached } from './detached.ts';
-import { listFaultPlans, runFaultPlan } from './fault-plans.ts';
+import { askForFaults, listFaultKinds, listFaultPlans, runFaultPlan } from './fault-plans.ts';
 import { Home } from './home.ts';
 import { manageImages } from './images.ts';
 import { runWithLock } from './lock.ts';
@@ -74,6 +75,10 @@ async function carryOut(invocation: Invocation, detach: Start): Promise<number> 
       return runWithLock(surroundings, invocation.name, invocation.request);
     case 'restoreSnapshot':
       return restoreFromEtcd(surroundings, invocation, invocation.output);
+    case 'injectFault':
+      return askForFaults(surroundings, invocation.name, invocation.command, invocation.output);
+    case 'listFaultKinds':
+      return listFaultKinds(surroundings, invocation.output);
     case 'listFaults':
       return listFaultPlans(surroundings, invocation.output);
     case 'logs':

@@ -5,7 +5,7 @@
 import { keys$, never } from 'threemaster/lab';
 
 async function visit({ cluster, client }) {
-  if ((await cluster.store.get('room/guest')) !== null) return;
+  if ((await cluster.store.get('room/guest')) !== undefined) return;
   await cluster.store.put('room/guest', `guest-${client}`);
   await cluster.sleep(100);
   await cluster.store.delete('room/guest');

@@ -1,5 +1,7 @@
 /** Executes the commands that the buttons of a dashboard send. */
+
 import type { ControlCommand } from '../../../src/tools/cli/control.ts';
+import { planOfTyped } from '../../../src/tools/lab/faults/typed-fault.ts';
 import type { RunningCluster } from '../lifecycle/running-cluster.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 
@@ -7,7 +9,10 @@ import { ClusterOptionsError } from '../options/options.ts';
  * Executes a command. Rejects with ClusterOptionsError if there is no button for it, and with the errors of the Cluster
  * method that it calls.
  */
-export async function carryOut({ faults, masters }: RunningCluster, command: ControlCommand): Promise<void> {
+export async function carryOut(
+  { faults, faultPlans, masters }: RunningCluster,
+  command: ControlCommand,
+): Promise<void> {
   switch (command.type) {
     case 'kill':
     case 'restart':
@@ -16,6 +21,13 @@ export async function carryOut({ faults, masters }: RunningCluster, command: Con
       return faults[command.type](command.member);
     case 'partition':
       return faults.partition(command.groups);
+    case 'injectFault': {
+      const {
+        faults: [fault],
+      } = await faultPlans.run(planOfTyped(command));
+      if (typeof fault?.prevented === 'string') throw new ClusterOptionsError(fault.prevented);
+      return;
+    }
     case 'heal':
       return faults.heal();
     case 'addMaster':

@@ -1,4 +1,5 @@
 /** The HTTPS server of a dashboard. src/tools/dashboard/guard.ts decides which requests are allowed. */
+
 import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { createSecureServer, type Http2ServerRequest, type Http2ServerResponse } from 'node:http2';
@@ -10,6 +11,8 @@ import { controlBodyMax, parseControlCommand } from '../../../src/tools/cli/cont
 import { type BoardTexts, changeBetween } from '../../../src/tools/dashboard/board.ts';
 import { type Guard, judge, pageHeaders } from '../../../src/tools/dashboard/guard.ts';
 import { pageStreamsMax } from '../../../src/tools/dashboard/limits.ts';
+import { FaultPlanError } from '../../../src/tools/lab/faults/plan-error.ts';
+import { describeKinds } from '../../../src/tools/lab/faults/typed-fault.ts';
 import { collectBody, headersOf } from '../../io/http/incoming-request.ts';
 import { listenAt, OpenSockets } from '../../io/listening.ts';
 import { isSameText } from '../../io/same-text.ts';
@@ -112,6 +115,8 @@ class Pages {
         return this.#stream(response, { board: this.#board(), happenings: this.#happenings() });
       case '/rates':
         return this.#stream(response, { rates: this.#rates() });
+      case '/fault-kinds':
+        return end(response, 200, json, JSON.stringify(describeKinds()));
       case '/kinds':
         return end(response, 200, json, JSON.stringify(await this.#objects.kinds()));
       case '/table':
@@ -203,5 +208,5 @@ function end(response: Http2ServerResponse, status: number, headers: object, bod
 function statusOf(error: unknown): number {
   if (error instanceof StatusError) return error.status.code;
   if (error instanceof MembershipError) return 409;
-  return error instanceof ClusterOptionsError ? 400 : 500;
+  return error instanceof ClusterOptionsError || error instanceof FaultPlanError ? 400 : 500;
 }

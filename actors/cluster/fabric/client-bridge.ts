@@ -19,6 +19,8 @@ export type ActorCalls = Pick<Bridge, 'ask' | 'stream' | 'isClosed'>;
 export interface ClientOptions {
   /** The name in fault plans and stories. */
   readonly name?: string;
+  /** Is called with each reply. */
+  readonly onReply?: (reply: unknown) => void;
   /** Default: the same place as all members. */
   readonly place?: {
     /** Returns how long a message travels between the client and an actor, in milliseconds. */
@@ -111,6 +113,7 @@ export class ClientBridge implements ActorCalls {
     const outcome = await this.#bridge.ask(to, this.#signed(body), timeoutMs);
     if (delayMs > 0) await this.#travel(delayMs);
     if (this.#network.isClosed && !(await this.#reconnectsBefore(endMs))) return this.whenRunning(timedOut);
+    if (outcome.type !== 'failed') this.#options.onReply?.(outcome.reply);
     return this.#process.isClosed ? this.whenRunning(outcome) : outcome;
   }
 

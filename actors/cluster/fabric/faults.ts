@@ -44,6 +44,8 @@ export class Faults {
   readonly #hasReplicas: boolean;
   /** The program, and clients in it that can be paused or cut off by themselves, by name. */
   readonly clients = new Map<string, FaultyClient>();
+  /** Checks that must see every change, each with the revision that it has reached. No fault compacts past them. */
+  readonly historyReaders = new Set<{ readonly through: number }>();
   #partition: readonly FaultRule[] = [];
   #disturbances: readonly FaultRule[] = [];
   /** Rules in addition to those of `disturb` and partitions. Each list ends separately. */

@@ -3,6 +3,7 @@
 import { filter, map, merge, type Observable, Subject } from 'rxjs';
 import type { StringMap } from '../../../src/kubernetes/api/object-meta.ts';
 import { readStrictYaml } from '../../../src/kubernetes/api/yaml/yaml-text.ts';
+import type { Revision } from '../../../src/store/mvcc/key-value.ts';
 import { namedTargets } from '../../../src/tools/lab/faults/named-targets.ts';
 import { type PlannedFaults, parseFaultPlan } from '../../../src/tools/lab/faults/parse-plan.ts';
 import { type FaultMoment, type FaultPlan, faultMoments } from '../../../src/tools/lab/faults/plan.ts';
@@ -89,10 +90,7 @@ export class FaultPlans {
     this.#injector = new FaultInjector({
       ...sources,
       membership: (needs) => this.#membership(needs),
-      compact: async () => {
-        const { store } = sources;
-        return store.request({ type: 'compact', revision: await store.revision() }, 'compacted');
-      },
+      compact: () => this.#compact(),
       deletePods: (choice, random) => deletePods(sources.api, choice, random),
     });
   }
@@ -252,6 +250,13 @@ export class FaultPlans {
     const labels = needs.labels ? await nodeLabels(this.#sources.api) : new Map<string, StringMap>();
     const clients = [...faults.clients.keys()].filter((name) => name !== wholeProgram);
     return { masters: members(), nodes: nodes(), clients, labels, leaders };
+  }
+
+  async #compact(): Promise<unknown> {
+    const { store, faults } = this.#sources;
+    const newest = await store.revision();
+    const revision = Math.min(newest, ...[...faults.historyReaders].map(({ through }) => through)) as Revision;
+    return store.request({ type: 'compact', revision }, 'compacted');
   }
 
   async #leaders(): Promise<Membership['leaders']> {

@@ -3,6 +3,7 @@
 import { errorResponse } from '../../../src/control-plane/apiserver/objects/calls/answer.ts';
 import { responseHeaders } from '../../../src/control-plane/apiserver/requests/gateway/response-headers.ts';
 import { translateRequest } from '../../../src/control-plane/apiserver/requests/gateway/translate.ts';
+import { StatusError } from '../../../src/kubernetes/api/status.ts';
 import { serviceUnavailable } from '../../../src/kubernetes/api/status-errors.ts';
 import type { ApiResponse, ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
 import type { HttpHeaders, HttpRequest } from '../../../src/runtime/ports/listener-port.ts';
@@ -32,10 +33,15 @@ export function exchange(
     if (!hasLeft) respondWith(response, answer);
   };
   if (translation.type === 'refuse') respond(translation.response);
-  else void api.send(translation.request).then(respond);
+  else void api.send(translation.request).catch(responseOf).then(respond);
   return () => {
     hasLeft = true;
   };
+}
+
+/** Without an API server that answers, the client gets the status that a load balancer would send. */
+function responseOf(error: unknown): ApiResponse {
+  return errorResponse(error instanceof StatusError ? error : serviceUnavailable(String(error), 1));
 }
 
 function follow(api: ApiClient, request: ResourceRequest, answer: AnswerTaker): () => void {
@@ -46,6 +52,7 @@ function follow(api: ApiClient, request: ResourceRequest, answer: AnswerTaker): 
       hasBegun = true;
       answer.head(item.status, responseHeaders(item));
     },
+    error: (error: unknown) => (hasBegun ? answer.end() : respondWith(responseOf(error), answer)),
     complete: () => {
       if (hasBegun) answer.end();
       else respondWith(errorResponse(serviceUnavailable('no API server is running', 1)), answer);

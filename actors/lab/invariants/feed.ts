@@ -11,7 +11,7 @@ import type { Event } from '../../../src/store/mvcc/event.ts';
 import { prefixRange } from '../../../src/store/mvcc/key-range.ts';
 import type { Revision } from '../../../src/store/mvcc/key-value.ts';
 import { StoreRequestError } from '../../cluster/api/store-client.ts';
-import { type Cluster, partsOf } from '../../cluster/cluster.ts';
+import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { checkArguments, runningCluster } from '../lab-calls.ts';
 
@@ -30,8 +30,6 @@ const reopenMs = 20;
 const progressMs = 100;
 const pollMs = 10;
 
-const openFeeds = new WeakMap<Cluster, Set<Feed>>();
-
 /** Returns the changes of all keys that begin with `prefix`. Each subscriber gets the existing keys first. */
 export function keys$(cluster: Cluster, prefix: string): Observable<KeyChange> {
   checkArguments({ cluster: [cluster, runningCluster], prefix: [prefix, text()] });
@@ -43,7 +41,7 @@ export function keys$(cluster: Cluster, prefix: string): Observable<KeyChange> {
  * the store does not answer.
  */
 export async function feedsCaughtUp(cluster: Cluster): Promise<void> {
-  const feeds = openFeeds.get(cluster) ?? new Set<Feed>();
+  const feeds = runningOf(cluster).faults.historyReaders;
   if (feeds.size === 0 || partsOf(cluster).bridge.isClosed) return;
   const revision = await cluster.store.revision();
   while ([...feeds].some((feed) => feed.through < revision)) await cluster.sleep(pollMs);
@@ -65,8 +63,7 @@ class Feed {
     this.#cluster = cluster;
     this.#prefix = prefix;
     this.#subscriber = subscriber;
-    const feeds = openFeeds.get(cluster) ?? new Set();
-    openFeeds.set(cluster, feeds.add(this));
+    const feeds = runningOf(cluster).faults.historyReaders.add(this);
     this.subscription.add(() => {
       feeds.delete(this);
       this.#cancelTimer();

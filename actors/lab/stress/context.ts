@@ -80,7 +80,7 @@ export class WorkloadContext {
   clusterOf(client: number): Cluster {
     const known = this.#clients.get(client);
     if (known !== undefined) return known.cluster;
-    const opened = runningOf(this.cluster).openClient();
+    const opened = runningOf(this.cluster).openClient({ onReply: (reply) => this.#noteService(reply) });
     const cluster = clientOf(this.cluster, opened.client);
     this.#clients.set(client, { cluster, close: opened.close });
     return cluster;
@@ -163,6 +163,12 @@ export class WorkloadContext {
       const fault = await faultOf();
       if (fault === null || !(await this.#pause(startMs, withinMs))) return fault;
     }
+  }
+
+  /** One operation of a workload can last for the whole run, as that of a leader does. */
+  #noteService(reply: unknown): void {
+    const { type, status = 0 } = (reply ?? {}) as { readonly type?: string; readonly status?: number };
+    if (type !== 'failed' && status < 500) this.gap?.noteService(this.cluster.nowMs());
   }
 
   /** Waits before the next attempt. Resolves with false if the time is over. */

@@ -150,6 +150,18 @@ function addFaults(program: Command, take: Take): void {
     .action((plan: string, { name, output, seed }: Common & { seed?: number }) => {
       take({ type: 'runFaults', name, output, request: { plan, seed: seed ?? null } });
     });
+  common(faults.command('inject'))
+    .description('inject one fault of any kind, and return when it has ended; Ctrl-C ends it at once')
+    .argument('<kind>', 'a name that `faults kinds` prints')
+    .argument('<target>', "such as master-0, leader or 'random node'")
+    .argument('[fields...]', 'the other fields of its step in a plan, such as for=3s by=50ms')
+    .action((kind: string, target: string, fields: readonly string[], { name, output }: Common) => {
+      take({ type: 'injectFault', name, output, command: { type: 'injectFault', kind, target, fields } });
+    });
+  addOutput(faults.command('kinds'))
+    .description('list the kinds of faults')
+    .allowExcessArguments(false)
+    .action(({ output }: Common) => take({ type: 'listFaultKinds', output }));
   addOutput(faults.command('list'))
     .description('list the built-in fault plans')
     .allowExcessArguments(false)

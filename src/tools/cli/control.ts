@@ -47,6 +47,8 @@ export type ControlCommand =
    * disconnects, the plan ends.
    */
   | { readonly type: 'runFaults'; readonly plan: object }
+  /** The same for one fault, as people type it: `fields` are texts such as `for=3s`. */
+  | { readonly type: 'injectFault'; readonly kind: string; readonly target: string; readonly fields: readonly string[] }
   /** The answer is a line of `LockNews` at each change. The lock is held while the client is connected. */
   | { readonly type: 'holdLock'; readonly lock: string; readonly ttlSeconds: number; readonly waits: boolean }
   /** The answer has the address of the page. `port` is null for any port. */
@@ -58,7 +60,7 @@ export type ControlCommand =
   | { readonly type: 'stop' };
 
 /** The commands that correspond to a command of the command line. */
-export type PlainCommand = Exclude<ControlCommand, { readonly type: 'runFaults' | 'holdLock' }>;
+export type PlainCommand = Exclude<ControlCommand, { readonly type: 'runFaults' | 'injectFault' | 'holdLock' }>;
 
 /** News of a lock. `taken` is sent only if the client does not want to wait. After `held`, only `lost` can follow. */
 export type LockNews =
@@ -108,6 +110,8 @@ function parseFields(fields: Record<string, unknown>): ParsedControlCommand {
       return { type: 'command', command: rollouts === true ? { type, rollouts } : { type } };
     case 'why':
       return parseWhy(fields);
+    case 'injectFault':
+      return parseFault(fields);
     case 'addMaster':
       return { type: 'command', command: learner === true ? { type, learner } : { type } };
     case 'heal':
@@ -156,6 +160,12 @@ function parseFields(fields: Record<string, unknown>): ParsedControlCommand {
     default:
       return malformed(`unknown command ${JSON.stringify(type)}`);
   }
+}
+
+function parseFault({ kind, target, fields }: Record<string, unknown>): ParsedControlCommand {
+  return isText(kind) && isText(target) && Array.isArray(fields) && fields.every(isText)
+    ? { type: 'command', command: { type: 'injectFault', kind, target, fields } }
+    : malformed('kind and target must be texts, and fields a list of texts such as for=3s');
 }
 
 function parseWhy({ object, namespace = null, sinceMs = null }: Record<string, unknown>): ParsedControlCommand {

@@ -1,7 +1,8 @@
 /** The commands of the command line, with their arguments. */
+
 import type { FlagValues } from '../options/row.ts';
 import type { startOptions } from '../options/table.ts';
-import type { PlainCommand } from './control.ts';
+import type { ControlCommand, PlainCommand } from './control.ts';
 import type { DemoRequest } from './demo-command.ts';
 import type { ImageRequest } from './image-commands.ts';
 import type { LabRequest } from './lab-commands.ts';
@@ -97,7 +98,13 @@ export type Invocation =
       readonly output: OutputFormat;
       readonly request: FaultsRequest;
     }
-  | { readonly type: 'listFaults'; readonly output: OutputFormat }
+  | {
+      readonly type: 'injectFault';
+      readonly name: string;
+      readonly output: OutputFormat;
+      readonly command: Extract<ControlCommand, { readonly type: 'injectFault' }>;
+    }
+  | { readonly type: 'listFaults' | 'listFaultKinds'; readonly output: OutputFormat }
   /** Prints what the members of a detached cluster have reported. */
   | { readonly type: 'logs'; readonly name: string; readonly output: OutputFormat; readonly request: LogsRequest }
   /** Prints the script with which a shell completes commands. */

@@ -1,6 +1,7 @@
 /** The script of the dashboard. It keeps the state that the server sends, and draws it at most once per frame. */
 import type { BoardChange, ClusterView, MasterView, NodeView, TimelineRow } from '../messages.ts';
 import { byId } from './dom.ts';
+import { listenToFaults } from './inject.ts';
 import { listenToMasters, showCluster, showMasters } from './masters.ts';
 import { showNodes } from './nodes.ts';
 import { listenToObjects } from './objects.ts';
@@ -76,4 +77,5 @@ setInterval(() => {
 listenToMasters();
 listenToRates();
 connect();
+listenToFaults().catch((error: unknown) => say(String(error)));
 listenToObjects().catch((error: unknown) => say(String(error)));

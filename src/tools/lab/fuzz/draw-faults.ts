@@ -59,7 +59,7 @@ export function drawChoice(names: TargetNames, random: Random, among = faultChoi
 /** Returns a fault of any length for one of the targets. */
 export function drawFault(choice: FaultChoice, names: TargetNames, seconds: number, random: Random): FaultAction {
   const target = drawTarget(choice, names, leaderChance, random);
-  return faultKinds[choice.fault].draw(target, `${random.pick(drawLengths(seconds, random))}ms`, random);
+  return faultKinds[choice.fault].draw(target, `${random.pick(drawLengths([choice], seconds, random))}ms`, random);
 }
 
 /** Returns the faults of a new run, at random times. */
@@ -69,10 +69,10 @@ export function drawSteps(
   seconds: number,
   random: Random,
 ): readonly FaultStep[] {
-  const lengthsMs = drawLengths(seconds, random);
+  const lengthsMs = drawLengths(chosen, seconds, random);
   const lastMs = seconds * 1_000 * faultyPart;
   // Long faults would otherwise hold all members down together.
-  const gapMs = Math.min(lastMs, Math.max(random.pick(gapsMs), lastMs / stepsMax, Math.min(...lengthsMs)));
+  const gapMs = Math.min(lastMs, Math.max(random.pick(gapsMs), lastMs / stepsMax, Math.min(...lengthsMs) / 2));
   const shareOfLeader = random.pick([0, leaderChance, 1]);
   const draw = (choice: FaultChoice, share: number): FaultAction =>
     faultKinds[choice.fault].draw(drawTarget(choice, names, share, random), `${random.pick(lengthsMs)}ms`, random);
@@ -86,8 +86,10 @@ export function drawSteps(
 }
 
 /** Faults are shorter than an election, about as long as one, or so long that leases and grace periods end. */
-function drawLengths(seconds: number, random: Random): readonly number[] {
+function drawLengths(chosen: readonly FaultChoice[], seconds: number, random: Random): readonly number[] {
   const long = [0.3, 0.5, 0.8].map((share) => Math.max(1_500, Math.round(share * seconds * 1_000)));
+  // Only masters have elections. The others mostly show their bugs when somebody has given up on them.
+  if (chosen.some(({ target }) => target === 'client' || target === 'node') && random.chance(0.5)) return long;
   return random.pick([[20, 100, 300], [100, 300, 1_000], [300, 1_000, 2_000], long]);
 }
 

@@ -67,6 +67,7 @@ const sizes = [
   [5, 2],
 ] as const;
 const otherSizeChance = 0.35;
+const clientChoices = faultChoices.filter(({ target }) => target === 'client');
 
 export class WorkloadGenerator implements FuzzGenerator {
   readonly aims: readonly string[];
@@ -114,8 +115,7 @@ export class WorkloadGenerator implements FuzzGenerator {
     const random = this.#random;
     const { module, nodes, parts } = setup;
     const seconds = Math.ceil(setup.seconds * 10 * (firstShares[begun - 1] ?? 1)) / 10;
-    const [masters, learners] =
-      this.#size(begun);
+    const [masters, learners] = this.#size(begun);
     const options = { ...setup.options, ...(setup.masters === null ? { masters, learners } : {}), seconds };
     const names = {
       master: numbered('master', setup.masters ?? masters),
@@ -124,7 +124,8 @@ export class WorkloadGenerator implements FuzzGenerator {
       client: clients,
     };
     // Many bugs need no failure, and failures would only keep the clients from their work.
-    const steps = begun === 1 ? [oneBehind(seconds)] : drawSteps(this.#choose(names), names, seconds, random);
+    const steps =
+      begun === 1 ? [oneBehind(seconds)] : drawSteps(this.#choose(names, module !== null), names, seconds, random);
     return { seed: random.integer(1, seedMax), subject: 'workloads', module, options, steps };
   }
 
@@ -135,10 +136,15 @@ export class WorkloadGenerator implements FuzzGenerator {
     return sizes[this.#otherSizes % sizes.length] ?? [3, 0];
   }
 
-  /** Chooses the faults of a run. One of them is new, until all have been drawn. */
-  #choose(names: TargetNames): readonly FaultChoice[] {
-    const any = (): FaultChoice => must(drawChoice(names, this.#random), 'every cluster has a master');
-    const chosen = [any(), drawChoice(names, this.#random, this.#undrawn) ?? any()];
+  /**
+   * Chooses the faults of a run. One of them is new, until all have been drawn. The cluster is not the suspect in the
+   * test of a user, so half of its runs have faults of its clients.
+   */
+  #choose(names: TargetNames, isOwn: boolean): readonly FaultChoice[] {
+    const random = this.#random;
+    const any = (): FaultChoice => must(drawChoice(names, random), 'every cluster has a master');
+    const first = isOwn && random.chance(0.5) ? drawChoice(names, random, clientChoices) : undefined;
+    const chosen = [first ?? any(), drawChoice(names, random, this.#undrawn) ?? any()];
     this.#undrawn = this.#undrawn.filter((choice) => !chosen.includes(choice));
     return chosen;
   }

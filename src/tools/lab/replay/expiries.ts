@@ -43,7 +43,7 @@ export function expiries(messages: readonly RunMessage[]): readonly RunEvent[] {
 }
 
 function lossText(lease: string, { keys: [key] }: HeldLease): string {
-  const [, type, name] = /^\/?(lock|election)s\/(.+)\/[^/]+$/.exec(key ?? '') ?? [];
+  const [, type, name] = /^(lock|election)\/(.+)\/[^/]+$/.exec(key ?? '') ?? [];
   if (type !== undefined) return `the ${type} ${name}`;
   return key === undefined ? lease : `${lease} of ${key}`;
 }

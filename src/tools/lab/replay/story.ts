@@ -5,7 +5,7 @@ import { aligned, eventRow, messageRow, remarkRow, seconds } from './lines.ts';
 import type { FoundMoment } from './moment.ts';
 import { controllerPath, isProgram, memberOf, placeOf } from './places.ts';
 import type { Remark } from './remarks/remark.ts';
-import type { RunEvent, RunMessage, RunRecord } from './run-message.ts';
+import type { Part, RunEvent, RunMessage, RunRecord } from './run-message.ts';
 import { type Selection, select } from './selection.ts';
 import { Subject } from './subject.ts';
 
@@ -36,11 +36,19 @@ export function storyOf(record: RunRecord, violation: RunViolation): Story {
   const subject = new Subject(names, record.messages);
   const [, revision] = /\brevision (\d+)/.exec(text) ?? [];
   const later = atMs === null ? -1 : record.messages.findIndex((message) => message.atMs >= atMs);
-  const ending = { number: later === -1 ? null : later, revision: revision === undefined ? null : Number(revision) };
+  const number = answerToChange(record, text) ?? (later === -1 ? null : later);
+  const ending = { number, revision: revision === undefined ? null : Number(revision) };
   const head = `VIOLATED  ${claim}, ${atMs === null ? 'found at the end' : `at ${seconds(atMs)}`}`;
   // The messages show the content of a record better.
   const detail = text.includes('{"') && names.length > 0 ? names.join(', ') : shortened(text);
   return tell(record, select(record, subject, ending), subject, [`${head}: ${detail}`, legend]);
+}
+
+/** A check can see the change of a key long after it has happened. Returns the answer to its write, or undefined. */
+function answerToChange({ messages }: RunRecord, violation: string): number | undefined {
+  const revision = Number(/"revision":(\d+)/.exec(violation)?.[1]);
+  const isAnswer = (part: Part): boolean => part.type === 'written' && part.revision === revision;
+  return messages.findLast(({ parts }) => parts.some(isAnswer))?.number;
 }
 
 function shortened(text: string): string {

@@ -1,6 +1,7 @@
 /** The longest time in which no operation succeeded. */
 export class LongestGap {
   #lastMs: number;
+  #servedMs: number;
   #longestMs = 0;
   /** The part of the present gap in which no operation could have succeeded. */
   #excusedMs = 0;
@@ -8,13 +9,20 @@ export class LongestGap {
 
   constructor(startMs: number) {
     this.#lastMs = startMs;
+    this.#servedMs = startMs;
   }
 
   /** An operation succeeded. */
   note(nowMs: number): void {
     this.#longestMs = this.upTo(nowMs);
-    this.#avoidableMs = this.avoidableUpTo(nowMs);
     this.#lastMs = nowMs;
+    this.noteService(nowMs);
+  }
+
+  /** A request succeeded, although its operation goes on. This only ends the gap of `avoidableUpTo`. */
+  noteService(nowMs: number): void {
+    this.#avoidableMs = this.avoidableUpTo(nowMs);
+    this.#servedMs = nowMs;
     this.#excusedMs = 0;
   }
 
@@ -25,7 +33,7 @@ export class LongestGap {
 
   /** Like `upTo`, but without the excused time of each gap. */
   avoidableUpTo(nowMs: number): number {
-    return Math.max(this.#avoidableMs, nowMs - this.#lastMs - this.#excusedMs);
+    return Math.max(this.#avoidableMs, nowMs - this.#servedMs - this.#excusedMs);
   }
 
   /** Returns the longest gap, including the one that lasts until now. */

@@ -70,13 +70,25 @@ function remarkOf(
     first?.type === 'written'
       ? `wrote ${written(first)}`
       : `read ${first === undefined || second !== undefined ? name : valueText(first)}`;
-  const between = events.filter(
-    ({ about, after }) => about === to && after >= (answer.answers ?? 0) && after < answers,
-  );
-  const deeds = [known, ...new Set(between.flatMap(({ text }) => pastTense(text)))].join(', ');
-  const race = `wrote ${written(write)} after ${placeOf(missed.message.to)} had written ${written(missed)}`;
+  const faultsOf = (client: string, until: number): readonly string[] => {
+    // The faults of a client since its last read can explain its write.
+    const since =
+      client === to ? answer : messages.slice(0, until).findLast((each) => each.to === client && isRead(each));
+    const own = events.filter(
+      ({ about, after }) => about === client && after >= (since?.answers ?? 0) && after < until,
+    );
+    return [...new Set(own.flatMap(({ text }) => pastTense(text)))];
+  };
+  const deeds = [known, ...faultsOf(to, answers)].join(', ');
+  const others = faultsOf(missed.message.to, missed.message.number);
+  const other = `${placeOf(missed.message.to)}${others.length === 0 ? '' : `, which ${others.join(' and ')},`}`;
+  const race = `wrote ${written(write)} after ${other} had written ${written(missed)}`;
   const text = `${placeOf(to)} ${deeds}, and ${race}.`;
   return { about: number, cites: [answer.number, missed.message.number], text };
+}
+
+function isRead({ parts }: RunMessage): boolean {
+  return parts.some(({ type }) => type === 'read');
 }
 
 function askedPart({ answers = 0 }: RunMessage, messages: readonly RunMessage[]): Part | undefined {
@@ -84,6 +96,7 @@ function askedPart({ answers = 0 }: RunMessage, messages: readonly RunMessage[])
 }
 
 function valueText({ name, related: [value], text }: Part): string {
+  if (text.startsWith(`${name} does not exist`)) return `that ${name} did not exist`;
   return text.startsWith(`${name} = ${value}`) ? `${name} = ${value}` : name;
 }
 

@@ -1,0 +1,48 @@
+/** One fault as people type it, in the command or in the dashboard. */
+
+import { readStrictYaml } from '../../../kubernetes/api/yaml/yaml-text.ts';
+import { faultKinds } from './kinds.ts';
+import { parseFaultPlan } from './parse-plan.ts';
+import type { FaultPlan } from './plan.ts';
+import { FaultPlanError, shown } from './plan-error.ts';
+
+export interface TypedFault {
+  readonly kind: string;
+  readonly target: string;
+  /** Such as `for=3s`. */
+  readonly fields: readonly string[];
+}
+
+export interface KindDescription {
+  readonly name: string;
+  readonly help: string;
+  /** What the target must be. */
+  readonly target: string;
+  readonly fields: readonly { readonly name: string; readonly expected: string; readonly isNeeded: boolean }[];
+}
+
+export function describeKinds(): readonly KindDescription[] {
+  return Object.entries(faultKinds).map(([name, { help, subject, needs, may }]) => {
+    const fields = Object.entries({ ...needs, ...may }).map(([field, { expected }]) => {
+      return { name: field, expected, isNeeded: field in needs };
+    });
+    return { name, help, target: subject.expected, fields };
+  });
+}
+
+/** Returns a plan with this fault. Values are YAML, so that they can be numbers and lists. Throws FaultPlanError. */
+export function planOfTyped({ kind, target, fields }: TypedFault): FaultPlan {
+  const others = fields.map((field) => {
+    const [, name, value] = /^([^=]+)=(.*)$/s.exec(field) ?? [];
+    if (name === undefined) throw new FaultPlanError('steps[0]', 'fields such as for=3s', shown(field));
+    return [name, valueOf(value ?? '')];
+  });
+  const plan = { steps: [Object.fromEntries([[kind, valueOf(target)], ...others])] };
+  parseFaultPlan(plan);
+  return plan;
+}
+
+function valueOf(text: string): unknown {
+  const read = readStrictYaml(text);
+  return read.type === 'read' ? read.value : text;
+}
