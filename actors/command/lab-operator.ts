@@ -4,22 +4,21 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { quoted } from '../../src/base/shell-word.ts';
 import type { OperatorRequest } from '../../src/tools/cli/lab-operator.ts';
+import type { ReplayRequest } from '../../src/tools/cli/lab-replay.ts';
 import { progressLine } from '../../src/tools/cli/progress-line.ts';
+import type { Failure } from '../../src/tools/lab/engine/failure.ts';
 import { parseFaults } from '../../src/tools/lab/programs/program-fault.ts';
-import type { Cluster } from '../cluster/cluster.ts';
-import { exploreProgram } from '../lab/programs/explore-program.ts';
+import { exploreProgram, replayProgram } from '../lab/explore-program.ts';
 import { CommandError } from './command-error.ts';
 import type { Terminal } from './terminal.ts';
 import { ownCommand } from './typed-command.ts';
 
-/** Returns 0 only if the program survives. Ctrl-C ends the test after the current run, with a report until then. */
+/** Returns 0 only if the program survives. Ctrl-C ends the test, with a report until then. */
 export async function testOperator(request: OperatorRequest, terminal: Terminal): Promise<number> {
   const { program, scenario, replicas, faultsPerRun, runsMax, minutesMax, quietMs, settleMs } = request;
   const { only, masters, nodes, controllers, bugs } = request;
   if (only !== null) checkFaults(only);
   const files = (await Promise.all(request.prepare.map(manifestsAt))).flat();
-  const interrupt = new AbortController();
-  process.once('SIGINT', () => interrupt.abort());
   let startedMs = performance.now();
   terminal.progress('two runs without faults');
   const report = await exploreProgram(
@@ -34,8 +33,9 @@ export async function testOperator(request: OperatorRequest, terminal: Terminal)
       settleMs,
       ...(only === null ? {} : { only }),
       cluster: { nodes, bugs, ...(masters && { masters }), ...(controllers && { controllers }) },
-      prepare: (cluster) => applyAll(cluster, files),
-      signal: interrupt.signal,
+      prepare: files,
+      failureFile: request.save,
+      signal: interruption(),
       onProgress: ({ done, points }) => {
         if (done === 0) startedMs = performance.now();
         terminal.progress(progressLine(done, points, performance.now() - startedMs));
@@ -46,6 +46,23 @@ export async function testOperator(request: OperatorRequest, terminal: Terminal)
   terminal.progress('');
   terminal.print(report.text);
   return report.ok ? 0 : 1;
+}
+
+/** Runs `threemaster lab replay` for the failure of a program. Returns 0 only if no run fails. */
+export async function replayOperator(failure: Failure, request: ReplayRequest, terminal: Terminal): Promise<number> {
+  const { file, changes, about, until, html } = request;
+  if (changes.length > 0 || (about ?? until ?? html) !== null)
+    throw new CommandError(`${file} is of a program, whose run has no messages to change or show: give only the file`);
+  terminal.warn(`running ${(failure.options['program'] as readonly string[]).map(quoted).join(' ')}`);
+  const report = await replayProgram(failure, `${ownCommand()} lab replay ${quoted(file)}`, interruption());
+  terminal.print(report.text);
+  return report.ok ? 0 : 1;
+}
+
+function interruption(): AbortSignal {
+  const interrupt = new AbortController();
+  process.once('SIGINT', () => interrupt.abort());
+  return interrupt.signal;
 }
 
 function checkFaults(only: string): void {
@@ -63,15 +80,6 @@ async function manifestsAt(path: string): Promise<readonly string[]> {
   const names = (await readdir(path)).filter((name) => /\.(ya?ml|json)$/.test(name)).toSorted();
   if (names.length === 0) throw new CommandError(`${path} has no manifests: expected files ending in .yaml or .json`);
   return names.map((name) => join(path, name));
-}
-
-async function applyAll(cluster: Cluster, files: readonly string[]): Promise<void> {
-  for (const file of files) {
-    for (const { object } of await cluster.apply(file)) {
-      if (object.kind !== 'CustomResourceDefinition') continue;
-      await cluster.waitFor(`customresourcedefinition/${object.metadata.name}`, 'Established');
-    }
-  }
 }
 
 /** Returns the command that repeats these faults. */

@@ -2,12 +2,16 @@
 
 import { writeFile } from 'node:fs/promises';
 import type { ReplayRequest } from '../../src/tools/cli/lab-replay.ts';
+import { readFailure } from '../lab/engine/failure-file.ts';
 import { type Run, replay } from '../lab/replay/replay.ts';
+import { replayOperator } from './lab-operator.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Returns 0 if the run passes, as after a correction of the test. */
 export async function runReplay(request: ReplayRequest, terminal: Terminal): Promise<number> {
   const { file, changes, about, until, html, tries } = request;
+  const failure = await readFailure(file);
+  if (failure.subject === 'program') return replayOperator(failure, request, terminal);
   terminal.progress(`repeating the run of ${file}`);
   using original = await replay(file);
   const run = changes.length === 0 ? original : await original.change(...changes);

@@ -23,8 +23,9 @@ import { checkSavable, testOf, writeFailure } from './engine/failure-file.ts';
 import type { TrialResult } from './engine/run-trial.ts';
 import { runTrial } from './engine/run-trial.ts';
 import { runEach } from './engine/search.ts';
+import { exploreProgram } from './explore-program.ts';
 import { checkArguments, givenCrashOptions } from './lab-calls.ts';
-import { exploreProgram, type ProgramCrashOptions } from './programs/explore-program.ts';
+import type { ProgramCrashOptions, ProgramModuleOptions } from './programs/options.ts';
 
 const pairsMaxUsual = 500;
 
@@ -33,11 +34,11 @@ const pairsMaxUsual = 500;
  * for an invalid `only`. With `program`, tests a program in any language on real threads, instead of a controller in
  * simulation.
  */
-export function exploreCrashes(options: ProgramCrashOptions): Promise<ProgramReport>;
+export function exploreCrashes(options: ProgramCrashOptions | ProgramModuleOptions): Promise<ProgramReport>;
 export function exploreCrashes(options: CrashModuleOptions): Promise<CrashReport>;
 export function exploreCrashes(options: CrashOptions): Promise<CrashReport>;
 export async function exploreCrashes(
-  options: CrashOptions | CrashModuleOptions | ProgramCrashOptions,
+  options: CrashOptions | CrashModuleOptions | ProgramCrashOptions | ProgramModuleOptions,
 ): Promise<CrashReport | ProgramReport> {
   checkArguments({ options: [options, object()] });
   if ('program' in options) return exploreProgram(options);

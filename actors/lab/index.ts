@@ -56,7 +56,7 @@ export { builtInInvariants } from './invariants/built-in.ts';
 export { type KeyChange, keys$ } from './invariants/feed.ts';
 export { leaders$, type ObjectsSeen, objects$ } from './invariants/streams.ts';
 export { type InvariantWatch, type Violation, watchInvariants } from './invariants/watch-invariants.ts';
-export type { ProgramCrashOptions } from './programs/explore-program.ts';
+export type { ProgramCrashOptions, ProgramModuleOptions } from './programs/options.ts';
 export type { ScenarioStep } from './programs/scenario.ts';
 export { Run, replay, replay as again } from './replay/replay.ts';
 export { type ScoreOptions, score } from './score/score.ts';

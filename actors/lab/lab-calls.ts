@@ -28,7 +28,7 @@ import type { CrashOptions } from './crashes/options.ts';
 import type { DesignOptions } from './designs/compare-designs.ts';
 import type { ComparisonOptions } from './failover/measure-failover.ts';
 import type { FuzzOptions } from './fuzz/fuzz.ts';
-import type { ProgramCrashOptions } from './programs/explore-program.ts';
+import type { ProgramCrashOptions } from './programs/options.ts';
 import type { ScoreOptions } from './score/score.ts';
 import type { StressOptions, WorkloadOptions } from './stress/options.ts';
 import type { TestModule } from './test-module.ts';
@@ -131,6 +131,11 @@ export const programOptions: Check = exactFields(
   { program: listOf(text(), 'a list with a program and its arguments'), scenario: listOf(anything, 'a list of steps') },
   {
     ...explorationFields,
+    prepare: accepting(
+      'a function or a list of manifests',
+      (value) => typeof value === 'function' || Array.isArray(value),
+    ),
+    failureFile: file,
     replicas: explorationFields.faultsPerRun,
     runsMax: numberFrom(0),
     minutesMax: positive,

@@ -1,8 +1,9 @@
-/** The subject of a trial is what it tests: workloads or a controller. */
+/** The subject of a trial is what it tests: workloads, a controller or a program. */
 
 import type { RecordedRequests } from '../../src/tools/lab/crashes/crash-point.ts';
 import type { CrashRun } from '../../src/tools/lab/crashes/crash-report.ts';
 import type { FaultPlan } from '../../src/tools/lab/faults/plan.ts';
+import type { ProgramResult } from '../../src/tools/lab/programs/program-report.ts';
 import type { StressVerdict } from '../../src/tools/lab/stress/verdict.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterOptions } from '../cluster/options/options.ts';
@@ -26,4 +27,6 @@ export interface SubjectResult {
   readonly verdict: StressVerdict;
   /** What a controller did. Absent for other subjects. */
   readonly controller?: { readonly run: CrashRun; readonly requests: RecordedRequests };
+  /** What a program did. Absent for other subjects. */
+  readonly program?: ProgramResult;
 }

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { makeCertificates } from '../../actors/cluster/folder/certificates.ts';
-import { exploreCrashes } from '../../actors/lab/index.ts';
+import { exploreCrashes, replay } from '../../actors/lab/index.ts';
 import { ProgramProcess } from '../../actors/lab/programs/program-process.ts';
 import { ProgramProxy } from '../../actors/lab/programs/program-proxy.ts';
 import { CommandLine } from './command.ts';
@@ -28,13 +28,14 @@ test('the command tells how an old API server makes an operator delete the wrong
   const [create, remove] = [join(folder, 'create.yaml'), join(folder, 'delete.yaml')];
   writeFileSync(create, site);
   writeFileSync(remove, deletion);
-  const scenario = `--scenario ${create},${remove},${create} --settle 1s --controllers garbage-collector-controller`;
+  const scenario = `--scenario ${create},${remove},${create} --settle 1s --controllers garbage-collector-controller --save ${join(folder, 'volume.json')}`;
   const line = `${process.execPath} dist/command.js lab operator ${scenario} --only '${fault}' -- node ${program}`;
   const { code, stdout } = await command.type(line);
   expect(stdout).toContain(`The program does not survive: ${fault}\n`);
   expect(stdout).toMatch(/list configmaps default: old, still has the former configmap\/shop, which is being deleted/);
   expect(stdout).toMatch(/In the end: secret\/shop-volume was deleted in step 3, and created again/);
   expect(stdout).toMatch(/happened in 2 of 2 runs\. Again: .*lab operator --scenario .* --only 'old cache.* -- node/);
+  expect(stdout).toMatch(/lab (again|replay) .*volume\.json/);
   expect(code).toBe(1);
 });
 
@@ -106,21 +107,35 @@ function scripted(script: string): readonly string[] {
   return [process.execPath, '--input-type=module', '--eval', `${beginning}\n${script}`];
 }
 
-test('a write after a requeue gets its faults, and an exit of the program is reported', async () => {
-  const report = await exploreCrashes({
+test('a fault after a requeue is found, the exit that it causes is reported, and a file repeats it', async () => {
+  const [module, failureFile] = [join(folder, 'prepare.mjs'), join(folder, 'key.json')];
+  writeFileSync(module, `export default { prepare: (cluster) => cluster.apply('${site.replace('shop', 'ready')}') };`);
+  const options = {
     program: scripted(`
-      while (!(await core.readNamespacedConfigMap({ namespace, name: 'shop' }).catch(() => null))) await sleep(20);
-      await sleep(600);
-      const create = core.createNamespacedSecret({ namespace, body: { metadata: { name: 'key' } } });
-      await create.catch(({ code }) => code === 409 || process.exit(3));`),
+      for (const name of ['ready', 'shop'])
+        while (!(await core.readNamespacedConfigMap({ namespace, name }).catch(() => null))) await sleep(20);
+      await sleep(500);
+      try {
+        for (const name of ['key', 'certificate'])
+          await core.createNamespacedSecret({ namespace, body: { metadata: { name } } });
+      } catch ({ code }) {
+        if (code !== 409) process.exit(3);
+      }`),
     cluster: apiOnly,
     scenario: [site],
-    check: () => {},
     quietMs: 200,
-    settleMs: 2_500,
+    settleMs: 2_000,
     only: 'lost answer to create secrets default/key in step 1',
-  });
-  expect(report).toMatchObject({ outcome: 'ok', exits: [expect.stringMatching(/^lost answer .*: with exit code 3/)] });
+    failureFile,
+  };
+  await expect(exploreCrashes({ ...options, check: () => {} })).rejects.toThrow(/options\.check has one/);
+  const report = await exploreCrashes({ ...options, module });
+  expect(report).toMatchObject({ outcome: 'violated', exits: [expect.stringMatching(/^lost answer .*exit code 3/)] });
+  await expect(replay(failureFile)).rejects.toThrow('is of a program');
+  await using command = new CommandLine();
+  const { code, stdout } = await command.type(`${process.execPath} dist/command.js lab replay ${failureFile}`);
+  expect(stdout).toMatch(/the connection broke.*secret\/certificate is missing.*It failed again in 2 of 2 runs/s);
+  expect(code).toBe(1);
 });
 
 test('a program that changes nothing is not tested, and one that waits for a Lease is told so', async () => {

@@ -9,6 +9,7 @@ import { clusterFaults } from '../../../src/tools/lab/engine/trial.ts';
 import { bareVerdict, findingOf } from '../../../src/tools/lab/stress/verdict.ts';
 import { Cluster, partsOf, startInspected } from '../../cluster/cluster.ts';
 import { controllerSubject } from '../crashes/controller-subject.ts';
+import { programSubject } from '../programs/program-subject.ts';
 import { workloadsSubject } from '../stress/workloads-subject.ts';
 import type { SubjectResult, TrialSubject } from '../subject.ts';
 
@@ -30,6 +31,7 @@ export interface TrialObserver {
 const subjects: Readonly<Record<Trial['subject'], (trial: Trial) => Promise<TrialSubject>>> = {
   workloads: workloadsSubject,
   controller: controllerSubject,
+  program: programSubject,
 };
 
 /** Rejects with ClusterOptionsError for invalid options, and with FaultPlanError for an invalid plan. */

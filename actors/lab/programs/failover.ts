@@ -39,7 +39,7 @@ export class Failover {
   /** Takes note that the cluster has accepted a write of a replica. */
   written(replica: number): void {
     const { cluster, gate, election } = this.#options;
-    if (replica === election.leader && replica !== gate.blindness.cutOff)
+    if (replica === election.leader && replica !== gate.disruptions.cutOff)
       this.#firstWriteMs ??= Math.round(cluster.nowMs() - this.#begunMs);
   }
 
@@ -76,7 +76,7 @@ export class Failover {
     const { gate, trace, fault, replica, number } = this.#options;
     const states = { 'pause leader': 'paused', 'cut off leader': 'cut off', 'kill leader': 'killed' };
     trace.note(`replica ${number} was ${states[fault.action as keyof typeof states]}`);
-    gate.blind({ cutOff: number });
+    gate.disrupt({ cutOff: number });
     replica.staysDown = true;
     if (fault.action === 'pause leader') replica.signal('SIGSTOP');
     if (fault.action === 'kill leader') replica.crash();
@@ -90,7 +90,7 @@ export class Failover {
     }
     if (!replica.isDown)
       trace.note(`replica ${number} ${fault.action === 'pause leader' ? 'runs' : 'is connected'} again`);
-    gate.blind({ cutOff: null });
+    gate.disrupt({ cutOff: null });
     replica.staysDown = false;
     replica.restart();
   }

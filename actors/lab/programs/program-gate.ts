@@ -30,13 +30,13 @@ import type { ProxiedExchange } from './proxied-exchange.ts';
 
 export type RequestFault = Extract<ProgramFault, { readonly point: InjectionPoint }>;
 
-/** What the replicas cannot see. Replicas have numbers from 1. */
-export interface Blindness {
+/** What is wrong between the replicas and the cluster. Replicas have numbers from 1. */
+export interface Disruptions {
   /** The resources whose watch events are dropped. */
   readonly dropped: readonly string[];
   /** The cache of an API server that is behind. Without a resource, all are stale. */
   readonly stale: { readonly revision: number; readonly resource: string | null } | null;
-  /** A replica whose watch events wait. */
+  /** A replica whose writes wait, except for those of Leases and Events. */
   readonly delayed: number | null;
   /** A replica whose requests and watch events wait. */
   readonly cutOff: number | null;
@@ -76,9 +76,9 @@ export class ProgramGate {
   readonly #watches = new Set<Call>();
   /** Resources whose changes the program has missed. It has to list them before it can watch them again. */
   readonly #missed = new Set<string>();
-  /** The requests of the replica that is cut off. */
+  /** The requests that wait. */
   readonly #waiting: (() => void)[] = [];
-  #blindness: Blindness = { dropped: [], stale: null, delayed: null, cutOff: null };
+  #disruptions: Disruptions = { dropped: [], stale: null, delayed: null, cutOff: null };
 
   constructor(options: GateOptions) {
     this.#options = options;
@@ -89,21 +89,21 @@ export class ProgramGate {
     return this.#missed.size > 0;
   }
 
-  get blindness(): Blindness {
-    return this.#blindness;
+  get disruptions(): Disruptions {
+    return this.#disruptions;
   }
 
-  /** Changes what the replicas cannot see. After dropped events, the program has to list their resource. */
-  blind(change: Partial<Blindness>): void {
-    const ended = new Set(this.#blindness.dropped.filter((resource) => change.dropped?.includes(resource) === false));
-    this.#blindness = { ...this.#blindness, ...change };
+  /** Begins or ends disruptions. After dropped events, the program has to list their resource. */
+  disrupt(change: Partial<Disruptions>): void {
+    const ended = new Set(this.#disruptions.dropped.filter((resource) => change.dropped?.includes(resource) === false));
+    this.#disruptions = { ...this.#disruptions, ...change };
     for (const watch of this.#watches) {
       if (ended.has(watch.request.resource)) {
         this.#missed.add(watch.request.resource);
         watch.exchange.end();
       } else watch.exchange.hold(this.#isHeld(watch));
     }
-    if (this.#blindness.cutOff === null) for (const proceed of this.#waiting.splice(0)) proceed();
+    for (const proceed of this.#waiting.splice(0)) proceed();
   }
 
   /** Forwards a request or answers it. Rejects if a connection breaks. */
@@ -130,10 +130,12 @@ export class ProgramGate {
     call.exchange.pass(await call.exchange.send());
   }
 
-  /** Waits while a replica is cut off. Rejects if it has given up the request by then. */
-  async #untilConnected({ exchange, replica }: Pick<Call, 'exchange' | 'replica'>): Promise<void> {
-    if (this.#blindness.cutOff !== replica) return;
-    await new Promise<void>((resolve) => this.#waiting.push(resolve));
+  /** Waits while a request is held up. Rejects if the replica has given it up by then. */
+  async #untilConnected({ exchange, replica }: Pick<Call, 'exchange' | 'replica'>, isWork = false): Promise<void> {
+    const isHeld = (): boolean =>
+      this.#disruptions.cutOff === replica || (isWork && this.#disruptions.delayed === replica);
+    if (!isHeld()) return;
+    while (isHeld()) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     if (exchange.isAbandoned) throw Object.assign(new Error('the program has gone'), { code: 'ECONNRESET' });
   }
 
@@ -146,8 +148,9 @@ export class ProgramGate {
     const fault = faults.find((each) => point !== null && pointText(each.point) === pointText(point));
     if (fault?.type === 'crashBefore') return onFault(fault, replica);
     if (fault?.type === 'failover') await onFault(fault, replica);
-    entry.annotation = this.#blindness.cutOff === replica ? 'held up' : '';
-    await this.#untilConnected(call);
+    const { cutOff, delayed } = this.#disruptions;
+    entry.annotation = cutOff === replica || delayed === replica ? 'held up' : '';
+    await this.#untilConnected(call, true);
     sent?.(nowMs());
     const outcome = entry.annotation === '' ? entry : this.#trace(call, ' arrives');
     const { revision } = history;
@@ -220,14 +223,14 @@ export class ProgramGate {
   }
 
   #isHeld({ replica, request: { resource } }: Call): boolean {
-    const { dropped, delayed, cutOff } = this.#blindness;
+    const { dropped, cutOff } = this.#disruptions;
     if (replica === cutOff || isRestless(resource)) return replica === cutOff;
-    return replica === delayed || dropped.includes(resource) || this.#staleRevision(resource) !== null;
+    return dropped.includes(resource) || this.#staleRevision(resource) !== null;
   }
 
   /** Returns the revision of the stale cache of a resource, or null if it is current. */
   #staleRevision(resource: string): number | null {
-    const { stale } = this.#blindness;
+    const { stale } = this.#disruptions;
     return stale !== null && (stale.resource ?? resource) === resource ? stale.revision : null;
   }
 

@@ -28,6 +28,8 @@ export interface RunOptions {
   /** The cluster is at rest when nobody has changed anything for this time. */
   readonly quietMs: number;
   readonly settleMs: number;
+  /** Ends the run. Its result then says nothing. */
+  readonly signal: AbortSignal | undefined;
   /** How long the program is busy with each step, from step 0. A step does not end earlier, so requeues take place. */
   readonly busyMs: readonly number[];
 }
@@ -100,7 +102,7 @@ export class ProgramRun {
 
   /** Plays the scenario. Rejects if a step is refused, or if the program does not stay up or never gets its Lease. */
   async play(): Promise<void> {
-    const { replicas, scenario, settleMs } = this.#options;
+    const { replicas, scenario } = this.#options;
     this.#feed = keys$(this.#cluster, '/registry/').subscribe({
       next: (change) => this.#note(change),
       error: (error: unknown) => {
@@ -117,8 +119,7 @@ export class ProgramRun {
     for (const [index, step] of scenario.entries()) await this.#step(index + 1, step);
     const awaited = this.#gate.writes.length === 0 ? this.#awaitedLease() : null;
     if (awaited !== null) throw new Error(awaited);
-    // A former leader that is still there can have a timer.
-    await this.#until(() => !this.#hasFormerLeader() || this.election.errors.length > 0, settleMs);
+    await this.#observeFormerLeader();
   }
 
   async close(): Promise<void> {
@@ -137,7 +138,7 @@ export class ProgramRun {
       certificates,
       take: (exchange) => this.#gate.take(exchange, number),
       onEnd: (reason) => {
-        const hasLost = this.#gate.blindness.cutOff === number || this.election.deadlineMs(number) !== null;
+        const hasLost = this.#gate.disruptions.cutOff === number || this.election.deadlineMs(number) !== null;
         if (reason !== null) this.trace.note(`${name} ended ${reason}`);
         if (reason !== null && !hasLost) this.exits.push(reason);
         this.election.ended(number);
@@ -181,6 +182,7 @@ export class ProgramRun {
     for (;;) {
       const error = this.#error ?? this.#replicas.find((replica) => replica.error !== null)?.error ?? null;
       if (error !== null) throw error;
+      this.#options.signal?.throwIfAborted();
       if (condition()) return true;
       if (this.#cluster.nowMs() >= endMs) return false;
       await this.#cluster.sleep(pollMs);
@@ -212,15 +214,15 @@ export class ProgramRun {
     for (const fault of this.#faults) {
       if (fault.type !== 'droppedEvents' || fault.from !== step) continue;
       this.trace.note(`from now on, the program hears nothing of ${fault.resource}`);
-      this.#gate.blind({ dropped: [...this.#gate.blindness.dropped, fault.resource] });
+      this.#gate.disrupt({ dropped: [...this.#gate.disruptions.dropped, fault.resource] });
     }
-    // A former leader sees the step first. Otherwise the leader could leave it nothing to do.
-    const delayed = this.#hasFormerLeader() ? this.election.leader : null;
-    this.#gate.blind({ delayed });
+    // The writes of the leader wait for a former leader, which could otherwise find nothing left to do.
+    if (this.#isFormerLeaderSuspect()) this.#gate.disrupt({ delayed: this.election.leader });
     await apply(this.#cluster.api.behind(gateOfScenario((request) => this.#noteWrite(request))));
+    await this.#observeFormerLeader();
+    this.#gate.disrupt({ delayed: null });
     await this.#rest();
-    this.#gate.blind({ delayed: null });
-    if (this.#endFaults(step) || delayed !== null) await this.#rest();
+    if (this.#endFaults(step)) await this.#rest();
     await this.#finishFailover();
     for (const fault of this.#faults) if ('after' in fault && fault.after === step) await this.#restartStale(fault);
   }
@@ -258,14 +260,16 @@ export class ProgramRun {
     const [replica] = this.#replicas;
     const ending = this.#faults.filter(
       (fault) =>
-        (fault.type === 'droppedEvents' && fault.to <= step && this.#gate.blindness.dropped.includes(fault.resource)) ||
+        (fault.type === 'droppedEvents' &&
+          fault.to <= step &&
+          this.#gate.disruptions.dropped.includes(fault.resource)) ||
         (fault.type === 'crashAfter' && (fault.downUntil ?? step + 1) <= step && replica?.isDown),
     );
     for (const fault of ending) {
       if (fault.type === 'droppedEvents') {
         this.#triggered.add(fault);
         this.trace.note(`the program hears of ${fault.resource} again, but not what it has missed`);
-        this.#gate.blind({ dropped: this.#gate.blindness.dropped.filter((each) => each !== fault.resource) });
+        this.#gate.disrupt({ dropped: this.#gate.disruptions.dropped.filter((each) => each !== fault.resource) });
       } else replica?.restart();
     }
     return ending.length > 0;
@@ -279,12 +283,12 @@ export class ProgramRun {
     const resource = fault.type === 'staleCache' ? ((after ?? before)?.resource ?? null) : null;
     const cache = `an old cache${resource === null ? '' : ` of ${resource}`}`;
     this.trace.note(`the program crashed, and reaches an API server with ${cache}`);
-    this.#gate.blind({ stale: { revision, resource } });
+    this.#gate.disrupt({ stale: { revision, resource } });
     this.#replicas[0]?.crash();
     this.#replicas[0]?.restart();
     await this.#rest();
     this.trace.note('the API server has caught up');
-    this.#gate.blind({ stale: null });
+    this.#gate.disrupt({ stale: null });
     await this.#rest();
   }
 
@@ -318,9 +322,15 @@ export class ProgramRun {
     }
   }
 
-  /** Whether a process that has lost the Lease still runs. */
-  #hasFormerLeader(): boolean {
-    return this.#replicas.some((_, index) => this.election.deadlineMs(index + 1) !== null);
+  /** Whether a process that has lost the Lease still runs, and has not been caught at a late write. */
+  #isFormerLeaderSuspect(): boolean {
+    const { election } = this;
+    return election.errors.length === 0 && this.#replicas.some((_, index) => election.deadlineMs(index + 1) !== null);
+  }
+
+  /** Gives a former leader the time to write, also from a timer. */
+  async #observeFormerLeader(): Promise<void> {
+    await this.#until(() => !this.#isFormerLeaderSuspect(), this.#options.settleMs);
   }
 
   #note({ key, value, previous, revision }: KeyChange): void {

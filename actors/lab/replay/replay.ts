@@ -27,6 +27,8 @@ import { findPreventions, type Prevention, type PreventionOptions } from './prev
 export async function replay(file: string): Promise<Run> {
   checkArguments({ file: [file, text('the path of a failure file')] });
   const failure = await readFailure(file);
+  if (failure.subject === 'program')
+    throw new FailureFileError(`${file} is of a program, whose run has no messages: use \`threemaster lab replay\``);
   const pool = new TrialPool();
   const task: TrialTask = { trial: failure, record: 'messages' };
   return new Run(pool, task, await pool.run(task), failure.trace);

@@ -15,6 +15,8 @@ export interface OperatorRequest {
   readonly prepare: readonly string[];
   /** The faults of a report that are repeated, or null to try all. */
   readonly only: string | null;
+  /** The file for the first failure. */
+  readonly save: string;
   readonly faultsPerRun: 1 | 2;
   readonly runsMax: number;
   readonly minutesMax: number;
@@ -30,7 +32,10 @@ export interface OperatorRequest {
 }
 
 interface Given
-  extends Pick<OperatorRequest, 'scenario' | 'faultsPerRun' | 'replicas' | 'masters' | 'nodes' | 'controllers'> {
+  extends Pick<
+    OperatorRequest,
+    'scenario' | 'save' | 'faultsPerRun' | 'replicas' | 'masters' | 'nodes' | 'controllers'
+  > {
   readonly prepare?: readonly string[];
   readonly only?: string;
   readonly runs: number;
@@ -64,6 +69,7 @@ export function addOperatorCommand(lab: Command, take: (request: OperatorRequest
     .option('--prepare <files>', 'manifests or folders to apply before the program starts, such as its CRDs', files)
     .option('--replicas <count>', 'with 2, test the failover between two replicas that share a Lease', one, 1)
     .option('--only <faults>', 'repeat only these faults, as a report names them')
+    .option('--save <file>', 'the file for `lab replay` if the program fails', 'failure-operator.json')
     .option('--faults-per-run <count>', 'with 2, also try pairs of faults if the program survives each one', one, 1)
     .option('--runs <count>', 'the largest number of faults to try', wholeNumber(1, 100_000), 100)
     .option('--minutes <count>', 'begin no further run after this time', wholeNumber(1, 10_000), 10)

@@ -43,7 +43,7 @@ export function addReplayCommand(lab: Command, take: (request: ReplayRequest) =>
     .command('replay')
     .alias('again')
     .description('repeat a failed simulated run, and tell what led to the violation and what would have prevented it')
-    .argument('<file>', 'the file that `lab stress`, `lab fuzz` or `exploreCrashes` wrote')
+    .argument('<file>', 'the file that `lab stress`, `lab fuzz`, `lab operator` or `exploreCrashes` wrote')
     .option('--lose <number>', 'repeat it without this message; can be repeated, like all changes', each(number))
     .option('--late <number:ms>', 'let this message arrive later by some milliseconds', each(lateMessage))
     .option('--first <number>', 'let this message arrive at once', each(number))

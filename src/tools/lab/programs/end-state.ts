@@ -87,6 +87,19 @@ export function noiseOf(one: (noise: Noise) => EndState, other: (noise: Noise) =
   return { prefixes, ignored: new Set(ignored) };
 }
 
+/** Returns a function that compares the changes of a run with those of two runs without faults. */
+export function comparisonWith(
+  one: readonly ObjectChange[],
+  other: readonly ObjectChange[],
+): (changes: readonly ObjectChange[]) => readonly Difference[] {
+  const noise = noiseOf(
+    (each) => endStateOf(one, each),
+    (each) => endStateOf(other, each),
+  );
+  const expected = endStateOf(one, noise);
+  return (changes) => differencesOf(expected, endStateOf(changes, noise), noise);
+}
+
 /** Whether a change alters something that is compared. The renewal of a timestamp does not. */
 export function isCompared({ before, after }: ObjectChange): boolean {
   const [left, right] = [before, after].map((state) => state && sortedJson(Object.fromEntries(fieldsOf(state))));

@@ -1,5 +1,7 @@
 /** The report about a program that was tested with faults, for programs and for people. */
+import type { RunRecord } from './choose-faults.ts';
 import { type FailoverTimes, secondsText, type UnleasedWrite } from './election.ts';
+import type { ObjectChange } from './object-history.ts';
 
 /** The runs with the same faults. */
 export interface ProgramFailure {
@@ -52,10 +54,14 @@ export interface ProgramReport {
   readonly text: string;
 }
 
-/** The runs with the same faults, and the first of them that failed, or else the last one. */
+/** The runs with the same faults, and the first of them that failed, or else the first of all. */
 export interface ProgramResult extends Omit<ProgramFailure, 'wrong'>, ProgramFailover {
   readonly isTriggered: boolean;
   readonly exits: readonly string[];
+  readonly record: RunRecord;
+  readonly changes: readonly ObjectChange[];
+  /** For each step: the time from its beginning to its last change of an object. */
+  readonly busyMs: readonly number[];
 }
 
 const writeTitles: Readonly<Record<UnleasedWrite['type'], string>> = {
@@ -68,7 +74,7 @@ const listedMax = 3;
 
 /** `baseline` is a run without faults. `advice` returns how to repeat a run with these faults. */
 export function programReport(
-  baseline: Pick<ProgramResult, 'exits'>,
+  baseline: Pick<ProgramResult, 'exits' | 'failed'>,
   results: readonly ProgramResult[],
   omitted: number,
   advice: (faults: string) => string,
@@ -89,7 +95,10 @@ export function programReport(
   const outcome = first !== undefined ? 'violated' : triggered === 0 || unsteady.length > 0 ? 'unknown' : 'ok';
   // If only one thing was tested, somebody wants to know how it went.
   const trace = results.length === 1 ? (results[0]?.steps ?? []) : [];
-  const headline = outcome === 'ok' ? 'The program survives.' : unknownText(triggered, results.length + omitted);
+  const headline =
+    outcome === 'ok'
+      ? 'The program survives.'
+      : unknownText(triggered, results.length + omitted + baseline.failed === 0);
   const text = [
     ...(first === undefined ? [headline, ...indented(trace)] : failureLines(first, advice)),
     ...section('It does not survive these either:', others.map(summary)),
@@ -102,11 +111,9 @@ export function programReport(
   return { outcome, ok: outcome === 'ok', ...counts, failures, unsteady, failovers, exits, text };
 }
 
-function unknownText(triggered: number, planned: number): string {
+function unknownText(triggered: number, isIdle: boolean): string {
   if (triggered > 0) return 'Undecided: a run failed, but not when it was repeated.';
-  return planned > 0
-    ? 'Nothing was tested: no fault happened.'
-    : 'Nothing was tested: the program changes no object in this scenario.';
+  return `Nothing was tested: ${isIdle ? 'the program changes no object in this scenario' : 'no fault happened'}.`;
 }
 
 function failureLines(

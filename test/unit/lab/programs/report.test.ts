@@ -4,10 +4,21 @@ import { type ProgramResult, programReport } from '../../../../src/tools/lab/pro
 import { Trace } from '../../../../src/tools/lab/programs/trace.ts';
 
 const faults = 'crash after create secrets default/volume in step 1';
-const nothing = { steps: [], errors: [], output: [], times: [], writes: [], exits: [] };
+const record = { replicas: 1, writes: [], watched: [], steps: [] };
+const nothing = {
+  record,
+  changes: [],
+  busyMs: [],
+  steps: [],
+  errors: [],
+  output: [],
+  times: [],
+  writes: [],
+  exits: [],
+};
 const passed: ProgramResult = { faults, isTriggered: true, failed: 0, runs: 1, ...nothing };
 const reportOf = (results: readonly ProgramResult[], omitted = 0, exits: readonly string[] = []) =>
-  programReport({ exits }, results, omitted, (only) => `again --only '${only}'`);
+  programReport({ exits, failed: 0 }, results, omitted, (only) => `again --only '${only}'`);
 
 test('a report has the trace of a failure and the command that repeats it', () => {
   const trace = new Trace();

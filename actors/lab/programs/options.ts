@@ -1,0 +1,48 @@
+/** The options of the test of a program. */
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { Manifest } from '../../cluster/options/manifest.ts';
+import type { ClusterOptions } from '../../cluster/options/options.ts';
+import type { TestModule } from '../test-module.ts';
+import type { ScenarioStep } from './scenario.ts';
+
+export interface ProgramCrashOptions {
+  /** A program and its arguments. It finds its cluster through the variable KUBECONFIG. */
+  readonly program: readonly string[];
+  /**
+   * The changes in the cluster while the program runs. Each one is made when the cluster has come to rest after the one
+   * before.
+   */
+  readonly scenario: readonly ScenarioStep[];
+  /**
+   * With 2, the program runs twice and elects its leader with a Lease, and the faults are failovers. `{replica}` in an
+   * argument becomes 1 or 2. Default: 1.
+   */
+  readonly replicas?: 1 | 2;
+  /** The cluster of each run. It cannot be simulated. */
+  readonly cluster?: ClusterOptions;
+  /** Creates what the program needs before it starts, such as CRDs: a function, or manifests. */
+  readonly prepare?: ((cluster: Cluster) => unknown) | readonly Manifest[];
+  /** Throws if the final state of the cluster is wrong. Default: it must be as without faults. */
+  readonly check?: (cluster: Cluster) => unknown;
+  /** Runs only these faults, in the form of the report. */
+  readonly only?: string;
+  /** With 2, a program that has survived every single fault is also tested with pairs of faults. Default: 1. */
+  readonly faultsPerRun?: 1 | 2;
+  /** The largest number of tested faults and pairs. Default: 100. */
+  readonly runsMax?: number;
+  /** No further run begins after this time. Default: 10. */
+  readonly minutesMax?: number;
+  /** The cluster is at rest when nobody has changed anything for this time. Default: 700. */
+  readonly quietMs?: number;
+  /** How long the program may take to reach the right state after a step. Default: 10,000. */
+  readonly settleMs?: number;
+  /** Gets the first failure, for `threemaster lab replay`. Options with functions must then come from a `module`. */
+  readonly failureFile?: string;
+  /** Ends the test. The report has the faults that were tested until then. */
+  readonly signal?: AbortSignal;
+  /** Is called before each tested fault. It must not throw. */
+  readonly onProgress?: (progress: { readonly done: number; readonly points: number }) => void;
+}
+
+/** The module exports further options by default. Those beside it take precedence. */
+export type ProgramModuleOptions = TestModule & Pick<ProgramCrashOptions, 'program'> & Partial<ProgramCrashOptions>;
