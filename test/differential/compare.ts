@@ -26,19 +26,32 @@ const chosenByServer: readonly (readonly [RegExp, string])[] = [
 
 /** Returns the response with placeholders for the values that its server has chosen. */
 export function normalized(response: Response): Response {
-  const text = JSON.stringify(response, (name, value) => {
-    if (name === 'managedFields' && Array.isArray(value)) return value.toSorted(byManager);
-    return typeof value === 'number' && /^(?!3000\d)3[0-2]\d{3}$/.test(String(value)) ? '<node port>' : value;
-  });
+  const text = JSON.stringify(response, (_name, value) =>
+    typeof value === 'number' && /^(?!3000\d)3[0-2]\d{3}$/.test(String(value)) ? '<node port>' : value,
+  );
   return JSON.parse(chosenByServer.reduce((result, [pattern, name]) => result.replace(pattern, name), text));
 }
 
-/** Entries are sorted by their times in whole seconds, so their order depends on the moment of a request. */
-function byManager(left: Tree, right: Tree): number {
-  const [first, second] = [left, right].map((entry) =>
-    [entry?.manager, entry?.operation, entry?.subresource, entry?.apiVersion].join(),
+/**
+ * Returns the fields and times of managedFields, by their places. Entries are sorted by their times in whole seconds, so
+ * their order depends on the moment of a request. The time of an entry that `others` lacks is left out.
+ */
+function ownedFields(entries: readonly Tree[], others: readonly Tree[]): Tree {
+  const nameOf = ({ manager, operation, subresource, apiVersion }: Tree): string =>
+    `[${[manager, operation, subresource, apiVersion].join()}]`;
+  const members = (place: string, fields: Tree): [string, Tree][] => {
+    const below = Object.entries(fields).flatMap(([key, inner]) =>
+      members(key === '.' ? place : `${place}.${key}`, inner),
+    );
+    return below.length === 0 ? [[place, true]] : below;
+  };
+  return Object.fromEntries(
+    entries.flatMap((entry) => {
+      const name = nameOf(entry);
+      const fields = members(name, entry.fieldsV1).filter(([place]) => place !== name);
+      return others.some((other) => nameOf(other) === name) ? [...fields, [`${name}.time`, entry.time]] : fields;
+    }),
   );
-  return String(first).localeCompare(String(second));
 }
 
 export function differences(request: Request, real: Response, ours: Response): Difference[] {
@@ -54,6 +67,11 @@ export function differences(request: Request, real: Response, ours: Response): D
     if (isDeepStrictEqual(left, right)) return;
     if (!isBranch(left) || !isBranch(right) || Array.isArray(left) !== Array.isArray(right)) {
       add(place, left, right);
+      return;
+    }
+    if (place.endsWith('.managedFields') && Array.isArray(left)) {
+      const [real, ours] = [ownedFields(left, right), ownedFields(right, left)];
+      for (const key of Object.keys({ ...real, ...ours })) compareTrees(place + key, real[key], ours[key]);
       return;
     }
     for (const key of new Set([...Object.keys(left), ...Object.keys(right)])) {

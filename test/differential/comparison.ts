@@ -1,6 +1,8 @@
 /** Sends cases to the real kube-apiserver and to Threemaster, and keeps the differences that are not listed. */
+
 import { type Difference, differences, normalized, signature } from './compare.ts';
-import { type Exchange, listedDifferences } from './listed.ts';
+import { listedDifferences } from './listed.ts';
+import type { Exchange } from './request.ts';
 import { type Case, isBranch, type Response, type Tree } from './request.ts';
 import { Server } from './server.ts';
 
@@ -49,7 +51,8 @@ export class Comparison implements AsyncDisposable {
       const found = differences(request, real, ours);
       this.compared += 1;
       for (const difference of found) {
-        if (!this.#isExcused(difference)) findings.push({ requests: requests.slice(0, index + 1), difference });
+        if (!this.#isExcused(difference, earlier))
+          findings.push({ requests: requests.slice(0, index + 1), difference });
       }
       if (request.isNeeded === true && real.code >= 300) break;
       if (listedDifferences.some(({ endsCase }) => endsCase?.({ request, ours }, earlier) === true)) break;
@@ -74,8 +77,8 @@ export class Comparison implements AsyncDisposable {
     await Promise.all([this.real[Symbol.asyncDispose](), this.ours[Symbol.asyncDispose]()]);
   }
 
-  #isExcused(difference: Difference): boolean {
-    const listed = listedDifferences.find(({ matches }) => matches?.(difference) === true);
+  #isExcused(difference: Difference, earlier: readonly Exchange[]): boolean {
+    const listed = listedDifferences.find(({ matches }) => matches?.(difference, earlier) === true);
     if (listed !== undefined) this.excused.set(listed.title, (this.excused.get(listed.title) ?? 0) + 1);
     return listed !== undefined;
   }

@@ -3,55 +3,160 @@
  * which a test checks. Whatever is not listed here fails the comparison.
  */
 
-import { listedFaults } from './built-in/listed-faults.ts';
-import { registrationDifferences } from './built-in/listed-registrations.ts';
 import type { Difference } from './compare.ts';
-import { customDifferences } from './custom/listed.ts';
-import { isBranch, noAnswer, patchTypes, type Request, type Response, type Tree } from './request.ts';
-import { listedAtStart } from './start/listed.ts';
+import type { Exchange } from './request.ts';
+import { noAnswer, patchTypes, type Request, type Response, type Tree } from './request.ts';
+import {
+  dropNulls,
+  hasEmptyListInItem,
+  isAboutAppliedNull,
+  isAboutEmptiedValue,
+  isCustom,
+  isPatch,
+  lastState,
+  sentText,
+  sortConflicts,
+} from './symptoms.ts';
 
-export interface Exchange {
-  readonly request: Request;
-  readonly ours: Response;
-}
-
-export interface ListedDifference {
+interface ListedDifference {
   readonly title: string;
   readonly reason: string;
   /** Replacements in the errors and warnings of both servers, before they are compared. */
   readonly rewrites?: readonly (readonly [RegExp, string])[];
   /** Changes both responses before they are compared. */
   readonly adjust?: (real: Response, ours: Response, request: Request) => void;
-  readonly matches?: (difference: Difference) => boolean;
+  readonly matches?: (difference: Difference, earlier: readonly Exchange[]) => boolean;
   /** Returns whether the servers now hold different objects, although their responses do not show it. */
   readonly endsCase?: (last: Exchange, earlier: readonly Exchange[]) => boolean;
 }
 
+const initialObject =
+  /\/(services\/kubernetes|servicecidrs\/kubernetes|ipaddresses\/10\.0\.0\.1|(flowschemas|prioritylevelconfigurations)\/[a-z-]{6,}|clusterroles\/(admin|edit|view))$/;
+
+/** How the messages of generated rules begin. */
+const ruleMessages = 'failed rule|is not allowed|padded|computed|1 of a';
+
 export const listedDifferences: readonly ListedDifference[] = [
-  ...listedFaults,
-  ...listedAtStart,
+  {
+    title: 'Faults of kube-apiserver',
+    reason:
+      'It answers 500 for a repeated node port and for a Service without a name, loses node ports until it repairs them, and gives IPAddresses a cell without a column. A write to the status creates a Service or a ValidatingAdmissionPolicy that does not exist.',
+    matches: ({ request, place, real, responses }) =>
+      String(responses.real.body?.message).startsWith('duplicate nodePort') ||
+      (/serviceIP: range is full/.test(responses.real.body?.message) &&
+        /metadata\.name: Required/.test(responses.ours.body?.message)) ||
+      /^spec\.\S*[nN]odePort: .*provided port is already allocated/.test(String(real)) ||
+      (/\/(services|validatingadmissionpolicies)\/.*\/status$/.test(request.path) && responses.ours.code === 404) ||
+      (request.path.includes('/ipaddresses') && place.endsWith('.cells[2]')),
+  },
+  {
+    title: 'Resizing a container with claims',
+    reason: 'It works. Version 1.34 loses the claims while it compares the containers, and refuses every such resize.',
+    matches: ({ request, real }, earlier) =>
+      /only cpu and memory resources/.test(real) &&
+      /"claims":\[\{/.test(JSON.stringify(lastState(request, earlier)?.spec)),
+  },
+  {
+    title: 'Repeated finalizers',
+    reason:
+      'A strategic patch keeps the order of the others. Kubernetes overwrites its list while it removes the repetition.',
+    matches({ request, place, real, ours }, earlier) {
+      const { finalizers = [] } = lastState(request, earlier)?.metadata ?? {};
+      const isRepeated = new Set(finalizers).size < finalizers.length;
+      return isPatch(request, 'strategic') && isRepeated && `${place}${real}${ours}`.includes('metadata.finalizers[');
+    },
+  },
+  {
+    title: 'A patch that removes the apiVersion',
+    reason:
+      'The object keeps the version of the request, or gets 422. Kubernetes reads it as its internal type, or answers 500.',
+    matches: ({ request, responses }) =>
+      /"op":"move"[^{]*"from":"\/apiVersion"/.test(sentText(request)) && responses.real.code >= 400,
+  },
+  {
+    title: 'Faults that an object already has',
+    reason:
+      'They do not refuse a change. In Kubernetes, a pod cannot be changed after a Binding has named an invalid node.',
+    matches: ({ real }, earlier) =>
+      /^spec\.nodeName: Invalid/.test(real) &&
+      earlier.some(({ request, ours }) => request.path.endsWith('/binding') && ours.code === 201),
+  },
+  {
+    title: 'Metadata in a write to the status',
+    reason: 'As in 1.36, the writer does not own metadata that it cannot change. In 1.34, it does for some kinds.',
+    matches: ({ request, place, responses: { real } }) =>
+      /\/(kites|resourceclaims|volumeattachments)\/.*\/status$/.test(request.path) &&
+      (/\.managedFields\[.*\]\.f:metadata/.test(place) ||
+        (real.code === 409 && / \.metadata\./.test(real.body.message))),
+  },
+  {
+    title: 'Errors of dynamic resource allocation',
+    reason:
+      'They are those of 1.36, which rewrote many of them and stops after the first of several related errors. Version 1.34 also keeps some fields whose gates are off.',
+    matches: ({ request, place, responses: { real, ours } }) =>
+      request.path.startsWith('/apis/resource.k8s.io/') &&
+      ((place === 'cause' && real.code === ours.code) ||
+        /tolerations|distinctAttribute/.test(JSON.stringify(real.body) + sentText(request))),
+  },
+  {
+    title: 'Columns of 1.36',
+    reason: 'ServiceAccounts have no column Secrets. Rows of pods have no conditions.',
+    matches: ({ request, place }) =>
+      /\.rows\[\d+\]\.conditions$/.test(place) ||
+      (request.path.includes('/serviceaccounts') && /\.(cells|columnDefinitions)\[/.test(place)),
+  },
+  {
+    title: 'The status of ServiceCIDRs',
+    reason: 'As in 1.36, only the subresource changes it, and changes nothing else, whichever version is emulated.',
+    matches: ({ request, place, responses: { real } }) =>
+      request.path.includes('/servicecidrs') && (/\.managedFields|\.status\b/.test(place) || real.code === 409),
+  },
+  {
+    title: 'Discovery',
+    reason:
+      'Documents also have the groups and versions that Kubernetes leaves empty. Objects are stored in the newest version, so some hashes differ. The address is that of the listener.',
+    matches: ({ request, place, real }) =>
+      /^\/(api(\/v1)?|apis(\/[^/]+){0,2})$/.test(request.path) &&
+      (/storageVersionHash$|serverAddress$/.test(place) ||
+        (!real && /responseKind\.(group|version)$|metadata\.name$|^\.apiVersion$/.test(place))),
+  },
+  {
+    title: 'Initial objects',
+    reason:
+      'The roles of components are those of 1.36, and admin, edit and view have their rules without a controller. Some objects have other field managers. API servers have no Leases. Under envtest, the target port of the Service kubernetes is 443.',
+    matches: ({ request: { path }, place }) =>
+      (initialObject.test(path) && /\.managedFields|\.targetPort$|^\.rules/.test(place)) ||
+      (/roles\/system:(:leader-locking|controller:|kube-scheduler$|node$|node-proxier$)/.test(path) &&
+        place.startsWith('.rules')),
+  },
   {
     title: 'The wording of 1.36',
-    reason: 'An emulated version changes what is served, but not the texts, as in kube-apiserver.',
+    reason:
+      'An emulated version changes what is served, but not the texts, as in kube-apiserver. For example, a broken CEL rule shows the value instead of its type.',
     rewrites: [
+      [new RegExp(`Invalid value: (?:(?:\\\\?"[^"]*"|[^ "]+): )?(?=${ruleMessages})`, 'g'), 'Invalid value: '],
+      [/Duplicate value(: (\\?"[^"]*"|[\w.-]+))?(?=$|"$)/g, 'Duplicate value'],
       [/(must be no more than \d+) characters/g, '$1 bytes'],
       [/"Equal", "Exists", "Lt", "Gt"/g, '"Equal", "Exists"'],
       [/, `secretKeyRef` or `fileKeyRef`/g, ' or `secretKeyRef`'],
     ],
-    matches: ({ real, ours }) => /^spec\.maxReplicas: .*greater than (0|or equal to 1) \(/.test(String(real ?? ours)),
+    matches: ({ real, ours, responses }) =>
+      /^spec\.maxReplicas: .*greater than (0|or equal to 1) \(/.test(real ?? ours) ||
+      (/^status\.startTime: .* for unsuspended job/.test(real ?? ours) &&
+        [responses.real, responses.ours].every(({ body }) => / for unsuspended job/.test(body.message))),
   },
   {
     title: 'Null for unset fields',
-    reason: 'Go writes null for some unset times, lists and pointers. Clients read null and absence in the same way.',
+    reason:
+      'Go writes null for some unset times, lists and pointers. Clients read null and absence in the same way. In Kubernetes, such a null has an owner, and an apply without it changes a reference or the conditions of a Job.',
     adjust(real, ours, { path }) {
       if (!isCustom(path)) dropNulls(real.body, ours.body);
     },
-    // There, such a time has an owner. And an applied reference without `apiGroup` differs from the stored one.
-    matches: ({ place, ours, responses }) =>
-      (/\.f:last\w+Time$/.test(place) &&
-        ours === undefined &&
-        /^(PartialObject|Table)/.test(responses.real.body.kind)) ||
-      (responses.real.code === 409 && /\.spec\.dataSource/.test(responses.real.body.message)),
+    matches: (difference) =>
+      isAboutAppliedNull(difference) ||
+      (/\.f:(last\w+Time|topologyKeys|currentMetrics|eventTime)$/.test(difference.place) &&
+        difference.ours === undefined &&
+        /^(PartialObject|Table)/.test(difference.responses.real.body.kind)),
   },
   {
     title: "Go's types in messages",
@@ -82,9 +187,12 @@ export const listedDifferences: readonly ListedDifference[] = [
   {
     title: 'Several faults',
     reason:
-      'If a read has more than one wrong option, or a wrong pod has an overhead, the error may name another fault.',
+      'The error may name another fault if a read has several wrong options, if a wrong Service asks for a node port that is taken, or if several embedded objects are malformed. Kubernetes picks one of the last at random.',
     matches({ request: { method, query = {}, headers = {} }, responses: { real, ours } }) {
-      if (real.code === 422 && /Pod Overhead set without/.test(ours.body?.message)) return true;
+      if (ours.code === 422 && /provided port is already allocated$/.test(real.body?.message)) return true;
+      const malformed = /cannot be handled as a Kite: \S+\.(apiVersion|kind|metadata): Invalid value/;
+      const fields = [real, ours].map(({ body }) => malformed.exec(body?.message)?.[0]);
+      if (!fields.includes(undefined) && fields[0] !== fields[1]) return true;
       const options = Object.values({ ...query, ...headers }).filter((value) => value !== 'app');
       return method === 'GET' && options.length > 1 && [real, ours].every(({ code }) => [400, 406, 422].includes(code));
     },
@@ -94,10 +202,7 @@ export const listedDifferences: readonly ListedDifference[] = [
     reason: 'It leaves the owners alone. Kubernetes splits the entry that owns `replicas`, and then loses one half.',
     endsCase({ request, ours }, earlier) {
       if (request.method === 'GET' || ours.body?.kind !== 'Scale') return false;
-      const before = earlier.findLast(
-        (each) => each.request.query?.dryRun !== 'All' && each.ours.body?.spec !== undefined,
-      );
-      return (before?.ours.body.spec.replicas ?? 0) === (ours.body.spec.replicas ?? 0);
+      return (lastState(request, earlier)?.spec?.replicas ?? 0) === (ours.body.spec.replicas ?? 0);
     },
   },
   {
@@ -108,10 +213,10 @@ export const listedDifferences: readonly ListedDifference[] = [
   {
     title: 'Panics',
     reason:
-      'A few patches make kube-apiserver panic, or fail on a directive for a field that cannot be merged. Here they are answered.',
+      'A few patches make kube-apiserver panic, or fail on a field that cannot be merged. So do CEL rules that compare sets of bytes or objects. Here they are answered.',
     matches: ({ responses: { real, ours } }) =>
       (real.code === noAnswer ||
-        /^expected a .*, but received a |^cannot merge lists without merge key|declared merge key: $/.test(
+        /^expected a .*, but received a |^cannot merge lists without merge key|declared merge key: $|^list element types are not identical|^unable to find api field in struct RawExtension|hash of unhashable type/.test(
           real.body?.message,
         )) &&
       ours.code < 500,
@@ -184,41 +289,104 @@ export const listedDifferences: readonly ListedDifference[] = [
       real === 'meta.k8s.io/v1beta1' ||
       String(responses.real.body?.message).startsWith('you requested PartialObjectMetadata'),
   },
-  ...registrationDifferences,
-  ...customDifferences,
+  {
+    title: 'The Service of a webhook',
+    reason:
+      'If its name is missing, Kubernetes asks for its namespace, and the other way round. Here the error is right.',
+    matches: ({ real, ours }) =>
+      /^webhooks\[\d+\]\.clientConfig\.service\.name(space)?: Required/.test(String(real ?? ours)),
+  },
+  {
+    title: 'Empty lists',
+    reason:
+      'They count as absent. Kubernetes does not store them either, but may count a new generation or owner for one, and refuses some in ephemeral containers.',
+    matches: ({ request, place, real, ours }) =>
+      (place === '.metadata.generation' && real === ours + 1 && request.path.includes('/admissionregistration.')) ||
+      (request.method !== 'POST' && place.includes('.managedFields') && hasEmptyListInItem(request)) ||
+      sentText(request).includes(`"${/(\w+): Forbidden: cannot be set for an Ephemeral/.exec(real)?.[1]}":[]`),
+  },
+  {
+    title: 'The status of APIServices and FlowSchemas',
+    reason:
+      'Each server writes the condition Available in the background, at its own moment, and here without a manager. FlowSchemas have no effect, and never get the condition Dangling.',
+    matches: ({ request, place, responses: { real, ours } }) =>
+      /\/(apiservices|flowschemas)\b/.test(request.path) &&
+      ((/\.status\b|\.managedFields|\.cells\[(2|5)\]|^\.message/.test(place) &&
+        !(place === '.message' && real.code !== 409)) ||
+        [real, ours].some(({ body }) =>
+          /has been modified|merge key: type|conflicts? with "(kube-apiserver|api-priority)/.test(body?.message),
+        )),
+  },
+  {
+    title: 'The status of CertificateSigningRequests',
+    reason: 'Its writer owns the fields that it sends. In Kubernetes, it also owns the times that the server adds.',
+    matches: ({ request, place }) =>
+      request.path.includes('/certificatesigningrequests') &&
+      /\/(status|approval)$/.test(request.path) &&
+      place.includes('.managedFields'),
+  },
+  {
+    title: 'Checks that only Kubernetes makes',
+    reason: 'A fieldRef in the status of a policy is not parsed, and every kind can be selected by metadata.namespace.',
+    matches: ({ real }) =>
+      /fieldRef: .*JSONPath|^400 field label not supported: metadata\.namespace/.test(String(real)),
+  },
+  {
+    title: 'Keys in storage errors',
+    reason: 'The error about a wrong uid names the key of the object, which has the API group here.',
+    rewrites: [[/(Code: 4, Key: )[^,]+/g, '$1<key>']],
+  },
+  {
+    title: 'Custom kinds follow 1.36',
+    reason:
+      'Since 1.35, formats are checked for all types, and an apply leaves an emptied object or list empty, not null.',
+    matches: (difference) =>
+      (difference.place === 'warning' && /unrecognized format/.test(difference.ours)) ||
+      (difference.place === 'cause' &&
+        /(Checked|boundary) value must be|must be of type (int32|int64|float|double)/.test(
+          difference.responses.ours.body.message,
+        )) ||
+      isAboutEmptiedValue(difference),
+  },
+  {
+    title: 'Owners in a mistyped custom resource',
+    reason:
+      'They stay. Kubernetes drops all managedFields if a write has a value of a wrong type that is not refused, for example in a status that is ignored.',
+    matches: ({ request, place, real }) =>
+      place === '.metadata.managedFields' && real === undefined && isCustom(request.path) && !isPatch(request, 'apply'),
+  },
+  {
+    title: 'The order of conflicts',
+    reason: 'Managers are sorted. In Kubernetes, their order depends on a hash map.',
+    adjust(real, ours) {
+      sortConflicts(real);
+      sortConflicts(ours);
+    },
+  },
+  {
+    title: 'Errors of the CEL compiler',
+    reason: 'Only the first error of an expression is reported, and syntax errors and object types have other words.',
+    rewrites: [
+      [/selfType\d+[\w.@-]*?(?=\.\(|[,')])/g, 'object'],
+      [/\nERROR: <input>.*/gs, ''],
+      [/Syntax error: .*/g, 'Syntax error'],
+      [/(undeclared reference to|found no matching overload for) 'sign'.*/g, 'no method sign'],
+      [/no such overload: size/g, 'no such overload'],
+    ],
+  },
+  {
+    title: 'Unknown fields',
+    reason: 'Kubernetes drops them without a warning below items and additionalProperties of a schema.',
+    matches: ({ place, ours }) => place === 'warning' && /openAPIV3Schema.*\.(items|additionalProperties)\./.test(ours),
+  },
+  {
+    title: 'Misleading errors about definitions',
+    reason: 'Kubernetes swaps the name and the namespace of a webhook service, and has errors that follow from others.',
+    rewrites: [
+      [/(webhookClientConfig\.service\.name)space/g, '$1'],
+      [/may not be more than -1 bytes/g, 'value is too long'],
+    ],
+    matches: ({ real, responses }) =>
+      /uncorrelatable/.test(real) && /map-type: Unsupported/.test(responses.ours.body.message),
+  },
 ];
-
-function isCustom(path: string): boolean {
-  return /^\/apis\/[^/]*example\.com\//.test(path);
-}
-
-/** Removes the fields that are null in `real` from both trees, and from their managedFields. */
-function dropNulls(real: Tree, ours: Tree): void {
-  if (!isBranch(real)) return;
-  for (const tree of [real, ours]) {
-    for (const { fieldsV1 } of tree?.metadata?.managedFields ?? []) dropOwnedNulls(fieldsV1, real);
-  }
-  for (const [name, value] of Object.entries(real)) {
-    if (value !== null || Array.isArray(real)) dropNulls(value, ours?.[name]);
-    else {
-      delete real[name];
-      if (ours?.[name] === null || ours?.[name]?.length === 0) delete ours[name];
-    }
-  }
-}
-
-function dropOwnedNulls(fields: Tree, value: Tree): void {
-  if (!isBranch(fields) || !isBranch(value)) return;
-  for (const name of Object.keys(fields)) {
-    const key = name.startsWith('k:') ? Object.entries(JSON.parse(name.slice(2))) : undefined;
-    const inner =
-      key === undefined
-        ? value[name.slice(2)]
-        : value.find?.((item: Tree) => key.every(([field, wanted]) => item[field] === wanted));
-    const hadFields = Object.keys(fields[name]).length > 0;
-    dropOwnedNulls(fields[name], inner);
-    const left = Object.keys(fields[name]);
-    if (inner === null || (hadFields && left.length === 0)) delete fields[name];
-    else if (left.join() === '.') fields[name] = {};
-  }
-}

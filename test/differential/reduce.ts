@@ -18,11 +18,15 @@ export async function reduce(start: Case, shows: (smaller: Case) => Promise<bool
   return smallest;
 }
 
-/** Large steps come first: whole requests, then their parts. */
+/** Large steps come first: whole requests, then their parts. What a later request waits for has to stay as it is. */
 function smallerCases(requests: Case): Case[] {
+  const first = requests.findLastIndex(({ until }) => until !== undefined) + 1;
+  const places = [...requests.keys()].slice(first);
   return [
-    ...requests.slice(0, -1).map((_, index) => requests.toSpliced(index, 1)),
-    ...requests.flatMap((request, index) => smallerRequests(request).map((smaller) => requests.with(index, smaller))),
+    ...places.slice(0, -1).map((index) => requests.toSpliced(index, 1)),
+    ...places.flatMap((index) =>
+      smallerRequests(requests[index] as Request).map((smaller) => requests.with(index, smaller)),
+    ),
   ];
 }
 

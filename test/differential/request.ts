@@ -100,3 +100,9 @@ export function describeRequest({ method, path, query, headers, body, bodyFrom, 
 
 /** The code of a response if the server has closed the connection instead. */
 export const noAnswer = 0;
+
+/** A request, and Threemaster's response to it. */
+export interface Exchange {
+  readonly request: Request;
+  readonly ours: Response;
+}

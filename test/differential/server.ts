@@ -177,7 +177,9 @@ export class Server implements AsyncDisposable {
 
   #exchange({ method, path, query = {}, headers }: Request, body: Tree): Promise<Response> {
     const text = body === undefined ? '' : this.#filled(JSON.stringify(body));
-    const search = new URLSearchParams(Object.entries(query).map(([name, value]) => [name, this.#filled(value)]));
+    const search = new URLSearchParams(
+      Object.entries(query).map(([name, value]): [string, string] => [name, this.#filled(value)]),
+    );
     const options = {
       host: '127.0.0.1',
       port: this.port,

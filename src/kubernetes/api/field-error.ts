@@ -88,6 +88,10 @@ export function notSupported(field: string, value: unknown, supported: readonly 
   return make('FieldValueNotSupported', field, detail, shown(value));
 }
 
+export function internalFault(field: string, detail: string): FieldError {
+  return make('InternalError', field, detail);
+}
+
 export function tooLong(field: string, bytesMax: number): FieldError {
   return make('FieldValueTooLong', field, `may not be more than ${bytesMax} ${bytesMax === 1 ? 'byte' : 'bytes'}`);
 }

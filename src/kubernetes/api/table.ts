@@ -33,7 +33,20 @@ export interface PartialObjectMetadata {
   readonly metadata: ObjectMeta;
 }
 
+/** Annotations that stand for fields which a version lacks. Kubernetes adds them only to whole objects. */
+const fieldAnnotations: ReadonlyMap<string | undefined, RegExp> = new Map([
+  ['DaemonSet', /^deprecated\.daemonset\.template\.generation$/],
+  ['HorizontalPodAutoscaler', /^autoscaling\.alpha\.kubernetes\.io\//],
+]);
+
 /** Returns only the metadata of `object`, as PartialObjectMetadata. */
-export function partialMetadata(object: { readonly metadata: ObjectMeta }): PartialObjectMetadata {
-  return { kind: 'PartialObjectMetadata', apiVersion: 'meta.k8s.io/v1', metadata: object.metadata };
+export function partialMetadata(object: Pick<KubeObject, 'kind' | 'metadata'>): PartialObjectMetadata {
+  const hidden = fieldAnnotations.get(object.kind);
+  const metadata = hidden === undefined ? object.metadata : withoutAnnotations(object.metadata, hidden);
+  return { kind: 'PartialObjectMetadata', apiVersion: 'meta.k8s.io/v1', metadata };
+}
+
+function withoutAnnotations({ annotations = {}, ...metadata }: ObjectMeta, hidden: RegExp): ObjectMeta {
+  const kept = Object.entries(annotations).filter(([name]) => !hidden.test(name));
+  return kept.length === 0 ? metadata : { ...metadata, annotations: Object.fromEntries(kept) };
 }

@@ -5,7 +5,7 @@
 
 import type { WallMs } from '../../base/brand.ts';
 import type { FieldError } from '../api/field-error.ts';
-import type { AnyObject, KubeObject } from '../api/object-meta.ts';
+import type { AnyObject, KubeObject, ObjectMeta } from '../api/object-meta.ts';
 import type { SelectableFields } from '../api/selectors/field-selector.ts';
 import type { Features } from './features/features.ts';
 import type { CreationFacts } from './object-meta-rules.ts';
@@ -21,9 +21,17 @@ export interface StatusWrite {
 }
 
 /** Metadata that clients can set. */
-export type ClientMetadata = 'labels' | 'annotations' | 'finalizers' | 'ownerReferences';
+export type ClientMetadata = Exclude<keyof ObjectMeta, 'name' | 'namespace' | 'managedFields' | 'resourceVersion'>;
 
 export const clientMetadata: readonly ClientMetadata[] = ['labels', 'annotations', 'finalizers', 'ownerReferences'];
+
+export const allMetadata: readonly ClientMetadata[] = [
+  ...clientMetadata,
+  'generateName',
+  'uid',
+  'deletionTimestamp',
+  'deletionGracePeriodSeconds',
+];
 
 export interface KindBehaviour<T extends KubeObject> {
   /** Whether metadata.generation counts the changes of the desired state. `fixed` means that it is always 1. */
@@ -50,6 +58,8 @@ export interface KindBehaviour<T extends KubeObject> {
    * (former-faults.ts).
    */
   readonly comparesValues?: boolean;
+  /** True if errors in the metadata of a new object are reported only if it has no others. */
+  readonly checksMetadataLast?: boolean;
   /** Completes the status. It is called instead of `setDefaults` while the spec stays the same. */
   setStatusDefaults?(object: T, features: Features): void;
   /** Returns what is wrong with the name of an object. */

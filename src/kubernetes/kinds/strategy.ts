@@ -3,7 +3,7 @@
  * kinds and calls the behaviour of the kind, if there is one. The API server must own the tree, and calls these methods
  * in order:
  *   create: setDefaults, prepareForCreate, (admission), validateCreate;
- *   update: setDefaults, prepareForUpdate, (admission), validateUpdate;
+ *   update: setDefaults, (admission), prepareForUpdate, validateUpdate;
  *   status: setDefaults, prepareForStatusUpdate, (admission), validateStatusUpdate.
  * Fields that are copied from `old` are shared with it, and with the caches. So admission replaces values and never
  * changes them in place.
@@ -12,8 +12,9 @@
 
 import type { WallMs } from '../../base/brand.ts';
 import type { FieldError } from '../api/field-error.ts';
+import { formatFieldError } from '../api/field-error.ts';
 import { equalJson, equalSemantic, type JsonObject, type Mutable } from '../api/json/json.ts';
-import { checkSubdomain, type NameCheck } from '../api/names.ts';
+import { checkPathSegment, checkSubdomain, type NameCheck } from '../api/names.ts';
 import { type AnyObject, nameOf, namespaceOf, type ObjectMeta } from '../api/object-meta.ts';
 import type { SelectableFields } from '../api/selectors/field-selector.ts';
 import type { ClientMetadata, KindBehaviour, StatusWrite } from './behaviour.ts';
@@ -33,6 +34,14 @@ import {
 import type { PodSpec } from './pod/types.ts';
 import { withGatedRules } from './pod/validate-gated.ts';
 import { hasStatus, type ResourceInfo } from './registry.ts';
+
+type Write = 'create' | 'update' | 'status';
+
+/** An update of these kinds can set any generateName that fits into a path. So can most writes to a status. */
+const withFreePrefix: ReadonlySet<string> = new Set(
+  `CSIDriver CronJob DaemonSet Deployment HorizontalPodAutoscaler Lease PodTemplate PriorityClass ReplicaSet
+  ResourceQuota ResourceSlice Service ServiceCIDR StatefulSet`.split(/\s+/),
+);
 
 export class KindStrategy {
   readonly info: ResourceInfo;
@@ -134,15 +143,14 @@ export class KindStrategy {
   }
 
   validateCreate(object: AnyObject): FieldError[] {
-    return this.#validateMetadata(object).concat(
-      this.#validate(object),
-      this.#behaviour.validateCreate?.(object, this.#features) ?? [],
-    );
+    const errors = this.#validate(object).concat(this.#behaviour.validateCreate?.(object, this.#features) ?? []);
+    if (errors.length > 0 && this.#behaviour.checksMetadataLast === true) return errors;
+    return this.#validateMetadata(object, 'create').concat(errors);
   }
 
   /** Returns the errors that the change causes. Faults that `old` already has do not count. */
   validateUpdate(object: AnyObject, old: AnyObject, warnings?: Set<string>): FieldError[] {
-    return this.#changed(object, old, (next) => [
+    return this.#changed(object, old, 'update', (next) => [
       ...this.#validate(next),
       ...(this.#behaviour.validateUpdate?.(next, old, this.#features, warnings) ?? []),
     ]);
@@ -150,13 +158,14 @@ export class KindStrategy {
 
   /** Validates a change through a subresource that has its own rules for what can change. */
   validateReplacement(object: AnyObject, old: AnyObject): FieldError[] {
-    return this.#changed(object, old, (next) => this.#validate(next));
+    return this.#changed(object, old, 'update', (next) => this.#validate(next));
   }
 
   validateStatusUpdate(object: AnyObject, old: AnyObject, write: StatusWrite): FieldError[] {
     return this.#changed(
       object,
       old,
+      'status',
       (next) => this.#behaviour.validateStatusUpdate?.(next, old, write, this.#features) ?? [],
     );
   }
@@ -166,7 +175,11 @@ export class KindStrategy {
     const check = (next: AnyObject): FieldError[] => this.#behaviour.validateServed?.(next, old, this.#features) ?? [];
     const own = old === null ? check(stored) : newFaults(check(stored), stored, old, () => check(old));
     const aliases = new Map(Object.entries(this.#behaviour.errorAliases ?? {}));
-    return [...found, ...own].map((error) => ({ ...error, field: aliases.get(error.field) ?? error.field }));
+    const known = new Set(found.map(formatFieldError));
+    return [...found, ...own.filter((error) => !known.has(formatFieldError(error)))].map((error) => ({
+      ...error,
+      field: aliases.get(error.field) ?? error.field,
+    }));
   }
 
   #validate(object: AnyObject): FieldError[] {
@@ -177,9 +190,9 @@ export class KindStrategy {
     return spec === undefined ? errors : withGatedRules(errors, spec as PodSpec, path, this.#features);
   }
 
-  #changed(object: AnyObject, old: AnyObject, check: (next: AnyObject) => FieldError[]): FieldError[] {
+  #changed(object: AnyObject, old: AnyObject, write: Write, check: (next: AnyObject) => FieldError[]): FieldError[] {
     const checkMetadata = (next: AnyObject): FieldError[] =>
-      validateMetadataUpdate(next, old).concat(this.#validateMetadata(next));
+      validateMetadataUpdate(next, old).concat(this.#validateMetadata(next, write));
     const errors = newFaults(checkMetadata(object), object, old, () => checkMetadata(old));
     const ownErrors = check(object);
     return errors.concat(
@@ -187,10 +200,13 @@ export class KindStrategy {
     );
   }
 
-  #validateMetadata(object: AnyObject): FieldError[] {
-    const errors = validateMetadata(object, this.info.isNamespaced, this.checkName);
+  #validateMetadata(object: AnyObject, write: Write): FieldError[] {
+    const { kind, isNamespaced } = this.info;
+    const isFree = write === 'status' ? kind !== 'VolumeAttachment' : write === 'update' && withFreePrefix.has(kind);
+    const errors = validateMetadata(object, isNamespaced, isFree ? checkPathSegment : this.checkName);
     const { finalizers } = object.metadata;
-    if (finalizers === undefined || this.#behaviour.allowsAnyFinalizer === true) return errors;
+    const allowsAny = this.#behaviour.allowsAnyFinalizer === true || (write === 'status' && kind === 'CronJob');
+    if (finalizers === undefined || allowsAny) return errors;
     return errors.concat(validateOwnFinalizers(finalizers, 'metadata.finalizers'));
   }
 

@@ -149,14 +149,20 @@ export function validateVolumeSources<T extends object>(
   const [type, ...others] = order.filter((each) => Object.hasOwn(volume, each));
   if (type === undefined) return { errors: [required(path, 'must specify a volume type')], source: {} };
   const source = (volume as Sources)[type] ?? {};
-  const place = child(path, sourceNames[type] ?? type);
-  const errors = [
-    ...(rules[type]?.required ?? []).flatMap((name) => (isUnset(source[name]) ? required(child(place, name)) : [])),
-    ...(rules[type]?.validate?.(source, place, holder) ?? []),
-    ...others.map((other) =>
-      forbiddenField(child(path, surplusNames[other] ?? other), 'may not specify more than 1 volume type'),
-    ),
-  ];
+  const validate = (each: string): FieldError[] => {
+    const [own = {}, place] = [(volume as Sources)[each], child(path, sourceNames[each] ?? each)];
+    return [
+      ...(rules[each]?.required ?? []).flatMap((name) => (isUnset(own[name]) ? required(child(place, name)) : [])),
+      ...(rules[each]?.validate?.(own, place, holder) ?? []),
+    ];
+  };
+  const errors = validate(type);
+  for (const other of others) {
+    // Kubernetes accepts this one as the second source of a PersistentVolume.
+    if (holder.isPersistent && other === 'flexVolume') errors.push(...validate(other));
+    else
+      errors.push(forbiddenField(child(path, surplusNames[other] ?? other), 'may not specify more than 1 volume type'));
+  }
   return { errors, source: { [type]: source } as Partial<T> };
 }
 

@@ -220,7 +220,12 @@ describe('comparison', () => {
       { extra: { a: { b: 2 }, c: [1, 2] } },
       { modified: { 'f:extra': { 'f:a': { 'f:b': {} }, 'f:c': {} } } },
     ],
-    ['another form', { extra: [1] }, { extra: { a: 1 } }, { modified: { 'f:extra': {} } }],
+    [
+      'another form',
+      { extra: [1] },
+      { extra: { a: 1 } },
+      { modified: { 'f:extra': {} }, added: { 'f:extra': { 'f:a': {} } } },
+    ],
     [
       'items that cannot be told apart',
       { tags: ['a', 'a'] },

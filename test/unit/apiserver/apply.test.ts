@@ -398,7 +398,8 @@ describe('refusals', () => {
   test('a repeated field is a warning when fields are not checked strictly', () => {
     const harness = new Harness();
     const text = '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"one"},"data":{"a":"1","a":"2"}}';
-    const { body, warnings } = apply(harness, one, text, 'me');
+    const parameters = { fieldManager: 'me', fieldValidation: 'Warn' };
+    const { body, warnings } = harness.patch(one, 'apply', text, { parameters });
     expect(body.data).toEqual({ a: '2' });
     expect(warnings).toHaveLength(1);
   });

@@ -239,7 +239,8 @@ test('a claim that grows is judged by what it asks for, one that does not is let
   const harness = new Harness();
   const claims = 'core/v1/default/persistentvolumeclaims';
   const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '2Gi' } } };
-  const { body: claim } = harness.create(claims, { metadata: { name: 'c' }, spec });
+  harness.create(claims, { metadata: { name: 'c' }, spec });
+  const { body: claim } = harness.patch(`${claims}/c/status`, 'merge', { status: { phase: 'Bound' } });
   harness.create(ranges, {
     metadata: { name: 'limits' },
     spec: { limits: [{ type: 'PersistentVolumeClaim', max: { storage: '1Gi' } }] },

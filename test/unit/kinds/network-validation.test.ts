@@ -139,10 +139,7 @@ describe('a PriorityLevelConfiguration', () => {
   test.each([
     [queue({}), []],
     [{ type: 'Limited' }, ['spec.limited: Required value: must not be empty when type is Limited']],
-    [
-      { type: 'Exempt' },
-      ["spec.type: Invalid value: \"Exempt\": type must be 'Exempt' if and only if name is 'exempt'"],
-    ],
+    [{ type: 'Exempt' }, ["spec.type: Invalid value: \"Exempt\": must be 'Exempt' if and only if `name` is 'exempt'"]],
     [queue({ queues: 4, handSize: 8 }), [`${place}.handSize: Invalid value: 8: should not be greater than queues (4)`]],
     [
       queue({ queues: 1000, handSize: 8 }),

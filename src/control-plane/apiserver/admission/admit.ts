@@ -22,7 +22,8 @@ import { admitIngress } from './ingress-class.ts';
 import { admitClaimLimits, admitPodLimits } from './limit-range.ts';
 import { taintNewNode } from './node-taint.ts';
 import { addTolerations, admitPod } from './pod-defaults.ts';
-import { admitPriorityClass } from './priority.ts';
+import { admitPriorityClass, keepPriority } from './priority.ts';
+import { checkOverhead } from './runtime-class.ts';
 import { admitAttributesClass, admitClaim, admitResize, admitVolume } from './storage.ts';
 import { fillTokenSecret } from './token-secret.ts';
 
@@ -78,21 +79,37 @@ export function* completeNew(
   if (group === '' && resource === 'secrets') yield* fillTokenSecret(environment, object as Secret);
 }
 
-/**
- * Admits a changed object in its stored version, and completes it. Throws StatusError Forbidden if a rule refuses the
- * change. The rules are not applied to changes of the status.
- */
-export function admitChange(
+/** Runs the rules that judge a new object after its validation. Throws StatusError Forbidden. */
+export function* checkNew(
+  environment: AdmissionEnvironment,
+  { stored }: ServedResource,
+  object: AnyObject,
+): Flow<void> {
+  const isPod = stored.info.group === '' && stored.info.resource === 'pods';
+  if (isPod && isAdmissionOn(environment, 'RuntimeClass')) yield* checkOverhead(environment, object as Pod);
+}
+
+/** Completes a changed object in its stored version, before its validation. Not for changes of the status. */
+export function completeChange(
   environment: AdmissionEnvironment,
   { stored }: ServedResource,
   next: AnyObject,
   old: AnyObject,
 ): void {
-  const kind = `${stored.info.group}/${stored.info.resource}`;
-  if (kind === '/pods' && next.spec !== undefined) addTolerations(environment, next as Pod);
-  if (kind === '/persistentvolumeclaims') {
-    const [claim, former] = [next, old] as readonly [PersistentVolumeClaim, PersistentVolumeClaim];
-    if (isAdmissionOn(environment, 'LimitRanger')) admitClaimLimits(environment, claim, former);
-    if (isAdmissionOn(environment, 'PersistentVolumeClaimResize')) admitResize(environment, claim, former);
-  }
+  if (stored.info.group !== '' || stored.info.resource !== 'pods' || next.spec === undefined) return;
+  addTolerations(environment, next as Pod);
+  if (isAdmissionOn(environment, 'Priority')) keepPriority(next as Pod, old as Pod);
+}
+
+/** Judges a changed object after its validation. Throws StatusError Forbidden. Not for changes of the status. */
+export function checkChange(
+  environment: AdmissionEnvironment,
+  { stored }: ServedResource,
+  next: AnyObject,
+  old: AnyObject,
+): void {
+  if (stored.info.group !== '' || stored.info.resource !== 'persistentvolumeclaims') return;
+  const [claim, former] = [next, old] as readonly [PersistentVolumeClaim, PersistentVolumeClaim];
+  if (isAdmissionOn(environment, 'LimitRanger')) admitClaimLimits(environment, claim, former);
+  if (isAdmissionOn(environment, 'PersistentVolumeClaimResize')) admitResize(environment, claim, former);
 }

@@ -73,3 +73,12 @@ function defaultClass(environment: AdmissionEnvironment): PriorityClass | undefi
   });
   return best;
 }
+
+/** Restores the priority that an update omits, so that a client can send the manifest of a pod again. */
+export function keepPriority(pod: Mutable<Pod>, old: Pod): void {
+  const { priority = old.spec.priority, preemptionPolicy = old.spec.preemptionPolicy } = pod.spec;
+  if (priority !== undefined && pod.spec.priority === undefined) pod.spec = { ...pod.spec, priority };
+  if (preemptionPolicy !== undefined && pod.spec.preemptionPolicy === undefined) {
+    pod.spec = { ...pod.spec, preemptionPolicy };
+  }
+}

@@ -29,16 +29,20 @@ export function* admitRuntimeClass(environment: AdmissionEnvironment, pod: Pod):
   applyRuntimeClass(pod, found as RuntimeClass | undefined);
 }
 
-/** Adds the fields of the class. Throws StatusError Forbidden for a pod that has an overhead but no class. */
+/** Throws StatusError Forbidden if a valid pod has an overhead, but its class has none. */
+export function* checkOverhead(environment: AdmissionEnvironment, pod: Pod): Flow<void> {
+  const { runtimeClassName: name = '', overhead } = pod.spec;
+  if (overhead === undefined) return;
+  const found = name === '' ? undefined : yield* readThrough(environment, classResource, '', name);
+  if ((found as RuntimeClass | undefined)?.overhead !== undefined) return;
+  throw refusal(pod, 'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead');
+}
 function applyRuntimeClass(pod: Pod, runtimeClass: RuntimeClass | undefined): void {
   const spec = pod.spec as Mutable<PodSpec>;
   const { overhead, scheduling } = runtimeClass ?? {};
   const own = spec.overhead ?? {};
   const hasOwn = Object.keys(own).length > 0;
-  if (overhead === undefined) {
-    if (!hasOwn) return addScheduling(pod, scheduling);
-    throw refusal(pod, 'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead');
-  }
+  if (overhead === undefined) return addScheduling(pod, scheduling);
   const { podFixed = {} } = overhead;
   if (hasOwn && !areEqual(own, podFixed)) {
     throw refusal(pod, "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead");

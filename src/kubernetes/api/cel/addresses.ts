@@ -1,6 +1,7 @@
 /** Functions for IP addresses and networks. Models apiserver pkg/cel/library/{ip,cidr}.go over Go's net/netip. */
+
 import type { FunctionTable } from './function-table.ts';
-import { EvaluationError, Thing } from './values.ts';
+import { EvaluationError, noOverload, Thing } from './values.ts';
 
 const ipType = 'net.IP';
 const cidrType = 'net.CIDR';
@@ -160,7 +161,12 @@ export const addressFunctions: FunctionTable = {
   containsIP: [
     [
       `${cidrType}.(string) bool`,
-      (network: Network, text: string) => containsAddress(network, must(parseAddress(text))),
+      (network: Network, text: string) => {
+        const address = parseAddress(text);
+        // Kubernetes loses the error of the parser here.
+        if (typeof address === 'string') throw noOverload();
+        return containsAddress(network, address);
+      },
     ],
     [`${cidrType}.(${ipType}) bool`, containsAddress],
   ],

@@ -159,13 +159,14 @@ function madeType(node: Node, variables: Variables): StaticType {
   return simpleType(type);
 }
 
-function fieldType(node: Node, variables: Variables): StaticType {
+/** Errors point at `place`. */
+function fieldType(node: Node, variables: Variables, place = node): StaticType {
   const [target, name] = node.args as readonly [Node, string];
   const owner = checkedType(target, variables);
   const isOptional = node.op === '.?' || owner.name === 'optional_type';
   const found = memberType(owner.name === 'optional_type' ? (owner.inner[0] ?? dyn) : owner, name);
-  if (found === undefined) fail(node, `undefined field '${name}'`);
-  if (found === null) fail(node, `type '${formatType(owner)}' does not support field selection`);
+  if (found === undefined) fail(place, `undefined field '${name}'`);
+  if (found === null) fail(place, `type '${formatType(owner)}' does not support field selection`);
   return isOptional ? optionalOf(found) : found;
 }
 
@@ -255,7 +256,7 @@ function macroType(node: Node, macro: Macro, variables: Variables): StaticType {
   if (macro.kind === 'has') {
     const [field] = args as readonly [Node];
     if (field.op !== '.') fail(field, 'invalid argument to has() macro');
-    checkedType(field, variables);
+    foundTypes.set(field, fieldType(field, variables, node));
     return bool;
   }
   if (macro.kind === 'bind') {

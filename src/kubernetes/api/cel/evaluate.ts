@@ -4,6 +4,7 @@
  * a thread. `&&`, `||`, `all` and `exists` ignore an error if the other operands decide the result.
  * Models google/cel-go interpreter and apiserver pkg/apis/cel/config.go.
  */
+
 import { actualFunctionCost, actualOperatorCost, resultCost } from './actual-costs.ts';
 import { listCost, mapCost, objectCost } from './call-costs.ts';
 import { type Overload, overloadsOf } from './functions.ts';
@@ -19,6 +20,7 @@ import {
   mapKey,
   noOverload,
   Optional,
+  readable,
   type Scope,
   Thing,
   TypeValue,
@@ -59,7 +61,7 @@ export class Evaluation implements Evaluator {
         return node.args as CelValue;
       case 'id':
         this.spend(typeNames.has(node.args as string) ? 0 : 1);
-        return lookUp(scope, node.args as string);
+        return readable(lookUp(scope, node.args as string));
       case '.':
       case '.?':
         return this.#select(node, scope);
@@ -221,12 +223,12 @@ function isConstant({ op, args }: Node): boolean {
 }
 
 function memberOf(target: CelValue, key: CelValue): CelValue | undefined {
-  if (isMap(target)) return target.get(mapKey(key));
+  if (isMap(target)) return readable(target.get(mapKey(key)));
   if (target instanceof Thing && typeof key === 'string') return target.member(key);
   const items = listItems(target);
   const index = mapKey(key);
   if (items === undefined || typeof index !== 'bigint') throw noOverload();
-  return items[Number(index)];
+  return readable(items[Number(index)]);
 }
 
 function optionalValue(value: CelValue): CelValue | undefined {

@@ -103,7 +103,14 @@ export class KeyedList {
   readonly items: readonly CelValue[];
   /** Returns the key of an item. Null for a set, whose items are their own keys. */
   readonly keyOf: ((item: CelValue) => string) | null;
-  constructor(items: readonly CelValue[], keyOf: KeyedList['keyOf']) {
+  /**
+   * The items of a set that comparisons find. Kubernetes looks for converted values among those of the JSON text, so it
+   * finds no times, no durations, and no whole numbers of the type `number`.
+   */
+  readonly findable: readonly CelValue[];
+
+  constructor(items: readonly CelValue[], keyOf: KeyedList['keyOf'], findable = items) {
+    this.findable = findable;
     this.items = items;
     this.keyOf = keyOf;
   }
@@ -119,6 +126,24 @@ export abstract class Thing {
   member(_name: string): CelValue | undefined {
     return undefined;
   }
+}
+
+/** A part of an object that does not have the type of its schema. Only an expression that reads it fails. */
+export class Unreadable extends Thing {
+  readonly type = 'error';
+  /** The message of the error. */
+  readonly identity: string;
+
+  constructor(message: string) {
+    super();
+    this.identity = message;
+  }
+}
+
+/** Returns the value. Throws if it is `Unreadable`. */
+export function readable<T extends CelValue | undefined>(value: T): T {
+  if (value instanceof Unreadable) throw new EvaluationError(value.identity);
+  return value;
 }
 
 /** Returns the integer. Throws if it exceeds 64 bits. */
@@ -163,7 +188,7 @@ export function typeName(value: CelValue): string {
 }
 
 export function equalValues(left: CelValue, right: CelValue): boolean {
-  if (left === right) return true;
+  if (readable(left) === readable(right) && (left === null || typeof left !== 'object')) return true;
   // A bigint and a number are never identical in JavaScript.
   if (numberIn(left) !== undefined) return compareValues(left, right) === 0;
   if (left === null || right === null || typeof left !== 'object' || typeof right !== 'object') return false;
@@ -187,11 +212,11 @@ function equalLists(left: CelValue, items: readonly CelValue[], right: CelValue)
   if (others === undefined || others.length !== items.length) return false;
   if (!(left instanceof KeyedList)) return items.every((item, index) => equalValues(item, others[index] as CelValue));
   const { keyOf } = left;
-  if (keyOf === null) return items.every((item) => others.some((other) => equalValues(item, other)));
-  const byKey = new Map(others.map((other) => [keyOf(other), other]));
-  return items.every((item) => {
-    const other = byKey.get(keyOf(item));
-    return other !== undefined && equalValues(item, other);
+  if (keyOf === null) return others.every((other) => left.findable.some((item) => equalValues(item, other)));
+  const byKey = new Map(items.map((item) => [keyOf(item), item]));
+  return others.every((other) => {
+    const item = byKey.get(keyOf(other));
+    return item !== undefined && equalValues(item, other);
   });
 }
 
@@ -212,12 +237,14 @@ export function joinLists(left: CelValue, right: CelValue): CelValue {
   if (!(left instanceof KeyedList)) return [...items, ...others];
   const { keyOf } = left;
   if (keyOf === null) {
-    const added = others.filter((other) => !items.some((item) => equalValues(item, other)));
-    return new KeyedList([...items, ...added], null);
+    const found = [...left.findable];
+    for (const other of others) if (!found.some((item) => equalValues(item, other))) found.push(other);
+    return new KeyedList([...items, ...found.slice(left.findable.length)], null, found);
   }
-  const merged = new Map(items.map((item) => [keyOf(item), item]));
-  for (const other of others) merged.set(keyOf(other), other);
-  return new KeyedList([...merged.values()], keyOf);
+  const places = new Map(items.map((item, index) => [keyOf(item), index]));
+  const merged = [...items];
+  for (const other of others) merged[places.get(keyOf(other)) ?? merged.length] = other;
+  return new KeyedList(merged, keyOf);
 }
 
 /** Returns a negative number, zero or a positive number. Returns undefined if the values cannot be compared. */

@@ -3,6 +3,7 @@
  * errors. Other writes ignore some of these errors, but an applier becomes the owner of all fields that it sends.
  * Models structured-merge-diff typed/validate.go.
  */
+import { goType } from '../json/go-values.ts';
 import { isJsonObject, type Json, type JsonObject } from '../json/json.ts';
 import { fieldElement, formatPath, itemElement } from './path-element.ts';
 import {
@@ -38,11 +39,11 @@ function check(shape: TypeShape, value: Json, path: readonly string[], findings:
       return;
     case 'list':
       if (Array.isArray(value)) checkItems(resolved, value, path, findings);
-      else report(path, `expected list, got ${goTypeOf(value)}`, findings);
+      else report(path, `expected list, got ${goType(value)}`, findings);
       return;
     case 'map':
       if (isJsonObject(value)) checkMembers(resolved, value, path, findings);
-      else report(path, `expected map, got ${goTypeOf(value)}`, findings);
+      else report(path, `expected map, got ${goType(value)}`, findings);
   }
 }
 
@@ -55,12 +56,12 @@ const expectations: Readonly<Record<Exclude<ScalarKind, 'any' | 'json'>, readonl
 function checkScalar(kind: ScalarKind, value: Json, path: readonly string[], findings: string[]): void {
   if (kind === 'json') return;
   if (kind === 'any') {
-    if (typeof value === 'object') report(path, `expected scalar, got ${goTypeOf(value)}`, findings);
+    if (typeof value === 'object') report(path, `expected scalar, got ${goType(value)}`, findings);
     return;
   }
   const [type, text] = expectations[kind];
   const found = typeof value === 'bigint' ? 'number' : typeof value;
-  if (found !== type) report(path, `${text}, got ${goTypeOf(value)}`, findings);
+  if (found !== type) report(path, `${text}, got ${goType(value)}`, findings);
 }
 
 function checkItems(shape: ListShape, items: readonly Json[], path: readonly string[], findings: string[]): void {
@@ -108,20 +109,4 @@ function checkMembers(shape: MapShape, value: JsonObject, path: readonly string[
 
 function report(path: readonly string[], text: string, findings: string[]): void {
   findings.push(path.length === 0 ? text : `${formatPath(path)}: ${text}`);
-}
-
-function goTypeOf(value: Json): string {
-  if (Array.isArray(value)) return '[]interface {}';
-  switch (typeof value) {
-    case 'string':
-      return 'string';
-    case 'boolean':
-      return 'bool';
-    case 'bigint':
-      return 'int64';
-    case 'number':
-      return Number.isInteger(value) ? 'int64' : 'float64';
-    default:
-      return 'map[string]interface {}';
-  }
 }

@@ -66,6 +66,11 @@ function compare(shape: TypeShape, left: Json | undefined, right: Json | undefin
   if (left === right) return null;
   if (left === undefined) return { ...addedLeaf, added: addedBranch(shape, right as Json) };
   if (right === undefined) return { ...removedLeaf, removed: addedBranch(shape, left) };
+  if (shape.type === 'deduced' && left !== null && right !== null && isJsonObject(left) !== isJsonObject(right)) {
+    // A map replaces another value, or the other way round. Its fields come or go with it.
+    const fields = compare(shape, isJsonObject(left) ? left : {}, isJsonObject(right) ? right : {});
+    return { added: fields?.added, modified: leaf, removed: fields?.removed };
+  }
   const resolved = resolveShape(shape, right ?? left);
   if (isAtomic(resolved)) return compareLeaves(left, right);
   if (resolved.type === 'list') return compareLists(resolved, left, right);

@@ -1,7 +1,7 @@
 /**
  * Decides which fields of an object can have owners after a write. Fields that only the server sets have no owners. A
- * write to the object does not make the writer an owner of status fields, and a write to the status only affects the
- * status.
+ * write to the object does not make the writer an owner of status fields, and a write to the status not one of the
+ * spec.
  * Models apimachinery pkg/util/managedfields/internal/stripmeta.go and the GetResetFields of the strategies.
  */
 import { type FieldSet, isEmptySet } from './field-set.ts';
@@ -50,7 +50,7 @@ export const metadataOnly: TrackedFields = {
 /** For writes to the status. `kept` are the metadata fields that such a write does not change. */
 export function statusOnly(kept: readonly string[]): TrackedFields {
   return {
-    includes: (name) => name === 'status' || name === 'metadata',
+    includes: (name) => name !== 'spec' && wholeObject.includes(name),
     includesMetadata: (name) => !kept.includes(name) && isTrackedMetadata(name),
   };
 }

@@ -45,7 +45,8 @@ export interface Change {
 /** Returns the managers after a write. Returns `managers` itself if no tracked field has changed. */
 export function updateManagers(managers: Managers, change: Change, writer: Writer, versions: Versions): Managers {
   const comparison = comparisonIn(versions, writer.apiVersion, change, writer.tracked);
-  if (comparison === undefined || isSame(comparison)) return managers;
+  if (comparison === undefined) return managers;
+  if (isSame(comparison) && !tracksMoreElsewhere(managers, writer, versions)) return managers;
   const touched = touchedBy(comparison);
   const rest = new Map(withoutTouched(managers, change, writer, versions, comparison));
   if (!isEmptySet(touched)) {
@@ -121,6 +122,11 @@ function converted(
   if (versions.shape(apiVersion) === undefined) return undefined;
   const change = { before: versions.convert(before, apiVersion), after: versions.convert(after, apiVersion) };
   return comparisonIn(versions, apiVersion, change, versions.trackedElsewhere ?? tracked);
+}
+
+function tracksMoreElsewhere(managers: Managers, writer: Writer, { trackedElsewhere }: Versions): boolean {
+  if (trackedElsewhere === undefined) return false;
+  return [...managers.values()].some(({ apiVersion }) => apiVersion !== writer.apiVersion);
 }
 
 function isSame({ added, modified, removed }: Comparison): boolean {

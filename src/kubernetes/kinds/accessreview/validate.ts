@@ -2,7 +2,10 @@
 
 import { at, child, type FieldError, invalid, required } from '../../api/field-error.ts';
 import type { ObjectMeta } from '../../api/object-meta.ts';
+import { parseFieldSelector } from '../../api/selectors/field-selector.ts';
 import { type LabelSelectorExpression, validateRequirement } from '../../api/selectors/label-selector.ts';
+import { parseLabelSelector } from '../../api/selectors/label-selector-parser.ts';
+import { isBadRequest } from '../../api/status-errors.ts';
 
 export interface AccessReviewSpec {
   readonly user?: string;
@@ -89,4 +92,30 @@ function validateSelector(attributes: ReviewedResource, name: 'fieldSelector' | 
     errors.push(...validateRequirement(requirement, place).filter(counts));
   }
   return errors;
+}
+
+/** Returns a message for each selector of a valid review that cannot restrict it, because it is not understood. */
+export function ignoredSelectors({ fieldSelector = {}, labelSelector = {} }: ReviewedResource): readonly string[] {
+  const isOfValue = (operator: string): boolean => operator === 'In' || operator === 'NotIn';
+  const isUnderstood = {
+    fieldSelector:
+      isParsed(parseFieldSelector, fieldSelector) &&
+      (fieldSelector.requirements ?? []).every(({ operator, values }) => isOfValue(operator) && values?.length === 1),
+    labelSelector:
+      isParsed(parseLabelSelector, labelSelector) &&
+      (labelSelector.requirements ?? []).every(({ operator }) => /^(In|NotIn|Exists|DoesNotExist)$/.test(operator)),
+  };
+  return Object.entries(isUnderstood).flatMap(([name, isFine]) =>
+    isFine ? [] : `spec.resourceAttributes.${name} ignored due to parse error`,
+  );
+}
+
+function isParsed(parse: (text: string) => unknown, { rawSelector = '' }: SelectorAttributes): boolean {
+  try {
+    parse(rawSelector);
+    return true;
+  } catch (error: unknown) {
+    if (isBadRequest(error)) return false;
+    throw error;
+  }
 }

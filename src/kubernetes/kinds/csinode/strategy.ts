@@ -29,12 +29,13 @@ const nodeIdBytesMax = 192;
 export const csiNodeBehaviour: KindBehaviour<CSINode> = {
   needsVersion: true,
   validate: ({ spec }) => validateDrivers(spec?.drivers ?? []),
-  /** A driver can only change its number of volumes. To change other fields, it has to register again. */
-  validateUpdate({ spec }, { spec: old }) {
+  /** A driver can only change its number of volumes, if a gate allows it. To change other fields, it has to register again. */
+  validateUpdate({ spec }, { spec: old }, features) {
+    const fixed = features.isEnabled('MutableCSINodeAllocatableCount') ? withoutCount : (driver: object) => driver;
     const former = new Map((old?.drivers ?? []).map((driver) => [driver.name, driver]));
     return (spec?.drivers ?? []).flatMap((driver) => {
       const before = former.get(driver.name);
-      return before === undefined ? [] : checkedImmutable('spec.drivers', withoutCount(driver), withoutCount(before));
+      return before === undefined ? [] : checkedImmutable('spec.drivers', fixed(driver), fixed(before));
     });
   },
 };

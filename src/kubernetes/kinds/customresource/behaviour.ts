@@ -7,7 +7,7 @@ import { type FieldError, invalid } from '../../api/field-error.ts';
 import { fieldOf, type JsonObject, type Mutable } from '../../api/json/json.ts';
 import type { AnyObject } from '../../api/object-meta.ts';
 import { treeOf } from '../../api/object-tree.ts';
-import { clientMetadata, type KindBehaviour } from '../behaviour.ts';
+import { allMetadata, type KindBehaviour } from '../behaviour.ts';
 import { validateEmbedded } from '../structural/embedded.ts';
 import { validateListTypes } from '../structural/list-types.ts';
 import { validateValue } from '../structural/validate-value.ts';
@@ -18,7 +18,7 @@ export function customBehaviour(version: CustomVersion): KindBehaviour<AnyObject
   return {
     hasGeneration: true,
     needsVersion: true,
-    keptByStatus: clientMetadata,
+    keptByStatus: allMetadata,
     allowsAnyFinalizer: true,
     comparesValues: true,
     allowsCreateOnUpdate: false,
@@ -64,8 +64,10 @@ function validateStatus(
   const [tree, former] = [treeOf(object), treeOf(old)];
   const status = fieldOf(tree, 'status');
   const schema = version.schema.properties.get('status');
+  // An applied null is no change of an absent status.
+  const before = former['status'] ?? null;
   const errors = [
-    ...(status === undefined || schema === undefined ? [] : validateValue(status, schema, 'status', former['status'])),
+    ...(status === undefined || schema === undefined ? [] : validateValue(status, schema, 'status', before)),
     ...validateScaleFields(version.scale, 'status', tree, former),
   ];
   return withListsAndRules(errors, version, tree, former, warnings);

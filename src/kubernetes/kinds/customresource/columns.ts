@@ -76,7 +76,8 @@ function fallbackDescription(jsonPath: string): string {
 
 function cellOf({ definition, path }: Column, object: AnyObject, wallMs: WallMs): TableCell {
   const value = path === undefined ? undefined : findFirst(path, treeOf(object));
-  if (value === undefined || value === null) return null;
+  if (value === undefined) return null;
+  if (value === null) return definition.type === 'string' ? '<no value>' : null;
   switch (definition.type) {
     case 'integer':
       if (typeof value === 'bigint') return value;

@@ -59,7 +59,8 @@ function validateDefault(
     if (problems.length > 0)
       return [invalid(path, value, `must result in valid metadata: ${formatFieldErrors(problems)}`)];
   }
-  const errors = validateValue(value, schema, path);
+  // Kubernetes does not check the type of a default for x-kubernetes-int-or-string.
+  const errors = validateValue(value, schema, path).filter(({ body }) => !body.includes('of type integer,string:'));
   return [...unknown, ...(errors.length > 0 ? errors : brokenRules(value, schema, path))];
 }
 

@@ -4,11 +4,12 @@
  * depend on it.
  * Models apiextensions-apiserver pkg/apis/apiextensions/validation.
  */
+
 import { times } from '../../api/cel/call-costs.ts';
 import type { Variables } from '../../api/cel/check.ts';
 import { type CelProgram, compileExpression } from '../../api/cel/compile.ts';
 import { optionalOf, type StaticType } from '../../api/cel/types.ts';
-import { at, child, type FieldError, invalid } from '../../api/field-error.ts';
+import { at, child, type FieldError, internalFault, invalid } from '../../api/field-error.ts';
 import { fieldOf, isJsonObject, type JsonObject } from '../../api/json/json.ts';
 import { celTypeOf, requestBytesMax, type SizedType } from '../structural/cel-types.ts';
 import { type StructuralSchema, structuralSchema, type ValidationRule } from '../structural/schema.ts';
@@ -23,7 +24,7 @@ interface Place {
 }
 
 const untyped =
-  'Internal error: internal error: failed to construct type information for x-kubernetes-validations rules: ' +
+  'internal error: failed to construct type information for x-kubernetes-validations rules: ' +
   'unable to convert structural schema to CEL declarations';
 
 /** Returns the errors in the rules of an object's schema. Nodes that contain one of the `known` errors are skipped. */
@@ -73,11 +74,7 @@ class Walk {
   #rules(tree: JsonObject, schema: StructuralSchema, place: Place, isRoot: boolean): void {
     const self = celTypeOf(schema, isRoot);
     if (self === undefined) {
-      this.errors.push({
-        reason: 'InternalError',
-        field: child(place.path, 'x-kubernetes-validations'),
-        body: untyped,
-      });
+      this.errors.push(internalFault(child(place.path, 'x-kubernetes-validations'), untyped));
       return;
     }
     const sent = fieldOf(tree, 'x-kubernetes-validations') as readonly JsonObject[];
@@ -135,11 +132,12 @@ class Walk {
 /** Returns an error for each rule of a schema that does not compile. `path` is that of the schema's default. */
 export function uncompiledRules(schema: StructuralSchema, path: string): FieldError[] {
   const self = celTypeOf(schema, schema.isEmbeddedResource);
+  if (self === undefined) {
+    const detail = 'rule compiler initialization error: failed to convert to declType for CEL validation rules';
+    return schema.rules.length === 0 ? [] : [invalid(path, schema.type ?? '', detail)];
+  }
   return schema.rules.flatMap((rule) => {
-    const compiled =
-      self === undefined || rule.rule.trim() === ''
-        ? undefined
-        : compileTyped(rule.rule, ruleVariables(rule, self), 'bool');
+    const compiled = rule.rule.trim() === '' ? undefined : compileTyped(rule.rule, ruleVariables(rule, self), 'bool');
     return typeof compiled === 'string' ? [invalid(path, schema.type ?? '', `rule compile error: ${compiled}`)] : [];
   });
 }

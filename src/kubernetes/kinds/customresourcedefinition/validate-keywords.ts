@@ -40,7 +40,8 @@ export function validateKeywords(tree: JsonObject, path: string, context: Contex
       ...(isMetadataMap ? { withoutDefaults: 'inside additionalProperties applying to object metadata' } : {}),
     });
   });
-  return validateNode(tree, path, context).concat(inner, validateListType(tree, path), validateRules(tree, path));
+  const rules = validateRules(tree, path, () => unsupportedKeyword(tree) === undefined);
+  return validateNode(tree, path, context).concat(inner, validateListType(tree, path), rules);
 }
 
 /** Returns a keyword with which the schema cannot be read as a structural one; undefined if there is none. */

@@ -17,14 +17,17 @@ const lineBreak = /[\r\n]/;
 const emptyComplaint = 'must be non-empty if specified';
 const breakComplaint = 'must not contain line breaks';
 
-export function validateRules(tree: JsonObject, path: string): FieldError[] {
+/** Field paths are looked up only if the schema `isReadable` as a structural one. */
+export function validateRules(tree: JsonObject, path: string, isReadable: () => boolean): FieldError[] {
   const rules = fieldOf(tree, 'x-kubernetes-validations');
   if (!Array.isArray(rules)) return [];
   const place = child(path, 'x-kubernetes-validations');
-  return rules.flatMap((rule, index) => (isJsonObject(rule) ? validateRule(rule, at(place, index), tree) : []));
+  const isKnown = (field: string): boolean =>
+    findField(field, structuralSchema(tree)).type !== 'invalid' || !isReadable();
+  return rules.flatMap((rule, index) => (isJsonObject(rule) ? validateRule(rule, at(place, index), isKnown) : []));
 }
 
-function validateRule(rule: JsonObject, path: string, tree: JsonObject): FieldError[] {
+function validateRule(rule: JsonObject, path: string, isKnown: (field: string) => boolean): FieldError[] {
   const errors = validateMessage(textOf(rule, 'rule').trim(), textOf(rule, 'message'), path);
   const messageExpression = textOf(rule, 'messageExpression');
   if (messageExpression !== '' && messageExpression.trim() === '') {
@@ -39,8 +42,7 @@ function validateRule(rule: JsonObject, path: string, tree: JsonObject): FieldEr
   const place = child(path, 'fieldPath');
   if (fieldPath.trim() === '') errors.push(invalid(place, fieldPath, emptyComplaint));
   if (lineBreak.test(fieldPath)) errors.push(invalid(place, fieldPath, breakComplaint));
-  if (findField(fieldPath, structuralSchema(tree)).type === 'invalid')
-    errors.push(invalid(place, fieldPath, 'must be a valid path'));
+  if (!isKnown(fieldPath)) errors.push(invalid(place, fieldPath, 'must be a valid path'));
   return errors;
 }
 

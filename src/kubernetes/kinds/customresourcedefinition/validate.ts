@@ -58,7 +58,9 @@ export function validateStoredVersions({ spec, status }: CustomResourceDefinitio
   const errors = stored.flatMap((name, index) =>
     names.has(name) ? [] : [invalid(at(path, index), name, stillStored(name))],
   );
-  const missing = spec.versions.filter(({ name, storage }) => storage && !stored.includes(name));
+  // Of several versions with one name, only the first counts as stored.
+  const unseen = new Set(stored);
+  const missing = spec.versions.filter(({ name, storage }) => !unseen.delete(name) && storage);
   return errors.concat(missing.map(({ name }) => invalid(path, stored, `must have the storage version ${name}`)));
 }
 

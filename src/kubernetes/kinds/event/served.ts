@@ -8,8 +8,8 @@ import { equalSemantic } from '../../api/json/json.ts';
 import { checkSubdomain } from '../../api/names.ts';
 import type { AnyObject } from '../../api/object-meta.ts';
 import type { KindBehaviour } from '../behaviour.ts';
-import { checkedImmutable, optionalName } from '../field-checks.ts';
-import { validateOwnFinalizers } from '../object-meta-rules.ts';
+import { checkedImmutable } from '../field-checks.ts';
+import { validateMetadata, validateOwnFinalizers } from '../object-meta-rules.ts';
 import { referenceFields } from './strategy.ts';
 import type { Event } from './types.ts';
 
@@ -41,22 +41,18 @@ export const servedEventBehaviour: KindBehaviour<AnyObject> = {
   errorAliases: { reportingComponent: 'reportingController' },
   validateServed(stored, old) {
     const event = stored as Event;
-    if (old === null) return validateNew(event);
+    const finalizers = validateOwnFinalizers(event.metadata.finalizers ?? [], 'metadata.finalizers');
+    if (old === null) return [...validateMetadata(event, true, checkSubdomain), ...finalizers, ...validateNew(event)];
     const former = old as Event;
     const errors = Object.entries(fixedFields).flatMap(([name, zero]) =>
       checkedImmutable(name, event[name as keyof Event] ?? zero, former[name as keyof Event] ?? zero),
     );
-    return equalSemantic(former.series, event.series) ? errors : [...errors, ...validateSeries(event)];
+    return finalizers.concat(errors, equalSemantic(former.series, event.series) ? [] : validateSeries(event));
   },
 };
 
 function validateNew(event: Event): FieldError[] {
-  const { name: own = '', finalizers = [] } = event.metadata;
-  const errors = [
-    ...optionalName('metadata.name', own, checkSubdomain),
-    ...validateOwnFinalizers(finalizers, 'metadata.finalizers'),
-    ...validateSeries(event),
-  ];
+  const errors = validateSeries(event);
   if (event.eventTime === undefined) errors.push(required('eventTime'));
   const { type = '' } = event;
   if (type !== 'Normal' && type !== 'Warning') errors.push(invalid('type', '', `has invalid value: ${type}`));

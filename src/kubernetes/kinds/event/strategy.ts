@@ -24,6 +24,7 @@ export const referenceFields = [
 export const eventBehaviour: KindBehaviour<Event> = {
   allowsCreateOnUpdate: true,
   allowsAnyFinalizer: true,
+  checksMetadataLast: true,
   checkName: checkPathSegment,
   fieldLabels: [
     ...referenceFields.map((name) => `involvedObject.${name}`),

@@ -7,7 +7,7 @@ import { at, child, type FieldError, forbiddenField, invalid, notSupported, requ
 import { setNumberDefault } from '../../api/json/json.ts';
 import { checkLabel, checkSubdomain } from '../../api/names.ts';
 import { nameOf } from '../../api/object-meta.ts';
-import { clientMetadata, type KindBehaviour } from '../behaviour.ts';
+import { allMetadata, type KindBehaviour } from '../behaviour.ts';
 import { checkedName } from '../field-checks.ts';
 import { checkedSchema } from './mandatory.ts';
 import type { FlowSchema, FlowSubject, NonResourcePolicyRule, ResourcePolicyRule } from './types.ts';
@@ -20,7 +20,7 @@ const verbs = ['create', 'delete', 'deletecollection', 'get', 'list', 'patch', '
 
 export const flowSchemaBehaviour: KindBehaviour<FlowSchema> = {
   hasGeneration: true,
-  keptByStatus: clientMetadata,
+  keptByStatus: allMetadata,
   setDefaults({ spec }) {
     if (spec !== undefined) setNumberDefault(spec, 'matchingPrecedence', 1_000);
   },

@@ -6,7 +6,7 @@
 import { child, type FieldError, forbiddenField, invalid, notSupported, required } from '../../api/field-error.ts';
 import { setDefault, setNumberDefault } from '../../api/json/json.ts';
 import { nameOf } from '../../api/object-meta.ts';
-import { clientMetadata, type KindBehaviour } from '../behaviour.ts';
+import { allMetadata, type KindBehaviour } from '../behaviour.ts';
 import { checkedLevel } from './mandatory.ts';
 import type { LimitedPriorityLevel, PriorityLevelConfiguration, QueuingConfiguration } from './types.ts';
 import { validateStatus } from './validate-status.ts';
@@ -18,7 +18,7 @@ const hashBitsMax = 60;
 
 export const priorityLevelBehaviour: KindBehaviour<PriorityLevelConfiguration> = {
   hasGeneration: true,
-  keptByStatus: clientMetadata,
+  keptByStatus: allMetadata,
   setDefaults({ spec }) {
     const { limited, exempt } = spec ?? {};
     if (exempt !== undefined) {
@@ -42,7 +42,7 @@ function validateLevel(level: PriorityLevelConfiguration): FieldError[] {
   const { type = '', limited, exempt } = level.spec ?? {};
   const errors: FieldError[] = [];
   if ((nameOf(level) === 'exempt') !== (type === 'Exempt')) {
-    errors.push(invalid('spec.type', type, "type must be 'Exempt' if and only if name is 'exempt'"));
+    errors.push(invalid('spec.type', type, "must be 'Exempt' if and only if `name` is 'exempt'"));
   }
   if (!types.includes(type)) return [...errors, notSupported('spec.type', type, types)];
   if (type === 'Exempt') {

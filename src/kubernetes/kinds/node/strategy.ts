@@ -1,7 +1,16 @@
 /** The rules for creating and changing Nodes. Models kubernetes pkg/registry/core/node/strategy.go. */
 
 import { repeatsIn } from '../../../base/repeats.ts';
-import { at, child, duplicate, type FieldError, forbiddenField, invalid } from '../../api/field-error.ts';
+import {
+  at,
+  child,
+  duplicate,
+  type FieldError,
+  forbiddenField,
+  internalFault,
+  invalid,
+} from '../../api/field-error.ts';
+import { parseSloppyCidr } from '../../api/ip-address.ts';
 import { equalSemantic, type Mutable, setDefault } from '../../api/json/json.ts';
 import { checkLabelValue, checkQualifiedName } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
@@ -161,6 +170,13 @@ function validateNode({ spec, status = {} }: Node, features: Features): FieldErr
     errors.push(...checkedLegacyCidr(at('spec.podCIDRs', index), range, features));
   }
   if (!isOneForEachFamily(spec?.podCIDRs ?? [])) {
+    const index = (spec.podCIDRs ?? []).findIndex((range) => parseSloppyCidr(range) === undefined);
+    if (index !== -1) {
+      const cause = `invalid CIDR[${index}]: <nil> (invalid CIDR address: ${spec.podCIDRs?.[index]})`;
+      errors.push(
+        internalFault('spec.podCIDRs', `invalid PodCIDRs. failed to check with dual stack with error:${cause}`),
+      );
+    }
     errors.push(invalid('spec.podCIDRs', spec.podCIDRs, 'may specify no more than one CIDR for each IP family'));
   }
   return errors;

@@ -234,6 +234,9 @@ export interface ContainerStatus {
   readonly imageID: string;
   readonly containerID?: string;
   readonly started?: boolean;
+  readonly user?: {
+    readonly linux?: { readonly uid: number; readonly gid: number; readonly supplementalGroups?: readonly number[] };
+  };
   /** The resources that the node has reserved for the container, and those that the container has. */
   readonly allocatedResources?: ResourceList;
   readonly resources?: ResourceRequirements;

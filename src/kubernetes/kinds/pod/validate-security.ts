@@ -154,6 +154,6 @@ function validateProfile(
 }
 
 /** Validates a user id or group id. An absent one is valid. */
-function checkedIdentity(path: string, value: number | undefined): FieldError[] {
+export function checkedIdentity(path: string, value: number | undefined): FieldError[] {
   return value === undefined ? [] : checkIdentity(value).map((complaint) => invalid(path, value, complaint));
 }

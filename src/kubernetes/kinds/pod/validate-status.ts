@@ -1,4 +1,5 @@
 /** Validates a write to the status of a pod. Models kubernetes pkg/apis/core/validation ValidatePodStatusUpdate. */
+
 import { repeatsIn } from '../../../base/repeats.ts';
 import { at, child, duplicate, type FieldError, forbiddenField, invalid } from '../../api/field-error.ts';
 import { checkQualifiedName, checkSubdomain } from '../../api/names.ts';
@@ -8,6 +9,7 @@ import { checkedImmutable, checkedName } from '../field-checks.ts';
 import { allContainers } from './all-containers.ts';
 import type { Container, ContainerStatus, Pod, PodSpec, PodStatus } from './types.ts';
 import { validatePodAnnotations, validatePodAnnotationsUpdate } from './validate-annotations.ts';
+import { checkedIdentity } from './validate-security.ts';
 
 const negative = 'must be a non-negative integer';
 const statusLists = [
@@ -41,6 +43,7 @@ export function validatePodStatusUpdate(pod: Pod, old: Pod, features: Features):
   return errors.concat(
     validateTransitions(pod.spec, status, former),
     validateClaimStatuses(pod.spec, status),
+    validateUsers(pod.spec, status),
     validateAddresses(status, features),
   );
 }
@@ -64,6 +67,22 @@ function mayRestart(container: Container | undefined, spec: PodSpec, exitCode: n
   if (allContainers(spec, '').some((placed) => placed.container.restartPolicyRules !== undefined)) return true;
   return [container?.restartPolicy, spec.restartPolicy].some(
     (policy) => policy === 'Always' || (policy === 'OnFailure' && exitCode !== 0),
+  );
+}
+
+function validateUsers({ os }: PodSpec, status: PodStatus): FieldError[] {
+  return statusLists.flatMap(([statuses]) =>
+    (status[statuses] ?? []).flatMap(({ user }, index) => {
+      if (user?.linux === undefined) return [];
+      const path = `status.${statuses}[${index}].user.linux`;
+      if (os?.name === 'windows') return [forbiddenField(path, 'cannot be set for a windows pod')];
+      const { uid, gid, supplementalGroups = [] } = user.linux;
+      return [
+        ...checkedIdentity(child(path, 'uid'), uid),
+        ...checkedIdentity(child(path, 'gid'), gid),
+        ...supplementalGroups.flatMap((group, place) => checkedIdentity(`${path}.supplementalGroups[${place}]`, group)),
+      ];
+    }),
   );
 }
 

@@ -42,6 +42,7 @@ export const podDisruptionBudgetBehaviour: KindBehaviour<PodDisruptionBudget> = 
   hasGeneration: true,
   needsVersion: true,
   checkName: checkPathSegment,
+  checksMetadataLast: true,
   allowsAnyFinalizer: true,
   prepareForCreate(budget) {
     (budget as Mutable<PodDisruptionBudget>).status = {

@@ -10,7 +10,6 @@ import { checkedImmutable, checkedName } from '../field-checks.ts';
 import type { Toleration } from '../pod/scheduling-types.ts';
 import { validateResources } from '../pod/validate-resources.ts';
 import { validateTolerations } from '../pod/validate-scheduling.ts';
-import { roundResources } from '../resource-checks.ts';
 import type { ResourceList } from '../resource-list.ts';
 
 /** RuntimeClass: selects the container runtime configuration for pods. */
@@ -27,7 +26,6 @@ export const runtimeClassBehaviour: KindBehaviour<RuntimeClass> = {
   allowsCreateOnUpdate: true,
   needsVersion: true,
   allowsAnyFinalizer: true,
-  setDefaults: ({ overhead }) => roundResources(overhead?.podFixed),
   validate: ({ handler, overhead, scheduling }) => [
     ...checkedName('handler', handler, checkLabel),
     ...validateResources({ limits: overhead?.podFixed ?? {} }, 'overhead'),

@@ -17,9 +17,11 @@ export const serviceBehaviour: KindBehaviour<Service> = {
   setDefaults: setServiceDefaults,
   prepareForCreate(service) {
     (service as Mutable<Service>).status = { loadBalancer: {} };
+    dropIdlePolicy(service.spec);
   },
   prepareForUpdate(service, old) {
     dropWhatTypeForbids(service, old);
+    dropIdlePolicy(service.spec);
     if (!isBalanced(service.spec)) (service as Mutable<Service>).status = { ...service.status, loadBalancer: {} };
   },
   validate: validateService,
@@ -30,6 +32,12 @@ export const serviceBehaviour: KindBehaviour<Service> = {
 /** Before RelaxedServiceNameValidation, the name of a Service must begin with a letter. */
 export function checkServiceName(name: string, features: Features): readonly string[] {
   return features.isEnabled('RelaxedServiceNameValidation') ? checkLabel(name) : checkDns1035Label(name);
+}
+
+/** An ExternalName has no traffic. An unknown policy stays, so that the validation reports it. */
+function dropIdlePolicy(spec: Mutable<ServiceSpec>): void {
+  const isKnown = spec.internalTrafficPolicy === 'Cluster' || spec.internalTrafficPolicy === 'Local';
+  if (spec.type === 'ExternalName' && isKnown) delete spec.internalTrafficPolicy;
 }
 
 /** The fields that only some Services can have, each with a function that checks whether a Service can have them. */

@@ -5,12 +5,15 @@
 
 import { decodeBase64 } from '../../../base/base64.ts';
 import { parseDuration, parseTime } from '../../api/cel/times.ts';
-import { type CelValue, isMap, KeyedList } from '../../api/cel/values.ts';
+import { type CelValue, Duration, isMap, KeyedList, Timestamp, Unreadable } from '../../api/cel/values.ts';
+import { goType } from '../../api/json/go-values.ts';
 import { isJsonObject, type Json, type JsonObject } from '../../api/json/json.ts';
 import { fieldSchema, type StructuralSchema } from './schema.ts';
 
 /** Converts a JSON value to a CEL value. */
 export function celValueOf(value: Json, schema: StructuralSchema | undefined): CelValue {
+  const problem = schema === undefined ? undefined : typeProblem(value, schema);
+  if (problem !== undefined) return new Unreadable(`invalid data, ${problem}`);
   if (typeof value === 'bigint') return schema?.type === 'number' ? Number(value) : value;
   if (typeof value === 'number') {
     return schema?.type !== 'number' && Number.isSafeInteger(value) ? BigInt(value) : value;
@@ -20,9 +23,42 @@ export function celValueOf(value: Json, schema: StructuralSchema | undefined): C
   return isJsonObject(value) ? objectValue(value, schema) : value;
 }
 
+/** The names that errors have for scalar types, and the types of Go that fit them. */
+const scalarTypes = {
+  string: ['string', 'string'],
+  boolean: ['bool', 'bool'],
+  integer: ['int', 'int64'],
+  number: ['float', 'int64', 'float64'],
+} as const;
+
+/** The validation lets a wrong type pass if the value is unchanged, and lists in place of strings with a format. */
+function typeProblem(value: Json, { type, isNullable, isIntOrString }: StructuralSchema): string | undefined {
+  if (value === null) return isNullable ? undefined : 'got null for schema with nullable=false';
+  const actual = goType(value);
+  if (isIntOrString) {
+    const fits = actual === 'string' || actual === 'int64';
+    return fits ? undefined : 'expected XIntOrString value to be either a string or integer';
+  }
+  if (type === undefined) return undefined;
+  if (type === 'object' || type === 'array') {
+    const [wanted, fits] = type === 'object' ? ['a map', isJsonObject(value)] : ['an array', Array.isArray(value)];
+    return fits ? undefined : `expected ${wanted} for the provided schema with type=${type}`;
+  }
+  const [wanted, ...fitting] = scalarTypes[type];
+  return fitting.some((each) => each === actual) ? undefined : `expected ${wanted}, got ${actual}`;
+}
+
 function listValue(list: readonly Json[], schema: StructuralSchema | undefined): CelValue {
   const items = list.map((item) => celValueOf(item, schema?.items));
-  if (schema?.listType === 'set') return new KeyedList(items, null);
+  if (schema?.listType === 'set') {
+    const isConverted = (item: CelValue): boolean =>
+      item instanceof Timestamp || item instanceof Duration || Number.isSafeInteger(item);
+    return new KeyedList(
+      items,
+      null,
+      items.filter((item) => !isConverted(item)),
+    );
+  }
   if (schema?.listType !== 'map') return items;
   const names = schema.listMapKeys.map(escapedName);
   return new KeyedList(items, (item) => {

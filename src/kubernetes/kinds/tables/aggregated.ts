@@ -7,4 +7,4 @@ metrics.k8s.io|v1beta1|pods|PodMetrics|N||||gl|`;
 
 export const aggregatedColumnTable = `metrics.k8s.io|v1beta1|nodes|Name:string:name|cpu:string|memory:string|Window:string
 metrics.k8s.io|v1beta1|pods|Name:string:name|cpu:string|memory:string|Window:string
-autoscaling|v1|scales|Name:string:name|Desired:integer|Available:integer|Age:string`;
+autoscaling|v1|scales|Name:string|Desired:integer|Available:integer|Age:string`;

@@ -81,11 +81,13 @@ const warners: ReadonlyMap<string, Warn<AnyObject>> = new Map([
         ? [`annotation "${ingressClassAnnotation}" is deprecated, please use 'spec.ingressClassName' instead`]
         : [],
   ),
-  entry<Node>('/Node', ({ spec }) =>
-    ((spec as { readonly podCIDRs?: readonly string[] } | undefined)?.podCIDRs ?? []).flatMap((range, index) =>
-      networkWarnings(`spec.podCIDRs[${index}]`, range),
-    ),
-  ),
+  entry<Node>('/Node', ({ spec }) => [
+    ...('configSource' in spec ? ['spec.configSource: the feature is removed'] : []),
+    ...(spec.externalID === undefined
+      ? []
+      : ['spec.externalID: this field is deprecated, and is unused by Kubernetes']),
+    ...(spec.podCIDRs ?? []).flatMap((range, index) => networkWarnings(`spec.podCIDRs[${index}]`, range)),
+  ]),
   entry<ResourceQuota>('/ResourceQuota', (quota, old) => (old === null ? quotaWarnings(quota) : [])),
   entry<RuntimeClass>('node.k8s.io/RuntimeClass', ({ scheduling }) =>
     Object.keys(scheduling?.nodeSelector ?? {}).flatMap((label) => labelWarnings('scheduling.nodeSelector', label)),

@@ -124,7 +124,7 @@ const refusals: readonly (readonly [string, () => Tree, number, string])[] = [
     'too short a time',
     () => request({ expirationSeconds: 599 }),
     422,
-    'TokenRequest.authentication.k8s.io "default" is invalid: spec.expirationSeconds: Invalid value: 599: may not specify a duration less than 10 minutes',
+    'TokenRequest.authentication.k8s.io "" is invalid: spec.expirationSeconds: Invalid value: 599: may not specify a duration less than 10 minutes',
   ],
   ['an account that does not exist', () => request({}, 'nobody'), 404, 'serviceaccounts "nobody" not found'],
   [
@@ -137,7 +137,7 @@ const refusals: readonly (readonly [string, () => Tree, number, string])[] = [
     'an object of another kind',
     () => request({ boundObjectRef: { apiVersion: 'v1', kind: 'Service', name: 'kubernetes' } }),
     400,
-    'cannot bind token to object of type v1, Kind=Service',
+    'cannot bind token to object of type /v1, Kind=Service',
   ],
 ];
 

@@ -46,7 +46,8 @@ export function rendered(environment: ObjectEnvironment, form: Form, bytes: Uint
   if (output === 'lean') return withoutManagedFields(wholeObject(served, bytes));
   // Clients that need only metadata, such as the garbage collector, must not wait for a conversion webhook.
   if (output === 'leanMetadata') return onlyMetadata(withoutManagedFields(bytes));
-  if (output === 'metadata' && (served.custom !== null || !served.isConverted)) return onlyMetadata(bytes);
+  const isPlain = served.custom !== null || !(served.isConverted || served.info.kind === 'DaemonSet');
+  if (output === 'metadata' && isPlain) return onlyMetadata(bytes);
   return summary(environment, form, decodeServed(served, bytes));
 }
 

@@ -215,7 +215,7 @@ export class ServedCustom {
   /** Returns an object of this version in the stored version. May change the object. */
   stored(object: AnyObject): AnyObject {
     // A server-side apply has not been pruned yet.
-    pruneObject(treeOf(object), this.version.schema, true);
+    pruneObject(treeOf(object), this.version.schema);
     this.#stored.convertAndPrune(object, this.#stored.storage);
     return object;
   }

@@ -55,7 +55,7 @@ export type Ownership =
       /** The client has sent managedFields that are empty or contain one empty entry. This removes all owners. */
       readonly isReset: boolean;
     }
-  /** A server-side apply has already determined the entries. */
+  /** A server-side apply, or a write to a scale, has already determined the entries. */
   | { readonly type: 'applied'; readonly entries: readonly ManagedFieldsEntry[] };
 
 type Entries = readonly ManagedFieldsEntry[];
@@ -71,14 +71,14 @@ export function updateBy(call: Call, fieldManager: string, tree: Json): Ownershi
   const given = isJsonObject(metadata) ? fieldOf(metadata, 'managedFields') : undefined;
   return {
     type: 'update',
-    manager: managerName(fieldManager, call.request.userAgent),
+    manager: managerName(call, fieldManager),
     subresource: call.request.subresource,
     isReset: given !== undefined && isReset(given),
   };
 }
 
 /** Returns the field manager. If the request names none, returns the product name of the user agent. */
-function managerName(fieldManager: string, userAgent: string): string {
+export function managerName({ request: { userAgent } }: Call, fieldManager: string): string {
   if (fieldManager !== '') return fieldManager;
   const slash = userAgent.indexOf('/');
   const product = slash === -1 ? userAgent : userAgent.slice(0, slash);
@@ -93,7 +93,7 @@ export function writerOf(
   subresource: string,
   part: Part,
 ): Writer {
-  const time = subresource === 'scale' ? undefined : timestampSeconds(environment.stamp.wallMs);
+  const time = timestampSeconds(environment.stamp.wallMs);
   return { name, apiVersion: apiVersionOf(served.info), subresource, time, tracked: trackedOf(served, part) };
 }
 

@@ -12,23 +12,18 @@ import { checkConfiguration, formatFindings } from '../../../../kubernetes/api/m
 import type { FieldValidationMode, PatchOptions } from '../../../../kubernetes/api/request.ts';
 import { badRequest, isBadRequest } from '../../../../kubernetes/api/status-errors.ts';
 import type { KindShapes } from '../../../../kubernetes/kinds/decoding/type-shape.ts';
-import { type Call, presentBody } from '../../objects/calls/call.ts';
-
-export interface Configuration {
-  readonly configuration: JsonObject;
-  readonly warnings: readonly string[];
-}
+import { type Call, presentBody, warn } from '../../objects/calls/call.ts';
 
 /**
- * Returns the configuration in the body of a request. Throws StatusError if it has the wrong kind or does not match the
- * schema.
+ * Returns the configuration in the body of a request, and adds its warnings to those for the client. Throws StatusError
+ * if it has the wrong kind or does not match the schema.
  */
 export function configurationOf(
   call: Call,
   kind: GroupVersionKind,
   shapes: KindShapes,
   { fieldValidation }: PatchOptions,
-): Configuration {
+): JsonObject {
   const { tree, warnings } = parsedBody(presentBody(call).bytes, fieldValidation);
   if (!isJsonObject(tree)) {
     throw badRequest(`error decoding YAML: json: cannot unmarshal into Go value of type map[string]interface {}`);
@@ -44,7 +39,8 @@ export function configurationOf(
     const subject = `failed to create typed patch object (${nameForPeople(tree)})`;
     throw badRequest(`${subject}: ${formatFindings(findings)}`);
   }
-  return { configuration: tree, warnings };
+  warn(call, warnings);
+  return tree;
 }
 
 function checkKind(tree: JsonObject, expected: GroupVersionKind): void {

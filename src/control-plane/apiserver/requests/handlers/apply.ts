@@ -42,26 +42,26 @@ interface AppliedObject {
 
 export function* handleApply(environment: RequestEnvironment, call: Call, part: Part): Flow<Answer> {
   const options = patchOptions(call.request, 'apply');
-  const { configuration, warnings } = configurationOf(call, call.served.info, environment.shapes, options);
   const target = targetOf(call, options.isDryRun);
   for (let attempt = 1; ; attempt += 1) {
     const changed = yield* changeIfPresent(environment, target, function* (current) {
       const { object, entries } = yield* converting(environment, () => {
         const live = toServed(call.served, current.decode());
-        return applied(environment, call, options, configuration, live, part);
+        return applied(environment, call, options, live, part);
       });
       return yield* decideUpdate(environment, target, current, object, part, { type: 'applied', entries });
     });
-    if (changed.type !== 'absent') return yield* answerChanged(environment, call, changed, warnings);
+    if (changed.type !== 'absent') return yield* answerChanged(environment, call, changed);
     if (part !== 'object') throw notFound(call.served.info, call.request.name);
-    const { object, entries } = applied(environment, call, options, configuration, null, part);
-    checkCreation(call, object);
+    const { object, entries } = applied(environment, call, options, null, part);
+    checkReadable(object.metadata);
+    delete (object.metadata as Mutable<ObjectMeta>).resourceVersion;
     // The right to patch does not include the right to create.
     yield* authorizeRequest(environment, call.user, { ...call.request, verb: 'create' });
     try {
       const ownership = { type: 'applied', entries } as const;
       const bytes = yield* createObject(environment, { ...target, object, ownership, call });
-      return yield* answerCreated(environment, call, bytes, warnings);
+      return yield* answerCreated(environment, call, bytes, []);
     } catch (error: unknown) {
       // Another client has created the object in the meantime. Apply the configuration to that object.
       if (!isAlreadyExists(error) || attempt === changeAttemptsMax) throw error;
@@ -69,29 +69,25 @@ export function* handleApply(environment: RequestEnvironment, call: Call, part: 
   }
 }
 
-/** Throws StatusError if the configuration has a uid, because a new object cannot have one. Its version is ignored. */
-function checkCreation({ served, request }: Call, { metadata }: AnyObject): void {
-  const { uid = '' } = metadata;
-  if (uid !== '') {
-    const cause = `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`;
-    throw conflict(served.info, request.name, cause);
-  }
-  checkReadable(metadata);
-  delete (metadata as Mutable<ObjectMeta>).resourceVersion;
+/** Throws StatusError Conflict if the configuration of a new object has a uid. */
+function checkCreation({ served, request }: Call, { metadata: { uid = '' } }: AnyObject): void {
+  if (uid === '') return;
+  const cause = `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`;
+  throw conflict(served.info, request.name, cause);
 }
 
 /**
- * Applies a configuration to the live object, or creates an object if `live` is null. `live` is in the served version,
- * and is changed.
+ * Applies the configuration in the body to the live object, or creates an object if `live` is null. `live` is in the
+ * served version, and is changed.
  */
 export function applied(
   environment: RequestEnvironment,
   call: Call,
   options: PatchOptions,
-  configuration: JsonObject,
   live: AnyObject | null,
   part: Part,
 ): AppliedObject {
+  const configuration = configurationOf(call, call.served.info, environment.shapes, options);
   const entries = live?.metadata.managedFields ?? [];
   if (live !== null) delete (live.metadata as Mutable<ObjectMeta>).managedFields;
   const tree = live as JsonObject | null;
@@ -101,8 +97,9 @@ export function applied(
     custom === null
       ? decodeServedObject(environment, call.served, result.object, 'Ignore')
       : decodeCustom(result.object, custom.version, environment.schemas, 'Applied');
-  checkName(call, object);
+  if (live === null) checkCreation(call, object);
   placeInNamespace(object, call.served, call.request.namespace);
+  checkName(call, object);
   return { object, entries: entriesOf(result.managers) };
 }
 
@@ -124,12 +121,6 @@ function resolve(
   const conceded = isUpgrading ? fieldsLastApplied(shape, live, writer.apiVersion) : noFields;
   const application = { live, configuration, managers, isForced: options.isForced, conceded };
   const result = applyConfiguration(application, shape, writer, versionsOf(environment, served));
-  if (result.type === 'conflict') {
-    // The applier of a Scale sees all managers in the version of that kind.
-    const version = request.subresource === 'scale' ? { apiVersion: 'autoscaling/v1' } : {};
-    throw fieldConflictError(
-      result.conflicts.map(({ manager, path }) => ({ manager: { ...manager, ...version }, path })),
-    );
-  }
+  if (result.type === 'conflict') throw fieldConflictError(result.conflicts);
   return isUpgrading ? { ...result, object: withNote(result.object, configuration) } : result;
 }

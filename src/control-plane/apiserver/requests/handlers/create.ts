@@ -19,7 +19,7 @@ import { warningsOf } from '../../../../kubernetes/kinds/warnings/warnings.ts';
 import type { Fence } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { complaintsOfAdminAccess } from '../../admission/admin-access.ts';
-import { admitNew, completeNew } from '../../admission/admit.ts';
+import { admitNew, checkNew, completeNew } from '../../admission/admit.ts';
 import { admitted, mutated } from '../../admission/dynamic-admission.ts';
 import { admitContent } from '../../admission/namespace-lifecycle.ts';
 import { complaintsOfParameters } from '../../admission/parameter-rights.ts';
@@ -75,10 +75,13 @@ export function* handleCreate(environment: RequestEnvironment, call: Call): Flow
     ownership: updateBy(call, options.fieldManager, body),
     call,
   });
-  // A dry run returns the version that the client sent, as in Kubernetes.
-  const isEchoed = options.isDryRun && Number.isSafeInteger(Number(sent.resourceVersion || Number.NaN));
-  const shown = isEchoed ? withResourceVersion(bytes, Number(sent.resourceVersion)) : bytes;
-  return yield* answerCreated(environment, call, shown, warnings);
+  return yield* answerCreated(environment, call, echoed(bytes, sent, options.isDryRun), warnings);
+}
+
+/** A dry run returns the version that the client sent, as in Kubernetes. */
+export function echoed(bytes: Uint8Array, { resourceVersion }: ObjectMeta, isDryRun: boolean): Uint8Array {
+  const isEchoed = isDryRun && Number.isSafeInteger(Number(resourceVersion || Number.NaN));
+  return isEchoed ? withResourceVersion(bytes, Number(resourceVersion)) : bytes;
 }
 
 export function* answerCreated(
@@ -173,6 +176,7 @@ function* prepared(
       served.custom === null ? warningsOf(info, object, null, environment.features) : finalizerWarnings(object, null);
     for (const text of texts) call.warnings.add(text);
   }
+  yield* checkNew(environment, served, object);
   yield* admitted(environment, call, { operation: 'CREATE', object, oldObject: null });
   setManagedFields(object, entries);
   return { object: yield* converting(environment, () => fromValidatedVersion(served, object)), chosen };

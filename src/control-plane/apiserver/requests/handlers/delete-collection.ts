@@ -14,13 +14,14 @@ import { renderedList } from '../../objects/calls/form.ts';
 import type { ChangeTarget } from '../../objects/changes/change.ts';
 import { prepareToShow } from '../../objects/webhooks/converting.ts';
 import type { RequestEnvironment } from '../environment.ts';
-import { deleteObject } from './delete.ts';
+import { deleteObject, warnOfOrphans } from './delete.ts';
 import { readPage } from './list.ts';
 
 export function* handleDeleteCollection(environment: RequestEnvironment, call: Call): Flow<Answer> {
   const lists = listOptions(call.request);
   const selection = callSelection(call, lists);
   const options = callDeleteOptions(environment, call);
+  warnOfOrphans(call, options);
   const page = yield* readPage(environment, call, lists, selection);
   const form = callForm(call);
   const items = page.entries.map((entry) => entry.bytes);

@@ -61,10 +61,15 @@ const orphanWarning =
 
 export function* handleDelete(environment: RequestEnvironment, call: Call): Flow<Answer> {
   const options = callDeleteOptions(environment, call);
-  if (options.propagationPolicy === undefined && call.served.info.kind === 'Job') call.warnings?.add(orphanWarning);
+  warnOfOrphans(call, options);
   const changed = yield* deleteObject(environment, targetOf(call, options.isDryRun), options);
   const isAccepted = changed.type !== 'removed' && options.orphanDependents === false;
   return yield* answerDeleted(environment, call, changed, isAccepted ? 202 : 200);
+}
+
+export function warnOfOrphans({ served, warnings }: Call, { propagationPolicy }: DeleteOptions): void {
+  const isJob = served.custom === null && served.info.kind === 'Job';
+  if (isJob && propagationPolicy === undefined) warnings?.add(orphanWarning);
 }
 
 /** Deletes an object or marks it as being deleted. Throws StatusError NotFound, Conflict or Forbidden. */

@@ -6,14 +6,8 @@
 
 import type { WallMs } from '../../../../base/brand.ts';
 import { timestampSeconds } from '../../../../base/time.ts';
-import { isJsonObject, type JsonObject, type Mutable } from '../../../../kubernetes/api/json/json.ts';
-import {
-  type AnyObject,
-  isBeingDeleted,
-  labelsOf,
-  nameOf,
-  namespaceOf,
-} from '../../../../kubernetes/api/object-meta.ts';
+import { isJsonObject, type Mutable } from '../../../../kubernetes/api/json/json.ts';
+import { isBeingDeleted, labelsOf, nameOf, namespaceOf } from '../../../../kubernetes/api/object-meta.ts';
 import type { DeleteOptions } from '../../../../kubernetes/api/request.ts';
 import { compileLabelSelector, matchesLabels } from '../../../../kubernetes/api/selectors/label-selector.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
@@ -30,12 +24,12 @@ import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { admitted } from '../../admission/dynamic-admission.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import { type Answer, completeJson } from '../../objects/calls/answer.ts';
-import { bodyOf, type Call } from '../../objects/calls/call.ts';
+import { bodyOf, type Call, decodeBodyAs } from '../../objects/calls/call.ts';
 import { type ChangeTarget, change, type Decision } from '../../objects/changes/change.ts';
 import { disruptedPodsMax, evictionAttemptsMax } from '../../objects/limits.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { createdStatus } from './binding.ts';
-import { otherNamespace } from './create.ts';
+import { placeInNamespace } from './create.ts';
 import { checkPreconditions, deleteObject } from './delete.ts';
 import { readEntry } from './get.ts';
 import { unaskedTarget } from './update.ts';
@@ -48,18 +42,20 @@ const violation = "Cannot evict pod as it would violate the pod's disruption bud
 const unobservedRetrySeconds = 10;
 
 export function* handleEviction(environment: RequestEnvironment, call: Call): Flow<Answer> {
-  const { isDryRun } = writeOptions(call.request, 'CreateOptions');
+  const { isDryRun, fieldValidation } = writeOptions(call.request, 'CreateOptions');
   const body = bodyOf(call);
   if (!isJsonObject(body)) throw badRequest('the body of an eviction must be an object');
-  const { name, namespace = null } = isJsonObject(body['metadata']) ? body['metadata'] : {};
-  if (name !== call.request.name) throw badRequest('name in URL does not match name in Eviction object');
-  if (![null, '', call.request.namespace].includes(namespace as string)) throw badRequest(otherNamespace);
+  // Older clients send policy/v1beta1, which has the same fields.
+  const sent = { ...body, apiVersion: 'policy/v1', kind: 'Eviction' };
+  const object = decodeBodyAs(environment, call, evictionKind, sent, fieldValidation);
+  placeInNamespace(object, call.served, call.request.namespace);
+  if (object.metadata.name !== call.request.name)
+    throw badRequest('name in URL does not match name in Eviction object');
   const given = body['deleteOptions'];
   const options =
     given === undefined || given === null
       ? deleteOptions(call.request)
       : deleteOptionsOfBody(isJsonObject(given) ? { ...given, kind: 'DeleteOptions' } : given, environment.schemas);
-  const object = evictionOf(call, body);
   yield* admitted(environment, call, { operation: 'CREATE', kind: evictionKind, object, oldObject: null });
   const target = unaskedTarget(call, options.isDryRun || isDryRun);
   for (let attempt = 1; !(yield* grantAndMark(environment, call, target, options)); attempt += 1) {
@@ -69,13 +65,6 @@ export function* handleEviction(environment: RequestEnvironment, call: Call): Fl
   const { uid } = options.preconditions;
   yield* deleteObject(environment, target, { ...options, preconditions: uid === undefined ? {} : { uid } });
   return completeJson(201, createdStatus);
-}
-
-/** Returns the Eviction object. Name and namespace come from the path, because the body may omit them. */
-function evictionOf({ request }: Call, body: JsonObject): AnyObject {
-  const metadata = isJsonObject(body['metadata']) ? body['metadata'] : {};
-  const { name, namespace } = request;
-  return { ...body, apiVersion: 'policy/v1', kind: 'Eviction', metadata: { ...metadata, name, namespace } };
 }
 
 /**

@@ -128,14 +128,10 @@ export function* handleResource(environment: RequestEnvironment, request: Resour
   }
   unobjectionable(request);
   if (served === 'publishedMetrics') return yield* handlePublished(environment, request);
-  const { group, resource, subresource, verb } = request;
+  const { verb } = request;
   checkScope(request, served.info.isNamespaced);
   if (isWhy) return yield* handleWhy(environment, user, request, served);
-  checkVerb(served, request);
-  const handler = isReview(group, resource)
-    ? handleReview
-    : (handlers.get(`${group}/${resource}/${subresource} ${verb}`) ?? handlers.get(`${subresource} ${verb}`));
-  if (handler === undefined) throw notServed();
+  const handler = handlerOf(served, request);
   if (verb === 'create') yield* awaitBootstrap(environment);
   if (served.stored === environment.catalog.definitions && isWrite(verb)) {
     environment.definitionWriteAtMs = environment.stamp.monotonicMs;
@@ -147,14 +143,30 @@ export function* handleResource(environment: RequestEnvironment, request: Resour
       : served.custom.version.warning;
   const warnings = new Set(deprecation === null ? [] : [deprecation]);
   const ignoresWarnings = isInternal(request) && request.parameters['fieldValidation'] === undefined;
-  const handled = handler(environment, ignoresWarnings ? call : { request, served, user, warnings });
   try {
+    const handled = handler(environment, ignoresWarnings ? call : { request, served, user, warnings });
     const answer = yield* isWrite(verb) ? rememberingRefusal(environment, call, handled) : handled;
     return withWarnings(whereItRuns(environment, call, answer), warnings);
   } catch (error: unknown) {
     if (!(error instanceof StatusError) || warnings.size === 0) throw error;
     return withWarnings({ type: 'complete', response: statusResponse(error.status) }, warnings);
   }
+}
+
+function handlerOf(served: ServedResource, request: ResourceRequest): Handler {
+  const { group, resource, subresource, verb } = request;
+  const isUndefined = served.custom !== null && subresource !== '' && !subresourceOf(served.info, subresource);
+  if (isUndefined) return handleUndefinedSubresource;
+  checkVerb(served, request);
+  if (isReview(group, resource)) return handleReview;
+  const handler = handlers.get(`${group}/${resource}/${subresource} ${verb}`) ?? handlers.get(`${subresource} ${verb}`);
+  if (handler === undefined) throw notServed();
+  return handler;
+}
+
+/** This is a handler, so that the answer has the warning of a deprecated version. */
+function handleUndefinedSubresource(_environment: RequestEnvironment, { served, request }: Call): never {
+  throw notFound(served.info, request.name);
 }
 
 /**
@@ -223,9 +235,8 @@ function checkScope(request: ResourceRequest, isNamespaced: boolean): void {
   if (namespace === '' && (name !== '' || verb === 'create')) throw notServed();
 }
 
-function checkVerb({ info, custom }: ServedResource, { subresource, verb, name }: ResourceRequest): void {
+function checkVerb({ info, custom }: ServedResource, { subresource, verb }: ResourceRequest): void {
   const found = subresourceOf(info, subresource);
-  if (custom !== null && subresource !== '' && found === undefined) throw notFound(info, name);
   // Existing objects can still be changed, so that their finalizers can be removed. Admission refuses new ones.
   if (custom?.version.isTerminating === true) return;
   if (subresource === '') {

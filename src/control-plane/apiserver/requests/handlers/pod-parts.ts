@@ -21,7 +21,6 @@ import { entriesAfter, type Ownership, updateBy, updateManagedFields } from '../
 import type { ServedResource } from '../../objects/storage/stored-resource.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { applied } from './apply.ts';
-import { configurationOf } from './apply-body.ts';
 import { placeInNamespace } from './create.ts';
 import { readEntry } from './get.ts';
 import { applyPatch, decodePatched } from './patching.ts';
@@ -54,6 +53,13 @@ export const ephemeralContainers: Part = {
 
 export const containerResources: Part = {
   take(spec, wanted) {
+    const lists = ['containers', 'initContainers'] as const;
+    if (lists.some((list) => (spec[list] ?? []).length !== (wanted[list] ?? []).length)) {
+      // The validation refuses this, and reports the other faults of the client's pod, too.
+      for (const name of Object.keys(spec)) delete spec[name as keyof PodSpec];
+      Object.assign(spec, { containers: [] }, wanted);
+      return;
+    }
     spec.containers = resized(spec.containers, wanted.containers ?? []);
     const initContainers = resized(spec.initContainers ?? [], wanted.initContainers ?? []);
     if (initContainers.length === 0) delete spec.initContainers;
@@ -66,10 +72,10 @@ export const containerResources: Part = {
 
 /** Takes the resources and their policies. If `wanted` has other containers, returns them for validation to refuse. */
 function resized(containers: readonly Container[], wanted: readonly Container[]): readonly Container[] {
-  if (containers.length !== wanted.length) return wanted;
+  if (containers.some(({ name }, index) => name !== wanted[index]?.name)) return wanted;
   return containers.map(({ resizePolicy: _, ...container }, index) => {
-    const { name, resources = {}, resizePolicy } = wanted[index] as Container;
-    return { ...container, name, resources, ...(resizePolicy === undefined ? {} : { resizePolicy }) };
+    const { resources = {}, resizePolicy } = wanted[index] as Container;
+    return { ...container, resources, ...(resizePolicy === undefined ? {} : { resizePolicy }) };
   });
 }
 
@@ -89,12 +95,11 @@ export function* handleUpdatePart(environment: RequestEnvironment, call: Call, p
 
 function* handleApplyPart(environment: RequestEnvironment, call: Call, part: Part): Flow<Answer> {
   const options = patchOptions(call.request, 'apply');
-  const { configuration, warnings } = configurationOf(call, call.served.info, environment.shapes, options);
   const changed = yield* changePart(environment, call, options.isDryRun, part, (current) => {
-    const { object, entries } = applied(environment, call, options, configuration, current.decode(), 'object');
+    const { object, entries } = applied(environment, call, options, current.decode(), 'object');
     return decidePart(environment, call, current, object, part, { type: 'applied', entries });
   });
-  return yield* answerChanged(environment, call, changed, warnings);
+  return yield* answerChanged(environment, call, changed);
 }
 
 export function* handlePatchPart(environment: RequestEnvironment, call: Call, part: Part): Flow<Answer> {

@@ -10,6 +10,7 @@ import { badRequest, invalidObject } from '../../../../kubernetes/api/status-err
 import { writeOptions } from '../../../../kubernetes/http/options.ts';
 import {
   type AccessReviewSpec,
+  ignoredSelectors,
   type ReviewedResource,
   validateAccessReview,
 } from '../../../../kubernetes/kinds/accessreview/validate.ts';
@@ -54,7 +55,9 @@ export function* handleReview(environment: RequestEnvironment, call: Call): Flow
     return completeJson(201, { kind, apiVersion, metadata, status });
   }
   setManagedFields(object, entries);
-  return completeJson(201, { ...object, status });
+  // Kubernetes keeps the parts of a TokenReview's status that the review does not decide.
+  const sent = info.kind === 'TokenReview' ? { ...(object.status as object), authenticated: undefined } : {};
+  return completeJson(201, { ...object, status: { ...sent, ...status } });
 }
 
 function* statusOf(environment: RequestEnvironment, call: Call, spec: ReviewSpec): Flow<object> {
@@ -80,7 +83,12 @@ function refuseInvalid({ served }: Call, errors: readonly FieldError[]): void {
 
 function* decision(environment: RequestEnvironment, user: User, spec: ReviewSpec): Flow<object> {
   const { isAllowed, reason } = yield* decide(environment, user, attributesOf(spec));
-  return { allowed: isAllowed, ...(reason === '' ? {} : { reason }) };
+  const evaluationError = ignoredSelectors(spec.resourceAttributes ?? {}).join('; ');
+  return {
+    allowed: isAllowed,
+    ...(reason === '' ? {} : { reason }),
+    ...(evaluationError === '' ? {} : { evaluationError }),
+  };
 }
 
 function attributesOf({ resourceAttributes: asked, nonResourceAttributes }: ReviewSpec): Attributes {
@@ -140,6 +148,6 @@ function* tokenStatus(environment: RequestEnvironment, { token = '', audiences }
   if (known !== undefined && shared.length > 0)
     return { authenticated: true, user: userInfo(known), audiences: shared };
   const verified = yield* authenticateToken(environment, token, asked);
-  if (verified === undefined) return { user: {}, error: 'invalid bearer token' };
+  if (verified === undefined) return { error: 'invalid bearer token' };
   return { authenticated: true, user: userInfo(verified.user), audiences: verified.audiences };
 }

@@ -2,17 +2,9 @@
 
 import { must } from '../../../../base/assert.ts';
 import { utf8, utf8Text } from '../../../../base/bytes.ts';
-import { apiVersionOf } from '../../../../kubernetes/api/group-version.ts';
 import type { JsonObject, Mutable } from '../../../../kubernetes/api/json/json.ts';
-import { mergeConfiguration } from '../../../../kubernetes/api/managed-fields/merge.ts';
 import { checkSubdomain } from '../../../../kubernetes/api/names.ts';
-import {
-  type AnyObject,
-  type KubeObject,
-  type ObjectMeta,
-  type StringMap,
-  uidOf,
-} from '../../../../kubernetes/api/object-meta.ts';
+import { type AnyObject, type KubeObject, type StringMap, uidOf } from '../../../../kubernetes/api/object-meta.ts';
 import { objectOf, treeOf } from '../../../../kubernetes/api/object-tree.ts';
 import {
   compileLabelSelector,
@@ -20,7 +12,8 @@ import {
   type LabelSelectorSpec,
   labelSelectorOfMap,
 } from '../../../../kubernetes/api/selectors/label-selector.ts';
-import { badRequest, internalError, invalidObject } from '../../../../kubernetes/api/status-errors.ts';
+import { StatusError } from '../../../../kubernetes/api/status.ts';
+import { badRequest, conflict, internalError, invalidObject } from '../../../../kubernetes/api/status-errors.ts';
 import { partialMetadata } from '../../../../kubernetes/api/table.ts';
 import { getOptions, patchOptions, writeOptions } from '../../../../kubernetes/http/options.ts';
 import { setValueAt, valueAt } from '../../../../kubernetes/kinds/customresource/version.ts';
@@ -33,21 +26,19 @@ import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import { type Answer, complete } from '../../objects/calls/answer.ts';
 import { bodyOf, type Call, decodeBodyAs, isApply, patchTypeOf, warn } from '../../objects/calls/call.ts';
 import { toServed } from '../../objects/catalog/conversion.ts';
-import { type ChangeTarget, change, type Decision } from '../../objects/changes/change.ts';
+import { type ChangeTarget, change } from '../../objects/changes/change.ts';
 import { duplicatesInPatch } from '../../objects/changes/duplicate-fields.ts';
-import { type Ownership, updateBy } from '../../objects/changes/field-ownership.ts';
+import { managerName, type Ownership } from '../../objects/changes/field-ownership.ts';
+import { ScaleOwners, scaleKind } from '../../objects/changes/scale-ownership.ts';
 import type { ServedResource } from '../../objects/storage/stored-resource.ts';
 import { converting } from '../../objects/webhooks/converting.ts';
 import type { RequestEnvironment } from '../environment.ts';
-import { applied } from './apply.ts';
 import { configurationOf } from './apply-body.ts';
-import { otherNamespace } from './create.ts';
+import { placeInNamespace } from './create.ts';
 import { readEntry } from './get.ts';
 import { applyPatch, decodePatched } from './patching.ts';
 import { checkUid, checkVersion } from './sent-version.ts';
 import { checkName, decideUpdate, targetOf, unaskedTarget } from './update.ts';
-
-const scaleKind = { group: 'autoscaling', version: 'v1', kind: 'Scale' };
 
 const scaleColumns = { group: 'autoscaling', version: 'v1', resource: 'scales' };
 
@@ -73,53 +64,35 @@ export function* handleGetScale(environment: RequestEnvironment, call: Call): Fl
   return yield* answerScale(environment, call, entry.bytes);
 }
 
-export function* handleUpdateScale(environment: RequestEnvironment, call: Call): Flow<Answer> {
-  const options = writeOptions(call.request, 'UpdateOptions');
-  const body = bodyOf(call, scaleKind);
-  const scale = decodeBodyAs(environment, call, scaleKind, body, options.fieldValidation) as Scale;
-  const ownership = updateBy(call, options.fieldManager, body);
-  const changed = yield* change(environment, targetOf(call, options.isDryRun), (current) =>
-    decideScale(environment, call, current, scale, ownership),
-  );
-  return yield* answerScale(
-    environment,
-    call,
-    must(changed.type === 'absent' ? undefined : changed.bytes, 'a scaled object'),
-  );
+/** The Scale that a client wants, and the owners of the object's fields afterwards. */
+interface Wanted {
+  readonly scale: Scale;
+  readonly ownership: Ownership;
 }
 
-/**
- * Server-side apply of a scale. It is applied to `replicas` of the object itself, because only the object has
- * managedFields. Models apimachinery pkg/util/managedfields/scalehandler.go.
- */
+/** `object` is the scaled object, and `before` its Scale. */
+type Want = (before: JsonObject, owners: ScaleOwners, object: Scalable) => Wanted;
+
+export function* handleUpdateScale(environment: RequestEnvironment, call: Call): Flow<Answer> {
+  const options = writeOptions(call.request, 'UpdateOptions');
+  const scale = decodeBodyAs(environment, call, scaleKind, bodyOf(call, scaleKind), options.fieldValidation) as Scale;
+  checkPlace(call, scale);
+  return yield* changeScale(environment, call, options.isDryRun, (before, owners, object) => {
+    checkUid(call.served, call.request, scale.metadata, uidOf(object));
+    const manager = managerName(call, options.fieldManager);
+    return { scale, ownership: owners.updated(manager, { before, after: treeOf(scale) }) };
+  });
+}
+
 function* handleApplyScale(environment: RequestEnvironment, call: Call): Flow<Answer> {
   const options = patchOptions(call.request, 'apply');
-  const { configuration, warnings } = configurationOf(call, scaleKind, environment.shapes, options);
-  const stored = storedAsServed(call);
-  const target = parentTarget(call, options.isDryRun);
-  const changed = yield* change(environment, target, function* (current) {
-    const oldObject = scaleOf(call, yield* scalableOf(environment, call, current));
-    const tree = mergeConfiguration(environment.shapes.kind(scaleKind), treeOf(oldObject), configuration);
-    const scale = decodeObject(tree, scaleKind, environment.schemas, 'Ignore').object as Scale;
-    checkScale(call, scale, current);
-    yield* admitted(environment, call, {
-      operation: 'UPDATE',
-      kind: scaleKind,
-      object: scale,
-      oldObject,
-    });
-    const { object, entries } = yield* converting(environment, () => {
-      const live = toServed(stored, current.decode());
-      return applied(environment, { ...call, served: stored }, options, parentOf(call, configuration), live, 'object');
-    });
-    return yield* decideUpdate(environment, target, current, object, 'object', { type: 'applied', entries });
+  return yield* changeScale(environment, call, options.isDryRun, (before, owners, object) => {
+    const configuration = configurationOf(call, scaleKind, environment.shapes, options);
+    const { scale, ownership } = owners.applied(options, before, configuration);
+    const absent = absentReplicas(call, object);
+    if (absent !== undefined && (objectOf(scale) as Scale).spec?.replicas === undefined) throw emptyReplicas(absent);
+    return { scale: decodeObject(scale, scaleKind, environment.schemas, 'Ignore').object as Scale, ownership };
   });
-  return yield* answerScale(
-    environment,
-    call,
-    must(changed.type === 'absent' ? undefined : changed.bytes, 'a scaled object'),
-    warnings,
-  );
 }
 
 export function* handlePatchScale(environment: RequestEnvironment, call: Call): Flow<Answer> {
@@ -128,71 +101,62 @@ export function* handlePatchScale(environment: RequestEnvironment, call: Call): 
   const options = patchOptions(call.request, type);
   const patch = bodyOf(call);
   warn(call, duplicatesInPatch(call, type, patch, options.fieldValidation));
-  const changed = yield* change(environment, targetOf(call, options.isDryRun), function* (current) {
-    const object = yield* scalableOf(environment, call, current);
+  return yield* changeScale(environment, call, options.isDryRun, (present, owners, object) => {
     const absent = absentReplicas(call, object);
-    const scale = treeOf(scaleOf(call, object));
-    if (absent !== undefined) setValueAt(scale, ['spec', 'replicas'], unsetReplicas);
-    const patched = applyPatch(environment, scaleKind, type, scale, patch);
+    const before = absent === undefined ? present : { ...present, spec: { replicas: unsetReplicas } };
+    const patched = applyPatch(environment, scaleKind, type, before, patch);
     const decoded = decodePatched(patched, () =>
       decodeObject(patched, scaleKind, environment.schemas, options.fieldValidation),
     );
     warn(call, decoded.warnings);
-    if (absent !== undefined && (decoded.object as Scale).spec?.replicas === unsetReplicas) {
-      throw badRequest(`the spec replicas field ${JSON.stringify(absent)} cannot be empty`);
-    }
-    const ownership = updateBy(call, options.fieldManager, patched);
-    return yield* decideScale(environment, call, current, decoded.object as Scale, ownership);
+    const scale = decoded.object as Scale;
+    if (absent !== undefined && scale.spec?.replicas === unsetReplicas) throw emptyReplicas(absent);
+    const manager = managerName(call, options.fieldManager);
+    return { scale, ownership: owners.updated(manager, { before, after: treeOf(scale) }) };
   });
-  return yield* answerScale(
-    environment,
-    call,
-    must(changed.type === 'absent' ? undefined : changed.bytes, 'a scaled object'),
-  );
 }
 
-/** Decides on a scale from a client. Policies and webhooks receive the Scale, not the scaled object. */
-function* decideScale(
-  environment: RequestEnvironment,
-  call: Call,
-  current: CacheEntry,
-  sent: Scale,
-  ownership: Ownership,
-): Flow<Decision> {
-  checkScale(call, sent, current);
-  const object = yield* scalableOf(environment, call, current);
-  const subject = { operation: 'UPDATE', kind: scaleKind, oldObject: scaleOf(call, object) } as const;
-  const scale = (yield* mutated(environment, call, { ...subject, object: sent })) as Scale;
-  checkScale(call, scale, current);
-  yield* admitted(environment, call, { ...subject, object: scale });
-  const replicas = scale.spec?.replicas ?? 0;
-  setReplicas(call, object, replicas);
-  const decision = yield* decideUpdate(environment, parentTarget(call, false), current, object, 'object', ownership);
-  if (decision.type === 'write' && replicas === 0) dropScalers(decision.object);
-  return decision;
+function emptyReplicas(path: string): StatusError {
+  return badRequest(`the spec replicas field ${JSON.stringify(path)} cannot be empty`);
 }
 
-/** A Scale omits 0 replicas, so an update to 0 leaves the field without an owner. */
-function dropScalers({ metadata }: AnyObject): void {
-  const kept = metadata.managedFields?.filter((entry) => entry.subresource !== 'scale' || entry.operation !== 'Update');
-  if (kept !== undefined) (metadata as Mutable<ObjectMeta>).managedFields = kept;
-}
-
-/** Checks a Scale. Throws StatusError BadRequest, Invalid or Conflict. */
-function checkScale(call: Call, scale: Scale, current: CacheEntry): void {
-  const { name } = call.request;
-  const { namespace = '', ...metadata } = scale.metadata;
-  if (namespace !== '' && namespace !== call.request.namespace) throw badRequest(otherNamespace);
-  checkName(call, scale);
-  checkUid(call.served, call.request, metadata, uidOf(current.object));
-  const errors = [
-    ...validateMetadata({ metadata }, false, checkSubdomain),
-    ...validateOwnFinalizers(metadata.finalizers ?? [], 'metadata.finalizers'),
+/** Sets the replicas that a client wants. Policies and webhooks receive the Scale, not the scaled object. */
+function* changeScale(environment: RequestEnvironment, call: Call, isDryRun: boolean, want: Want): Flow<Answer> {
+  const changed = yield* change(environment, targetOf(call, isDryRun), function* (current) {
+    const object = yield* scalableOf(environment, call, current);
+    const subject = { operation: 'UPDATE', kind: scaleKind, oldObject: scaleOf(call, object) } as const;
+    const owners = new ScaleOwners(environment, storedAsServed(call), object);
+    const { scale: sent, ownership } = want(treeOf(scaleOf(call, object)), owners, object);
+    checkPlace(call, sent);
+    const scale = (yield* mutated(environment, call, { ...subject, object: sent })) as Scale;
     // A custom resource is validated as a whole afterwards.
-    ...(call.served.custom === null ? checkedNonNegative('spec.replicas', scale.spec?.replicas) : []),
+    if (call.served.custom === null) checkScale(call, scale, uidOf(object));
+    checkVersion(call.served, current, scale.metadata);
+    yield* admitted(environment, call, { ...subject, object: scale });
+    setReplicas(call, object, scale.spec?.replicas ?? 0);
+    return yield* decideUpdate(environment, parentTarget(call, false), current, object, 'object', ownership);
+  });
+  const bytes = must(changed.type === 'absent' ? undefined : changed.bytes, 'a scaled object');
+  return yield* answerScale(environment, call, bytes);
+}
+
+function checkPlace(call: Call, scale: Scale): void {
+  placeInNamespace(scale, call.served, call.request.namespace);
+  checkName(call, scale);
+}
+
+/** Throws StatusError Invalid, or Conflict if the Scale is that of an object with another uid. */
+function checkScale({ served, request }: Call, scale: Scale, actualUid: string): void {
+  const { finalizers = [], uid = '' } = scale.metadata;
+  const errors = [
+    ...validateMetadata(scale, true, checkSubdomain),
+    ...validateOwnFinalizers(finalizers, 'metadata.finalizers'),
+    ...checkedNonNegative('spec.replicas', scale.spec?.replicas),
   ];
-  if (errors.length > 0) throw invalidObject(scaleKind, name, errors);
-  checkVersion(call.served, current, metadata);
+  if (errors.length > 0) throw invalidObject(scaleKind, request.name, errors);
+  if (uid === '' || uid === actualUid) return;
+  const cause = `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${actualUid}`;
+  throw conflict({ group: served.info.group, resource: `${served.info.resource}/scale` }, request.name, cause);
 }
 
 /** Returns the scaled object as the target of a change. */
@@ -210,22 +174,6 @@ function* scalableOf(environment: RequestEnvironment, call: Call, current: Cache
   return yield* converting(environment, () => toServed(storedAsServed(call), current.decode()) as Scalable);
 }
 
-/** Returns the configuration of the scaled object that has the same effect as the applied Scale. */
-function parentOf(call: Call, { metadata, spec }: JsonObject): JsonObject {
-  const { info } = storedAsServed(call);
-  const { name, namespace, uid, resourceVersion } = (metadata ?? {}) as KubeObject['metadata'];
-  const { replicas } = (spec ?? {}) as NonNullable<Scale['spec']>;
-  const parent = {
-    apiVersion: apiVersionOf(info),
-    kind: info.kind,
-    metadata: { name, namespace, uid, resourceVersion },
-  };
-  // JSON omits undefined fields.
-  const tree = JSON.parse(JSON.stringify(parent));
-  if (replicas !== undefined) setReplicas(call, objectOf(tree) as Scalable, replicas);
-  return tree;
-}
-
 /** Returns the path of the replicas of a custom resource, if it has none there. */
 function absentReplicas({ served }: Call, object: Scalable): string | undefined {
   const path = served.custom?.version.scale?.specReplicasPath;
@@ -238,18 +186,13 @@ function setReplicas({ served }: Call, object: Scalable, replicas: number): void
   else setValueAt(treeOf(object), path.slice(1).split('.'), replicas);
 }
 
-function* answerScale(
-  environment: RequestEnvironment,
-  call: Call,
-  bytes: Uint8Array,
-  warnings: readonly string[] = [],
-): Flow<Answer> {
+function* answerScale(environment: RequestEnvironment, call: Call, bytes: Uint8Array): Flow<Answer> {
   const shown = yield* converting(environment, () => call.served.custom?.shown(bytes) ?? bytes);
   const scale = scaleOf(call, JSON.parse(utf8Text(shown)) as Scalable);
   const { output } = call.request;
   const answer =
     output === 'table' ? tableOf(environment, call, scale) : output === 'metadata' ? partialMetadata(scale) : scale;
-  return complete(200, utf8(JSON.stringify(answer)), warnings);
+  return complete(200, utf8(JSON.stringify(answer)));
 }
 
 function tableOf({ columns, stamp }: RequestEnvironment, { request }: Call, scale: AnyObject): object {

@@ -7,6 +7,7 @@
 import type { WallMs } from '../../../../base/brand.ts';
 import { timestampSeconds } from '../../../../base/time.ts';
 import { type FieldError, invalid } from '../../../../kubernetes/api/field-error.ts';
+import { parseApiVersion } from '../../../../kubernetes/api/group-version.ts';
 import type { Mutable } from '../../../../kubernetes/api/json/json.ts';
 import {
   type AnyObject,
@@ -17,15 +18,15 @@ import {
 } from '../../../../kubernetes/api/object-meta.ts';
 import { badRequest, conflict, invalidObject, notFound } from '../../../../kubernetes/api/status-errors.ts';
 import { writeOptions } from '../../../../kubernetes/http/options.ts';
-import { decodeObject } from '../../../../kubernetes/kinds/decoding/decode.ts';
 import type { Pod } from '../../../../kubernetes/kinds/pod/types.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { apiAudiencesOf, type TokenObject, type TokenSubject } from '../../access/tokens/claims.ts';
 import { issueToken } from '../../access/tokens/issue-token.ts';
 import { admitted } from '../../admission/dynamic-admission.ts';
 import { type Answer, completeJson } from '../../objects/calls/answer.ts';
-import { bodyOf, type Call } from '../../objects/calls/call.ts';
+import { bodyOf, type Call, decodeBodyAs } from '../../objects/calls/call.ts';
 import type { RequestEnvironment } from '../environment.ts';
+import { placeInNamespace } from './create.ts';
 import { readEntry } from './get.ts';
 
 interface BoundReference {
@@ -54,11 +55,12 @@ const secondsMax = 2 ** 32;
 export function* handleTokenRequest(environment: RequestEnvironment, call: Call): Flow<Answer> {
   const options = writeOptions(call.request, 'CreateOptions');
   const tree = bodyOf(call, tokenRequestKind);
-  const { object } = decodeObject(tree, tokenRequestKind, environment.schemas, options.fieldValidation);
+  const object = decodeBodyAs(environment, call, tokenRequestKind, tree, options.fieldValidation);
   const request = object as TokenRequest;
   const { name, namespace } = call.request;
+  placeInNamespace(object, call.served, namespace);
+  nameRequest(request, name);
   const account = (yield* readEntry(environment, call)).object;
-  placeRequest(request, name, namespace);
   checkRequest(request, uidOf(account));
   yield* admitted(environment, call, { operation: 'CREATE', kind: tokenRequestKind, object, oldObject: null });
   const audiences = request.spec.audiences ?? [];
@@ -67,7 +69,7 @@ export function* handleTokenRequest(environment: RequestEnvironment, call: Call)
   const parts = boundObjects(environment, call, request.spec.boundObjectRef ?? undefined);
   const subject = { namespace, serviceaccount: factsOf(account), ...parts };
   const { wallMs } = environment.stamp;
-  const token = options.isDryRun ? '' : yield* issueToken(environment, subject, granted, seconds);
+  const token = yield* issueToken(environment, subject, granted, seconds);
   const expirationTimestamp = timestampSeconds((wallMs + seconds * 1000) as WallMs);
   return completeJson(201, {
     ...request,
@@ -81,27 +83,19 @@ export function* handleTokenRequest(environment: RequestEnvironment, call: Call)
   });
 }
 
-/** Throws an error if the object contains another name or namespace than the path. */
-function placeRequest({ metadata }: TokenRequest, name: string, namespace: string): void {
-  const own = metadata as Mutable<ObjectMeta>;
-  for (const [field, given, actual] of [
-    ['name', own.name ?? '', name],
-    ['namespace', own.namespace ?? '', namespace],
-  ] as const) {
-    if (given !== '' && given !== actual) {
-      const title = field === 'name' ? 'service account name' : 'namespace';
-      throw badRequest(
-        `the ${title} in the token request (${given}) does not match the ${title} on the URL (${actual})`,
-      );
-    }
-    own[field] = actual;
+/** Throws StatusError Invalid if the object contains another name than the path. */
+function nameRequest({ metadata }: TokenRequest, name: string): void {
+  if (metadata.name !== undefined && metadata.name !== name) {
+    const error = invalid('metadata.name', metadata.name, 'must match the service account name if specified');
+    throw invalidObject(tokenRequestKind, name, [error]);
   }
+  (metadata as Mutable<ObjectMeta>).name = name;
 }
 
 function checkRequest({ metadata, spec }: TokenRequest, uid: string): void {
   if ((metadata.uid ?? '') !== '' && metadata.uid !== uid) {
     const cause = `the UID in the token request (${metadata.uid}) does not match the UID of the service account (${uid})`;
-    throw conflict({ group: '', resource: 'serviceaccounts' }, metadata.name ?? '', cause);
+    throw conflict({ group: tokenRequestKind.group, resource: tokenRequestKind.kind }, metadata.name ?? '', cause);
   }
   const errors: FieldError[] = [];
   const seconds = spec.expirationSeconds ?? secondsDefault;
@@ -111,10 +105,7 @@ function checkRequest({ metadata, spec }: TokenRequest, uid: string): void {
   if (seconds > secondsMax) {
     errors.push(invalid('spec.expirationSeconds', seconds, 'may not specify a duration larger than 2^32 seconds'));
   }
-  for (const [index, audience] of (spec.audiences ?? []).entries()) {
-    if (audience === '') errors.push(invalid(`spec.audiences[${index}]`, audience, 'must not be empty'));
-  }
-  if (errors.length > 0) throw invalidObject(tokenRequestKind, metadata.name ?? '', errors);
+  if (errors.length > 0) throw invalidObject(tokenRequestKind, '', errors);
 }
 
 /**
@@ -124,15 +115,16 @@ function checkRequest({ metadata, spec }: TokenRequest, uid: string): void {
 function boundObjects(environment: RequestEnvironment, call: Call, reference: BoundReference | undefined): Bound {
   if (reference === undefined) return {};
   const { apiVersion = '', kind = '' } = reference;
-  switch (`${apiVersion}/${kind}`) {
-    case 'v1/Pod':
+  const { group, version } = parseApiVersion(apiVersion) ?? { group: '', version: '' };
+  switch (`${group}/${kind}`) {
+    case '/Pod':
       return boundPod(environment, call, reference);
-    case 'v1/Secret':
+    case '/Secret':
       return { secret: factsOf(bound(environment, 'secrets', call.request.namespace, reference)) };
-    case 'v1/Node':
+    case '/Node':
       return { node: factsOf(bound(environment, 'nodes', '', reference)) };
     default:
-      throw badRequest(`cannot bind token to object of type ${apiVersion}, Kind=${kind}`);
+      throw badRequest(`cannot bind token to object of type ${group}/${version}, Kind=${kind}`);
   }
 }
 
@@ -157,6 +149,7 @@ function bound(
   reference: BoundReference,
 ): AnyObject {
   const { name = '', uid = '' } = reference;
+  if (name === '') throw badRequest('Name parameter required.');
   const served = environment.catalog.mustServe({ group: '', version: 'v1', resource });
   const object = environment.cache.get(served.stored, namespace, name)?.object;
   if (object === undefined) throw notFound(served.info, name);

@@ -5,7 +5,6 @@
  */
 
 import { must } from '../../../../base/assert.ts';
-import type { WallMs } from '../../../../base/brand.ts';
 import { type FieldError, invalid } from '../../../../kubernetes/api/field-error.ts';
 import {
   cloneJson,
@@ -25,7 +24,7 @@ import type { Decoded } from '../../../../kubernetes/kinds/decoding/decode.ts';
 import { warningsOf } from '../../../../kubernetes/kinds/warnings/warnings.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { authorizeRequest } from '../../access/authorization.ts';
-import { admitChange } from '../../admission/admit.ts';
+import { checkChange, completeChange } from '../../admission/admit.ts';
 import { complaintsOfStatus } from '../../admission/claim-rights.ts';
 import { admitted, mutated } from '../../admission/dynamic-admission.ts';
 import { complaintsOfParameters } from '../../admission/parameter-rights.ts';
@@ -66,7 +65,7 @@ import { allocate } from '../../objects/storage/allocate.ts';
 import { type ServedResource, strategyOf } from '../../objects/storage/stored-resource.ts';
 import { converting } from '../../objects/webhooks/converting.ts';
 import type { RequestEnvironment } from '../environment.ts';
-import { answerCreated, createObject, placeInNamespace } from './create.ts';
+import { answerCreated, createObject, echoed, placeInNamespace } from './create.ts';
 import { applyPatch, decodePatched } from './patching.ts';
 import { checkReadable, checkUid, checkVersion, revisionNamed } from './sent-version.ts';
 
@@ -103,11 +102,12 @@ export function* handleUpdate(environment: RequestEnvironment, call: Call, part:
   }
   checkUid(call.served, call.request, object.metadata, '');
   checkReadable(object.metadata);
+  const sent = { ...object.metadata };
   delete (object.metadata as Mutable<ObjectMeta>).resourceVersion;
   // The right to update does not include the right to create.
   yield* authorizeRequest(environment, call.user, { ...call.request, verb: 'create' });
   const bytes = yield* createObject(environment, { ...target, object, ownership, call });
-  return yield* answerCreated(environment, call, bytes, warnings);
+  return yield* answerCreated(environment, call, echoed(bytes, sent, options.isDryRun), warnings);
 }
 
 export function* handlePatch(environment: RequestEnvironment, call: Call, part: Part): Flow<Answer> {
@@ -159,7 +159,7 @@ export function* answerChanged(
 /** Returns the decision for an update. `object` is in the served version, and is changed. */
 export function* decideUpdate(
   environment: RequestEnvironment,
-  { served, call, isDryRun }: ChangeTarget,
+  { served, call, origin, isDryRun }: ChangeTarget,
   current: CacheEntry,
   object: AnyObject,
   part: Part,
@@ -177,43 +177,29 @@ export function* decideUpdate(
   const next = yield* mutated(environment, call, { operation: 'UPDATE', object: sent, oldObject: old });
   if (next !== sent) placeInNamespace(next, served, current.namespace);
   const { wallMs } = environment.stamp;
+  const warnings = (call ?? origin)?.warnings;
   if (part === 'object') {
     allocate(environment, { stored, object: next, old, isDryRun });
-    prepareUpdate(served, next, old, wallMs, () => admitChange(environment, served, next, old), call?.warnings);
+    completeChange(environment, served, next, old);
+    strategy.prepareForUpdate(next, old, wallMs);
+    refuseInvalid(served, next, old, strategy.validateUpdate(next, old, warnings));
     const complaints = yield* complaintsOfParameters(environment, served, call, next, old);
     if (complaints.length > 0) refuseInvalid(served, next, old, complaints);
   } else {
-    const write: StatusWrite = { part, wallMs, warnings: call?.warnings };
+    const write: StatusWrite = { part, wallMs, warnings };
     strategy.prepareForStatusUpdate(next, old, write);
     const complaints = yield* complaintsOfStatus(environment, served, call, next, old);
     refuseInvalid(served, next, old, [...complaints, ...strategy.validateStatusUpdate(next, old, write)]);
   }
-  if (part === 'object' && call?.warnings !== undefined) {
+  if (part === 'object' && warnings !== undefined) {
     const texts =
       served.custom === null ? warningsOf(stored.info, next, old, environment.features) : finalizerWarnings(next, old);
-    for (const text of texts) call.warnings.add(text);
+    for (const text of texts) warnings.add(text);
   }
+  if (part === 'object') checkChange(environment, served, next, old);
   yield* admitted(environment, call, { operation: 'UPDATE', object: next, oldObject: old });
   updateManagedFields(next, old, entries);
   return writeOrFinish(yield* converting(environment, () => fromValidatedVersion(served, next)));
-}
-
-/**
- * Restores the fields that an update cannot change, then admits and validates the object. Throws StatusError Invalid or
- * Forbidden.
- */
-function prepareUpdate(
-  served: ServedResource,
-  next: AnyObject,
-  old: AnyObject,
-  wallMs: WallMs,
-  admit: () => void,
-  warnings: Set<string> | undefined,
-): void {
-  const strategy = strategyOf(served);
-  strategy.prepareForUpdate(next, old, wallMs);
-  admit();
-  refuseInvalid(served, next, old, strategy.validateUpdate(next, old, warnings));
 }
 
 function refuseInvalid(served: ServedResource, next: AnyObject, old: AnyObject, errors: readonly FieldError[]): void {

@@ -1,0 +1,104 @@
+/** Recognizes the requests and responses that listed.ts refers to. */
+
+import type { Difference } from './compare.ts';
+import type { Exchange, TreePath } from './request.ts';
+import { allPaths, edited, isBranch, patchTypes, type Request, type Response, type Tree, valueAt } from './request.ts';
+
+export function isCustom(path: string): boolean {
+  return /^\/apis\/[^/]*example\.com\//.test(path);
+}
+
+/** Removes the fields that are null in `real` from both trees, and from their managedFields. */
+export function dropNulls(real: Tree, ours: Tree): void {
+  if (!isBranch(real)) return;
+  for (const tree of [real, ours]) {
+    for (const { fieldsV1 } of tree?.metadata?.managedFields ?? []) dropOwnedNulls(fieldsV1, real);
+  }
+  for (const [name, value] of Object.entries(real)) {
+    if (value !== null || Array.isArray(real)) dropNulls(value, ours?.[name]);
+    else {
+      delete real[name];
+      if (ours?.[name] === null || ours?.[name]?.length === 0) delete ours[name];
+    }
+  }
+}
+
+function dropOwnedNulls(fields: Tree, value: Tree): void {
+  if (!isBranch(fields) || !isBranch(value)) return;
+  for (const name of Object.keys(fields)) {
+    const key = name.startsWith('k:') ? Object.entries(JSON.parse(name.slice(2))) : undefined;
+    const inner =
+      key === undefined
+        ? value[name.slice(2)]
+        : value.find?.((item: Tree) => key.every(([field, wanted]) => item[field] === wanted));
+    const hadFields = Object.keys(fields[name]).length > 0;
+    dropOwnedNulls(fields[name], inner);
+    const left = Object.keys(fields[name]);
+    if (inner === null || (hadFields && left.length === 0)) delete fields[name];
+    else if (left.join() === '.') fields[name] = {};
+  }
+}
+
+export function isPatch({ headers }: Request, type: keyof typeof patchTypes): boolean {
+  return headers?.['Content-Type'] === patchTypes[type];
+}
+
+/** Returns the body and the edits of a request as text. */
+export function sentText({ body, edits }: Request): string {
+  return JSON.stringify([body, edits?.map(({ path, value }) => ({ [String(path.at(-1))]: value }))]);
+}
+
+/** Returns the last state of the object of a request that an earlier response has shown. */
+export function lastState({ path }: Request, earlier: readonly Exchange[]): Tree {
+  const isOfObject = ({ request, ours: { body } }: Exchange): boolean =>
+    request.query?.dryRun !== 'All' &&
+    body?.metadata?.uid !== undefined &&
+    `${path}/`.includes(`/${body.metadata.name}/`);
+  return earlier.findLast(isOfObject)?.ours.body;
+}
+
+/** Values with one owner as a whole, which Go writes with a null inside. */
+const wholesWithNull =
+  /(dataSource(Ref)?|defaultBackend\.(f:)?resource|spec\.(f:)?(parameters|rules)|status\.(f:)?conditions)/;
+
+/** Returns whether an apply has changed such a value in Kubernetes, only because it has left out the null. */
+export function isAboutAppliedNull({ request, place, real, responses }: Difference): boolean {
+  const sent = edited(request.body, request.edits);
+  const hasNull = (path: TreePath): boolean => {
+    const value = valueAt(sent, path);
+    const isReference = /^(dataSource(Ref)?|resource|parameters)$/.test(String(path.at(-1)));
+    if (isReference) return isBranch(value) && value.apiGroup === undefined;
+    return request.path.includes('/jobs/') && path.join('.') === 'status.conditions';
+  };
+  if (!isPatch(request, 'apply') || isCustom(request.path) || !allPaths(sent).some(hasNull)) return false;
+  if (responses.real.code === 409) return wholesWithNull.test(String(responses.real.body.message));
+  return (
+    place.includes('.managedFields') && (place.endsWith('.time') || (real === undefined && wholesWithNull.test(place)))
+  );
+}
+
+/** Returns whether the real server has made null of a list or object that an apply has emptied. */
+export function isAboutEmptiedValue({ request, real, ours, responses }: Difference): boolean {
+  const nulls = ({ body }: Response): string[] =>
+    String(body?.message).match(/\S+: Invalid value: "null": \S* in body must be of type (object|array)/g) ?? [];
+  const hasOwnNull = nulls(responses.real).some((error) => !nulls(responses.ours).includes(error));
+  const isEmptied = real === null && (ours === undefined || /^(\[\]|\{\})$/.test(JSON.stringify(ours)));
+  return isCustom(request.path) && isPatch(request, 'apply') && (hasOwnNull || isEmptied);
+}
+
+/** Kubernetes lists the managers of conflicts in a random order. */
+export function sortConflicts({ body }: Response): void {
+  if (body?.details?.causes?.[0]?.reason !== 'FieldManagerConflict') return;
+  body.details.causes.sort((left: Tree, right: Tree) =>
+    (left.message + left.field).localeCompare(right.message + right.field),
+  );
+  body.message = body.message.split(/\n|conflicts: /).sort();
+}
+
+/** Returns whether a request about a built-in kind has an empty list inside an item of a list. */
+export function hasEmptyListInItem({ path, body, edits = [] }: Request): boolean {
+  const sent = edited(body, edits);
+  const isEmptyList = (place: TreePath): boolean => JSON.stringify(valueAt(sent, place)) === '[]';
+  const isInItem = (place: TreePath): boolean => place.some((key) => typeof key === 'number');
+  return !isCustom(path) && allPaths(sent).some((place) => isInItem(place) && isEmptyList(place));
+}

@@ -1,0 +1,94 @@
+/** Requests for custom kinds with the answers that kube-apiserver gives. */
+import { beforeEach, expect, test } from 'vitest';
+import { type Answer, Harness, type Tree } from './harness.ts';
+
+const kites = 'example.com/v1/default/kites';
+const kite = { apiVersion: 'example.com/v1', kind: 'Kite', metadata: { name: 'a' } };
+const applying = { parameters: { fieldManager: 'me' } };
+
+let harness: Harness;
+
+beforeEach(() => {
+  harness = new Harness();
+});
+
+function define(spec: object, more: object = { subresources: { status: {} } }): Answer {
+  const schema = { openAPIV3Schema: { type: 'object', properties: { spec, status: { type: 'object' } } } };
+  const versions = ['v1', 'v2'].map((name) => ({ name, served: true, storage: name === 'v1', schema, ...more }));
+  const answer = harness.create('apiextensions.k8s.io/v1/-/customresourcedefinitions', {
+    metadata: { name: 'kites.example.com' },
+    spec: { group: 'example.com', scope: 'Namespaced', names: { plural: 'kites', kind: 'Kite' }, versions },
+  });
+  harness.settle(200);
+  return answer;
+}
+
+const listOf = (type: string, items: object): object => ({
+  type: 'array',
+  maxItems: 3,
+  items,
+  'x-kubernetes-list-type': type,
+});
+const keyed = { type: 'object', required: ['name'], properties: { name: { type: 'string', maxLength: 3 } } };
+
+test.each([
+  ['self == self', listOf('set', { type: 'string', format: 'date' }), ['2020-01-02'], 'failed rule'],
+  ['self == self', listOf('set', { type: 'number' }), [1], 'failed rule'],
+  ['(self + self).size() != 2', listOf('set', { type: 'string', format: 'duration' }), ['1h'], 'failed rule'],
+  [
+    '(self + self).size() != 2',
+    { ...listOf('map', keyed), 'x-kubernetes-list-map-keys': ['name'] },
+    [{ name: 'a' }, { name: 'a' }],
+    'failed rule',
+  ],
+  ['self.getMonth() == 0', { type: 'string', format: 'date' }, [], 'expected string, got []interface {} evaluating'],
+  ["cidr('10.0.0.0/8').containsIP(self)", { type: 'string', maxLength: 9 }, 'a', "'no such overload'"],
+])('the rule %s for %j', (rule, schema, spec, message) => {
+  define({ ...schema, 'x-kubernetes-validations': [{ rule }] });
+  expect(harness.create(kites, { ...kite, spec }).body.message).toContain(message);
+});
+
+test('an unknown field in has() is reported at the macro', () => {
+  const { body } = define({ ...keyed, 'x-kubernetes-validations': [{ rule: 'has(self.other)' }] });
+  expect(body.message).toContain("<input>:1:4: undefined field 'other'");
+});
+
+test('a default with a rule needs a type', () => {
+  const rules = { 'x-kubernetes-validations': [{ rule: 'true' }] };
+  const { body } = define({ 'x-kubernetes-preserve-unknown-fields': true, default: 1, ...rules });
+  expect(body.message).toContain('default: Invalid value: "": rule compiler initialization error');
+});
+
+test('a subresource that is not defined has the warning of its deprecated version', () => {
+  define(keyed, { deprecated: true });
+  const { status, warnings } = harness.get(`${kites}/a/status`);
+  expect([status, warnings]).toEqual([404, ['example.com/v1 Kite is deprecated']]);
+});
+
+test('an applied null is no change of an absent status', () => {
+  define(keyed);
+  harness.create(kites, kite);
+  const { status, body } = harness.patch(`${kites}/a/status`, 'apply', { ...kite, status: null }, applying);
+  expect([status, body.status]).toEqual([200, undefined]);
+});
+
+test('an apply is pruned below additionalProperties: true', () => {
+  define({ type: 'object', additionalProperties: true });
+  expect(harness.patch(`${kites}/a`, 'apply', { ...kite, spec: { a: { b: 1 } } }, applying).body.spec).toEqual({
+    a: {},
+  });
+});
+
+test('a write to the status takes the fields of its spec from the managers of other versions', () => {
+  define(keyed);
+  harness.create(kites, { ...kite, spec: { name: 'a' } });
+  const { body } = harness.patch('example.com/v2/default/kites/a/status', 'merge', { spec: { name: 'b' } });
+  expect(body.metadata.managedFields.map(({ fieldsV1 }: Tree) => fieldsV1)).toEqual([{ 'f:spec': {} }]);
+});
+
+test('a column of text shows null as <no value>', () => {
+  const additionalPrinterColumns = [{ name: 'Spec', type: 'string', jsonPath: '.spec' }];
+  define({ type: 'string', nullable: true }, { additionalPrinterColumns });
+  harness.create(kites, { ...kite, spec: null });
+  expect(harness.list(kites, { output: 'table' }).body.rows[0].cells).toEqual(['a', '<no value>']);
+});
