@@ -78,7 +78,7 @@ export const listedDifferences: readonly ListedDifference[] = [
     reason:
       'They do not refuse a change. In Kubernetes, a pod cannot be changed after a Binding has named an invalid node.',
     matches: ({ real }, earlier) =>
-      /^spec\.nodeName: Invalid/.test(real) &&
+      String(real).startsWith('spec.nodeName: Invalid') &&
       earlier.some(({ request, ours }) => request.path.endsWith('/binding') && ours.code === 201),
   },
   {
@@ -189,7 +189,7 @@ export const listedDifferences: readonly ListedDifference[] = [
     reason:
       'The error may name another fault if a read has several wrong options, if a wrong Service asks for a node port that is taken, or if several embedded objects are malformed. Kubernetes picks one of the last at random.',
     matches({ request: { method, query = {}, headers = {} }, responses: { real, ours } }) {
-      if (ours.code === 422 && /provided port is already allocated$/.test(real.body?.message)) return true;
+      if (ours.code === 422 && String(real.body?.message).endsWith('provided port is already allocated')) return true;
       const malformed = /cannot be handled as a Kite: \S+\.(apiVersion|kind|metadata): Invalid value/;
       const fields = [real, ours].map(({ body }) => malformed.exec(body?.message)?.[0]);
       if (!fields.includes(undefined) && fields[0] !== fields[1]) return true;

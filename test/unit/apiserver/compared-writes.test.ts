@@ -85,7 +85,7 @@ test('an overhead without a RuntimeClass is refused after the validation', () =>
 
 test('the manifest of a pod can be sent again without its priority', () => {
   const { body } = harness.create(pods, { ...named, spec: { containers } });
-  const { priority: _, preemptionPolicy: __, tolerations: ___, ...spec } = body.spec;
+  const spec = { ...body.spec, priority: undefined, preemptionPolicy: undefined, tolerations: undefined };
   expect(harness.update(`${pods}/a`, { ...named, spec }).body).toMatchObject({
     metadata: { generation: 1 },
     spec: { priority: 0, preemptionPolicy: 'PreemptLowerPriority' },
