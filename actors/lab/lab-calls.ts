@@ -64,6 +64,7 @@ const stressFields: Fields<StressOptions> = {
   workloads: listOf((value) => (workloadName(value) === null ? null : workloadWithOptions(value))),
   seconds: finite,
   faults: either('a fault plan or a function', object(), callback, exactly(null)),
+  liveness: trueOrFalse,
   invariants: callback,
   outageMaxMs: positive,
   fakeTimers: trueOrFalse,

@@ -199,6 +199,7 @@ function recover(state: StoreState, progress: RecoveryStep, stamp: ClockReading)
     persists: new Map(),
     saving: null,
   };
+  context.exposed?.set(replica, 'replica');
   state.running = running;
   state.recovery = null;
   const watches = args.peers.flatMap(({ id, path }): Effect[] => (id === args.id ? [] : [{ type: 'watch', path }]));

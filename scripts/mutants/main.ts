@@ -5,7 +5,16 @@
  *   npm run mutants -- --seed 1 --count 21 [--cpu-seconds 180] [--sample sample.json]
  */
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { Command } from 'commander';
@@ -54,7 +63,9 @@ function drawSample({ seed, count, sample: file }: Options): readonly Mutant[] {
     const area = areas[mutants.length % areas.length] as Area;
     if (mutants.length < areas.length && testStatus(area) !== 0) throw new Error(`the tests of ${area.name} fail`);
     const candidates = new Random(seed, 'mutants', mutants.length).shuffle(mutationsIn(area));
-    const found = candidates.find((mutation) => withMutation(mutation, () => isBuilt(mutation) && testStatus(area) === 1));
+    const found = candidates.find((mutation) =>
+      withMutation(mutation, () => isBuilt(mutation) && testStatus(area) === 1),
+    );
     if (found === undefined) throw new Error(`no test of ${area.name} notices a mutation`);
     mutants.push({ area: area.name, ...found });
     if (file !== undefined) writeFileSync(file, JSON.stringify(mutants, null, 2));

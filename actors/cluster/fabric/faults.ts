@@ -294,6 +294,20 @@ export class Faults {
     return !this.isRunning(path) && !threads.some(({ name }) => this.isMissing(name));
   }
 
+  /** Returns whether a part of a member is stopped on purpose, or has a fault of its disk, clock or processor. */
+  isImpaired(member: string): boolean {
+    const isHit = (name: string): boolean => this.partsOf(name).some((path) => memberOf(path) === member);
+    const threads = this.#assembly.topology.threads;
+    return (
+      this.partsOf(member).some((path) => this.isStopped(path)) ||
+      [...this.#hostFaults].some(
+        ({ disks = [], clocks = [], processors = [] }) =>
+          disks.some(({ of }) => memberOf(of) === member) ||
+          [...clocks, ...processors].some(({ thread }) => threads.has(thread) && isHit(thread)),
+      )
+    );
+  }
+
   /** Returns whether the disk of a store is full or fails. */
   hasUselessDisk(store: string): boolean {
     const disks = [...this.#hostFaults].flatMap((faults) => faults.disks ?? []);

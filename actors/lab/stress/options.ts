@@ -81,6 +81,11 @@ export interface StressOptions {
   readonly seconds?: number;
   /** The faults during the run: a fault plan or a function. */
   readonly faults?: StressFaults;
+  /**
+   * With true, the faults that are there when the time is over stay until the rest of the cluster has converged, if they
+   * leave a majority of the masters alone. Default: all faults end before the checks.
+   */
+  readonly liveness?: boolean;
   /** Claims that must hold during the whole run, by name. */
   readonly invariants?: (cluster: Cluster) => Readonly<Record<string, Invariant>>;
   /**

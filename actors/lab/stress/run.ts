@@ -17,10 +17,14 @@ import {
   verdictOf,
   type WorkloadFigures,
 } from '../../../src/tools/lab/stress/verdict.ts';
+import { WorkloadInvariant } from '../../../src/tools/lab/stress/workload-invariant.ts';
 import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
 import { withinTime } from '../../cluster/fabric/deadline.ts';
+import { SimulatedFabric } from '../../cluster/fabric/simulated-fabric.ts';
 import { isOutageForced } from '../../cluster/faults/forced-outage.ts';
 import { prepareOutputFile } from '../../io/output-file.ts';
+import { ConvergenceCheck } from '../checks/convergence-check.ts';
+import { ModelCheck } from '../checks/model-check.ts';
 import { schedulerOf } from '../invariants/clock.ts';
 import { leaders$ } from '../invariants/streams.ts';
 import { type InvariantWatch, type Violation, watchInvariants } from '../invariants/watch-invariants.ts';
@@ -63,6 +67,14 @@ export class StressRun {
   readonly #seed: number;
   readonly #durationMs: number;
   readonly #over = new AbortController();
+  readonly #faultsOver = new AbortController();
+  readonly #agreement = new WorkloadInvariant('all replicas, answers and watches agree with the committed log', {
+    about: 'cluster',
+    nowMs: () => this.#cluster.nowMs(),
+    onViolation: (finding) => this.#violated(finding),
+  });
+  #model: ModelCheck | null = null;
+  #startRevision = 0;
   readonly #findings: Finding[] = [];
   readonly #slowMasters: SlowMasters;
   readonly #subscriptions = new Subscription();
@@ -84,7 +96,10 @@ export class StressRun {
   }
 
   async run(): Promise<StressVerdict> {
-    const stations = await this.#begin();
+    const stations = await this.#begin().catch((error: unknown) => {
+      this.#close([]);
+      throw error;
+    });
     const report = await Promise.race([this.#work(stations), this.#ended]).finally(() => this.#close(stations));
     const verdict = verdictOf({
       seed: this.#seed,
@@ -125,16 +140,41 @@ export class StressRun {
     this.#subscriptions.add(progress);
     const working = stations.map((station) => this.#runClients(station, startMs));
     const { faults } = this.#options;
-    const failing = attempt(() => runFaults(faults, this.#conduct.placed, cluster, this.#over.signal));
+    const failing = attempt(() => runFaults(faults, this.#conduct.placed, cluster, this.#faultsOver.signal));
     await cluster.sleep(this.#durationMs);
     if (this.#hasEnded) return undefined;
     this.#over.abort();
     this.#judgeService(stations);
+    if (this.#options.liveness === true) await this.#judgeConvergence(true);
+    this.#faultsOver.abort();
     const report = await this.#finish(stations, working, failing);
     progress.unsubscribe();
     await this.#judge(stations);
+    await this.#judgeConvergence(false);
+    this.#judgeAgreement();
     if (!this.#hasEnded) await this.#judgeInvariants(Object.keys(invariants), watch);
     return report;
+  }
+
+  /** After a long outage, controllers wait about as long again before their next attempt. */
+  async #judgeConvergence(duringFaults: boolean): Promise<void> {
+    const check = new ConvergenceCheck({
+      cluster: this.#cluster,
+      model: this.#model?.failure === null ? this.#model : null,
+      startRevision: this.#startRevision,
+      patienceMs: patienceMs + this.#durationMs,
+      isOver: () => this.#hasEnded,
+    });
+    this.#add(...(await check.findings(duringFaults)));
+  }
+
+  #judgeAgreement(): void {
+    if (this.#model === null) return;
+    const { failure } = this.#model;
+    const finding = this.#agreement.finding();
+    this.#add(
+      failure === null || finding.outcome === 'violated' ? finding : unknownFinding('cluster', finding.claim, failure),
+    );
   }
 
   async #runClients(station: Station, startMs: number): Promise<void> {
@@ -154,6 +194,8 @@ export class StressRun {
   #close(stations: readonly Station[]): void {
     this.#subscriptions.unsubscribe();
     this.#over.abort();
+    this.#faultsOver.abort();
+    this.#model?.close();
     for (const { workload, context } of stations) {
       workload.close?.();
       context.close();
@@ -178,10 +220,13 @@ export class StressRun {
       prepareOutputFile(historyFile);
       writeFileSync(historyFile, '');
     }
-    const isSimulated = partsOf(cluster).options.simulatedSeed !== null;
+    const { fabric } = partsOf(cluster);
+    const isSimulated = fabric instanceof SimulatedFabric;
     const history = { isSimulated, startMs: cluster.nowMs(), file: historyFile, keepsAll: keepHistory };
     // The name is unique: no other run on this cluster begins at the same revision.
-    const run = `stress-${await cluster.store.revision()}`;
+    this.#startRevision = await cluster.store.revision();
+    const run = `stress-${this.#startRevision}`;
+    if (isSimulated) this.#model = new ModelCheck(fabric.universe, this.#agreement);
     const onViolation = (finding: Finding): void => this.#violated(finding);
     const stations = this.#checked.map((checked, index): Station => {
       const { name, clients } = checked;

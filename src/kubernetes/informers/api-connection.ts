@@ -29,6 +29,7 @@ import { subscription } from '../../runtime/actor/messages.ts';
 import type { KubeObject } from '../api/object-meta.ts';
 import { type ApiIdentity, ApiServerClient } from '../client/api-client.ts';
 import type { ApiServerRef } from '../protocol/apiserver.ts';
+import { exposeInformer } from './exposed-informer.ts';
 import { type Change, Informer, type InformerOptions } from './informer.ts';
 import { reconnectMaxMs, reconnectMinMs, watchCreditItems, watchOpenTimeoutMs, watchSilenceMs } from './limits.ts';
 import { failAfterSilence } from './operators.ts';
@@ -100,7 +101,7 @@ export class ApiConnection {
         servers.replace(this.#servers);
         return this.#watch$(informer, servers.current);
       });
-      return watch$.pipe(
+      const changes$ = watch$.pipe(
         catchError((error: unknown) => {
           if (error instanceof WatchEnded && error.isOrderly) servers.select(servers.preferred);
           else if (error instanceof WatchEnded || error instanceof StreamEndedError) servers.next();
@@ -109,6 +110,8 @@ export class ApiConnection {
         }),
         repeat({ delay: () => timer(this.#pauseMs(informer.fruitlessWatches), this.#context.scheduler) }),
       );
+      const { exposed } = this.#context;
+      return exposed === undefined ? changes$ : changes$.pipe(exposeInformer(informer, exposed));
     });
   }
 

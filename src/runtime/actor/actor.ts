@@ -18,6 +18,8 @@ export interface ActorContext extends ClockReading {
   readonly random: Random;
   /** Shared by the actors of a thread. */
   readonly memo: Memo;
+  /** Only in simulation: the state that the checks of the laboratory may read, each with the name of its type. */
+  readonly exposed?: Map<object, string> | undefined;
 }
 
 /** The context of an actor that is written with streams. */

@@ -119,6 +119,7 @@ export class Host implements Kernel {
       clusterSeed,
       roles,
       memo,
+      isInspected: options.inspector !== undefined,
       asks,
       streams,
       watches,

@@ -1,6 +1,7 @@
 /** Numbers all messages of a simulation, and tells when one was sent. Equal runs have equal numbers. */
 import type { MonotonicMs } from '../../base/brand.ts';
-import type { HostInspector, Inspector } from '../host/inspector.ts';
+import { operation } from '../host/envelope.ts';
+import type { HostInspector, Inspector, SentMessage } from '../host/inspector.ts';
 
 export interface SimulatedTime {
   readonly nowMs: MonotonicMs;
@@ -14,6 +15,10 @@ export class MessageNumbers {
   readonly #time: SimulatedTime;
   readonly #awaited = new Map<number, Set<() => void>>();
   #last = 0;
+  /** Get each message when it is sent. They cannot change the run. */
+  readonly listeners = new Set<(message: SentMessage) => void>();
+  /** The messages that opened the present streams, by the subscriber's thread and id, for listeners that come late. */
+  readonly subscriptions = new Map<string, SentMessage>();
 
   constructor(time: SimulatedTime, inspector: Inspector | undefined) {
     this.#time = time;
@@ -41,19 +46,17 @@ export class MessageNumbers {
   /** Returns the inspector for the host of a thread. */
   hostInspector(thread: string): HostInspector {
     const inspector = this.#inspector;
-    if (inspector === undefined) {
-      return {
-        sends: (_peer, _from, _to, _envelope, planned) => {
-          this.#count();
-          return planned;
-        },
-      };
-    }
+    const sends: HostInspector['sends'] = (peer, from, to, envelope, planned) => {
+      const message = { number: this.#count(), atMs: this.#time.nowMs, thread, peer, from, to, envelope };
+      if (envelope[0] === operation.subscribe) this.subscriptions.set(`${thread} ${envelope[4]}`, message);
+      if (envelope[0] === operation.unsubscribe) this.subscriptions.delete(`${thread} ${envelope[1]}`);
+      if (envelope[0] === operation.ended) this.subscriptions.delete(`${peer} ${envelope[1]}`);
+      for (const listener of this.listeners) listener(message);
+      return inspector?.sends(message, planned) ?? planned;
+    };
+    if (inspector === undefined) return { sends };
     return {
-      sends: (peer, from, to, envelope, planned) => {
-        const number = this.#count();
-        return inspector.sends({ number, atMs: this.#time.nowMs, thread, peer, from, to, envelope }, planned);
-      },
+      sends,
       arrived: (peer, messages) => inspector.arrived(thread, peer, messages),
       handles: (path, input) => inspector.handles(path, input),
     };

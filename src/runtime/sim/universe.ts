@@ -45,7 +45,7 @@ export class Universe implements ThreadEnvironment {
   readonly #inspector: Inspector | undefined;
   readonly #events = new TimerQueue<() => void>();
   /** All threads are in one heap, so they can share what they have parsed. */
-  readonly #memo = new Memo();
+  readonly memo = new Memo();
   readonly #threads = new Map<string, SimulatedThread>();
   readonly #disks = new Map<string, SimulatedDisk>();
   #rules: readonly FaultRule[] = [];
@@ -119,7 +119,7 @@ export class Universe implements ThreadEnvironment {
     assert(!this.#threads.has(name), 'the name of a new thread is free', { name });
     const thread: SimulatedThread = new SimulatedThread(name, this);
     const inspector = this.messages.hostInspector(name);
-    const memo = this.#memo;
+    const { memo } = this;
     thread.host = new Host({ thread: name, clusterSeed: this.#seed, roles, world: thread, memo, inspector });
     thread.host.setFaults(this.#rules);
     if (this.#hostFaults !== noHostFaults) thread.host.setHostFaults(this.#hostFaults);

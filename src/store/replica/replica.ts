@@ -14,6 +14,7 @@ import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Random } from '../../base/random.ts';
 import type { LeaseId, Revision } from '../mvcc/key-value.ts';
+import type { Keyspace } from '../mvcc/keyspace.ts';
 import { isReadOnly } from '../mvcc/transaction.ts';
 import type { PullResult, WatcherId, WatchOptions } from '../mvcc/watcher.ts';
 import type { ReplicaId } from '../raft/message.ts';
@@ -249,6 +250,11 @@ export class Replica {
   /** Whether new data are accepted. */
   get hasSpace(): boolean {
     return this.#noSpace === null;
+  }
+
+  /** The applied state, for checks. A snapshot replaces it. */
+  get keyspace(): Keyspace {
+    return this.#machine.mvcc.keyspace;
   }
 
   get revision(): Revision {

@@ -1,0 +1,31 @@
+/** Shows an informer to the checks of a simulation, which compare it with the store. */
+import { type MonoTypeOperatorFunction, tap } from 'rxjs';
+import { type KubeObject, objectKey } from '../api/object-meta.ts';
+import type { Change, Informer } from './informer.ts';
+
+export interface ExposedInformer {
+  readonly informer: Pick<Informer, 'selection' | 'revision'> & {
+    readonly indexer: { values(): Iterable<KubeObject> };
+  };
+  /** The objects as the subscriber knows them from the changes. */
+  readonly told: ReadonlyMap<string, KubeObject>;
+}
+
+/** Exposes the informer while its changes have a subscriber. */
+export function exposeInformer<T extends KubeObject>(
+  informer: Informer<T>,
+  exposed: Map<object, string>,
+): MonoTypeOperatorFunction<readonly Change<T>[]> {
+  const told = new Map(Array.from(informer.indexer.values(), (object) => [objectKey(object), object]));
+  const shown: ExposedInformer = { informer, told };
+  return tap({
+    subscribe: () => exposed.set(shown, 'informer'),
+    finalize: () => exposed.delete(shown),
+    next: (changes) => {
+      for (const { type, object } of changes) {
+        if (type === 'deleted') told.delete(objectKey(object));
+        else told.set(objectKey(object), object);
+      }
+    },
+  });
+}

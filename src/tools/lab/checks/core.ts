@@ -1,0 +1,49 @@
+/** Finds the part of a cluster that must work during faults: a majority of the masters, and the nodes that reach it. */
+import { type FaultRule, isCut } from '../../../runtime/host/faults.ts';
+
+export interface Troubles {
+  readonly masters: readonly string[];
+  /** The masters that have a vote. */
+  readonly voters: readonly string[];
+  readonly nodes: readonly string[];
+  readonly rules: readonly FaultRule[];
+  /** Whether a part of the member is stopped, or has a fault of its disk, clock or processor. */
+  readonly isImpaired: (member: string) => boolean;
+  /** Returns the paths of the actors of a member. */
+  readonly partsOf: (member: string) => readonly string[];
+  readonly isStopped: (path: string) => boolean;
+}
+
+/** `dead`: no master hears from its kubelet. `unsure`: it has some fault, and may or may not work. */
+export type NodeHealth = 'live' | 'dead' | 'unsure';
+
+export interface Core {
+  /** Masters without a fault, also on the links between them. Empty if they are not a majority. */
+  readonly masters: readonly string[];
+  readonly nodes: ReadonlyMap<string, NodeHealth>;
+  readonly isWhole: boolean;
+}
+
+export function findCore({ masters, voters, nodes, rules, isImpaired, partsOf, isStopped }: Troubles): Core {
+  // A link with any rule counts as cut.
+  const strict = rules.map((rule) => ({ ...rule, drop: 1 }));
+  const isLinked = (one: string, other: string): boolean =>
+    rules.length === 0 ||
+    partsOf(one).every((from) => partsOf(other).every((to) => !isCut(strict, from, to) && !isCut(strict, to, from)));
+  const groups: (readonly string[])[] = [[]];
+  for (const master of masters.filter((each) => !isImpaired(each) && isLinked(each, 'main')))
+    groups.push(
+      ...groups.filter((group) => group.every((each) => isLinked(each, master))).map((group) => [...group, master]),
+    );
+  const hasMajority = (group: readonly string[]): boolean =>
+    group.filter((master) => voters.includes(master)).length > voters.length / 2;
+  const [core = []] = groups.filter(hasMajority).toSorted((one, other) => other.length - one.length);
+  const healthOf = (node: string): NodeHealth => {
+    const kubelet = `${node}/kubelet`;
+    if (isStopped(kubelet) || masters.every((master) => isCut(rules, kubelet, `${master}/apiserver`))) return 'dead';
+    return !isImpaired(node) && [...core, 'main'].every((other) => isLinked(node, other)) ? 'live' : 'unsure';
+  };
+  const healths = new Map(nodes.map((node) => [node, healthOf(node)]));
+  const isWhole = core.length === masters.length && [...healths.values()].every((health) => health === 'live');
+  return { masters: core, nodes: healths, isWhole };
+}

@@ -1,0 +1,150 @@
+/** What the controllers owe to deleted objects and their dependents, and to objects that follow pods. */
+import {
+  finalizersOf,
+  generationOf,
+  hasFinalizer,
+  isBeingDeleted,
+  type KubeObject,
+  labelsOf,
+  nameOf,
+  namespaceOf,
+  objectKey,
+  ownerReferencesOf,
+  uidOf,
+} from '../../../kubernetes/api/object-meta.ts';
+import {
+  compileLabelSelector,
+  labelSelectorOfMap,
+  matchesLabels,
+} from '../../../kubernetes/api/selectors/label-selector.ts';
+import type { Endpoints } from '../../../kubernetes/kinds/endpoints/types.ts';
+import type { EndpointSlice } from '../../../kubernetes/kinds/endpointslice/types.ts';
+import type { PersistentVolume } from '../../../kubernetes/kinds/persistentvolume/types.ts';
+import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
+import type { PodDisruptionBudget } from '../../../kubernetes/kinds/poddisruptionbudget/strategy.ts';
+import { builtInRegistry } from '../../../kubernetes/kinds/registry.ts';
+import type { Service } from '../../../kubernetes/kinds/service/types.ts';
+import { type ClusterState, countFault, isActive, isReady, kindOf, type Rule } from './cluster-state.ts';
+
+export const deletionRules: readonly Rule[] = [
+  { kind: '*', component: 'garbage-collector', check: garbageFault },
+  { kind: '*', component: 'garbage-collector', check: propagationFault },
+  { kind: 'Namespace', component: 'namespace-controller', check: namespaceFault },
+  { kind: 'PersistentVolumeClaim', component: 'persistentvolumeclaim-protection', check: protectionFault },
+  { kind: 'PersistentVolume', component: 'persistentvolume-binder', check: releaseFault },
+  { kind: 'PersistentVolume', component: 'persistentvolume-provisioner', check: reclaimFault },
+];
+
+export const followerRules: readonly Rule[] = [
+  { kind: 'Service', component: 'endpointslice-controller', check: sliceFault },
+  { kind: 'Service', component: 'endpoint-controller', check: endpointsFault },
+  { kind: 'policy/PodDisruptionBudget', component: 'disruption-controller', check: budgetFault },
+];
+
+/** An owner of a kind that the cluster does not serve cannot be looked up, and neither can one in no namespace. */
+function garbageFault(object: KubeObject, state: ClusterState): string | null {
+  const owners = ownerReferencesOf(object);
+  if (owners.length === 0 || isBeingDeleted(object) || namespaceOf(object) === '') return null;
+  const isGone = ({ uid, apiVersion, kind }: (typeof owners)[number]): boolean => {
+    const [version = '', group = ''] = apiVersion.split('/').toReversed();
+    const verbs = builtInRegistry().kind({ group, version, kind })?.verbs ?? [];
+    const isServed =
+      verbs.includes('watch') || state.all(kindOf({ apiVersion, kind })).some((each) => each.apiVersion === apiVersion);
+    return state.withUid(uid) === undefined && isServed;
+  };
+  return owners.every(isGone) ? `outlives its owner ${owners[0]?.name}` : null;
+}
+
+function propagationFault(object: KubeObject, state: ClusterState): string | null {
+  if (!isBeingDeleted(object)) return null;
+  if (hasFinalizer(object, 'orphan')) return 'keeps the finalizer orphan';
+  if (!hasFinalizer(object, 'foregroundDeletion')) return null;
+  return state.dependents(object).some(isBeingDeleted) ? null : 'stays in foreground deletion';
+}
+
+function namespaceFault(
+  namespace: KubeObject & { spec?: { finalizers?: string[] } },
+  state: ClusterState,
+): string | null {
+  if (!isBeingDeleted(namespace) || !namespace.spec?.finalizers?.includes('kubernetes')) return null;
+  const hasExtensions = state.all<KubeObject & { spec?: { service?: object } }>('apiregistration.k8s.io/APIService');
+  const waits = state.all('*').some((each) => namespaceOf(each) === nameOf(namespace) && isBeingDeleted(each));
+  return waits || hasExtensions.some(({ spec }) => spec?.service) ? null : 'stays in deletion';
+}
+
+function protectionFault(claim: KubeObject, state: ClusterState): string | null {
+  if (!isBeingDeleted(claim) || !finalizersOf(claim).includes('kubernetes.io/pvc-protection')) return null;
+  const uses = ({ spec }: Pod): boolean =>
+    spec.volumes?.some((volume) => volume.ephemeral || volume.persistentVolumeClaim?.claimName === nameOf(claim)) ??
+    false;
+  return state.beside<Pod>(claim, 'Pod').some(uses) ? null : 'stays in deletion, although no pod uses it';
+}
+
+function releaseFault({ spec, status }: PersistentVolume, state: ClusterState): string | null {
+  const { uid } = spec?.claimRef ?? {};
+  return status?.phase === 'Bound' && uid && state.withUid(uid) === undefined
+    ? 'is bound to a claim that is gone'
+    : null;
+}
+
+function reclaimFault(volume: PersistentVolume, state: ClusterState): string | null {
+  const { spec, status } = volume;
+  const isOurs = nameOf(volume) === `pvc-${spec?.claimRef?.uid}` && spec?.storageClassName === 'cloud';
+  const isDue = isOurs && status?.phase === 'Released' && spec.persistentVolumeReclaimPolicy === 'Delete';
+  const isAttached = state
+    .all<KubeObject & { spec: { source: { persistentVolumeName?: string } } }>('storage.k8s.io/VolumeAttachment')
+    .some((each) => each.spec.source.persistentVolumeName === nameOf(volume));
+  return isDue && !isAttached && !isBeingDeleted(volume) ? 'outlives its claim' : null;
+}
+
+function sliceFault(service: Service, state: ClusterState): string | null {
+  const slices = state.controlled<EndpointSlice>(service, 'discovery.k8s.io/EndpointSlice');
+  const ready = slices.flatMap(({ endpoints }) => endpoints ?? []).filter(({ conditions }) => conditions?.ready);
+  return readyFault(service, ready, 'EndpointSlices', state);
+}
+
+function endpointsFault(service: Service, state: ClusterState): string | null {
+  const subsets = state.get<Endpoints>('Endpoints', objectKey(service))?.subsets ?? [];
+  return readyFault(
+    service,
+    subsets.flatMap(({ addresses = [] }) => addresses),
+    'Endpoints',
+    state,
+  );
+}
+
+/** Compares the ready endpoints of a usual Service with its pods. */
+function readyFault(
+  service: Service,
+  endpoints: readonly { readonly targetRef?: { readonly uid?: string } }[],
+  where: string,
+  state: ClusterState,
+): string | null {
+  const { selector, type, ipFamilies = [], publishNotReadyAddresses, ports = [] } = service.spec ?? {};
+  if (!selector || type === 'ExternalName' || publishNotReadyAddresses || isBeingDeleted(service)) return null;
+  if (ipFamilies.join() !== 'IPv4' || ports.some(({ targetPort }) => typeof targetPort === 'string')) return null;
+  const pods = state
+    .beside<Pod>(service, 'Pod')
+    .filter((pod) => matchesLabels(labelSelectorOfMap(selector), labelsOf(pod)));
+  if (pods.some(({ spec }) => spec.nodeName && !state.get('Node', spec.nodeName))) return null;
+  const ready = pods.filter((pod) => isActive(pod) && isReady(pod) && pod.status?.podIP);
+  const listed = new Set(endpoints.map(({ targetRef }) => targetRef?.uid));
+  const missing = ready.find((pod) => !listed.has(uidOf(pod)));
+  if (missing !== undefined) return `lacks ${nameOf(missing)} in its ${where}`;
+  return listed.size === ready.length ? null : `has a pod in its ${where} that is not ready`;
+}
+
+/** A budget whose pods have no known number, or lose their controller, keeps its old status. */
+function budgetFault(budget: PodDisruptionBudget, state: ClusterState): string | null {
+  const selector = compileLabelSelector(budget.spec?.selector);
+  const pods = state.beside<Pod>(budget, 'Pod').filter((pod) => matchesLabels(selector, labelsOf(pod)));
+  const isCounted = (pod: Pod): boolean =>
+    ['ReplicaSet', 'StatefulSet'].includes(state.withUid(ownerReferencesOf(pod)[0]?.uid)?.kind ?? '');
+  const { disruptedPods = {}, conditions = [] } = budget.status ?? {};
+  if (!pods.every(isCounted) || conditions.some(({ reason }) => reason === 'SyncFailed')) return null;
+  // An eviction that was granted, and whose deletion then failed, counts as done for two minutes.
+  const healthy = pods.filter(
+    (pod) => isReady(pod) && !isBeingDeleted(pod) && !Object.hasOwn(disruptedPods, nameOf(pod)),
+  );
+  return countFault(budget.status, { observedGeneration: generationOf(budget), currentHealthy: healthy.length });
+}

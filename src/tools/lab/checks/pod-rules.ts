@@ -1,0 +1,190 @@
+/** What the scheduler, the kubelets and the node controller owe to pods and nodes. */
+import { parseTimestamp } from '../../../base/time.ts';
+import {
+  annotationsOf,
+  finalizersOf,
+  isBeingDeleted,
+  labelsOf,
+  nameOf,
+  uidOf,
+} from '../../../kubernetes/api/object-meta.ts';
+import { findCondition, isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
+import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
+import { requiredNodes } from '../../../kubernetes/kinds/pod/node-selector.ts';
+import { nanoAmountsOf, podRequests } from '../../../kubernetes/kinds/pod/requests.ts';
+import { tolerates, untoleratedTaint } from '../../../kubernetes/kinds/pod/toleration.ts';
+import type { Container, Pod } from '../../../kubernetes/kinds/pod/types.ts';
+import type { RuntimeContainer } from '../../../kubernetes/protocol/runtime.ts';
+import { type ClusterState, hasEnded, isActive, isReady, type Rule } from './cluster-state.ts';
+
+/** The checks wait for delays up to this length that a user has asked for. */
+export const shortSeconds = 5;
+const unreachable = { key: 'node.kubernetes.io/unreachable', effect: 'NoExecute' } as const;
+
+export const podRules: readonly Rule[] = [
+  { kind: 'Node', component: 'kubelet', check: liveNodeFault },
+  { kind: 'Node', component: 'node-controller', check: nodeConditionFault },
+  { kind: 'Pod', component: 'scheduler', check: bindingFault },
+  { kind: 'Pod', component: 'kubelet', check: kubeletFault },
+  { kind: 'Pod', component: 'node-controller', check: evictionFault },
+];
+
+function liveNodeFault(node: Node, state: ClusterState): string | null {
+  const isDue = state.healthOf(nameOf(node)) === 'live' && state.facts.hasSimulatedContainers;
+  return isDue && !isConditionTrue(node.status?.conditions, 'Ready') ? 'works, but is not Ready' : null;
+}
+
+function nodeConditionFault(node: Node, state: ClusterState): string | null {
+  if (!isConditionTrue(node.status?.conditions, 'Ready')) return null;
+  if (state.healthOf(nameOf(node)) === 'dead') return 'is dead, but Ready';
+  const taint = node.spec?.taints?.find(({ key }) => /^node.kubernetes.io\/(not-ready|unreachable)$/.test(key));
+  return taint === undefined || state.healthOf(nameOf(node)) !== 'live'
+    ? null
+    : `is Ready, but has the taint ${taint.key}`;
+}
+
+function bindingFault(pod: Pod, state: ClusterState): string | null {
+  const { nodeName, schedulerName, schedulingGates = [] } = pod.spec;
+  if (nodeName || !isActive(pod) || schedulerName !== 'default-scheduler' || schedulingGates.length > 0) return null;
+  const repels = ({ spec }: Pod): boolean => spec.affinity?.podAntiAffinity !== undefined;
+  const isSimple = hasOnlyPlainNeeds(pod) && !state.all<Pod>('Pod').some(repels);
+  const node = isSimple ? state.all<Node>('Node').find((each) => hasRoom(each, pod, state)) : undefined;
+  if (node !== undefined) return `is not bound, although ${nameOf(node)} can run it`;
+  const hasReason = findCondition(pod.status?.conditions, 'PodScheduled') !== undefined;
+  return hasReason || !isSimple ? null : 'is not bound, and does not say why';
+}
+
+function hasOnlyPlainNeeds({ spec }: Pod): boolean {
+  const { affinity, topologySpreadConstraints, resourceClaims, hostNetwork, initContainers = [], containers } = spec;
+  if (affinity?.podAffinity || topologySpreadConstraints || resourceClaims || hostNetwork) return false;
+  if ([...initContainers, ...containers].some(({ ports = [] }) => ports.some(({ hostPort }) => hostPort))) return false;
+  return (spec.volumes ?? []).every((volume) => volume.emptyDir || volume.name.startsWith('kube-api-access-'));
+}
+
+/** Whether the node's labels and taints allow the pod. */
+export function admits(node: Node, pod: Pick<Pod, 'spec'>): boolean {
+  if (requiredNodes(pod)?.({ name: nameOf(node), labels: labelsOf(node) }) === false) return false;
+  return (
+    untoleratedTaint(node.spec?.taints ?? [], pod.spec.tolerations ?? [], ['NoSchedule', 'NoExecute']) === undefined
+  );
+}
+
+/** Pods of lower priority make room, unless the node is in the middle of that or of a resize. */
+function hasRoom(node: Node, pod: Pod, state: ClusterState): boolean {
+  const name = nameOf(node);
+  if (state.healthOf(name) !== 'live' || node.spec?.unschedulable || !admits(node, pod)) return false;
+  const isNominated = (other: Pod): boolean => other !== pod && other.status?.nominatedNodeName === name;
+  const isResized = ({ status }: Pod): boolean =>
+    status?.conditions?.some(({ type }) => type.startsWith('PodResize')) ?? false;
+  const bound = state.podsOn(name).filter((each) => !hasEnded(each));
+  if (bound.some(isResized) || state.all<Pod>('Pod').some(isNominated)) return false;
+  const { priority = 0, preemptionPolicy } = pod.spec;
+  const preempts = preemptionPolicy !== 'Never' && bound.every(isActive);
+  return fits(node, [pod, ...bound.filter(({ spec }) => !preempts || (spec.priority ?? 0) >= priority)]);
+}
+
+/** Whether the requests of the pods are within what the node offers. */
+export function fits({ status }: Node, pods: readonly Pod[]): boolean {
+  const free = nanoAmountsOf(status?.allocatable);
+  for (const pod of pods) {
+    for (const [name, amount] of podRequests(pod).set('pods', 10n ** 9n))
+      free.set(name, (free.get(name) ?? 0n) - amount);
+  }
+  return [...free.values()].every((amount) => amount >= 0n);
+}
+
+function kubeletFault(pod: Pod, state: ClusterState): string | null {
+  const { spec, status = {} } = pod;
+  if (state.healthOf(spec.nodeName) !== 'live') return null;
+  const states = (status.containerStatuses ?? []).map((each) => each.state ?? {});
+  const isPlain = state.facts.hasSimulatedContainers && startsAtOnce(pod);
+  if (isBeingDeleted(pod)) {
+    const isDue =
+      (parseTimestamp(pod.metadata.deletionTimestamp ?? '') ?? 0) < state.facts.wallMs + shortSeconds * 1_000;
+    if (!isDue && !(isPlain && spec.containers.every(({ lifecycle }) => lifecycle === undefined))) return null;
+    return hasEnded(pod) && finalizersOf(pod).length > 0 ? null : 'stays in deletion';
+  }
+  if (hasEnded(pod)) return isReady(pod) ? 'has ended, but is Ready' : null;
+  if (status.startTime === undefined) return `is not taken up by the kubelet of ${spec.nodeName}`;
+  if (!isPlain) return null;
+  if (states.length === 0 || states.some(({ waiting }) => waiting?.reason === 'ContainerCreating'))
+    return 'does not start';
+  if (annotationsOf(pod)['threemaster.dev/run-ms'] !== undefined)
+    return spec.restartPolicy === 'Never' ? 'does not end' : null;
+  if (states.every(({ terminated }) => terminated) && spec.restartPolicy === 'Never') return 'has no final phase';
+  const isRunning = states.every(({ running }) => running);
+  return isRunning && !(isReady(pod) && status.phase === 'Running') ? 'runs, but is not Ready' : null;
+}
+
+/** Whether nothing in a simulated pod can keep it from getting ready, or from stopping, within seconds. */
+function startsAtOnce(pod: Pod): boolean {
+  const { spec } = pod;
+  const isShort = ([name, value]: readonly [string, string]): boolean =>
+    !name.startsWith('threemaster.dev/') ||
+    (/\/(\w+-latency-ms|ready-delay-ms|run-ms|exit-code)$/.test(name) && Number(value) <= shortSeconds * 1_000);
+  const isPlain = ({ command, args, env, envFrom, readinessProbe, ...rest }: Container): boolean => {
+    const { tcpSocket, periodSeconds, initialDelaySeconds, successThreshold } = readinessProbe ?? {};
+    const isQuick =
+      typeof tcpSocket?.port === 'number' && periodSeconds === 1 && !initialDelaySeconds && successThreshold === 1;
+    if (command || args || env || envFrom || (readinessProbe && !isQuick)) return false;
+    return !(rest.livenessProbe || rest.startupProbe || rest.lifecycle || rest.securityContext || rest.restartPolicy);
+  };
+  if (
+    spec.initContainers ||
+    spec.readinessGates ||
+    spec.runtimeClassName ||
+    spec.hostnameOverride ||
+    spec.setHostnameAsFQDN
+  )
+    return false;
+  return hasOnlyPlainNeeds(pod) && spec.containers.every(isPlain) && Object.entries(annotationsOf(pod)).every(isShort);
+}
+
+/** Evictions are slow or stop if many nodes fail, so they are demanded only for a single node among others. */
+function evictionFault(pod: Pod, state: ClusterState): string | null {
+  const { nodeName = '', tolerations = [] } = pod.spec;
+  const nodes = state.all<Node>('Node');
+  if (state.healthOf(nodeName) !== 'dead' || !isActive(pod) || state.get('Node', nodeName) === undefined) return null;
+  const isAlone =
+    nodes.length > 1 && nodes.every((node) => nameOf(node) === nodeName || state.healthOf(nameOf(node)) === 'live');
+  if (!isAlone || nodes.some((node) => 'topology.kubernetes.io/zone' in labelsOf(node))) return null;
+  if (isReady(pod)) return `is Ready on the dead ${nodeName}`;
+  const stays = tolerations.some(
+    (each) => tolerates(each, unreachable) && (each.tolerationSeconds ?? Infinity) > shortSeconds,
+  );
+  return stays ? null : `is not evicted from the dead ${nodeName}`;
+}
+
+/** Compares the containers in the runtime of a node with its pods. Returns the differences by the uids of the pods. */
+export function containerFaults(
+  node: string,
+  containers: readonly RuntimeContainer[],
+  state: ClusterState,
+): Map<string, string> {
+  const faults = new Map<string, string>();
+  const running = containers.filter((each) => each.state === 'running');
+  const pods = state.podsOn(node).filter((pod) => !hasEnded(pod));
+  for (const { podUid, id, config } of running) {
+    const pod = pods.find((each) => uidOf(each) === podUid);
+    const { containerStatuses = [], initContainerStatuses = [], ephemeralContainerStatuses = [] } = pod?.status ?? {};
+    const told = [...containerStatuses, ...initContainerStatuses, ...ephemeralContainerStatuses];
+    const isStarting = pod?.spec.containers.some(({ lifecycle }) => lifecycle !== undefined) === true;
+    if (!isStarting && !told.some(({ containerID = '', state: its }) => containerID.endsWith(id) && its?.running))
+      faults.set(
+        podUid,
+        `${node} runs the container ${config.name} of ${pod ? nameOf(pod) : 'a pod that is gone'}, which no status shows`,
+      );
+  }
+  const addresses = new Map<string | undefined, Pod>();
+  for (const pod of pods) {
+    const { containerStatuses = [], podIP } = pod.status ?? {};
+    const told = containerStatuses.filter(({ state: its }) => its?.running);
+    if (told.some(({ containerID = '' }) => !running.some(({ id }) => containerID.endsWith(id))))
+      faults.set(uidOf(pod), `the status of ${nameOf(pod)} shows a container that ${node} does not run`);
+    if (told.length === 0 || pod.spec.hostNetwork) continue;
+    const twin = addresses.get(podIP);
+    if (twin !== undefined) faults.set(uidOf(pod), `${nameOf(pod)} and ${nameOf(twin)} have the address ${podIP}`);
+    addresses.set(podIP, pod);
+  }
+  return faults;
+}

@@ -1,0 +1,198 @@
+/** Compares the replicas of the store, their answers and their watches with the committed log. */
+import { compareBytes, equalBytes } from '../../../base/bytes.ts';
+import type { WatchItem } from '../../../kubernetes/protocol/store.ts';
+import type { Event } from '../../../store/mvcc/event.ts';
+import { containsKey, everyKey } from '../../../store/mvcc/key-range.ts';
+import type { KeyValue, Revision } from '../../../store/mvcc/key-value.ts';
+import type { Keyspace } from '../../../store/mvcc/keyspace.ts';
+import type { Compare, RangeQuery, RangeResult, Transaction } from '../../../store/mvcc/transaction.ts';
+import type { WatchOptions } from '../../../store/mvcc/watcher.ts';
+import type { StoreReply, StoreRequest } from '../../../store/replica/store-request.ts';
+import { type CommittedLog, WatchPosition } from './committed-log.ts';
+
+/** A longer log forgets its history. Answers about the forgotten part are not judged. */
+const changesMax = 100_000;
+
+/** Fills the log from the replica that applies a revision first, and compares the other replicas with it. */
+export class ReplicaFollower {
+  readonly #log: CommittedLog;
+  readonly #onChange: (change: Event) => void;
+  /** A restart or a snapshot gives a replica another keyspace. */
+  readonly #compared = new WeakMap<Keyspace, number>();
+
+  constructor(log: CommittedLog, onChange: (change: Event) => void) {
+    this.#log = log;
+    this.#onChange = onChange;
+  }
+
+  /** Takes what a replica has applied since the last call. Returns how it differs from the log, or null. */
+  follow(keyspace: Keyspace): string | null {
+    const log = this.#log;
+    const { revision, firstEventRevision } = keyspace;
+    const compared = this.#compared.get(keyspace);
+    if (compared === revision) return null;
+    this.#compared.set(keyspace, revision);
+    if (log.revision === 0 || log.revision + 1 < firstEventRevision) log.restart(revision, stateOf(keyspace));
+    if (log.length > changesMax) log.restart(log.revision, log.range(everyKey, log.revision));
+    let fault: string | null = null;
+    for (
+      let next = Math.max(compared ?? log.revision, log.base, firstEventRevision - 1) + 1;
+      next <= revision;
+      next += 1
+    ) {
+      const events = keyspace.eventsAt(next as Revision);
+      if (next > log.revision) for (const event of events) fault = this.#append(event) ?? fault;
+      else fault ??= difference(versionsIn(events), versionsIn(log.between(next - 1, next)));
+    }
+    if (compared !== undefined || revision < log.base) return fault;
+    return fault ?? difference(stateOf(keyspace), log.range(everyKey, revision));
+  }
+
+  #append(event: Event): string | null {
+    const change = this.#log.append(event);
+    this.#onChange(change);
+    const { key, version, createRevision, modRevision } = change.keyValue;
+    const { previous } = change;
+    const follows =
+      change.type === 'delete'
+        ? previous !== null
+        : version === (previous?.version ?? 0) + 1 && createRevision === (previous?.createRevision ?? modRevision);
+    return follows ? null : `has a ${change.type} of ${key} at revision ${modRevision} that does not follow its past`;
+  }
+}
+
+/** Returns what is wrong with a reply, or null. `known` was committed when the request was sent. */
+export function storeReplyFault(
+  log: CommittedLog,
+  request: StoreRequest,
+  reply: StoreReply,
+  known: number,
+): string | null {
+  if (reply.type !== 'range' && reply.type !== 'transaction' && reply.type !== 'revision') return null;
+  const { revision } = reply;
+  if (revision > log.revision) return `shows revision ${revision}, which is not committed`;
+  if (revision < known && !(request.type === 'range' && request.serializable)) {
+    const key = request.type === 'range' ? `${request.query.range.start} at ` : '';
+    return `shows ${key}revision ${revision}, although ${known} was committed before the request`;
+  }
+  if (request.type === 'range' && reply.type === 'range') return rangeFault(log, request.query, reply, revision);
+  if (request.type !== 'transaction' || reply.type !== 'transaction' || revision <= log.base) return null;
+  return transactionFault(log, request.transaction, reply, known);
+}
+
+/** Returns the judge of the items of one watch. `isNew`: it gets all items from the first one on. */
+export function storeWatchJudge(
+  log: CommittedLog,
+  options: WatchOptions,
+  isNew: boolean,
+): (item: WatchItem) => string | null {
+  const { range, startRevision, noPut = false, noDelete = false, valuesOf = everyKey } = options;
+  const isSelected = ({ type, keyValue }: Event): boolean =>
+    containsKey(range, keyValue.key) && !(type === 'put' ? noPut : noDelete);
+  const after = (revision: number): WatchPosition =>
+    new WatchPosition(log, revision, (from, upTo) => log.between(from, upTo).filter(isSelected));
+  let position = after(isNew ? startRevision - 1 : -1);
+  return (item) => {
+    if (item.type === 'watching' && startRevision === 0) position = after(item.revision);
+    if (item.type === 'progress') return position.progress(item.revision);
+    if (item.type !== 'events') return null;
+    for (const { type, keyValue, previous } of item.events) {
+      const due = position.event(keyValue.key, keyValue.modRevision);
+      if (typeof due === 'string') return due;
+      if (due === null) continue;
+      const isPreviousRight = previous === null || previous.modRevision === due.previous?.modRevision;
+      if (type !== due.type || !isPreviousRight || !isSame(keyValue, due.keyValue, containsKey(valuesOf, keyValue.key)))
+        return `shows a ${type} of ${keyValue.key} at revision ${keyValue.modRevision} that differs from the log`;
+    }
+    return item.fragment ? null : position.progress(item.throughRevision);
+  };
+}
+
+function rangeFault(log: CommittedLog, query: RangeQuery, result: RangeResult, newest: number): string | null {
+  const revision = query.revision || newest;
+  if (revision < log.base) return null;
+  const all = log.range(query.range, revision);
+  const wanted = query.countOnly ? [] : all.slice(0, query.limit || all.length);
+  const fault = difference(result.keyValues, wanted, !query.keysOnly);
+  if (fault !== null) return `${fault}, in a read at revision ${revision}`;
+  const isCounted = result.count === all.length && (query.countOnly || result.more === wanted.length < all.length);
+  return isCounted ? null : `miscounts the ${all.length} keys from ${query.range.start} on at revision ${revision}`;
+}
+
+/** Runs the transaction on the state before it. Nested transactions are not judged. */
+function transactionFault(
+  log: CommittedLog,
+  { compares, success, failure }: Transaction,
+  { revision, succeeded, results }: Extract<StoreReply, { type: 'transaction' }>,
+  known: number,
+): string | null {
+  if (results.some(({ type }) => type === 'transaction')) return null;
+  const hasWritten = results.some(
+    (result) => result.type === 'put' || (result.type === 'deleteRange' && result.deleted > 0),
+  );
+  const before = hasWritten ? revision - 1 : revision;
+  if (before < known) return `acknowledges a write at revision ${revision}, which was committed before the request`;
+  const failed = compares.find((compare) => !holds(log, compare, before));
+  if (succeeded !== (failed === undefined))
+    return `misjudges the compare of ${(failed ?? compares[0])?.range.start} at revision ${before}`;
+  const changes = new Map(log.between(before, revision).map((change) => [change.keyValue.key, change]));
+  const written = new Set<string>();
+  for (const [index, operation] of (succeeded ? success : failure).entries()) {
+    const result = results[index];
+    if (operation.type === 'put') {
+      const { key, value, lease, ignoreValue, ignoreLease } = operation;
+      const { keyValue, previous } = changes.get(key) ?? {};
+      const isStored = keyValue !== undefined && keyValue.lease === (ignoreLease ? previous?.lease : lease);
+      if (!isStored || !equalBytes(keyValue.value, ignoreValue ? (previous?.value ?? value) : value))
+        return `acknowledges a write of ${key} at revision ${revision}, which the log does not have`;
+      written.add(key);
+    } else if (operation.type === 'deleteRange') {
+      for (const { key } of log.range(operation.range, before)) written.add(key);
+    } else if (operation.type === 'range' && result?.type === 'range' && !hasWritten) {
+      const fault = rangeFault(log, operation.query, result.range, revision);
+      if (fault !== null) return fault;
+    }
+  }
+  const odd = [...written, ...changes.keys()].find((key) => written.has(key) !== changes.has(key));
+  return odd === undefined ? null : `acknowledges a transaction at revision ${revision}, and the log differs in ${odd}`;
+}
+
+function holds(log: CommittedLog, compare: Compare, revision: number): boolean {
+  const found = log.range(compare.range, revision);
+  return (found.length === 0 ? [null] : found).every((keyValue) => {
+    if (compare.type === 'value' && keyValue === null) return false;
+    const order =
+      compare.type === 'value'
+        ? compareBytes((keyValue as KeyValue).value, compare.operand)
+        : (keyValue?.[compare.type] ?? 0) - compare.operand;
+    return { '=': order === 0, '!=': order !== 0, '<': order < 0, '>': order > 0 }[compare.operator];
+  });
+}
+
+function difference(shown: readonly KeyValue[], wanted: readonly KeyValue[], withValues = true): string | null {
+  const text = (keyValue?: KeyValue): string =>
+    keyValue === undefined ? 'nothing' : `${keyValue.key} of revision ${keyValue.modRevision}`;
+  for (let index = 0; index < Math.max(shown.length, wanted.length); index += 1) {
+    const [one, other] = [shown[index], wanted[index]];
+    if (one !== undefined && other !== undefined && isSame(one, other, withValues)) continue;
+    return `has ${text(one)} where the log has ${text(one) === text(other) ? 'another content' : text(other)}`;
+  }
+  return null;
+}
+
+function isSame(one: KeyValue, other: KeyValue, withValues: boolean): boolean {
+  if (one === other) return true;
+  const isSameVersion = one.key === other.key && one.modRevision === other.modRevision && one.version === other.version;
+  if (!isSameVersion || one.createRevision !== other.createRevision || one.lease !== other.lease) return false;
+  return !withValues || equalBytes(one.value, other.value);
+}
+
+function versionsIn(events: readonly Event[]): readonly KeyValue[] {
+  return events.map(({ keyValue }) => keyValue);
+}
+
+function stateOf(keyspace: Keyspace): readonly KeyValue[] {
+  const keyValues: KeyValue[] = [];
+  keyspace.scan(everyKey, keyspace.revision, (keyValue) => keyValues.push(keyValue) > 0);
+  return keyValues;
+}
