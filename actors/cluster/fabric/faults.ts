@@ -308,6 +308,11 @@ export class Faults {
     );
   }
 
+  /** True while an API server refuses writes. Its clients take that for an answer, and do not go elsewhere. */
+  get refusesWrites(): boolean {
+    return [...this.#hostFaults].some(({ refusals = [] }) => refusals.length > 0);
+  }
+
   /** Returns whether the disk of a store is full or fails. */
   hasUselessDisk(store: string): boolean {
     const disks = [...this.#hostFaults].flatMap((faults) => faults.disks ?? []);

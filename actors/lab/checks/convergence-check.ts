@@ -6,7 +6,7 @@ import { builtInRegistry, type ResourceInfo } from '../../../src/kubernetes/kind
 import { runtimeOf } from '../../../src/kubernetes/protocol/runtime.ts';
 import { everyKey, type KeyRange, prefixRange, singleKey } from '../../../src/store/mvcc/key-range.ts';
 import type { KeyValue, Revision } from '../../../src/store/mvcc/key-value.ts';
-import { rangeQuery } from '../../../src/store/mvcc/transaction.ts';
+import { readAt } from './stored-state.ts';
 import { ClusterState } from '../../../src/tools/lab/checks/cluster-state.ts';
 import {
   canJudgeObjects,
@@ -44,7 +44,6 @@ const pauseShare = 0.25;
 /** Short faults may still be there when the clients end. */
 const coreWithinMs = 5_000;
 const answerWithinMs = 2_000;
-const keysPerPage = 500;
 /** Watch caches are compared for these resources, and for those that have changed. */
 const usualResources: ReadonlySet<string> = new Set(['configmaps', 'pods']);
 
@@ -167,7 +166,11 @@ export class ConvergenceCheck {
     const compared = resources
       .filter((info) => info.resource !== 'events' && isCompared(info))
       .map(async (info) => {
-        const read = await attempt(() => listFault(api, info, (range, at) => this.#read(range, at)));
+        const read = await attempt(async () => {
+          const list = await api.request(buildRequest('list', info, { namespace: '' }, { output: 'leanMetadata' }));
+          const wanted = await this.#read(prefixRange(prefixOf(info)), Number(list.metadata.resourceVersion));
+          return versionsFault(versionsOf(prefixOf(info), list['items'] as readonly KubeObject[]), wanted);
+        });
         if (read.type !== 'done')
           return [debt('progress', `${master} does not list ${info.resource}`, read.error.message)];
         return read.value === null ? [] : [debt('caches', `the cache of ${info.resource} at ${master}`, read.value)];
@@ -245,31 +248,10 @@ export function coreOf(cluster: Cluster): Core {
     voters: options.etcd === null ? roster.replicas().filter((master) => !roster.joinsAsLearner(master)) : masters,
     nodes: cluster.nodes(),
     rules: faults.rules(),
-    isImpaired: (member) => faults.stopsClients || faults.isImpaired(member),
+    isImpaired: (member) => faults.stopsClients || faults.refusesWrites || faults.isImpaired(member),
     isStopped: (path) => faults.isStopped(path),
     partsOf: (member) => (member === 'main' ? [member] : faults.partsOf(member)),
   });
-}
-
-export async function readAt({ store }: Cluster, range: KeyRange, revision: number): Promise<readonly KeyValue[]> {
-  const keyValues: KeyValue[] = [];
-  for (let { start } = range; ; start = `${keyValues.at(-1)?.key}\0`) {
-    const query = rangeQuery({ ...range, start }, { revision: revision as Revision, limit: keysPerPage });
-    const page = await store.request({ type: 'range', query, serializable: false }, 'range');
-    keyValues.push(...page.keyValues);
-    if (!page.more) return keyValues;
-  }
-}
-
-/** Lists a resource at an API server, and compares the result with the store at the revision of the list. */
-export async function listFault(
-  api: ApiClient,
-  info: ResourceInfo,
-  read: (range: KeyRange, revision: number) => Promise<readonly KeyValue[]>,
-): Promise<string | null> {
-  const list = await api.request(buildRequest('list', info, { namespace: '' }, { output: 'leanMetadata' }));
-  const stored = await read(prefixRange(prefixOf(info)), Number(list.metadata.resourceVersion));
-  return versionsFault(versionsOf(prefixOf(info), list['items'] as readonly KubeObject[]), stored);
 }
 
 function debt(claim: Debt['claim'], id: string, detail: string): Debt {
