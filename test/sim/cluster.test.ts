@@ -3,7 +3,7 @@
  * seeds of the cluster scenario. CI runs more.
  */
 import { expect, test } from 'vitest';
-import { clusterScenario } from './scenarios/cluster.ts';
+import { clusterScenario } from './scenarios/trials.ts';
 import { runSeeds } from './seeds.ts';
 
 test('a cluster under faults keeps its invariants and converges, for seeds 41 to 49', async () => {

@@ -3,7 +3,7 @@
  * scenario. CI runs more.
  */
 import { expect, test } from 'vitest';
-import { mastersScenario } from './scenarios/masters.ts';
+import { mastersScenario } from './scenarios/trials.ts';
 import { runSeeds } from './seeds.ts';
 
 test('masters that join and leave under faults lose no write and leave nothing behind, for seeds 1 to 6', async () => {

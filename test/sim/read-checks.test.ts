@@ -7,7 +7,7 @@ import { WatchCache } from '../../src/control-plane/apiserver/objects/cache/watc
 import type { KubeObject } from '../../src/kubernetes/api/object-meta.ts';
 import type { Chronicle, Entry } from './cluster/chronicle.ts';
 import { checkRead, type ReadRecord, type View } from './reads/read-check.ts';
-import { clusterScenario } from './scenarios/cluster.ts';
+import { clusterScenario } from './scenarios/trials.ts';
 
 afterEach(() => vi.restoreAllMocks());
 

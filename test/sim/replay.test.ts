@@ -3,8 +3,8 @@
  */
 import { expect, test } from 'vitest';
 import { replayCommand } from './scenario.ts';
-import { clusterScenario } from './scenarios/cluster.ts';
 import { storeScenario } from './scenarios/store.ts';
+import { clusterScenario } from './scenarios/trials.ts';
 
 test.each([3, 14, 159])('seed %i of the store scenario gives the same run twice', async (seed) => {
   const first = await storeScenario.run(seed);

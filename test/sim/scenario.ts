@@ -19,6 +19,8 @@ export interface ScenarioResult {
   readonly traceHash: string;
   /** Empty when everything held. */
   readonly violations: readonly string[];
+  /** The file of a failed trial, for `threemaster lab replay`. */
+  readonly file?: string;
 }
 
 /** Receives one line of what happens, for people. */
@@ -38,12 +40,13 @@ export function replayCommand({ scenario, seed }: Pick<ScenarioResult, 'scenario
 
 /** Says what was found and how to see it again. */
 export function describeViolation(result: ScenarioResult): string {
-  const { scenario, seed, options, injected, violations } = result;
+  const { scenario, seed, options, injected, violations, file } = result;
   return [
     `${scenario}, seed ${seed}: ${violations.length} violation(s)`,
     ...violations.slice(0, 10).map((violation) => `  ${violation.slice(0, 600)}`),
     `  options: ${JSON.stringify(options)}`,
     `  injected: ${tallyText(injected)}`,
     `  replay: ${replayCommand(result)}`,
+    ...(file === undefined ? [] : [`  story: node dist/command.js lab replay ${file}`]),
   ].join('\n');
 }

@@ -3,7 +3,7 @@
  * drained. Method: seeds of the workloads scenario. CI runs more.
  */
 import { expect, test } from 'vitest';
-import { workloadsScenario } from './scenarios/workloads.ts';
+import { workloadsScenario } from './scenarios/trials.ts';
 import { runSeeds } from './seeds.ts';
 
 test('workloads under faults keep their invariants and converge, for seeds 1 to 5', async () => {

@@ -6,7 +6,6 @@ import { builtInRegistry, type ResourceInfo } from '../../../src/kubernetes/kind
 import { runtimeOf } from '../../../src/kubernetes/protocol/runtime.ts';
 import { everyKey, type KeyRange, prefixRange, singleKey } from '../../../src/store/mvcc/key-range.ts';
 import type { KeyValue, Revision } from '../../../src/store/mvcc/key-value.ts';
-import { readAt } from './stored-state.ts';
 import { ClusterState } from '../../../src/tools/lab/checks/cluster-state.ts';
 import {
   canJudgeObjects,
@@ -26,6 +25,7 @@ import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { attempt } from '../stress/attempt.ts';
 import type { ModelCheck } from './model-check.ts';
+import { readAt } from './stored-state.ts';
 
 export interface ConvergenceSources {
   readonly cluster: Cluster;

@@ -17,6 +17,7 @@ import { ApiModel } from '../../../src/tools/lab/checks/api-model.ts';
 import { CommittedLog } from '../../../src/tools/lab/checks/committed-log.ts';
 import { ReplicaFollower, storeReplyFault, storeWatchJudge } from '../../../src/tools/lab/checks/store-model.ts';
 import { StoredObjects } from '../../../src/tools/lab/checks/view.ts';
+import { namesInText } from '../../../src/tools/lab/stress/names.ts';
 import type { WorkloadInvariant } from '../../../src/tools/lab/stress/workload-invariant.ts';
 
 /** An open question or watch. `judge` returns what is wrong with an answer or an item, or null. */
@@ -79,7 +80,7 @@ export class ModelCheck {
     if (!path.endsWith('/store')) return;
     const [replica] = this.exposed<Replica>(path, 'replica', thread);
     const fault = replica === undefined ? null : this.#replicas.follow(replica.keyspace);
-    if (fault !== null) this.#claim.note(`${path} ${fault}`);
+    if (fault !== null) this.#note(`${path} ${fault}`, fault);
   }
 
   #take({ thread, peer, from, to, envelope }: SentMessage, isNew: boolean): void {
@@ -106,7 +107,13 @@ export class ModelCheck {
 
   #judge(exchange: Exchange | undefined, from: string, body: unknown): void {
     const fault = exchange?.server === from ? exchange.judge(body as never) : null;
-    if (fault !== null) this.#claim.note(`${from}, for ${exchange?.client}, ${fault}`);
+    if (fault !== null) this.#note(`${from} ${fault}; its client is ${exchange?.client}`, fault);
+  }
+
+  /** Stories name an object by its resource, namespace and name. */
+  #note(text: string, fault: string): void {
+    const names = namesInText(fault.replace(/\/registry\/(apps\/|batch\/|policy\/|\w+\.[\w.]+\/)?/g, ''));
+    this.#claim.note(text, { names, message: this.#universe.messages.last });
   }
 
   #judgeFor(server: string, { type, request }: Body, isNew: boolean): Exchange['judge'] | null {

@@ -19,7 +19,11 @@ export async function readAt({ store }: Cluster, range: KeyRange, revision: numb
 }
 
 /** Resolves with the objects that a list at this revision must have. */
-export async function selectedAt(cluster: Cluster, selection: Selection, revision: number): Promise<readonly KeyValue[]> {
+export async function selectedAt(
+  cluster: Cluster,
+  selection: Selection,
+  revision: number,
+): Promise<readonly KeyValue[]> {
   const log = new CommittedLog();
   log.restart(revision, await readAt(cluster, prefixRange(prefixOf(selection.resource)), revision));
   return viewOf(log, new StoredObjects(), selection)?.at(revision) ?? [];

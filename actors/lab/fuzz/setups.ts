@@ -21,7 +21,9 @@ const builtIn: readonly TestOptions[] = [
     seconds: 10,
     workloads: paced(['registers', 'transfers', 'locks', 'elections', 'leases', 'replicas']),
   },
-  { ...bareCluster, workloads: paced(['objects', 'counters', 'pages', 'finalizers', 'races', 'watchers']) },
+  { ...bareCluster, workloads: paced(['objects', 'counters', 'pages', 'finalizers', 'races', 'watchers', 'reads']) },
+  // Nodes take seconds to count as dead.
+  { ...wholeCluster, nodes: 3, seconds: 8, workloads: paced(['apps', 'reads']) },
   {
     ...bareCluster,
     controllers: ['garbage-collector', 'resourcequota-controller'],

@@ -124,13 +124,17 @@ class Feed {
     }
   }
 
-  #tell({ type, keyValue, previous }: Event): void {
-    this.#subscriber.next({
-      type,
-      key: keyValue.key,
-      value: type === 'put' ? utf8Text(keyValue.value) : null,
-      previous: previous === null ? null : utf8Text(previous.value),
-      revision: keyValue.modRevision,
-    });
+  #tell(event: Event): void {
+    this.#subscriber.next(keyChangeOf(event));
   }
+}
+
+export function keyChangeOf({ type, keyValue, previous }: Event): KeyChange {
+  return {
+    type,
+    key: keyValue.key,
+    value: type === 'put' ? utf8Text(keyValue.value) : null,
+    previous: previous === null ? null : utf8Text(previous.value),
+    revision: keyValue.modRevision,
+  };
 }

@@ -1,19 +1,27 @@
 /** The context of a workload: the cluster, a prefix for names, random numbers, and methods that count operations. */
+import { concat, defer, filter, from, map, type Observable } from 'rxjs';
 import { Random } from '../../../src/base/random.ts';
 import type { KubernetesObject } from '../../../src/kubernetes/api/kubernetes-object.ts';
 import { isNotFound } from '../../../src/kubernetes/api/status-errors.ts';
+import { prefixRange } from '../../../src/store/mvcc/key-range.ts';
+import type { FaultReport } from '../../../src/tools/lab/faults/report.ts';
 import type { LongestGap } from '../../../src/tools/lab/stress/longest-gap.ts';
 import type { Meter, OutcomeKind } from '../../../src/tools/lab/stress/meter.ts';
 import type { Finding } from '../../../src/tools/lab/stress/verdict.ts';
 import { WorkloadInvariant } from '../../../src/tools/lab/stress/workload-invariant.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
+import { StatusError } from '../../cluster/api/api-client.ts';
 import { type Cluster, clientOf, runningOf } from '../../cluster/cluster.ts';
+import type { ModelCheck } from '../checks/model-check.ts';
+import { feedsCaughtUp, type KeyChange, keyChangeOf, keys$ } from '../invariants/feed.ts';
 import { type Attempt, attempt } from './attempt.ts';
 import type { Histories } from './histories.ts';
 
 /** How long the final reads and the final state may take. A minute is enough for nodes that are restarted. */
 export const patienceMs = 60_000;
 const retryMs = 50;
+/** The object is gone or has changed, its version is too old, a budget forbids it, or nobody can serve. */
+const expectedCodes: ReadonlySet<number> = new Set([404, 409, 410, 429, 503, 504]);
 /** The pause between two looks at the final state is this share of the time waited, so that a long wait is cheap. */
 const pauseShare = 0.25;
 
@@ -48,6 +56,9 @@ export class WorkloadContext {
   gap: LongestGap | null = null;
   /** Is called when a claim of `claim` is violated. */
   readonly onViolation: (finding: Finding) => void;
+  /** The faults of the run, when they have ended. Null if a function has caused them. */
+  faults: FaultReport['faults'] | null = null;
+  readonly #model: ModelCheck | null;
   readonly #servers = new Map<string, ApiClient>();
   #isClosed = false;
   readonly #random: readonly Random[];
@@ -59,7 +70,9 @@ export class WorkloadContext {
       'cluster' | 'name' | 'prefix' | 'clients' | 'meter' | 'histories' | 'signal' | 'onViolation'
     >,
     seed: number,
+    model: ModelCheck | null,
   ) {
+    this.#model = model;
     this.cluster = given.cluster;
     this.name = given.name;
     this.prefix = given.prefix;
@@ -84,6 +97,37 @@ export class WorkloadContext {
     const cluster = clientOf(this.cluster, opened.client);
     this.#clients.set(client, { cluster, close: opened.close });
     return cluster;
+  }
+
+  get isSimulated(): boolean {
+    return this.#model !== null;
+  }
+
+  /** Returns the existing keys with a prefix, and then their changes. In simulation, no fault can keep them back. */
+  keys$(prefix: string): Observable<KeyChange> {
+    const model = this.#model;
+    if (model === null) return keys$(this.cluster, prefix);
+    const existing = () => model.log.range(prefixRange(prefix), model.log.revision);
+    return concat(
+      defer(() => from(existing().map((keyValue) => ({ type: 'put', keyValue, previous: null }) as const))),
+      model.changes$.pipe(filter(({ keyValue }) => keyValue.key.startsWith(prefix))),
+    ).pipe(map(keyChangeOf));
+  }
+
+  /** Resolves when `keys$` has delivered all that was committed. Rejects if the store does not answer. */
+  async feedsCaughtUp(): Promise<void> {
+    if (this.#model === null) await feedsCaughtUp(this.cluster);
+  }
+
+  /** Like `measure`. An error that no fault explains violates the invariant. */
+  async request(invariant: WorkloadInvariant, run: () => Promise<unknown>): Promise<OutcomeKind> {
+    const outcome = await this.measure(run);
+    if (outcome.type === 'done') return outcome.type;
+    const { type, error } = outcome;
+    const isOdd = error instanceof StatusError ? !expectedCodes.has(error.status.code ?? 0) : type === 'failed';
+    if (isOdd && !/fault plan|no (member|master) /.test(error.message))
+      invariant.note(`a request failed with ${error}`);
+    return type;
   }
 
   /** Returns a client of the API server of one master. */

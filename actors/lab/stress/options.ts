@@ -8,6 +8,7 @@ import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { checkArguments, testOptions } from '../lab-calls.ts';
 import type { Workload, WorkloadContext } from './context.ts';
 import type { StressFaults } from './faults.ts';
+import { Apps } from './workloads/apps.ts';
 import { Counters } from './workloads/counters.ts';
 import { Evictions } from './workloads/evictions.ts';
 import { Finalizers } from './workloads/finalizers.ts';
@@ -15,6 +16,7 @@ import { Holders } from './workloads/holders.ts';
 import { Jobs } from './workloads/jobs.ts';
 import { Leases } from './workloads/leases.ts';
 import { LinearizableKeys } from './workloads/linearizable-keys.ts';
+import { Masters } from './workloads/masters.ts';
 import { ObjectAccess } from './workloads/objects.ts';
 import { Ordinals } from './workloads/ordinals.ts';
 import { Own, type OwnWorkload } from './workloads/own.ts';
@@ -24,9 +26,11 @@ import { Placements } from './workloads/placements.ts';
 import { Pods } from './workloads/pods.ts';
 import { Quotas } from './workloads/quotas.ts';
 import { Races } from './workloads/races.ts';
+import { Reads } from './workloads/reads.ts';
 import { RegisterAccess } from './workloads/registers.ts';
 import { Replicas } from './workloads/replicas.ts';
 import { Rollouts } from './workloads/rollouts.ts';
+import { Service } from './workloads/service.ts';
 import { Transfers } from './workloads/transfers.ts';
 import { Watchers } from './workloads/watchers.ts';
 
@@ -58,6 +62,10 @@ const known = {
   ordinals: { clients: 2, rate: null, make: (context) => new Ordinals(context) },
   placements: { clients: 2, rate: null, make: (context) => new Placements(context) },
   evictions: { clients: 1, rate: 1, make: (context) => new Evictions(context) },
+  apps: { clients: 2, rate: 4, make: (context) => new Apps(context) },
+  service: { clients: 1, rate: 25, make: (context) => new Service(context) },
+  reads: { clients: 2, rate: 10, make: (context) => new Reads(context) },
+  masters: { clients: 3, rate: 2, make: (context) => new Masters(context) },
 } as const satisfies Readonly<Record<string, KnownWorkload>>;
 
 export type WorkloadName = keyof typeof known;
@@ -68,8 +76,8 @@ export interface WorkloadOptions {
   readonly name?: string;
   readonly clients?: number;
   /**
-   * Operations a second of all clients together. Default: no limit, but 50 for `watchers`, 10 for `quotas` and
-   * `races`, and 1 for `replicas` and `evictions`.
+   * Operations a second of all clients together. Default: no limit, but 50 for `watchers`, 25 for `service`, 10 for
+   * `quotas`, `races` and `reads`, 4 for `apps`, 2 for `masters`, and 1 for `replicas` and `evictions`.
    */
   readonly rate?: number;
 }

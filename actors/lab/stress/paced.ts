@@ -23,7 +23,15 @@ const paces: Readonly<Record<WorkloadName, Omit<WorkloadOptions, 'run'>>> = {
   rollouts: { rate: 5 },
   jobs: { rate: 0.5, clients: 1 },
   ordinals: { rate: 0.5, clients: 1 },
+  reads: { rate: 6 },
+  apps: { rate: 3 },
+  service: { rate: 20 },
+  masters: { rate: 2 },
 };
+
+/** These change the nodes or the masters under the other workloads, or need a node without faults. */
+const apart: ReadonlySet<string> = new Set(['apps', 'service', 'masters']);
+const together = Object.keys(paces).filter((name) => !apart.has(name)) as readonly WorkloadName[];
 
 /** With the defaults, a short run would never make a snapshot or send one. */
 const store = { snapshotEveryEntries: 80, catchUpEntries: 10 } as const;
@@ -32,7 +40,7 @@ export const wholeCluster = { masters: 3, nodes: 2, store } as const;
 /** Controllers and nodes take most of the time of a start. */
 export const bareCluster = { masters: 3, nodes: 0, controllers: [], scheduler: false, store } as const;
 
-/** Default: all workloads. */
-export function paced(names = Object.keys(paces) as readonly WorkloadName[]): readonly WorkloadOptions[] {
+/** Default: all workloads that can share a cluster. */
+export function paced(names = together): readonly WorkloadOptions[] {
   return names.map((run) => ({ run, ...paces[run] }));
 }

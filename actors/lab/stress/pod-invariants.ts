@@ -5,7 +5,6 @@ import type { Pod } from '../../../src/kubernetes/kinds/pod/types.ts';
 import type { FinalPodCheck, PodCheck } from '../../../src/tools/lab/stress/pod-checks.ts';
 import { type Finding, unknownFinding } from '../../../src/tools/lab/stress/verdict.ts';
 import type { WorkloadInvariant } from '../../../src/tools/lab/stress/workload-invariant.ts';
-import { feedsCaughtUp, keys$ } from '../invariants/feed.ts';
 import type { WorkloadContext } from './context.ts';
 
 export class PodInvariants {
@@ -18,7 +17,7 @@ export class PodInvariants {
   constructor(context: WorkloadContext, checks: Readonly<Record<string, PodCheck | FinalPodCheck>>) {
     this.#context = context;
     this.#invariants = Object.entries(checks).map(([text, check]) => [context.invariant(text), check]);
-    this.#feed = keys$(context.cluster, `${registryPrefix}pods/default/${context.prefix}-`).subscribe({
+    this.#feed = context.keys$(`${registryPrefix}pods/default/${context.prefix}-`).subscribe({
       next: ({ type, value, previous, revision }) => {
         const object = JSON.parse(value ?? previous ?? '{}') as Pod;
         for (const [claim, check] of this.#invariants) {
@@ -34,8 +33,8 @@ export class PodInvariants {
 
   /** Waits for all changes so far, and ends the feed. */
   async findings(): Promise<readonly Finding[]> {
-    const { cluster, name } = this.#context;
-    const reached = await this.#context.read(() => feedsCaughtUp(cluster));
+    const { name } = this.#context;
+    const reached = await this.#context.read(() => this.#context.feedsCaughtUp());
     this.#feed.unsubscribe();
     const doubt = this.#lostFeed ?? (reached === null ? 'the store does not answer' : null);
     return this.#invariants.map(([claim, check]) => {

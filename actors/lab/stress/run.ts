@@ -4,6 +4,7 @@ import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { interval, Subscription } from 'rxjs';
 import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
+import type { FaultReport } from '../../../src/tools/lab/faults/report.ts';
 import { oneLeaderATerm } from '../../../src/tools/lab/invariants/built-in.ts';
 import { each, type Invariant, never } from '../../../src/tools/lab/invariants/operators.ts';
 import { LongestGap } from '../../../src/tools/lab/stress/longest-gap.ts';
@@ -149,6 +150,8 @@ export class StressRun {
     this.#faultsOver.abort();
     const report = await this.#finish(stations, working, failing);
     progress.unsubscribe();
+    const injected = typeof faults === 'function' ? null : ((report as FaultReport | undefined)?.faults ?? []);
+    for (const { context } of stations) context.faults = injected;
     await this.#judge(stations);
     await this.#judgeConvergence(false);
     this.#judgeAgreement();
@@ -232,7 +235,11 @@ export class StressRun {
       const { name, clients } = checked;
       const histories = new Histories(() => cluster.nowMs(), history);
       const given = { cluster, name, clients, histories, meter: new Meter(), signal: this.#over.signal };
-      const context = new WorkloadContext({ ...given, prefix: `${run}-${index}`, onViolation }, this.#seed);
+      const context = new WorkloadContext(
+        { ...given, prefix: `${run}-${index}`, onViolation },
+        this.#seed,
+        this.#model,
+      );
       return { checked, context, workload: checked.make(context), workedMs: this.#durationMs };
     });
     for (const { workload } of stations) await workload.begin?.();

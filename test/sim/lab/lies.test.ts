@@ -251,6 +251,7 @@ test.each(brokenPromises)('%s is found by %s', async (_lie, workload, lie, claim
   expect(await stress(cluster, options)).toMatchObject({ outcome: 'ok' });
   lie(cluster);
   const { findings } = await stress(cluster, options);
-  const violated = findings.filter(({ outcome }) => outcome !== 'holds');
+  // Some of the lies also reach the general checks.
+  const violated = findings.filter(({ about, outcome }) => outcome !== 'holds' && about !== 'cluster');
   expect(violated).toMatchObject([{ about: workload, claim, outcome: 'violated' }]);
 });

@@ -7,7 +7,6 @@ import type { Job } from '../../../../src/kubernetes/kinds/job/types.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { activeAtMost, Successes, usefulAtMost } from '../../../../src/tools/lab/stress/pod-checks.ts';
 import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
-import { feedsCaughtUp } from '../../invariants/feed.ts';
 import { attempt } from '../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 import { PodInvariants } from '../pod-invariants.ts';
@@ -34,7 +33,7 @@ export class Jobs implements Workload {
 
   /** A feed that began late could miss a deleted object. */
   begin(): Promise<void> {
-    return feedsCaughtUp(this.#context.cluster);
+    return this.#context.feedsCaughtUp();
   }
 
   async operate(): Promise<OutcomeKind> {

@@ -8,7 +8,6 @@ import { registryPrefix } from '../../../../src/control-plane/apiserver/objects/
 import type { NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { type Finding, findingOf, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
-import { feedsCaughtUp, keys$ } from '../../invariants/feed.ts';
 import { attempt } from '../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 
@@ -33,7 +32,7 @@ export class Owners implements Workload {
 
   /** A feed that began late could miss a deleted object. */
   begin(): Promise<void> {
-    return feedsCaughtUp(this.#context.cluster);
+    return this.#context.feedsCaughtUp();
   }
 
   async operate(client: number): Promise<OutcomeKind> {
@@ -77,7 +76,7 @@ export class Owners implements Workload {
   /** Notes the revision at which each name of a resource is deleted for the first time. */
   #follow(resource: string, deletions: Map<string, number>): void {
     const folder = `${registryPrefix}${resource}/default/`;
-    const feed = keys$(this.#context.cluster, `${folder}${this.#context.prefix}-`).subscribe({
+    const feed = this.#context.keys$(`${folder}${this.#context.prefix}-`).subscribe({
       next: ({ type, key, revision }) => {
         const name = key.slice(folder.length);
         if (type === 'delete' && !deletions.has(name)) deletions.set(name, revision);
@@ -91,10 +90,10 @@ export class Owners implements Workload {
 
   /** Compares revisions, so it does not matter how soon the owner was deleted after its object. */
   async #judgeOrder(): Promise<Finding> {
-    const { cluster, name: about } = this.#context;
+    const { name: about } = this.#context;
     // The feeds do not advance together, so later deletions are left out.
     const deleted = [...this.#deletedObjects];
-    const reached = await this.#context.read(() => feedsCaughtUp(cluster));
+    const reached = await this.#context.read(() => this.#context.feedsCaughtUp());
     const doubt = this.#lostFeed ?? (reached === null ? 'the store does not answer' : null);
     if (doubt !== null) return unknownFinding(about, keptClaim, doubt);
     const early = deleted.filter(

@@ -7,7 +7,6 @@ import { registryPrefix } from '../../../../src/control-plane/apiserver/objects/
 import type { KubernetesObject, NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { type Finding, findingOf, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
-import { feedsCaughtUp, keys$ } from '../../invariants/feed.ts';
 import { attempt } from '../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 
@@ -27,7 +26,7 @@ export class Pods implements Workload {
   constructor(context: WorkloadContext) {
     this.#context = context;
     const folder = `${registryPrefix}pods/default/`;
-    this.#feed = keys$(context.cluster, `${folder}${context.prefix}-`).subscribe({
+    this.#feed = context.keys$(`${folder}${context.prefix}-`).subscribe({
       next: ({ type, key, previous }) => {
         const name = key.slice(folder.length);
         if (type === 'put' && previous === null && !this.#acknowledged.delete(name)) this.#told.add(name);
@@ -51,8 +50,8 @@ export class Pods implements Workload {
   }
 
   async judge(): Promise<readonly Finding[]> {
-    const { cluster, name: about } = this.#context;
-    const reached = await this.#context.read(() => feedsCaughtUp(cluster));
+    const { name: about } = this.#context;
+    const reached = await this.#context.read(() => this.#context.feedsCaughtUp());
     this.#feed.unsubscribe();
     if (this.#lostFeed !== null) return [unknownFinding(about, claim, this.#lostFeed)];
     if (reached === null) return [unknownFinding(about, claim, 'the store does not answer')];

@@ -8,10 +8,12 @@ import {
   nameOf,
   uidOf,
 } from '../../../kubernetes/api/object-meta.ts';
+import { compileLabelSelector, matchesLabels } from '../../../kubernetes/api/selectors/label-selector.ts';
 import { findCondition, isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import { requiredNodes } from '../../../kubernetes/kinds/pod/node-selector.ts';
 import { nanoAmountsOf, podRequests } from '../../../kubernetes/kinds/pod/requests.ts';
+import type { PodAffinityTerm } from '../../../kubernetes/kinds/pod/scheduling-types.ts';
 import { tolerates, untoleratedTaint } from '../../../kubernetes/kinds/pod/toleration.ts';
 import type { Container, Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { RuntimeContainer } from '../../../kubernetes/protocol/runtime.ts';
@@ -19,6 +21,7 @@ import { type ClusterState, hasEnded, isActive, isReady, type Rule } from './clu
 
 /** The checks wait for delays up to this length that a user has asked for. */
 export const shortSeconds = 5;
+const hostname = 'kubernetes.io/hostname';
 const unreachable = { key: 'node.kubernetes.io/unreachable', effect: 'NoExecute' } as const;
 
 export const podRules: readonly Rule[] = [
@@ -46,8 +49,8 @@ function nodeConditionFault(node: Node, state: ClusterState): string | null {
 function bindingFault(pod: Pod, state: ClusterState): string | null {
   const { nodeName, schedulerName, schedulingGates = [] } = pod.spec;
   if (nodeName || !isActive(pod) || schedulerName !== 'default-scheduler' || schedulingGates.length > 0) return null;
-  const repels = ({ spec }: Pod): boolean => spec.affinity?.podAntiAffinity !== undefined;
-  const isSimple = hasOnlyPlainNeeds(pod) && !state.all<Pod>('Pod').some(repels);
+  const repelsWidely = (each: Pod): boolean => repulsions(each).some(({ topologyKey }) => topologyKey !== hostname);
+  const isSimple = hasOnlyPlainNeeds(pod) && !state.all<Pod>('Pod').some(repelsWidely);
   const node = isSimple ? state.all<Node>('Node').find((each) => hasRoom(each, pod, state)) : undefined;
   if (node !== undefined) return `is not bound, although ${nameOf(node)} can run it`;
   const hasReason = findCondition(pod.status?.conditions, 'PodScheduled') !== undefined;
@@ -55,9 +58,8 @@ function bindingFault(pod: Pod, state: ClusterState): string | null {
 }
 
 function hasOnlyPlainNeeds({ spec }: Pod): boolean {
-  const { affinity, topologySpreadConstraints, resourceClaims, hostNetwork, initContainers = [], containers } = spec;
+  const { affinity, topologySpreadConstraints, resourceClaims, hostNetwork } = spec;
   if (affinity?.podAffinity || topologySpreadConstraints || resourceClaims || hostNetwork) return false;
-  if ([...initContainers, ...containers].some(({ ports = [] }) => ports.some(({ hostPort }) => hostPort))) return false;
   return (spec.volumes ?? []).every((volume) => volume.emptyDir || volume.name.startsWith('kube-api-access-'));
 }
 
@@ -83,8 +85,19 @@ function hasRoom(node: Node, pod: Pod, state: ClusterState): boolean {
   return fits(node, [pod, ...bound.filter(({ spec }) => !preempts || (spec.priority ?? 0) >= priority)]);
 }
 
-/** Whether the requests of the pods are within what the node offers. */
+function repulsions({ spec }: Pod): readonly PodAffinityTerm[] {
+  return spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+}
+
+/** Whether the pods can share the node. Namespaces, protocols and addresses are not told apart. */
 export function fits({ status }: Node, pods: readonly Pod[]): boolean {
+  const containers = pods.flatMap(({ spec }) => [...(spec.initContainers ?? []), ...spec.containers]);
+  const hostPorts = containers.flatMap(({ ports = [] }) => ports.flatMap(({ hostPort }) => hostPort || []));
+  const repels = (pod: Pod): boolean =>
+    repulsions(pod).some(({ labelSelector }) =>
+      pods.some((other) => other !== pod && matchesLabels(compileLabelSelector(labelSelector), labelsOf(other))),
+    );
+  if (new Set(hostPorts).size < hostPorts.length || pods.some(repels)) return false;
   const free = nanoAmountsOf(status?.allocatable);
   for (const pod of pods) {
     for (const [name, amount] of podRequests(pod).set('pods', 10n ** 9n))

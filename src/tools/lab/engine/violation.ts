@@ -12,6 +12,8 @@ export interface RunViolation {
   readonly atMs: number | null;
   /** The keys, objects and values that the violation names. */
   readonly names: readonly string[];
+  /** The number of the message that is wrong. Absent if the violation is not about one. */
+  readonly message?: number;
 }
 
 /** Returns the violations in order. Those that were only found at the end come last. */
@@ -36,7 +38,7 @@ function ofFinding({ about, claim, details, seen = [] }: Finding): readonly RunV
     const text = details[0] ?? claim;
     return [{ ...named, text, atMs: null, names: namesInText(text) }];
   }
-  return seen.map(({ atMs, names }, index) => ({ ...named, text: details[index] ?? claim, atMs, names }));
+  return seen.map((sight, index) => ({ ...named, text: details[index] ?? claim, ...sight }));
 }
 
 /** Returns whether a run has the same violation, perhaps at another time. */

@@ -34,6 +34,16 @@ const newLeadersChance = 0.3;
 const faultyPart = 0.85;
 const gapsMs = [300, 600, 1_200];
 const stepsMax = 20;
+/** The faults that the other members can get around. */
+const lastingFaults: ReadonlySet<FaultName> = new Set([
+  'kill',
+  'pause',
+  'isolate',
+  'partition',
+  'drop',
+  'fullDisk',
+  'failingDisk',
+]);
 
 /** Returns a name for reports, such as `pause of a client`. */
 export function faultLabel(fault: FaultName, target: TargetType): string {
@@ -83,6 +93,14 @@ export function drawSteps(
   if (!random.chance(newLeadersChance)) return [...links, ...steps];
   const timing = { when: 'leaderElected', at: `${random.pick([0, 10, 50])}ms`, times: steps.length + 1 } as const;
   return [...links, ...steps, { ...timing, ...draw(random.pick(chosen), 1) }];
+}
+
+/** Returns a fault that stays until the rest of the cluster has converged, in a run with the option `liveness`. */
+export function drawLasting(target: string, seconds: number, random: Random): FaultStep {
+  const type = target.startsWith('node-') ? 'node' : 'master';
+  const kinds = faultChoices.filter((choice) => choice.target === type && lastingFaults.has(choice.fault));
+  const at = `${Math.round(random.fraction() * seconds * 1_000 * faultyPart)}ms`;
+  return { at, ...faultKinds[random.pick(kinds).fault].draw(target, '1h', random) };
 }
 
 /** Faults are shorter than an election, about as long as one, or so long that leases and grace periods end. */

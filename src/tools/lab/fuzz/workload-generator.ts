@@ -12,7 +12,16 @@ import type { TargetType } from '../faults/kinds.ts';
 import type { FaultStep } from '../faults/plan.ts';
 import type { InjectionPoint } from './coverage.ts';
 import type { FaultChoice, TargetNames } from './draw-faults.ts';
-import { drawChoice, drawFault, drawSteps, faultChoices, faultLabel, oneBehind, targetType } from './draw-faults.ts';
+import {
+  drawChoice,
+  drawFault,
+  drawLasting,
+  drawSteps,
+  faultChoices,
+  faultLabel,
+  oneBehind,
+  targetType,
+} from './draw-faults.ts';
 import type { Feedback, FuzzGenerator } from './feedback.ts';
 
 /** A kind of trial, without seed and faults. */
@@ -68,6 +77,8 @@ const sizes = [
 ] as const;
 const otherSizeChance = 0.35;
 const clientChoices = faultChoices.filter(({ target }) => target === 'client');
+/** The chance that a member has a fault until the others have converged without it. */
+const lastingChance = 0.3;
 
 export class WorkloadGenerator implements FuzzGenerator {
   readonly aims: readonly string[];
@@ -126,7 +137,11 @@ export class WorkloadGenerator implements FuzzGenerator {
     // Many bugs need no failure, and failures would only keep the clients from their work.
     const steps =
       begun === 1 ? [oneBehind(seconds)] : drawSteps(this.#choose(names, module !== null), names, seconds, random);
-    return { seed: random.integer(1, seedMax), subject: 'workloads', module, options, steps };
+    const trial = { seed: random.integer(1, seedMax), subject: 'workloads', module, options, steps } as const;
+    if (module !== null || begun === 1 || !random.chance(lastingChance)) return trial;
+    const victim = random.pick(['leader', 'random master', ...names.node.slice(0, 1)]);
+    const lasting = drawLasting(victim, seconds, random);
+    return { ...trial, options: { ...options, liveness: true }, steps: [...steps, lasting] };
   }
 
   /** Returns the number of masters, and of the learners among them. The other sizes take turns. */

@@ -36,8 +36,9 @@ export function storyOf(record: RunRecord, violation: RunViolation): Story {
   const subject = new Subject(names, record.messages);
   const [, revision] = /\brevision (\d+)/.exec(text) ?? [];
   const later = atMs === null ? -1 : record.messages.findIndex((message) => message.atMs >= atMs);
-  const number = answerToChange(record, text) ?? (later === -1 ? null : later);
-  const ending = { number, revision: revision === undefined ? null : Number(revision) };
+  const number = violation.message ?? answerToChange(record, text) ?? (later === -1 ? null : later);
+  const isOfWrite = revision !== undefined && violation.message === undefined;
+  const ending = { number, revision: isOfWrite ? Number(revision) : null };
   const head = `VIOLATED  ${claim}, ${atMs === null ? 'found at the end' : `at ${seconds(atMs)}`}`;
   // The messages show the content of a record better.
   const detail = text.includes('{"') && names.length > 0 ? names.join(', ') : shortened(text);

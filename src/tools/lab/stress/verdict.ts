@@ -23,6 +23,8 @@ export interface Sight {
   readonly atMs: number;
   /** The keys, objects and values that the violation names. */
   readonly names: readonly string[];
+  /** The number of the message that is wrong. Absent if the violation is not about one. */
+  readonly message?: number;
 }
 
 export interface WorkloadFigures extends MeterReading {

@@ -24,10 +24,10 @@ export class WorkloadInvariant {
   }
 
   /** Notes a violation. Null is none. Equal texts count once, and only the first hundred are kept. */
-  note(violation: string | null): void {
+  note(violation: string | null, sight?: Partial<Sight>): void {
     if (violation === null || this.#details.length >= violationsMax || this.#details.includes(violation)) return;
     this.#details.push(violation);
-    this.#seen.push({ atMs: this.#sources.nowMs(), names: namesInText(violation) });
+    this.#seen.push({ atMs: this.#sources.nowMs(), names: namesInText(violation), ...sight });
     this.#sources.onViolation(this.finding());
   }
 

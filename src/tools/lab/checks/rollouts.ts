@@ -5,11 +5,12 @@
  * reduction of the Deployment itself.
  */
 
-import { maxSurge, maxUnavailable, replicasOf } from '../../../src/control-plane/controllers/deployment/sizes.ts';
-import { annotationsOf, controllerOf, nameOf, uidOf } from '../../../src/kubernetes/api/object-meta.ts';
-import type { Deployment } from '../../../src/kubernetes/kinds/deployment/strategy.ts';
-import type { ReplicaSet } from '../../../src/kubernetes/kinds/replicaset/strategy.ts';
-import type { Chronicle } from './chronicle.ts';
+import { annotationsOf, controllerOf, nameOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
+import type { Deployment } from '../../../kubernetes/kinds/deployment/strategy.ts';
+import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
+import type { ReplicaSet } from '../../../kubernetes/kinds/replicaset/strategy.ts';
+import { isActive } from './cluster-state.ts';
+import type { History } from './history.ts';
 
 const desiredReplicas = 'deployment.kubernetes.io/desired-replicas';
 
@@ -52,10 +53,10 @@ interface Rollout {
 }
 
 /** Returns what a controller did beyond maxSurge and maxUnavailable. */
-export function checkRollouts(chronicle: Chronicle): readonly string[] {
+export function checkRollouts(history: History): readonly string[] {
   const rollouts = new Map<string, Rollout>();
   const violations: string[] = [];
-  for (const { object, previous, atMs, resource, revision } of chronicle.entries) {
+  for (const { object, previous, atMs, resource, revision } of history.entries) {
     if (resource === 'deployments' && object !== null) noteDeployment(rollouts, object as Deployment, atMs);
     if (resource !== 'replicasets') continue;
     const set = (object ?? previous) as ReplicaSet;
@@ -77,8 +78,12 @@ function noteDeployment(rollouts: Map<string, Rollout>, deployment: Deployment, 
     available: new Map(),
   };
   rollouts.set(uidOf(deployment), rollout);
-  rollout.ceiling.add(atMs, replicasOf(deployment) + maxSurge(deployment));
-  rollout.floor.add(atMs, replicasOf(deployment) - maxUnavailable(deployment));
+  const { replicas = 1, strategy } = deployment.spec;
+  const { maxSurge = 0, maxUnavailable = replicas } = strategy?.rollingUpdate ?? {};
+  const share = (amount: number | string): number =>
+    typeof amount === 'number' ? amount : (Number.parseInt(amount, 10) * replicas) / 100;
+  rollout.ceiling.add(atMs, replicas + Math.ceil(share(maxSurge)));
+  rollout.floor.add(atMs, replicas - Math.floor(share(maxUnavailable)));
 }
 
 function noteReplicaSet(rollout: Rollout, set: ReplicaSet, isGone: boolean, atMs: number): string | null {
@@ -88,7 +93,7 @@ function noteReplicaSet(rollout: Rollout, set: ReplicaSet, isGone: boolean, atMs
     rollout.sizes.delete(uid);
     return null;
   }
-  const size = replicasOf(set);
+  const size = set.spec.replicas ?? 1;
   const before = rollout.sizes.get(uid) ?? 0;
   const availableBefore = beliefs.map((belief) => availableOf(rollout, atMs, belief));
   rollout.sizes.set(uid, size);
@@ -123,4 +128,22 @@ function availableOf({ sizes, available }: Rollout, atMs: number, belief: (typeo
     sum += known === undefined ? 0 : Math.min(size, known[belief](atMs));
   }
   return sum;
+}
+
+/** A controller sees its own creations late, but makes no more pods than were wanted of late. */
+export function checkReplicaSets(history: History): readonly string[] {
+  const sets = new Map<string, { readonly wanted: Recent; readonly pods: Set<string> }>();
+  return history.entries.flatMap(({ object, previous, revision, atMs, resource }) => {
+    if (resource === 'replicasets' && object !== null) {
+      const set = sets.get(uidOf(object)) ?? { wanted: new Recent(), pods: new Set() };
+      set.wanted.add(atMs, (object as ReplicaSet).spec.replicas ?? 1);
+      sets.set(uidOf(object), set);
+    }
+    const pod = (object ?? previous) as Pod;
+    const set = resource === 'pods' ? sets.get(controllerOf(pod)?.uid ?? '') : undefined;
+    if (object === null || !isActive(pod)) set?.pods.delete(uidOf(pod));
+    if (set === undefined || object === null || !isActive(pod) || set.pods.has(uidOf(pod))) return [];
+    const [count, limit] = [set.pods.add(uidOf(pod)).size, set.wanted.max(atMs)];
+    return count > limit ? [`${nameOf(pod)} at ${revision} is pod ${count} of ${limit} wanted`] : [];
+  });
 }

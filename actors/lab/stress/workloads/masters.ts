@@ -1,0 +1,80 @@
+/**
+ * Adds and removes masters, several at a time. Plans cannot name a master that is still joining, so the workload kills
+ * some of those itself. In the end, the members of the store must be the masters of the cluster.
+ */
+import type { Random } from '../../../../src/base/random.ts';
+import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
+import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
+import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
+import { partsOf, runningOf } from '../../../cluster/cluster.ts';
+import { MembershipError } from '../../../cluster/index.ts';
+import { replicaIdOf } from '../../../cluster/topology/names.ts';
+import { attempt } from '../attempt.ts';
+import type { Workload, WorkloadContext } from '../context.ts';
+
+const mastersMax = 5;
+const disturbChance = 0.25;
+
+export class Masters implements Workload {
+  readonly #context: WorkloadContext;
+  readonly #invariant: WorkloadInvariant;
+  readonly #removed = new Set<string>();
+
+  constructor(context: WorkloadContext) {
+    this.#context = context;
+    this.#invariant = context.invariant('each change of the masters is done completely, or is refused');
+  }
+
+  async operate(client: number): Promise<OutcomeKind> {
+    const { cluster } = this.#context;
+    const random = this.#context.randomOf(client);
+    const masters = cluster.masters();
+    const disturbed = random.chance(disturbChance) ? this.#disturb(random) : null;
+    const outcome = await this.#context.measure(async () => {
+      if (masters.length < 2 || (masters.length < mastersMax && random.chance(0.5))) return cluster.addMaster();
+      const leader = (await cluster.storeStatuses()).find(({ role }) => role === 'leader')?.name;
+      const name = random.pick([leader, undefined]) ?? random.pick(masters);
+      await cluster.removeMaster(name);
+      return this.#removed.add(name);
+    });
+    if (outcome.type === 'failed' && !(outcome.error instanceof MembershipError))
+      this.#invariant.note(String(outcome.error));
+    await disturbed;
+    return outcome.type;
+  }
+
+  async judge(): Promise<readonly Finding[]> {
+    this.#invariant.note(await this.#context.settle(() => this.#membershipFault()));
+    return [this.#invariant.finding()];
+  }
+
+  /** The master may have come or gone by the time of each call. */
+  async #disturb(random: Random): Promise<void> {
+    const { cluster } = this.#context;
+    await cluster.sleep(random.integer(0, 100));
+    const changing = partsOf(cluster)
+      .roster.replicas()
+      .filter((name) => !cluster.masters().includes(name));
+    if (changing.length === 0) return;
+    const name = random.pick(changing) + random.pick(['', '/store']);
+    const isKilled = random.chance(0.6);
+    await attempt(() => (isKilled ? cluster.kill(name) : cluster.pause(name)));
+    await cluster.sleep(random.pick([20, 200, 1_500]));
+    await attempt(() => (isKilled ? cluster.restart(name) : cluster.resume(name)));
+  }
+
+  async #membershipFault(): Promise<string | null> {
+    const { cluster } = this.#context;
+    const { parts, faults } = runningOf(cluster);
+    const leader = (await cluster.storeStatuses()).find(({ role }) => role === 'leader');
+    if (leader === undefined) return 'the store has no leader';
+    for (const name of this.#removed)
+      if ((await attempt(async () => faults.target(name))).type === 'done') return `${name} stays`;
+    const ids = (areLearners: boolean): readonly number[] =>
+      cluster.masters().flatMap((name) => (parts.roster.joinsAsLearner(name) === areLearners ? replicaIdOf(name) : []));
+    const text = (...groups: (readonly number[])[]): string =>
+      groups.map((group) => `[${group.toSorted((one, other) => one - other)}]`).join(' and ');
+    const [found, wanted] = [text(leader.membership.voters, leader.membership.learners), text(ids(false), ids(true))];
+    return found === wanted ? null : `the store has the voters and learners ${found} instead of ${wanted}`;
+  }
+}

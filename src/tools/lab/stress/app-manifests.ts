@@ -1,0 +1,116 @@
+/** Draws the objects of the workload `apps`. */
+import type { Random } from '../../../base/random.ts';
+import type { NewObject } from '../../../kubernetes/api/kubernetes-object.ts';
+
+export const appKinds = ['Deployment', 'Deployment', 'StatefulSet', 'DaemonSet', 'Job'] as const;
+export type AppKind = (typeof appKinds)[number];
+
+/** The label of the pods that any node can run. They must be ready in the end. */
+export const modestLabel = 'modest';
+
+export interface AppSurroundings {
+  /** The label that some nodes have at times, and the name of a PriorityClass. */
+  readonly prefix: string;
+  readonly nodeCpuMillis: number;
+}
+
+/** Returns the workload, and the Service and the disruption budget of its pods. */
+export function drawApp(kind: AppKind, name: string, around: AppSurroundings, random: Random): readonly NewObject[] {
+  const selector = { matchLabels: { app: name } };
+  const object = (apiVersion: string, its: string, spec: object): NewObject => ({
+    apiVersion,
+    kind: its,
+    metadata: { name },
+    spec,
+  });
+  if (kind === 'Job') return [object('batch/v1', kind, drawJob(name, random))];
+  const demands = random.chance(0.4) && kind !== 'StatefulSet' ? drawDemands(name, around, random) : null;
+  const delays = ['start-latency-ms', 'ready-delay-ms', 'stop-latency-ms'];
+  const annotations = Object.fromEntries(
+    delays.map((each) => [`threemaster.dev/${each}`, `${random.integer(0, 200)}`]),
+  );
+  const probe = random.chance(0.3) ? { readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 1 } } : {};
+  const containers = [{ name: 'main', image: 'web:0', ...probe, ...demands?.container }];
+  const init = random.chance(0.2) ? { initContainers: [{ name: 'first', image: 'init' }] } : {};
+  const template = {
+    metadata: { labels: { app: name, ...(demands === null ? { [modestLabel]: '' } : {}) }, annotations },
+    spec: { terminationGracePeriodSeconds: 1, containers, ...init, ...demands?.pod },
+  };
+  const replicas = random.integer(1, 4);
+  const rollingUpdate = random.pick(
+    [
+      [1, 0],
+      [0, 1],
+      ['25%', '25%'],
+      [2, 1],
+    ].map(([maxSurge, maxUnavailable]) => ({ maxSurge, maxUnavailable })),
+  );
+  const own = {
+    Deployment: { replicas, strategy: random.chance(0.15) ? { type: 'Recreate' } : { rollingUpdate } },
+    StatefulSet: { replicas, podManagementPolicy: random.pick(['OrderedReady', 'Parallel']), ...drawClaims(random) },
+    // More than one, because the pod of a dead node is unavailable for ever.
+    DaemonSet: { updateStrategy: { rollingUpdate: { maxUnavailable: 2 } } },
+  }[kind];
+  return [
+    object('apps/v1', kind, { selector, template, ...own }),
+    object('v1', 'Service', { selector: selector.matchLabels, ports: [{ port: 80 }] }),
+    ...(kind === 'DaemonSet' ? [] : [object('policy/v1', 'PodDisruptionBudget', { maxUnavailable: 1, selector })]),
+  ];
+}
+
+/** Such pods have to wait until others have left, or until a node gets a label. */
+function drawDemands(
+  name: string,
+  { prefix, nodeCpuMillis }: AppSurroundings,
+  random: Random,
+): { pod?: object; container?: object } {
+  const container = { resources: { requests: { cpu: `${Math.floor(nodeCpuMillis * random.pick([0.4, 0.6]))}m` } } };
+  const term = { labelSelector: { matchLabels: { app: name } }, topologyKey: 'kubernetes.io/hostname' };
+  return random.pick([
+    { container },
+    { container },
+    { container, pod: { priorityClassName: prefix } },
+    { container: { ports: [{ containerPort: 80, hostPort: 28_080 }] } },
+    { pod: { nodeSelector: { [prefix]: 'yes' } } },
+    { pod: { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } } },
+  ]);
+}
+
+/** Half of the sets want a disk for each pod, which follows it from node to node. Some give it back. */
+function drawClaims(random: Random): object {
+  if (random.chance(0.5)) return {};
+  const policies = ['Retain', 'Delete'];
+  const spec = {
+    accessModes: ['ReadWriteOnce'],
+    storageClassName: 'cloud',
+    resources: { requests: { storage: '1Gi' } },
+  };
+  return {
+    volumeClaimTemplates: [{ metadata: { name: 'disk' }, spec }],
+    persistentVolumeClaimRetentionPolicy: { whenDeleted: random.pick(policies), whenScaled: random.pick(policies) },
+  };
+}
+
+/** Most Jobs succeed. Some fail each time, and give up after the second pod or restart. */
+function drawJob(name: string, random: Random): object {
+  const fails = random.chance(0.25);
+  const annotations = {
+    'threemaster.dev/run-ms': `${random.integer(50, 800)}`,
+    'threemaster.dev/exit-code': fails ? '3' : '0',
+  };
+  const containers = [{ name: 'main', image: 'work:0' }];
+  return {
+    completions: random.integer(1, 5),
+    parallelism: random.integer(1, 3),
+    completionMode: random.pick(['NonIndexed', 'Indexed']),
+    backoffLimit: fails ? 1 : 100,
+    template: {
+      metadata: { labels: { app: name }, annotations },
+      spec: {
+        restartPolicy: random.pick(['Never', 'Never', 'OnFailure']),
+        terminationGracePeriodSeconds: 1,
+        containers,
+      },
+    },
+  };
+}
