@@ -17,6 +17,7 @@ const long = [
   'test/kubectl/shop.test.ts',
   'test/kubectl/storage.test.ts',
   'test/kubectl/streams.test.ts',
+  'test/sim/lab/checks.test.ts',
   'test/sim/lab/lies.test.ts',
   'test/sim/lab/stories.test.ts',
   'test/sim/lab/stress.test.ts',

@@ -90,8 +90,8 @@ export interface StressOptions {
   /** The faults during the run: a fault plan or a function. */
   readonly faults?: StressFaults;
   /**
-   * With true, the faults that are there when the time is over stay until the rest of the cluster has converged, if they
-   * leave a majority of the masters alone. Default: all faults end before the checks.
+   * With true, faults that are still there when the time is over stay until the rest of the cluster has converged, if
+   * they leave a majority of the masters alone. Default: all faults end before the checks.
    */
   readonly liveness?: boolean;
   /** Claims that must hold during the whole run, by name. */

@@ -119,7 +119,6 @@ export class Host implements Kernel {
       clusterSeed,
       roles,
       memo,
-      isInspected: options.inspector !== undefined,
       asks,
       streams,
       watches,

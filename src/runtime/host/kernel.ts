@@ -15,6 +15,8 @@ export interface Arrival {
 }
 
 export interface Kernel {
+  /** Has an inspector only in simulation. */
+  readonly transport: { readonly inspector: object | null };
   readonly thread: string;
   readonly stamp: ClockReading;
   cellAt(path: string): Cell | undefined;

@@ -34,7 +34,6 @@ export interface LifecycleOptions {
   readonly roles: readonly Role[];
   /** The tables that must be informed when an actor ends. */
   readonly memo: Memo;
-  readonly isInspected: boolean;
   readonly asks: AskTable;
   readonly streams: StreamTable;
   readonly watches: WatchTable;
@@ -145,7 +144,7 @@ export class Lifecycle {
       self: { path, incarnation },
       random: new Random(this.#clusterSeed, path, incarnation),
       memo: this.#options.memo,
-      exposed: this.#options.isInspected ? new Map() : undefined,
+      exposed: kernel.transport.inspector !== null ? new Map() : undefined,
     };
     const cell = new Cell(spec, role, context, faults);
     cell.life = role.start(spec.args, context);

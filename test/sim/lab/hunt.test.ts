@@ -83,7 +83,7 @@ test('a hunt with the built-in workloads finds a write without a fence', async (
   const folder = mkdtempSync(join(tmpdir(), 'hunt-'));
   try {
     const { failures } = await hunt(null, { bugs: ['no-fence'], runsMax: 99, failuresMax: 1, threads: 1, folder });
-    expect(failures).toMatchObject([{ claim: expect.stringContaining('nobody writes without the lock') }]);
+    expect(failures).toMatchObject([{ claim: expect.stringContaining('agree with the committed log') }]);
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -6,8 +6,8 @@ import { NEVER } from 'rxjs';
 import { expect, onTestFinished, test } from 'vitest';
 import { asTyped } from '../../../actors/command/typed-command.ts';
 import { writeFailure } from '../../../actors/lab/engine/failure-file.ts';
-import * as lab from '../../../actors/lab/index.ts';
 import type { FailedTrial } from '../../../actors/lab/engine/reduce.ts';
+import * as lab from '../../../actors/lab/index.ts';
 import { replayAdvice } from '../../../src/tools/lab/engine/failure.ts';
 
 const { again, always, compare, eventually, exploreCrashes, hunt, measureFailover, score, shrink, stress } =

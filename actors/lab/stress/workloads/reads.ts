@@ -44,7 +44,7 @@ const resources = ['/configmaps', '/configmaps', '/pods', '/pods', 'apps/replica
 const notes = 6;
 const followersMax = 8;
 const revisionsBack = 60;
-const resumeMs = 50;
+const pausesMs = [20, 200, 600];
 
 export class Reads implements Workload {
   readonly #context: WorkloadContext;
@@ -153,7 +153,12 @@ export class Reads implements Workload {
     const [oldest] = this.#followers;
     if (oldest !== undefined && this.#followers.size >= followersMax) this.#drop(oldest);
     this.#followers.add(follower);
-    this.#open(follower, random);
+    this.#openSoon(follower, random);
+  }
+
+  /** The watch then begins in the history. */
+  #openSoon(follower: Follower, random: Random): void {
+    void this.#context.cluster.sleep(random.pick(pausesMs)).then(() => this.#open(follower, random));
   }
 
   /** Continues at any API server from the last version, for a few events. */
@@ -164,7 +169,7 @@ export class Reads implements Workload {
     const parameters = { ...selectorsOf(query), allowWatchBookmarks: 'true', resourceVersion: version };
     const request = buildRequest('watch', query.resource, { namespace: query.namespace ?? '' }, { parameters });
     const events$ = this.#context.apiOf(random.pick(cluster.masters())).stream(request);
-    const again = (): void => void cluster.sleep(resumeMs).then(() => this.#open(follower, random));
+    const again = (): void => this.#openSoon(follower, random);
     follower.stream = events$.pipe(take(random.pick([3, 30, 300]))).subscribe({
       next: ({ type, object }) => {
         if (type === 'ERROR') return object.code === 410 ? this.#drop(follower) : undefined;

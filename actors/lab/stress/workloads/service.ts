@@ -1,6 +1,6 @@
 /**
- * Sends requests to a Service while its Deployment is updated and scaled. Pods and clients are on the last node. If that
- * node has no fault, no request may be lost, whatever happens to the masters.
+ * Sends requests to a Service while its Deployment is updated and scaled. Pods and clients are on the last node. If
+ * that node has no fault, no request may be lost, whatever happens to the masters.
  */
 import type { Deployment } from '../../../../src/kubernetes/kinds/deployment/strategy.ts';
 import { untouchedNodes } from '../../../../src/tools/lab/checks/history.ts';

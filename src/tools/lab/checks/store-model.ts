@@ -133,9 +133,11 @@ function transactionFault(
   const before = hasWritten ? revision - 1 : revision;
   if (before < known) return `acknowledges a write at revision ${revision}, which was committed before the request`;
   const failed = compares.find((compare) => !holds(log, compare, before));
-  if (succeeded !== (failed === undefined))
-    return `misjudges the compare of ${(failed ?? compares[0])?.range.start} at revision ${before}`;
   const changes = new Map(log.between(before, revision).map((change) => [change.keyValue.key, change]));
+  if (succeeded !== (failed === undefined)) {
+    const effect = hasWritten ? `, and writes ${[...changes.keys()].join(', ')}` : '';
+    return `misjudges the compare of ${(failed ?? compares[0])?.range.start} at revision ${before}${effect}`;
+  }
   const written = new Set<string>();
   for (const [index, operation] of (succeeded ? success : failure).entries()) {
     const result = results[index];

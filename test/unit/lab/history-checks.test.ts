@@ -1,0 +1,179 @@
+/** Tests the checks of histories: they find each falsified history, and accept the correct one. */
+import { expect, test } from 'vitest';
+import { History, untouchedNodes } from '../../../src/tools/lab/checks/history.ts';
+import { historyChecks } from '../../../src/tools/lab/checks/history-checks.ts';
+
+type Change = readonly [key: string, object: object | null];
+
+function historyOf(...changes: readonly Change[]): History {
+  const history = new History('default');
+  for (const [index, [key, object]] of changes.entries())
+    history.add({ key, value: object === null ? null : JSON.stringify(object), revision: index + 2 }, index * 10);
+  return history;
+}
+
+function checkOf(claim: keyof typeof historyChecks) {
+  return (history: History, untouched = new Set<string>(), forced = new Set<string>()): readonly string[] =>
+    historyChecks[claim](history, { untouched, forced });
+}
+
+const checkBindings = checkOf('a pod is bound once, to a node that has room for it');
+const checkAtMostOne = checkOf('a pod is removed only when its containers have ended');
+const checkUntouched = checkOf('pods on nodes without faults are not restarted or evicted');
+const checkReplicaSets = checkOf('no ReplicaSet has more pods than replicas');
+const checkRollouts = checkOf('rollouts keep to maxSurge and maxUnavailable');
+const checkDaemons = checkOf('a DaemonSet has one pod on a node');
+const checkJobs = checkOf('a Job counts each succeeded pod once');
+const checkBudgets = checkOf('evictions keep to the disruption budgets');
+const checkDisks = checkOf('a disk has one node and one claim');
+
+function pod(name: string, nodeName: string, status: object = {}): Change {
+  const metadata = { name, uid: name, ownerReferences: [{ uid: 'set', controller: true }] };
+  return [`/registry/pods/default/${name}`, { metadata, spec: { nodeName, containers: [] }, status }];
+}
+
+function container(containerID: string, restartCount: number): object {
+  return { containerStatuses: [{ containerID, restartCount }] };
+}
+
+function set(uid: string, replicas: number, availableReplicas: number, scaledFor = '3'): Change {
+  const annotations = { 'deployment.kubernetes.io/desired-replicas': scaledFor };
+  const metadata = { name: uid, uid, annotations, ownerReferences: [{ uid: 'web', controller: true }] };
+  return [`/registry/apps/replicasets/default/${uid}`, { metadata, spec: { replicas }, status: { availableReplicas } }];
+}
+
+function deployment(replicas: number): Change {
+  const strategy = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
+  return [
+    '/registry/apps/deployments/default/web',
+    { metadata: { name: 'web', uid: 'web' }, spec: { replicas, strategy } },
+  ];
+}
+
+test('a pod that is bound twice is found', () => {
+  expect(checkBindings(historyOf(pod('a', ''), pod('a', 'node-1'), pod('a', 'node-1')))).toEqual([]);
+  expect(checkBindings(historyOf(pod('a', 'node-1'), pod('a', 'node-2')))).toHaveLength(1);
+});
+
+test('a restart, another container and an eviction on an untouched node are found, elsewhere they are nobody’s business', () => {
+  const evicted = { conditions: [{ type: 'DisruptionTarget', status: 'True', reason: 'DeletionByTaintManager' }] };
+  const bad: readonly (readonly Change[])[] = [
+    [pod('a', 'node-1', container('x', 0)), pod('a', 'node-1', container('x', 1))],
+    [pod('a', 'node-1', container('x', 0)), pod('a', 'node-1', container('y', 0))],
+    [pod('a', 'node-1', evicted)],
+  ];
+  for (const changes of bad) {
+    expect(checkUntouched(historyOf(...changes), new Set(['node-1']))).toHaveLength(1);
+    expect(checkUntouched(historyOf(...changes), new Set(['node-2']))).toEqual([]);
+  }
+});
+
+test('a pod too many of a ReplicaSet is found', () => {
+  const good = [set('set', 2, 0), pod('a', ''), pod('b', ''), pod('b', 'node-1')];
+  expect(checkReplicaSets(historyOf(...good))).toEqual([]);
+  expect(checkReplicaSets(historyOf(...good, pod('c', '')))).toHaveLength(1);
+  const replaced: Change = ['/registry/pods/default/a', null];
+  expect(checkReplicaSets(historyOf(...good, replaced, pod('c', '')))).toEqual([]);
+});
+
+test('a rollout beyond its surge, or below what must stay available, is found', () => {
+  const begun = [deployment(3), set('old', 3, 3), set('new', 1, 0)];
+  expect(checkRollouts(historyOf(...begun))).toEqual([]);
+  expect(checkRollouts(historyOf(...begun, set('new', 2, 0)))).toHaveLength(1);
+  expect(checkRollouts(historyOf(...begun, set('old', 2, 3)))).toHaveLength(1);
+  expect(checkRollouts(historyOf(deployment(3), set('old', 3, 2), set('old', 1, 2)))).toHaveLength(1);
+  expect(checkRollouts(historyOf(...begun, set('new', 1, 1), set('old', 2, 3)))).toEqual([]);
+  // Scaling is proportional, whatever is available.
+  expect(checkRollouts(historyOf(...begun, set('old', 1, 3, '1')))).toEqual([]);
+});
+
+test('a pod too many for a node is found, unless another one has ended', () => {
+  const node: Change = [
+    '/registry/nodes/node-1',
+    { metadata: { name: 'node-1' }, status: { allocatable: { pods: '1' } } },
+  ];
+  const first = [node, pod('a', 'node-1')];
+  expect(checkBindings(historyOf(...first, pod('b', 'node-1')))).toEqual(['b does not fit on node-1 at revision 4']);
+  expect(checkBindings(historyOf(...first, pod('a', 'node-1', { phase: 'Failed' }), pod('b', 'node-1')))).toEqual([]);
+});
+
+test('a node is untouched if no fault names it, and none can keep its reports from the controllers', () => {
+  const after = (fault: string, target: string): string[] => [
+    ...untouchedNodes(['node-0', 'node-1'], [{ fault, targets: [target] } as never]),
+  ];
+  expect(after('kill', 'node-0/kubelet')).toEqual(['node-1']);
+  expect(after('refuseWrites', 'master-0')).toEqual([]);
+});
+
+test('a pod that is removed while its containers run is found', () => {
+  const state = (name: string): object => ({
+    containerStatuses: [{ containerID: 'x', restartCount: 0, state: { [name]: {} } }],
+  });
+  const gone: Change = ['/registry/pods/default/db-0', null];
+  expect(checkAtMostOne(historyOf(pod('db-0', 'node-1', state('terminated')), gone))).toEqual([]);
+  expect(checkAtMostOne(historyOf(pod('db-0', '', state('running')), gone))).toEqual([]);
+  expect(checkAtMostOne(historyOf(pod('db-0', 'node-1', state('running')), gone))).toHaveLength(1);
+  expect(
+    checkAtMostOne(historyOf(pod('db-0', 'node-1', state('running')), gone), new Set(), new Set(['db-0'])),
+  ).toEqual([]);
+});
+
+test('a second pod of a DaemonSet on one node is found, unless the first is going', () => {
+  const daemon = (name: string, metadata: object = {}): Change => {
+    const ownerReferences = [{ kind: 'DaemonSet', name: 'agent', uid: 'agent', controller: true }];
+    const object = { metadata: { name, uid: name, ownerReferences, ...metadata }, spec: { nodeName: 'node-1' } };
+    return [`/registry/pods/default/${name}`, object];
+  };
+  const going = daemon('a', { deletionTimestamp: '2023-11-14T22:13:32Z' });
+  expect(checkDaemons(historyOf(daemon('a'), going, daemon('b')))).toEqual([]);
+  expect(checkDaemons(historyOf(daemon('a'), daemon('b')))).toHaveLength(1);
+});
+
+test('a Job that counts backwards, too much, or what never succeeded is found', () => {
+  const job = (succeeded: number): Change => [
+    '/registry/batch/jobs/default/work',
+    { metadata: { name: 'work', uid: 'set' }, spec: { completions: 2 }, status: { succeeded } },
+  ];
+  const done = (name: string): Change => pod(name, 'node-1', { phase: 'Succeeded' });
+  expect(checkJobs(historyOf(done('a'), job(1), done('b'), job(2)))).toEqual([]);
+  expect(checkJobs(historyOf(done('a'), job(1), job(0)))).toHaveLength(1);
+  expect(checkJobs(historyOf(done('a'), job(2)))).toHaveLength(1);
+  expect(checkJobs(historyOf(done('a'), done('b'), done('c'), job(3)))).toHaveLength(1);
+});
+
+test('an eviction that no budget granted, and an overdrawn budget, are found', () => {
+  const budget = (disruptionsAllowed: number, disruptedPods: object = {}): Change => [
+    '/registry/policy/poddisruptionbudgets/default/web',
+    { metadata: { name: 'web' }, spec: {}, status: { disruptionsAllowed, disruptedPods } },
+  ];
+  const ready = { type: 'Ready', status: 'True' };
+  const evicted = { type: 'DisruptionTarget', status: 'True', reason: 'EvictionByEvictionAPI' };
+  const member = (...conditions: object[]): Change => {
+    const metadata = { name: 'a', uid: 'a', labels: { app: 'web' } };
+    return ['/registry/pods/default/a', { metadata, spec: { nodeName: 'node-1' }, status: { conditions } }];
+  };
+  const granted = budget(0, { a: '2023-11-14T22:13:32Z' });
+  expect(checkBudgets(historyOf(budget(1), member(ready), granted, member(ready, evicted)))).toEqual([]);
+  expect(checkBudgets(historyOf(budget(1), member(), member(evicted)))).toEqual([]);
+  expect(checkBudgets(historyOf(budget(1), member(ready), member(ready, evicted)))).toHaveLength(1);
+  expect(checkBudgets(historyOf(budget(-1)))).toHaveLength(1);
+});
+
+test('a disk that is attached to two nodes, or goes from one claim to another, is found', () => {
+  const attachment = (name: string, nodeName: string, attached: boolean): Change => [
+    `/registry/storage.k8s.io/volumeattachments/${name}`,
+    { metadata: { name }, spec: { nodeName, source: { persistentVolumeName: 'disk' } }, status: { attached } },
+  ];
+  const detached: Change = [attachment('a', 'node-0', true)[0], null];
+  const volume = (uid: string): Change => [
+    '/registry/persistentvolumes/disk',
+    { metadata: { name: 'disk' }, spec: { claimRef: { uid } } },
+  ];
+  const first = attachment('a', 'node-0', true);
+  expect(
+    checkDisks(historyOf(first, attachment('b', 'node-1', false), detached, attachment('b', 'node-1', true))),
+  ).toEqual([]);
+  expect(checkDisks(historyOf(first, attachment('b', 'node-1', true)))).toHaveLength(1);
+  expect(checkDisks(historyOf(volume('one'), volume('one')))).toEqual([]);
+  expect(checkDisks(historyOf(volume('one'), volume('two')))).toHaveLength(1);
+});
