@@ -53,6 +53,6 @@ export class History {
 /** Returns the nodes whose pods the faults must not have disturbed. `faults` is null if they are unknown. */
 export function untouchedNodes(nodes: readonly string[], faults: FaultReport['faults'] | null): ReadonlySet<string> {
   if (faults === null || !faults.every(({ fault }) => harmless.has(fault))) return new Set();
-  const touched = faults.flatMap(({ targets }) => targets.map(memberOf));
-  return new Set(touched.includes('program') ? [] : nodes.filter((node) => !touched.includes(node)));
+  const touched = new Set(faults.flatMap(({ targets }) => targets.map(memberOf)));
+  return new Set(touched.has('program') ? [] : nodes.filter((node) => !touched.has(node)));
 }
