@@ -13,7 +13,7 @@ import { manifestText } from '../cluster/options/manifest.ts';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
 import { checkSavable, testOf, writeFailure } from './engine/failure-file.ts';
 import { runTrial } from './engine/run-trial.ts';
-import { runEach } from './engine/search.ts';
+import { runEach, search } from './engine/search.ts';
 import { checkArguments, programOptions } from './lab-calls.ts';
 import type { ProgramCrashOptions, ProgramModuleOptions } from './programs/options.ts';
 import type { ProgramSetup } from './programs/program-subject.ts';
@@ -91,12 +91,14 @@ async function explore(
   const testAll = async (all: readonly Faults[]): Promise<void> => {
     const possible = all.filter((faults) => faults.every((fault) => obstacle(fault) === null));
     const within = possible.slice(0, Math.max(0, runsMax - results.length));
-    const test = ([done, faults]: readonly [number, Faults]): Promise<ProgramResult> => {
+    const test = ([done, faults]: readonly [number, Faults]): Promise<ProgramResult | null> => {
       onProgress?.({ done, points: within.length });
       return runRepeatedly(setup, faults, isReplay);
     };
     const minutes = chosen === null ? (endMs - performance.now()) / 60_000 : undefined;
-    results.push(...(await runEach([...within.entries()], test, { minutes, signal })));
+    // A failure that was being repeated at the signal is still reported.
+    const ended = await runEach([...within.entries()], test, { minutes, isOver: () => signal?.aborted === true });
+    results.push(...ended.filter((result) => result !== null));
     planned += possible.length;
   };
   const { record } = baseline;
@@ -121,15 +123,14 @@ async function firstSetup(options: ProgramCrashOptions): Promise<ProgramSetup> {
     throw new ClusterOptionsError('a program needs a cluster on threads: remove `simulated` from `cluster`');
   const scenario = await Promise.all(options.scenario.map(readStep));
   const { makeCertificates } = await import('../cluster/folder/certificates.ts');
-  return {
-    ...{ program, replicas, scenario, prepare, quietMs, settleMs, signal, certificates: await makeCertificates() },
-    cluster: { ...options.cluster, masters: options.cluster?.masters ?? (replicas === 1 ? 1 : 3) },
-    busyMs: [0, ...scenario.map(() => settleMs)],
-    judge: async (_changes, cluster) => {
-      await check?.(cluster);
-      return [];
-    },
-  };
+  const certificates = await makeCertificates();
+  const cluster = { ...options.cluster, masters: options.cluster?.masters ?? (replicas === 1 ? 1 : 3) };
+  const busyMs = [0, ...scenario.map(() => settleMs)];
+  const judge: ProgramSetup['judge'] = (_changes, started) =>
+    Promise.resolve(started)
+      .then(check)
+      .then(() => []);
+  return { program, replicas, scenario, prepare, quietMs, settleMs, signal, certificates, cluster, busyMs, judge };
 }
 
 /** Runs the scenario without faults, to learn how long its steps take and, without a check, how it should end. */
@@ -158,21 +159,21 @@ async function runWithoutFaults(setup: ProgramSetup): Promise<ProgramResult> {
   throw new ClusterOptionsError(`without any fault, the run already fails: ${lines.join('\n')}`);
 }
 
-/** Repeats a run that has failed, because processes never run twice in the same way. */
-async function runRepeatedly(setup: ProgramSetup, faults: Faults, isReplay: boolean): Promise<ProgramResult> {
-  const first = await runOnce(setup, faults);
-  const runs = [first];
+/**
+ * Repeats a run that has failed, because processes never run twice in the same way. Resolves with null if the signal
+ * has ended the first run.
+ */
+async function runRepeatedly(setup: ProgramSetup, faults: Faults, isReplay: boolean): Promise<ProgramResult | null> {
+  const runs: ProgramResult[] = [];
   const failures = (): readonly ProgramResult[] => runs.filter(({ failed }) => failed > 0);
-  await runEach(
-    Array.from({ length: runsForFailure - 1 }, () => faults),
-    (same) => runOnce(setup, same),
-    {
-      signal: setup.signal,
-      isOver: () => failures().length > 1 || (failures().length === 0 && !isReplay),
-      onResult: (_faults, result) => runs.push(result),
-    },
-  );
-  return { ...(failures()[0] ?? first), failed: failures().length, runs: runs.length };
+  await search({ next: () => faults }, (same) => runOnce(setup, same), {
+    runsMax: runsForFailure,
+    signal: setup.signal,
+    isOver: () => failures().length > 1 || (runs[0]?.failed === 0 && !isReplay),
+    onResult: (_faults, result) => runs.push(result),
+  });
+  const shown = failures()[0] ?? runs[0];
+  return shown === undefined ? null : { ...shown, failed: failures().length, runs: runs.length };
 }
 
 async function runOnce(setup: ProgramSetup, faults: Faults): Promise<ProgramResult> {

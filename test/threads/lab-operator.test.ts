@@ -18,6 +18,7 @@ const folder = mkdtempSync(join(tmpdir(), 'lab-operator-'));
 const metadata = { name: 'shop', labels: { type: 'site' }, finalizers: ['example.com/volume'] };
 const site = JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata });
 const deletion = site.replace('{', '{"$patch":"delete",');
+const apiOnly = { nodes: 0, controllers: [], scheduler: false };
 const program = ['examples/operators/volumes.mjs'];
 const fault = 'old cache after step 3 as of change 1 in step 2';
 
@@ -28,7 +29,7 @@ test('the command tells how an old API server makes an operator delete the wrong
   const [create, remove] = [join(folder, 'create.yaml'), join(folder, 'delete.yaml')];
   writeFileSync(create, site);
   writeFileSync(remove, deletion);
-  const scenario = `--scenario ${create},${remove},${create} --settle 1s --controllers garbage-collector-controller --save ${join(folder, 'volume.json')}`;
+  const scenario = `--scenario ${create},${remove},${create} --settle 1s --nodes 0 --controllers garbage-collector-controller --save ${join(folder, 'volume.json')}`;
   const line = `${process.execPath} dist/command.js lab operator ${scenario} --only '${fault}' -- node ${program}`;
   const { code, stdout } = await command.type(line);
   expect(stdout).toContain(`The program does not survive: ${fault}\n`);
@@ -44,6 +45,7 @@ test('an operator that deletes only its own volume survives every fault', { time
   const report = await exploreCrashes({
     program: [process.execPath, ...program, '--by-uid'],
     scenario: [site, ({ api }) => api.delete('configmap/shop'), site],
+    cluster: apiOnly,
     settleMs: 3_000,
     onProgress: ({ done }) => tested.push(done),
   });
@@ -53,7 +55,6 @@ test('an operator that deletes only its own volume survives every fault', { time
 
 const sized = (size: number): string => site.replace('{', `{"data":{"size":"${size}"},`);
 const replicated = [process.execPath, 'examples/operators/replicated.mjs'];
-const apiOnly = { nodes: 0, controllers: [], scheduler: false };
 
 test('an operator that ends with its Lease survives a failover of each kind', async () => {
   const report = await exploreCrashes({

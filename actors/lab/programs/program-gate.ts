@@ -178,8 +178,8 @@ export class ProgramGate {
     if (verb === 'watch') return this.#watch(call);
     if (!isWrite(request)) return this.#pass(call);
     await this.#untilConnected(call);
-    exchange.acceptJson();
-    const answer = await exchange.send();
+    // Clients that prefer protobuf accept JSON, too.
+    const answer = await exchange.send(exchange.target, { accept: 'application/json' });
     const body = await buffer(answer);
     if ((answer.statusCode ?? 500) < 400) {
       this.leases.set(lease, true);

@@ -4,13 +4,14 @@ import type { JsonObject } from '../../../src/kubernetes/api/json/json.ts';
 import { readJson } from '../../../src/kubernetes/api/json/json-text.ts';
 import type { AnyObject } from '../../../src/kubernetes/api/object-meta.ts';
 import type { ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
-import { type RunRecord, stepRecords } from '../../../src/tools/lab/programs/choose-faults.ts';
+import { stepRecords } from '../../../src/tools/lab/programs/choose-faults.ts';
 import { Election, type FailoverTimes } from '../../../src/tools/lab/programs/election.ts';
 import { isCompared } from '../../../src/tools/lab/programs/end-state.ts';
 import { type ProgramRequest, requestText } from '../../../src/tools/lab/programs/injection-point.ts';
 import { nameInBody } from '../../../src/tools/lab/programs/name-in-body.ts';
 import { metadataOf, ObjectHistory, type ObjectState } from '../../../src/tools/lab/programs/object-history.ts';
-import type { FailoverFault, ProgramFault } from '../../../src/tools/lab/programs/program-fault.ts';
+import { type FailoverFault, faultsText, type ProgramFault } from '../../../src/tools/lab/programs/program-fault.ts';
+import type { ProgramResult } from '../../../src/tools/lab/programs/program-report.ts';
 import { Trace } from '../../../src/tools/lab/programs/trace.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterCertificates } from '../../cluster/folder/certificates.ts';
@@ -30,7 +31,7 @@ export interface RunOptions {
   readonly settleMs: number;
   /** Ends the run. Its result then says nothing. */
   readonly signal: AbortSignal | undefined;
-  /** How long the program is busy with each step, from step 0. A step does not end earlier, so requeues take place. */
+  /** How long the program is busy with each step, from step 0. A step does not end earlier, so requeues take path. */
   readonly busyMs: readonly number[];
 }
 
@@ -42,14 +43,14 @@ const repetitionsMax = 3;
 const verbs: Readonly<Record<string, string>> = { create: 'created', delete: 'deleted', deletecollection: 'deleted' };
 
 export class ProgramRun {
-  readonly trace = new Trace();
+  readonly #trace = new Trace();
   readonly history = new ObjectHistory();
-  readonly election = new Election();
-  readonly times: FailoverTimes[] = [];
+  readonly #election = new Election();
+  readonly #times: FailoverTimes[] = [];
   /** How the program has ended by itself, unless it had lost its Lease. */
-  readonly exits: string[] = [];
+  readonly #exits: string[] = [];
   /** For each step: the time from its beginning to its last change of an object. */
-  readonly busyMs: number[] = [];
+  readonly #busyMs: number[] = [];
   readonly #options: RunOptions;
   readonly #cluster: Cluster;
   readonly #faults: readonly ProgramFault[];
@@ -74,8 +75,8 @@ export class ProgramRun {
     this.#faults = faults;
     this.#gate = new ProgramGate({
       history: this.history,
-      trace: this.trace,
-      election: options.replicas > 1 ? this.election : null,
+      trace: this.#trace,
+      election: options.replicas > 1 ? this.#election : null,
       faults: faults.flatMap((fault) => ('point' in fault ? [fault] : [])),
       nowMs: () => cluster.nowMs(),
       onRequest: (replica, request) => this.#noteRequest(replica, request),
@@ -84,20 +85,27 @@ export class ProgramRun {
     });
   }
 
-  /** The last lines that the replicas have written. */
-  get output(): readonly string[] {
-    return this.#replicas.flatMap(({ output }) => output);
-  }
-
-  /** Whether all faults have happened. */
-  get isTriggered(): boolean {
-    return this.#faults.every((fault) => this.#triggered.has(fault));
-  }
-
-  get record(): RunRecord {
+  /** Returns what has happened. `problems` are those of the end state. */
+  result(problems: readonly string[]): ProgramResult {
     const { writes, watched } = this.#gate;
-    const steps = stepRecords(this.history.changes, this.#scenarioChanges());
-    return { writes, replicas: this.#options.replicas, watched: [...watched], steps };
+    const errors = [...this.#election.errors, ...problems];
+    const changes = [...this.history.changes];
+    const steps = stepRecords(changes, this.#scenarioChanges());
+    return {
+      faults: faultsText(this.#faults),
+      isTriggered: this.#faults.every((fault) => this.#triggered.has(fault)),
+      errors,
+      failed: Math.min(errors.length, 1),
+      runs: 1,
+      steps: this.#trace.lines,
+      output: this.#replicas.flatMap(({ output }) => output),
+      times: this.#times,
+      writes: [...this.#election.writes],
+      exits: this.#exits,
+      record: { writes, replicas: this.#options.replicas, watched: [...watched], steps },
+      changes,
+      busyMs: [...this.#busyMs],
+    };
   }
 
   /** Plays the scenario. Rejects if a step is refused, or if the program does not stay up or never gets its Lease. */
@@ -112,7 +120,7 @@ export class ProgramRun {
     await feedsCaughtUp(this.#cluster);
     this.history.step = 0;
     for (let number = 1; number <= replicas; number += 1) this.#replicas.push(await this.#start(number));
-    const hasBegun = (): boolean => this.#hasWorked && (replicas === 1 || this.election.leader !== null);
+    const hasBegun = (): boolean => this.#hasWorked && (replicas === 1 || this.#election.leader !== null);
     if (!(await this.#until(hasBegun, stepMs))) throw new Error(this.#awaitedLease() ?? this.#silence());
     await this.#rest();
     await this.#finishFailover();
@@ -138,17 +146,17 @@ export class ProgramRun {
       certificates,
       take: (exchange) => this.#gate.take(exchange, number),
       onEnd: (reason) => {
-        const hasLost = this.#gate.disruptions.cutOff === number || this.election.deadlineMs(number) !== null;
-        if (reason !== null) this.trace.note(`${name} ended ${reason}`);
-        if (reason !== null && !hasLost) this.exits.push(reason);
-        this.election.ended(number);
+        const hasLost = this.#gate.disruptions.cutOff === number || this.#election.deadlineMs(number) !== null;
+        if (reason !== null) this.#trace.note(`${name} ended ${reason}`);
+        if (reason !== null && !hasLost) this.#exits.push(reason);
+        this.#election.ended(number);
       },
       onRestart: async () => {
         if (isAlone) await this.#deleteLeases();
         this.#repetitions.clear();
         // A last renewal of the former process can have arrived after its end.
-        this.election.ended(number);
-        this.trace.note(isAlone ? 'started again' : `${name} started again`);
+        this.#election.ended(number);
+        this.#trace.note(isAlone ? 'started again' : `${name} started again`);
       },
     });
   }
@@ -206,18 +214,18 @@ export class ProgramRun {
     await this.#untilGone(objects);
     for (const fault of this.#faults) {
       if (!('before' in fault && fault.before === step)) continue;
-      await this.#beginFailover(fault, this.election.leader);
+      await this.#beginFailover(fault, this.#election.leader);
       await this.#finishFailover();
     }
     this.history.step = step;
     this.#stepBegunMs = this.#cluster.nowMs();
     for (const fault of this.#faults) {
       if (fault.type !== 'droppedEvents' || fault.from !== step) continue;
-      this.trace.note(`from now on, the program hears nothing of ${fault.resource}`);
+      this.#trace.note(`from now on, the program hears nothing of ${fault.resource}`);
       this.#gate.disrupt({ dropped: [...this.#gate.disruptions.dropped, fault.resource] });
     }
     // The writes of the leader wait for a former leader, which could otherwise find nothing left to do.
-    if (this.#isFormerLeaderSuspect()) this.#gate.disrupt({ delayed: this.election.leader });
+    if (this.#isFormerLeaderSuspect()) this.#gate.disrupt({ delayed: this.#election.leader });
     await apply(this.#cluster.api.behind(gateOfScenario((request) => this.#noteWrite(request))));
     await this.#observeFormerLeader();
     this.#gate.disrupt({ delayed: null });
@@ -239,7 +247,7 @@ export class ProgramRun {
       });
     const remaining = () => [...this.history.objects.values()].filter((each) => each.isDeleting && isWanted(each));
     if (remaining().length === 0) return;
-    this.trace.note(`you wait until ${remaining().map(({ name }) => name)} is gone`);
+    this.#trace.note(`you wait until ${remaining().map(({ name }) => name)} is gone`);
     this.#endFaults(Number.POSITIVE_INFINITY);
     await this.#until(() => remaining().length === 0, stepMs);
     await this.#rest();
@@ -249,8 +257,9 @@ export class ProgramRun {
     if (fault.type === 'failover') return this.#beginFailover(fault, number);
     this.#triggered.add(fault);
     const done = fault.type === 'crashBefore' ? 'the request was not sent' : 'the request was done';
-    if (fault.type === 'lostAnswer') return this.trace.note(`the connection broke: ${done}, the program does not know`);
-    this.trace.note(`the program crashed: ${done}`);
+    if (fault.type === 'lostAnswer')
+      return this.#trace.note(`the connection broke: ${done}, the program does not know`);
+    this.#trace.note(`the program crashed: ${done}`);
     this.#replicas[0]?.crash();
     if (fault.type !== 'crashAfter' || fault.downUntil === null) this.#replicas[0]?.restart();
   }
@@ -268,7 +277,7 @@ export class ProgramRun {
     for (const fault of ending) {
       if (fault.type === 'droppedEvents') {
         this.#triggered.add(fault);
-        this.trace.note(`the program hears of ${fault.resource} again, but not what it has missed`);
+        this.#trace.note(`the program hears of ${fault.resource} again, but not what it has missed`);
         this.#gate.disrupt({ dropped: this.#gate.disruptions.dropped.filter((each) => each !== fault.resource) });
       } else replica?.restart();
     }
@@ -282,25 +291,25 @@ export class ProgramRun {
     const { revision, before, after } = change;
     const resource = fault.type === 'staleCache' ? ((after ?? before)?.resource ?? null) : null;
     const cache = `an old cache${resource === null ? '' : ` of ${resource}`}`;
-    this.trace.note(`the program crashed, and reaches an API server with ${cache}`);
+    this.#trace.note(`the program crashed, and reaches an API server with ${cache}`);
     this.#gate.disrupt({ stale: { revision, resource } });
     this.#replicas[0]?.crash();
     this.#replicas[0]?.restart();
     await this.#rest();
-    this.trace.note('the API server has caught up');
+    this.#trace.note('the API server has caught up');
     this.#gate.disrupt({ stale: null });
     await this.#rest();
   }
 
   /** Begins a fault, if the replica leads and no other failover is under way. */
   async #beginFailover(fault: FailoverFault, number: number | null): Promise<void> {
-    const { election, trace } = this;
+    const election = this.#election;
     const replica = this.#replicas[(number ?? 0) - 1];
     if (number === null || number !== election.leader || replica === undefined || this.#failover !== null) return;
     this.#triggered.add(fault);
     this.#failover = new Failover({
       election,
-      trace,
+      trace: this.#trace,
       fault,
       replica,
       number,
@@ -316,7 +325,7 @@ export class ProgramRun {
 
   async #finishFailover(): Promise<void> {
     while (this.#failover !== null) {
-      this.times.push(await this.#failover.finish());
+      this.#times.push(await this.#failover.finish());
       this.#failover = null;
       await this.#rest();
     }
@@ -324,7 +333,7 @@ export class ProgramRun {
 
   /** Whether a process that has lost the Lease still runs, and has not been caught at a late write. */
   #isFormerLeaderSuspect(): boolean {
-    const { election } = this;
+    const election = this.#election;
     return election.errors.length === 0 && this.#replicas.some((_, index) => election.deadlineMs(index + 1) !== null);
   }
 
@@ -338,7 +347,7 @@ export class ProgramRun {
     const change = this.history.take({ key, object: read(value), former: read(previous), revision });
     if (change === null) return;
     this.#activeMs = this.#cluster.nowMs();
-    if (change.step > 0 && isCompared(change)) this.busyMs[change.step] = this.#activeMs - this.#stepBegunMs;
+    if (change.step > 0 && isCompared(change)) this.#busyMs[change.step] = this.#activeMs - this.#stepBegunMs;
   }
 
   #noteRequest(number: number, request: ProgramRequest): void {
@@ -355,13 +364,13 @@ export class ProgramRun {
 
   #noteWrite({ verb, resource, namespace, name, body }: ResourceRequest): void {
     const own = name === '' && body !== null ? nameInBody(body.encoding, body.bytes) : name;
-    const place = [namespace, own].filter((part) => part !== '').join('/');
-    this.#written.add(`${resource} ${place}`);
-    this.trace.note(`you ${verbs[verb] ?? 'changed'} ${resource} ${place}`);
+    const path = [namespace, own].filter((part) => part !== '').join('/');
+    this.#written.add(`${resource} ${path}`);
+    this.#trace.note(`you ${verbs[verb] ?? 'changed'} ${resource} ${path}`);
   }
 
   /** Returns the changes of the objects that the scenario has written, by step. */
   #scenarioChanges(): ReturnType<ObjectHistory['steps']> {
-    return this.history.steps(({ resource, place }) => this.#written.has(`${resource} ${place}`));
+    return this.history.steps(({ resource, path }) => this.#written.has(`${resource} ${path}`));
   }
 }

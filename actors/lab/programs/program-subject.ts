@@ -2,8 +2,7 @@
 import { requestFaults, type Trial } from '../../../src/tools/lab/engine/trial.ts';
 import type { Difference } from '../../../src/tools/lab/programs/end-state.ts';
 import type { ObjectChange } from '../../../src/tools/lab/programs/object-history.ts';
-import { faultsText, parseFaults } from '../../../src/tools/lab/programs/program-fault.ts';
-import type { ProgramResult } from '../../../src/tools/lab/programs/program-report.ts';
+import { parseFaults } from '../../../src/tools/lab/programs/program-fault.ts';
 import { bareVerdict, findingOf } from '../../../src/tools/lab/stress/verdict.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { type ClusterOptions, ClusterOptionsError } from '../../cluster/options/options.ts';
@@ -35,14 +34,8 @@ export async function programSubject(trial: Trial): Promise<TrialSubject> {
       const run = new ProgramRun(setup, cluster, faults);
       try {
         const problems = await run.play().then(() => settle(setup, run, cluster), problemsOf);
-        const { record, isTriggered, output, times, exits, busyMs, election, trace, history } = run;
-        const errors = [...election.errors, ...problems.map(({ text }) => text)];
-        const program: ProgramResult = {
-          ...{ faults: faultsText(faults), errors, failed: errors.length === 0 ? 0 : 1, runs: 1, isTriggered },
-          ...{ output, times, exits, writes: [...election.writes], steps: trace.lines },
-          ...{ record, busyMs: [...busyMs], changes: [...history.changes] },
-        };
-        const finding = findingOf('program', `it survives '${program.faults}'`, errors);
+        const program = run.result(problems.map(({ text }) => text));
+        const finding = findingOf('program', `it survives '${program.faults}'`, program.errors);
         return { program, verdict: bareVerdict([finding], 0, cluster.nowMs()) };
       } finally {
         await run.close();

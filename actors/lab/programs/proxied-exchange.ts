@@ -23,7 +23,6 @@ export class ProxiedExchange {
   /** The answer whose body flows to the program. */
   #passed: IncomingMessage | null = null;
   #isHeld = false;
-  #accept: OutgoingHttpHeaders = {};
 
   constructor(request: IncomingMessage, response: ServerResponse, body: Uint8Array, upstream: Upstream) {
     this.method = request.method ?? 'GET';
@@ -43,22 +42,17 @@ export class ProxiedExchange {
     return this.#request.socket.destroyed;
   }
 
-  /** Asks the cluster for an answer in JSON. Clients that prefer protobuf accept it, too. */
-  acceptJson(): void {
-    this.#accept = { accept: 'application/json' };
-  }
-
   /** Calls `run` when the program has got the whole answer, or has gone. */
   onEnd(run: () => void): void {
     this.#response.once('close', run);
   }
 
-  /** Sends the request to the cluster, with another target if given. Resolves with the head of the answer. */
-  send(target = this.target): Promise<IncomingMessage> {
+  /** Sends the request to the cluster, with another target or headers if given. Resolves with the answer's head. */
+  send(target = this.target, changed: OutgoingHttpHeaders = {}): Promise<IncomingMessage> {
     return new Promise((resolve, reject) => {
       const { url, agent } = this.#upstream;
       const length = this.body.length === 0 ? {} : { 'content-length': this.body.length };
-      const headers = { ...forwardedHeaders(this.#request, this.#upstream.token), ...length, ...this.#accept };
+      const headers = { ...forwardedHeaders(this.#request, this.#upstream.token), ...length, ...changed };
       const upstream = openRequest(new URL(target, url), { agent, method: this.method, headers }, resolve);
       upstream.on('error', reject);
       // A program that has gone no longer needs its watches. A write that is on its way continues.

@@ -1,7 +1,7 @@
 /** Faults of programs are found again by their text, and equal ends of runs never differ. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { differencesOf, endStateOf, noiseOf } from '../../../src/tools/lab/programs/end-state.ts';
+import { comparisonWith } from '../../../src/tools/lab/programs/end-state.ts';
 import { ObjectHistory } from '../../../src/tools/lab/programs/object-history.ts';
 import {
   failoverActions,
@@ -67,15 +67,9 @@ function endOf(changes: readonly { key: string; size: number | null }[], run: nu
 
 test('runs with the same changes have the same end, and one with an additional object has not', () => {
   const property = fc.property(fc.array(change, { maxLength: 12 }), (changes) => {
-    const [one, other, third] = [1, 2, 3].map((run) => endOf(changes, run));
-    const noise = noiseOf(
-      (each) => endStateOf(one ?? [], each),
-      (each) => endStateOf(other ?? [], each),
-    );
-    const usual = endStateOf(one ?? [], noise);
-    expect(differencesOf(usual, endStateOf(third ?? [], noise), noise)).toEqual([]);
-    const more = endOf([...changes, { key: 'd', size: 1 }], 3);
-    expect(differencesOf(usual, endStateOf(more, noise), noise)).toHaveLength(1);
+    const compare = comparisonWith(endOf(changes, 1), endOf(changes, 2));
+    expect(compare(endOf(changes, 3))).toEqual([]);
+    expect(compare(endOf([...changes, { key: 'd', size: 1 }], 3))).toHaveLength(1);
   });
   fc.assert(property, { seed: 1 });
 });

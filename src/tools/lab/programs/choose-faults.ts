@@ -61,7 +61,7 @@ export function chooseFaults(record: RunRecord): readonly ProgramFault[] {
   return ranked.toSorted((left, right) => left.rank - right.rank).map(({ fault }) => fault);
 }
 
-/** Returns restarts at a server whose caches are all stale. That is more than one fault, so single faults come first. */
+/** Returns restarts at a server whose caches are all stale. That is more than one fault, so they come with pairs. */
 export function chooseStaleServers(record: RunRecord): readonly ProgramFault[] {
   return chooseFaults(record).flatMap((fault) =>
     fault.type === 'staleCache' ? [{ ...fault, type: 'staleServer' }] : [],

@@ -24,17 +24,7 @@ interface StepCounts {
 }
 
 /** The objects by name: `secret/shop`, or `pod/web-*`. */
-export type EndState = ReadonlyMap<string, Entry>;
-
-/** What differs between two runs without faults. */
-export interface Noise {
-  /** Beginnings of names that end at random, although the objects have no `generateName`. */
-  readonly prefixes: readonly string[];
-  /** Names and fields whose differences are ignored. */
-  readonly ignored: ReadonlySet<string>;
-}
-
-export const noNoise: Noise = { prefixes: [], ignored: new Set() };
+type EndState = ReadonlyMap<string, Entry>;
 
 /** Fields that the cluster chooses, by kind. */
 const chosen: Readonly<Record<string, readonly string[]>> = {
@@ -49,8 +39,8 @@ const replaced: ReadonlySet<string> = new Set(['controllerrevisions', 'pods', 'r
 const random =
   /[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}|\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)|(?<=kube-api-access-)[a-z0-9]{5}/g;
 
-/** Returns the state after all these changes of a run. */
-export function endStateOf(changes: readonly ObjectChange[], noise: Noise = noNoise): EndState {
+/** Returns the state after all changes of a run. Names that begin with one of `prefixes` end at random. */
+function endStateOf(changes: readonly ObjectChange[], prefixes: readonly string[]): EndState {
   const groups = new Map<
     string,
     { readonly present: Map<string, ObjectState>; readonly steps: Map<number, StepCounts> }
@@ -58,7 +48,7 @@ export function endStateOf(changes: readonly ObjectChange[], noise: Noise = noNo
   for (const { key, step, before, after } of changes) {
     const state = after ?? before;
     if (state === null) continue;
-    const name = steadyName(state, noise);
+    const name = steadyName(state, prefixes);
     const group = groups.get(name) ?? { present: new Map(), steps: new Map() };
     groups.set(name, group);
     if (after === null) group.present.delete(key);
@@ -75,29 +65,24 @@ export function endStateOf(changes: readonly ObjectChange[], noise: Noise = noNo
   return new Map(entries);
 }
 
-/** Returns what differs between the ends of two runs without faults. `run` returns the end of each under a noise. */
-export function noiseOf(one: (noise: Noise) => EndState, other: (noise: Noise) => EndState): Noise {
-  const [left, right] = [one(noNoise), other(noNoise)];
-  const prefixes = commonBeginnings(
-    [...left.keys()].filter((name) => !right.has(name)),
-    [...right.keys()].filter((name) => !left.has(name)),
-  );
-  const grouped: Noise = { prefixes, ignored: new Set() };
-  const ignored = differencesOf(one(grouped), other(grouped), grouped).map(({ place }) => place);
-  return { prefixes, ignored: new Set(ignored) };
-}
-
 /** Returns a function that compares the changes of a run with those of two runs without faults. */
 export function comparisonWith(
   one: readonly ObjectChange[],
   other: readonly ObjectChange[],
 ): (changes: readonly ObjectChange[]) => readonly Difference[] {
-  const noise = noiseOf(
-    (each) => endStateOf(one, each),
-    (each) => endStateOf(other, each),
+  const [left, right] = [endStateOf(one, []), endStateOf(other, [])];
+  const prefixes = commonBeginnings(
+    [...left.keys()].filter((name) => !right.has(name)),
+    [...right.keys()].filter((name) => !left.has(name)),
   );
-  const expected = endStateOf(one, noise);
-  return (changes) => differencesOf(expected, endStateOf(changes, noise), noise);
+  const expected = endStateOf(one, prefixes);
+  const compare = (changes: readonly ObjectChange[]): readonly Difference[] => {
+    const found = endStateOf(changes, prefixes);
+    const names = [...new Set([...expected.keys(), ...found.keys()])].toSorted();
+    return names.flatMap((name) => entryDifferences(name, expected.get(name) ?? none, found.get(name) ?? none));
+  };
+  const noise = new Set(compare(other).map(({ subject }) => subject));
+  return (changes) => compare(changes).filter(({ subject }) => !noise.has(subject));
 }
 
 /** Whether a change alters something that is compared. The renewal of a timestamp does not. */
@@ -108,17 +93,10 @@ export function isCompared({ before, after }: ObjectChange): boolean {
 
 export interface Difference {
   /** A name, or a name and a field. */
-  readonly place: string;
+  readonly subject: string;
   readonly text: string;
   /** Whether the program cannot correct it any more. */
   readonly isLasting: boolean;
-}
-
-/** Returns what is different in `found`. `usual` is the end of a run without faults. */
-export function differencesOf(usual: EndState, found: EndState, { ignored }: Noise): readonly Difference[] {
-  const names = [...new Set([...usual.keys(), ...found.keys()])].toSorted();
-  const differences = names.flatMap((name) => entryDifferences(name, usual.get(name) ?? none, found.get(name) ?? none));
-  return differences.filter(({ place }) => !ignored.has(place));
 }
 
 /** Stands for a field: whether the object is being deleted. */
@@ -129,13 +107,13 @@ function entryDifferences(name: string, usual: Entry, found: Entry): readonly Di
   // What the cluster has made for itself can differ, and says nothing about the program.
   if (isUntouched(usual) && isUntouched(found)) return [];
   if (usual.count !== found.count)
-    return [{ place: name, text: countText(name, usual.count, found.count), isLasting: false }];
+    return [{ subject: name, text: countText(name, usual.count, found.count), isLasting: false }];
   const paths = [...new Set([...usual.fields.keys(), ...found.fields.keys()])];
   const fields = paths.flatMap((path) => {
     const [expected = 'absent', value = 'absent'] = [usual.fields.get(path), found.fields.get(path)];
     return expected === value
       ? []
-      : [{ place: `${name} ${path}`, text: fieldText(name, path, value, expected), isLasting: false }];
+      : [{ subject: `${name} ${path}`, text: fieldText(name, path, value, expected), isLasting: false }];
   });
   return [...fields, ...lossesOf(name, usual, found)];
 }
@@ -163,7 +141,7 @@ function lossesOf(name: string, usual: Entry, found: Entry): readonly Difference
       deletionsUntil(found, step) <= deletionsUntil(usual, step) ||
       countAfter(usual, step) === 0;
     const text = `${name} was deleted in step ${step}, and created again; it stays if nothing goes wrong`;
-    return isMeant ? [] : [{ place: `${name} deleted`, text, isLasting: true }];
+    return isMeant ? [] : [{ subject: `${name} deleted`, text, isLasting: true }];
   });
 }
 
@@ -245,7 +223,7 @@ function comparedStatus({ kind, status = {} }: JsonObject): Json {
 }
 
 /** Returns the name of an object with `*` in place of its random parts. */
-function steadyName({ name, object }: ObjectState, { prefixes }: Noise): string {
+function steadyName({ name, object }: ObjectState, prefixes: readonly string[]): string {
   const { generateName, name: own } = metadataOf(object);
   const steady = name.replaceAll(random, '*');
   if (typeof generateName === 'string' && generateName !== '') return steady.replace(String(own), `${generateName}*`);

@@ -1,6 +1,6 @@
 /**
- * Injection points in the run of a program: one of its requests, described so that it is found again in another run. Running
- * numbers would differ, because real threads and processes never send all requests in the same order.
+ * Injection points: the requests of a program, described so that they are found again in another run. Running numbers
+ * would differ, because real threads and processes never send all requests in the same order.
  */
 
 /** What a program asks for, without a number. */

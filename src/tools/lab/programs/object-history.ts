@@ -23,7 +23,7 @@ export interface ObjectState {
   /** The plural, as in a request. */
   readonly resource: string;
   /** `default/shop`, as in a request. */
-  readonly place: string;
+  readonly path: string;
   readonly uid: string;
   readonly isDeleting: boolean;
   readonly object: JsonObject;
@@ -156,7 +156,7 @@ function stateOf(key: string, object: JsonObject): ObjectState {
   return {
     name: isElsewhere ? `${short} in ${String(namespace)}` : short,
     resource,
-    place: namespace === undefined ? String(name) : `${String(namespace)}/${String(name)}`,
+    path: namespace === undefined ? String(name) : `${String(namespace)}/${String(name)}`,
     uid: String(uid),
     isDeleting: deletionTimestamp !== undefined,
     object,

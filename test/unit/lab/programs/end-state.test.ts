@@ -1,13 +1,7 @@
 /** What differs between the ends of two runs, and what an old list lacks. */
 import { expect, test } from 'vitest';
 import type { JsonObject } from '../../../../src/kubernetes/api/json/json.ts';
-import {
-  differencesOf,
-  endStateOf,
-  isCompared,
-  noiseOf,
-  noNoise,
-} from '../../../../src/tools/lab/programs/end-state.ts';
+import { comparisonWith, isCompared } from '../../../../src/tools/lab/programs/end-state.ts';
 import { lagOf, ObjectHistory } from '../../../../src/tools/lab/programs/object-history.ts';
 
 /** One change: the step, the name of a secret, and its new content. Null deletes it. */
@@ -31,8 +25,8 @@ function historyOf(steps: readonly Step[]): ObjectHistory {
 }
 
 function textsOf(usual: readonly Step[], found: readonly Step[]): readonly string[] {
-  const [left, right] = [usual, found].map((steps) => endStateOf(historyOf(steps).changes));
-  return differencesOf(left ?? new Map(), right ?? new Map(), noNoise).map(({ text }) => text);
+  const { changes } = historyOf(usual);
+  return comparisonWith(changes, changes)(historyOf(found).changes).map(({ text }) => text);
 }
 
 test('missing objects, other counts and other fields are reported', () => {
@@ -130,12 +124,7 @@ test('what differs between two runs without faults is ignored later', () => {
     [1, `job-${end}`, {}],
   ];
   const [one, other] = [historyOf(run('x', 'q1')), historyOf(run('y', 'r2'))];
-  const noise = noiseOf(
-    (each) => endStateOf(one.changes, each),
-    (each) => endStateOf(other.changes, each),
-  );
-  const differences = (steps: readonly Step[]) =>
-    differencesOf(endStateOf(one.changes, noise), endStateOf(historyOf(steps).changes, noise), noise);
+  const differences = (steps: readonly Step[]) => comparisonWith(one.changes, other.changes)(historyOf(steps).changes);
   expect(differences(run('z', 's3'))).toEqual([]);
   expect(differences([...run('z', 's3'), [1, 'job-t4', {}]]).map(({ text }) => text)).toEqual([
     'there are 2 secret/job-*; there are 1 if nothing goes wrong',
@@ -155,5 +144,5 @@ test('an old list still has deleted objects, and lacks new ones', () => {
   expect(lagAt(2)).toEqual(['still has the former secret/shop, which is being deleted', 'lacks secret/page']);
   expect(lagAt(3)).toEqual(['lacks secret/shop', 'lacks secret/page']);
   expect(lagAt(5)).toEqual([]);
-  expect(history.steps(({ place }) => place === 'default/shop').map((changes) => changes.length)).toEqual([0, 1, 2, 1]);
+  expect(history.steps(({ path }) => path === 'default/shop').map((changes) => changes.length)).toEqual([0, 1, 2, 1]);
 });
