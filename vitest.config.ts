@@ -18,6 +18,8 @@ const long = [
   'test/kubectl/storage.test.ts',
   'test/kubectl/streams.test.ts',
   'test/sim/lab/checks.test.ts',
+  'test/sim/lab/concurrency-examples.test.ts',
+  'test/sim/lab/flood.test.ts',
   'test/sim/lab/lies.test.ts',
   'test/sim/lab/stories.test.ts',
   'test/sim/lab/stress.test.ts',

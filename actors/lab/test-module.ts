@@ -1,8 +1,10 @@
 /** Options of a test that a module exports by default, because they contain functions. */
+
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
 import { loadModule } from '../io/load-module.ts';
+import { patchClock } from './timers/patch-clock.ts';
 
 export interface TestModule {
   /** An ES module whose default export has the options: a path, or a `file:` URL. */
@@ -28,10 +30,14 @@ export async function importOptions<Options>(module: string | URL, { needed, exa
   const path = pathOfModule(module);
   imports += 1;
   let exported: { readonly default?: unknown };
+  // Libraries keep what they find when they are loaded: V1MicroTime of @kubernetes/client-node extends Date.
+  const restoreClock = patchClock();
   try {
     exported = (await loadModule(`${pathToFileURL(path).href}?run=${imports}`)) as { readonly default?: unknown };
   } catch (cause) {
     throw new ClusterOptionsError(`${path} cannot be imported: ${(cause as Error).message}`);
+  } finally {
+    restoreClock();
   }
   const { default: options } = exported;
   if (typeof options === 'object' && options !== null && needed.some((name) => name in options))

@@ -19,7 +19,7 @@ async function renew(leases, identity) {
     return 1;
   }
   const isOwn = lease.spec.holderIdentity === identity;
-  if (!isOwn && Date.now() < lease.spec.renewTime.getTime() + leaseDurationSeconds * 1_000) return null;
+  if (!isOwn && Date.now() < new Date(lease.spec.renewTime).getTime() + leaseDurationSeconds * 1_000) return null;
   const leaseTransitions = lease.spec.leaseTransitions + (isOwn ? 0 : 1);
   await leases.replaceNamespacedLease({ ...place, body: { ...lease, spec: { ...spec, leaseTransitions } } });
   return leaseTransitions;

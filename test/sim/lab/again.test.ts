@@ -45,7 +45,7 @@ test('the story of a violation has the write without an answer, the kill, and th
       messages.find(({ type, names }) => type === 'put' && names.includes(seat) && names.includes(customer)),
     )
     .toSorted((left, right) => (left?.number ?? 0) - (right?.number ?? 0));
-  expect(text).toMatch(new RegExp(`killed; the client gets no answer to ${one?.number}\\b[^]* ${other?.number} `));
+  expect(text).toMatch(new RegExp(`killed.*; client-\\d gets no answer to ${one?.number}\\b[^]* ${other?.number} `));
   const append = messages.find(({ type, names }) => type === 'append' && names.includes(customer));
   expect(append?.cause).toBe(one?.number);
   expect(run.toHtml()).toContain(`put ${one?.names.join(' = ')}`);

@@ -217,6 +217,15 @@ describe('what is asked for', () => {
     ],
     ['faults run plan.yaml', { type: 'runFaults', ...inText, request: { plan: 'plan.yaml', seed: null } }],
     ['faults list', { type: 'listFaults', output: 'text' }],
+    ['faults kinds', { type: 'listFaultKinds', output: 'text' }],
+    [
+      'faults inject kill leader for=1s',
+      {
+        type: 'injectFault',
+        ...inText,
+        command: { type: 'injectFault', kind: 'kill', target: 'leader', fields: ['for=1s'] },
+      },
+    ],
     [
       'lock build --try -- make -j2 --name x',
       {

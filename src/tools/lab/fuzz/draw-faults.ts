@@ -33,6 +33,12 @@ const newLeadersChance = 0.3;
 /** The last faults of a run need time to have an effect. */
 const faultyPart = 0.85;
 const gapsMs = [300, 600, 1_200];
+/** Faults that are repeated are shorter than an election, about as long as one, or longer. */
+const lengthsMs = [
+  [20, 100, 300],
+  [100, 300, 1_000],
+  [300, 1_000, 2_000],
+];
 const stepsMax = 20;
 /** The faults that the other members can get around. */
 const lastingFaults: ReadonlySet<FaultName> = new Set([
@@ -68,31 +74,39 @@ export function drawChoice(names: TargetNames, random: Random, among = faultChoi
 
 /** Returns a fault of any length for one of the targets. */
 export function drawFault(choice: FaultChoice, names: TargetNames, seconds: number, random: Random): FaultAction {
-  const target = drawTarget(choice, names, leaderChance, random);
-  return faultKinds[choice.fault].draw(target, `${random.pick(drawLengths([choice], seconds, random))}ms`, random);
+  const lengthMs = isLong(choice, random) ? longMs(seconds, random) : random.pick(random.pick(lengthsMs));
+  return faultKinds[choice.fault].draw(drawTarget(choice, names, leaderChance, random), `${lengthMs}ms`, random);
 }
 
-/** Returns the faults of a new run, at random times. */
+/** Returns the faults of a new run: short ones at random times, or a long one, or both. */
 export function drawSteps(
-  chosen: readonly FaultChoice[],
+  [first, ...others]: readonly [FaultChoice, ...FaultChoice[]],
   names: TargetNames,
   seconds: number,
   random: Random,
 ): readonly FaultStep[] {
-  const lengthsMs = drawLengths(chosen, seconds, random);
+  const links = random.pick([[], [oneBehind(seconds)], [slowLinks(seconds, 1, 20)], [slowLinks(seconds, 20, 100)]]);
+  if (!isLong(first, random)) return [...links, ...repeated([first, ...others], names, seconds, random)];
+  // It ends before the run does, because many bugs show when a member returns.
+  const at = `${Math.round((0.05 + 0.25 * random.fraction()) * seconds * 1_000)}ms`;
+  const target = drawTarget(first, names, leaderChance, random);
+  const long = { at, ...faultKinds[first.fault].draw(target, `${longMs(seconds, random)}ms`, random) };
+  return [...links, long, ...(others.length === 0 ? [] : repeated(others, names, seconds, random))];
+}
+
+function repeated(chosen: readonly FaultChoice[], names: TargetNames, seconds: number, random: Random): FaultStep[] {
+  const lengths = random.pick(lengthsMs);
   const lastMs = seconds * 1_000 * faultyPart;
-  // Long faults would otherwise hold all members down together.
-  const gapMs = Math.min(lastMs, Math.max(random.pick(gapsMs), lastMs / stepsMax, Math.min(...lengthsMs) / 2));
+  const gapMs = Math.min(lastMs, Math.max(random.pick(gapsMs), lastMs / stepsMax));
   const shareOfLeader = random.pick([0, leaderChance, 1]);
   const draw = (choice: FaultChoice, share: number): FaultAction =>
-    faultKinds[choice.fault].draw(drawTarget(choice, names, share, random), `${random.pick(lengthsMs)}ms`, random);
+    faultKinds[choice.fault].draw(drawTarget(choice, names, share, random), `${random.pick(lengths)}ms`, random);
   const steps = Array.from({ length: Math.floor(lastMs / gapMs) }, (_, index): FaultStep => {
     return { at: `${Math.round((index + random.fraction()) * gapMs)}ms`, ...draw(random.pick(chosen), shareOfLeader) };
   });
-  const links = random.pick([[], [oneBehind(seconds)], [slowLinks(seconds, 1, 20)], [slowLinks(seconds, 20, 100)]]);
-  if (!random.chance(newLeadersChance)) return [...links, ...steps];
+  if (!random.chance(newLeadersChance)) return steps;
   const timing = { when: 'leaderElected', at: `${random.pick([0, 10, 50])}ms`, times: steps.length + 1 } as const;
-  return [...links, ...steps, { ...timing, ...draw(random.pick(chosen), 1) }];
+  return [...steps, { ...timing, ...draw(random.pick(chosen), 1) }];
 }
 
 /** Returns a fault that stays until the rest of the cluster has converged, in a run with the option `liveness`. */
@@ -103,12 +117,14 @@ export function drawLasting(target: string, seconds: number, random: Random): Fa
   return { at, ...faultKinds[random.pick(kinds).fault].draw(target, '1h', random) };
 }
 
-/** Faults are shorter than an election, about as long as one, or so long that leases and grace periods end. */
-function drawLengths(chosen: readonly FaultChoice[], seconds: number, random: Random): readonly number[] {
-  const long = [0.3, 0.5, 0.8].map((share) => Math.max(1_500, Math.round(share * seconds * 1_000)));
-  // Only masters have elections. The others mostly show their bugs when somebody has given up on them.
-  if (chosen.some(({ target }) => target === 'client' || target === 'node') && random.chance(0.5)) return long;
-  return random.pick([[20, 100, 300], [100, 300, 1_000], [300, 1_000, 2_000], long]);
+/** Clients and nodes mostly show their bugs when the others have given up on them. */
+function isLong({ target }: FaultChoice, random: Random): boolean {
+  return random.chance(target === 'client' || target === 'node' ? 0.7 : 0.2);
+}
+
+/** A long fault is meant to outlast leases and grace periods. */
+function longMs(seconds: number, random: Random): number {
+  return Math.max(1_500, Math.round(random.pick([0.35, 0.5, 0.65]) * seconds * 1_000));
 }
 
 function drawTarget({ target }: FaultChoice, names: TargetNames, shareOfLeader: number, random: Random): string {

@@ -155,11 +155,11 @@ export class WorkloadGenerator implements FuzzGenerator {
    * Chooses the faults of a run. One of them is new, until all have been drawn. The cluster is not the suspect in the
    * test of a user, so half of its runs have faults of its clients.
    */
-  #choose(names: TargetNames, isOwn: boolean): readonly FaultChoice[] {
+  #choose(names: TargetNames, isOwn: boolean): readonly [FaultChoice, FaultChoice] {
     const random = this.#random;
     const any = (): FaultChoice => must(drawChoice(names, random), 'every cluster has a master');
     const first = isOwn && random.chance(0.5) ? drawChoice(names, random, clientChoices) : undefined;
-    const chosen = [first ?? any(), drawChoice(names, random, this.#undrawn) ?? any()];
+    const chosen = [first ?? any(), drawChoice(names, random, this.#undrawn) ?? any()] as const;
     this.#undrawn = this.#undrawn.filter((choice) => !chosen.includes(choice));
     return chosen;
   }

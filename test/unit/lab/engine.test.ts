@@ -1,0 +1,66 @@
+/** The loop of all searches, and the files of failures. */
+import { expect, test } from 'vitest';
+import { runEach, search } from '../../../actors/lab/engine/search.ts';
+import { type Failure, failureText, parseFailure } from '../../../src/tools/lab/engine/failure.ts';
+import { listed } from '../../../src/tools/lab/engine/generator.ts';
+import { faultNames } from '../../../src/tools/lab/faults/kinds.ts';
+import { describeKinds, planOfTyped } from '../../../src/tools/lab/faults/typed-fault.ts';
+
+async function after<T>(turns: number, value: T): Promise<T> {
+  for (let turn = 0; turn < turns; turn += 1) await null;
+  return value;
+}
+
+test('trials run side by side, and their results keep their order', async () => {
+  const ended: number[] = [];
+  const options = { threads: 2, onResult: (turns: number) => ended.push(turns) };
+  expect(await runEach([90, 1, 2], (turns) => after(turns, -turns), options)).toEqual([-90, -1, -2]);
+  expect(ended).toEqual([1, 2, 90]);
+});
+
+test('a generator without a trial is asked again when a running one has ended', async () => {
+  const waiting = [1];
+  const ran: number[] = [];
+  const generator = {
+    next: () => waiting.pop() ?? null,
+    learn: (trial: number) => trial < 3 && waiting.push(trial + 1),
+  };
+  await search(generator, async (trial) => ran.push(trial), { threads: 4 });
+  expect(ran).toEqual([1, 2, 3]);
+});
+
+test('a search ends at its limits, and at the first error', async () => {
+  expect(await runEach([1, 2, 3], async (trial) => trial, { runsMax: 2 })).toEqual([1, 2]);
+  const interrupt = new AbortController();
+  const run = async (trial: number) => (trial === 2 ? interrupt.abort() : trial);
+  expect(await runEach([1, 2, 3], run, { signal: interrupt.signal })).toEqual([1]);
+  await expect(
+    search(listed([1, 2]), (trial) => Promise.reject(new Error(`${trial}`)), { threads: 2 }),
+  ).rejects.toThrow('1');
+});
+
+test('a file with the former fields is read as a trial', () => {
+  const kill = { kill: 'leader', for: '1s' };
+  const common = { version: '1', violated: [], seed: 3, module: null, options: {}, moments: [], trace: 'a' };
+  const read = (fields: object) => parseFailure(failureText({ ...common, ...fields } as unknown as Failure), 'f', '1');
+  expect(read({ placed: { seed: 3, steps: [kill] }, changes: [] })).toMatchObject({
+    subject: 'workloads',
+    steps: [kill],
+  });
+  expect(read({ placed: null, changes: [], crashes: 'late watch 1, then refusal of request 2' })).toMatchObject({
+    subject: 'controller',
+    steps: [{ request: 'late watch 1' }, { request: 'refusal of request 2' }],
+  });
+});
+
+test('each kind of fault can be typed', () => {
+  expect(describeKinds().map(({ name }) => name)).toEqual(faultNames);
+  expect(
+    planOfTyped({ kind: 'delay', target: 'random node', fields: ['by=[1ms, 9ms]', 'for=3s', 'oneWay=true'] }),
+  ).toEqual({
+    steps: [{ delay: 'random node', by: ['1ms', '9ms'], for: '3s', oneWay: true }],
+  });
+  expect(planOfTyped({ kind: 'addMasters', target: '2', fields: [] }).steps).toEqual([{ addMasters: 2 }]);
+  expect(() => planOfTyped({ kind: 'kill', target: 'leader', fields: ['3s'] })).toThrow('fields such as for=3s');
+  expect(() => planOfTyped({ kind: 'burn', target: 'leader', fields: [] })).toThrow('one fault of kill, pause');
+});
