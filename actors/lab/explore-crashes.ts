@@ -18,13 +18,13 @@ import { replayAdvice } from '../../src/tools/lab/engine/failure.ts';
 import type { Trial } from '../../src/tools/lab/engine/trial.ts';
 import { violationsOf } from '../../src/tools/lab/engine/violation.ts';
 import type { ProgramReport } from '../../src/tools/lab/programs/program-report.ts';
-import { type CrashModuleOptions, type CrashOptions, completeOptions } from './crashes/options.ts';
+import { type CrashModuleOptions, type CrashOptions, completeOptions, givenCrashOptions } from './crashes/options.ts';
 import { checkSavable, testOf, writeFailure } from './engine/failure-file.ts';
 import type { TrialResult } from './engine/run-trial.ts';
 import { runTrial } from './engine/run-trial.ts';
 import { runEach } from './engine/search.ts';
 import { exploreProgram } from './explore-program.ts';
-import { checkArguments, givenCrashOptions } from './lab-calls.ts';
+import { checkArguments } from './lab-calls.ts';
 import type { ProgramCrashOptions, ProgramModuleOptions } from './programs/options.ts';
 
 const pairsMaxUsual = 500;

@@ -3,6 +3,7 @@
  * failovers. Runs the program through a scenario without faults, to learn what it asks for and how it ends. Then
  * repeats the scenario with faults, each time in a new cluster.
  */
+
 import { type Failure, replayAdvice } from '../../src/tools/lab/engine/failure.ts';
 import { requestFaults, type Trial } from '../../src/tools/lab/engine/trial.ts';
 import { chooseFaults, choosePairs, chooseStaleServers } from '../../src/tools/lab/programs/choose-faults.ts';
@@ -14,8 +15,9 @@ import { ClusterOptionsError } from '../cluster/options/options.ts';
 import { checkSavable, testOf, writeFailure } from './engine/failure-file.ts';
 import { runTrial } from './engine/run-trial.ts';
 import { runEach, search } from './engine/search.ts';
-import { checkArguments, programOptions } from './lab-calls.ts';
+import { checkArguments } from './lab-calls.ts';
 import type { ProgramCrashOptions, ProgramModuleOptions } from './programs/options.ts';
+import { programOptions } from './programs/options.ts';
 import type { ProgramSetup } from './programs/program-subject.ts';
 import { readStep } from './programs/scenario.ts';
 import { importOptions } from './test-module.ts';

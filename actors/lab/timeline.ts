@@ -1,13 +1,15 @@
 /** Records the events of a cluster, as text, as a diagram, or for a trace viewer. */
 
 import { Subscription } from 'rxjs';
+import type { Check } from '../../src/base/argument-checks.ts';
+import { numberFrom, options, trueOrFalse } from '../../src/base/argument-checks.ts';
 import { operation } from '../../src/runtime/host/envelope.ts';
 import { type TimelineEntry, timelineText } from '../../src/tools/lab/timeline/entry.ts';
 import { mermaidOf } from '../../src/tools/lab/timeline/mermaid.ts';
 import { perfettoOf } from '../../src/tools/lab/timeline/perfetto.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { type Happening, happeningsOf } from '../cluster/reports/happenings.ts';
-import { checkArguments, runningCluster, timelineOptions } from './lab-calls.ts';
+import { checkArguments, runningCluster } from './lab-calls.ts';
 
 export interface TimelineOptions {
   /** Also records every message between actors. This is costly: there are thousands a second. Default: false. */
@@ -17,6 +19,8 @@ export interface TimelineOptions {
 }
 
 const operationNames = new Map<number, string>(Object.entries(operation).map(([name, code]) => [code, name]));
+
+const timelineOptions: Check = options({ messages: trueOrFalse, entriesMax: numberFrom(1) });
 
 export class Timeline implements Disposable {
   readonly #cluster: Cluster;

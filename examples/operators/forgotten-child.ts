@@ -47,7 +47,7 @@ export async function check({ api }: Cluster): Promise<void> {
   if (pages.length !== 1) throw new Error(`the shop has ${pages.length} pages, not 1`);
 }
 
-/** The test for `threemaster lab hunt`. */
+/** The test for `threemaster lab fuzz`. */
 export default { cluster: { nodes: 0 }, controller: wrong, scenario, check };
 
 function pageOf(site: string, name: { readonly name?: string; readonly generateName?: string }) {

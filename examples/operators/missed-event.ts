@@ -58,7 +58,7 @@ export async function check({ api }: Cluster): Promise<void> {
   if (pages.length > 0) throw new Error(`the site is gone, and ${pages.length} page is left`);
 }
 
-/** The test for `threemaster lab hunt`. */
+/** The test for `threemaster lab fuzz`. */
 export default { cluster: { nodes: 0 }, controller: wrong, scenario, check };
 
 function connect(config: KubeConfig) {

@@ -67,7 +67,7 @@ export async function check({ api }: Cluster): Promise<void> {
   if (metadata.annotations?.['orders'] !== '7') throw new Error('the orders of the shop are lost');
 }
 
-/** The test for `threemaster lab hunt`. */
+/** The test for `threemaster lab fuzz`. */
 export default { cluster: { nodes: 0 }, controller: wrong, scenario, check };
 
 /** Resolves with null if the request fails with this code. */

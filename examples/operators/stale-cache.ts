@@ -44,7 +44,7 @@ export async function check({ api }: Cluster): Promise<void> {
   if (names !== 'disk-2') throw new Error(`disk-2 alone is claimed, and there are: ${names || 'none'}`);
 }
 
-/** The test for `threemaster lab hunt`. */
+/** The test for `threemaster lab fuzz`. */
 export default { cluster: { nodes: 0 }, controller: wrong, scenario, check };
 
 /** Emits all objects of a type: once after the initial list, and after each change. */

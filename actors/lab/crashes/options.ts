@@ -1,9 +1,20 @@
 /** The options of `exploreCrashes` for a controller in simulation. */
 
+import type { Check } from '../../../src/base/argument-checks.ts';
+import {
+  anything,
+  callback,
+  exactFields,
+  fields,
+  pathOrUrl,
+  trueOrFalse,
+  wholeNumber,
+} from '../../../src/base/argument-checks.ts';
 import type { BugName } from '../../../src/base/bugs.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
-import { checkArguments, crashOptions } from '../lab-calls.ts';
+import type { Fields } from '../lab-calls.ts';
+import { bugs, checkArguments, explorationFields, file } from '../lab-calls.ts';
 import { importOptions, type ModuleForm, type TestModule } from '../test-module.ts';
 import type { Controller } from './controller-run.ts';
 
@@ -54,6 +65,22 @@ export interface CrashProgress {
 export type CrashModuleOptions = TestModule & Partial<CrashOptions>;
 
 const crashModule: ModuleForm = { needed: ['controller'], example: '{ controller, scenario, check }' };
+
+const crashFields: Fields<CrashOptions & TestModule> = {
+  controller: anything,
+  scenario: callback,
+  ...explorationFields,
+  module: pathOrUrl,
+  bugs,
+  fakeTimers: trueOrFalse,
+  pairsMax: wholeNumber(1, 1_000_000),
+  failureFile: file,
+};
+
+/** Before the options of a module are added, none is required. */
+export const givenCrashOptions: Check = exactFields({}, crashFields);
+const crashOptions: Check = (value) =>
+  givenCrashOptions(value) ?? fields({ controller: callback, scenario: callback, check: callback })(value);
 
 /** Adds the options of the module, if there is one. Rejects with ClusterOptionsError. */
 export async function completeOptions(given: CrashOptions | CrashModuleOptions): Promise<CrashOptions> {

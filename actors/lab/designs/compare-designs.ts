@@ -1,5 +1,7 @@
 /** Compares any number of designs of a cluster under the same load and the same faults, in simulation. */
 
+import type { Check } from '../../../src/base/argument-checks.ts';
+import { anything, callback, exactFields, options, recordOf, wholeNumber } from '../../../src/base/argument-checks.ts';
 import type { FaultRule } from '../../../src/runtime/host/faults.ts';
 import {
   type DesignRegions,
@@ -12,12 +14,15 @@ import { DesignReport } from '../../../src/tools/lab/designs/report.ts';
 import type { DesignRun } from '../../../src/tools/lab/designs/run.ts';
 import { parseFaultPlan } from '../../../src/tools/lab/faults/parse-plan.ts';
 import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
+import { clusterOptions } from '../../../src/tools/options/table.ts';
 import { Cluster } from '../../cluster/cluster.ts';
+import { signal } from '../../cluster/cluster-calls.ts';
 import { masterName } from '../../cluster/folder/roster.ts';
 import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
 import { nodeName } from '../../cluster/topology/names.ts';
 import { runEach } from '../engine/search.ts';
-import { checkArguments, designOptions, designs as validDesigns } from '../lab-calls.ts';
+import type { Fields } from '../lab-calls.ts';
+import { checkArguments, clusterFields, finite, links, members, positive, roundTripMs, seed } from '../lab-calls.ts';
 import type { OwnWorkload } from '../stress/workloads/own.ts';
 import { type DesignLoad, measureDesign } from './measure-design.ts';
 
@@ -59,6 +64,34 @@ export interface DesignProgress {
 
 /** Writes a key of its own. */
 const put: OwnWorkload = ({ cluster, client }) => cluster.store.put(`lab/${client}`, 'x');
+
+const validDesigns: Check = recordOf(
+  exactFields(
+    {},
+    {
+      ...clusterFields,
+      masters: clusterOptions.masters.check,
+      nodes: clusterOptions.nodes.check,
+      links,
+      faults: anything,
+    },
+    'the options of a cluster, such as { masters: 3 }',
+  ),
+  "designs by name, such as { '3 masters': { masters: 3 } }",
+);
+
+const designOptions: Check = options({
+  regions: exactFields({ roundTripMs }, { members }),
+  workload: callback,
+  clients: recordOf(wholeNumber(1, 1_000)),
+  rate: positive,
+  seconds: finite,
+  faults: anything,
+  seeds: wholeNumber(1, 10_000),
+  firstSeed: seed,
+  onProgress: callback,
+  signal,
+} satisfies Fields<DesignOptions>);
 
 /** Rejects with ClusterOptionsError or FaultPlanError, before the first run, for invalid designs or options. */
 export async function compareDesigns(

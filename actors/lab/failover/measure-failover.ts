@@ -1,16 +1,21 @@
 /** Experiments that measure what happens in clusters when the leading master fails. */
 
+import type { Check } from '../../../src/base/argument-checks.ts';
+import { callback, exactFields, listOf, oneOf, options, text, wholeNumber } from '../../../src/base/argument-checks.ts';
 import type { FaultRule } from '../../../src/runtime/host/faults.ts';
 import { type Regions, regionLinks } from '../../../src/tools/lab/failover/regions.ts';
 import { FailoverReport } from '../../../src/tools/lab/failover/report.ts';
 import type { FailoverSetup } from '../../../src/tools/lab/failover/results.ts';
 import type { FailoverFault, FailoverRound } from '../../../src/tools/lab/failover/round.ts';
+import { clusterOptions } from '../../../src/tools/options/table.ts';
 import { Cluster } from '../../cluster/cluster.ts';
+import { signal } from '../../cluster/cluster-calls.ts';
 import { masterName } from '../../cluster/folder/roster.ts';
 import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
 import { timingOf } from '../../cluster/options/timing.ts';
 import { nodeName } from '../../cluster/topology/names.ts';
-import { checkArguments, comparisonOptions, failoverOptions, setup as validSetup } from '../lab-calls.ts';
+import type { Fields } from '../lab-calls.ts';
+import { checkArguments, clusterFields, clusterOf, links, members, roundTripMs } from '../lab-calls.ts';
 import { measureRound } from './measure-round.ts';
 import { openService } from './traffic.ts';
 
@@ -52,6 +57,23 @@ export interface Setup {
 }
 
 const usualNodes = 2;
+
+const comparisonFields: Fields<ComparisonOptions> = {
+  faults: listOf(oneOf('kill', 'pause', 'partition')),
+  rounds: wholeNumber(1, 10_000),
+  onProgress: callback,
+  signal,
+};
+const comparisonOptions: Check = options(comparisonFields);
+const failoverOptions: Check = options({
+  masters: listOf(clusterOptions.masters.check),
+  cluster: clusterOf,
+  ...comparisonFields,
+});
+const validSetup: Check = exactFields(
+  { name: text(), cluster: exactFields({}, clusterFields) },
+  { links, regions: exactFields({ members, roundTripMs }) },
+);
 
 /**
  * Makes the leading master fail repeatedly, in clusters with different numbers of masters. Resolves with the times of

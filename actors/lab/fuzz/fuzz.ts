@@ -4,19 +4,22 @@
  */
 
 import { join, parse } from 'node:path';
-import { either, exactly, pathOrUrl } from '../../../src/base/argument-checks.ts';
+import type { Check } from '../../../src/base/argument-checks.ts';
+import { callback, either, exactly, numberFrom, options, pathOrUrl, text } from '../../../src/base/argument-checks.ts';
 import type { BugName } from '../../../src/base/bugs.ts';
 import { Random } from '../../../src/base/random.ts';
 import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 import { Fuzzer } from '../../../src/tools/lab/fuzz/fuzzer.ts';
 import type { FuzzProgress, FuzzReport } from '../../../src/tools/lab/fuzz/report.ts';
 import { fuzzReport } from '../../../src/tools/lab/fuzz/report.ts';
+import { signal } from '../../cluster/cluster-calls.ts';
 import { prepareOutputFolder } from '../../io/output-file.ts';
 import type { RecordedTrial } from '../engine/recorded-trial.ts';
 import { reduceTrial } from '../engine/reduce.ts';
 import { search } from '../engine/search.ts';
 import { TrialPool } from '../engine/trial-pool.ts';
-import { checkArguments, fuzzOptions } from '../lab-calls.ts';
+import type { Fields } from '../lab-calls.ts';
+import { bugs, checkArguments, positive, seed, threads } from '../lab-calls.ts';
 import { pathOfModule } from '../test-module.ts';
 import { Findings } from './findings.ts';
 import { generatorFor } from './setups.ts';
@@ -41,6 +44,18 @@ export interface FuzzOptions {
   /** Ends the search at once. The report has what was found until then. */
   readonly signal?: AbortSignal;
 }
+
+const fuzzOptions: Check = options({
+  signal,
+  minutes: positive,
+  runsMax: numberFrom(1),
+  failuresMax: numberFrom(1),
+  threads,
+  seed,
+  folder: text('the path of a folder'),
+  bugs,
+  onProgress: callback,
+} satisfies Fields<FuzzOptions>);
 
 /**
  * `module` exports the options of a test by default, as for `stress` or for a controller of `exploreCrashes`. Null:

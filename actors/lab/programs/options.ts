@@ -1,7 +1,13 @@
 /** The options of the test of a program. */
+
+import type { Check } from '../../../src/base/argument-checks.ts';
+import { accepting, anything, exactFields, listOf, numberFrom, text } from '../../../src/base/argument-checks.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { signal } from '../../cluster/cluster-calls.ts';
 import type { Manifest } from '../../cluster/options/manifest.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
+import type { Fields } from '../lab-calls.ts';
+import { explorationFields, file, positive } from '../lab-calls.ts';
 import type { TestModule } from '../test-module.ts';
 import type { ScenarioStep } from './scenario.ts';
 
@@ -46,3 +52,20 @@ export interface ProgramCrashOptions {
 
 /** The module exports further options by default. Those beside it take precedence. */
 export type ProgramModuleOptions = TestModule & Pick<ProgramCrashOptions, 'program'> & Partial<ProgramCrashOptions>;
+
+export const programOptions: Check = exactFields(
+  { program: listOf(text(), 'a list with a program and its arguments'), scenario: listOf(anything, 'a list of steps') },
+  {
+    ...explorationFields,
+    prepare: accepting(
+      'a function or a list of manifests',
+      (value) => typeof value === 'function' || Array.isArray(value),
+    ),
+    failureFile: file,
+    replicas: explorationFields.faultsPerRun,
+    runsMax: numberFrom(0),
+    minutesMax: positive,
+    quietMs: positive,
+    signal,
+  } satisfies Fields<Omit<ProgramCrashOptions, 'program' | 'scenario'>>,
+);

@@ -1,6 +1,17 @@
 /** Repeats a failed simulated run from its file, with all messages, and runs it with changes. */
 
-import { accepting, listOf, text } from '../../../src/base/argument-checks.ts';
+import type { Check } from '../../../src/base/argument-checks.ts';
+import {
+  accepting,
+  callback,
+  either,
+  exactFields,
+  listOf,
+  numberFrom,
+  options,
+  text,
+  wholeNumber,
+} from '../../../src/base/argument-checks.ts';
 import { FailureFileError } from '../../../src/tools/lab/engine/failure.ts';
 import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 import { type RunViolation, violationsOf } from '../../../src/tools/lab/engine/violation.ts';
@@ -16,9 +27,21 @@ import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { readFailure } from '../engine/failure-file.ts';
 import type { RecordedTrial, RunLog, TrialTask } from '../engine/recorded-trial.ts';
 import { TrialPool } from '../engine/trial-pool.ts';
-import { checkArguments, preventionOptions, runChange } from '../lab-calls.ts';
+import { checkArguments, positive } from '../lab-calls.ts';
 import { clusterAt } from './cluster-at.ts';
 import { findPreventions, type Prevention, type PreventionOptions } from './preventions.ts';
+
+const preventionOptions: Check = options({ runsMax: numberFrom(0), onProgress: callback });
+
+const message = wholeNumber(0, Number.MAX_SAFE_INTEGER);
+
+const runChange: Check = either(
+  'one of { lose }, { late, byMs }, { first } and { kill: { member, at, forMs } }',
+  exactFields({ lose: message }),
+  exactFields({ late: message, byMs: numberFrom(0) }),
+  exactFields({ first: message }),
+  exactFields({ kill: exactFields({ member: text(), at: message }, { forMs: positive }) }),
+);
 
 /**
  * Replays the run of a file that `stress`, `fuzz` or `exploreCrashes` has written. Rejects with FailureFileError if

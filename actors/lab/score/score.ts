@@ -4,6 +4,8 @@
  */
 
 import { join } from 'node:path';
+import type { Check } from '../../../src/base/argument-checks.ts';
+import { callback, options, text, wholeNumber } from '../../../src/base/argument-checks.ts';
 import { type BugName, bugNames } from '../../../src/base/bugs.ts';
 import { listed } from '../../../src/tools/lab/engine/generator.ts';
 import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
@@ -21,7 +23,8 @@ import type { FailedTrial } from '../engine/reduce.ts';
 import type { TrialResult } from '../engine/run-trial.ts';
 import { runEach, search } from '../engine/search.ts';
 import { TrialPool } from '../engine/trial-pool.ts';
-import { checkArguments, scoreOptions } from '../lab-calls.ts';
+import type { Fields } from '../lab-calls.ts';
+import { bugs, checkArguments, threads } from '../lab-calls.ts';
 import { scoreTrials } from './score-trials.ts';
 
 export interface ScoreOptions {
@@ -40,6 +43,15 @@ export interface ScoreOptions {
 }
 
 const seedsDefault = 20;
+
+const scoreOptions: Check = options({
+  bugs,
+  seeds: wholeNumber(0, 1_000_000),
+  control: wholeNumber(0, 1_000_000),
+  threads,
+  folder: text('the path of a folder'),
+  onProgress: callback,
+} satisfies Fields<ScoreOptions>);
 
 /** Rejects with ClusterOptionsError for invalid options. */
 export async function score(options: ScoreOptions = {}): Promise<ScoreReport> {
