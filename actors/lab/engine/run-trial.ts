@@ -40,16 +40,21 @@ export async function runTrial(trial: Trial, observer: TrialObserver = {}): Prom
   const subject = await subjects[trial.subject](trial);
   const interceptor = new MessageInterceptor(trial, observer.delays ?? null);
   const inspector = observer.inspect?.(interceptor) ?? interceptor;
-  await using cluster = await (seed === null
+  const cluster = await (seed === null
     ? Cluster.start(subject.cluster)
     : startInspected({ ...subject.cluster, simulated: { seed } }, inspector));
-  observer.onCluster?.(cluster);
   const flooded = new AbortController();
-  const flood = firstFlood(cluster, interceptor, seed ?? 0).finally(() => flooded.abort());
-  const tell = (about: string, text: string): void => observer.tell?.(cluster.nowMs(), about, text);
-  const running = subject.run(cluster, { faults: clusterFaults(trial), signal: flooded.signal, tell });
-  const result = await Promise.race([flood, running]);
-  return { trace: partsOf(cluster).fabric.traceHash(), ...result };
+  try {
+    observer.onCluster?.(cluster);
+    const flood = firstFlood(cluster, interceptor, seed ?? 0).finally(() => flooded.abort());
+    const tell = (about: string, text: string): void => observer.tell?.(cluster.nowMs(), about, text);
+    const running = subject.run(cluster, { faults: clusterFaults(trial), signal: flooded.signal, tell });
+    const result = await Promise.race([flood, running]);
+    return { trace: partsOf(cluster).fabric.traceHash(), ...result };
+  } finally {
+    // The threads of a flooded cluster are gone, so its stop would wait for ever.
+    if (!flooded.signal.aborted) await cluster.stop();
+  }
 }
 
 /** Ends a cluster that floods itself with messages. Its clients would wait for a simulated minute, which takes hours. */
