@@ -23,7 +23,7 @@ import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { buildRequest } from '../../cluster/api/build-request.ts';
 import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
 import { storePath } from '../../cluster/topology/names.ts';
-import { attempt } from '../stress/attempt.ts';
+import { attempt } from '../attempt.ts';
 import type { ModelCheck } from './model-check.ts';
 import { readAt } from './stored-state.ts';
 

@@ -6,7 +6,7 @@ import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
 import type { FaultReport } from '../../../src/tools/lab/faults/report.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { storePath } from '../../cluster/topology/names.ts';
-import { attempt } from '../stress/attempt.ts';
+import { attempt } from '../attempt.ts';
 import type { OwnWorkload } from '../stress/workloads/own.ts';
 import { RegionClients } from './region-clients.ts';
 

@@ -8,7 +8,7 @@ import type { DesignRun, Operation } from '../../../src/tools/lab/designs/run.ts
 import { LongestGap } from '../../../src/tools/lab/stress/longest-gap.ts';
 import type { OutcomeKind } from '../../../src/tools/lab/stress/meter.ts';
 import { type Cluster, clientOf, runningOf } from '../../cluster/cluster.ts';
-import { attempt } from '../stress/attempt.ts';
+import { attempt } from '../attempt.ts';
 import { runClient } from '../stress/clients.ts';
 import type { DesignLoad } from './measure-design.ts';
 

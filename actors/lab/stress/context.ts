@@ -12,9 +12,9 @@ import { WorkloadInvariant } from '../../../src/tools/lab/stress/workload-invari
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { StatusError } from '../../cluster/api/api-client.ts';
 import { type Cluster, clientOf, runningOf } from '../../cluster/cluster.ts';
+import { type Attempt, attempt } from '../attempt.ts';
 import type { ModelCheck } from '../checks/model-check.ts';
 import { feedsCaughtUp, type KeyChange, keyChangeOf, keys$ } from '../invariants/feed.ts';
-import { type Attempt, attempt } from './attempt.ts';
 import type { Histories } from './histories.ts';
 
 /** How long the final reads and the final state may take. A minute is enough for nodes that are restarted. */

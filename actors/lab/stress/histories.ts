@@ -10,7 +10,7 @@ import { judgeHistory, judgeUsedKey } from '../../../src/tools/lab/linearizabili
 import { type Finding, findingOf, type Sight, unknownFinding } from '../../../src/tools/lab/stress/verdict.ts';
 import { textOf } from '../../cluster/api/store-client.ts';
 import { WorkerPool } from '../../io/worker-pool.ts';
-import { attempt } from './attempt.ts';
+import { attempt } from '../attempt.ts';
 
 /** A call for a key. Values should be unique, so that each read identifies the write that it saw. */
 export interface KeyCall {

@@ -16,7 +16,7 @@ import { type AppKind, appKinds, drawApp, modestLabel } from '../../../../src/to
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { type Finding, findingOf, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
 import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '../../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 
 interface App {

@@ -6,7 +6,7 @@ import type { NewObject } from '../../../../src/kubernetes/api/kubernetes-object
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { type Finding, findingOf, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
 import { partsOf } from '../../../cluster/cluster.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '../../attempt.ts';
 import { patienceMs, type Workload, type WorkloadContext } from '../context.ts';
 
 const claim = 'the pods of a dead node are evicted';

@@ -8,7 +8,7 @@ import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
 import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '../../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 
 const finalizers = ['threemaster.dev/first', 'threemaster.dev/second'];

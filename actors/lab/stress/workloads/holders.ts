@@ -11,7 +11,7 @@ import { type Finding, findingOf } from '../../../../src/tools/lab/stress/verdic
 import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import type { Held } from '../../../cluster/api/coordination.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '../../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 
 type Win = (cluster: Cluster, name: string, contender: string) => Promise<Held>;

@@ -7,7 +7,7 @@ import type { Job } from '../../../../src/kubernetes/kinds/job/types.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { activeAtMost, Successes, usefulAtMost } from '../../../../src/tools/lab/stress/pod-checks.ts';
 import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '../../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 import { PodInvariants } from '../pod-invariants.ts';
 

@@ -9,7 +9,7 @@ import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workloa
 import { partsOf, runningOf } from '../../../cluster/cluster.ts';
 import { MembershipError } from '../../../cluster/index.ts';
 import { replicaIdOf } from '../../../cluster/topology/names.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '../../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 
 const mastersMax = 5;

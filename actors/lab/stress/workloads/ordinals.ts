@@ -3,7 +3,7 @@ import type { KubernetesObject, NewObject } from '../../../../src/kubernetes/api
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { startedInOrder } from '../../../../src/tools/lab/stress/pod-checks.ts';
 import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '../../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 import { PodInvariants } from '../pod-invariants.ts';
 

@@ -9,10 +9,10 @@ import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
 import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { clientBehind } from '../../../cluster/cluster.ts';
+import type { Attempt } from '../../attempt.ts';
+import { attempt } from '../../attempt.ts';
 import type { TimerOwner } from '../../timers/timer-scope.ts';
 import { asTimerOwner } from '../../timers/timer-scope.ts';
-import type { Attempt } from '../attempt.ts';
-import { attempt } from '../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 import type { KeyAnswer, KeyCall } from '../histories.ts';
 

@@ -8,7 +8,7 @@ import { registryPrefix } from '../../../../src/control-plane/apiserver/objects/
 import type { NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { type Finding, findingOf, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '../../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 
 const lifeMs = 200;

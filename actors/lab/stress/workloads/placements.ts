@@ -10,7 +10,7 @@ import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { placedAtMost } from '../../../../src/tools/lab/stress/pod-checks.ts';
 import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
 import { buildRequest } from '../../../cluster/api/build-request.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '../../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 import { PodInvariants } from '../pod-invariants.ts';
 

@@ -8,7 +8,7 @@ import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
 import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import { partsOf } from '../../../cluster/cluster.ts';
 import { withinTime } from '../../../cluster/fabric/deadline.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '../../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 
 const allowed = 2;

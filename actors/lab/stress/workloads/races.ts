@@ -10,7 +10,7 @@ import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workloa
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
 import { partsOf } from '../../../cluster/cluster.ts';
 import { withinTime } from '../../../cluster/fabric/deadline.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '../../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 
 const runLabel = 'stress';

@@ -16,8 +16,8 @@ import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
 import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import { buildRequest, type RequestDetails } from '../../../cluster/api/build-request.ts';
 import { storePath } from '../../../cluster/topology/names.ts';
+import { attempt } from '../../attempt.ts';
 import { selectedAt } from '../../checks/stored-state.ts';
-import { attempt } from '../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 
 interface Query extends Selection {

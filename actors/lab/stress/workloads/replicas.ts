@@ -7,7 +7,7 @@ import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { type Finding, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
 import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import { storePath } from '../../../cluster/topology/names.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '../../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 
 /** The time for followers to reach a revision, and to answer. */

@@ -7,8 +7,8 @@ import { untouchedNodes } from '../../../../src/tools/lab/checks/history.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { type Finding, findingOf } from '../../../../src/tools/lab/stress/verdict.ts';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
+import { attempt } from '../../attempt.ts';
 import { ServiceClient } from '../../service-client.ts';
-import { attempt } from '../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 
 const changeChance = 0.02;

@@ -12,7 +12,7 @@ import { buildRequest } from '../../../cluster/api/build-request.ts';
 import type { ApiEvent } from '../../../cluster/api/lasting-watch.ts';
 import { StoreRequestError } from '../../../cluster/api/store-client.ts';
 import { storePath } from '../../../cluster/topology/names.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '../../attempt.ts';
 import type { WorkloadContext } from '../context.ts';
 
 export interface Note extends KubernetesObject {

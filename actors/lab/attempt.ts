@@ -1,8 +1,8 @@
 /** The outcome of an operation, for the figures and for the checks. */
-import type { OutcomeKind } from '../../../src/tools/lab/stress/meter.ts';
-import { StatusError } from '../../cluster/api/api-client.ts';
-import { StoreRequestError } from '../../cluster/api/store-client.ts';
-import { WaitTimeoutError } from '../../cluster/api/waits.ts';
+import type { OutcomeKind } from '../../src/tools/lab/stress/meter.ts';
+import { StatusError } from '../cluster/api/api-client.ts';
+import { StoreRequestError } from '../cluster/api/store-client.ts';
+import { WaitTimeoutError } from '../cluster/api/waits.ts';
 
 export type Attempt<T> =
   | { readonly type: 'done'; readonly value: T }
