@@ -1,9 +1,11 @@
 /** The scenarios with whole clusters. Each seed draws a trial of the laboratory: a cluster, workloads and a fault plan. */
+
 import { type Cluster, partsOf, runningOf } from '../../../actors/cluster/cluster.ts';
 import type { SimulatedFabric } from '../../../actors/cluster/fabric/simulated-fabric.ts';
 import { writeFailure } from '../../../actors/lab/engine/failure-file.ts';
 import { runTrial } from '../../../actors/lab/engine/run-trial.ts';
 import { paced } from '../../../actors/lab/stress/paced.ts';
+import { must } from '../../../src/base/assert.ts';
 import { Random } from '../../../src/base/random.ts';
 import type { ApiRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
 import { operation } from '../../../src/runtime/host/envelope.ts';
@@ -12,6 +14,7 @@ import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 import { undecidedOf, violationsOf } from '../../../src/tools/lab/engine/violation.ts';
 import type { FaultStep } from '../../../src/tools/lab/faults/plan.ts';
 import type { FaultReport } from '../../../src/tools/lab/faults/report.ts';
+import type { FaultChoice } from '../../../src/tools/lab/fuzz/draw-faults.ts';
 import { drawChoice, drawLasting, drawSteps, faultChoices } from '../../../src/tools/lab/fuzz/draw-faults.ts';
 import type { Scenario, ScenarioResult, Trace } from '../scenario.ts';
 import { Tally } from '../tally.ts';
@@ -73,7 +76,8 @@ function drawTrial(design: Design, seed: number): Trial {
     client: [],
   };
   const allowed = faultChoices.filter(({ fault }) => design.faults?.includes(fault) ?? true);
-  const chosen = [0, 1, 2].flatMap(() => drawChoice(names, random, allowed) ?? []);
+  const choose = (): FaultChoice => must(drawChoice(names, random, allowed), 'a scenario has faults of masters');
+  const chosen = [choose(), choose(), choose()] as const;
   const at = (): string => `${random.integer(0, seconds * 800)}ms`;
   const outages: FaultStep[] = [
     { at: at(), kill: `majority of masters${random.pick(['', '/store'])}`, for: random.pick(['500ms', '2s', '7s']) },
