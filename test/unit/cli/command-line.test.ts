@@ -381,7 +381,7 @@ test('experiments are asked for by numbers of masters, set-ups, or workloads', (
 
 test('an operator is tested with its own arguments, and with a file for each step', () => {
   const given =
-    'lab operator --scenario a.yaml,b.yaml --scenario c.yaml --runs 5 --quiet 2s --bug stale-api -- ./manager --metrics 0';
+    'lab operator --scenario a.yaml,b.yaml --scenario c.yaml --runs 5 --quiet 2s --replicas 2 --controllers all,-job-controller --bug stale-api -- ./manager --metrics 0';
   expect(parseCommandLine(given.split(' '), '1.0.0')).toEqual({
     type: 'lab',
     request: {
@@ -395,7 +395,9 @@ test('an operator is tested with its own arguments, and with a file for each ste
       minutesMax: 10,
       quietMs: 2_000,
       settleMs: 10_000,
-      masters: 1,
+      replicas: 2,
+      controllers: ['*', '-job-controller'],
+      save: 'failure-operator.json',
       nodes: 1,
       bugs: ['stale-api'],
     },

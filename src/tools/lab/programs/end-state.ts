@@ -76,13 +76,17 @@ export function comparisonWith(
     [...right.keys()].filter((name) => !left.has(name)),
   );
   const expected = endStateOf(one, prefixes);
-  const compare = (changes: readonly ObjectChange[]): readonly Difference[] => {
-    const found = endStateOf(changes, prefixes);
-    const names = [...new Set([...expected.keys(), ...found.keys()])].toSorted();
-    return names.flatMap((name) => entryDifferences(name, expected.get(name) ?? none, found.get(name) ?? none));
-  };
-  const noise = new Set(compare(other).map(({ subject }) => subject));
-  return (changes) => compare(changes).filter(({ subject }) => !noise.has(subject));
+  const compare = (found: EndState, isSkipped: (usual: Entry, entry: Entry) => boolean): readonly Difference[] =>
+    [...new Set([...expected.keys(), ...found.keys()])].toSorted().flatMap((name) => {
+      const [usual = none, entry = none] = [expected.get(name), found.get(name)];
+      return isSkipped(usual, entry) ? [] : entryDifferences(name, usual, entry);
+    });
+  // What the cluster makes for itself is noise, too: in a later run it can appear after the start of the program.
+  const noise = new Set(compare(endStateOf(other, prefixes), () => false).map(({ subject }) => subject));
+  return (changes) =>
+    compare(endStateOf(changes, prefixes), (...entries) => entries.every(isUntouched)).filter(
+      ({ subject }) => !noise.has(subject),
+    );
 }
 
 /** Whether a change alters something that is compared. The renewal of a timestamp does not. */
@@ -104,8 +108,6 @@ const deletion = 'deletion';
 const none: Entry = { count: 0, fields: new Map(), steps: new Map() };
 
 function entryDifferences(name: string, usual: Entry, found: Entry): readonly Difference[] {
-  // What the cluster has made for itself can differ, and says nothing about the program.
-  if (isUntouched(usual) && isUntouched(found)) return [];
   if (usual.count !== found.count)
     return [{ subject: name, text: countText(name, usual.count, found.count), isLasting: false }];
   const paths = [...new Set([...usual.fields.keys(), ...found.fields.keys()])];
@@ -149,7 +151,7 @@ function deletionsUntil({ steps }: Entry, last: number): number {
   return [...steps].reduce((sum, [step, { deletions }]) => (step <= last ? sum + deletions : sum), 0);
 }
 
-/** Whether the objects are as they were before the program started. */
+/** Whether the objects are as they were before the program started. Then they say nothing about it. */
 function isUntouched({ steps }: Entry): boolean {
   return [...steps.keys()].every((step) => step < 0);
 }

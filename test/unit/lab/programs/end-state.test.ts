@@ -131,6 +131,13 @@ test('what differs between two runs without faults is ignored later', () => {
   ]);
 });
 
+test('what differs between clusters is ignored, also if it appears after the start of the program', () => {
+  const run = (step: number, ca: string) => historyOf([[step, 'root', { data: { ca, kind: 'root' } }]]).changes;
+  const compare = comparisonWith(run(-1, 'x'), run(-1, 'y'));
+  expect(compare(run(0, 'z'))).toEqual([]);
+  expect(compare(historyOf([[0, 'root', { data: { ca: 'z' } }]]).changes)).toHaveLength(1);
+});
+
 test('an old list still has deleted objects, and lacks new ones', () => {
   const deletionTimestamp = '2026-01-01T00:00:00Z';
   const history = historyOf([
