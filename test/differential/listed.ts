@@ -4,14 +4,14 @@
  */
 
 import type { Difference } from './compare.ts';
-import type { Exchange } from './request.ts';
-import { noAnswer, patchTypes, type Request, type Response, type Tree } from './request.ts';
+import type { Exchange, Tree } from './request.ts';
+import { noAnswer, patchTypes, type Request, type Response } from './request.ts';
 import {
   dropNulls,
   hasEmptyListInItem,
   isAboutAppliedNull,
-  isAboutEmptiedValue,
   isCustom,
+  isOwnerOfNull,
   isPatch,
   lastState,
   sentText,
@@ -92,10 +92,14 @@ export const listedDifferences: readonly ListedDifference[] = [
   {
     title: 'Errors of dynamic resource allocation',
     reason:
-      'They are those of 1.36, which rewrote many of them and stops after the first of several related errors. Version 1.34 also keeps some fields whose gates are off.',
+      'They are those of 1.36, which rewrote many of them and stops after the first of several related errors. Version 1.34 also keeps some fields whose gates are off, and counts a generation for others.',
     matches: ({ request, place, responses: { real, ours } }) =>
       request.path.startsWith('/apis/resource.k8s.io/') &&
       ((place === 'cause' && real.code === ours.code) ||
+        (place === '.metadata.generation' &&
+          /sharedCounters|onsumesCounters|taints|bind[si]|perDevice|allowMultiple|requestPolicy|allNodes|nodeSelector/.test(
+            sentText(request),
+          )) ||
         /tolerations|distinctAttribute/.test(JSON.stringify(real.body) + sentText(request))),
   },
   {
@@ -152,11 +156,7 @@ export const listedDifferences: readonly ListedDifference[] = [
     adjust(real, ours, { path }) {
       if (!isCustom(path)) dropNulls(real.body, ours.body);
     },
-    matches: (difference) =>
-      isAboutAppliedNull(difference) ||
-      (/\.f:(last\w+Time|topologyKeys|currentMetrics|eventTime)$/.test(difference.place) &&
-        difference.ours === undefined &&
-        /^(PartialObject|Table)/.test(difference.responses.real.body.kind)),
+    matches: (difference) => isAboutAppliedNull(difference) || isOwnerOfNull(difference),
   },
   {
     title: "Go's types in messages",
@@ -255,6 +255,12 @@ export const listedDifferences: readonly ListedDifference[] = [
         (request.method === 'PATCH' && responses.real.code === 201 && place.startsWith('.metadata.deletion'))),
   },
   {
+    title: 'The QoS class of a new pod',
+    reason: 'It is always computed. Kubernetes believes the class that a client sends in the status.',
+    matches: ({ request, place, real, responses }) =>
+      place === '.status.qosClass' && responses.real.code === 201 && sentText(request).includes(`"qosClass":"${real}"`),
+  },
+  {
     title: 'The order of rules in a review',
     reason: 'In Kubernetes it depends on the order of a hash map. So does the binding that a review names.',
     matches: ({ place, real, ours }) =>
@@ -299,11 +305,12 @@ export const listedDifferences: readonly ListedDifference[] = [
   {
     title: 'Empty lists',
     reason:
-      'They count as absent. Kubernetes does not store them either, but may count a new generation or owner for one, and refuses some in ephemeral containers.',
+      'They count as absent. Kubernetes does not store them either, but may count a new generation or owner for one, and refuses one as the claims of a whole pod, and as the enum of a whole schema.',
     matches: ({ request, place, real, ours }) =>
       (place === '.metadata.generation' && real === ours + 1 && request.path.includes('/admissionregistration.')) ||
       (request.method !== 'POST' && place.includes('.managedFields') && hasEmptyListInItem(request)) ||
-      sentText(request).includes(`"${/(\w+): Forbidden: cannot be set for an Ephemeral/.exec(real)?.[1]}":[]`),
+      (/resources\.claims: Forbidden/.test(real) && sentText(request).includes('"claims":[]')) ||
+      (/fields are allowed at the root/.test(real) && sentText(request).includes('"enum":[]')),
   },
   {
     title: 'The status of APIServices and FlowSchemas',
@@ -327,9 +334,11 @@ export const listedDifferences: readonly ListedDifference[] = [
   },
   {
     title: 'Checks that only Kubernetes makes',
-    reason: 'A fieldRef in the status of a policy is not parsed, and every kind can be selected by metadata.namespace.',
-    matches: ({ real }) =>
-      /fieldRef: .*JSONPath|^400 field label not supported: metadata\.namespace/.test(String(real)),
+    reason:
+      'A fieldRef in the status of a policy is not parsed, every kind can be selected by metadata.namespace, and ReplicaSets by status.replicas.',
+    matches: ({ request, real }) =>
+      /fieldRef: .*JSONPath|^400 field label not supported.*: metadata\.namespace/.test(String(real)) ||
+      (request.path.endsWith('/replicasets') && String(real).startsWith('400 "status.replicas" is not')),
   },
   {
     title: 'Keys in storage errors',
@@ -338,15 +347,13 @@ export const listedDifferences: readonly ListedDifference[] = [
   },
   {
     title: 'Custom kinds follow 1.36',
-    reason:
-      'Since 1.35, formats are checked for all types, and an apply leaves an emptied object or list empty, not null.',
-    matches: (difference) =>
-      (difference.place === 'warning' && /unrecognized format/.test(difference.ours)) ||
-      (difference.place === 'cause' &&
+    reason: 'Since 1.35, formats are checked for all types.',
+    matches: ({ place, ours, responses }) =>
+      (place === 'warning' && /unrecognized format/.test(ours)) ||
+      (place === 'cause' &&
         /(Checked|boundary) value must be|must be of type (int32|int64|float|double)/.test(
-          difference.responses.ours.body.message,
-        )) ||
-      isAboutEmptiedValue(difference),
+          JSON.stringify(responses.ours.body),
+        )),
   },
   {
     title: 'Owners in a mistyped custom resource',
@@ -365,13 +372,14 @@ export const listedDifferences: readonly ListedDifference[] = [
   },
   {
     title: 'Errors of the CEL compiler',
-    reason: 'Only the first error of an expression is reported, and syntax errors and object types have other words.',
+    reason:
+      'Only the first error of an expression is reported, and syntax errors and object types have other words. A missing overload is not named.',
     rewrites: [
       [/selfType\d+[\w.@-]*?(?=\.\(|[,')])/g, 'object'],
       [/\nERROR: <input>.*/gs, ''],
       [/Syntax error: .*/g, 'Syntax error'],
       [/(undeclared reference to|found no matching overload for) 'sign'.*/g, 'no method sign'],
-      [/no such overload: size/g, 'no such overload'],
+      [/no such overload: \w+(\([\w., ]*\))?/g, 'no such overload'],
     ],
   },
   {

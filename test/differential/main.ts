@@ -1,5 +1,4 @@
 /** npm run differential: compares Threemaster with the real kube-apiserver. Exits with 1 for an unlisted difference. */
-import { readFileSync, writeFileSync } from 'node:fs';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { Random } from '../../src/base/random.ts';
 import { areas } from './areas.ts';
@@ -18,7 +17,6 @@ interface Options {
   readonly only: string;
   readonly flag: readonly string[];
   readonly tries: number;
-  readonly open?: 'allow' | 'record';
 }
 
 const areaNames = areas.map(({ name }) => name);
@@ -33,21 +31,12 @@ const options = new Command('npm run differential --')
   .option('--only <pattern>', 'the resources, as a regular expression', '')
   .option('--flag <flag>', 'a further flag for both servers', (flag, flags: string[]) => [...flags, flag], [])
   .option('--tries <count>', 'the smaller cases to try for each difference', wholeNumber, 300)
-  .addOption(
-    new Option('--open <action>', 'tolerates the differences in open.txt, or writes this file').choices([
-      'allow',
-      'record',
-    ]),
-  )
   .parse()
   .opts<Options>();
 
-const openFile = 'test/differential/open.txt';
-const open = new Set(options.open === 'allow' ? readFileSync(openFile, 'utf8').split(/\r?\n/) : []);
 await using comparison = await Comparison.start(options.assets, options.flag);
 const generate = await caseGenerator();
 const counts = new Map<string, number>();
-const tolerated = new Set<string>();
 const endMs = performance.now() + options.seconds * 1_000;
 const firstSeed = options.seed ?? options.from;
 let seed = firstSeed;
@@ -59,17 +48,8 @@ do {
 
 for (const [title, count] of comparison.excused) console.log(`listed, ${count} times: ${title}`);
 console.log(`${comparison.compared} requests of the seeds ${firstSeed} to ${seed - 1}`);
-if (options.open === 'allow') console.log(`${tolerated.size} differences of open.txt`);
 console.log(`${counts.size} unlisted differences, and ${unrepeated} that did not repeat`);
-if (options.open === 'record')
-  writeFileSync(
-    openFile,
-    [...counts.keys()]
-      .sort()
-      .map((line) => `${line}\n`)
-      .join(''),
-  );
-else process.exitCode = counts.size === 0 ? 0 : 1;
+process.exitCode = counts.size === 0 ? 0 : 1;
 
 async function caseGenerator(): Promise<(seed: number) => Case> {
   const generators: ((random: Random) => Case)[] = [];
@@ -82,10 +62,6 @@ async function caseGenerator(): Promise<(seed: number) => Case> {
 /** Prints the first finding of each signature. The caches of the real server lag, so it must show twice. */
 async function report({ requests, difference }: Finding): Promise<void> {
   const wanted = signature(difference);
-  if (open.has(wanted)) {
-    tolerated.add(wanted);
-    return;
-  }
   let smallest = counts.has(wanted) ? undefined : await comparison.find(requests, wanted);
   if (!counts.has(wanted) && smallest === undefined) unrepeated += 1;
   else counts.set(wanted, (counts.get(wanted) ?? 0) + 1);

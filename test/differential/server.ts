@@ -79,7 +79,8 @@ export class Server implements AsyncDisposable {
 
   /** Removes the objects that requests have created, the newest first. */
   async clear(): Promise<void> {
-    for (const path of [...this.#created].reverse()) await this.#remove(path);
+    let isStuck = false;
+    for (const path of [...this.#created].reverse()) isStuck = await this.#remove(path, isStuck);
     this.#created.clear();
     this.#latest.clear();
   }
@@ -149,22 +150,27 @@ export class Server implements AsyncDisposable {
       if (typeof body?.metadata?.[name] === 'string') this.#latest.set(name, body.metadata[name]);
     }
     if (code !== 201 || query?.dryRun === 'All' || body?.metadata?.resourceVersion === undefined) return;
-    this.#created.add(method === 'POST' ? `${path}/${encodeURIComponent(body.metadata.name)}` : path);
+    this.#created.add(
+      method === 'POST' ? `${path}/${encodeURIComponent(body.metadata.name)}` : path.replace(/\/status$/, ''),
+    );
   }
 
-  async #remove(path: string): Promise<void> {
+  /** Returns whether an object stays, because rules refuse the removal of its finalizers. So does its definition. */
+  async #remove(path: string, isStuck: boolean): Promise<boolean> {
     const options = { gracePeriodSeconds: 0, propagationPolicy: 'Background' };
     const { code, body } = await this.#exchange({ method: 'DELETE', path }, options);
-    if (code === 404 || body?.status === 'Success') return;
+    if (code === 404 || body?.status === 'Success') return isStuck;
     // The finalizer of a CRD stays, so that the server removes its objects.
     const finalizers = body?.metadata?.finalizers?.filter((name: string) => name.startsWith('customresourcecleanup.'));
     const patch = { method: 'PATCH', path, headers: { 'Content-Type': patchTypes.merge } } as const;
-    await this.#exchange(patch, { metadata: { finalizers: finalizers ?? null } });
+    const patched = await this.#exchange(patch, { metadata: { finalizers: finalizers ?? null } });
+    if (patched.code === 422 || (isStuck && body?.kind === 'CustomResourceDefinition')) return true;
     if (body?.kind === 'Namespace') {
       await this.#exchange({ method: 'PUT', path: `${path}/finalize` }, { metadata: { name: body.metadata.name } });
     }
     await this.#exchange({ method: 'DELETE', path }, options);
     await this.send({ method: 'GET', path, until: (response) => response.code === 404 });
+    return isStuck;
   }
 
   #get(path: string): Promise<Response> {

@@ -8,6 +8,15 @@ export function isCustom(path: string): boolean {
   return /^\/apis\/[^/]*example\.com\//.test(path);
 }
 
+/** The names of the fields that the real server has shown as null. */
+const nullNames = new Set<string>();
+
+/** Returns whether the real server has an owner for a null, in an answer that shows only metadata. */
+export function isOwnerOfNull({ place, ours, responses }: Difference): boolean {
+  const name = /\.managedFields\[.*\.f:(\w+)$/.exec(place)?.[1] ?? '';
+  return ours === undefined && nullNames.has(name) && /^(PartialObject|Table)/.test(responses.real.body.kind);
+}
+
 /** Removes the fields that are null in `real` from both trees, and from their managedFields. */
 export function dropNulls(real: Tree, ours: Tree): void {
   if (!isBranch(real)) return;
@@ -17,6 +26,7 @@ export function dropNulls(real: Tree, ours: Tree): void {
   for (const [name, value] of Object.entries(real)) {
     if (value !== null || Array.isArray(real)) dropNulls(value, ours?.[name]);
     else {
+      nullNames.add(name);
       delete real[name];
       if (ours?.[name] === null || ours?.[name]?.length === 0) delete ours[name];
     }
@@ -75,15 +85,6 @@ export function isAboutAppliedNull({ request, place, real, responses }: Differen
   return (
     place.includes('.managedFields') && (place.endsWith('.time') || (real === undefined && wholesWithNull.test(place)))
   );
-}
-
-/** Returns whether the real server has made null of a list or object that an apply has emptied. */
-export function isAboutEmptiedValue({ request, real, ours, responses }: Difference): boolean {
-  const nulls = ({ body }: Response): string[] =>
-    String(body?.message).match(/\S+: Invalid value: "null": \S* in body must be of type (object|array)/g) ?? [];
-  const hasOwnNull = nulls(responses.real).some((error) => !nulls(responses.ours).includes(error));
-  const isEmptied = real === null && (ours === undefined || /^(\[\]|\{\})$/.test(JSON.stringify(ours)));
-  return isCustom(request.path) && isPatch(request, 'apply') && (hasOwnNull || isEmptied);
 }
 
 /** Kubernetes lists the managers of conflicts in a random order. */

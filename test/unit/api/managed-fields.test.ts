@@ -230,7 +230,7 @@ describe('comparison', () => {
       'items that cannot be told apart',
       { tags: ['a', 'a'] },
       { tags: ['a'] },
-      { modified: { 'f:tags': { 'v:"a"': {} } } },
+      { added: { 'f:tags': { 'v:"a"': {} } }, removed: { 'f:tags': { 'v:"a"': {} } } },
     ],
   ])('%s', (_case, before, after, expected) => {
     expect(compareValues(thing, before, after)).toEqual({ added: {}, modified: {}, removed: {}, ...expected });

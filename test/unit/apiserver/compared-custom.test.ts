@@ -41,6 +41,8 @@ test.each([
     [{ name: 'a' }, { name: 'a' }],
     'failed rule',
   ],
+  ['self.getMinutes() != 2', { type: 'string', format: 'duration' }, 'in 2 Minutes', 'failed rule'],
+  ["self.charAt(2) != 'b'", { type: 'string', maxLength: 3 }, 'a', 'index out of range: 2 '],
   ['self.getMonth() == 0', { type: 'string', format: 'date' }, [], 'expected string, got []interface {} evaluating'],
   ["cidr('10.0.0.0/8').containsIP(self)", { type: 'string', maxLength: 9 }, 'a', "'no such overload'"],
 ])('the rule %s for %j', (rule, schema, spec, message) => {
@@ -84,6 +86,17 @@ test('a write to the status takes the fields of its spec from the managers of ot
   harness.create(kites, { ...kite, spec: { name: 'a' } });
   const { body } = harness.patch('example.com/v2/default/kites/a/status', 'merge', { spec: { name: 'b' } });
   expect(body.metadata.managedFields.map(({ fieldsV1 }: Tree) => fieldsV1)).toEqual([{ 'f:spec': {} }]);
+});
+
+test.each([
+  ['1.34', null],
+  ['1.36', []],
+])('in %s, an apply that empties a list with another owner leaves %j', (emulatedVersion, list) => {
+  harness = new Harness({ settings: { flags: { emulatedVersion } } });
+  define({ type: 'object', properties: { list: { ...listOf('set', { type: 'string' }), nullable: true } } });
+  harness.create(kites, { ...kite, spec: { list: [] } });
+  harness.patch(`${kites}/a`, 'apply', { ...kite, spec: { list: ['a'] } }, applying);
+  expect(harness.patch(`${kites}/a`, 'apply', kite, applying).body.spec).toEqual({ list });
 });
 
 test('a column of text shows null as <no value>', () => {

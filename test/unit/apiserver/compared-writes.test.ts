@@ -168,3 +168,63 @@ test('a client cannot make a TokenReview authenticated', () => {
     error: 'invalid bearer token',
   });
 });
+
+test('the first deletion of a namespace only marks it', () => {
+  const path = 'core/v1/-/namespaces/a';
+  harness.create('core/v1/-/namespaces', named);
+  harness.update(`${path}/finalize`, { ...named, spec: {} });
+  expect([harness.delete(path).body.status.phase, harness.delete(path).body.status]).toEqual([
+    'Terminating',
+    'Success',
+  ]);
+});
+
+test('the lowest node ports are left for Services that ask for them, and a dry run counts on', () => {
+  const create = (name: string, ports: object[], parameters = {}): number[] =>
+    harness
+      .create('core/v1/default/services', { metadata: { name }, spec: { type: 'NodePort', ports } }, { parameters })
+      .body.spec.ports.map(({ nodePort }: Tree) => nodePort);
+  const ports = Array.from({ length: 300 }, (_, index) => ({ name: `p${index}`, port: index + 1 }));
+  expect(Math.min(...create('a', ports))).toBeGreaterThanOrEqual(30_086);
+  expect(create('b', [{ ...ports[0], nodePort: 30_001 }, { ...ports[1] }], { dryRun: 'All' })).toEqual([
+    30_001, 30_002,
+  ]);
+});
+
+test('the node affinity of a volume can change from a beta label to its successor', () => {
+  const volumes = 'core/v1/-/persistentvolumes';
+  const spec = (key: string): object => ({
+    accessModes: ['ReadWriteOnce'],
+    capacity: { storage: '1' },
+    hostPath: { path: '/a' },
+    nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key, operator: 'Exists' }] }] } },
+  });
+  harness.create(volumes, { ...named, spec: spec('beta.kubernetes.io/os') });
+  const change = (key: string): number => harness.patch(`${volumes}/a`, 'merge', { spec: spec(key) }).status;
+  expect(['kubernetes.io/arch', 'kubernetes.io/os', 'beta.kubernetes.io/os'].map(change)).toEqual([422, 200, 422]);
+});
+
+test('an autoscaler needs policies if it names them, and resources that containers have', () => {
+  const target = { type: 'Utilization', averageUtilization: 1 };
+  const spec = {
+    scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' },
+    maxReplicas: 2,
+    metrics: [{ type: 'ContainerResource', containerResource: { name: 'pods', container: 'main', target } }],
+    behavior: { scaleUp: { policies: [] } },
+  };
+  expect(fieldsOf(harness.create('autoscaling/v2/default/horizontalpodautoscalers', { ...named, spec }))).toEqual([
+    'spec.metrics[0].containerResource.name',
+    'spec.behavior.scaleUp.policies',
+  ]);
+});
+
+test('the restarts of finished init containers are not shown', () => {
+  const initContainers = [{ name: 'setup', image: 'web:1' }];
+  harness.create(pods, { ...named, spec: { containers, initContainers } });
+  const status = {
+    initContainerStatuses: [{ name: 'setup', restartCount: 3, state: { terminated: { exitCode: 0 } } }],
+    containerStatuses: [{ name: 'main', restartCount: 1 }],
+  };
+  harness.patch(`${pods}/a/status`, 'merge', { status });
+  expect(harness.get(`${pods}/a`, { output: 'table' }).body.rows[0].cells[3]).toBe('1');
+});

@@ -71,7 +71,7 @@ test.each<[string, object, string]>([
   ],
   [
     'gated',
-    { spec: { ...spec, schedulingGates: [{ name: 'g' }] }, status: { phase: 'Pending' } },
+    { spec, status: { phase: 'Pending', conditions: [{ type: 'PodScheduled', reason: 'SchedulingGated' }] } },
     '0/1 | SchedulingGated | 0',
   ],
   [

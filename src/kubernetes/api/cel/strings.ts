@@ -78,7 +78,7 @@ export const stringFunctions: FunctionTable = {
   charAt: [
     [
       'string.(int) string',
-      (text: string, index: bigint) => (index === lengthOf(text) ? '' : slice(text, index, index + 1n)),
+      (text: string, index: bigint) => slice(text, index, index < lengthOf(text) && index >= 0n ? index + 1n : index),
     ],
   ],
   indexOf: [

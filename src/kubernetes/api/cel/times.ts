@@ -21,30 +21,46 @@ const units: Readonly<Record<string, bigint>> = {
   d: 86_400n * nanosPerSecond,
   w: 604_800n * nanosPerSecond,
 };
-/** Additional units in the schema format `duration`, by the beginnings of their names. */
-const longUnits: readonly (readonly [string, string])[] = [
-  ['nano', 'ns'],
-  ['micro', 'us'],
-  ['milli', 'ms'],
-  ['sec', 's'],
-  ['min', 'm'],
-  ['hour', 'h'],
-  ['hr', 'h'],
-  ['day', 'd'],
-  ['week', 'w'],
+/** The names of units in a loose duration, in any case. A long name can have any ending. */
+const looseUnits: readonly (readonly [RegExp, string])[] = [
+  [/^(ns$|nano)/i, 'ns'],
+  [/^([u\u00b5]s$|micro)/i, 'us'],
+  [/^(ms$|milli)/i, 'ms'],
+  [/^(s$|sec)/i, 's'],
+  [/^(m$|min)/i, 'm'],
+  [/^(hr?$|hour)/i, 'h'],
+  [/^(d$|day)/i, 'd'],
+  [/^(wk?$|week)/i, 'w'],
 ];
 
-/** Parses `1h30m` and `-1.5s`; with `isLoose` also `2 days`. Returns undefined for an invalid text. */
-export function parseDuration(text: string, isLoose = false): Duration | undefined {
+/**
+ * Parses the format `duration` of OpenAPI: a duration of Go, or else any text with whole numbers before units, such as
+ * `in 2 days`. Returns undefined for an invalid text.
+ */
+export function parseLooseDuration(text: string): Duration | undefined {
+  const parts = [...text.matchAll(/(?<!\d)(\d{1,18})\s*([a-z\u00b5]+)/gi)].flatMap(([, amount = '', name = '']) => {
+    const factor = units[looseUnits.find(([pattern]) => pattern.test(name))?.[1] ?? ''];
+    return factor === undefined ? [] : [BigInt(amount) * factor];
+  });
+  const nanos = parts.reduce((sum, part) => sum + part, 0n);
+  const loose = parts.length === 0 ? undefined : new Duration(BigInt.asIntN(64, nanos));
+  try {
+    return parseDuration(text) ?? loose;
+  } catch (error: unknown) {
+    if (error instanceof EvaluationError) return loose;
+    throw error;
+  }
+}
+
+/** Parses `1h30m` and `-1.5s`. Returns undefined for an invalid text. */
+export function parseDuration(text: string): Duration | undefined {
   const [, sign = '', rest = ''] = /^([+-]?)(.*)$/s.exec(text) ?? [];
   if (rest === '0') return new Duration(0n);
-  const part = isLoose
-    ? /(\d+(?:\.\d*)?|\.\d+)\s*([a-z\u00b5\u03bc]+)\s*/gy
-    : /(\d+(?:\.\d*)?|\.\d+)(ns|us|\u00b5s|\u03bcs|ms|s|m|h)/gy;
+  const part = /(\d+(?:\.\d*)?|\.\d+)(ns|us|\u00b5s|\u03bcs|ms|s|m|h)/gy;
   let nanos = 0n;
   let end = 0;
   for (const [whole, amount = '', unit = ''] of rest.matchAll(part)) {
-    const factor = units[unit] ?? units[longUnits.find(([word]) => unit.startsWith(word))?.[1] ?? ''];
+    const factor = units[unit];
     if (factor === undefined) return undefined;
     const [before = '', behind = ''] = amount.split('.');
     // More digits are below a nanosecond, or the duration exceeds 64 bits.

@@ -5,12 +5,14 @@
  * Models structured-merge-diff merge/update.go Apply and apimachinery
  * pkg/util/managedfields/internal/{skipnonapplied,lastapplied}.go.
  */
+
 import { equalJson, type Json, type JsonObject } from '../json/json.ts';
 import { compareObjects } from './compare.ts';
 import { differenceOf, type FieldSet, intersectionOf, isEmptySet, noFields, pathsOf, unionOf } from './field-set.ts';
 import { type FieldManager, type Managers, managerId, withoutIdle } from './managers.ts';
 import { mergeConfiguration } from './merge.ts';
 import { appliedFields } from './present-fields.ts';
+import type { Remainder } from './remove.ts';
 import { removeFields, withNamedFields } from './remove.ts';
 import { trackedPart } from './tracked-fields.ts';
 import type { TypeShape } from './type-shape.ts';
@@ -26,6 +28,8 @@ export interface Application {
   readonly isForced: boolean;
   /** Fields whose ownership is taken over without a conflict. */
   readonly conceded?: FieldSet;
+  /** What is left of a list or object whose last member the applier drops, if it stays. Default: `empty`. */
+  readonly remainder?: Remainder;
 }
 
 /** A field that another manager owns. */
@@ -48,7 +52,7 @@ export function applyConfiguration(
   writer: Writer,
   versions: Versions,
 ): Applied {
-  const { live, configuration, isForced, conceded = noFields } = application;
+  const { live, configuration, isForced, conceded = noFields, remainder = 'empty' } = application;
   const managers = withFormerOwners(application, shape, writer, versions);
   const { name, apiVersion, subresource } = writer;
   const identity = { name, operation: 'Apply' as const, apiVersion, subresource };
@@ -59,7 +63,13 @@ export function applyConfiguration(
   const object =
     last === undefined
       ? merged
-      : prune(merged, last, claimedBy(managers, id, { ...last, apiVersion, fields }), apiVersion, versions);
+      : prune(
+          merged,
+          last,
+          claimedBy(managers, id, { ...last, apiVersion, fields }),
+          { apiVersion, remainder },
+          versions,
+        );
   const change = { before: live ?? {}, after: object };
   const comparison = compareObjects(shape, change.before, object, writer.tracked);
   const others = new Map(managers);
@@ -107,12 +117,15 @@ function conflictsOf(
   return found;
 }
 
-/** Removes the fields of the applier's last configuration that are not in this one and have no other owner. */
+/**
+ * Removes the fields of the applier's last configuration that are not in this one and have no other owner. The steps on
+ * the way leave null, because an empty list is no field, and so would be lost although it has an owner.
+ */
 function prune(
   merged: JsonObject,
   last: FieldManager,
   claimed: Managers,
-  apiVersion: string,
+  { apiVersion, remainder }: { readonly apiVersion: string; readonly remainder: Remainder },
   versions: Versions,
 ): JsonObject {
   const shape = versions.shape(last.apiVersion);
@@ -120,12 +133,12 @@ function prune(
   const isConverted = last.apiVersion !== apiVersion;
   const base = isConverted ? versions.convert(merged, last.apiVersion) : merged;
   const lastFields = withNamedFields(shape, last.fields);
-  let pruned = removeFields(shape, base, lastFields) as JsonObject;
+  let pruned = removeFields(shape, base, lastFields, 'null') as JsonObject;
   for (const [version, owned] of ownedByVersion(claimed, last.apiVersion)) {
     pruned = withOwned(base, pruned, last.apiVersion, version, owned, versions);
   }
   const lost = differenceOf(allFields(shape, base), allFields(shape, pruned));
-  const result = removeFields(shape, base, intersectionOf(lost, lastFields)) as JsonObject;
+  const result = removeFields(shape, base, intersectionOf(lost, lastFields), remainder) as JsonObject;
   return isConverted ? versions.convert(result, apiVersion) : result;
 }
 
@@ -156,7 +169,7 @@ function withOwned(
   const whole = isConverted ? versions.convert(base, version) : base;
   const part = isConverted ? versions.convert(pruned, version) : pruned;
   const kept = unionOf(allFields(shape, part), withNamedFields(shape, owned));
-  const result = removeFields(shape, whole, differenceOf(allFields(shape, whole), kept)) as JsonObject;
+  const result = removeFields(shape, whole, differenceOf(allFields(shape, whole), kept), 'null') as JsonObject;
   return isConverted ? versions.convert(result, prunedVersion) : result;
 }
 

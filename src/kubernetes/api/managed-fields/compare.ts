@@ -151,8 +151,9 @@ function compareLists(shape: ListShape, left: Json, right: Json): Change | null 
 /** Compares two lists. Items with equal keys are compared as one value. */
 function compareItems(shape: ListShape, left: readonly Json[], right: readonly Json[]): Change | null {
   if (left.length <= 1 && right.length <= 1) return compare(shape.item, left[0], right[0]);
-  if (left.length === 0) return addedLeaf;
-  if (right.length === 0) return removedLeaf;
+  // A single item and a group of items replace each other.
+  if (left.length <= 1) return { ...addedLeaf, removed: compare(shape.item, left[0], undefined)?.removed };
+  if (right.length <= 1) return { ...removedLeaf, added: compare(shape.item, undefined, right[0])?.added };
   return equalJson(left, right) ? null : modifiedLeaf;
 }
 

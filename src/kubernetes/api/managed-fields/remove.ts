@@ -15,34 +15,40 @@ import {
   type TypeShape,
 } from './type-shape.ts';
 
+/** What is left of a list or object that loses its last member. */
+export type Remainder = 'empty' | 'null';
+
 /**
- * Returns `value` without the fields of the set. Lists and objects that become empty are kept. Atomic values are
- * removed only as a whole. The result shares branches with `value`.
+ * Returns `value` without the fields of the set. Atomic values are removed only as a whole. The result shares branches
+ * with `value`.
  */
-export function removeFields(shape: TypeShape, value: Json, set: FieldSet): Json {
+export function removeFields(shape: TypeShape, value: Json, set: FieldSet, remainder: Remainder = 'empty'): Json {
   const resolved = resolveShape(shape, value);
   if (isAtomic(resolved)) return value;
-  if (Array.isArray(value)) return resolved.type === 'list' ? removeItems(resolved, value, set) : value;
-  return isJsonObject(value) && resolved.type === 'map' ? removeMembers(resolved, value, set) : value;
+  let kept: Json[] | JsonObject;
+  if (Array.isArray(value) && resolved.type === 'list') kept = removeItems(resolved, value, set, remainder);
+  else if (isJsonObject(value) && resolved.type === 'map') kept = removeMembers(resolved, value, set, remainder);
+  else return value;
+  return remainder === 'null' && Object.keys(kept).length === 0 ? null : kept;
 }
 
-function removeItems(shape: ListShape, items: readonly Json[], set: FieldSet): Json[] {
+function removeItems(shape: ListShape, items: readonly Json[], set: FieldSet, remainder: Remainder): Json[] {
   const kept: Json[] = [];
   for (const item of items) {
     const branch = set[itemElement(shape, item)];
     if (branch === undefined) kept.push(item);
-    else if (!isMember(branch)) kept.push(removeFields(shape.item, item, branch));
+    else if (!isMember(branch)) kept.push(removeFields(shape.item, item, branch, remainder));
   }
   return kept;
 }
 
-function removeMembers(shape: MapShape, value: JsonObject, set: FieldSet): JsonObject {
+function removeMembers(shape: MapShape, value: JsonObject, set: FieldSet, remainder: Remainder): JsonObject {
   const kept: JsonObject = {};
   for (const name of Object.keys(value)) {
     const own = value[name] as Json;
     const branch = set[fieldElement(name)];
     if (branch === undefined) setField(kept, name, own);
-    else if (!isMember(branch)) setField(kept, name, removeFields(fieldShape(shape, name), own, branch));
+    else if (!isMember(branch)) setField(kept, name, removeFields(fieldShape(shape, name), own, branch, remainder));
   }
   return kept;
 }

@@ -6,7 +6,7 @@
 import type { WallMs } from '../../../base/brand.ts';
 import { ageSince } from '../../api/human-duration.ts';
 import type { TableCell } from '../../api/table.ts';
-import { isConditionTrue } from '../condition.ts';
+import { findCondition, isConditionTrue } from '../condition.ts';
 import type { Container, ContainerStatus, Pod } from '../pod/types.ts';
 
 const none = '<none>';
@@ -26,7 +26,7 @@ export function podCells(pod: Pod, wallMs: WallMs): Readonly<Record<string, Tabl
     lastRestart: undefined,
     readyCount: 0,
   };
-  if ((spec.schedulingGates ?? []).length > 0 && !isConditionTrue(status?.conditions, 'PodScheduled')) {
+  if (findCondition(status?.conditions, 'PodScheduled')?.reason === 'SchedulingGated') {
     summary.reason = 'SchedulingGated';
   }
   const sidecars = (spec.initContainers ?? []).filter(isSidecar);
@@ -71,6 +71,12 @@ function summarizeInit(pod: Pod, summary: Summary): boolean {
 }
 
 function summarizeMain(pod: Pod, summary: Summary): void {
+  // From now on, only the restarts of sidecars and of the main containers count.
+  const sidecars = new Set(pod.spec.initContainers?.filter(isSidecar).map(({ name }) => name));
+  Object.assign(summary, { restarts: 0, lastRestart: undefined });
+  for (const status of pod.status?.initContainerStatuses ?? []) {
+    if (sidecars.has(status.name)) countRestarts(status, summary);
+  }
   let hasRunning = false;
   for (const status of [...(pod.status?.containerStatuses ?? [])].reverse()) {
     countRestarts(status, summary);

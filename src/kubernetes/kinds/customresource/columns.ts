@@ -7,8 +7,8 @@
 import type { WallMs } from '../../../base/brand.ts';
 import { parseTimestamp } from '../../../base/time.ts';
 import { ageSince } from '../../api/human-duration.ts';
+import { sortedJson } from '../../api/json/json.ts';
 import { findFirst, type JsonPath, parseJsonPath } from '../../api/json/json-path.ts';
-import { jsonText } from '../../api/json/json-text.ts';
 import { type AnyObject, type ListMeta, nameOf } from '../../api/object-meta.ts';
 import { treeOf } from '../../api/object-tree.ts';
 import type { IncludeObject } from '../../api/request.ts';
@@ -90,6 +90,6 @@ function cellOf({ definition, path }: Column, object: AnyObject, wallMs: WallMs)
       if (typeof value !== 'string') return null;
       return parseTimestamp(value) === undefined ? '<invalid>' : ageSince(value, wallMs);
     case 'string':
-      return typeof value === 'string' ? value : jsonText(value);
+      return typeof value === 'string' ? value : sortedJson(value);
   }
 }

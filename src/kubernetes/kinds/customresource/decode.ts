@@ -55,7 +55,8 @@ export function decodeCustom(
     (path) => `unknown field ${quoted(path)}`,
   );
   const embedded = coerceEmbedded(object, schema, '', { schemas, dropsMalformed: false });
-  if (embedded.problem !== undefined) throw unusable(info, formatFieldError(embedded.problem));
+  const isForValidation = validation === 'Applied' && embedded.problem?.field.endsWith('.metadata') === false;
+  if (embedded.problem !== undefined && !isForValidation) throw unusable(info, formatFieldError(embedded.problem));
   const unknown = [...metadata.unknown, ...pruned, ...embedded.unknown];
   if (validation === 'Strict' && unknown.length > 0) {
     throw unusable(info, `strict decoding error: ${unknown.join(', ')}`);

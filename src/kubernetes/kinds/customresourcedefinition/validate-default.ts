@@ -3,10 +3,12 @@
  * is validated as a part of a whole object, because the rules for metadata are the same for all objects.
  * Models apiextensions-apiserver pkg/apiserver/schema/defaulting/validation.go.
  */
+
 import { child, type FieldError, formatFieldErrors, invalid } from '../../api/field-error.ts';
 import { cloneJson, type Json, type JsonObject } from '../../api/json/json.ts';
 import { builtInSchemas } from '../decoding/schema.ts';
 import { coerceEmbedded, validateEmbedded } from '../structural/embedded.ts';
+import { isKnownFormat } from '../structural/formats.ts';
 import { pruneDefault } from '../structural/prune.ts';
 import { RuleChecker } from '../structural/rules.ts';
 import { type StructuralSchema, structuralSchema } from '../structural/schema.ts';
@@ -38,7 +40,10 @@ export function validateDefaults(tree: JsonObject, path: string, outer?: Surroun
   });
   const value = tree['default'] ?? null;
   if (value === null) return inner;
-  const schema = { ...structuralSchema(tree), isEmbeddedResource: isRoot };
+  const { checks, ...own } = structuralSchema(tree);
+  // For a default, Kubernetes keeps a format of strings whatever the type is.
+  const format = isKnownFormat(String(tree['format']), 'string') ? String(tree['format']) : checks.format;
+  const schema = { ...own, checks: { ...checks, format }, isEmbeddedResource: isRoot };
   return validateDefault(value, schema, child(path, 'default'), isInsideMetadata ? wrap : undefined).concat(inner);
 }
 

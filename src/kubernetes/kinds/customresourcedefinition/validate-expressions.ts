@@ -9,11 +9,12 @@ import { times } from '../../api/cel/call-costs.ts';
 import type { Variables } from '../../api/cel/check.ts';
 import { type CelProgram, compileExpression } from '../../api/cel/compile.ts';
 import { optionalOf, type StaticType } from '../../api/cel/types.ts';
-import { at, child, type FieldError, internalFault, invalid } from '../../api/field-error.ts';
+import { at, child, type FieldError, formatFieldError, internalFault, invalid } from '../../api/field-error.ts';
 import { fieldOf, isJsonObject, type JsonObject } from '../../api/json/json.ts';
 import { celTypeOf, requestBytesMax, type SizedType } from '../structural/cel-types.ts';
 import { type StructuralSchema, structuralSchema, type ValidationRule } from '../structural/schema.ts';
 import { occurrencesWithin, RuleCosts } from './rule-costs.ts';
+import { validateListType } from './validate-list-type.ts';
 
 interface Place {
   readonly path: string;
@@ -21,6 +22,8 @@ interface Place {
   readonly occurrences: number;
   /** The path of the outermost list whose items cannot be matched with their old values. */
   readonly uncorrelated: string | undefined;
+  /** The errors in keywords. One at or below a node keeps its rules from being checked. */
+  readonly known: readonly FieldError[];
 }
 
 const untyped =
@@ -31,39 +34,36 @@ const untyped =
 export function validateExpressions(tree: JsonObject, path: string, known: readonly FieldError[]): FieldError[] {
   const schema = structuralSchema(tree);
   if (!schema.hasRules) return [];
-  const walk = new Walk(known);
-  walk.visit(tree, schema, { path, occurrences: 1, uncorrelated: undefined }, true);
+  const walk = new Walk();
+  walk.visit(tree, schema, { path, occurrences: 1, uncorrelated: undefined, known }, true);
   return [...walk.errors, ...walk.costs.total(path)];
 }
 
 class Walk {
   readonly errors: FieldError[] = [];
   readonly costs = new RuleCosts();
-  readonly #known: readonly FieldError[];
-
-  constructor(known: readonly FieldError[]) {
-    this.#known = known;
-  }
-
   visit(tree: JsonObject, schema: StructuralSchema, place: Place, isRoot: boolean): void {
     if (!schema.hasRules) return;
-    const { path, uncorrelated } = place;
+    const { path, uncorrelated, known } = place;
     const occurrences = times(place.occurrences, occurrencesWithin(schema));
     const properties = fieldOf(tree, 'properties');
     for (const [name, inner] of schema.properties) {
       const own = isJsonObject(properties) ? fieldOf(properties, name) : undefined;
-      this.#enter(own, inner, { occurrences, uncorrelated, path: at(child(path, 'properties'), name) });
+      this.#enter(own, inner, { occurrences, uncorrelated, known, path: at(child(path, 'properties'), name) });
     }
     if (typeof schema.additionalProperties === 'object') {
-      const inner = { occurrences, uncorrelated, path: child(path, 'additionalProperties') };
+      const inner = { occurrences, uncorrelated, known, path: child(path, 'additionalProperties') };
       this.#enter(fieldOf(tree, 'additionalProperties'), schema.additionalProperties, inner);
     }
     if (schema.items !== undefined) {
       // The items of a list without keys cannot be matched with their old values.
       const inner = { occurrences, uncorrelated: uncorrelated ?? (schema.listType === 'map' ? undefined : path) };
-      this.#enter(fieldOf(tree, 'items'), schema.items, { ...inner, path: child(path, 'items') });
+      // The errors of a list type belong to the list, even if they name a keyword of its items.
+      const ofList = new Set(validateListType(tree, path).map(formatFieldError));
+      const ofItems = known.filter((error) => !ofList.has(formatFieldError(error)));
+      this.#enter(fieldOf(tree, 'items'), schema.items, { ...inner, known: ofItems, path: child(path, 'items') });
     }
-    if (schema.rules.length === 0 || this.#known.some(({ field }) => field.startsWith(`${path}.`))) return;
+    if (schema.rules.length === 0 || known.some(({ field }) => field.startsWith(`${path}.`))) return;
     this.#rules(tree, schema, place, isRoot);
   }
 

@@ -2,8 +2,9 @@
  * Validates the versions of a CustomResourceDefinition: their names, schemas, columns and subresources. As in
  * Kubernetes, errors in parts that all versions share are reported once, at the top of the spec.
  */
+
 import { at, child, duplicate, type FieldError, invalid, required, tooMany } from '../../api/field-error.ts';
-import { equalSemantic } from '../../api/json/json.ts';
+import { equalJson, equalSemantic } from '../../api/json/json.ts';
 import { checkDns1035Label } from '../../api/names.ts';
 import { findField } from '../structural/field-path.ts';
 import { structuralSchema } from '../structural/schema.ts';
@@ -85,7 +86,7 @@ function checkWarning(warning: string): readonly string[] {
 type SharedField = 'schema' | 'subresources' | 'additionalPrinterColumns' | 'selectableFields';
 
 function isShared(versions: readonly DefinitionVersion[], field: SharedField): boolean {
-  return versions.every((version) => equalSemantic(version[field], versions[0]?.[field]));
+  return versions.every((version) => equalJson(version[field], versions[0]?.[field]));
 }
 
 /** `validate` also receives all versions that have the same value. */

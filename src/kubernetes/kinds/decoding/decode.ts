@@ -38,6 +38,14 @@ export interface Decoded<T> {
 
 const unknownFieldsMax = 100;
 
+/** Lists that stay if they are empty, because the validation refuses them then. So they are never stored. */
+const refusedIfEmpty: ReadonlySet<string> = new Set([
+  'EphemeralContainer.ports',
+  'EphemeralContainer.resizePolicy',
+  'EphemeralContainer.restartPolicyRules',
+  'HPAScalingRules.policies',
+]);
+
 /**
  * Decodes a request body as an object of `kind`. If apiVersion or kind is absent, it is added. A body of another kind
  * is refused. The result shares nothing mutable with `tree`. `fractions` contains numbers that are written as decimals,
@@ -167,7 +175,8 @@ class Walk {
     const isDropped =
       (field.omitsEmpty && !field.isPointer && isEmpty(value, field.type)) ||
       (field.type.type === 'either' && value === null);
-    return isDropped ? undefined : value;
+    if (!isDropped) return value;
+    return Array.isArray(value) && refusedIfEmpty.has(`${localName(owner)}.${field.name}`) ? value : undefined;
   }
 
   /** Returns the value that Go writes for an absent field. */

@@ -36,7 +36,11 @@ export const endpointSliceBehaviour: KindBehaviour<EndpointSlice> = {
   prepareForCreate: (slice) => dropTopology(slice, null),
   prepareForUpdate: dropTopology,
   validate: validateSlice,
-  validateUpdate: (next, old) => checkedImmutable('addressType', next.addressType, old.addressType),
+  validateCreate: validateEndpoints,
+  validateUpdate: (next, old, features) => [
+    ...(equalSemantic(next.endpoints, old.endpoints) ? [] : validateEndpoints(next, features)),
+    ...checkedImmutable('addressType', next.addressType, old.addressType),
+  ],
 };
 
 /** Clients of this version cannot write `deprecatedTopology`. It stays only while the endpoints do not change. */
@@ -46,15 +50,17 @@ function dropTopology({ endpoints }: EndpointSlice, old: EndpointSlice | null): 
   for (const endpoint of endpoints as readonly Mutable<Endpoint>[]) delete endpoint.deprecatedTopology;
 }
 
-function validateSlice({ addressType, endpoints, ports }: EndpointSlice, features: Features): FieldError[] {
-  const list = endpoints ?? [];
+function validateSlice({ addressType, ports }: EndpointSlice): FieldError[] {
   return [
     ...(addressType ? checkedChoice('addressType', addressType, ['FQDN', 'IPv4', 'IPv6']) : [required('addressType')]),
-    ...(list.length > endpointsMax
-      ? [tooMany('endpoints', list.length, endpointsMax)]
-      : list.flatMap((endpoint, index) => validateEndpoint(endpoint, addressType, at('endpoints', index), features))),
     ...validatePorts(ports ?? []),
   ];
+}
+
+function validateEndpoints({ addressType, endpoints }: EndpointSlice, features: Features): FieldError[] {
+  const list = endpoints ?? [];
+  if (list.length > endpointsMax) return [tooMany('endpoints', list.length, endpointsMax)];
+  return list.flatMap((endpoint, index) => validateEndpoint(endpoint, addressType, at('endpoints', index), features));
 }
 
 function validateEndpoint(

@@ -8,7 +8,7 @@ import { parseApiVersion } from '../../api/group-version.ts';
 import { checkLabel, checkPathSegment } from '../../api/names.ts';
 import { parseQuantity } from '../../api/quantity.ts';
 import { checkedChoice, checkedName, negativeComplaint } from '../field-checks.ts';
-import { checkedResourceName } from '../resource-checks.ts';
+import { checkedContainerResourceName } from '../resource-checks.ts';
 import type {
   CrossVersionObjectReference,
   HorizontalPodAutoscalerSpec,
@@ -148,7 +148,7 @@ function validateResource(metric: MetricSpec, source: 'resource' | 'containerRes
   const isOfContainer = source === 'containerResource';
   const errors: FieldError[] = [];
   if (name === '') errors.push(required(child(path, 'name'), 'must specify a resource name'));
-  else if (isOfContainer) errors.push(...checkedResourceName(child(path, 'name'), name));
+  else if (isOfContainer) errors.push(...checkedContainerResourceName(child(path, 'name'), name));
   if (!isOfContainer) return errors;
   const container = metric.containerResource?.container ?? '';
   const place = child(path, 'container');

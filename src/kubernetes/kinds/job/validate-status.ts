@@ -66,10 +66,13 @@ function validateConditions({ successPolicy }: JobSpec, { conditions }: JobStatu
 
 /** Validates the times, and that a finished Job has no pods. */
 function validateEnd(spec: JobSpec, status: JobStatus): FieldError[] {
-  const { conditions, startTime, completionTime, active = 0, ready = 0, terminating = 0 } = status;
+  const { conditions, startTime, completionTime, active = 0, ready, terminating = 0 } = status;
   const isComplete = isConditionTrue(conditions, 'Complete');
   const path = 'status.completionTime';
-  const errors = ready > active ? [invalid('status.ready', ready, 'cannot set more ready pods than active')] : [];
+  const errors =
+    ready !== undefined && ready > active
+      ? [invalid('status.ready', ready, 'cannot set more ready pods than active')]
+      : [];
   if (completionTime === undefined) {
     if (isComplete) errors.push(required(path, 'completionTime is required for Complete jobs'));
   } else {

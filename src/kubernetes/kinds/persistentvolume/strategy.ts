@@ -65,11 +65,32 @@ export const persistentVolumeBehaviour: KindBehaviour<PersistentVolume> = {
       errors.push(forbiddenField('spec.volumeAttributesClassName', 'update from non-nil value to nil is forbidden'));
     }
     if (old.spec?.nodeAffinity === undefined || features.isEnabled('MutablePVNodeAffinity')) return errors;
-    if (equalSemantic(next.spec?.nodeAffinity, old.spec.nodeAffinity)) return errors;
+    if (equalSemantic(withBetaLabelsOf(old.spec, next.spec ?? {}), old.spec.nodeAffinity)) return errors;
     const detail = 'field is immutable, except for updating from beta label to GA';
     return [...errors, invalid('nodeAffinity', next.spec?.nodeAffinity, detail)];
   },
 };
+
+const stableLabels: ReadonlyMap<string, string> = new Map([
+  ['failure-domain.beta.kubernetes.io/zone', 'topology.kubernetes.io/zone'],
+  ['failure-domain.beta.kubernetes.io/region', 'topology.kubernetes.io/region'],
+  ['beta.kubernetes.io/instance-type', 'node.kubernetes.io/instance-type'],
+  ['beta.kubernetes.io/arch', 'kubernetes.io/arch'],
+  ['beta.kubernetes.io/os', 'kubernetes.io/os'],
+]);
+
+/** Returns the node affinity of `spec`, with the beta labels of `old` where their successors have replaced them. */
+function withBetaLabelsOf(old: PersistentVolumeSpec, { nodeAffinity }: PersistentVolumeSpec): unknown {
+  if (nodeAffinity?.required === undefined) return nodeAffinity;
+  const nodeSelectorTerms = nodeAffinity.required.nodeSelectorTerms?.map((term, index) => ({
+    ...term,
+    matchExpressions: term.matchExpressions?.map((expression, place) => {
+      const key = old.nodeAffinity?.required?.nodeSelectorTerms?.[index]?.matchExpressions?.[place]?.key ?? '';
+      return (stableLabels.get(key) ?? '') === expression.key ? { ...expression, key } : expression;
+    }),
+  }));
+  return { required: { nodeSelectorTerms } };
+}
 
 function validateSpec(spec: PersistentVolumeSpec, name: string): FieldError[] {
   const { capacity = {}, nodeAffinity } = spec;

@@ -102,6 +102,13 @@ function validateClaimUpdate(next: PersistentVolumeClaim, old: PersistentVolumeC
     errors.push(forbiddenField('spec', detail));
   }
   errors.push(...checkedImmutable('volumeMode', next.spec.volumeMode, old.spec.volumeMode));
+  const { volumeAttributesClassName: className } = next.spec;
+  const isRemoved = !className && className !== old.spec.volumeAttributesClassName;
+  if (isRemoved && old.status?.currentVolumeAttributesClassName !== undefined) {
+    const change = `update to ${className === undefined ? 'nil' : 'empty string'}`;
+    const detail = `${change} is forbidden when status.currentVolumeAttributesClassName is not nil`;
+    errors.push(forbiddenField('spec.volumeAttributesClassName', detail));
+  }
   const [size = 0n, former = 0n] = [next, old].map(({ spec }) => nanosIn(spec.resources?.requests?.['storage']));
   // A smaller request is allowed if it is above the present capacity. The user then cancels an expansion that has not
   // succeeded.

@@ -31,6 +31,7 @@ export interface PersistentVolumeClaim extends KubeObject {
     readonly capacity?: ResourceList;
     readonly conditions?: readonly Condition[];
     readonly allocatedResources?: ResourceList;
+    readonly currentVolumeAttributesClassName?: string;
     readonly allocatedResourceStatuses?: Readonly<Record<string, string>>;
   };
 }

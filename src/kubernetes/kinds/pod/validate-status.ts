@@ -1,7 +1,16 @@
 /** Validates a write to the status of a pod. Models kubernetes pkg/apis/core/validation ValidatePodStatusUpdate. */
 
 import { repeatsIn } from '../../../base/repeats.ts';
-import { at, child, duplicate, type FieldError, forbiddenField, invalid } from '../../api/field-error.ts';
+import {
+  at,
+  child,
+  duplicate,
+  type FieldError,
+  forbiddenField,
+  internalFault,
+  invalid,
+} from '../../api/field-error.ts';
+import { parseSloppyAddress } from '../../api/ip-address.ts';
 import { checkQualifiedName, checkSubdomain } from '../../api/names.ts';
 import { checkedLegacyAddress, isOneForEachFamily } from '../address-checks.ts';
 import { Features } from '../features/features.ts';
@@ -102,12 +111,19 @@ function validateClaimStatuses(
   });
 }
 
+function unknownFamily(path: string, addresses: readonly string[]): FieldError[] {
+  const index = addresses.findIndex((address) => parseSloppyAddress(address) === undefined);
+  if (addresses.length < 2 || index === -1) return [];
+  return [internalFault(path, `failed to check for dual stack with error:invalid IP[${index}]: ${addresses[index]}`)];
+}
+
 function validateAddresses({ podIPs = [], hostIP = '', hostIPs = [] }: PodStatus, features: Features): FieldError[] {
   const errors = Object.entries({ podIPs, hostIPs }).flatMap(([name, list]) => {
     const path = child('status', name);
     const addresses = list.map(({ ip }) => ip);
     return [
       ...addresses.flatMap((address, index) => checkedLegacyAddress(at(path, index), address, features)),
+      ...unknownFamily(path, addresses),
       ...(isOneForEachFamily(addresses)
         ? []
         : [invalid(path, list, 'may specify no more than one IP for each IP family')]),

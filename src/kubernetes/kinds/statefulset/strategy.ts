@@ -22,6 +22,7 @@ import { setClaimSpecDefaults, validateClaimSpec } from '../persistentvolumeclai
 import type { PersistentVolumeClaim } from '../persistentvolumeclaim/types.ts';
 import { setPodTemplateDefaults } from '../pod/defaults.ts';
 import type { PodTemplateOwnerSpec, PodTemplateSpec } from '../pod/types.ts';
+import { roundResources } from '../resource-checks.ts';
 import { validateCollisionCount, validateReplicaCounts, validateTemplateOwner } from '../template-owner.ts';
 
 export interface StatefulSetSpec extends PodTemplateOwnerSpec {
@@ -185,6 +186,7 @@ function setSpecDefaults(spec: StatefulSetSpec): void {
  * pkg/apis/core/v1/defaults.go.
  */
 function setClaimTemplateDefaults(claim: Mutable<PersistentVolumeClaim>): void {
+  roundResources(claim.status?.capacity, claim.status?.allocatedResources);
   claim.apiVersion = 'v1';
   claim.kind = 'PersistentVolumeClaim';
   if (claim.spec !== undefined) setClaimSpecDefaults(claim.spec);

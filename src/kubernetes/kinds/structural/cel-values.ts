@@ -4,7 +4,7 @@
  */
 
 import { decodeBase64 } from '../../../base/base64.ts';
-import { parseDuration, parseTime } from '../../api/cel/times.ts';
+import { parseLooseDuration, parseTime } from '../../api/cel/times.ts';
 import { type CelValue, Duration, isMap, KeyedList, Timestamp, Unreadable } from '../../api/cel/values.ts';
 import { goType } from '../../api/json/go-values.ts';
 import { isJsonObject, type Json, type JsonObject } from '../../api/json/json.ts';
@@ -86,7 +86,7 @@ function textValue(text: string, format: string): CelValue {
     case 'byte':
       return decodeBase64(text);
     case 'duration':
-      return parseDuration(text, true) ?? text;
+      return parseLooseDuration(text) ?? text;
     case 'date':
       return parseTime(`${text}T00:00:00Z`) ?? text;
     case 'date-time':

@@ -2,8 +2,9 @@
  * Follows a path such as `.spec.name` or `['odd name'].x` through a schema.
  * Models apiextensions-apiserver pkg/apiserver/schema/cel ValidFieldPath.
  */
+
 import { at, child } from '../../api/field-error.ts';
-import { fieldSchema, type StructuralSchema } from './schema.ts';
+import { fieldSchema, type StructuralSchema, structuralSchema } from './schema.ts';
 
 export type FoundField =
   /** `path` has the form that errors use. */
@@ -19,7 +20,8 @@ export function findField(text: string, root: StructuralSchema, allowsBrackets =
     const match = step.exec(text);
     if (match === null) return { type: 'invalid', message: syntaxError(text.slice(start)) };
     const name = match[1] ?? (match[2] ?? '').replace(/\\(.)/g, '$1');
-    const next = fieldSchema(schema, name);
+    const isOfMap = schema.properties.size === 0 && schema.additionalProperties !== undefined;
+    const next = fieldSchema(schema, name) ?? (isOfMap ? structuralSchema({}) : undefined);
     if (next === undefined) return { type: 'invalid', message: 'does not refer to a valid field' };
     path = schema.properties.has(name) ? child(path, name) : at(path, name);
     schema = next;

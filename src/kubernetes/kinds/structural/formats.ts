@@ -4,6 +4,7 @@
  */
 
 import { parseTimestamp, timestampSeconds } from '../../../base/time.ts';
+import { parseLooseDuration } from '../../api/cel/times.ts';
 import { checkLabel, checkSubdomain, isAddressV4, isAddressV6 } from '../../api/names.ts';
 
 type FormatCheck = (text: string) => boolean;
@@ -25,7 +26,7 @@ const stringFormats: ReadonlyMap<string, FormatCheck> = new Map(
     creditcard: isCreditCard,
     date: isDate,
     datetime: isDateTime,
-    duration: isDuration,
+    duration: (text) => parseLooseDuration(text) !== undefined,
     email: isEmail,
     hexcolor: matches(/^#?([\da-f]{3}|[\da-f]{6})$/i),
     hostname: isHostname,
@@ -68,13 +69,6 @@ function isDate(text: string): boolean {
 function isDateTime(text: string): boolean {
   const [date = '', time = ''] = text.toLowerCase().split('t');
   return isDate(date) && /^([01]\d|2[0-3]):[0-5]\d:[0-5]\d(.\d+)?(z|[+-]\d\d:\d\d)$/.test(time);
-}
-
-/** A duration of Go, or any text with a number before a unit, such as `5 days`. */
-function isDuration(text: string): boolean {
-  const withUnit =
-    /\d\.?\s*(([nu\u00b5\u03bcm]?s|[mhdw]|hr|wk)(?![a-z\u00b5])|nano|micro|milli|sec|min|hour|day|week)/i;
-  return /^[-+]?0$/.test(text) || withUnit.test(text);
 }
 
 /** An address of RFC 5322, alone or in angle brackets after a name. */

@@ -68,7 +68,7 @@ export function autoscalerToV1(tree: JsonObject): void {
     delete status['conditions'];
   }
   if (Object.keys(notes).length === 0) return;
-  const metadata = tree['metadata'] as JsonObject;
+  const metadata = (tree['metadata'] ??= {}) as JsonObject;
   metadata['annotations'] = { ...Object.fromEntries(entriesOf(metadata['annotations'])), ...notes };
 }
 

@@ -94,13 +94,20 @@ export function writerOf(
   part: Part,
 ): Writer {
   const time = timestampSeconds(environment.stamp.wallMs);
-  return { name, apiVersion: apiVersionOf(served.info), subresource, time, tracked: trackedOf(served, part) };
+  return {
+    name,
+    apiVersion: apiVersionOf(served.info),
+    subresource,
+    time,
+    tracked: trackedOf(served, subresource, part),
+  };
 }
 
-function trackedOf({ info, strategy }: ServedResource, part: Part): TrackedFields {
+function trackedOf({ info, strategy }: ServedResource, subresource: string, part: Part): TrackedFields {
   if (part !== 'object') return statusOnly(strategy.keptByStatus);
   if (strategy.hasUnownedSpec) return metadataOnly;
-  return hasStatus(info) ? objectWithoutStatus : wholeObject;
+  // Kubernetes ignores no part of a resize.
+  return hasStatus(info) && subresource !== 'resize' ? objectWithoutStatus : wholeObject;
 }
 
 /** Returns the versions of the object that entries in managedFields may refer to. */

@@ -18,11 +18,13 @@ import { wholeObject } from '../../../../kubernetes/api/managed-fields/tracked-f
 import type { Change, Versions, Writer } from '../../../../kubernetes/api/managed-fields/update.ts';
 import { updateManagers } from '../../../../kubernetes/api/managed-fields/update.ts';
 import type { AnyObject } from '../../../../kubernetes/api/object-meta.ts';
+import { treeOf } from '../../../../kubernetes/api/object-tree.ts';
 import type { PatchOptions } from '../../../../kubernetes/api/request.ts';
 import { ServedShapes } from '../catalog/served-shapes.ts';
 import type { ObjectEnvironment } from '../environment.ts';
 import type { ServedResource } from '../storage/stored-resource.ts';
 import type { Ownership } from './field-ownership.ts';
+import { setManagedFields } from './field-ownership.ts';
 
 export const scaleKind = { group: 'autoscaling', version: 'v1', kind: 'Scale' };
 
@@ -44,6 +46,12 @@ export class ScaleOwners {
         .filter(([, { apiVersion, fields }]) => intersects(fields, this.#replicasIn(apiVersion)))
         .map(([id, manager]) => [id, { ...manager, apiVersion: apiVersionOf(scaleKind), fields: replicasInScale }]),
     );
+  }
+
+  /** Returns the Scale as a patch finds it. */
+  shownIn(scale: AnyObject): JsonObject {
+    setManagedFields(scale, entriesOf(this.#ofScale));
+    return treeOf(scale);
   }
 
   /** Returns the object's ownership after an update or a patch. Replicas without an owner do not get one. */

@@ -158,7 +158,9 @@ function allocatePorts(environment: ObjectEnvironment, request: AllocationReques
   const band = nodePortBand(environment.settings);
   const ports = (spec.ports ?? []) as readonly Mutable<ServicePort>[];
   const taken = new Set(nodePorts(spec));
-  const next = (): number => {
+  const next = (before: readonly ServicePort[]): number => {
+    // A dry run counts on from the last port, or from the end of the usual range, as in Kubernetes.
+    if (request.isDryRun) return (before.findLast(({ nodePort }) => nodePort)?.nodePort ?? 32_767) + 1;
     const isFree = (port: number): boolean => !taken.has(port) && !environment.cache.isAllocated(nodePortKey(port));
     const nodePort = freeValue(environment, band, isFree);
     if (nodePort === undefined) throw internalError('failed to allocate a nodePort: range is full');
@@ -171,11 +173,11 @@ function allocatePorts(environment: ObjectEnvironment, request: AllocationReques
       if (nodePort && !shared.has(port)) shared.set(port, nodePort);
     }
     for (const port of ports.filter(({ nodePort }) => !nodePort)) {
-      port.nodePort = shared.get(port.port) ?? next();
+      port.nodePort = shared.get(port.port) ?? next(ports.slice(0, ports.indexOf(port)));
       if (old === null) shared.set(port.port, port.nodePort);
     }
   }
-  if (needsHealthPort(spec) && !spec.healthCheckNodePort) spec.healthCheckNodePort = next();
+  if (needsHealthPort(spec) && !spec.healthCheckNodePort) spec.healthCheckNodePort = next(ports);
 }
 
 function checkAskedPorts(

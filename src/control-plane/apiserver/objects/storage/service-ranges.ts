@@ -57,5 +57,8 @@ export function addressBand(range: Cidr, { flags, serviceNetwork = defaultServic
 
 export function nodePortBand({ flags }: RangeSettings): Band {
   const [min, max] = flags?.nodePortRange ?? [30_000, 32_767];
-  return { min, preferredMin: min, max };
+  // As in Kubernetes, the lowest ports are left for Services that ask for them, while others are free.
+  const size = max - min + 1;
+  const reserved = size < 16 ? 0 : Math.min(Math.max(16, Math.floor(size / 32)), 128);
+  return { min, preferredMin: min + reserved, max };
 }

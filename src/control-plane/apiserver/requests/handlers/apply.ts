@@ -119,7 +119,9 @@ function resolve(
   const managers = managersOf(entries);
   const isUpgrading = options.fieldManager === upgradingManager && live !== null;
   const conceded = isUpgrading ? fieldsLastApplied(shape, live, writer.apiVersion) : noFields;
-  const application = { live, configuration, managers, isForced: options.isForced, conceded };
+  // Kubernetes 1.36.0 was the first release to keep an emptied value, instead of null.
+  const remainder = environment.features.minor < 36 ? 'null' : 'empty';
+  const application = { live, configuration, managers, isForced: options.isForced, conceded, remainder } as const;
   const result = applyConfiguration(application, shape, writer, versionsOf(environment, served));
   if (result.type === 'conflict') throw fieldConflictError(result.conflicts);
   return isUpgrading ? { ...result, object: withNote(result.object, configuration) } : result;

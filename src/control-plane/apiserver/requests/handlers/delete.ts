@@ -107,16 +107,19 @@ function* decideDeletion(
   const metadata = object.metadata as Mutable<ObjectMeta>;
   const grace = graceOf(served, object, options);
   if (grace.type === 'pending') return { type: 'keep' };
-  const finalizers = finalizersAfter(served, object, options.propagationPolicy);
+  // The first deletion of a namespace only marks it. Later ones wait for the finalizers of its spec.
+  const beginsTermination = isNamespace(served) && metadata.deletionTimestamp === undefined;
+  if (isNamespace(served) && !beginsTermination && namespaceFinalizers(object).length > 0) return { type: 'keep' };
+  const isForeground = beginsTermination && options.orphanDependents === false;
+  const finalizers = finalizersAfter(served, object, isForeground ? 'Foreground' : options.propagationPolicy);
   if (finalizers.length > 0) metadata.finalizers = finalizers;
   else delete metadata.finalizers;
   if (served.stored.custom === null && object.kind === 'CustomResourceDefinition') holdDefinition(object, wallMs);
-  const waitsForNamespace = isNamespace(served) && namespaceFinalizers(object).length > 0;
-  const isRemoved = grace.seconds === 0 && finalizersOf(object).length === 0 && !waitsForNamespace;
-  if (isRemoved && !hasGracePeriod(served)) return { type: 'remove' };
+  const isRemoved = grace.seconds === 0 && finalizersOf(object).length === 0 && !beginsTermination;
+  if (isRemoved && (!hasGracePeriod(served) || metadata.deletionGracePeriodSeconds === 0)) return { type: 'remove' };
   mark(object, grace.seconds, wallMs);
   if (isRemoved) return { type: 'finish', object };
-  if (isNamespace(served)) {
+  if (beginsTermination) {
     delete metadata.deletionGracePeriodSeconds;
     (object as Mutable<AnyObject>).status = terminating(object.status);
   }
@@ -125,7 +128,7 @@ function* decideDeletion(
 
 /** Throws StatusError Conflict if the uid or resourceVersion of the object differs from the preconditions. */
 export function checkPreconditions(
-  { info }: ServedResource,
+  { stored: { info } }: ServedResource,
   current: CacheEntry,
   object: AnyObject,
   { preconditions }: DeleteOptions,

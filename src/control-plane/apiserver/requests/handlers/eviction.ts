@@ -6,12 +6,13 @@
 
 import type { WallMs } from '../../../../base/brand.ts';
 import { timestampSeconds } from '../../../../base/time.ts';
+import { invalid } from '../../../../kubernetes/api/field-error.ts';
 import { isJsonObject, type Mutable } from '../../../../kubernetes/api/json/json.ts';
 import { isBeingDeleted, labelsOf, nameOf, namespaceOf } from '../../../../kubernetes/api/object-meta.ts';
 import type { DeleteOptions } from '../../../../kubernetes/api/request.ts';
 import { compileLabelSelector, matchesLabels } from '../../../../kubernetes/api/selectors/label-selector.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
-import { badRequest, forbidden } from '../../../../kubernetes/api/status-errors.ts';
+import { badRequest, forbidden, invalidObject } from '../../../../kubernetes/api/status-errors.ts';
 import { deleteOptions, writeOptions } from '../../../../kubernetes/http/options.ts';
 import { type Condition, isConditionTrue, withCondition } from '../../../../kubernetes/kinds/condition.ts';
 import { deleteOptionsOfBody } from '../../../../kubernetes/kinds/delete-options.ts';
@@ -36,6 +37,7 @@ import { unaskedTarget } from './update.ts';
 
 const budgetResource = { group: 'policy', version: 'v1', resource: 'poddisruptionbudgets' };
 const evictionKind = { group: 'policy', version: 'v1', kind: 'Eviction' };
+const unsafeOption = 'ignoreStoreReadErrorWithClusterBreakingPotential';
 const idleStatus: PodDisruptionBudgetStatus = { disruptionsAllowed: 0, currentHealthy: 0, desiredHealthy: 0 };
 const violation = "Cannot evict pod as it would violate the pod's disruption budget.";
 /** The client should wait this long if the controller has not processed the latest version of the budget. */
@@ -52,6 +54,10 @@ export function* handleEviction(environment: RequestEnvironment, call: Call): Fl
   if (object.metadata.name !== call.request.name)
     throw badRequest('name in URL does not match name in Eviction object');
   const given = body['deleteOptions'];
+  if (isJsonObject(given) && given[unsafeOption] === true) {
+    const detail = 'can not be set for pod eviction, try after removing the option';
+    throw invalidObject(evictionKind, call.request.name, [invalid(`deleteOptions.${unsafeOption}`, true, detail)]);
+  }
   const options =
     given === undefined || given === null
       ? deleteOptions(call.request)

@@ -104,7 +104,7 @@ export function* handlePatchScale(environment: RequestEnvironment, call: Call): 
   return yield* changeScale(environment, call, options.isDryRun, (present, owners, object) => {
     const absent = absentReplicas(call, object);
     const before = absent === undefined ? present : { ...present, spec: { replicas: unsetReplicas } };
-    const patched = applyPatch(environment, scaleKind, type, before, patch);
+    const patched = applyPatch(environment, scaleKind, type, owners.shownIn(objectOf({ ...before })), patch);
     const decoded = decodePatched(patched, () =>
       decodeObject(patched, scaleKind, environment.schemas, options.fieldValidation),
     );
