@@ -72,8 +72,12 @@ test('a watch that begins an event too late is found', async () => {
 
 test('an informer that does not tell of deletions is found', async () => {
   const { read } = Informer.prototype;
+  const workloads = once(async ({ api }) => {
+    await api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'note' } });
+    await api.delete('configmap/note');
+  });
   const found = await violations(
-    { ...bare, controllers: ['garbage-collector'], workloads: ['reads'], seconds: 4 },
+    { ...bare, controllers: ['namespace-controller'], workloads },
     () =>
       vi.spyOn(Informer.prototype, 'read').mockImplementation(function (this: Informer, chunk, changes) {
         const outcome = read.call(this, chunk, changes);
