@@ -11,6 +11,8 @@ import type { TestOptions } from '../stress/workloads-subject.ts';
 import { importOptions, type ModuleForm } from '../test-module.ts';
 
 const secondsUsual = 4;
+/** With so little history, caches and informers that were cut off must list again. */
+const forgetful = { ...wholeCluster.store, historyMs: 500 };
 
 /** Each group of workloads has only the parts of a cluster that it needs. The most useful come first. */
 const builtIn: readonly TestOptions[] = [
@@ -27,10 +29,18 @@ const builtIn: readonly TestOptions[] = [
   {
     ...bareCluster,
     controllers: ['garbage-collector', 'resourcequota-controller'],
-    workloads: paced(['owners', 'quotas']),
+    store: forgetful,
+    workloads: paced(['owners', 'quotas', 'reads']),
   },
-  { ...wholeCluster, workloads: paced(['rollouts', 'jobs', 'ordinals']) },
-  { ...wholeCluster, workloads: paced(['pods', 'placements', 'evictions']) },
+  {
+    ...wholeCluster,
+    workloads: [
+      { run: 'rollouts', rate: 1 },
+      { run: 'pods', rate: 3 },
+      ...paced(['jobs', 'ordinals', 'placements', 'evictions']),
+    ],
+  },
+  { ...wholeCluster, store: forgetful, seconds: 6, workloads: paced(['apps']) },
   // With little load, the same processor time is enough for many more elections.
   { ...bareCluster, threadsPerMaster: 1, seconds: 12, workloads: [{ run: 'registers', clients: 4, rate: 20 }] },
 ];

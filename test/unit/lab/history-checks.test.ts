@@ -14,12 +14,15 @@ function historyOf(...changes: readonly Change[]): History {
 
 function checkOf(claim: keyof typeof historyChecks) {
   return (history: History, untouched = new Set<string>(), forced = new Set<string>()): readonly string[] =>
-    historyChecks[claim](history, { untouched, forced });
+    historyChecks[claim](history, { untouched, unbroken: untouched, forced });
 }
 
 const checkBindings = checkOf('a pod is bound once, to a node that has room for it');
 const checkAtMostOne = checkOf('a pod is removed only when its containers have ended');
-const checkUntouched = checkOf('pods on nodes without faults are not restarted or evicted');
+const checkUntouched = (history: History, nodes: Set<string>): readonly string[] => [
+  ...checkOf('pods on nodes without faults are not evicted')(history, nodes),
+  ...checkOf('containers are restarted only if they have ended')(history, nodes),
+];
 const checkReplicaSets = checkOf('no ReplicaSet has more pods than replicas');
 const checkRollouts = checkOf('rollouts keep to maxSurge and maxUnavailable');
 const checkDaemons = checkOf('a DaemonSet has one pod on a node');

@@ -10,7 +10,7 @@ import { milliValueOf, parseQuantity } from '../../../../src/kubernetes/api/quan
 import type { Node } from '../../../../src/kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../../../src/kubernetes/kinds/pod/types.ts';
 import { isReady } from '../../../../src/tools/lab/checks/cluster-state.ts';
-import { History, untouchedNodes } from '../../../../src/tools/lab/checks/history.ts';
+import { History, unbrokenNodes, untouchedNodes } from '../../../../src/tools/lab/checks/history.ts';
 import { historyChecks } from '../../../../src/tools/lab/checks/history-checks.ts';
 import { type AppKind, appKinds, drawApp, modestLabel } from '../../../../src/tools/lab/stress/app-manifests.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
@@ -98,7 +98,12 @@ export class Apps implements Workload {
     });
     const doubt =
       (await context.read(() => context.feedsCaughtUp())) === null ? 'the store does not answer' : this.#lostFeed;
-    const facts = { forced: this.#forced, untouched: untouchedNodes(context.cluster.nodes(), context.faults) };
+    const [nodes, { faults }] = [context.cluster.nodes(), context];
+    const facts = {
+      forced: this.#forced,
+      untouched: untouchedNodes(nodes, faults),
+      unbroken: unbrokenNodes(nodes, faults),
+    };
     const ofHistory = Object.entries(historyChecks).map(([claim, check]) =>
       doubt === null
         ? findingOf(context.name, claim, check(this.#history, facts))

@@ -17,6 +17,8 @@ import { checkReplicaSets, checkRollouts } from './rollouts.ts';
 export interface HistoryFacts {
   /** The nodes that no fault has reached. */
   readonly untouched: ReadonlySet<string>;
+  /** The nodes whose containers no fault has ended. */
+  readonly unbroken: ReadonlySet<string>;
   /** The uids of the pods that a user has deleted without a grace period. */
   readonly forced: ReadonlySet<string>;
 }
@@ -25,7 +27,8 @@ export interface HistoryFacts {
 export const historyChecks = {
   'a pod is bound once, to a node that has room for it': checkBindings,
   'a pod is removed only when its containers have ended': checkRemovals,
-  'pods on nodes without faults are not restarted or evicted': checkUntouched,
+  'pods on nodes without faults are not evicted': checkEvictions,
+  'containers are restarted only if they have ended': checkRestarts,
   'no ReplicaSet has more pods than replicas': checkReplicaSets,
   'rollouts keep to maxSurge and maxUnavailable': checkRollouts,
   'a DaemonSet has one pod on a node': checkDaemons,
@@ -62,28 +65,29 @@ function checkRemovals(history: History, { forced }: HistoryFacts): string[] {
   });
 }
 
-/** Whatever happens to masters and other nodes: where nothing was touched, containers run on, and nobody is evicted. */
-function checkUntouched(history: History, { untouched }: HistoryFacts): string[] {
-  const containers = new Map<string, string>();
-  const violations: string[] = [];
-  for (const { object, revision } of history.of('pods')) {
-    if (object === null) continue;
-    const pod = object as Pod;
-    const node = pod.spec.nodeName ?? '';
-    if (!untouched.has(node) || pod.spec.restartPolicy === 'OnFailure') continue;
-    const where = `${nameOf(pod)} on untouched ${node} at ${revision}`;
-    const disruption = findCondition(pod.status?.conditions, 'DisruptionTarget');
-    if (disruption?.status === 'True' && !/^(Preemption|Eviction)By/.test(disruption.reason ?? ''))
-      violations.push(`${where} was evicted: ${disruption.reason}`);
-    for (const { containerID = '', restartCount } of pod.status?.containerStatuses ?? []) {
-      const known = containers.get(uidOf(pod));
-      if (containerID !== '') containers.set(uidOf(pod), containerID);
-      if (restartCount > 0) violations.push(`${where} was restarted`);
-      if (known !== undefined && containerID !== known && containerID !== '')
-        violations.push(`${where} has another container`);
-    }
-  }
-  return [...new Set(violations)];
+function checkEvictions(history: History, { untouched }: HistoryFacts): string[] {
+  return history.of('pods').flatMap(({ object, revision }) => {
+    const { spec, status } = (object ?? {}) as Partial<Pod>;
+    const { reason = '' } = findCondition(status?.conditions, 'DisruptionTarget') ?? {};
+    const isWrong = object !== null && untouched.has(spec?.nodeName ?? '') && reason.startsWith('DeletionBy');
+    return isWrong ? [`${nameOf(object)} on ${spec?.nodeName} was evicted at ${revision}: ${reason}`] : [];
+  });
+}
+
+/** Only the containers of Jobs end by themselves. */
+function checkRestarts(history: History, { unbroken }: HistoryFacts): string[] {
+  return history.of('pods').flatMap(({ object, previous, revision }) => {
+    if (object === null || previous === null) return [];
+    const [pod, before] = [object as Pod, previous as Pod];
+    const where = `${nameOf(pod)} on ${pod.spec.nodeName} at ${revision}`;
+    if (hasEnded(before) && pod.status?.phase !== before.status?.phase) return [`${where} had ended already`];
+    const [now] = pod.status?.containerStatuses ?? [];
+    const [then] = before.status?.containerStatuses ?? [];
+    if (!then?.containerID || !now?.containerID || !unbroken.has(pod.spec.nodeName ?? '')) return [];
+    if (now.restartCount < then.restartCount) return [`${where} counts fewer restarts than before`];
+    const isRestarted = now.containerID !== then.containerID || now.restartCount > 0;
+    return isRestarted && pod.spec.restartPolicy !== 'OnFailure' ? [`${where} was restarted`] : [];
+  });
 }
 
 /** Never two pods of a DaemonSet on one node, but for one that is going. */

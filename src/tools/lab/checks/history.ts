@@ -50,6 +50,14 @@ export class History {
   }
 }
 
+/** Returns the nodes whose containers no fault has ended. A kubelet that dies leaves them running. */
+export function unbrokenNodes(nodes: readonly string[], faults: FaultReport['faults'] | null): ReadonlySet<string> {
+  const killed = new Set(
+    faults?.flatMap(({ fault, targets }) => (fault === 'kill' || fault === 'failingDisk' ? targets : [])),
+  );
+  return new Set(faults === null ? [] : nodes.filter((node) => !killed.has(node) && !killed.has(`${node}/runtime`)));
+}
+
 /** Returns the nodes whose pods the faults must not have disturbed. `faults` is null if they are unknown. */
 export function untouchedNodes(nodes: readonly string[], faults: FaultReport['faults'] | null): ReadonlySet<string> {
   if (faults === null || !faults.every(({ fault }) => harmless.has(fault))) return new Set();

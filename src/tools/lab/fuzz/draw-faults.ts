@@ -127,8 +127,10 @@ function longMs(seconds: number, random: Random): number {
   return Math.max(1_500, Math.round(random.pick([0.35, 0.5, 0.65]) * seconds * 1_000));
 }
 
-function drawTarget({ target }: FaultChoice, names: TargetNames, shareOfLeader: number, random: Random): string {
-  if (target === 'node' || target === 'client') return random.pick(names[target]);
+function drawTarget({ fault, target }: FaultChoice, names: TargetNames, shareOfLeader: number, random: Random): string {
+  if (target === 'client') return random.pick(names.client);
+  // A new kubelet must take over the containers that are still running.
+  if (target === 'node') return random.pick(names.node) + (fault === 'kill' ? random.pick(['', '/kubelet']) : '');
   const isLeader = names.master.length === 0 || random.chance(shareOfLeader);
   if (target === 'master') return isLeader ? 'leader' : random.pick(names.master);
   const part = random.pick(names.part);

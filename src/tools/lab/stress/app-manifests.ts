@@ -14,6 +14,17 @@ export interface AppSurroundings {
   readonly nodeCpuMillis: number;
 }
 
+interface PodParts {
+  readonly pod?: object;
+  readonly container?: object;
+}
+
+const diskSpec = {
+  accessModes: ['ReadWriteOnce'],
+  storageClassName: 'cloud',
+  resources: { requests: { storage: '1Gi' } },
+};
+
 /** Returns the workload, and the Service and the disruption budget of its pods. */
 export function drawApp(kind: AppKind, name: string, around: AppSurroundings, random: Random): readonly NewObject[] {
   const selector = { matchLabels: { app: name } };
@@ -29,12 +40,11 @@ export function drawApp(kind: AppKind, name: string, around: AppSurroundings, ra
   const annotations = Object.fromEntries(
     delays.map((each) => [`threemaster.dev/${each}`, `${random.integer(0, 200)}`]),
   );
-  const probe = random.chance(0.3) ? { readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 1 } } : {};
-  const containers = [{ name: 'main', image: 'web:0', ...probe, ...demands?.container }];
-  const init = random.chance(0.2) ? { initContainers: [{ name: 'first', image: 'init' }] } : {};
+  const { container, pod } = demands ?? drawFeature(name, random);
+  const containers = [{ name: 'main', image: 'web:0', ...container }];
   const template = {
     metadata: { labels: { app: name, ...(demands === null ? { [modestLabel]: '' } : {}) }, annotations },
-    spec: { terminationGracePeriodSeconds: 1, containers, ...init, ...demands?.pod },
+    spec: { terminationGracePeriodSeconds: 1, containers, ...pod },
   };
   const replicas = random.integer(1, 4);
   const rollingUpdate = random.pick(
@@ -58,12 +68,46 @@ export function drawApp(kind: AppKind, name: string, around: AppSurroundings, ra
   ];
 }
 
+/** Returns something that makes more work for the scheduler and the kubelet, but lets the pod run on any node. */
+function drawFeature(name: string, random: Random): PodParts {
+  const labelSelector = { matchLabels: { app: name } };
+  const topologyKey = 'kubernetes.io/hostname';
+  const mounted = (volume: object): PodParts => ({
+    pod: { volumes: [{ name: 'data', ...volume }] },
+    container: { volumeMounts: [{ name: 'data', mountPath: '/data' }] },
+  });
+  const probe = { tcpSocket: { port: 80 }, periodSeconds: 1 };
+  const hook = { exec: { command: ['true'] } };
+  const certificate = { name: 'kube-root-ca.crt' };
+  const env = [{ name: 'CA', valueFrom: { configMapKeyRef: { ...certificate, key: 'ca.crt', optional: true } } }];
+  const near = [{ weight: 1, podAffinityTerm: { labelSelector, topologyKey } }];
+  return random.pick([
+    {},
+    {},
+    { container: { readinessProbe: probe } },
+    { container: { readinessProbe: probe, startupProbe: probe } },
+    { container: { lifecycle: { postStart: hook, preStop: hook }, env } },
+    {
+      pod: {
+        initContainers: [
+          { name: 'first', image: 'init' },
+          { name: 'sidecar', image: 'web', restartPolicy: 'Always' },
+        ],
+      },
+    },
+    {
+      pod: {
+        topologySpreadConstraints: [{ maxSkew: 1, topologyKey, labelSelector, whenUnsatisfiable: 'ScheduleAnyway' }],
+      },
+    },
+    { pod: { affinity: { podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: near } } } },
+    mounted({ configMap: certificate }),
+    mounted({ ephemeral: { volumeClaimTemplate: { spec: diskSpec } } }),
+  ]);
+}
+
 /** Such pods have to wait until others have left, or until a node gets a label. */
-function drawDemands(
-  name: string,
-  { prefix, nodeCpuMillis }: AppSurroundings,
-  random: Random,
-): { pod?: object; container?: object } {
+function drawDemands(name: string, { prefix, nodeCpuMillis }: AppSurroundings, random: Random): PodParts {
   const container = { resources: { requests: { cpu: `${Math.floor(nodeCpuMillis * random.pick([0.4, 0.6]))}m` } } };
   const term = { labelSelector: { matchLabels: { app: name } }, topologyKey: 'kubernetes.io/hostname' };
   return random.pick([
@@ -80,13 +124,8 @@ function drawDemands(
 function drawClaims(random: Random): object {
   if (random.chance(0.5)) return {};
   const policies = ['Retain', 'Delete'];
-  const spec = {
-    accessModes: ['ReadWriteOnce'],
-    storageClassName: 'cloud',
-    resources: { requests: { storage: '1Gi' } },
-  };
   return {
-    volumeClaimTemplates: [{ metadata: { name: 'disk' }, spec }],
+    volumeClaimTemplates: [{ metadata: { name: 'disk' }, spec: diskSpec }],
     persistentVolumeClaimRetentionPolicy: { whenDeleted: random.pick(policies), whenScaled: random.pick(policies) },
   };
 }
