@@ -10,6 +10,8 @@ export class HeldMembers {
   /** Contains each name once for each kill that is active. */
   readonly #killed: string[] = [];
   readonly #paused: string[] = [];
+  /** The pauses that have ended, but are within one that has not. */
+  readonly #ended = new Set<string>();
 
   constructor(faults: Faults) {
     this.#faults = faults;
@@ -19,6 +21,7 @@ export class HeldMembers {
   inherit(former: HeldMembers): void {
     this.#killed.push(...former.#killed);
     this.#paused.push(...former.#paused);
+    for (const name of former.#ended) this.#ended.add(name);
   }
 
   /** Kills a member or part until `endKill`. Throws if it is down already for another reason. */
@@ -47,9 +50,13 @@ export class HeldMembers {
   /** Resumes what was paused, unless another pause still holds it. */
   async endPause(name: string): Promise<void> {
     this.#paused.splice(this.#paused.indexOf(name), 1);
-    if (this.#paused.some((held) => isWithin(name, held))) return;
-    await this.#faults.resume(name);
-    await this.#pauseAgain(name);
+    this.#ended.add(name);
+    for (const ended of this.#ended) {
+      if (this.#paused.some((held) => isWithin(ended, held))) continue;
+      this.#ended.delete(ended);
+      await this.#faults.resume(ended);
+      await this.#pauseAgain(ended);
+    }
   }
 
   async #startAgain(name: string): Promise<void> {

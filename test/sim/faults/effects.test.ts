@@ -218,3 +218,13 @@ test('a plan with a name that nobody has is refused before anything begins, unle
   } as const;
   expect((await cluster.faults.run(added)).faults.map(({ prevented }) => prevented)).toEqual([null, null]);
 });
+
+test('a part whose pause ends within a pause of its master runs again with the master', async () => {
+  await using cluster = await Cluster.start({ nodes: 0, controllers: [], threadsPerMaster: 1, simulated: { seed: 1 } });
+  const steps = [
+    { pause: 'master-0/store', for: '200ms' },
+    { at: '100ms', pause: 'master-0', for: '200ms' },
+  ];
+  await cluster.faults.run({ steps });
+  expect(await cluster.store.put('key', 'value')).toBeGreaterThan(0);
+});

@@ -76,14 +76,12 @@ test('an informer that does not tell of deletions is found', async () => {
     await api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'note' } });
     await api.delete('configmap/note');
   });
-  const found = await violations(
-    { ...bare, controllers: ['namespace-controller'], workloads },
-    () =>
-      vi.spyOn(Informer.prototype, 'read').mockImplementation(function (this: Informer, chunk, changes) {
-        const outcome = read.call(this, chunk, changes);
-        changes.splice(0, changes.length, ...changes.filter(({ type }) => type !== 'deleted'));
-        return outcome;
-      }),
+  const found = await violations({ ...bare, controllers: ['namespace-controller'], workloads }, () =>
+    vi.spyOn(Informer.prototype, 'read').mockImplementation(function (this: Informer, chunk, changes) {
+      const outcome = read.call(this, chunk, changes);
+      changes.splice(0, changes.length, ...changes.filter(({ type }) => type !== 'deleted'));
+      return outcome;
+    }),
   );
   expect(found[convergenceClaims.caches]).toMatch(
     /the subscriber of an informer of master-0\/controllers.* should not have/,

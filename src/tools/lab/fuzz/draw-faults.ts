@@ -40,6 +40,7 @@ const lengthsMs = [
   [300, 1_000, 2_000],
 ];
 const stepsMax = 20;
+const gapChance = 0.5;
 /** The faults that the other members can get around. */
 const lastingFaults: ReadonlySet<FaultName> = new Set([
   'kill',
@@ -86,7 +87,8 @@ export function drawSteps(
   random: Random,
 ): readonly FaultStep[] {
   const links = random.pick([[], [oneBehind(seconds)], [slowLinks(seconds, 1, 20)], [slowLinks(seconds, 20, 100)]]);
-  if (!isLong(first, random)) return [...links, ...repeated([first, ...others], names, seconds, random)];
+  const gap = names.part.includes('controllers') && random.chance(gapChance) ? watchGap(names, seconds, random) : [];
+  if (!isLong(first, random)) return [...links, ...gap, ...repeated([first, ...others], names, seconds, random)];
   // It ends before the run does, because many bugs show when a member returns.
   const at = `${Math.round((0.05 + 0.25 * random.fraction()) * seconds * 1_000)}ms`;
   const target = drawTarget(first, names, leaderChance, random);
@@ -107,6 +109,19 @@ function repeated(chosen: readonly FaultChoice[], names: TargetNames, seconds: n
   if (!random.chance(newLeadersChance)) return steps;
   const timing = { when: 'leaderElected', at: `${random.pick([0, 10, 50])}ms`, times: steps.length + 1 } as const;
   return [...steps, { ...timing, ...draw(random.pick(chosen), 1) }];
+}
+
+/**
+ * A member misses changes, and no API server has them in its history when the member returns. So its informers must
+ * list again. The gap is shorter than the lease of the controllers.
+ */
+function watchGap({ node }: TargetNames, seconds: number, random: Random): readonly FaultStep[] {
+  const [atMs, forMs] = [Math.round(random.fraction() * seconds * 1_000 * 0.7), random.pick([600, 1_200])];
+  const isolate = random.pick(['controllers leader', 'scheduler leader', ...node.slice(0, 2)]);
+  return [
+    { at: `${atMs}ms`, isolate, for: `${forMs}ms` },
+    { at: `${atMs + forMs - 100}ms`, kill: 'every master/apiserver', for: '20ms' },
+  ];
 }
 
 /** Returns a fault that stays until the rest of the cluster has converged, in a run with the option `liveness`. */
