@@ -95,9 +95,10 @@ function testStatus({ tests }: Area): number | null {
 function report(mutants: readonly Mutant[]): void {
   const outcomes = mutants.flatMap((mutant) => {
     const { area, file, line, operator, before } = mutant;
-    const [outcome, runs] = (withMutation(mutant, huntOnce) ?? 'outdated 0').split(' ');
+    const result = withMutation(mutant, huntOnce) ?? 'outdated';
+    const [outcome] = result.split(' ');
     const code = before.replace(/\s+/g, ' ').slice(0, 100);
-    console.log(`${outcome} after ${runs} runs, ${area}: ${file}:${line}, ${operator}: ${code}`);
+    console.log(`${area}: ${file}:${line}, ${operator}: ${code}\n  ${result}`);
     return outcome === 'outdated' ? [] : [outcome];
   });
   const count = (outcome: string): number => outcomes.filter((each) => each === outcome).length;
@@ -110,7 +111,7 @@ function report(mutants: readonly Mutant[]): void {
 function huntOnce(): string {
   const built = node(['scripts/run.mjs', 'scripts/build.ts', 'none']);
   if (built.status !== 0) throw new Error(`the build failed: ${built.stderr}`);
-  return node(['scripts/mutants/hunt.mjs', String(options.cpuSeconds)]).stdout.trim() || 'error 0';
+  return node(['scripts/mutants/hunt.mjs', String(options.cpuSeconds)]).stdout.trim() || 'error';
 }
 
 /** Returns null if the file has changed since the mutation was drawn. */

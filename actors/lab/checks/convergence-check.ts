@@ -1,9 +1,9 @@
 /** Waits until a cluster has done all that it owes, and reports what is still missing after a long time. */
 
 import { type KubeObject, uidOf } from '../../../src/kubernetes/api/object-meta.ts';
-import type { ExposedInformer } from '../../../src/kubernetes/informers/exposed-informer.ts';
 import { builtInRegistry, type ResourceInfo } from '../../../src/kubernetes/kinds/registry.ts';
 import { runtimeOf } from '../../../src/kubernetes/protocol/runtime.ts';
+import { memberOf } from '../../../src/runtime/actor/address.ts';
 import { everyKey, type KeyRange, prefixRange, singleKey } from '../../../src/store/mvcc/key-range.ts';
 import type { KeyValue, Revision } from '../../../src/store/mvcc/key-value.ts';
 import { ClusterState } from '../../../src/tools/lab/checks/cluster-state.ts';
@@ -125,7 +125,7 @@ export class ConvergenceCheck {
       ...(isJudged && state.facts.components.has('kubelet') ? live : []).map((node) => this.#nodeDebts(node, state)),
       this.#storeDebts(core, keyValues, revision),
     ]);
-    return [...found.flat(), ...[...core.masters, ...live].flatMap((member) => this.#informerDebts(member))];
+    return [...found.flat(), ...this.#informerDebts(new Set([...core.masters, ...live]))];
   }
 
   #stateOf(stored: readonly KeyValue[], { nodes }: Core): ClusterState {
@@ -211,25 +211,22 @@ export class ConvergenceCheck {
   }
 
   /** An informer has the objects of the store, and has told its subscriber of them. Only a simulation shows them. */
-  #informerDebts(member: string): readonly Debt[] {
+  #informerDebts(members: ReadonlySet<string>): readonly Debt[] {
     const { model } = this.#sources;
     if (model === null) return [];
-    return runningOf(this.#cluster)
-      .faults.partsOf(member)
-      .flatMap((path) =>
-        model.exposed<ExposedInformer>(path, 'informer').flatMap(({ informer, told }) => {
-          const view = informer.revision === 0 ? null : viewOf(model.log, model.objects, informer.selection);
-          if (view === null) return [];
-          const stored = view.at(model.log.revision);
-          const faultOf = (objects: Iterable<KubeObject>): string | null =>
-            versionsFault(versionsOf(view.prefix, objects), stored);
-          const [cached, known] = [faultOf(informer.indexer.values()), faultOf(told.values())];
-          const text = `${cached === null ? 'the subscriber of ' : ''}an informer of ${path} ${cached ?? known}`;
-          return known === null && cached === null
-            ? []
-            : [{ claim: 'caches', id: `${path} ${view.prefix}`, text } as const];
-        }),
-      );
+    return model.informers().flatMap(({ path, informer, told }) => {
+      const isDue = informer.revision > 0 && members.has(memberOf(path));
+      const view = isDue ? viewOf(model.log, model.objects, informer.selection) : null;
+      if (view === null) return [];
+      const stored = view.at(model.log.revision);
+      const faultOf = (objects: Iterable<KubeObject>): string | null =>
+        versionsFault(versionsOf(view.prefix, objects), stored);
+      const [cached, known] = [faultOf(informer.indexer.values()), faultOf(told.values())];
+      const text = `${cached === null ? 'the subscriber of ' : ''}an informer of ${path} ${cached ?? known}`;
+      return known === null && cached === null
+        ? []
+        : [{ claim: 'caches', id: `${path} ${view.prefix}`, text } as const];
+    });
   }
 
   async #read(range: KeyRange, revision: number): Promise<readonly KeyValue[]> {

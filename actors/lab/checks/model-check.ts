@@ -3,6 +3,7 @@
  * listens, so the run is the same as without it.
  */
 import { Subject } from 'rxjs';
+import type { ExposedInformer } from '../../../src/kubernetes/informers/exposed-informer.ts';
 import { parseWatchEvents } from '../../../src/kubernetes/informers/watch-event.ts';
 import type { ApiRequest, ApiResponse, ApiStreamItem } from '../../../src/kubernetes/protocol/apiserver.ts';
 import type { WatchRequest } from '../../../src/kubernetes/protocol/store.ts';
@@ -45,8 +46,7 @@ export class ModelCheck {
   constructor(universe: Universe, claim: WorkloadInvariant) {
     this.#universe = universe;
     this.#claim = claim;
-    for (const { name, host } of universe.threads())
-      for (const { path } of host.inspect().actors) this.#follow(name, path);
+    for (const { thread, path } of this.#actors()) this.#follow(thread, path);
     for (const message of universe.messages.subscriptions.values()) this.#take(message, false);
     universe.messages.listeners.add(this.#listener);
   }
@@ -55,13 +55,21 @@ export class ModelCheck {
     this.#universe.messages.listeners.delete(this.#listener);
   }
 
-  /** Returns what the actor at a path exposes of a type. */
-  exposed<T>(
-    path: string,
-    type: string,
-    thread = this.#universe.threads().find(({ host }) => host.cellAt(path))?.name,
-  ): T[] {
-    const exposed = this.#universe.thread(thread ?? '')?.host.cellAt(path)?.context.exposed ?? [];
+  /** Returns the informers of all actors, each with the path of its actor. */
+  informers(): readonly (ExposedInformer & { readonly path: string })[] {
+    return this.#actors().flatMap(({ thread, path }) =>
+      this.#exposed<ExposedInformer>(thread, path, 'informer').map((exposed) => ({ path, ...exposed })),
+    );
+  }
+
+  #actors(): readonly { readonly thread: string; readonly path: string }[] {
+    return this.#universe
+      .threads()
+      .flatMap(({ name, host }) => host.inspect().actors.map(({ path }) => ({ thread: name, path })));
+  }
+
+  #exposed<T>(thread: string, path: string, type: string): T[] {
+    const exposed = this.#universe.thread(thread)?.host.cellAt(path)?.context.exposed ?? [];
     return [...exposed].filter(([, its]) => its === type).map(([state]) => state as T);
   }
 
@@ -78,7 +86,7 @@ export class ModelCheck {
 
   #follow(thread: string, path: string): void {
     if (!path.endsWith('/store')) return;
-    const [replica] = this.exposed<Replica>(path, 'replica', thread);
+    const [replica] = this.#exposed<Replica>(thread, path, 'replica');
     const fault = replica === undefined ? null : this.#replicas.follow(replica.keyspace);
     if (fault !== null) this.#note(`${path} ${fault}`, fault);
   }
