@@ -1,4 +1,4 @@
-/** Checks of arguments that several functions of `threemaster/lab` have. The options of clusters are checked when one starts. */
+/** Checks of arguments that several functions of `threemaster/lab` have. A cluster checks its own when it starts. */
 
 import {
   accepting,

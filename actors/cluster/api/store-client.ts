@@ -166,8 +166,8 @@ export class StoreClient {
       const error = failure ?? { code: 'timeout', definite: false, message: 'no answer' };
       // This client can use any replica, so it changes the replica sooner than an API server does
       // (src/control-plane/apiserver/objects/storage/replica-choice.ts).
-      const isElsewhereBetter =
-        error.code !== 'cancelled' && (isPassing(error.code) || !error.definite || isRead(request));
+      const isFinal = error.code === 'cancelled' || error.code === 'compacted';
+      const isElsewhereBetter = !isFinal && (isPassing(error.code) || !error.definite || isRead(request));
       if (isElsewhereBetter) this.#replicas.next(to);
       const mayRepeat = isElsewhereBetter && (error.definite || isRead(request));
       if (!mayRepeat || this.#fabric.monotonicMs() + retryDelayMs >= endMs) throw new StoreRequestError(error);

@@ -57,7 +57,7 @@ export async function runTrial(trial: Trial, observer: TrialObserver = {}): Prom
   }
 }
 
-/** Ends a cluster that floods itself with messages. Its clients would wait for a simulated minute, which takes hours. */
+/** Ends a cluster that floods itself with messages. Its clients would otherwise wait for hours. */
 function firstFlood(cluster: Cluster, interceptor: MessageInterceptor, seed: number): Promise<TrialResult> {
   const { fabric, options } = partsOf(cluster);
   const meter = new FloodMeter(options.nodes);

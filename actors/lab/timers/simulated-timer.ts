@@ -24,7 +24,9 @@ export class SimulatedTimer {
     const { fabric, owner } = this.#scope;
     this.close();
     let isCancelled = false;
+    const release = owner.isAwaited === true && !this.#repeats ? letTimePass(fabric) : null;
     const cancel = fabric.after(this.#delayMs, () => {
+      release?.();
       owner
         .whenRunning()
         .then(() => (isCancelled ? undefined : this.#fire()))
@@ -32,6 +34,7 @@ export class SimulatedTimer {
     });
     this.#cancel = () => {
       isCancelled = true;
+      release?.();
       cancel();
     };
     return this;
@@ -65,4 +68,15 @@ export class SimulatedTimer {
     if (this.#repeats) this.refresh();
     return timerScopes.run(this.#scope, this.#run);
   }
+}
+
+/** Time passes until the returned function is called. */
+function letTimePass(fabric: TimerScope['fabric']): () => void {
+  let release = (): void => {};
+  void fabric.drive(
+    new Promise<void>((resolve) => {
+      release = resolve;
+    }),
+  );
+  return release;
 }

@@ -12,12 +12,14 @@ export interface TimerOwner {
   readonly whenRunning: () => Promise<void>;
   /** Takes the error of a timer's function. */
   readonly onError: (error: unknown) => void;
+  /** True if nobody else may be waiting for the cluster, so that its timeouts must let time pass. */
+  readonly isAwaited?: boolean;
   /** Ends its timers. */
   readonly signal?: AbortSignal;
 }
 
 export interface TimerScope {
-  readonly fabric: Pick<Fabric, 'after' | 'wallMs' | 'monotonicMs'>;
+  readonly fabric: Pick<Fabric, 'after' | 'drive' | 'wallMs' | 'monotonicMs'>;
   /** False if the test keeps the real clock. Its use is then reported to `onRealClock`. */
   readonly isFake: boolean;
   readonly onRealClock: (name: string) => void;

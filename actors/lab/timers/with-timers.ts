@@ -20,6 +20,7 @@ export async function withTimers<Result extends { readonly verdict: StressVerdic
   const ended = new AbortController();
   const errors: unknown[] = [];
   const owner = {
+    isAwaited: true,
     whenRunning: () => clientBehind(cluster).whenRunning(),
     onError: (error: unknown) => errors.push(error),
   };

@@ -249,14 +249,13 @@ export class Host implements Kernel {
     this.#world.wake();
   }
 
-  /** Replaces the faults of clocks and disks. Ignores faults of other threads. */
+  /** Replaces the faults of clocks, disks and requests. Ignores faults of other threads. */
   setHostFaults({ clocks, disks, refusals = [] }: HostFaults): void {
     this.#faults.refusals = refusals;
     this.#clock.setFaults(clocks.filter(({ thread }) => thread === this.thread));
     this.#disks.setFaults(disks);
     this.#refreshStamp();
-    // The true time at which timers are due has changed.
-    this.#world.wake();
+    this.#world.wake(); // The true time at which timers are due has changed.
   }
 
   // --- The turn

@@ -89,22 +89,8 @@ export function parseControlCommand(text: string): ParsedControlCommand {
 }
 
 function parseFields(fields: Record<string, unknown>): ParsedControlCommand {
-  const {
-    type,
-    member,
-    forMs = null,
-    groups,
-    rules,
-    group = null,
-    rollouts,
-    learner,
-    plan,
-    port = null,
-    path,
-    lock,
-    ttlSeconds,
-    waits = true,
-  } = fields;
+  const { type, member, forMs = null, groups, rules, group = null, rollouts, learner } = fields;
+  const { plan, port = null, path, lock, ttlSeconds, waits = true } = fields;
   switch (type) {
     case 'status':
       return { type: 'command', command: rollouts === true ? { type, rollouts } : { type } };

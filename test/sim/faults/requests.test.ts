@@ -2,6 +2,8 @@
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../actors/cluster/index.ts';
 import { keys$, never, stress } from '../../../actors/lab/index.ts';
+import { singleKey } from '../../../src/store/mvcc/key-range.ts';
+import { rangeQuery } from '../../../src/store/mvcc/transaction.ts';
 
 const options = { masters: 3, nodes: 0, controllers: [], scheduler: false, simulated: { seed: 5 } };
 const configMap = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' } };
@@ -23,8 +25,8 @@ test('compact discards the history', async () => {
   await cluster.store.put('a', '2');
   const { faults } = await cluster.faults.run({ steps: [{ compact: 'history' }] });
   expect(faults).toMatchObject([{ prevented: null }]);
-  const query = { range: { start: 'a', end: 'b' }, revision, limit: 0, keysOnly: false, countOnly: false };
-  const old = cluster.store.request({ type: 'range', query, serializable: false } as never, 'range');
+  const query = rangeQuery(singleKey('a'), { revision });
+  const old = cluster.store.request({ type: 'range', query, serializable: false }, 'range');
   await expect(old).rejects.toMatchObject({ code: 'compacted' });
 });
 

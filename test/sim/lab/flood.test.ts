@@ -9,9 +9,9 @@ test('an actor that asks without end ends the run as violated', async () => {
   const module = await builtActor(new URL('flooding-actor.ts', import.meta.url));
   const run: OwnWorkload = async ({ cluster }) => {
     await cluster.spawn('flood', module);
-    await cluster.sleep(600_000);
+    await cluster.sleep(5_000);
   };
-  const { findings } = await stress({ ...options, seconds: 600, workloads: [run] });
+  const { findings } = await stress({ ...options, seconds: 5, workloads: [run] });
   expect(findings).toMatchObject([{ claim: 'it does not flood itself with messages', outcome: 'violated' }]);
 });
 

@@ -4,7 +4,7 @@ import type { CustomActor } from '../../../actors/cluster/index.ts';
 
 const floods: CustomActor = ({ api }) =>
   range(100).pipe(
-    mergeMap(() => api.get('namespace/default').pipe(repeat())),
+    mergeMap(() => api.get$('namespace/default').pipe(repeat())),
     ignoreElements(),
   );
 

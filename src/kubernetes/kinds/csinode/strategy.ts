@@ -29,7 +29,7 @@ const nodeIdBytesMax = 192;
 export const csiNodeBehaviour: KindBehaviour<CSINode> = {
   needsVersion: true,
   validate: ({ spec }) => validateDrivers(spec?.drivers ?? []),
-  /** A driver can only change its number of volumes, if a gate allows it. To change other fields, it has to register again. */
+  /** A driver can only change its number of volumes, if a gate allows it. For other fields it must register again. */
   validateUpdate({ spec }, { spec: old }, features) {
     const fixed = features.isEnabled('MutableCSINodeAllocatableCount') ? withoutCount : (driver: object) => driver;
     const former = new Map((old?.drivers ?? []).map((driver) => [driver.name, driver]));
