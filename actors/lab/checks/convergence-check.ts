@@ -1,6 +1,7 @@
 /** Waits until a cluster has done all that it owes, and reports what is still missing after a long time. */
 
 import { type KubeObject, uidOf } from '../../../src/kubernetes/api/object-meta.ts';
+import type { Pod } from '../../../src/kubernetes/kinds/pod/types.ts';
 import { builtInRegistry, type ResourceInfo } from '../../../src/kubernetes/kinds/registry.ts';
 import { runtimeOf } from '../../../src/kubernetes/protocol/runtime.ts';
 import { memberOf } from '../../../src/runtime/actor/address.ts';
@@ -182,11 +183,15 @@ export class ConvergenceCheck {
     const { bridge, fabric } = partsOf(this.#cluster);
     const outcome = await fabric.drive(bridge.ask(runtimeOf(node), { type: 'list', request: null }, answerWithinMs));
     if (outcome.type !== 'reply') return [debt('pods', `the runtime of ${node} does not answer`, outcome.failure.code)];
-    return Array.from(containerFaults(node, outcome.reply.containers, state), ([id, text]) => ({
-      claim: 'pods',
-      id,
-      text,
-    }));
+    const changes = this.#sources.model?.log.between(0, Infinity, '/registry/pods/') ?? [];
+    const deleted = changes.flatMap(({ type, previous }) => (type === 'delete' && previous ? [previous] : []));
+    const faults = containerFaults(
+      node,
+      outcome.reply.containers,
+      state,
+      deleted.map((each) => this.#objects.of(each) as Pod),
+    );
+    return Array.from(faults, ([id, text]) => ({ claim: 'pods', id, text }));
   }
 
   /** Each replica commits a write that changes nothing, and has the same keys and leases. */
@@ -235,7 +240,7 @@ export class ConvergenceCheck {
 }
 
 /** Returns the part of the cluster that must work with the present faults. */
-export function coreOf(cluster: Cluster): Core {
+function coreOf(cluster: Cluster): Core {
   const { faults, parts } = runningOf(cluster);
   const { roster, options } = parts;
   const masters = cluster.masters();

@@ -150,6 +150,9 @@ test('what a user leaves unfinished is no violation, and the checks do not wait 
     for (const object of [quota, deployment('refused')]) await api.create(object as never, { namespace: 'full' });
     await cluster.sleep(500);
     await api.delete('configmap/kept');
+    const [slow] = await api.list('pods', { selector: 'app=slow' });
+    await api.delete(`pod/${slow?.metadata.name}`, { body: { gracePeriodSeconds: 0 } });
+    await cluster.sleep(200);
     await api.delete('deployment/slow', { body: { propagationPolicy: 'Foreground' } });
   });
   const verdict = await stress(cluster, { workloads, seconds: 1 });

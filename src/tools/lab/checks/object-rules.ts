@@ -26,6 +26,9 @@ import { builtInRegistry } from '../../../kubernetes/kinds/registry.ts';
 import type { Service } from '../../../kubernetes/kinds/service/types.ts';
 import { type ClusterState, countFault, isActive, isReady, kindOf, type Rule } from './cluster-state.ts';
 
+/** An Endpoints object is cut off at this size. */
+const endpointsMax = 1_000;
+
 export const deletionRules: readonly Rule[] = [
   { kind: '*', component: 'garbage-collector', check: garbageFault },
   { kind: '*', component: 'garbage-collector', check: propagationFault },
@@ -44,7 +47,8 @@ export const followerRules: readonly Rule[] = [
 /** An owner of a kind that the cluster does not serve cannot be looked up, and neither can one in no namespace. */
 function garbageFault(object: KubeObject, state: ClusterState): string | null {
   const owners = ownerReferencesOf(object);
-  if (owners.length === 0 || isBeingDeleted(object) || namespaceOf(object) === '') return null;
+  if (owners.length === 0 || isBeingDeleted(object) || namespaceOf(object) === '' || object.kind === 'Event')
+    return null;
   const isGone = ({ uid, apiVersion, kind }: (typeof owners)[number]): boolean => {
     const [version = '', group = ''] = apiVersion.split('/').toReversed();
     const verbs = builtInRegistry().kind({ group, version, kind })?.verbs ?? [];
@@ -126,7 +130,8 @@ function readyFault(
   const pods = state
     .beside<Pod>(service, 'Pod')
     .filter((pod) => matchesLabels(labelSelectorOfMap(selector), labelsOf(pod)));
-  if (pods.some(({ spec }) => spec.nodeName && !state.get('Node', spec.nodeName))) return null;
+  if (pods.length > endpointsMax || pods.some(({ spec }) => spec.nodeName && !state.get('Node', spec.nodeName)))
+    return null;
   const ready = pods.filter((pod) => isActive(pod) && isReady(pod) && pod.status?.podIP);
   const listed = new Set(endpoints.map(({ targetRef }) => targetRef?.uid));
   const missing = ready.find((pod) => !listed.has(uidOf(pod)));

@@ -6,6 +6,7 @@ import {
   isBeingDeleted,
   labelsOf,
   nameOf,
+  namespaceOf,
   uidOf,
 } from '../../../kubernetes/api/object-meta.ts';
 import { compileLabelSelector, matchesLabels } from '../../../kubernetes/api/selectors/label-selector.ts';
@@ -21,6 +22,7 @@ import { type ClusterState, hasEnded, isActive, isReady, type Rule } from './clu
 
 /** The checks wait for delays up to this length that a user has asked for. */
 export const shortSeconds = 5;
+const addressesMin = 250;
 const hostname = 'kubernetes.io/hostname';
 const unreachable = { key: 'node.kubernetes.io/unreachable', effect: 'NoExecute' } as const;
 
@@ -110,7 +112,7 @@ function kubeletFault(pod: Pod, state: ClusterState): string | null {
   const { spec, status = {} } = pod;
   if (state.healthOf(spec.nodeName) !== 'live') return null;
   const states = (status.containerStatuses ?? []).map((each) => each.state ?? {});
-  const isPlain = state.facts.hasSimulatedContainers && startsAtOnce(pod);
+  const isPlain = state.facts.hasSimulatedContainers && startsAtOnce(pod) && isProvidedFor(pod, state);
   if (isBeingDeleted(pod)) {
     const isDue =
       (parseTimestamp(pod.metadata.deletionTimestamp ?? '') ?? 0) < state.facts.wallMs + shortSeconds * 1_000;
@@ -127,6 +129,14 @@ function kubeletFault(pod: Pod, state: ClusterState): string | null {
   if (states.every(({ terminated }) => terminated) && spec.restartPolicy === 'Never') return 'has no final phase';
   const isRunning = states.every(({ running }) => running);
   return isRunning && !(isReady(pod) && status.phase === 'Running') ? 'runs, but is not Ready' : null;
+}
+
+/** Whether the token of the pod can be mounted, and its node has an address for it. */
+function isProvidedFor(pod: Pod, state: ClusterState): boolean {
+  const { serviceAccountName, nodeName = '' } = pod.spec;
+  const has = (kind: string, name?: string): boolean => state.get(kind, `${namespaceOf(pod)}/${name}`) !== undefined;
+  const hasToken = has('ServiceAccount', serviceAccountName) && has('ConfigMap', 'kube-root-ca.crt');
+  return hasToken && state.podsOn(nodeName).length <= addressesMin;
 }
 
 /** Whether nothing in a simulated pod can keep it from getting ready, or from stopping, within seconds. */
@@ -168,25 +178,33 @@ function evictionFault(pod: Pod, state: ClusterState): string | null {
   return stays ? null : `is not evicted from the dead ${nodeName}`;
 }
 
-/** Compares the containers in the runtime of a node with its pods. Returns the differences by the uids of the pods. */
+/**
+ * Compares the containers in the runtime of a node with its pods. Returns the differences by the uids of the pods.
+ * `deleted` has the last states of pods that are gone, as far as they are known.
+ */
 export function containerFaults(
   node: string,
   containers: readonly RuntimeContainer[],
   state: ClusterState,
+  deleted: readonly Pod[],
 ): Map<string, string> {
   const faults = new Map<string, string>();
   const running = containers.filter((each) => each.state === 'running');
   const pods = state.podsOn(node).filter((pod) => !hasEnded(pod));
   for (const { podUid, id, config } of running) {
-    const pod = pods.find((each) => uidOf(each) === podUid);
+    const pod = state.withUid(podUid) as Pod | undefined;
+    const last = pod ?? deleted.find((each) => uidOf(each) === podUid);
     const { containerStatuses = [], initContainerStatuses = [], ephemeralContainerStatuses = [] } = pod?.status ?? {};
     const told = [...containerStatuses, ...initContainerStatuses, ...ephemeralContainerStatuses];
-    const isStarting = pod?.spec.containers.some(({ lifecycle }) => lifecycle !== undefined) === true;
-    if (!isStarting && !told.some(({ containerID = '', state: its }) => containerID.endsWith(id) && its?.running))
-      faults.set(
-        podUid,
-        `${node} runs the container ${config.name} of ${pod ? nameOf(pod) : 'a pod that is gone'}, which no status shows`,
-      );
+    if (last === undefined || told.some(({ containerID = '', state: its }) => containerID.endsWith(id) && its?.running))
+      continue;
+    // A hook delays the status, and a container has its grace period even if its pod is gone.
+    const mayLinger = pods.includes(last)
+      ? last.spec.containers.some(({ lifecycle }) => lifecycle !== undefined)
+      : (last.spec.terminationGracePeriodSeconds ?? 0) > shortSeconds &&
+        !(state.facts.hasSimulatedContainers && startsAtOnce(last));
+    if (!mayLinger)
+      faults.set(podUid, `${node} runs the container ${config.name} of ${nameOf(last)}, which no status shows`);
   }
   const addresses = new Map<string | undefined, Pod>();
   for (const pod of pods) {

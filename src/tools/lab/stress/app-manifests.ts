@@ -62,7 +62,7 @@ export function drawApp(kind: AppKind, name: string, around: AppSurroundings, ra
     DaemonSet: { updateStrategy: { rollingUpdate: { maxUnavailable: 2 } } },
   }[kind];
   return [
-    object('apps/v1', kind, { selector, template, ...own }),
+    object('apps/v1', kind, { selector, template, minReadySeconds: random.pick([0, 0, 0, 1]), ...own }),
     object('v1', 'Service', { selector: selector.matchLabels, ports: [{ port: 80 }] }),
     ...(kind === 'DaemonSet' ? [] : [object('policy/v1', 'PodDisruptionBudget', { maxUnavailable: 1, selector })]),
   ];
