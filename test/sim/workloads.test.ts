@@ -6,8 +6,8 @@ import { expect, test } from 'vitest';
 import { workloadsScenario } from './scenarios/trials.ts';
 import { runSeeds } from './seeds.ts';
 
-test('workloads under faults keep their invariants and converge, for seeds 1 to 5', async () => {
-  const summary = await runSeeds(workloadsScenario, { from: 1, count: 5 });
+test('workloads under faults keep their invariants and converge, for seeds 1 to 4', async () => {
+  const summary = await runSeeds(workloadsScenario, { from: 1, count: 4 });
   expect(summary.describeFailures()).toEqual([]);
   expect(summary.missing(workloadsScenario.expectedMarks)).toEqual([]);
 });

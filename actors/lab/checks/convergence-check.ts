@@ -23,7 +23,7 @@ import { WorkloadInvariant } from '../../../src/tools/lab/stress/workload-invari
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { buildRequest } from '../../cluster/api/build-request.ts';
 import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
-import { storePath } from '../../cluster/topology/names.ts';
+import { replicaIdOf, storePath } from '../../cluster/topology/names.ts';
 import { attempt } from '../attempt.ts';
 import type { ModelCheck } from './model-check.ts';
 import { readAt } from './stored-state.ts';
@@ -246,14 +246,22 @@ function coreOf(cluster: Cluster): Core {
   const masters = cluster.masters();
   return findCore({
     masters,
-    // A master that joins or leaves may have a vote. With an etcd, any master is enough.
-    voters: options.etcd === null ? roster.replicas().filter((master) => !roster.joinsAsLearner(master)) : masters,
+    voters: masters.filter((master) => !beganAsLearner(cluster, master)),
+    // With an etcd, any master is enough.
+    possibleVoters: options.etcd === null ? roster.replicas() : [],
     nodes: cluster.nodes(),
     rules: faults.rules(),
     isImpaired: (member) => faults.stopsClients || faults.refusesWrites || faults.isImpaired(member),
     isStopped: (path) => faults.isStopped(path),
     partsOf: (member) => (member === 'main' ? [member] : faults.partsOf(member)),
   });
+}
+
+/** Only the store knows whether it has got a vote since. */
+export function beganAsLearner(cluster: Cluster, master: string): boolean {
+  const { roster, options } = partsOf(cluster);
+  const id = replicaIdOf(master);
+  return roster.joinsAsLearner(master) || (id <= options.masters && id > options.masters - options.learners);
 }
 
 function debt(claim: Debt['claim'], id: string, detail: string): Debt {

@@ -10,6 +10,7 @@ import { partsOf, runningOf } from '../../../cluster/cluster.ts';
 import { MembershipError } from '../../../cluster/index.ts';
 import { replicaIdOf } from '../../../cluster/topology/names.ts';
 import { attempt } from '../../attempt.ts';
+import { beganAsLearner } from '../../checks/convergence-check.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 
 const mastersMax = 5;
@@ -65,16 +66,16 @@ export class Masters implements Workload {
 
   async #membershipFault(): Promise<string | null> {
     const { cluster } = this.#context;
-    const { parts, faults } = runningOf(cluster);
+    const { faults } = runningOf(cluster);
     const leader = (await cluster.storeStatuses()).find(({ role }) => role === 'leader');
     if (leader === undefined) return 'the store has no leader';
     for (const name of this.#removed)
       if ((await attempt(async () => faults.target(name))).type === 'done') return `${name} stays`;
-    const ids = (areLearners: boolean): readonly number[] =>
-      cluster.masters().flatMap((name) => (parts.roster.joinsAsLearner(name) === areLearners ? replicaIdOf(name) : []));
-    const text = (...groups: (readonly number[])[]): string =>
-      groups.map((group) => `[${group.toSorted((one, other) => one - other)}]`).join(' and ');
-    const [found, wanted] = [text(leader.membership.voters, leader.membership.learners), text(ids(false), ids(true))];
-    return found === wanted ? null : `the store has the voters and learners ${found} instead of ${wanted}`;
+    const { voters, learners } = leader.membership;
+    const isMember = (name: string): boolean =>
+      voters.includes(replicaIdOf(name)) || (learners.includes(replicaIdOf(name)) && beganAsLearner(cluster, name));
+    const masters = cluster.masters();
+    if (masters.every(isMember) && voters.length + learners.length === masters.length) return null;
+    return `the store has the voters [${voters}] and the learners [${learners}] for ${masters.join(', ')}`;
   }
 }

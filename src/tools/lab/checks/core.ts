@@ -3,8 +3,9 @@ import { type FaultRule, isCut } from '../../../runtime/host/faults.ts';
 
 export interface Troubles {
   readonly masters: readonly string[];
-  /** The masters that have a vote. */
+  /** The masters that certainly have a vote, and those that may have one. */
   readonly voters: readonly string[];
+  readonly possibleVoters: readonly string[];
   readonly nodes: readonly string[];
   readonly rules: readonly FaultRule[];
   /** Whether a part of the member is stopped, or has a fault of its disk, clock or processor. */
@@ -18,13 +19,14 @@ export interface Troubles {
 export type NodeHealth = 'live' | 'dead' | 'unsure';
 
 export interface Core {
-  /** Masters without a fault, also on the links between them. Empty if they are not a majority. */
+  /** The masters that every majority without faults can reach. Empty if there is no such majority. */
   readonly masters: readonly string[];
   readonly nodes: ReadonlyMap<string, NodeHealth>;
   readonly isWhole: boolean;
 }
 
-export function findCore({ masters, voters, nodes, rules, isImpaired, partsOf, isStopped }: Troubles): Core {
+export function findCore(troubles: Troubles): Core {
+  const { masters, voters, possibleVoters, nodes, rules, isImpaired, partsOf, isStopped } = troubles;
   // A link with any rule counts as cut.
   const strict = rules.map((rule) => ({ ...rule, drop: 1 }));
   const isLinked = (one: string, other: string): boolean =>
@@ -36,12 +38,18 @@ export function findCore({ masters, voters, nodes, rules, isImpaired, partsOf, i
       ...groups.filter((group) => group.every((each) => isLinked(each, master))).map((group) => [...group, master]),
     );
   const hasMajority = (group: readonly string[]): boolean =>
-    group.filter((master) => voters.includes(master)).length > voters.length / 2;
-  const [core = []] = groups.filter(hasMajority).toSorted((one, other) => other.length - one.length);
+    group.filter((master) => voters.includes(master)).length >
+    possibleVoters.filter((master) => !group.includes(master)).length;
+  const majorities = groups.filter(hasMajority);
+  // In a partial partition, any of the majorities may have the leader, which serves only those that it reaches.
+  const isInAll = (master: string): boolean =>
+    majorities.every((group) => group.every((each) => isLinked(each, master)));
+  const able = [...new Set(majorities.flat())];
+  const core = able.filter(isInAll);
   const healthOf = (node: string): NodeHealth => {
     const kubelet = `${node}/kubelet`;
     if (isStopped(kubelet) || masters.every((master) => isCut(rules, kubelet, `${master}/apiserver`))) return 'dead';
-    return !isImpaired(node) && [...core, 'main'].every((other) => isLinked(node, other)) ? 'live' : 'unsure';
+    return !isImpaired(node) && [...able, 'main'].every((other) => isLinked(node, other)) ? 'live' : 'unsure';
   };
   const healths = new Map(nodes.map((node) => [node, healthOf(node)]));
   const isWhole = core.length === masters.length && [...healths.values()].every((health) => health === 'live');
