@@ -40,14 +40,21 @@ export const listedDifferences: readonly ListedDifference[] = [
   {
     title: 'Faults of kube-apiserver',
     reason:
-      'It answers 500 for a repeated node port and for a Service without a name, loses node ports until it repairs them, and gives IPAddresses a cell without a column. A write to the status creates a Service or a ValidatingAdmissionPolicy that does not exist.',
+      'It can lose the resourceVersion of a precondition in a second deletion. It answers 500 for a repeated node port and for a Service without a name, loses node ports until it repairs them, and gives IPAddresses a cell without a column. A write to the status creates a Service or a ValidatingAdmissionPolicy that does not exist.',
     matches: ({ request, place, real, responses }) =>
       String(responses.real.body?.message).startsWith('duplicate nodePort') ||
+      (request.method === 'DELETE' && /StorageError.*ResourceVersion in precondition: ,/.test(real)) ||
       (/serviceIP: range is full/.test(responses.real.body?.message) &&
         /metadata\.name: Required/.test(responses.ours.body?.message)) ||
       /^spec\.\S*[nN]odePort: .*provided port is already allocated/.test(String(real)) ||
       (/\/(services|validatingadmissionpolicies)\/.*\/status$/.test(request.path) && responses.ours.code === 404) ||
       (request.path.includes('/ipaddresses') && place.endsWith('.cells[2]')),
+  },
+  {
+    title: 'The traffic policy of an ExternalName',
+    reason: 'It is dropped. Kubernetes stores `internalTrafficPolicy`, and hides it in most answers.',
+    matches: ({ request, place }, earlier) =>
+      place.endsWith('internalTrafficPolicy') && lastState(request, earlier)?.spec?.type === 'ExternalName',
   },
   {
     title: 'Resizing a container with claims',
@@ -156,7 +163,7 @@ export const listedDifferences: readonly ListedDifference[] = [
     adjust(real, ours, { path }) {
       if (!isCustom(path)) dropNulls(real.body, ours.body);
     },
-    matches: (difference) => isAboutAppliedNull(difference) || isOwnerOfNull(difference),
+    matches: (difference, earlier) => isAboutAppliedNull(difference) || isOwnerOfNull(difference, earlier),
   },
   {
     title: "Go's types in messages",
@@ -216,7 +223,7 @@ export const listedDifferences: readonly ListedDifference[] = [
       'A few patches make kube-apiserver panic, or fail on a field that cannot be merged. So do CEL rules that compare sets of bytes or objects. Here they are answered.',
     matches: ({ responses: { real, ours } }) =>
       (real.code === noAnswer ||
-        /^expected a .*, but received a |^cannot merge lists without merge key|declared merge key: $|^list element types are not identical|^unable to find api field in struct RawExtension|hash of unhashable type/.test(
+        /^expected a .*, but received a |^cannot merge lists without merge key|declared merge key: $|^list element types are not identical|^no elements in any of the given slices|^unable to find api field in struct RawExtension|hash of unhashable type/.test(
           real.body?.message,
         )) &&
       ours.code < 500,
@@ -321,7 +328,9 @@ export const listedDifferences: readonly ListedDifference[] = [
       ((/\.status\b|\.managedFields|\.cells\[(2|5)\]|^\.message/.test(place) &&
         !(place === '.message' && real.code !== 409)) ||
         [real, ours].some(({ body }) =>
-          /has been modified|merge key: type|conflicts? with "(kube-apiserver|api-priority)/.test(body?.message),
+          /(has|might have) been modified|merge key: type|conflicts? with "(kube-apiserver|api-priority)/.test(
+            body?.message,
+          ),
         )),
   },
   {
@@ -379,7 +388,7 @@ export const listedDifferences: readonly ListedDifference[] = [
       [/\nERROR: <input>.*/gs, ''],
       [/Syntax error: .*/g, 'Syntax error'],
       [/(undeclared reference to|found no matching overload for) 'sign'.*/g, 'no method sign'],
-      [/no such overload: \w+(\([\w., ]*\))?/g, 'no such overload'],
+      [/no such overload: [^']*(?=')/g, 'no such overload'],
     ],
   },
   {
@@ -394,7 +403,8 @@ export const listedDifferences: readonly ListedDifference[] = [
       [/(webhookClientConfig\.service\.name)space/g, '$1'],
       [/may not be more than -1 bytes/g, 'value is too long'],
     ],
-    matches: ({ real, responses }) =>
-      /uncorrelatable/.test(real) && /map-type: Unsupported/.test(responses.ours.body.message),
+    matches: ({ real, responses: { ours } }) =>
+      (/uncorrelatable/.test(real) && /map-type: Unsupported/.test(ours.body.message)) ||
+      (/validations: Internal error: .*failed to (convert to declType|construct type)/.test(real) && ours.code === 422),
   },
 ];

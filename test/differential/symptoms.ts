@@ -11,10 +11,26 @@ export function isCustom(path: string): boolean {
 /** The names of the fields that the real server has shown as null. */
 const nullNames = new Set<string>();
 
-/** Returns whether the real server has an owner for a null, in an answer that shows only metadata. */
-export function isOwnerOfNull({ place, ours, responses }: Difference): boolean {
+/** Returns whether the real server has an owner for a null that its answer does not show. */
+export function isOwnerOfNull(difference: Difference, earlier: readonly Exchange[]): boolean {
+  const { request, place, ours, responses } = difference;
+  const { real } = responses;
+  const nameIn = (field: string): string => field.replace(/.*[.:]/, '');
+  const isNullTime = (field: string): boolean => /time$/i.test(field) && nullNames.has(nameIn(field));
+  const wasNull = (field: string): boolean =>
+    nullNames.has(nameIn(field)) &&
+    JSON.stringify(lastState(request, earlier)?.spec)?.includes(`"${nameIn(field)}"`) === false;
+  if (real.code === 409) {
+    const isAboutNull = ({ field = '' }: Tree): boolean =>
+      isNullTime(field) || (field.startsWith('.spec.') && wasNull(field));
+    return real.body.details?.causes?.some(isAboutNull) === true;
+  }
   const name = /\.managedFields\[.*\.f:(\w+)$/.exec(place)?.[1] ?? '';
-  return ours === undefined && nullNames.has(name) && /^(PartialObject|Table)/.test(responses.real.body.kind);
+  // A list that replaces a null is not new there, so only its items get an owner.
+  if (ours === true && wasNull(name) && Array.isArray(responses.ours.body.spec?.[name])) return true;
+  return (
+    ours === undefined && nullNames.has(name) && (isNullTime(name) || /^(PartialObject|Table)/.test(real.body.kind))
+  );
 }
 
 /** Removes the fields that are null in `real` from both trees, and from their managedFields. */

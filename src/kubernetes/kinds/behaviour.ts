@@ -20,16 +20,21 @@ export interface StatusWrite {
   readonly warnings?: Set<string> | undefined;
 }
 
-/** Metadata that clients can set. */
+/** Metadata that clients can send. */
 export type ClientMetadata = Exclude<keyof ObjectMeta, 'name' | 'namespace' | 'managedFields' | 'resourceVersion'>;
 
-export const clientMetadata: readonly ClientMetadata[] = ['labels', 'annotations', 'finalizers', 'ownerReferences'];
+export const clientMetadata: readonly ClientMetadata[] = [
+  'labels',
+  'annotations',
+  'finalizers',
+  'ownerReferences',
+  'deletionTimestamp',
+];
 
 export const allMetadata: readonly ClientMetadata[] = [
   ...clientMetadata,
   'generateName',
   'uid',
-  'deletionTimestamp',
   'deletionGracePeriodSeconds',
 ];
 

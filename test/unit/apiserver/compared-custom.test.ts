@@ -43,6 +43,13 @@ test.each([
   ],
   ['self.getMinutes() != 2', { type: 'string', format: 'duration' }, 'in 2 Minutes', 'failed rule'],
   ["self.charAt(2) != 'b'", { type: 'string', maxLength: 3 }, 'a', 'index out of range: 2 '],
+  [
+    'self[0] != self[1]',
+    listOf('atomic', { type: 'object', additionalProperties: true }),
+    [{ a: 1 }, { b: 1 }],
+    'failed rule',
+  ],
+  ["self.substring(1) != 'b'", { type: 'string', maxLength: 3 }, '', 'index out of range: 1 '],
   ['self.getMonth() == 0', { type: 'string', format: 'date' }, [], 'expected string, got []interface {} evaluating'],
   ["cidr('10.0.0.0/8').containsIP(self)", { type: 'string', maxLength: 9 }, 'a', "'no such overload'"],
 ])('the rule %s for %j', (rule, schema, spec, message) => {

@@ -173,6 +173,8 @@ test('the first deletion of a namespace only marks it', () => {
   const path = 'core/v1/-/namespaces/a';
   harness.create('core/v1/-/namespaces', named);
   harness.update(`${path}/finalize`, { ...named, spec: {} });
+  const refused = harness.delete(path, { body: { preconditions: { uid: 'other' } } });
+  expect(refused.body.message).toContain('namespaces "a": Precondition failed: UID in precondition: other');
   expect([harness.delete(path).body.status.phase, harness.delete(path).body.status]).toEqual([
     'Terminating',
     'Success',
@@ -227,4 +229,32 @@ test('the restarts of finished init containers are not shown', () => {
   };
   harness.patch(`${pods}/a/status`, 'merge', { status });
   expect(harness.get(`${pods}/a`, { output: 'table' }).body.rows[0].cells[3]).toBe('1');
+});
+
+test('a DaemonSet that is updated on deletion has both amounts', () => {
+  const updateStrategy = { type: 'OnDelete', rollingUpdate: { maxUnavailable: 1 } };
+  const { body } = harness.create('apps/v1/default/daemonsets', { ...named, spec: { ...workload, updateStrategy } });
+  expect(body.spec.updateStrategy.rollingUpdate).toEqual({ maxUnavailable: 1, maxSurge: 0 });
+});
+
+test('the volumes of a StatefulSet are counted after its claims', () => {
+  const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1' } } };
+  const spec = {
+    ...workload,
+    template: { ...template, spec: { containers, volumes: [{ name: 'not valid' }] } },
+    volumeClaimTemplates: [{ ...named, spec: claim }],
+  };
+  expect(fieldsOf(harness.create('apps/v1/default/statefulsets', { ...named, spec }))).toEqual([
+    'spec.template.spec.volumes[1].name',
+  ]);
+});
+
+test('an applied class of volume attributes cannot be removed from a claim', () => {
+  const path = 'core/v1/default/persistentvolumeclaims';
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1' } } };
+  harness.create(path, { ...named, spec: { ...spec, volumeAttributesClassName: 'a' } });
+  harness.patch(`${path}/a/status`, 'merge', { status: { phase: 'Bound', currentVolumeAttributesClassName: 'a' } });
+  expect(fieldsOf(harness.patch(`${path}/a`, 'merge', { spec: { volumeAttributesClassName: null } }))).toEqual([
+    'spec.volumeAttributesClassName',
+  ]);
 });

@@ -2,12 +2,14 @@
  * Sets the priority of new pods by their PriorityClass, and refuses a second default class.
  * Models kubernetes plugin/pkg/admission/priority.
  */
+
 import type { Mutable } from '../../../kubernetes/api/json/json.ts';
 import { type KubeObject, nameOf } from '../../../kubernetes/api/object-meta.ts';
 import { forbidden } from '../../../kubernetes/api/status-errors.ts';
 import type { Pod, PodSpec } from '../../../kubernetes/kinds/pod/types.ts';
 import type { PriorityClass } from '../../../kubernetes/kinds/priorityclass/strategy.ts';
 import type { AdmissionEnvironment } from './environment.ts';
+import { refusedName } from './refused-name.ts';
 
 const podName = { group: '', resource: 'pods' };
 const priorityClassName = { group: 'scheduling.k8s.io', version: 'v1', resource: 'priorityclasses' };
@@ -51,7 +53,7 @@ export function admitPriorityClass(environment: AdmissionEnvironment, priorityCl
   const cause =
     `PriorityClass ${nameOf(other)} is already marked as default. ` +
     'Only one PriorityClass can be marked as globalDefault';
-  throw forbidden(priorityClassName, nameOf(priorityClass), cause);
+  throw forbidden(priorityClassName, refusedName({ name: '', object: priorityClass }), cause);
 }
 
 function classOf(environment: AdmissionEnvironment, name: string): PriorityClass | undefined {

@@ -2,7 +2,7 @@
 import { nameOf } from '../../../kubernetes/api/object-meta.ts';
 import type { AdmissionAttributes } from './attributes.ts';
 
-export function refusedName({ name, object }: AdmissionAttributes): string {
+export function refusedName({ name, object }: Pick<AdmissionAttributes, 'name' | 'object'>): string {
   if (name !== '') return name;
   const { generateName = '' } = object?.metadata ?? {};
   const own = object === null ? '' : nameOf(object);

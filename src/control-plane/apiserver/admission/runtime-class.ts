@@ -4,7 +4,7 @@
  */
 
 import type { Mutable } from '../../../kubernetes/api/json/json.ts';
-import { nameOf, type StringMap } from '../../../kubernetes/api/object-meta.ts';
+import { type StringMap } from '../../../kubernetes/api/object-meta.ts';
 import { compareQuantities, parseQuantity } from '../../../kubernetes/api/quantity.ts';
 import type { StatusError } from '../../../kubernetes/api/status.ts';
 import { forbidden } from '../../../kubernetes/api/status-errors.ts';
@@ -15,6 +15,7 @@ import type { RuntimeClass } from '../../../kubernetes/kinds/runtimeclass/strate
 import type { Flow } from '../../../runtime/actor/flow.ts';
 import { readThrough } from '../objects/storage/read-through.ts';
 import type { AdmissionEnvironment } from './environment.ts';
+import { refusedName } from './refused-name.ts';
 
 const podResource = { group: '', resource: 'pods' };
 const classResource = { group: 'node.k8s.io', version: 'v1', resource: 'runtimeclasses' };
@@ -78,5 +79,5 @@ function isSameAmount(left = '', right = ''): boolean {
 }
 
 function refusal(pod: Pod, cause: string): StatusError {
-  return forbidden(podResource, nameOf(pod), cause);
+  return forbidden(podResource, refusedName({ name: '', object: pod }), cause);
 }

@@ -5,7 +5,7 @@
 
 import type { Mutable } from '../../../kubernetes/api/json/json.ts';
 import { generateName } from '../../../kubernetes/api/names.ts';
-import { nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
+import { namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import { forbidden } from '../../../kubernetes/api/status-errors.ts';
 import type { Container, Pod, PodSpec, VolumeMount } from '../../../kubernetes/kinds/pod/types.ts';
 import type { Volume } from '../../../kubernetes/kinds/pod/volume-types.ts';
@@ -14,6 +14,7 @@ import { type Flow, sleep } from '../../../runtime/actor/flow.ts';
 import { defaultAccountWaitMs } from '../objects/limits.ts';
 import { readThrough } from '../objects/storage/read-through.ts';
 import type { AdmissionEnvironment } from './environment.ts';
+import { refusedName } from './refused-name.ts';
 
 const podResource = { group: '', resource: 'pods' };
 const accountResource = { group: '', version: 'v1', resource: 'serviceaccounts' };
@@ -38,7 +39,7 @@ export function* admitServiceAccount(environment: AdmissionEnvironment, pod: Pod
   const account = yield* findAccount(environment, namespace, name);
   if (account === undefined) {
     const cause = `error looking up service account ${namespace}/${name}: serviceaccount ${JSON.stringify(name)} not found`;
-    throw forbidden(podResource, nameOf(pod), cause);
+    throw forbidden(podResource, refusedName({ name: '', object: pod }), cause);
   }
   if (spec.automountServiceAccountToken ?? account.automountServiceAccountToken ?? true) mountToken(environment, spec);
   const secrets = account.imagePullSecrets ?? [];

@@ -3,6 +3,7 @@
  * use. Refuses to expand claims if their class does not allow it. Models kubernetes
  * plugin/pkg/admission/storage/{storageclass/setdefault,storageobjectinuseprotection,persistentvolume/resize}.
  */
+
 import type { Mutable } from '../../../kubernetes/api/json/json.ts';
 import { finalizersOf, type KubeObject, nameOf, type ObjectMeta } from '../../../kubernetes/api/object-meta.ts';
 import { compareQuantities } from '../../../kubernetes/api/quantity.ts';
@@ -17,6 +18,7 @@ import type {
 import type { StorageClass } from '../../../kubernetes/kinds/storageclass/strategy.ts';
 import { isAdmissionOn } from '../objects/flag-settings.ts';
 import type { AdmissionEnvironment } from './environment.ts';
+import { refusedName } from './refused-name.ts';
 
 const claimFinalizer = 'kubernetes.io/pvc-protection';
 const volumeFinalizer = 'kubernetes.io/pv-protection';
@@ -52,7 +54,7 @@ export function admitResize(
   if (found?.allowVolumeExpansion === true) return;
   const cause =
     'only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize';
-  throw forbidden(claims, nameOf(claim), cause);
+  throw forbidden(claims, refusedName({ name: '', object: claim }), cause);
 }
 
 function protect(object: KubeObject, finalizer: string): void {

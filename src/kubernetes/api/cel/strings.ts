@@ -19,9 +19,8 @@ function place(index: bigint, count: number): number {
  */
 function slice(text: string, from: bigint, to: bigint): string {
   const characters = [...text];
-  const end = place(to, characters.length);
   if (from > to) throw new EvaluationError(`invalid substring range. start: ${from}, end: ${to}`);
-  return characters.slice(place(from, characters.length), end).join('');
+  return characters.slice(place(from, characters.length), place(to, characters.length)).join('');
 }
 
 function lengthOf(text: string): bigint {
@@ -100,7 +99,10 @@ export const stringFunctions: FunctionTable = {
     ['string.(string, int) list<string>', split],
   ],
   substring: [
-    ['string.(int) string', (text: string, from: bigint) => slice(text, from, lengthOf(text))],
+    [
+      'string.(int) string',
+      (text: string, from: bigint) => slice(text, from, from > lengthOf(text) ? from : lengthOf(text)),
+    ],
     ['string.(int, int) string', slice],
   ],
   trim: [['string.() string', (text: string) => text.replace(outerSpace, '')]],

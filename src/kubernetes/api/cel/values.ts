@@ -116,6 +116,11 @@ export class KeyedList {
   }
 }
 
+/** An object of a custom resource. Kubernetes compares a field without a schema only if both objects have it. */
+export class SchemaObject extends Map<CelValue, CelValue> {
+  readonly unknownNames = new Set<CelValue>();
+}
+
 /** Values of types that Kubernetes adds, such as addresses and quantities. */
 export abstract class Thing {
   /** The name of its type. */
@@ -224,7 +229,7 @@ function equalMaps(left: ReadonlyMap<CelValue, CelValue>, right: ReadonlyMap<Cel
   if (left.size !== right.size) return false;
   return [...left].every(([key, value]) => {
     const other = right.get(key);
-    return other !== undefined && equalValues(value, other);
+    return other === undefined ? left instanceof SchemaObject && left.unknownNames.has(key) : equalValues(value, other);
   });
 }
 

@@ -58,7 +58,10 @@ export function applyConfiguration(
   const identity = { name, operation: 'Apply' as const, apiVersion, subresource };
   const id = managerId(identity);
   const last = managers.get(id);
-  const fields = trackedPart(appliedFields(shape, configuration), writer.tracked);
+  const all = appliedFields(shape, configuration);
+  const fields = trackedPart(all, writer.tracked);
+  // The name has no owner, but keeps the metadata from being removed.
+  const sent = unionOf(fields, intersectionOf(all, nameOnly));
   const merged = mergeConfiguration(shape, live ?? {}, configuration) as JsonObject;
   const object =
     last === undefined
@@ -66,7 +69,7 @@ export function applyConfiguration(
       : prune(
           merged,
           last,
-          claimedBy(managers, id, { ...last, apiVersion, fields }),
+          new Map(managers).set(id, { ...last, apiVersion, fields: sent }),
           { apiVersion, remainder },
           versions,
         );
@@ -82,13 +85,7 @@ export function applyConfiguration(
   return { type: 'applied', object, managers: withoutIdle(rest) };
 }
 
-/** The name has no owner, but must not be removed. */
 const nameOnly: FieldSet = { 'f:metadata': { 'f:name': {} } };
-
-/** Returns the managers with the applier's new fields. */
-function claimedBy(managers: Managers, id: string, applier: FieldManager): Managers {
-  return new Map(managers).set(id, { ...applier, fields: unionOf(applier.fields, nameOnly) });
-}
 
 /** If an object has no managers yet, adds one for all earlier writers, which owns the present fields. */
 function withFormerOwners(

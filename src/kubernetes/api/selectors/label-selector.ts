@@ -82,10 +82,11 @@ export function isInteger(text: string): boolean {
 
 /** Makes a selector from requirements in any order. */
 export function labelSelector(requirements: readonly LabelRequirement[]): LabelSelector {
-  const normal = requirements.map((requirement) => ({
-    ...requirement,
-    values: [...new Set(requirement.values)].sort(),
-  }));
+  return inOrder(requirements.map((requirement) => ({ ...requirement, values: [...new Set(requirement.values)] })));
+}
+
+function inOrder(requirements: readonly LabelRequirement[]): LabelSelector {
+  const normal = requirements.map((requirement) => ({ ...requirement, values: requirement.values.toSorted() }));
   return { requirements: normal.sort((left, right) => (left.key < right.key ? -1 : Number(left.key > right.key))) };
 }
 
@@ -131,7 +132,7 @@ export function compileLabelSelector(spec: LabelSelectorSpec | undefined): Label
   for (const { key, operator, values } of spec.matchExpressions ?? []) {
     requirements.push({ key, operator: operators[operator], values: values ?? [] });
   }
-  return labelSelector(requirements);
+  return inOrder(requirements);
 }
 
 /** Validates the LabelSelector at `path`. */

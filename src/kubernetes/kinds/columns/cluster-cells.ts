@@ -110,7 +110,7 @@ export function eventCells(event: Event, wallMs: WallMs): Row {
     Source: instance === '' ? component : `${component}, ${instance}`,
     Message: (event.message ?? '').trim(),
     'First Seen': ageSince(first, wallMs),
-    Count: event.series?.count ?? (event.count || 1),
+    Count: event.series === undefined ? event.count || 1 : (event.series.count ?? 0),
   };
 }
 

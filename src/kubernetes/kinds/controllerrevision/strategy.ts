@@ -21,10 +21,8 @@ export interface ControllerRevision extends KubeObject {
 }
 
 export const controllerRevisionBehaviour: KindBehaviour<ControllerRevision> = {
-  validate: ({ data, revision }) => [
-    ...checkedNonNegative('revision', revision),
-    ...(data === undefined || data === null ? [required('data', 'data is mandatory')] : []),
-  ],
+  validate: ({ revision }) => checkedNonNegative('revision', revision),
+  validateCreate: ({ data }) => (data === undefined || data === null ? [required('data', 'data is mandatory')] : []),
   validateUpdate: (next, old) =>
     equalJson(next.data ?? null, old.data ?? null) ? [] : [invalid('data', next.data, 'field is immutable')],
 };

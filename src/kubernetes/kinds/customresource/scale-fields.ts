@@ -22,7 +22,7 @@ export function validateScaleFields(
   const check = (path: string | undefined, zero: Json, validate: Validate): FieldError[] => {
     if (path === undefined) return [];
     const { value, isBlocked } = follow(tree, path);
-    if (value === undefined || (old !== undefined && equalJson(value, follow(old, path).value))) return [];
+    if (value === undefined || (old !== undefined && equalJson({ value, isBlocked }, follow(old, path)))) return [];
     return isBlocked ? [invalid(path, zero, mistyped(path, value, 'map[string]interface{}'))] : validate(path, value);
   };
   return [

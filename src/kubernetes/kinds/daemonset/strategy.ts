@@ -107,6 +107,9 @@ export const daemonSetBehaviour: KindBehaviour<DaemonSet> = {
         setDefault(strategy.rollingUpdate, 'maxSurge', 0);
       }
     }
+    // With another type, the amounts are not used, but written.
+    const amounts = spec.updateStrategy?.rollingUpdate;
+    if (amounts !== undefined) for (const name of ['maxUnavailable', 'maxSurge'] as const) setDefault(amounts, name, 0);
     setDefault(spec, 'revisionHistoryLimit', 10);
     setPodTemplateDefaults(spec.template);
   },

@@ -158,9 +158,10 @@ export function validateJobUpdate(next: Job, old: Job, features: Features): Fiel
   errors.push(...checkedImmutable('spec.selector', next.spec.selector, old.spec.selector));
   if (next.spec.manualSelector !== true && next.spec.selector !== undefined) {
     // A Job of an earlier release may lack some of the labels.
-    const kept = Object.keys(generatedLabels(old)).filter(
-      (key) => old.spec.template.metadata?.labels?.[key] !== undefined,
-    );
+    const isNeeded = (key: string): boolean =>
+      old.spec.template.metadata?.labels?.[key] !== undefined ||
+      (old.spec.manualSelector === true && !key.includes('/'));
+    const kept = Object.keys(generatedLabels(old)).filter(isNeeded);
     errors.push(...validateGeneratedSelector(next, kept));
   }
   errors.push(...validateTemplateUpdate(next.spec.template, old, features));

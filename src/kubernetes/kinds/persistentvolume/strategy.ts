@@ -106,6 +106,9 @@ function validateSpec(spec: PersistentVolumeSpec, name: string): FieldError[] {
   } else if (nodeAffinity !== undefined) {
     errors.push(required('spec.nodeAffinity.required', 'must specify required node constraints'));
   }
+  if (spec.volumeAttributesClassName !== undefined && spec.csi === undefined) {
+    errors.push(required('spec.csi', 'has to be specified when using volumeAttributesClassName'));
+  }
   return errors.concat(
     checkedChoice('spec.persistentVolumeReclaimPolicy', spec.persistentVolumeReclaimPolicy, policies),
     checkedClassName('spec.storageClassName', spec.storageClassName),
@@ -148,8 +151,7 @@ function validateAccess(spec: PersistentVolumeSpec, path: string, name: string, 
   errors.push(
     ...(className === '' ? [required(place, 'an empty string is disallowed')] : checkedClassName(place, className)),
   );
-  if (spec.csi !== undefined) return errors;
-  return [...errors, required(child(path, 'csi'), 'has to be specified when using volumeAttributesClassName')];
+  return errors;
 }
 
 /** Returns the part of the source that cannot change. A driver can get a secret for expansions once. */

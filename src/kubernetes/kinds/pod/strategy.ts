@@ -21,7 +21,7 @@ const gated: Condition = {
 
 export const podBehaviour: KindBehaviour<Pod> = {
   hasGeneration: true,
-  keptByStatus: ['ownerReferences'],
+  keptByStatus: ['ownerReferences', 'deletionTimestamp'],
   fieldLabels: [
     'spec.nodeName',
     'spec.restartPolicy',

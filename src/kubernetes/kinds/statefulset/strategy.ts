@@ -93,14 +93,13 @@ function validateClaimTemplates({ spec }: StatefulSet): FieldError[] {
   );
 }
 
-/** Returns the pod template with a volume for each claim template. */
+/** Returns the pod template with a volume for each claim template, which replaces a volume of the same name. */
 function withClaims({ template, volumeClaimTemplates }: StatefulSetSpec): PodTemplateSpec {
-  const volumes = template?.spec?.volumes ?? [];
-  const present = new Set(volumes.map(({ name }) => name));
-  const added = [...new Set((volumeClaimTemplates ?? []).map(({ metadata }) => metadata?.name ?? ''))]
-    .filter((name) => !present.has(name))
-    .map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
-  return added.length === 0 ? template : { ...template, spec: { ...template.spec, volumes: [...volumes, ...added] } };
+  const claimed = new Set(volumeClaimTemplates?.map(({ metadata }) => metadata?.name ?? ''));
+  if (claimed.size === 0) return template;
+  const claims = [...claimed].map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
+  const others = (template?.spec?.volumes ?? []).filter(({ name }) => !claimed.has(name));
+  return { ...template, spec: { ...template.spec, volumes: [...claims, ...others] } };
 }
 
 function validateStrategy(strategy: NonNullable<StatefulSetSpec['updateStrategy']>): FieldError[] {

@@ -3,9 +3,18 @@
  * Models apiserver pkg/cel/{escaping,common/valuesunstructured}.go.
  */
 
+import { must } from '../../../base/assert.ts';
 import { decodeBase64 } from '../../../base/base64.ts';
 import { parseLooseDuration, parseTime } from '../../api/cel/times.ts';
-import { type CelValue, Duration, isMap, KeyedList, Timestamp, Unreadable } from '../../api/cel/values.ts';
+import {
+  type CelValue,
+  Duration,
+  isMap,
+  KeyedList,
+  SchemaObject,
+  Timestamp,
+  Unreadable,
+} from '../../api/cel/values.ts';
 import { goType } from '../../api/json/go-values.ts';
 import { isJsonObject, type Json, type JsonObject } from '../../api/json/json.ts';
 import { fieldSchema, type StructuralSchema } from './schema.ts';
@@ -68,12 +77,16 @@ function listValue(list: readonly Json[], schema: StructuralSchema | undefined):
 }
 
 function objectValue(object: JsonObject, schema: StructuralSchema | undefined): CelValue {
-  const fields = new Map<CelValue, CelValue>();
+  const isOpen = schema?.type === 'object' && (schema.preservesUnknownFields || schema.additionalProperties === true);
+  const fields = isOpen && !schema.isEmbeddedResource ? new SchemaObject() : new Map<CelValue, CelValue>();
   for (const [name, inner] of Object.entries(object)) {
     const own = schema?.properties.get(name);
     // A field that is null counts as absent. In a map, null is a value.
     if (inner === null && (own !== undefined || !isOfMap(schema))) continue;
     const value = celValueOf(inner, schema === undefined ? undefined : fieldSchema(schema, name));
+    if (fields instanceof SchemaObject && fieldSchema(must(schema, 'a schema'), name) === undefined) {
+      fields.unknownNames.add(name);
+    }
     const names = own === undefined ? [] : namesOf(name);
     // Fields whose names cannot be escaped are kept, too, because they matter in comparisons.
     for (const each of names.length === 0 ? [name] : names) fields.set(each, value);

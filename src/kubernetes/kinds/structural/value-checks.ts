@@ -59,7 +59,10 @@ function typeName(value: Json): string {
 /** Null is never one of the choices, even if the schema is nullable. */
 export function checkEnum(value: Json, { checks }: StructuralSchema, place: Place, errors: FieldError[]): void {
   const { enum: choices } = checks;
-  if (choices === undefined || (value !== null && choices.some((choice) => equalJson(choice, value)))) return;
+  // Kubernetes converts the value to the type of a choice, which cuts off a fraction.
+  const fits = (choice: Json): boolean =>
+    equalJson(choice, typeof value === 'number' && Number.isSafeInteger(choice) ? Math.trunc(value) : value);
+  if (choices === undefined || (value !== null && choices.some(fits))) return;
   const texts = choices.map((choice) => (typeof choice === 'string' ? choice : jsonText(choice)));
   errors.push(notSupported(fieldPath(place), value, texts));
 }

@@ -106,8 +106,9 @@ export function writerOf(
 function trackedOf({ info, strategy }: ServedResource, subresource: string, part: Part): TrackedFields {
   if (part !== 'object') return statusOnly(strategy.keptByStatus);
   if (strategy.hasUnownedSpec) return metadataOnly;
-  // Kubernetes ignores no part of a resize.
-  return hasStatus(info) && subresource !== 'resize' ? objectWithoutStatus : wholeObject;
+  // Kubernetes ignores no field of a write to these parts of a pod.
+  const isPartOfPod = subresource === 'resize' || subresource === 'ephemeralcontainers';
+  return hasStatus(info) && !isPartOfPod ? objectWithoutStatus : wholeObject;
 }
 
 /** Returns the versions of the object that entries in managedFields may refer to. */

@@ -188,6 +188,8 @@ function checkAskedPorts(
   const spec = object.spec as ServiceSpec;
   const { min, max } = nodePortBand(settings);
   const held = new Set(nodePorts(old ?? {}));
+  // The port for health checks cannot change. The validation reports an attempt.
+  if (old !== null && needsHealthPort(old)) held.add(spec.healthCheckNodePort ?? 0);
   for (const port of nodePorts(spec).filter((each) => !held.has(each))) {
     const key = nodePortKey(port);
     // A dry run has no transaction that would find the other Service. As in Kubernetes, it checks nothing else.

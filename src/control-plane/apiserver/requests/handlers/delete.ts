@@ -101,6 +101,7 @@ function* decideDeletion(
   options: DeleteOptions,
 ): Flow<Decision> {
   const object = current.decode();
+  if (isNamespace(served)) checkNamespacePreconditions(served, object, options);
   checkPreconditions(served, current, object, options);
   yield* admitDeletion(environment, call, current, options);
   const { wallMs } = environment.stamp;
@@ -117,13 +118,11 @@ function* decideDeletion(
   if (served.stored.custom === null && object.kind === 'CustomResourceDefinition') holdDefinition(object, wallMs);
   const isRemoved = grace.seconds === 0 && finalizersOf(object).length === 0 && !beginsTermination;
   if (isRemoved && (!hasGracePeriod(served) || metadata.deletionGracePeriodSeconds === 0)) return { type: 'remove' };
-  mark(object, grace.seconds, wallMs);
-  if (isRemoved) return { type: 'finish', object };
   if (beginsTermination) {
-    delete metadata.deletionGracePeriodSeconds;
+    metadata.deletionTimestamp = timestampSeconds(wallMs);
     (object as Mutable<AnyObject>).status = terminating(object.status);
-  }
-  return { type: 'write', object };
+  } else mark(object, grace.seconds, wallMs);
+  return { type: isRemoved ? 'finish' : 'write', object };
 }
 
 /** Throws StatusError Conflict if the uid or resourceVersion of the object differs from the preconditions. */
@@ -146,6 +145,19 @@ export function checkPreconditions(
       `the ResourceVersion in the precondition (${resourceVersion}) does not match the ResourceVersion in record ` +
       `(${current.revision}). The object might have been modified`;
     throw conflict(named, current.name, cause);
+  }
+}
+
+/** The same check has other words for namespaces. */
+function checkNamespacePreconditions({ info }: ServedResource, { metadata }: AnyObject, options: DeleteOptions): void {
+  for (const [name, title] of [
+    ['uid', 'UID'],
+    ['resourceVersion', 'ResourceVersion'],
+  ] as const) {
+    const wanted = options.preconditions[name] ?? metadata[name];
+    if (wanted === metadata[name]) continue;
+    const values = `${title} in precondition: ${wanted}, ${title} in object meta: ${metadata[name]}`;
+    throw conflict(info, metadata.name ?? '', `Precondition failed: ${values}`);
   }
 }
 

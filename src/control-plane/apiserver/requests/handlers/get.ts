@@ -17,9 +17,9 @@ import { converting } from '../../objects/webhooks/converting.ts';
 import type { RequestEnvironment } from '../environment.ts';
 
 export function* handleGet(environment: RequestEnvironment, call: Call): Flow<Answer> {
-  const options = getOptions(call.request);
-  const entry = yield* readEntry(environment, call, options.resourceVersion);
-  const form = callForm(call, options.includeObject);
+  const entry = yield* readEntry(environment, call, call.request.parameters['resourceVersion']);
+  // As in Kubernetes, the options of a table are checked only if there is an object.
+  const form = callForm(call, getOptions(call.request).includeObject);
   return complete(200, yield* converting(environment, () => rendered(environment, form, entry.bytes)));
 }
 
