@@ -258,3 +258,11 @@ test('an applied class of volume attributes cannot be removed from a claim', () 
     'spec.volumeAttributesClassName',
   ]);
 });
+
+test('an image volume gets no defaults while its gate is off', () => {
+  harness = new Harness({ settings: { flags: { emulatedVersion: '1.34' } } });
+  const volumes = [{ name: 'a', emptyDir: {}, image: { reference: 'a' } }];
+  const { body } = harness.create(pods, { ...named, spec: { containers, volumes } });
+  const owned = body.metadata.managedFields[0].fieldsV1['f:spec']['f:volumes']['k:{"name":"a"}']['f:image'];
+  expect(Object.keys(owned)).toEqual(['.', 'f:reference']);
+});

@@ -7,13 +7,13 @@ import { validateCronJob } from './validate.ts';
 
 export const cronJobBehaviour: KindBehaviour<CronJob> = {
   hasGeneration: true,
-  setDefaults({ spec }) {
+  setDefaults({ spec }, features) {
     if (spec === undefined) return;
     setDefault(spec, 'concurrencyPolicy', 'Allow');
     setDefault(spec, 'suspend', false);
     setDefault(spec, 'successfulJobsHistoryLimit', 3);
     setDefault(spec, 'failedJobsHistoryLimit', 1);
-    if (spec.jobTemplate?.spec !== undefined) setJobTemplateDefaults(spec.jobTemplate.spec);
+    if (spec.jobTemplate?.spec !== undefined) setJobTemplateDefaults(spec.jobTemplate.spec, features);
   },
   validate: validateCronJob,
 };

@@ -93,7 +93,7 @@ function setTemplateGeneration({ metadata }: DaemonSet, generation: number): voi
 
 export const daemonSetBehaviour: KindBehaviour<DaemonSet> = {
   hasGeneration: true,
-  setDefaults(daemonSet) {
+  setDefaults(daemonSet, features) {
     const { spec } = daemonSet;
     setTemplateGeneration(daemonSet, templateGeneration(daemonSet));
     if (spec === undefined) return;
@@ -111,7 +111,7 @@ export const daemonSetBehaviour: KindBehaviour<DaemonSet> = {
     const amounts = spec.updateStrategy?.rollingUpdate;
     if (amounts !== undefined) for (const name of ['maxUnavailable', 'maxSurge'] as const) setDefault(amounts, name, 0);
     setDefault(spec, 'revisionHistoryLimit', 10);
-    setPodTemplateDefaults(spec.template);
+    setPodTemplateDefaults(spec.template, features);
   },
   prepareForUpdate(daemonSet, old) {
     const isSame = equalSemantic(daemonSet.spec.template, old.spec.template);

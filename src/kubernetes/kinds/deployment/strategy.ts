@@ -6,6 +6,7 @@ import { setDefault } from '../../api/json/json.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
 import type { KindBehaviour } from '../behaviour.ts';
 import type { Condition } from '../condition.ts';
+import { Features } from '../features/features.ts';
 import { checkedAmount, checkedImmutable, checkedNonNegative, checkedShare, isNone } from '../field-checks.ts';
 import { setPodTemplateDefaults } from '../pod/defaults.ts';
 import type { PodTemplateOwnerSpec } from '../pod/types.ts';
@@ -48,7 +49,7 @@ export interface Deployment extends KubeObject {
 }
 
 /** Models kubernetes pkg/apis/apps/v1/defaults.go SetDefaults_Deployment. */
-function setDeploymentDefaults(deployment: Deployment): void {
+function setDeploymentDefaults(deployment: Deployment, features: Features): void {
   const spec = deployment.spec as DeploymentSpec | undefined;
   if (spec === undefined) return;
   setDefault(spec, 'replicas', 1);
@@ -64,7 +65,7 @@ function setDeploymentDefaults(deployment: Deployment): void {
   }
   setDefault(spec, 'revisionHistoryLimit', 10);
   setDefault(spec, 'progressDeadlineSeconds', 600);
-  setPodTemplateDefaults(spec.template);
+  setPodTemplateDefaults(spec.template, features);
 }
 
 /** Models kubernetes pkg/apis/apps/validation/validation.go ValidateDeployment and ValidateDeploymentUpdate. */

@@ -3,8 +3,10 @@
  * Models kubernetes pkg/apis/batch/v1/defaults.go SetDefaults_Job and pkg/registry/batch/job/strategy.go
  * generateSelector.
  */
+
 import { type Mutable, setDefault } from '../../api/json/json.ts';
 import { nameOf, type ObjectMeta, type StringMap, uidOf } from '../../api/object-meta.ts';
+import { Features } from '../features/features.ts';
 import { setPodTemplateDefaults } from '../pod/defaults.ts';
 import type { Job, JobSpec } from './types.ts';
 
@@ -14,7 +16,7 @@ const nameLabel = 'batch.kubernetes.io/job-name';
 const formerUidLabel = 'controller-uid';
 const formerNameLabel = 'job-name';
 
-export function setJobDefaults(job: Job): void {
+export function setJobDefaults(job: Job, features: Features): void {
   const { spec } = job;
   if (spec === undefined) return;
   const labels = spec.template?.metadata?.labels;
@@ -29,18 +31,18 @@ export function setJobDefaults(job: Job): void {
   setDefault(spec, 'suspend', false);
   setDefault(spec, 'podReplacementPolicy', spec.podFailurePolicy === undefined ? 'TerminatingOrFailed' : 'Failed');
   setDefault(spec, 'manualSelector', false);
-  setJobTemplateDefaults(spec);
+  setJobTemplateDefaults(spec, features);
 }
 
 /** Sets the defaults that also apply to the Job template of a CronJob. */
-export function setJobTemplateDefaults(spec: JobSpec): void {
+export function setJobTemplateDefaults(spec: JobSpec, features: Features): void {
   for (const { onPodConditions = [] } of spec.podFailurePolicy?.rules ?? []) {
     // If a client omits the status, Go writes an empty string.
     for (const condition of onPodConditions as readonly Mutable<(typeof onPodConditions)[number]>[]) {
       if ((condition.status ?? '') === '') condition.status = 'True';
     }
   }
-  setPodTemplateDefaults(spec.template);
+  setPodTemplateDefaults(spec.template, features);
 }
 
 /** Sets the selector of a Job to its own uid, so that two Jobs never share pods. */

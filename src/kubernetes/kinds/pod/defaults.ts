@@ -6,6 +6,7 @@
 
 import { type Mutable, setDefault } from '../../api/json/json.ts';
 import { addQuantities, compareQuantities, formatQuantity, parseQuantity, type Quantity } from '../../api/quantity.ts';
+import { defaultFeatures, Features } from '../features/features.ts';
 import { setClaimSpecDefaults } from '../persistentvolumeclaim/strategy.ts';
 import { hugePagePrefix, roundResources } from '../resource-checks.ts';
 import type { ResourceList } from '../resource-list.ts';
@@ -25,11 +26,11 @@ import type { Volume } from './volume-types.ts';
 
 const fileMode = 0o644;
 
-export function setPodDefaults(pod: Pod): void {
+export function setPodDefaults(pod: Pod, features: Features = defaultFeatures): void {
   setPodStatusDefaults(pod);
   const spec = pod.spec as PodSpec | undefined;
   if (spec === undefined) return;
-  setPodSpecDefaults(spec);
+  setPodSpecDefaults(spec, features);
   // Templates keep a negative value.
   if ((spec.terminationGracePeriodSeconds ?? 0) < 0) {
     (spec as Mutable<PodSpec>).terminationGracePeriodSeconds = 1;
@@ -61,11 +62,11 @@ export function setPodStatusDefaults(pod: Pod): void {
   }
 }
 
-export function setPodTemplateDefaults(template: PodTemplateSpec | undefined): void {
-  if (template?.spec !== undefined) setPodSpecDefaults(template.spec);
+export function setPodTemplateDefaults(template: PodTemplateSpec | undefined, features: Features): void {
+  if (template?.spec !== undefined) setPodSpecDefaults(template.spec, features);
 }
 
-function setPodSpecDefaults(spec: PodSpec): void {
+function setPodSpecDefaults(spec: PodSpec, features: Features): void {
   setDefault(spec, 'restartPolicy', 'Always');
   setDefault(spec, 'terminationGracePeriodSeconds', 30);
   setDefault(spec, 'dnsPolicy', 'ClusterFirst');
@@ -73,7 +74,7 @@ function setPodSpecDefaults(spec: PodSpec): void {
   setDefault(spec, 'schedulerName', 'default-scheduler');
   keepAccountNamesEqual(spec);
   roundResources(spec.overhead, spec.resources?.limits, spec.resources?.requests);
-  for (const volume of spec.volumes ?? []) setVolumeDefaults(volume);
+  for (const volume of spec.volumes ?? []) setVolumeDefaults(volume, features);
   const lists = [spec.initContainers, spec.containers, spec.ephemeralContainers];
   for (const list of lists) for (const container of list ?? []) setContainerDefaults(container);
 }
@@ -117,14 +118,14 @@ function setHandlerDefaults(handler: Handler | undefined): void {
   setDefault(handler.httpGet, 'scheme', 'HTTP');
 }
 
-function setVolumeDefaults(volume: Volume): void {
+function setVolumeDefaults(volume: Volume, features: Features): void {
   if (Object.keys(volume).every((name) => name === 'name')) setDefault(volume, 'emptyDir', {});
   setVolumeSourceDefaults(volume);
   if (volume.secret !== undefined) setDefault(volume.secret, 'defaultMode', fileMode);
   if (volume.configMap !== undefined) setDefault(volume.configMap, 'defaultMode', fileMode);
   const claim = volume.ephemeral?.volumeClaimTemplate?.spec;
   if (claim !== undefined) setClaimSpecDefaults(claim);
-  if (volume.image !== undefined) {
+  if (volume.image !== undefined && features.isEnabled('ImageVolume')) {
     setDefault(volume.image, 'pullPolicy', isLatest(volume.image.reference ?? '') ? 'Always' : 'IfNotPresent');
   }
   const files = [...(volume.downwardAPI?.items ?? [])];

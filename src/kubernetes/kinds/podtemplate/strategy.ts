@@ -12,6 +12,6 @@ export interface PodTemplate extends KubeObject {
 
 export const podTemplateBehaviour: KindBehaviour<PodTemplate> = {
   hasGeneration: true,
-  setDefaults: ({ template }) => setPodTemplateDefaults(template),
+  setDefaults: ({ template }, features) => setPodTemplateDefaults(template, features),
   validate: ({ template }) => validatePodTemplate(template, 'template'),
 };

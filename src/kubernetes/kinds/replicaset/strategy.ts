@@ -29,10 +29,10 @@ export const replicaSetBehaviour: KindBehaviour<ReplicaSet> = {
   hasGeneration: true,
   fieldLabels: ['status.replicas'],
   selectableFields: ({ status }) => ({ 'status.replicas': String(status?.replicas ?? 0) }),
-  setDefaults({ spec }) {
+  setDefaults({ spec }, features) {
     if (spec === undefined) return;
     setDefault(spec, 'replicas', 1);
-    setPodTemplateDefaults(spec.template);
+    setPodTemplateDefaults(spec.template, features);
   },
   prepareForCreate(replicaSet) {
     (replicaSet as { status: ReplicaSet['status'] }).status = { replicas: 0 };

@@ -30,7 +30,7 @@ export const replicationControllerBehaviour: KindBehaviour<ReplicationController
   hasGeneration: true,
   fieldLabels: ['status.replicas'],
   selectableFields: ({ status }) => ({ 'status.replicas': String(status?.replicas ?? 0) }),
-  setDefaults(controller) {
+  setDefaults(controller, features) {
     const { spec } = controller;
     if (spec === undefined) return;
     const labels = spec.template?.metadata?.labels;
@@ -41,7 +41,7 @@ export const replicationControllerBehaviour: KindBehaviour<ReplicationController
       }
     }
     setDefault(spec, 'replicas', 1);
-    setPodTemplateDefaults(spec.template);
+    setPodTemplateDefaults(spec.template, features);
   },
   prepareForCreate(controller) {
     (controller as Mutable<ReplicationController>).status = { replicas: 0 };

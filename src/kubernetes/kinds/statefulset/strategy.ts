@@ -10,6 +10,7 @@ import { checkLabel } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
 import type { KindBehaviour } from '../behaviour.ts';
 import type { Condition } from '../condition.ts';
+import { Features } from '../features/features.ts';
 import {
   checkedAmount,
   checkedChoice,
@@ -143,7 +144,7 @@ export const statefulSetBehaviour: KindBehaviour<StatefulSet> = {
   checkName: checkLabel,
   setDefaults({ spec }, features) {
     if (spec === undefined) return;
-    setSpecDefaults(spec);
+    setSpecDefaults(spec, features);
     const { type, rollingUpdate } = spec.updateStrategy ?? {};
     if (type === 'RollingUpdate' && rollingUpdate !== undefined && features.isEnabled('MaxUnavailableStatefulSet')) {
       setDefault(rollingUpdate, 'maxUnavailable', 1);
@@ -161,7 +162,7 @@ export const statefulSetBehaviour: KindBehaviour<StatefulSet> = {
   ],
 };
 
-function setSpecDefaults(spec: StatefulSetSpec): void {
+function setSpecDefaults(spec: StatefulSetSpec, features: Features): void {
   setDefault(spec, 'podManagementPolicy', 'OrderedReady');
   setDefault(spec, 'updateStrategy', {});
   const strategy = spec.updateStrategy as NonNullable<StatefulSetSpec['updateStrategy']>;
@@ -177,7 +178,7 @@ function setSpecDefaults(spec: StatefulSetSpec): void {
   setDefault(spec, 'replicas', 1);
   setDefault(spec, 'revisionHistoryLimit', 10);
   for (const claim of spec.volumeClaimTemplates ?? []) setClaimTemplateDefaults(claim);
-  setPodTemplateDefaults(spec.template);
+  setPodTemplateDefaults(spec.template, features);
 }
 
 /**
