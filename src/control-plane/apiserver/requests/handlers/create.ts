@@ -41,7 +41,7 @@ import { converting } from '../../objects/webhooks/converting.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { checkUnversioned } from './sent-version.ts';
 
-export const otherNamespace = 'the namespace of the provided object does not match the namespace sent on the request';
+const otherNamespace = 'the namespace of the provided object does not match the namespace sent on the request';
 
 export interface Creation {
   readonly served: ServedResource;
