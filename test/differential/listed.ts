@@ -10,6 +10,7 @@ import {
   dropNulls,
   hasEmptyListInItem,
   isAboutAppliedNull,
+  isAboutOptionalOld,
   isCustom,
   isOwnerOfNull,
   isPatch,
@@ -370,6 +371,12 @@ export const listedDifferences: readonly ListedDifference[] = [
       'They stay. Kubernetes drops all managedFields if a write has a value of a wrong type that is not refused, for example in a status that is ignored.',
     matches: ({ request, place, real }) =>
       place === '.metadata.managedFields' && real === undefined && isCustom(request.path) && !isPatch(request, 'apply'),
+  },
+  {
+    title: 'An optional oldSelf',
+    reason:
+      'It has the types of its schema. In 1.34, an object or list loses them, so its times and bytes differ from those of `self`.',
+    matches: isAboutOptionalOld,
   },
   {
     title: 'The order of conflicts',

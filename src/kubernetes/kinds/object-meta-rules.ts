@@ -82,11 +82,8 @@ export function validateMetadata(
   checkName: NameCheck,
   path = 'metadata',
 ): FieldError[] {
-  const errors: FieldError[] = [];
-  const { name = '', namespace = '', generateName: base = '' } = metadata;
-  errors.push(...optionalName(child(path, 'generateName'), base, (text) => checkPrefix(text, checkName)));
-  if (name === '') errors.push(required(child(path, 'name'), 'name or generateName is required'));
-  else errors.push(...checkedName(child(path, 'name'), name, checkName));
+  const errors = validateNames(metadata, checkName, path);
+  const { namespace = '' } = metadata;
   if (isNamespaced && namespace === '') errors.push(required(child(path, 'namespace')));
   else if (isNamespaced) errors.push(...checkedName(child(path, 'namespace'), namespace, checkLabel));
   else if (namespace !== '') errors.push(forbiddenField(child(path, 'namespace'), 'not allowed on this type'));
@@ -95,6 +92,13 @@ export function validateMetadata(
   errors.push(...validateAnnotations(metadata.annotations ?? {}, child(path, 'annotations')));
   errors.push(...validateOwners(metadata.ownerReferences ?? [], child(path, 'ownerReferences')));
   return errors.concat(validateFinalizers(metadata.finalizers ?? [], child(path, 'finalizers')));
+}
+
+export function validateNames(metadata: ObjectMeta, checkName: NameCheck, path = 'metadata'): FieldError[] {
+  const { name = '', generateName: base = '' } = metadata;
+  const errors = optionalName(child(path, 'generateName'), base, (text) => checkPrefix(text, checkName));
+  if (name === '') return [...errors, required(child(path, 'name'), 'name or generateName is required')];
+  return errors.concat(checkedName(child(path, 'name'), name, checkName));
 }
 
 function validateFinalizers(finalizers: readonly string[], path: string): FieldError[] {

@@ -29,6 +29,7 @@ import {
   keepMetadata,
   validateMetadata,
   validateMetadataUpdate,
+  validateNames,
   validateOwnFinalizers,
 } from './object-meta-rules.ts';
 import type { PodSpec } from './pod/types.ts';
@@ -39,8 +40,8 @@ type Write = 'create' | 'update' | 'status';
 
 /** An update of these kinds can set any generateName that fits into a path. So can most writes to a status. */
 const withFreePrefix: ReadonlySet<string> = new Set(
-  `CSIDriver CronJob DaemonSet Deployment HorizontalPodAutoscaler Lease PodTemplate PriorityClass ReplicaSet
-  ResourceQuota ResourceSlice Service ServiceCIDR StatefulSet`.split(/\s+/),
+  `CSIDriver CertificateSigningRequest CronJob DaemonSet Deployment HorizontalPodAutoscaler Lease PodTemplate
+  PriorityClass ReplicaSet ResourceQuota ResourceSlice Service ServiceCIDR StatefulSet`.split(/\s+/),
 );
 
 export class KindStrategy {
@@ -145,7 +146,9 @@ export class KindStrategy {
   validateCreate(object: AnyObject): FieldError[] {
     const errors = this.#validate(object).concat(this.#behaviour.validateCreate?.(object, this.#features) ?? []);
     if (errors.length > 0 && this.#behaviour.checksMetadataLast === true) return errors;
-    return this.#validateMetadata(object, 'create').concat(errors);
+    const all = this.#validateMetadata(object, 'create').concat(errors);
+    // Whatever names a kind allows, they must fit into a path.
+    return all.length > 0 ? all : validateNames(object.metadata, checkPathSegment);
   }
 
   /** Returns the errors that the change causes. Faults that `old` already has do not count. */

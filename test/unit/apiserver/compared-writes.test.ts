@@ -266,3 +266,9 @@ test('an image volume gets no defaults while its gate is off', () => {
   const owned = body.metadata.managedFields[0].fieldsV1['f:spec']['f:volumes']['k:{"name":"a"}']['f:image'];
   expect(Object.keys(owned)).toEqual(['.', 'f:reference']);
 });
+
+test('the port of an Ingress backend has one owner', () => {
+  const spec = { defaultBackend: { service: { name: 'a', port: { number: 1 } } } };
+  const { body } = harness.create('networking.k8s.io/v1/default/ingresses', { ...named, spec });
+  expect(body.metadata.managedFields[0].fieldsV1['f:spec']['f:defaultBackend']['f:service']['f:port']).toEqual({});
+});

@@ -105,3 +105,11 @@ test('nobody gets a certificate that makes him an administrator', () => {
   );
   expect(ask(signer, 'ownNode').kind).toBe('CertificateSigningRequest');
 });
+
+test('a name that does not fit into a path is refused after all other faults', () => {
+  const fields = (spec: object): string[] =>
+    new Harness()
+      .create(path, { ...request(spec), metadata: { name: 'a/b' } })
+      .body.details.causes.map(({ field }: Tree) => field);
+  expect([fields({ signerName: '' }), fields({})]).toEqual([['spec.signerName'], ['metadata.name']]);
+});

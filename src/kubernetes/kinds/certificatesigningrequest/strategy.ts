@@ -7,7 +7,6 @@
 import { timestampSeconds } from '../../../base/time.ts';
 import type { Mutable } from '../../api/json/json.ts';
 import { equalJson } from '../../api/json/json.ts';
-import { checkPathSegment } from '../../api/names.ts';
 import type { KindBehaviour, StatusWrite } from '../behaviour.ts';
 import type { CertificateSigningRequest, SigningCondition } from './types.ts';
 import { validateRequest, validateStatusChange } from './validate.ts';
@@ -19,7 +18,7 @@ type Owned = Mutable<CertificateSigningRequest>;
 const verdicts: ReadonlySet<string> = new Set(['Approved', 'Denied']);
 
 export const certificateSigningRequestBehaviour: KindBehaviour<CertificateSigningRequest> = {
-  checkName: checkPathSegment,
+  checkName: () => [],
   hasUnownedSpec: true,
   fieldLabels: ['spec.signerName'],
   selectableFields: ({ spec }) => ({ 'spec.signerName': spec?.signerName ?? '' }),

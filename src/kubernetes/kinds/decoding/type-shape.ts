@@ -44,6 +44,7 @@ const atomicStructs: ReadonlySet<string> = new Set([
   'discovery.v1.EndpointPort',
   'meta.v1.LabelSelector',
   'meta.v1.OwnerReference',
+  'networking.v1.ServiceBackendPort',
   'rbac.v1.RoleRef',
   'rbac.v1.Subject',
 ]);
