@@ -140,7 +140,7 @@ await build({
     index: 'actors/cluster/index.ts',
     lab: 'actors/lab/index.ts',
     // A test imports the laboratory, and must get the classes with which this thread runs it.
-    'workers/lab': 'actors/lab/engine/thread.ts',
+    'workers/lab': 'actors/lab/thread.ts',
     vitest: 'actors/lab/vitest.ts',
     command: 'actors/command/command.ts',
     standby: 'actors/command/standby/waiting-process.ts',

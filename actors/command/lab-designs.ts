@@ -1,5 +1,7 @@
 /** `threemaster lab compare` with designs: runs them under the same load and faults, and prints a row for each. */
+
 import { readStrictYaml } from '../../src/kubernetes/api/yaml/yaml-text.ts';
+import type { FaultRule } from '../../src/runtime/host/faults.ts';
 import type { DesignsRequest } from '../../src/tools/cli/lab-commands.ts';
 import type { LabSetup } from '../../src/tools/cli/lab-setup.ts';
 import { progressLine } from '../../src/tools/cli/progress-line.ts';
@@ -37,11 +39,18 @@ export async function runDesigns(request: DesignsRequest, terminal: Terminal): P
   return 0;
 }
 
-function designOf({ name, masters, learners, profile, timing, delayMs, regions }: LabSetup): Design {
-  if (regions.length > 0) throw new CommandError(`${name}: all designs have the regions of the option --regions`);
-  const names = Array.from({ length: masters }, (_, index) => masterName(index));
-  const links = names.flatMap((from) => names.map((to) => ({ from, to, delayMinMs: delayMs })));
-  return { masters, learners, profile, timing, links: delayMs === 0 ? [] : links };
+function designOf(setup: LabSetup): Design {
+  const { name, masters, learners, profile, timing, raft, regions, roundTripMs } = setup;
+  if (Object.keys(roundTripMs).length > 0)
+    throw new CommandError(`${name}: all designs have the round-trip times of the option --regions`);
+  const sites = regions.length === 0 ? {} : { sites: regions };
+  return { masters, learners, profile, timing, ...raft, ...sites, links: delayedLinks(setup) };
+}
+
+/** Returns the rules for the delay between the masters of a set-up. */
+export function delayedLinks({ masters, delayMs, delayMaxMs = delayMs }: LabSetup): readonly FaultRule[] {
+  const names = Array.from({ length: delayMaxMs === 0 ? 0 : masters }, (_, index) => masterName(index));
+  return names.flatMap((from) => names.map((to) => ({ from, to, delayMinMs: delayMs, delayMaxMs })));
 }
 
 /** `compare` checks the contents. */

@@ -11,7 +11,7 @@ import { type ComparisonOptions, measureFailover, type Setup } from '../lab/fail
 import type { StressProgress, WorkloadName } from '../lab/stress/options.ts';
 import { stress } from '../lab/stress.ts';
 import { faultPlanNamed } from './fault-plans.ts';
-import { runDesigns } from './lab-designs.ts';
+import { delayedLinks, runDesigns } from './lab-designs.ts';
 import { runFuzz } from './lab-fuzz.ts';
 import { testOperator } from './lab-operator.ts';
 import { runReplay } from './lab-replay.ts';
@@ -85,22 +85,20 @@ async function runFailovers(request: FailoverRequest, terminal: Terminal): Promi
 }
 
 function setupOf(setup: LabSetup, cluster: ClusterOptions): Setup {
-  const { name, masters, learners, profile, timing, delayMs } = setup;
-  const names = membersOf('master', masters);
-  const links = names.flatMap((from) => names.map((to) => ({ from, to, delayMinMs: delayMs })));
+  const { name, masters, learners, profile, timing, raft } = setup;
   return {
     name,
-    cluster: { ...cluster, masters, learners, nodes, profile, timing },
-    links: delayMs === 0 ? [] : links,
+    cluster: { ...cluster, masters, learners, nodes, profile, timing, ...raft },
+    links: delayedLinks(setup),
     ...(setup.regions.length === 0 ? {} : { regions: regionsOf(setup) }),
   };
 }
 
 /** Distributes masters and nodes among the regions in turn. */
 function regionsOf({ masters, regions, roundTripMs }: LabSetup): Regions {
-  const inTurn = (region: number) => (_: string, index: number) => index % regions.length === region;
+  const inTurn = (region: string) => (_: string, index: number) => regions[index % regions.length] === region;
   const everybody = [membersOf('master', masters), membersOf('node', nodes)];
-  const members = regions.map((name, region) => [name, everybody.flatMap((names) => names.filter(inTurn(region)))]);
+  const members = regions.map((name) => [name, everybody.flatMap((names) => names.filter(inTurn(name)))]);
   return { members: Object.fromEntries(members), roundTripMs };
 }
 

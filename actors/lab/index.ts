@@ -6,7 +6,13 @@ export type { CrashReport, CrashRun } from '../../src/tools/lab/crashes/crash-re
 export type { DesignRow, Figure, LatencyFigures } from '../../src/tools/lab/designs/figures.ts';
 export type { DesignRegions } from '../../src/tools/lab/designs/places.ts';
 export { DesignReport } from '../../src/tools/lab/designs/report.ts';
-export type { DesignFault, DesignRun, Operation } from '../../src/tools/lab/designs/run.ts';
+export type {
+  DesignFault,
+  DesignRun,
+  FailedOperation,
+  MasterSite,
+  Operation,
+} from '../../src/tools/lab/designs/run.ts';
 export type { Regions } from '../../src/tools/lab/failover/regions.ts';
 export { FailoverReport } from '../../src/tools/lab/failover/report.ts';
 export type { FailoverRow, FailoverSetup, TrafficRow } from '../../src/tools/lab/failover/results.ts';
@@ -43,6 +49,7 @@ export { compare } from './compare.ts';
 export type { Controller, ControllerContext } from './crashes/controller-run.ts';
 export type { CrashModuleOptions, CrashOptions, CrashProgress } from './crashes/options.ts';
 export type { Design, DesignOptions, DesignProgress } from './designs/compare-designs.ts';
+export { type SweepValues, sweep } from './designs/sweep.ts';
 export { exploreCrashes } from './explore-crashes.ts';
 export {
   type ComparisonOptions,

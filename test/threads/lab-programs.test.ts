@@ -10,7 +10,7 @@ import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { BugName } from '../../src/base/bugs.ts';
 
-const pages = ['docs/stress.md', 'docs/lab.md', 'docs/operators.md'];
+const pages = ['docs/stress.md', 'docs/lab.md', 'docs/masters.md', 'docs/operators.md'];
 const programs = pages.flatMap((page) =>
   [...readFileSync(page, 'utf8').matchAll(/```ts\n(.*?)```/gs)].map(
     ([, code = ''], index) => [page, index + 1, code] as const,
@@ -85,6 +85,16 @@ test('each known bug has an effect that its witness shows', async () => {
 test('the example of failovers prints a table and draws a page', async () => {
   expect(await run('examples/failover.ts')).toMatch(/\nFAULT +SETUP +NOTICED[^]*\nkill +3 masters +\d+ \(\d+\)/);
   expect(readFileSync(join(folder, 'failover.html'), 'utf8')).toContain('</svg>');
+});
+
+test.for([
+  ['pre-vote', /true: the leader stays\n.*false: the leader is deposed/],
+  ['partial-partition', /true: 0 elections\n.*false: ([5-9]|\d\d) elections/],
+  ['lease-reads', /readIndex: no old answer\nlease: .* was committed before/],
+  ['sites', /\none site .* none\ntwo sites .* us\nthree sites .* eu or us or asia/],
+  ['election-timeout', /electionTimeoutMs=80 [^]*electionTimeoutMs=600 /],
+] as const)('the example masters/%s shows its effect', async ([name, effect]) => {
+  expect(await run(`examples/masters/${name}.mjs`)).toMatch(effect);
 });
 
 test('the counter of docs/actor-semantics.md counts', async () => {

@@ -31,8 +31,8 @@ export class ProgramClient {
     this.#bridge = new ClientBridge(bridge, fabric, options);
     this.#fabric = fabric;
     this.parts = { bridge: this.#bridge, fabric, random };
-    this.store = new StoreClient(this.#bridge, fabric, replicas);
-    this.api = new ApiClient(this.parts, apiServers);
+    this.store = new StoreClient(this.#bridge, fabric, () => this.#bridge.usable(replicas()));
+    this.api = new ApiClient(this.parts, () => this.#bridge.usable(apiServers()));
   }
 
   /** Begins with the same servers as `former`, so that equal calls have equal effects. */

@@ -21,10 +21,14 @@ export interface ClientOptions {
   readonly name?: string;
   /** Is called with each reply. */
   readonly onReply?: (reply: unknown) => void;
-  /** Default: the same place as all members. */
+  /** Default: the same place as all members, of which the client uses any. */
   readonly place?: {
     /** Returns how long a message travels between the client and an actor, in milliseconds. */
     readonly delayMs: (path: string) => number;
+    /** Chooses among servers that are equally near. */
+    readonly number: number;
+    /** After this time without an answer, the client moves to the next server. */
+    readonly timeoutMs: number;
   };
 }
 
@@ -57,6 +61,9 @@ class Gate {
   }
 }
 
+/** A client returns to a server that has not answered after this number of timeouts. */
+const avoidedTimeouts = 3;
+
 const timedOut = { type: 'failed', failure: sendFailures.deadlineExceeded } as const;
 
 export class ClientBridge implements ActorCalls {
@@ -65,6 +72,8 @@ export class ClientBridge implements ActorCalls {
   readonly #options: ClientOptions;
   readonly #process = new Gate();
   readonly #network = new Gate();
+  /** The time until which the client avoids each server that has not answered. */
+  readonly #avoidedUntilMs = new Map<string, number>();
   #cuts = 0;
 
   constructor(bridge: Bridge, fabric: Pick<Fabric, 'after' | 'monotonicMs'>, options: ClientOptions) {
@@ -95,6 +104,17 @@ export class ClientBridge implements ActorCalls {
     if (this.#cuts === 0) this.#network.open();
   }
 
+  /** Returns the servers that this client uses. With a place, that is the nearest one that it does not avoid. */
+  usable<Path extends string>(servers: readonly Path[]): readonly Path[] {
+    const { place } = this.#options;
+    if (place === undefined || servers.length === 0) return servers;
+    const answering = servers.filter((path) => (this.#avoidedUntilMs.get(path) ?? 0) <= this.#fabric.monotonicMs());
+    const all = answering.length > 0 ? answering : servers;
+    const leastMs = Math.min(...all.map(place.delayMs));
+    const nearest = all.filter((path) => place.delayMs(path) === leastMs);
+    return [nearest[place.number % nearest.length] as Path];
+  }
+
   /** Resolves with `value` as soon as the client is not paused. */
   whenRunning<T>(value: T): Promise<T> {
     return this.#process.pass(value);
@@ -108,9 +128,12 @@ export class ClientBridge implements ActorCalls {
     if (this.#process.isClosed) await this.whenRunning(null);
     const endMs = this.#fabric.monotonicMs() + timeoutMs;
     if (this.#network.isClosed && !(await this.#reconnectsBefore(endMs))) return this.whenRunning(timedOut);
-    const delayMs = this.#options.place?.delayMs(to) ?? 0;
+    const { place } = this.#options;
+    const delayMs = place?.delayMs(to) ?? 0;
     if (delayMs > 0) await this.#travel(delayMs);
-    const outcome = await this.#bridge.ask(to, this.#signed(body), timeoutMs);
+    const outcome = await this.#bridge.ask(to, this.#signed(body), Math.min(timeoutMs, place?.timeoutMs ?? timeoutMs));
+    if (place !== undefined && outcome.type === 'failed' && outcome.failure.code === 'deadlineExceeded')
+      this.#avoidedUntilMs.set(to, this.#fabric.monotonicMs() + avoidedTimeouts * place.timeoutMs);
     if (delayMs > 0) await this.#travel(delayMs);
     if (this.#network.isClosed && !(await this.#reconnectsBefore(endMs))) return this.whenRunning(timedOut);
     if (outcome.type !== 'failed') this.#options.onReply?.(outcome.reply);

@@ -46,6 +46,8 @@ export class Faults {
   readonly clients = new Map<string, FaultyClient>();
   /** Checks that must see every change, each with the revision that it has reached. No fault compacts past them. */
   readonly historyReaders = new Set<{ readonly through: number }>();
+  /** The members of each site, if an experiment has placed them. */
+  sites: ReadonlyMap<string, readonly string[]> = new Map();
   #partition: readonly FaultRule[] = [];
   #disturbances: readonly FaultRule[] = [];
   /** Rules in addition to those of `disturb` and partitions. Each list ends separately. */

@@ -126,7 +126,10 @@ export class FaultPlans {
    */
   #checkNames(planned: PlannedFaults): void {
     const { faults, members, nodes } = this.#sources;
-    for (const { path, name } of namedTargets(planned)) {
+    for (const { path, name, isSite } of namedTargets(planned)) {
+      if (isSite && faults.sites.size > 0) continue;
+      if (isSite)
+        throw new FaultPlanError(path, 'a member, because only designs with regions have sites', `site ${name}`);
       if (name === wholeCluster || (/\.(pause|isolate)$/.test(path) && faults.clients.has(name))) continue;
       try {
         faults.assertEnd(name);
@@ -249,7 +252,7 @@ export class FaultPlans {
     const leaders = needs.leaders ? await this.#leaders() : noLeaders;
     const labels = needs.labels ? await nodeLabels(this.#sources.api) : new Map<string, StringMap>();
     const clients = [...faults.clients.keys()].filter((name) => name !== wholeProgram);
-    return { masters: members(), nodes: nodes(), clients, labels, leaders };
+    return { masters: members(), nodes: nodes(), clients, labels, leaders, sites: faults.sites };
   }
 
   async #compact(): Promise<unknown> {

@@ -148,20 +148,14 @@ export class RunningCluster {
   }
 
   #makeClient(options: ClientOptions = {}): ProgramClient {
-    const { place } = options;
     const { bridge, fabric, random } = this.parts;
-    const nearest = <Path extends string>(paths: readonly Path[]): readonly Path[] =>
-      place === undefined
-        ? paths
-        : paths.toSorted((left, right) => place.delayMs(left) - place.delayMs(right)).slice(0, 1);
-    const replicas = () => nearest(this.#replicas());
-    const apiServers = () => nearest(this.apiServers());
+    const [replicas, apiServers] = [() => this.#replicas(), () => this.apiServers()];
     return new ProgramClient({ bridge, fabric, random, replicas, apiServers }, options);
   }
 
   /**
-   * Adds a client to the program, which can be paused by itself. A client with a place always uses the nearest master
-   * that runs. `close` removes the client.
+   * Adds a client to the program, which can be paused by itself. A client with a place uses the nearest master
+   * that answers. `close` removes the client.
    */
   openClient(options: ClientOptions = {}): { readonly client: ProgramClient; readonly close: () => void } {
     const { clients } = this.faults;

@@ -8,6 +8,7 @@ import type { BugName } from '../../../src/base/bugs.ts';
 import { chooseControllers, defaultControllers } from '../../../src/control-plane/controllers/choose-controllers.ts';
 import type { NodeGroup } from '../../../src/control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import { mirrorProblem, type RegistryMirrors } from '../../../src/node/images/mirrors.ts';
+import type { RaftSettings } from '../../../src/store/raft/timing.ts';
 import type { ReplicaSettings } from '../../../src/store/replica/replica-options.ts';
 import { collect, type Row } from '../../../src/tools/options/row.ts';
 import { clusterOptions } from '../../../src/tools/options/table.ts';
@@ -22,7 +23,7 @@ import { ClusterOptionsError, requireOption } from './options-error.ts';
 import { type CheckedScheduler, checkSchedulerOptions, type SchedulerOptions } from './scheduler-options.ts';
 import { type CheckedStages, checkStages } from './stage-options.ts';
 import { masterThreadsOf, startsAtOnceFor, usualNodesPerThread } from './thread-defaults.ts';
-import { type ProfileName, type TimingOptions, type TimingProfile, timingOf } from './timing.ts';
+import { type ProfileName, type TimingOptions, type TimingProfile, timingOf, withRaftSettings } from './timing.ts';
 
 export { ClusterOptionsError };
 
@@ -72,6 +73,15 @@ export interface ClusterOptions {
   readonly profile?: ProfileName;
   /** Timings that decide how long a failover takes. They replace those of the profile. */
   readonly timing?: TimingOptions;
+  /** A master asks the others whether it could win before it begins an election. Default: true. */
+  readonly preVote?: boolean;
+  /** A leader steps down without a majority, and its followers ignore other candidates. Default: true. */
+  readonly checkQuorum?: boolean;
+  /**
+   * How the store serves reads. `readIndex` asks a majority. `lease` trusts the clock of the leader. `local` trusts the
+   * replica that gets the read, whose answer can be old. Default: `readIndex`.
+   */
+  readonly readMode?: RaftSettings['readMode'];
   /**
    * The folder for the cluster's files. With it, every acknowledged write is synced to disk and survives the process.
    * Without it, all data is lost when the cluster ends.
@@ -254,7 +264,7 @@ export function checkOptions(options: ClusterOptions): CheckedOptions {
     threadsPerMaster: masterThreadsOf(given),
     nodesPerThread: all.nodesPerThread ?? usualNodesPerThread(nodes, given),
     startsAtOnce: startsAtOnceFor(nodes),
-    timing: refuse(timingOf(all.profile, all.timing)),
+    timing: refuse(withRaftSettings(refuse(timingOf(all.profile, all.timing)), given)),
     machine: 0,
     controllers: refuse(chooseControllers(all.controllers ?? defaultControllers)),
     scheduler: scheduler === false ? null : refuse(checkSchedulerOptions(scheduler)),

@@ -2,11 +2,12 @@
  * Timing profiles. `fast` suits tests and laptops. `kubernetes` has the real defaults (Kubernetes 1.36, etcd 3.6).
  * TimingOptions replaces the timings that decide how long a failover takes.
  */
+
 import { type Check, complaint, exactFields, number } from '../../../src/base/argument-checks.ts';
 import type { NodeGroupTiming } from '../../../src/control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import type { AutoscalerTiming } from '../../../src/control-plane/controllers/podautoscaler/reconcile.ts';
 import { fastKubeletLimits, kubeletLimits } from '../../../src/node/kubelet/limits.ts';
-import type { RaftTiming } from '../../../src/store/raft/timing.ts';
+import type { RaftSettings, RaftTiming } from '../../../src/store/raft/timing.ts';
 
 export type ProfileName = 'fast' | 'kubernetes';
 
@@ -155,4 +156,12 @@ function problemOf(name: keyof TimingOptions, value: number, min: number, max: n
   if (Number.isSafeInteger(value) && value >= min && value <= max && value % unit === 0) return null;
   const numbers = unit === 1 ? 'a whole number' : `a multiple of ${unit}`;
   return `timing.${name} must be ${numbers} from ${min} to ${max}, not ${String(value)}`;
+}
+
+/** Adds the given settings of Raft, or returns why they do not fit together. */
+export function withRaftSettings(timing: TimingProfile, given: Partial<RaftSettings>): TimingProfile | string {
+  const { preVote = true, checkQuorum = true, readMode = 'readIndex' } = given;
+  if (readMode === 'lease' && !checkQuorum)
+    return "readMode 'lease' needs checkQuorum: without it, followers vote for others while their leader has its lease";
+  return { ...timing, raft: { ...timing.raft, settings: { preVote, checkQuorum, readMode } } };
 }

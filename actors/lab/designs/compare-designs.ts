@@ -1,7 +1,17 @@
 /** Compares any number of designs of a cluster under the same load and the same faults, in simulation. */
 
+import { availableParallelism } from 'node:os';
 import type { Check } from '../../../src/base/argument-checks.ts';
-import { anything, callback, exactFields, options, recordOf, wholeNumber } from '../../../src/base/argument-checks.ts';
+import {
+  anything,
+  callback,
+  exactFields,
+  listOf,
+  options,
+  recordOf,
+  text,
+  wholeNumber,
+} from '../../../src/base/argument-checks.ts';
 import type { FaultRule } from '../../../src/runtime/host/faults.ts';
 import {
   type DesignRegions,
@@ -12,15 +22,20 @@ import {
 } from '../../../src/tools/lab/designs/places.ts';
 import { DesignReport } from '../../../src/tools/lab/designs/report.ts';
 import type { DesignRun } from '../../../src/tools/lab/designs/run.ts';
+import { namedTargets } from '../../../src/tools/lab/faults/named-targets.ts';
 import { parseFaultPlan } from '../../../src/tools/lab/faults/parse-plan.ts';
 import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
+import { FaultPlanError } from '../../../src/tools/lab/faults/plan-error.ts';
 import { clusterOptions } from '../../../src/tools/options/table.ts';
 import { Cluster } from '../../cluster/cluster.ts';
 import { signal } from '../../cluster/cluster-calls.ts';
 import { masterName } from '../../cluster/folder/roster.ts';
 import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
 import { nodeName } from '../../cluster/topology/names.ts';
+import { WorkerPool } from '../../io/worker-pool.ts';
+import { functionIn } from '../engine/failure-file.ts';
 import { runEach } from '../engine/search.ts';
+import { rethrowTyped } from '../engine/trial-pool.ts';
 import type { Fields } from '../lab-calls.ts';
 import { checkArguments, clusterFields, finite, links, members, positive, roundTripMs, seed } from '../lab-calls.ts';
 import type { OwnWorkload } from '../stress/workloads/own.ts';
@@ -30,6 +45,10 @@ import { type DesignLoad, measureDesign } from './measure-design.ts';
 export interface Design extends Omit<ClusterOptions, 'simulated'> {
   /** Links between members that are slower or lossy all the time, in addition to the delays between regions. */
   readonly links?: readonly FaultRule[];
+  /**
+   * The regions over which its masters and nodes are distributed in turn, such as `['eu', 'eu', 'us']`. Default: all.
+   */
+  readonly sites?: readonly string[];
   /** Faults of this design alone, in addition to those of all designs. */
   readonly faults?: FaultPlan;
 }
@@ -43,6 +62,8 @@ export interface DesignOptions {
   readonly clients?: Readonly<Record<string, number>>;
   /** Operations a second of each client. Default: 10. */
   readonly rate?: number;
+  /** A client moves to the next master after this time without an answer. Default: 2,000. */
+  readonly timeoutMs?: number;
   /** How long the clients work, in the time of the cluster. Faults end with it. Default: 10. */
   readonly seconds?: number;
   readonly faults?: FaultPlan;
@@ -73,6 +94,7 @@ const validDesigns: Check = recordOf(
       masters: clusterOptions.masters.check,
       nodes: clusterOptions.nodes.check,
       links,
+      sites: listOf(text(), "a list of regions, such as ['eu', 'us']"),
       faults: anything,
     },
     'the options of a cluster, such as { masters: 3 }',
@@ -85,6 +107,7 @@ const designOptions: Check = options({
   workload: callback,
   clients: recordOf(wholeNumber(1, 1_000)),
   rate: positive,
+  timeoutMs: finite,
   seconds: finite,
   faults: anything,
   seeds: wholeNumber(1, 10_000),
@@ -99,25 +122,44 @@ export async function compareDesigns(
   options: DesignOptions = {},
 ): Promise<DesignReport> {
   checkArguments({ designs: [designs, validDesigns], options: [options, designOptions] });
-  const { seeds = 10, firstSeed = 1, onProgress, signal } = options;
-  const planned = Object.entries(designs).map(([name, design]) => ({ name, ...planOf(name, design, options) }));
-  if (planned.length === 0)
+  const { seeds = 10, firstSeed = 1, onProgress, signal, ...given } = options;
+  const names = Object.keys(designs);
+  if (names.length === 0)
     throw new ClusterOptionsError("there must be at least one design, such as { '3 masters': { masters: 3 } }");
-  const runs: DesignRun[] = [];
-  const trials = Array.from({ length: seeds }, (_, index) =>
-    planned.map((each) => ({ ...each, seed: firstSeed + index })),
-  );
-  const measure = async ({ name, cluster: wanted, places, load, seed }: (typeof trials)[0][0]): Promise<void> => {
-    await using cluster = await Cluster.start({ ...wanted, simulated: { seed } });
-    const last = { design: name, ...(await measureDesign(cluster, places, load, seed)) };
-    runs.push(last);
-    onProgress?.({ done: runs.length, runs: seeds * planned.length, last });
+  for (const [name, design] of Object.entries(designs)) planOf(name, design, given);
+  const tasks = Array.from({ length: seeds }, (_, index) =>
+    Object.entries(designs).map(
+      ([name, design]): DesignTask => ({ name, design, options: given, seed: firstSeed + index }),
+    ),
+  ).flat();
+  // Functions cannot go to another thread.
+  const threads = functionIn({ designs, given }, '') === null ? availableParallelism() : 1;
+  const pool = new WorkerPool('#workers/lab', threads);
+  const run = (task: DesignTask): Promise<DesignRun> =>
+    threads === 1 ? runDesign(task) : pool.run<DesignTask, DesignRun>('runDesign', task).catch(rethrowTyped);
+  let done = 0;
+  const onResult = (_task: DesignTask, last: DesignRun): void => {
+    done += 1;
+    onProgress?.({ done, runs: tasks.length, last });
   };
-  await runEach(trials.flat(), measure, { signal });
-  return new DesignReport(
-    planned.map(({ name }) => name),
-    runs,
-  );
+  // The runs that have begun are finished, so that the report has them.
+  const isOver = (): boolean => signal?.aborted === true;
+  const runs = await runEach(tasks, run, { threads, onResult, isOver }).finally(() => pool.close());
+  return new DesignReport(names, runs);
+}
+
+interface DesignTask {
+  readonly name: string;
+  readonly design: Design;
+  readonly options: DesignOptions;
+  readonly seed: number;
+}
+
+/** Measures one design with one seed, on any thread. */
+export async function runDesign({ name, design, options, seed }: DesignTask): Promise<DesignRun> {
+  const { cluster: wanted, places, load } = planOf(name, design, options);
+  await using cluster = await Cluster.start({ ...wanted, simulated: { seed } });
+  return { design: name, ...(await measureDesign(cluster, places, load, seed)) };
 }
 
 interface PlannedDesign {
@@ -131,16 +173,20 @@ function planOf(name: string, design: Design, options: DesignOptions): PlannedDe
     throw new ClusterOptionsError(
       `the design ${name} cannot have the option simulated: all designs get the same seeds`,
     );
-  const { links = [], faults: own, ...given } = design;
+  const { links = [], faults: own, sites, ...given } = design;
   const cluster = { masters: 3, nodes: 0, ...checkAgainstTable(given) };
   const places = placeDesign(
     options.regions ?? null,
     Array.from({ length: cluster.masters }, (_, index) => masterName(index)),
     Array.from({ length: cluster.nodes }, (_, index) => nodeName(index)),
+    sites,
   );
   if (typeof places === 'string') throw new ClusterOptionsError(places);
   const faults = [options.faults, own].filter((plan) => plan !== undefined);
-  for (const plan of faults) parseFaultPlan(plan);
+  for (const { path, name: site, isSite } of faults.flatMap((plan) => namedTargets(parseFaultPlan(plan)))) {
+    if (isSite && !places.sites.has(site))
+      throw new FaultPlanError(path, `a site among the regions [${[...places.sites.keys()].join(', ')}]`, site);
+  }
   return { cluster, places: { ...places, links: [...places.links, ...links] }, load: { ...loadOf(options), faults } };
 }
 
@@ -149,6 +195,7 @@ function loadOf({
   workload = put,
   clients,
   rate = 10,
+  timeoutMs = 2_000,
   seconds = 10,
 }: DesignOptions): Omit<DesignLoad, 'faults'> {
   const known = regions === undefined ? [onlyRegion] : regionNames(regions);
@@ -158,5 +205,5 @@ function loadOf({
       throw new ClusterOptionsError(`clients names the region ${region}; there is ${known.join(', ')}`);
   }
   if (Object.keys(wanted).length === 0) throw new ClusterOptionsError('clients must name at least one region');
-  return { workload, clients: wanted, rate, durationMs: seconds * 1_000 };
+  return { workload, clients: wanted, rate, timeoutMs, durationMs: seconds * 1_000 };
 }

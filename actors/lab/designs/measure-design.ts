@@ -1,10 +1,15 @@
 /** Measures one design with one seed: writes under load while faults happen, messages, and how many masters can die. */
+
+import { filter } from 'rxjs';
 import { Random } from '../../../src/base/random.ts';
 import type { Places } from '../../../src/tools/lab/designs/places.ts';
+import { masterSites } from '../../../src/tools/lab/designs/places.ts';
 import type { DesignFault, DesignRun } from '../../../src/tools/lab/designs/run.ts';
+import { needlessElections } from '../../../src/tools/lab/designs/run.ts';
 import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
 import type { FaultReport } from '../../../src/tools/lab/faults/report.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { runningOf } from '../../cluster/cluster.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { attempt } from '../attempt.ts';
 import type { OwnWorkload } from '../stress/workloads/own.ts';
@@ -16,6 +21,7 @@ export interface DesignLoad {
   readonly clients: Readonly<Record<string, number>>;
   /** Operations a second of each client. */
   readonly rate: number;
+  readonly timeoutMs: number;
   readonly durationMs: number;
   readonly faults: readonly FaultPlan[];
 }
@@ -39,6 +45,14 @@ export async function measureDesign(
   await leadBy(cluster, first);
   // With slow links, each write would also have a share of the heartbeats.
   const messagesPerWrite = await countMessages(cluster, first);
+  const statuses = await cluster.storeStatuses();
+  const voters = statuses.filter(({ id, membership }) => membership.voters.includes(id)).map(({ name }) => name);
+  const sites = masterSites(places, cluster.masters(), voters);
+  const electedMs: number[] = [];
+  const elections = cluster.leadership$
+    .pipe(filter(({ term }) => statuses.every((status) => term > status.term)))
+    .subscribe(() => electedMs.push(cluster.nowMs() - startMs));
+  runningOf(cluster).faults.sites = places.sites;
   await cluster.disturb(...places.links);
   const over = new AbortController();
   const clients = new RegionClients(cluster, places, load, new Random(seed, 'clients'), over.signal);
@@ -48,10 +62,13 @@ export async function measureDesign(
   const refused = Promise.all(failing).then(() => new Promise<never>(() => {}));
   const measured = await Promise.race([clients.run(), refused]);
   over.abort();
-  const reports = await Promise.all(failing);
-  await cluster.ready();
-  const faults = reports.flatMap((report) => faultsOf(report, startMs));
-  return { seed, ...measured, messagesPerWrite, survives: await killOneByOne(cluster), faults };
+  elections.unsubscribe();
+  const faults = (await Promise.all(failing)).flatMap((report) => faultsOf(report, startMs));
+  // A design can be unable to keep a leader on its links. That is a result.
+  const isUnusable = (await attempt(() => cluster.ready())).type !== 'done' && !(await canWrite(cluster));
+  const survives = isUnusable ? 0 : await killOneByOne(cluster);
+  const counts = { messagesPerWrite, survives, needlessElections: needlessElections(electedMs, faults) };
+  return { seed, ...measured, ...counts, isUnusable, sites, faults };
 }
 
 /** Waits until a given master leads the store. The place of the leader decides how long writes take. */

@@ -1,10 +1,11 @@
 /**
- * Clients in several regions that all do the same. Each of them uses the nearest master that runs, and its messages
+ * Clients in several regions that all do the same. Each of them uses the nearest master that answers, and its messages
  * travel as long as those between the regions.
  */
+
 import type { Random } from '../../../src/base/random.ts';
 import type { Places } from '../../../src/tools/lab/designs/places.ts';
-import type { DesignRun, Operation } from '../../../src/tools/lab/designs/run.ts';
+import type { DesignRun, FailedOperation, Operation } from '../../../src/tools/lab/designs/run.ts';
 import { LongestGap } from '../../../src/tools/lab/stress/longest-gap.ts';
 import type { OutcomeKind } from '../../../src/tools/lab/stress/meter.ts';
 import { type Cluster, clientOf, runningOf } from '../../cluster/cluster.ts';
@@ -12,7 +13,7 @@ import { attempt } from '../attempt.ts';
 import { runClient } from '../stress/clients.ts';
 import type { DesignLoad } from './measure-design.ts';
 
-type Measured = Pick<DesignRun, 'lastedMs' | 'operations' | 'failed' | 'withoutServiceMs'>;
+type Measured = Pick<DesignRun, 'lastedMs' | 'operations' | 'failed' | 'failures' | 'withoutServiceMs'>;
 
 export class RegionClients {
   readonly #cluster: Cluster;
@@ -23,7 +24,7 @@ export class RegionClients {
   readonly #operations: Record<string, Operation[]> = {};
   readonly #startMs: number;
   readonly #gap: LongestGap;
-  #failed = 0;
+  readonly #failures: FailedOperation[] = [];
 
   constructor(cluster: Cluster, places: Places, load: DesignLoad, random: Random, signal: AbortSignal) {
     this.#cluster = cluster;
@@ -46,14 +47,15 @@ export class RegionClients {
     return {
       lastedMs: durationMs,
       operations: this.#operations,
-      failed: this.#failed,
+      failed: this.#failures.length,
+      failures: this.#failures,
       withoutServiceMs: this.#gap.upTo(this.#startMs + durationMs),
     };
   }
 
   async #work(region: string, index: number, count: number): Promise<void> {
     const { client, close } = runningOf(this.#cluster).openClient({
-      place: { delayMs: (path) => this.#places.delayMs(region, path) },
+      place: { delayMs: (path) => this.#places.delayMs(region, path), number: index, timeoutMs: this.#load.timeoutMs },
     });
     const cluster = clientOf(this.#cluster, client);
     const random = this.#random.fork(`client ${index}`);
@@ -76,11 +78,12 @@ export class RegionClients {
       this.#load.workload({ ...own, signal: this.#signal, record: (_call, run) => run() }),
     );
     const nowMs = cluster.nowMs();
+    const operation = { atMs: beganMs - this.#startMs, ms: nowMs - beganMs };
     if (outcome.type === 'done') {
-      this.#operations[region]?.push({ atMs: beganMs - this.#startMs, ms: nowMs - beganMs });
+      this.#operations[region]?.push(operation);
       if (nowMs <= this.#startMs + this.#load.durationMs) this.#gap.note(nowMs);
     } else if (outcome.type === 'failed') throw outcome.error;
-    else this.#failed += 1;
+    else this.#failures.push({ ...operation, isUnclear: outcome.type === 'unclear' });
     return outcome.type;
   }
 }

@@ -82,7 +82,7 @@ function plainOptions(given: object): Readonly<Record<string, unknown>> {
 }
 
 /** Returns the place of the first function, such as `options.workloads.0`, or null. */
-function functionIn(value: unknown, place: string): string | null {
+export function functionIn(value: unknown, place: string): string | null {
   if (typeof value === 'function') return place;
   if (typeof value !== 'object' || value === null) return null;
   for (const [name, part] of Object.entries(value)) {

@@ -1,6 +1,7 @@
 /** Runs simulated trials on other threads, by default as many at a time as there are processors. */
 
 import { availableParallelism } from 'node:os';
+import { FaultPlanError } from '../../../src/tools/lab/faults/plan-error.ts';
 import { bareVerdict, unknownFinding } from '../../../src/tools/lab/stress/verdict.ts';
 import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
 import { WorkerPool } from '../../io/worker-pool.ts';
@@ -25,10 +26,7 @@ export class TrialPool implements Disposable {
     try {
       return await this.#pool.run<TrialTask, RecordedTrial>('recordTrial', task, runMaxMs);
     } catch (caught: unknown) {
-      const { name, message, stack } = caught as Error;
-      // An error from another thread has lost its class, and has its name only in its stack.
-      if (stack?.startsWith('ClusterOptionsError:') === true) throw new ClusterOptionsError(message);
-      if (name !== 'AbortError') throw caught;
+      if ((caught as Error).name !== 'AbortError') rethrowTyped(caught as Error);
       const reason = 'the run was given up after two minutes; the test may contain a loop';
       const verdict = bareVerdict([unknownFinding('cluster', 'a run ends', reason)], task.trial.seed ?? 0, 0);
       return { verdict, trace: null };
@@ -38,4 +36,11 @@ export class TrialPool implements Disposable {
   [Symbol.dispose](): void {
     this.#pool.close();
   }
+}
+
+/** An error from another thread has lost its class, and has its name only in its stack. */
+export function rethrowTyped(error: Error): never {
+  if (error.stack?.startsWith('ClusterOptionsError:') === true) throw new ClusterOptionsError(error.message);
+  if (error.stack?.startsWith('FaultPlanError:') === true) Object.setPrototypeOf(error, FaultPlanError.prototype);
+  throw error;
 }

@@ -3,6 +3,7 @@
  * dissertation §9.6). A pre-vote is not binding, so the replica's own pre-vote counts at once. Its own vote counts only
  * once it is durable (node.ts).
  */
+
 import { assert } from '../../base/assert.ts';
 import { nextIndex } from './log-index.ts';
 import { isVoter, votersOf } from './membership.ts';
@@ -11,6 +12,7 @@ import { noReplica } from './message.ts';
 import { voteResult } from './quorum.ts';
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './roles.ts';
 import type { RaftState } from './state.ts';
+import { settingsOf } from './timing.ts';
 
 /**
  * `transfer` means that the leader has requested the campaign. Then there is no pre-vote, and the leader's lease is
@@ -32,8 +34,17 @@ export function isPromotable(state: RaftState): boolean {
 /** Starts a campaign if this replica can. A leader and a replica without a vote do nothing. */
 export function maybeCampaign(state: RaftState, type: CampaignType): void {
   if (state.role === 'leader' || !isPromotable(state)) return;
-  if (type === 'preVote') campaignForPreVotes(state);
+  if (type !== 'transfer' && mayHaveGrantedLease(state)) return;
+  if (type === 'preVote' && settingsOf(state).preVote) campaignForPreVotes(state);
   else campaignForVotes(state, type === 'transfer');
+}
+
+/**
+ * Returns whether this replica has restarted so recently that a leader may still serve reads on the strength of an
+ * answer from its former life. It then takes part in no election. The first leader of a group has the term 2.
+ */
+export function mayHaveGrantedLease(state: RaftState): boolean {
+  return settingsOf(state).readMode === 'lease' && state.tick < state.timing.electionTicks && state.term > 1;
 }
 
 /** Counts the answer of `from` to the current campaign. Only the first answer of each replica counts. */

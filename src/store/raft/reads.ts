@@ -3,6 +3,7 @@
  * and forwarded reads with one round of heartbeats. Without a leader or above the limit, a read is dropped, and its
  * caller times out.
  */
+
 import { assert } from '../../base/assert.ts';
 import { hasBug } from '../../base/bugs.ts';
 import type { LogIndex, ReadContext, ReplicaId } from './message.ts';
@@ -10,9 +11,12 @@ import { noReplica } from './message.ts';
 import { quorumInfinity, quorumValue } from './quorum.ts';
 import { beginRound, hasCommittedInTerm } from './replication.ts';
 import type { RaftState } from './state.ts';
+import { settingsOf } from './timing.ts';
 
 /** Takes a read of this replica. */
 export function requestRead(state: RaftState, id: number): void {
+  if (settingsOf(state).readMode === 'local')
+    return answerReads(state, [{ replica: state.id, id }], state.log.committed);
   if (state.role === 'leader') return collectRead(state, { replica: state.id, id });
   if (state.leader === noReplica || state.forwardedReads.length >= state.limits.pendingReadsMax) return;
   BUG: if (hasBug('stale-follower')) return answerReads(state, [{ replica: state.id, id }], state.log.committed);
@@ -33,10 +37,10 @@ export function isReadBatchDue(state: RaftState): boolean {
   return state.role === 'leader' && state.rounds.hasBatch() && hasCommittedInTerm(state);
 }
 
-/** Starts the round for the collected reads. If the leader alone is a quorum, answers them at once. */
+/** Starts the round for the collected reads. Answers them at once if the leader needs nobody's word. */
 export function serveReadBatch(state: RaftState): void {
   assert(isReadBatchDue(state), 'reads before their time', { role: state.role, committed: state.log.committed });
-  if (confirmedRound(state) >= quorumInfinity) {
+  if (confirmedRound(state) >= quorumInfinity || (settingsOf(state).readMode === 'lease' && isLeaseValid(state))) {
     return answerReads(state, state.rounds.takeBatch(), state.log.committed);
   }
   beginRound(state);

@@ -3,8 +3,10 @@
  * calls the file for the type of the message. Proposals, reads and transfers are requests to the leader of any term, so
  * their terms are ignored.
  */
+
 import { assert, unreachable } from '../../base/assert.ts';
 import { onAppend, onAppendReply } from './append.ts';
+import { mayHaveGrantedLease } from './election.ts';
 import { onHeartbeat, onHeartbeatReply } from './heartbeat.ts';
 import { type Message, noReplica } from './message.ts';
 import { onPropose } from './on-propose.ts';
@@ -13,6 +15,7 @@ import { onSnapshot } from './on-snapshot.ts';
 import { noRound } from './read-rounds.ts';
 import { becomeFollower, hearLeader } from './roles.ts';
 import type { RaftState } from './state.ts';
+import { settingsOf } from './timing.ts';
 import { onTimeoutNow, onTransferLeader } from './transfer.ts';
 import { learnCommit, onPreVote, onVote, onVoteReply, refuseEarlierPreVote } from './vote.ts';
 
@@ -64,7 +67,10 @@ function admitLaterTerm(state: RaftState, message: Message): boolean {
  * ignored.
  */
 function isLeaderAlive(state: RaftState): boolean {
-  return state.leader !== noReplica && state.electionElapsed < state.timing.electionTicks;
+  // An idle leader checks its quorum less often, so its count of ticks says nothing here.
+  const isHeard =
+    state.role === 'leader' || (state.leader !== noReplica && state.electionElapsed < state.timing.electionTicks);
+  return settingsOf(state).checkQuorum && (isHeard || mayHaveGrantedLease(state));
 }
 
 function isFromLeader({ type }: Message): boolean {

@@ -2,6 +2,7 @@
  * Handles the passing of time. A tick is a count, not a duration. After a stall, the host first passes the waiting
  * messages, and then the missed ticks one by one. So a follower does not start an election because of its own stall.
  */
+
 import { assert } from '../../base/assert.ts';
 import { isPromotable, maybeCampaign } from './election.ts';
 import { countAwaited, followerPatience, idleFactor, isPressed, pressIfUnanswered, ticksToPressure } from './idling.ts';
@@ -10,6 +11,7 @@ import { quorumValue } from './quorum.ts';
 import { beat } from './replication.ts';
 import { becomeFollower, ticksBehindOthers } from './roles.ts';
 import type { RaftState } from './state.ts';
+import { settingsOf } from './timing.ts';
 
 /** The followers of one leader differ by at most so many ticks in when they last heard it, unless they run late. */
 const hearingSkewTicks = 2;
@@ -94,7 +96,7 @@ function tickLeader(state: RaftState): void {
   if (state.electionElapsed >= electionWait(state)) {
     const isActive = isQuorumActive(state);
     beginQuorumCheck(state);
-    if (!isActive) return becomeFollower(state, state.term, noReplica);
+    if (!isActive && settingsOf(state).checkQuorum) return becomeFollower(state, state.term, noReplica);
     // A transfer ends after an election timeout (dissertation §3.10).
     state.transferee = noReplica;
   }

@@ -8,4 +8,22 @@ export interface RaftTiming {
   readonly idleHeartbeatTicks?: number;
   /** How late a new replica expects threads to run, until it has measured it. Absent: not at all. */
   readonly expectedDelayTicks?: number;
+  /** Absent: `defaultRaftSettings`. */
+  readonly settings?: RaftSettings;
+}
+
+/** Parts of the protocol that an experiment can change. All replicas of a group must have the same ones. */
+export interface RaftSettings {
+  /** A replica asks whether it could win before it begins a new term (dissertation §9.6). */
+  readonly preVote: boolean;
+  /** A leader without a quorum steps down (§6.2), and followers that hear their leader ignore candidates (§4.2.3). */
+  readonly checkQuorum: boolean;
+  /** Reads ask a quorum (§6.4), trust the lease of the leader (§6.4.1), or trust the replica that gets them. */
+  readonly readMode: 'readIndex' | 'lease' | 'local';
+}
+
+const defaultRaftSettings: RaftSettings = { preVote: true, checkQuorum: true, readMode: 'readIndex' };
+
+export function settingsOf({ timing }: { readonly timing: RaftTiming }): RaftSettings {
+  return timing.settings ?? defaultRaftSettings;
 }

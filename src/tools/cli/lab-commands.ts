@@ -1,11 +1,12 @@
 /** The command line of experiments: `threemaster lab ...`. */
+
 import { type Command, InvalidArgumentError } from 'commander';
 import type { BugName } from '../../base/bugs.ts';
 import { bugs, wholeNumber } from './argument-forms.ts';
 import { addFuzzCommand, type FuzzRequest } from './lab-fuzz.ts';
 import { addOperatorCommand, type OperatorRequest } from './lab-operator.ts';
 import { addReplayCommand, type ReplayRequest } from './lab-replay.ts';
-import { type LabSetup, labSetup, setupHelp } from './lab-setup.ts';
+import { type LabSetup, labSetups, setupHelp } from './lab-setup.ts';
 
 const labFaults = ['kill', 'pause', 'partition'] as const;
 type LabFault = (typeof labFaults)[number];
@@ -157,7 +158,10 @@ Example:
 function addCompareCommand(lab: Command, take: (request: LabRequest) => void): void {
   withRounds(withSeed(lab.command('compare')))
     .description('compare failovers of two set-ups, or any number of designs under load')
-    .argument('<setups...>', setupHelp, (text: string, former: readonly LabSetup[] = []) => [...former, labSetup(text)])
+    .argument('<setups...>', setupHelp, (text: string, former: readonly LabSetup[] = []) => [
+      ...former,
+      ...labSetups(text),
+    ])
     .option(
       '--faults <list>',
       `failovers: ${labFaults.join(', ')} (default: all); designs: a fault plan, as for \`stress\``,

@@ -13,6 +13,10 @@ export interface LabSetup {
   readonly timing: Readonly<Record<string, number>>;
   /** The added delay of messages between masters, in milliseconds. */
   readonly delayMs: number;
+  /** With jitter: the longest delay. */
+  readonly delayMaxMs?: number;
+  /** The given settings of Raft. */
+  readonly raft?: { readonly preVote?: boolean; readonly checkQuorum?: boolean; readonly readMode?: ReadMode };
   /** Regions, to which masters and nodes are assigned in turn. Empty if all are in one place. */
   readonly regions: readonly string[];
   /** Round-trip times between two regions, in milliseconds. */
@@ -20,7 +24,11 @@ export interface LabSetup {
 }
 
 export const setupHelp =
-  'one or more settings, separated by commas: masters=3, learners=1, profile=kubernetes, heartbeat=50, election=300 (ms), lease=2 (s), delay=40 (ms between masters), regions=eu/us with rtt=eu:us:80 (ms)';
+  'one or more settings, separated by commas: masters=3, learners=1, profile=kubernetes, heartbeat=50, election=300 (ms), lease=2 (s), delay=40 or delay=1-70 (ms between masters), preVote=false, checkQuorum=false, readMode=lease, regions=eu/us with rtt=eu:us:80 (ms). Alternatives such as election=200/600 give a set-up each';
+
+const readModes = ['readIndex', 'lease', 'local'] as const;
+type ReadMode = (typeof readModes)[number];
+const setupsMax = 100;
 
 const timings = { heartbeat: 'heartbeatMs', election: 'electionTimeoutMs', lease: 'roleLeaseSeconds' } as const;
 const keys: ReadonlySet<string> = new Set([
@@ -30,12 +38,26 @@ const keys: ReadonlySet<string> = new Set([
   'delay',
   'regions',
   'rtt',
+  'preVote',
+  'checkQuorum',
+  'readMode',
   ...Object.keys(timings),
 ]);
 const regionForm = /^[a-z0-9][a-z0-9-]*$/;
 
-/** Parses a set-up. Throws InvalidArgumentError. */
-export function labSetup(text: string): LabSetup {
+/** Parses a set-up for each combination of its alternatives. Throws InvalidArgumentError. */
+export function labSetups(text: string): readonly LabSetup[] {
+  let texts: readonly (readonly string[])[] = [[]];
+  for (const part of text.split(',')) {
+    const [, key, values = ''] = /^(?!regions=|rtt=)(\w+)=(.*)$/.exec(part) ?? [];
+    const parts = key === undefined ? [part] : values.split('/').map((value) => `${key}=${value}`);
+    texts = texts.flatMap((former) => parts.map((each) => [...former, each]));
+    if (texts.length > setupsMax) throw new InvalidArgumentError(`Must have at most ${setupsMax} combinations.`);
+  }
+  return texts.map((parts) => labSetup(parts.join(',')));
+}
+
+function labSetup(text: string): LabSetup {
   const given = new Map(text.split(',').map((part) => part.split('=', 2) as [string, string | undefined]));
   const number = (key: string, min: number, max: number, usual: number): number =>
     wholeNumber(min, max)(given.get(key) ?? String(usual));
@@ -47,18 +69,33 @@ export function labSetup(text: string): LabSetup {
     given.has(key) ? [[name, number(key, 1, 60_000, 0)] as const] : [],
   );
   const regions = given.get('regions')?.split('/') ?? [];
-  if (!regions.every((region) => regionForm.test(region)) || new Set(regions).size < regions.length)
-    throw new InvalidArgumentError('Regions must be different names of lower-case letters, digits and dashes: eu/us.');
+  if (!regions.every((region) => regionForm.test(region)))
+    throw new InvalidArgumentError('Regions must be names of lower-case letters, digits and dashes: eu/us.');
+  const [, shortest = '', longest] = /^([^-]*)(?:-(.*))?$/.exec(given.get('delay') ?? '0') ?? [];
+  const delayMs = wholeNumber(0, 60_000)(shortest);
+  const raft = raftSettings(given);
   return {
     name: text,
     masters,
     learners: number('learners', 0, masters - 1, 0),
     profile,
     timing: Object.fromEntries(timing),
-    delayMs: number('delay', 0, 60_000, 0),
+    delayMs,
+    ...(longest === undefined ? {} : { delayMaxMs: wholeNumber(delayMs, 60_000)(longest) }),
+    ...(Object.keys(raft).length === 0 ? {} : { raft }),
     regions,
     roundTripMs: roundTrips(given.get('rtt')),
   };
+}
+
+function raftSettings(given: ReadonlyMap<string, string | undefined>): NonNullable<LabSetup['raft']> {
+  const choices = { preVote: [true, false], checkQuorum: [true, false], readMode: readModes };
+  const settings = Object.entries(choices).flatMap(([key, values]) => {
+    const value = values.find((each) => String(each) === given.get(key));
+    if (given.has(key) && value === undefined) throw new InvalidArgumentError(`${key} must be ${values.join(' or ')}.`);
+    return value === undefined ? [] : [[key, value]];
+  });
+  return Object.fromEntries(settings);
 }
 
 /** Parses `eu:us:80/eu:asia:200`. */

@@ -156,6 +156,27 @@ export const clusterOptions = {
     default: {},
     help: '`heartbeatMs`, `electionTimeoutMs`, `roleLeaseSeconds`, `nodeGraceMs` and `evictionSeconds`, instead of those of the profile',
   },
+  preVote: {
+    ...onOrOff,
+    help: 'a master asks the others whether it could win before it begins an election (default: true)',
+    page: 'raft.md',
+    excludes: ownStore,
+    flag: { usage: '--pre-vote', negation: { value: false, help: 'lets masters begin elections without a pre-vote' } },
+  },
+  checkQuorum: {
+    ...onOrOff,
+    help: 'a leader steps down without a majority, and its followers ignore other candidates (default: true)',
+    page: 'raft.md',
+    excludes: ownStore,
+    flag: { usage: '--check-quorum', negation: { value: false, help: 'lets a leader go on without a majority' } },
+  },
+  readMode: {
+    ...choice(['readIndex', 'lease', 'local']),
+    help: 'how the store serves reads: it asks a majority (`readIndex`, the default), or trusts the `lease` of its leader or the `local` replica',
+    page: 'raft.md',
+    excludes: ownStore,
+    flag: { usage: '--read-mode <mode>' },
+  },
   controllers: {
     ...commaList({ ...anyText, parse: (name) => (name === 'all' ? '*' : name) }),
     help: "the controllers that run, such as `['*', '-job-controller']` (default: all). With `[]` and `nodes: 0` only the API runs",

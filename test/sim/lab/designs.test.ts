@@ -9,6 +9,7 @@ import {
   type DesignReport,
   type DesignRow,
   type Figure,
+  sweep,
 } from '../../../actors/lab/index.ts';
 import { areDifferent } from '../../../src/tools/lab/designs/figures.ts';
 
@@ -117,4 +118,31 @@ test('wrong designs and options are refused before the first run', async () => {
   const wrong = { steps: [{ kill: 'master-7', for: '1s' }] } as const;
   await expect(compare(designs, { faults: wrong })).rejects.toThrow('a member of the cluster');
   await expect(compare(designs, { workload: () => Promise.reject(new TypeError('a bug')) })).rejects.toThrow('a bug');
+});
+
+const bare = { masters: 3, controllers: [], scheduler: false } as const;
+
+test('the time without service follows the election timeout, and a design without a leader is a result', async () => {
+  const links = [{ from: '*', to: '*', delayMinMs: 20, delayMaxMs: 120 }];
+  const faults = { steps: [{ at: '1s', pause: 'leader', for: '4s' }] };
+  const load = { faults, seconds: 5, seeds: 1, clients: { here: 3 } };
+  const report = await sweep(
+    { ...bare, links, timing: { heartbeatMs: 10 } },
+    { electionTimeoutMs: [50, 500, 2_000] },
+    load,
+  );
+  const [hasty, quick, patient] = report.rows();
+  expect(hasty).toMatchObject({ design: 'electionTimeoutMs=50', unusableRuns: 1 });
+  expect(quick?.withoutService.median).toBeLessThan(1_500);
+  expect(patient?.withoutService.median).toBeGreaterThan(2_000);
+});
+
+test('a site is a target of faults', async () => {
+  const faults = { steps: [{ at: '500ms', kill: 'site eu', for: '2s' }] };
+  const load = { regions: { roundTripMs }, faults, seconds: 3, seeds: 1, clients: { us: 1 } };
+  const { runs } = await compare({ two: { ...bare, sites: ['eu', 'us'] } }, load);
+  expect(runs[0]?.faults).toMatchObject([{ targets: ['master-0', 'master-2'] }]);
+  expect(runs[0]?.withoutServiceMs).toBeGreaterThan(2_000);
+  const wrong = { steps: [{ kill: 'site mars', for: '1s' }] };
+  await expect(compare({ two: bare }, { ...load, faults: wrong })).rejects.toThrow('a site among the regions');
 });

@@ -1,9 +1,10 @@
 /** Places and reports of designs, with measurements whose results are obvious. */
 import { expect, test } from 'vitest';
+import { labSetups } from '../../../src/tools/cli/lab-setup.ts';
 import { figureOf } from '../../../src/tools/lab/designs/figures.ts';
-import { type Places, placeDesign } from '../../../src/tools/lab/designs/places.ts';
+import { masterSites, type Places, placeDesign } from '../../../src/tools/lab/designs/places.ts';
 import { DesignReport } from '../../../src/tools/lab/designs/report.ts';
-import type { DesignRun } from '../../../src/tools/lab/designs/run.ts';
+import { type DesignRun, needlessElections } from '../../../src/tools/lab/designs/run.ts';
 
 const roundTripMs = { eu: { us: 80, asia: 200 }, us: { asia: 150 } };
 
@@ -43,6 +44,11 @@ test('a row has the median of all seeds, a margin, the worst outage and what eve
       withoutService: { median: 200, margin: 300, worst: 300 },
       messagesPerWrite: { median: 6, margin: 0 },
       survives: 1,
+      failed: { median: 0, margin: 0 },
+      unclear: { median: 0, margin: 0 },
+      needlessElections: { median: 0, margin: 0 },
+      unusableRuns: 0,
+      sites: [],
     },
   ]);
   expect(report.toText()).toMatch(
@@ -58,5 +64,43 @@ test('the page has a line for each seed and region with operations, and the tabl
   expect(page.match(/class="fault"/g)).toHaveLength(3);
   expect(page).toContain('one&nbsp;&lt;b&gt;'.replace('&nbsp;', '\u00a0'));
   expect(page).not.toContain('<b>');
-  expect(report.toCsv().split('\n')[1]).toBe('"one <b>",1,10,10,,,100,6,1,0');
+  expect(report.toCsv().split('\n')[1]).toBe('"one <b>",1,10,10,,,100,6,1,0,0,0');
+});
+
+test('an outage is a gap in the line with a bar below it, and failures have marks', () => {
+  const plain = run('one', 1, 10);
+  const eu = Array.from({ length: 100 }, (_, index) => ({ atMs: index * 10, ms: 5 })).filter(
+    ({ atMs }) => atMs < 300 || atMs > 700,
+  );
+  const failures = [{ atMs: 300, ms: 200, isUnclear: true }];
+  const page = new DesignReport(['one'], [{ ...plain, operations: { eu }, failed: 1, failures }]).toHtml();
+  expect([/<polyline/g, /class="outage"/g, />\?</g].map((mark) => page.match(mark)?.length)).toEqual([2, 1, 1]);
+});
+
+test('a design has its own sites, of which those may fail that the majority does not need', () => {
+  const masters = ['master-0', 'master-1', 'master-2'];
+  const sitesOf = (...sites: string[]) =>
+    masterSites(placeDesign({ roundTripMs }, masters, [], sites) as Places, masters, masters);
+  expect(sitesOf('us', 'eu')).toEqual([
+    { name: 'eu', masters: 1, mayFail: true },
+    { name: 'us', masters: 2, mayFail: false },
+  ]);
+  expect(placeDesign({ roundTripMs }, masters, [], ['mars'])).toContain('sites must be some of the regions');
+});
+
+test('each fault explains one election', () => {
+  const kill = { fault: 'kill', targets: [], fromMs: 1_000, untilMs: 2_000 };
+  expect(needlessElections([500, 1_100, 1_400, 9_000], [kill])).toBe(3);
+});
+
+test('alternatives in a set-up give one for each combination', () => {
+  const setups = labSetups('election=200/600,preVote=true/false,delay=1-70,regions=eu/eu/us');
+  expect(setups.map(({ timing, raft }) => [timing['electionTimeoutMs'], raft?.preVote].join())).toEqual([
+    '200,true',
+    '200,false',
+    '600,true',
+    '600,false',
+  ]);
+  expect(setups[0]).toMatchObject({ delayMs: 1, delayMaxMs: 70, regions: ['eu', 'eu', 'us'] });
+  expect(() => labSetups('readMode=fast')).toThrow('readMode must be readIndex or lease or local');
 });

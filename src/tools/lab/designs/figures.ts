@@ -2,8 +2,9 @@
  * The figures of a design. Each one is the median over all seeds, with a margin for other seeds. Two designs whose
  * ranges overlap may be equal.
  */
+
 import { quantile } from '../statistics.ts';
-import type { DesignRun } from './run.ts';
+import type { DesignRun, MasterSite } from './run.ts';
 
 export interface Figure {
   /** The median over all seeds. */
@@ -29,6 +30,14 @@ export interface DesignRow {
   readonly messagesPerWrite: Figure;
   /** The number of killed masters with which writes still succeeded, with every seed. */
   readonly survives: number;
+  /** The operations that failed, and those of them that may have had an effect. */
+  readonly failed: Figure;
+  readonly unclear: Figure;
+  readonly needlessElections: Figure;
+  /** The number of runs in whose end no write succeeded, although all masters ran. */
+  readonly unusableRuns: number;
+  /** Empty without regions. */
+  readonly sites: readonly MasterSite[];
 }
 
 /** Returns the figure for the values of all seeds. */
@@ -55,6 +64,11 @@ export function rowOf(design: string, runs: readonly DesignRun[]): DesignRow {
     withoutService: { ...figureOf(gaps), worst: Math.max(...gaps) },
     messagesPerWrite: figureOf(runs.map(({ messagesPerWrite }) => messagesPerWrite)),
     survives: Math.min(...runs.map(({ survives }) => survives)),
+    failed: figureOf(runs.map(({ failed }) => failed)),
+    unclear: figureOf(runs.map(({ failures = [] }) => failures.filter(({ isUnclear }) => isUnclear).length)),
+    needlessElections: figureOf(runs.map(({ needlessElections = 0 }) => needlessElections)),
+    unusableRuns: runs.filter(({ isUnusable }) => isUnusable === true).length,
+    sites: runs[0]?.sites ?? [],
   };
 }
 

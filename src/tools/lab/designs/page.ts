@@ -1,14 +1,17 @@
 /**
- * Draws a comparison of designs: for each design, the latency over time with a thin line for each seed, and the faults
- * as shaded areas.
+ * Draws a comparison of designs: for each design, the latency over time with a thin line for each seed, the faults as
+ * shaded areas, and marks for failed operations.
  */
+
 import { must } from '../../../base/assert.ts';
 import { escapeHtml, htmlPage, htmlTable, seriesColors } from '../page/html.ts';
 import { durationText, type TimeScale, timeScale } from '../page/time-scale.ts';
 import { quantile } from '../statistics.ts';
 import type { DesignRow } from './figures.ts';
 import type { DesignRun, Operation } from './run.ts';
+import { outagesOf } from './run.ts';
 import { cellsOf, countText, marginText, otherColumns } from './table.ts';
+import { tradeOffPlot } from './trade-offs.ts';
 
 const width = 900;
 const height = 180;
@@ -17,6 +20,8 @@ const bottom = 24;
 const right = 20;
 /** The number of points of a line. */
 const pointsMax = 150;
+/** A line is broken where no operation has succeeded for this time, or for several times its usual interval. */
+const outageMinMs = 150;
 
 export function designsPage(rows: readonly DesignRow[], runs: readonly DesignRun[]): string {
   const regions = Object.keys(rows[0]?.latency ?? {});
@@ -24,7 +29,7 @@ export function designsPage(rows: readonly DesignRow[], runs: readonly DesignRun
   const head = [
     'Design',
     ...regions.map((region) => `Latency in ${region}, p50 / p99 in ms`),
-    ...otherColumns.map(title),
+    ...otherColumns(rows).map(title),
   ];
   const lasted = Math.max(...runs.map(({ lastedMs }) => lastedMs));
   const lines = new Map(
@@ -41,13 +46,14 @@ export function designsPage(rows: readonly DesignRow[], runs: readonly DesignRun
   });
   return htmlPage(
     'Designs under the same load and the same faults',
-    `<style>body { max-width: 70rem; }</style>
+    `<style>body { max-width: 86rem; } table { font-size: 14px; } th, td { padding: .2rem .5rem; } svg { max-width: 70rem; }</style>
 ${htmlTable(
   head,
   rows.map((row) => cellsOf(row).map(unbroken)),
 )}
 <p class="note">Each figure is the median of ${countText(seeds, 'run')}. ${marginText(seeds)}</p>
-<p class="note">The plots show the latency over time, by the region of the clients. Each thin line is one run. Shaded areas are faults. The scale is logarithmic.</p>
+${tradeOffPlot(rows)}
+<p class="note">The plots show the latency of operations at their ends, by the region of the clients. Each thin line is one run. It has a gap, and a bar below, where no operation succeeded. Shaded areas are faults. × marks failed operations, and ? unclear ones. The scale is logarithmic.</p>
 <p class="key">${key}</p>
 ${plots.join('\n')}`,
   );
@@ -58,24 +64,50 @@ interface Point {
   readonly ms: number;
 }
 
-/** Returns the median latency of the operations that began in each part of the time. */
+/** Returns the median latency of the operations that ended in each part of the time. */
 function pointsOf(operations: readonly Operation[], lastedMs: number): readonly Point[] {
   const partMs = lastedMs / pointsMax;
   const parts = new Map<number, number[]>();
   for (const { atMs, ms } of operations) {
-    const part = Math.floor(atMs / partMs);
+    const part = Math.floor(Math.min(atMs + ms, lastedMs) / partMs);
     const times = parts.get(part) ?? [];
     parts.set(part, times);
     times.push(ms);
   }
-  const points = [...parts]
+  return [...parts]
     .toSorted(([one], [other]) => one - other)
     .map(([part, times]) => ({ atMs: (part + 0.5) * partMs, ms: quantile(times, 0.5) }));
-  return points.flatMap((point, index) => {
-    const nextMs = points[index + 1]?.atMs ?? lastedMs;
-    // While all clients wait for an answer, no operation begins. The line then shows how long they wait.
-    return nextMs - point.atMs < 2 * partMs ? [point] : [point, { ...point, atMs: nextMs - partMs }];
-  });
+}
+
+/** Returns the time without a success that counts as an outage: much longer than the usual time between two. */
+function outageMsOf({ operations, lastedMs }: DesignRun): number {
+  return Math.max(outageMinMs, (4 * lastedMs) / Math.max(4, Object.values(operations).flat().length));
+}
+
+/** Splits a line at the outages. */
+function piecesOf(points: readonly Point[], outages: readonly (readonly number[])[]): readonly (readonly Point[])[] {
+  const middles = outages.map(([fromMs = 0, untilMs = 0]) => (fromMs + untilMs) / 2);
+  const pieces = [0, ...middles].map((fromMs, index) =>
+    points.filter(({ atMs }) => atMs >= fromMs && atMs < (middles[index] ?? Infinity)),
+  );
+  return pieces.filter(({ length }) => length > 0);
+}
+
+/** Returns a bar for each outage, and a mark for the failures at each place. */
+function failureMarks(runs: readonly DesignRun[], at: (ms: number) => number): string {
+  const bars = runs
+    .flatMap((run) => outagesOf(run, outageMsOf(run)))
+    .map(
+      ([fromMs, untilMs]) =>
+        `<rect class="outage" x="${at(fromMs)}" y="${height - bottom - 6}" width="${round(at(untilMs) - at(fromMs))}" height="6" fill="currentColor" fill-opacity="${round(1 / runs.length, 1_000)}"><title>no service for ${durationText(untilMs - fromMs)}</title></rect>`,
+    );
+  const marks = runs
+    .flatMap(({ failures = [] }) => failures)
+    .map(({ atMs, ms, isUnclear }) => {
+      const x = Math.round(at(atMs + ms) / 8) * 8;
+      return `<text x="${x}" y="${isUnclear ? 12 : 24}" text-anchor="middle">${isUnclear ? '?' : '×'}</text>`;
+    });
+  return [...bars, ...new Set(marks)].join('');
 }
 
 function plot(
@@ -101,18 +133,19 @@ function plot(
     }),
   );
   const series = runs.flatMap((run) =>
-    must(lines.get(run), 'each run has its lines').flatMap((points, region) => {
-      if (points.length === 0) return [];
-      const path = points.map(({ atMs, ms }) => `${at(atMs)},${round(scale.at(ms))}`).join(' ');
-      return `<polyline points="${path}" fill="none" stroke="${colorOf(region)}" stroke-width="1" stroke-opacity="${runs.length > 5 ? 0.35 : 0.8}"/>`;
-    }),
+    must(lines.get(run), 'each run has its lines').flatMap((line, region) =>
+      piecesOf(line, outagesOf(run, outageMsOf(run))).map((points) => {
+        const path = points.map(({ atMs, ms }) => `${at(atMs)},${round(scale.at(ms))}`).join(' ');
+        return `<polyline points="${path}" fill="none" stroke="${colorOf(region)}" stroke-width="1" stroke-opacity="${runs.length > 5 ? 0.35 : 0.8}"/>`;
+      }),
+    ),
   );
-  return `<div class="plot"><svg viewBox="0 0 ${width} ${height}" role="img" aria-label="${escapeHtml(design)}: latency over time">${shades.join('')}${grid.join('')}${seconds.join('')}${series.join('')}</svg></div>`;
+  return `<div class="plot"><svg viewBox="0 0 ${width} ${height}" role="img" aria-label="${escapeHtml(design)}: latency over time">${shades.join('')}${grid.join('')}${seconds.join('')}${series.join('')}${failureMarks(runs, at)}</svg></div>`;
 }
 
-/** Keeps figures in one line. The last column has words. */
-function unbroken(cell: string, index: number, cells: readonly string[]): string {
-  return index === cells.length - 1 ? cell : cell.replaceAll(' ', '\u00a0');
+/** Keeps each cell in one line. */
+function unbroken(cell: string): string {
+  return cell.replaceAll(' ', '\u00a0');
 }
 
 function title(column: string): string {

@@ -1,6 +1,8 @@
 /** Where the masters, nodes and clients of a design are, and how long messages travel between them. */
+
 import { memberOf } from '../../../runtime/actor/address.ts';
 import { type Regions, regionLinks } from '../failover/regions.ts';
+import type { MasterSite } from './run.ts';
 
 /** The regions of all designs of a comparison. */
 export interface DesignRegions extends Pick<Regions, 'roundTripMs'> {
@@ -33,6 +35,8 @@ function placesOf(
 }
 
 export interface Places {
+  /** The members in each region. Empty if there are no regions. */
+  readonly sites: ReadonlyMap<string, readonly string[]>;
   /** The rules for the links between members. */
   readonly links: Exclude<ReturnType<typeof regionLinks>, string>;
   /** Returns how long a message travels from a region to an actor, in milliseconds. */
@@ -41,18 +45,26 @@ export interface Places {
 
 const example = '{ eu: { us: 80, asia: 200 }, us: { asia: 150 } }';
 
-/** Places the members of one design. Returns the first error in the regions as a text. */
+/**
+ * Places the members of one design, in its own `sites` or else in all regions. Returns the first error in the regions
+ * as a text.
+ */
 export function placeDesign(
   regions: DesignRegions | null,
   masters: readonly string[],
   nodes: readonly string[],
+  sites?: readonly string[],
 ): Places | string {
-  if (regions === null) return { links: [], delayMs: () => 0 };
+  if (regions === null && sites !== undefined) return `sites need regions with roundTripMs, such as ${example}`;
+  if (regions === null) return { sites: new Map(), links: [], delayMs: () => 0 };
   const names = regionNames(regions);
   if (names.length === 0) return `regions.roundTripMs must name at least two regions, such as ${example}`;
   const stranger = Object.keys(regions.members ?? {}).find((name) => !names.includes(name));
   if (stranger !== undefined) return `regions.members names ${stranger}; regions.roundTripMs has ${names.join(', ')}`;
-  const placed = new Map([masters, nodes].flatMap((known) => placesOf(names, regions, known)));
+  if (sites?.length === 0 || sites?.some((site) => !names.includes(site)))
+    return `sites must be some of the regions ${names.join(', ')}, not [${sites.join(', ')}]`;
+  const ruling = sites === undefined ? regions : { roundTripMs: regions.roundTripMs };
+  const placed = new Map([masters, nodes].flatMap((known) => placesOf(sites ?? names, ruling, known)));
   const own = (region: string): readonly string[] => [...placed].flatMap(([name, at]) => (at === region ? [name] : []));
   const { roundTripMs } = regions;
   const links = regionLinks({ members: Object.fromEntries(names.map((name) => [name, own(name)])), roundTripMs }, [
@@ -64,5 +76,14 @@ export function placeDesign(
     const other = placed.get(memberOf(path)) ?? region;
     return other === region ? 0 : (roundTripMs[region]?.[other] ?? roundTripMs[other]?.[region] ?? 0) / 2;
   };
-  return { links, delayMs };
+  return { sites: new Map(names.map((name) => [name, own(name)])), links, delayMs };
+}
+
+/** Returns the number of masters in each site that has some, and whether the others have a majority without it. */
+export function masterSites({ sites }: Places, masters: readonly string[], voters: readonly string[]): MasterSite[] {
+  return [...sites].flatMap(([name, members]) => {
+    const count = masters.filter((master) => members.includes(master)).length;
+    const left = voters.filter((voter) => !members.includes(voter)).length;
+    return count === 0 ? [] : [{ name, masters: count, mayFail: left > voters.length / 2 }];
+  });
 }

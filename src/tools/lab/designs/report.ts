@@ -27,7 +27,7 @@ export class DesignReport {
   toText(): string {
     const rows = this.rows();
     const regions = Object.keys(rows[0]?.latency ?? {});
-    const head = ['DESIGN', ...regions.map((region) => `LATENCY IN ${region.toUpperCase()}`), ...otherColumns];
+    const head = ['DESIGN', ...regions.map((region) => `LATENCY IN ${region.toUpperCase()}`), ...otherColumns(rows)];
     const seeds = new Set(this.runs.map(({ seed }) => seed)).size;
     return `Latency of operations: p50 / p99 in milliseconds, the median of ${countText(seeds, 'run')}.
 ${marginText(seeds)}
@@ -39,12 +39,21 @@ ${alignedColumns([head, ...rows.map((row) => cellsOf(row))])}`;
   toCsv(): string {
     const regions = Object.keys(this.rows()[0]?.latency ?? {});
     const columns = regions.flatMap((region) => [`${region}_p50_ms`, `${region}_p99_ms`]);
-    const head = ['design', 'seed', ...columns, 'without_service_ms', 'messages_per_write', 'survives', 'failed'];
+    const others = ['without_service_ms', 'messages_per_write', 'survives', 'failed', 'unclear', 'needless_elections'];
+    const head = ['design', 'seed', ...columns, ...others];
     const lines = this.runs.map((run) => {
-      const { latency } = rowOf(run.design, [run]);
+      const { latency, unclear, needlessElections } = rowOf(run.design, [run]);
       const times = regions.flatMap((region) => [latency[region]?.p50.median, latency[region]?.p99.median]);
       const { design, seed, withoutServiceMs, messagesPerWrite, survives, failed } = run;
-      const numbers = [...times, withoutServiceMs, messagesPerWrite, survives, failed];
+      const numbers = [
+        ...times,
+        withoutServiceMs,
+        messagesPerWrite,
+        survives,
+        failed,
+        unclear.median,
+        needlessElections.median,
+      ];
       return [`"${design.replaceAll('"', '""')}"`, seed, ...numbers.map((value) => rounded(value))];
     });
     return [head, ...lines].map((line) => `${line.join(',')}\n`).join('');

@@ -7,6 +7,19 @@ export interface Operation {
   readonly ms: number;
 }
 
+/** An operation that failed. If it is unclear, it may have had an effect. */
+export interface FailedOperation extends Operation {
+  readonly isUnclear: boolean;
+}
+
+/** A region with masters. */
+export interface MasterSite {
+  readonly name: string;
+  readonly masters: number;
+  /** True if the other sites have a majority of the voters. */
+  readonly mayFail: boolean;
+}
+
 /** A fault during the load. The times count from the start of the load. */
 export interface DesignFault {
   readonly fault: string;
@@ -24,6 +37,12 @@ export interface DesignRun {
   readonly operations: Readonly<Record<string, readonly Operation[]>>;
   /** The number of operations that failed. */
   readonly failed: number;
+  readonly failures?: readonly FailedOperation[];
+  /** The elections during the load that no fault explains. */
+  readonly needlessElections?: number;
+  /** True if no write succeeded in the end, although all masters ran. */
+  readonly isUnusable?: boolean;
+  readonly sites?: readonly MasterSite[];
   /** The longest time in which no operation of any client succeeded, in milliseconds. */
   readonly withoutServiceMs: number;
   /** The number of messages between the stores of masters for each write. */
@@ -31,4 +50,25 @@ export interface DesignRun {
   /** The number of masters that were killed one after another until writes failed, without the last one. */
   readonly survives: number;
   readonly faults: readonly DesignFault[];
+}
+
+/** A fault explains the first election during it, or shortly after it. */
+const aftermathMs = 1_000;
+
+/** `electedMs` has the time of each election. */
+export function needlessElections(electedMs: readonly number[], faults: readonly DesignFault[]): number {
+  const left = electedMs.slice();
+  for (const { fromMs, untilMs } of faults) {
+    const index = left.findIndex((atMs) => atMs >= fromMs && atMs <= untilMs + aftermathMs);
+    if (index !== -1) left.splice(index, 1);
+  }
+  return left.length;
+}
+
+/** Returns the times in which no operation succeeded, if they are longer than `shortestMs`. */
+export function outagesOf({ operations, lastedMs }: DesignRun, shortestMs: number): readonly [number, number][] {
+  const ends = Object.values(operations).flatMap((own) => own.map(({ atMs, ms }) => Math.min(atMs + ms, lastedMs)));
+  const moments = [0, ...ends.toSorted((one, other) => one - other), lastedMs];
+  const gaps = moments.slice(1).map((untilMs, index): [number, number] => [moments[index] ?? 0, untilMs]);
+  return gaps.filter(([fromMs, untilMs]) => untilMs - fromMs > shortestMs);
 }

@@ -1,19 +1,34 @@
 /** The cells of the table of designs, for the text and the page. */
 import type { DesignRow, Figure, LatencyFigures } from './figures.ts';
 
-/** The headers of the columns after the latencies. */
-export const otherColumns = ['WITHOUT SERVICE', 'WORST', 'MESSAGES A WRITE', 'STILL WRITES WITH'] as const;
+/** Returns the headers of the columns after the latencies. */
+export function otherColumns(rows: readonly DesignRow[]): readonly string[] {
+  const ofSites = rows.some(({ sites }) => sites.length > 0) ? ['MASTERS IN', 'SITES THAT MAY FAIL'] : [];
+  const ofFailures = ['FAILED (UNCLEAR)', 'NEEDLESS ELECTIONS'];
+  return ['WITHOUT SERVICE', 'WORST', 'MESSAGES A WRITE', 'STILL WRITES WITH', ...ofFailures, ...ofSites];
+}
 
 /** Returns the cells of a row, in the order of the columns. */
-export function cellsOf({ design, latency, withoutService, messagesPerWrite, survives }: DesignRow): readonly string[] {
+export function cellsOf(row: DesignRow): readonly string[] {
+  const { design, latency, withoutService, sites } = row;
+  const mayFail = sites.filter((site) => site.mayFail).map(({ name }) => name);
+  const ofSites = [sites.map(({ name, masters }) => `${name} ${masters}`).join(', '), mayFail.join(' or ') || 'none'];
   return [
     design,
     ...Object.values(latency).map(latencyText),
     `${figureText({ median: withoutService.median / 1_000, margin: secondsOf(withoutService.margin) }, 2)} s`,
     `${secondsText(withoutService.worst)} s`,
-    figureText(messagesPerWrite),
-    survives === 0 ? 'no master down' : `${countText(survives, 'master')} down`,
+    figureText(row.messagesPerWrite),
+    survivalText(row),
+    `${row.failed.median.toFixed(0)} (${row.unclear.median.toFixed(0)})`,
+    figureText(row.needlessElections, 0),
+    ...(sites.length === 0 ? [] : ofSites),
   ];
+}
+
+function survivalText({ survives, unusableRuns }: DesignRow): string {
+  if (unusableRuns > 0) return `no leader in ${countText(unusableRuns, 'run')}`;
+  return survives === 0 ? 'no master down' : `${countText(survives, 'master')} down`;
 }
 
 function latencyText(figures: LatencyFigures | null): string {

@@ -7,6 +7,7 @@ export interface NamedTarget {
   /** The place in the plan, such as `steps[2].kill`. */
   readonly path: string;
   readonly name: string;
+  readonly isSite: boolean;
 }
 
 /**
@@ -16,8 +17,8 @@ export function namedTargets({ steps }: PlannedFaults): readonly NamedTarget[] {
   const areAdded = steps.some(({ action }) => action.type === 'addMasters');
   return steps.flatMap(({ index, fault, action }) =>
     choicesOf(action).flatMap((choice) => {
-      if (choice.type !== 'name' || (areAdded && /^master-\d+(\/|$)/.test(choice.name))) return [];
-      return [{ path: `steps[${index}].${fault}`, name: choice.name }];
+      if (!('name' in choice) || (areAdded && /^master-\d+(\/|$)/.test(choice.name))) return [];
+      return [{ path: `steps[${index}].${fault}`, name: choice.name, isSite: choice.type === 'site' }];
     }),
   );
 }

@@ -11,7 +11,8 @@ export type FaultDuration = string | number;
  * The target of a fault. It is the name of a member (`master-0`) or of a part (`master-0/store`), or a choice that is
  * made when the fault begins: `leader`, `controllers leader`, `scheduler leader`, `follower`, `random master`, `random
  * node`, `every follower`, `every node`, `30% of nodes`, `majority of masters`. A part can follow each of them:
- * `leader/store`. Nodes can be chosen by their labels: `random node with zone=a`. A list combines targets.
+ * `leader/store`. Nodes can be chosen by their labels: `random node with zone=a`. In `compare`, `site eu` means
+ * all members of a region. A list combines targets.
  */
 export type FaultTarget = string | readonly string[];
 

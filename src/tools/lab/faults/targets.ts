@@ -12,6 +12,7 @@ type Group = 'master' | 'node' | 'follower' | 'client';
 /** One text of a FaultTarget. `part` is a part of each chosen member, such as `store`, or empty. */
 export type TargetChoice =
   | { readonly type: 'name'; readonly name: string }
+  | { readonly type: 'site'; readonly name: string }
   | { readonly type: 'leader'; readonly of: 'store' | 'controllers' | 'scheduler'; readonly part: string }
   | {
       readonly type: 'some';
@@ -39,6 +40,8 @@ export interface Membership {
   readonly clients: readonly string[];
   /** The labels of each node. Empty if no choice depends on them. */
   readonly labels: ReadonlyMap<string, Readonly<Record<string, string>>>;
+  /** The members of each site. */
+  readonly sites?: ReadonlyMap<string, readonly string[]>;
   /** The leaders. Null for a role without a leader. */
   readonly leaders: {
     readonly store: string | null;
@@ -59,10 +62,11 @@ const shareForm = new RegExp(`^(?:([1-9]\\d?|100)%|(majority)) of (master|node|f
 const labelledForm = new RegExp(
   `^((?:(?:random|every) node|(?:(?:[1-9]\\d?|100)%|majority) of nodes)(?:/[^ ]+)?) with (.+)$`,
 );
+const siteForm = /^site (\S+)$/;
 const nameForm = new RegExp(`^${segment}(?:/${segment})*$`);
 
 /** The forms of a target, for the JSON schema. */
-export const targetPattern = [leaderForm, oneForm, shareForm, labelledForm, nameForm]
+export const targetPattern = [leaderForm, oneForm, shareForm, labelledForm, siteForm, nameForm]
   .map(({ source }) => `(?:${source})`)
   .join('|');
 
@@ -92,6 +96,8 @@ export function readTarget(text: string): TargetChoice | undefined {
     const [choice, labels] = [readTarget(all), readSelector(selector)];
     return choice?.type !== 'some' || labels === undefined ? undefined : { ...choice, labels };
   }
+  const [, site] = siteForm.exec(text) ?? [];
+  if (site !== undefined) return { type: 'site', name: site };
   return nameForm.test(text) ? { type: 'name', name: text } : undefined;
 }
 
@@ -125,6 +131,7 @@ function chooseOne(
   random: Random,
 ): readonly string[] {
   if (choice.type === 'name') return [choice.name];
+  if (choice.type === 'site') return membership.sites?.get(choice.name) ?? [];
   const withPart = (name: string): string => (choice.part === '' ? name : `${name}/${choice.part}`);
   if (choice.type === 'leader') {
     const leader = membership.leaders[choice.of];
@@ -162,6 +169,7 @@ function reasonOf(choice: TargetChoice): string {
   if (choice.type === 'leader')
     return choice.of === 'store' ? 'the store has no leader' : `no master leads the ${choice.of}`;
   if (choice.type === 'name') return `there is no ${choice.name}`;
+  if (choice.type === 'site') return `no member is in the site ${choice.name}`;
   const labelled = choice.labels === null ? '' : ` with ${formatLabelSelector(choice.labels)}`;
   return `there is no ${choice.of}${labelled} that could be chosen`;
 }

@@ -5,13 +5,17 @@ import { memberOfPath, type TimelineEntry } from './entry.ts';
 const stepsMax = 300;
 
 export function mermaidOf(entries: readonly TimelineEntry[]): string {
-  const shown = entries.filter(({ type, about }) => type !== 'log' && about !== '').slice(0, stepsMax);
-  const members = [...new Set(shown.flatMap(membersOf))];
+  const shown = entries.filter(({ type }) => type !== 'log').slice(0, stepsMax);
+  const named = [...new Set(shown.flatMap(membersOf))];
+  const members = named.length > 0 ? named : ['cluster'];
   const [first] = shown;
   const steps = shown.map((entry) => {
     const text = plain(`${entry.text} (${Math.round(entry.atMs - (first?.atMs ?? 0))} ms)`);
-    const [from = '', to] = membersOf(entry);
-    return to === undefined ? `  Note over ${idOf(from)}: ${text}` : `  ${idOf(from)}->>${idOf(to)}: ${text}`;
+    const own = membersOf(entry).map(idOf);
+    if (entry.type === 'message') return `  ${own.join('->>')}: ${text}`;
+    // An event of the whole cluster, such as a partition, spans all members.
+    const over = own.length > 0 ? own : members.map(idOf);
+    return `  Note over ${[...new Set([over[0], over.at(-1)])].join(',')}: ${text}`;
   });
   const rest = entries.length > shown.length && shown.length === stepsMax ? ['  %% the rest is left out'] : [];
   const heads = members.map((name) => `  participant ${idOf(name)} as ${plain(name)}`);
@@ -19,8 +23,8 @@ export function mermaidOf(entries: readonly TimelineEntry[]): string {
 }
 
 function membersOf(entry: TimelineEntry): readonly string[] {
-  const from = memberOfPath(entry.about);
-  return entry.type === 'message' ? [from, memberOfPath(entry.to)] : [from];
+  const paths = entry.type === 'message' ? [entry.about, entry.to] : entry.about.split(', ');
+  return paths.filter((path) => path !== '').map(memberOfPath);
 }
 
 function idOf(member: string): string {

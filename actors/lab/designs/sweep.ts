@@ -1,0 +1,50 @@
+/** A sweep compares the designs that result from varying some settings of one. */
+import { anything, listOf, object, recordOf } from '../../../src/base/argument-checks.ts';
+import { DesignReport } from '../../../src/tools/lab/designs/report.ts';
+import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
+import type { TimingOptions } from '../../cluster/options/timing.ts';
+import { checkArguments } from '../lab-calls.ts';
+import type { Design, DesignOptions } from './compare-designs.ts';
+import { compareDesigns } from './compare-designs.ts';
+
+/** The values of each setting: an option of the design, or a field of its `timing`. */
+export type SweepValues = {
+  readonly [Name in keyof (Design & TimingOptions)]?: readonly NonNullable<(Design & TimingOptions)[Name]>[];
+};
+
+const designsMax = 100;
+const timingNames: ReadonlySet<string> = new Set([
+  'heartbeatMs',
+  'electionTimeoutMs',
+  'roleLeaseSeconds',
+  'nodeGraceMs',
+  'evictionSeconds',
+] satisfies readonly (keyof TimingOptions)[]);
+
+/**
+ * Measures a design with each combination of the values, as `compare` does. Rejects with ClusterOptionsError.
+ *
+ * @example
+ * const report = await sweep({ masters: 3 }, { electionTimeoutMs: [200, 600], preVote: [true, false] });
+ */
+export async function sweep(base: Design, values: SweepValues, options: DesignOptions = {}): Promise<DesignReport> {
+  const lists = recordOf(listOf(anything), 'values by setting, such as { electionTimeoutMs: [200, 600] }');
+  checkArguments({ design: [base, object()], values: [values, lists] });
+  const settings = Object.entries(values) as [string, readonly unknown[]][];
+  const count = settings.reduce((product, [, { length }]) => product * length, Math.min(1, settings.length));
+  if (count === 0 || count > designsMax)
+    throw new ClusterOptionsError(`a sweep needs 1 to ${designsMax} combinations of values, not ${count}`);
+  let designs: readonly (readonly [names: readonly string[], design: Design])[] = [[[], base]];
+  for (const [setting, all] of settings) {
+    designs = designs.flatMap(([names, design]) =>
+      all.map((value) => {
+        const change = timingNames.has(setting)
+          ? { timing: { ...design.timing, [setting]: value } }
+          : { [setting]: value };
+        const text = typeof value === 'object' ? JSON.stringify(value) : String(value);
+        return [[...names, `${setting}=${text}`], { ...design, ...change }] as const;
+      }),
+    );
+  }
+  return compareDesigns(Object.fromEntries(designs.map(([names, design]) => [names.join(','), design])), options);
+}

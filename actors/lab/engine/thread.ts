@@ -1,2 +1,0 @@
-/** A worker thread of Piscina for simulated trials. It shares its code with the modules of users' tests. */
-export { recordTrial } from './recorded-trial.ts';
