@@ -165,6 +165,15 @@ await build({
   outdir: 'dist/dashboard',
 });
 
+// The script that reports of runs contain.
+await build({
+  bundle: true,
+  minify: true,
+  target: 'es2022',
+  entryPoints: ['src/tools/dashboard/page/run-player.ts'],
+  outdir: 'dist/dashboard',
+});
+
 await types;
 if (folders.length === 0) await writeFile(completeMark, '');
 

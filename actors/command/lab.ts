@@ -37,7 +37,7 @@ export async function runLab(request: LabRequest, plain: Terminal): Promise<numb
 
 /** Returns 0 only if the cluster passed all checks. */
 async function runStress(request: StressRequest, terminal: Terminal): Promise<number> {
-  const { module, masters, nodes: count, seconds, workloads, faults, seed, save } = request;
+  const { module, masters, nodes: count, seconds, workloads, faults, seed, save, report } = request;
   const failureFile = save ?? (seed === null ? null : `failure-${seed}.json`);
   const options = {
     ...(masters === undefined ? {} : { masters }),
@@ -45,6 +45,7 @@ async function runStress(request: StressRequest, terminal: Terminal): Promise<nu
     ...(seconds === undefined ? {} : { seconds }),
     ...(faults === null ? {} : { faults: await faultPlanNamed(faults) }),
     ...(seed === null ? {} : { simulated: { seed } }),
+    ...(report === undefined ? {} : { reportFile: report }),
     ...(failureFile === null ? {} : { failureFile }),
     onProgress: ({ seconds: passed, workloads: now }: StressProgress) => {
       const rates = now.map(({ workload, rate }) => `${workload} ${rate.toFixed(0)}/s`);

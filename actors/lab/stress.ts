@@ -4,19 +4,25 @@
  * simulated run can be repeated with its seed.
  */
 
+import { writeFile } from 'node:fs/promises';
 import { replayAdvice } from '../../src/tools/lab/engine/failure.ts';
 import type { Trial } from '../../src/tools/lab/engine/trial.ts';
 import { violationsOf } from '../../src/tools/lab/engine/violation.ts';
+import { escapeHtml, htmlPage } from '../../src/tools/lab/page/html.ts';
+import { withoutChecks } from '../../src/tools/lab/picture/recording.ts';
 import { type StressVerdict, withAdvice } from '../../src/tools/lab/stress/verdict.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../cluster/options/options.ts';
+import { prepareOutputFile } from '../io/output-file.ts';
 import { checkSavable, testOf, writeFailure } from './engine/failure-file.ts';
 import { runTrial } from './engine/run-trial.ts';
 import { checkArguments } from './lab-calls.ts';
+import { pictureOnPage, RunRecorder } from './run-recorder.ts';
 import { stressOptions, testOptions } from './stress/option-checks.ts';
 import type { StressOptions } from './stress/options.ts';
 import { StressRun } from './stress/run.ts';
 import { clusterOptionsOf, completeTest, runWorkloads, type TestOptions } from './stress/workloads-subject.ts';
+import type { SubjectResult } from './subject.ts';
 import { type TestModule } from './test-module.ts';
 
 /**
@@ -38,7 +44,12 @@ export async function stress(
       throw new ClusterOptionsError(
         'failureFile needs a run from the start: leave out the cluster, and pass its options to stress',
       );
-    return (await runWorkloads(given, options, new StressRun(given, options))).verdict;
+    const run = new StressRun(given, options);
+    const reported = await withReport(options.reportFile, (onCluster) => {
+      onCluster(given);
+      return runWorkloads(given, options, run);
+    });
+    return reported.verdict;
   }
   checkArguments({ options: [given, testOptions] });
   const { module = null, ...own } = given;
@@ -51,7 +62,7 @@ export async function stress(
   const complete = await completeTest(module, own);
   const seed = checkAgainstTable(clusterOptionsOf(complete)).simulated?.seed ?? null;
   const trial: Trial = { seed, subject: 'workloads', module: null, options: { ...complete }, steps: [] };
-  const { verdict, trace } = await runTrial(trial);
+  const { verdict, trace } = await withReport(complete.reportFile, (onCluster) => runTrial(trial, { onCluster }));
   const [violation] = violationsOf(verdict);
   if (violation === undefined || trace === null) return verdict;
   if (failureFile !== undefined) {
@@ -59,6 +70,21 @@ export async function stress(
     return withAdvice(verdict, replayAdvice(file));
   }
   return canShrink(complete) ? withAdvice(verdict, shrinkingAdvice) : verdict;
+}
+
+/** Writes a page with the picture and the verdict of a run, if a file is given. */
+async function withReport<Result extends SubjectResult>(
+  file: string | undefined,
+  run: (onCluster: (cluster: Cluster) => void) => Promise<Result>,
+): Promise<Result> {
+  if (file === undefined) return run(() => {});
+  prepareOutputFile(file);
+  const recorders: RunRecorder[] = [];
+  const result = await run((cluster) => recorders.push(new RunRecorder(cluster))).finally(() => recorders[0]?.close());
+  const { outcome, text, seconds } = result.verdict;
+  const pictures = recorders.map((recorder) => pictureOnPage(withoutChecks(recorder.recording(), seconds)));
+  await writeFile(file, htmlPage(`Stress test: ${outcome}`, `${pictures.join('')}\n<pre>${escapeHtml(text)}</pre>`));
+  return result;
 }
 
 const shrinkingAdvice =

@@ -1,15 +1,19 @@
-/** Records the events of a cluster, as text, as a diagram, or for a trace viewer. */
+/** Records the events of a cluster, as text, as a picture, as a diagram, or for a trace viewer. */
 
 import { Subscription } from 'rxjs';
 import type { Check } from '../../src/base/argument-checks.ts';
 import { numberFrom, options, trueOrFalse } from '../../src/base/argument-checks.ts';
 import { operation } from '../../src/runtime/host/envelope.ts';
+import { htmlPage } from '../../src/tools/lab/page/html.ts';
+import { pictureSvg } from '../../src/tools/lab/picture/picture.ts';
 import { type TimelineEntry, timelineText } from '../../src/tools/lab/timeline/entry.ts';
 import { mermaidOf } from '../../src/tools/lab/timeline/mermaid.ts';
 import { perfettoOf } from '../../src/tools/lab/timeline/perfetto.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import { partsOf } from '../cluster/cluster.ts';
 import { type Happening, happeningsOf } from '../cluster/reports/happenings.ts';
 import { checkArguments, runningCluster } from './lab-calls.ts';
+import { pictureOnPage, RunRecorder } from './run-recorder.ts';
 
 export interface TimelineOptions {
   /** Also records every message between actors. This is costly: there are thousands a second. Default: false. */
@@ -25,6 +29,7 @@ const timelineOptions: Check = options({ messages: trueOrFalse, entriesMax: numb
 export class Timeline implements Disposable {
   readonly #cluster: Cluster;
   readonly #subscription = new Subscription();
+  readonly #recorder: RunRecorder;
   readonly #entriesMax: number;
   #entries: TimelineEntry[] = [];
 
@@ -34,11 +39,15 @@ export class Timeline implements Disposable {
     this.#cluster = cluster;
     this.#entriesMax = entriesMax;
     this.#subscription.add(happeningsOf(cluster).subscribe((happening) => this.#add(happening)));
+    this.#recorder = new RunRecorder(cluster);
+    this.#subscription.add(() => this.#recorder.close());
     if (!messages) return;
+    const isSimulated = partsOf(cluster).options.simulatedSeed !== null;
     this.#subscription.add(
       cluster.messages$.subscribe(({ from, to, operation: code, body, bytes }) => {
         const text = [operationNames.get(code), body].filter(Boolean).join(' ');
         this.#add({ type: 'message', about: from, to, text, bytes });
+        if (!isSimulated) this.#recorder.noteMessage(from, to);
       }),
     );
   }
@@ -50,6 +59,20 @@ export class Timeline implements Disposable {
   /** Returns one line for each entry. */
   toText(): string {
     return timelineText(this.#entries);
+  }
+
+  /** Returns a page with the picture of the run, in which you can move through time. It needs no other file. */
+  toHtml(): string {
+    return htmlPage('The run of a cluster', pictureOnPage(this.#recorder.recording()));
+  }
+
+  /**
+   * Returns the picture as an SVG file, with the cluster at a moment, in milliseconds since the timeline began.
+   * Default: near the end of the longest fault.
+   */
+  toSvg(atMs?: number): string {
+    checkArguments({ atMs: [atMs ?? 0, numberFrom(0)] });
+    return pictureSvg(this.#recorder.recording(), atMs);
   }
 
   /** Returns a sequence diagram for a `mermaid` block in Markdown. */

@@ -88,11 +88,12 @@ test('the example of failovers prints a table and draws a page', async () => {
 });
 
 test.for([
+  ['split-brain', /^OK after.*\n.* unclear/],
   ['pre-vote', /true: the leader stays\n.*false: the leader is deposed/],
   ['partial-partition', /true: 0 elections\n.*false: ([5-9]|\d\d) elections/],
   ['lease-reads', /readIndex: no old answer\nlease: .* was committed before/],
   ['sites', /\none site .* none\ntwo sites .* us\nthree sites .* eu or us or asia/],
-  ['election-timeout', /electionTimeoutMs=80 [^]*electionTimeoutMs=600 /],
+  ['election-timeout', /electionTimeoutMs=70 [^]*electionTimeoutMs=1000 /],
 ] as const)('the example masters/%s shows its effect', async ([name, effect]) => {
   expect(await run(`examples/masters/${name}.mjs`)).toMatch(effect);
 });

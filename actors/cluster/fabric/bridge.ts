@@ -14,7 +14,7 @@ import { StreamEndedError, type StreamEndReason, sendFailures } from '../../../s
 import type { AskOutcome } from '../../../src/runtime/actor/flow.ts';
 import type { Input } from '../../../src/runtime/actor/input.ts';
 import { question, subscription, tell } from '../../../src/runtime/actor/messages.ts';
-import type { ActorRef, Ask, ItemOf, Protocol, ReplyOf, RequestOf } from '../../../src/runtime/actor/protocol.ts';
+import type { ActorRef, Ask, Body, ItemOf, Protocol, ReplyOf, RequestOf } from '../../../src/runtime/actor/protocol.ts';
 import { defineRole, type Role } from '../../../src/runtime/actor/role.ts';
 
 /** How many items can be on their way to user code. */
@@ -25,7 +25,11 @@ interface BridgeEvents {
   readonly code: readonly Effect[];
 }
 
+/** Is called with a request of user code. Returns a function that takes its outcome. */
+export type AskListener = (to: string, body: Body) => (outcome: AskOutcome<unknown>) => void;
+
 export class Bridge {
+  readonly askListeners = new Set<AskListener>();
   readonly path: string;
   /**
    * Called before a reply or an item reaches user code. The simulator then runs that code before its clock advances.
@@ -75,8 +79,10 @@ export class Bridge {
     timeoutMs: number,
   ): Promise<AskOutcome<ReplyOf<P['asks'][Type]>>> {
     if (this.#state === 'closed') return Promise.resolve({ type: 'failed', failure: sendFailures.cancelled });
+    const listening = Array.from(this.askListeners, (listener) => listener(to, { type, request }));
     return new Promise((resolve) => {
       const asking = this.#exchanges.ask(question(to, type, request, timeoutMs), (outcome) => {
+        for (const take of listening) take(outcome);
         this.onDelivery();
         resolve(outcome);
         return [];

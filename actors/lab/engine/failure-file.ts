@@ -19,6 +19,7 @@ const leftOut: ReadonlySet<string> = new Set([
   'adminToken',
   'failureFile',
   'historyFile',
+  'reportFile',
   'keepHistory',
   'onProgress',
   'log',

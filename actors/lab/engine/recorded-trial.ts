@@ -5,11 +5,13 @@ import type { RecordedDelays } from '../../../src/tools/lab/engine/recorded-dela
 import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 import type { Coverage } from '../../../src/tools/lab/fuzz/coverage.ts';
 import { CoverageRecorder } from '../../../src/tools/lab/fuzz/coverage.ts';
+import type { Recording } from '../../../src/tools/lab/picture/recording.ts';
 import { MessageLog } from '../../../src/tools/lab/replay/message-log.ts';
 import type { RunRecord } from '../../../src/tools/lab/replay/run-message.ts';
 import type { StressVerdict } from '../../../src/tools/lab/stress/verdict.ts';
 import { Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
 import { happeningOf } from '../../cluster/reports/happenings.ts';
+import { RunRecorder } from '../run-recorder.ts';
 import type { TrialResult } from './run-trial.ts';
 import { runTrial } from './run-trial.ts';
 
@@ -28,13 +30,18 @@ export interface RecordedTrial extends TrialResult {
 
 export interface RunLog extends RunRecord {
   readonly delays: RecordedDelays;
+  /** The picture of the run, and the time at which it begins. */
+  readonly recording: Recording;
+  readonly recordedFromMs: number;
 }
 
 export async function recordTrial({ trial, record, delays }: TrialTask): Promise<RecordedTrial> {
   const log = record === 'messages' ? new MessageLog() : null;
   const coverage = record === 'coverage' ? new CoverageRecorder(new Random(trial.seed ?? 0, 'places')) : null;
   const recorder = log ?? coverage;
+  const pictures: { readonly recorder: RunRecorder; readonly fromMs: number }[] = [];
   const onCluster = (cluster: Cluster): void => {
+    if (log !== null) pictures.push({ recorder: new RunRecorder(cluster), fromMs: cluster.nowMs() });
     const { bridge } = partsOf(cluster);
     recorder?.open((request) => bridge.senders.get(request));
     // A subscription of user code to `cluster.events$` could change when time passes.
@@ -50,11 +57,16 @@ export async function recordTrial({ trial, record, delays }: TrialTask): Promise
     onCluster,
     tell: (...event) => log?.tell(...event),
   });
+  const [picture] = pictures;
+  const drawn =
+    picture === undefined ? null : { recording: picture.recorder.recording(), recordedFromMs: picture.fromMs };
   return {
     ...result,
     // The result of a user's fault function may be something that cannot be sent to another thread.
     verdict: JSON.parse(JSON.stringify(result.verdict)) as StressVerdict,
-    ...(log === null ? {} : { log: { messages: log.messages, events: log.events, delays: log.delays } }),
+    ...(log === null || drawn === null
+      ? {}
+      : { log: { messages: log.messages, events: log.events, delays: log.delays, ...drawn } }),
     ...(coverage === null ? {} : { coverage: coverage.coverage() }),
   };
 }

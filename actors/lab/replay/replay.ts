@@ -15,10 +15,12 @@ import {
 import { FailureFileError } from '../../../src/tools/lab/engine/failure.ts';
 import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 import { type RunViolation, violationsOf } from '../../../src/tools/lab/engine/violation.ts';
+import { htmlPage } from '../../../src/tools/lab/page/html.ts';
+import { withoutChecks } from '../../../src/tools/lab/picture/recording.ts';
 import { changedTrial, placeOfChange, type RunChange } from '../../../src/tools/lab/replay/changed-trial.ts';
 import { type Comparison, comparisonOf } from '../../../src/tools/lab/replay/comparison.ts';
 import { type FoundMoment, findMoment } from '../../../src/tools/lab/replay/moment.ts';
-import { pageOf } from '../../../src/tools/lab/replay/page.ts';
+import { storyHtml } from '../../../src/tools/lab/replay/page.ts';
 import type { RunMessage } from '../../../src/tools/lab/replay/run-message.ts';
 import { type Story, storyAbout, storyOf, storyUntil } from '../../../src/tools/lab/replay/story.ts';
 import type { StressVerdict } from '../../../src/tools/lab/stress/verdict.ts';
@@ -28,6 +30,7 @@ import { readFailure } from '../engine/failure-file.ts';
 import type { RecordedTrial, RunLog, TrialTask } from '../engine/recorded-trial.ts';
 import { TrialPool } from '../engine/trial-pool.ts';
 import { checkArguments, positive } from '../lab-calls.ts';
+import { pictureOnPage } from '../run-recorder.ts';
 import { clusterAt } from './cluster-at.ts';
 import { findPreventions, type Prevention, type PreventionOptions } from './preventions.ts';
 
@@ -125,10 +128,15 @@ export class Run implements Disposable {
     return clusterAt(this.#task.trial, this.#task.delays ?? null, this.#find(moment).atMs);
   }
 
-  /** Returns a page with a line for each member, and the messages that led to the violation in colour. */
+  /** Returns a page with the picture of the run, and the messages that led to the violation. */
   toHtml(): string {
     const title = this.violation === null ? `Outcome: ${this.outcome}` : `Violated: "${this.violation.claim}"`;
-    return pageOf(this.#log, this.before(this.violation), title);
+    const { recordedFromMs } = this.#log;
+    const recording = withoutChecks(this.#log.recording, this.verdict.seconds);
+    const story = this.before(this.violation);
+    const endMs = story.messages.at(-1)?.atMs;
+    const picture = pictureOnPage(recording, endMs === undefined ? undefined : Math.max(0, endMs - recordedFromMs));
+    return htmlPage(title, `${picture}\n${storyHtml(this.#log, story)}`);
   }
 
   /**

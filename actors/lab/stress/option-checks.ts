@@ -36,6 +36,7 @@ const stressFields: Fields<StressOptions> = {
   seed,
   onProgress: callback,
   historyFile: file,
+  reportFile: file,
   keepHistory: trueOrFalse,
   failureFile: file,
 };

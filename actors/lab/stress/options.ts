@@ -114,6 +114,8 @@ export interface StressOptions {
   readonly onProgress?: (progress: StressProgress) => void;
   /** A file for all operations on keys, with one JSON object per line. `checkHistory` reads it. */
   readonly historyFile?: string;
+  /** A file for an HTML page with the picture of the run and its verdict. */
+  readonly reportFile?: string;
   /** Keeps all operations on keys in the verdict, not only those that are not linearizable. */
   readonly keepHistory?: boolean;
   /**

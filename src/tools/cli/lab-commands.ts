@@ -54,6 +54,8 @@ export interface StressRequest {
   readonly faults: string | null;
   /** The seed of a simulation, or null for real threads. */
   readonly seed: number | null;
+  /** The file for a page with the picture of the run. */
+  readonly report?: string;
   /** The file for a violated simulated run. Null for a name with the seed. */
   readonly save: string | null;
 }
@@ -75,7 +77,7 @@ export type LabRequest =
   | ReplayRequest
   | FuzzRequest;
 
-interface StressOptionsGiven extends Pick<StressRequest, 'masters' | 'nodes' | 'seconds' | 'workloads'> {
+interface StressOptionsGiven extends Pick<StressRequest, 'masters' | 'nodes' | 'seconds' | 'workloads' | 'report'> {
   readonly faults?: string;
   readonly simulated?: number;
   readonly save?: string;
@@ -115,6 +117,7 @@ export function addLabCommands(lab: Command, take: (request: LabRequest) => void
       'pods',
     ])
     .option('--faults <plan>', 'a fault plan: a file, or one of `threemaster faults list`')
+    .option('--report <file>', 'write an HTML page with the picture of the run')
     .option('--save <file>', 'the file for `lab replay` if a simulated run fails (default: failure-SEED.json)')
     .allowExcessArguments(false)
     .action((module: string | undefined, given: StressOptionsGiven, command: Command) => {

@@ -1,8 +1,8 @@
 /**
- * A page with the messages of a run: a vertical line for each member, an arrow for each message, and the messages of
+ * A story as a part of a page: a vertical line for each member, an arrow for each message, and the messages of
  * the story in colour.
  */
-import { escapeHtml, htmlPage, seriesColors } from '../page/html.ts';
+import { escapeHtml, seriesColors } from '../page/html.ts';
 import { messageText, seconds } from './lines.ts';
 import { memberOf, placeOf } from './places.ts';
 import type { RunEvent, RunMessage, RunRecord } from './run-message.ts';
@@ -20,7 +20,7 @@ type Row = { readonly at: number } & (
   | { readonly type: 'event'; readonly event: RunEvent }
 );
 
-export function pageOf({ messages }: RunRecord, story: Story, title: string): string {
+export function storyHtml({ messages }: RunRecord, story: Story): string {
   const rows = rowsOf(messages, story);
   const members = [...new Set(rows.flatMap(membersIn))].toSorted();
   const width = left + members.length * columnWidth;
@@ -31,8 +31,8 @@ export function pageOf({ messages }: RunRecord, story: Story, title: string): st
     return `${name}<line class="grid" x1="${x}" x2="${x}" y1="24" y2="${height}"/>`;
   });
   const marks = rows.map((row, index) => rowMark(row, top + (index + 0.5) * rowHeight, columns));
-  const svg = `<svg viewBox="0 0 ${width} ${height}" style="min-width:${width}px">${arrow}${[...lines, ...marks].join('\n')}</svg>`;
-  return htmlPage(title, `<pre>${escapeHtml(story.text)}</pre>\n<div class="plot">${svg}</div>`);
+  const svg = `<svg viewBox="0 0 ${width} ${height}" style="width:${width}px">${arrow}${[...lines, ...marks].join('\n')}</svg>`;
+  return `<pre>${escapeHtml(story.text)}</pre>\n<div class="plot">${svg}</div>`;
 }
 
 const arrow = ['told', 'other']

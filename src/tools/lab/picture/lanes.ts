@@ -1,0 +1,110 @@
+/** Draws a run over time: a lane for each master with its role and term, a lane for each client, and the faults. */
+import { escapeHtml } from '../page/html.ts';
+import { durationText } from '../page/time-scale.ts';
+import type { ClientOperation, FaultArea, MasterState, Recording } from './recording.ts';
+
+export const lanesWidth = 820;
+const labelWidth = 130;
+const laneHeight = 30;
+const top = 26;
+const axisHeight = 48;
+/** The width of a character of the labels. */
+const characterWidth = 6.8;
+
+const legend = ['leader', 'follower', 'candidate', 'paused', 'down', 'done', 'failed', 'unclear'];
+
+export function lanesHeight({ masters, clients }: Recording): number {
+  return top + (masters.length + clients.length) * laneHeight + axisHeight;
+}
+
+/** Returns the horizontal position of a time. */
+export function positionOf({ lastedMs }: Recording, atMs: number): number {
+  return (
+    Math.round(
+      (labelWidth + ((lanesWidth - labelWidth - 16) * Math.min(Math.max(0, atMs), lastedMs)) / lastedMs) * 10,
+    ) / 10
+  );
+}
+
+/** Returns the elements of the lanes, with a line of the class `cursor` at a moment. */
+export function lanesMarks(recording: Recording, atMs: number): string {
+  const { masters, clients } = recording;
+  const names = [...masters, ...clients].map(({ name }) => name);
+  const x = (ms: number): number => positionOf(recording, ms);
+  const bottom = top + names.length * laneHeight;
+  return [
+    ...recording.faults.map((fault, index) => faultMarks(fault, recording.faults[index + 1], names, x)),
+    ...names.map((name, lane) => `<text x="0" y="${middleOf(lane) + 4}">${escapeHtml(name)}</text>`),
+    ...masters.map(({ states }, lane) => roleMarks(states, recording.lastedMs, middleOf(lane), x)),
+    ...clients.map(({ operations }, lane) => operationMarks(operations, middleOf(masters.length + lane), x)),
+    axisMarks(recording.lastedMs, bottom, x),
+    ...legend.map((name, index) => {
+      const left = labelWidth + index * 84;
+      return `<rect class="${name}" x="${left}" y="${bottom + 30}" width="10" height="10"/><text class="soft" x="${left + 14}" y="${bottom + 39}">${name}</text>`;
+    }),
+    `<line class="cursor" x1="${x(atMs)}" x2="${x(atMs)}" y1="${top - 4}" y2="${bottom}"/>`,
+  ].join('\n');
+}
+
+type Scale = (ms: number) => number;
+
+function middleOf(lane: number): number {
+  return top + (lane + 0.5) * laneHeight;
+}
+
+/** A fault has its name above the lanes if the next one leaves room for it. */
+function faultMarks(fault: FaultArea, next: FaultArea | undefined, names: readonly string[], x: Scale): string {
+  const own = names.flatMap((name, lane) => (fault.members.includes(name) ? [lane] : []));
+  const [left, text] = [x(fault.atMs), escapeHtml(fault.text)];
+  const width = Math.max(1.5, x(fault.untilMs) - left).toFixed(1);
+  const area = (lane: number, lanes: number): string =>
+    `<rect class="area" x="${left}" y="${top + lane * laneHeight}" width="${width}" height="${lanes * laneHeight}"><title>${text}</title></rect>`;
+  const areas = own.length === 0 ? [area(0, names.length)] : own.map((lane) => area(lane, 1));
+  const room = Math.floor(((next === undefined ? lanesWidth : x(next.atMs)) - left) / characterWidth) - 1;
+  const label = fault.text.length <= room ? text : `${escapeHtml(fault.text.slice(0, room - 1))}…`;
+  return `${areas.join('')}${room < 5 ? '' : `<text class="soft" x="${left}" y="${top - 9}">${label}</text>`}`;
+}
+
+function roleMarks(states: readonly MasterState[], lastedMs: number, y: number, x: Scale): string {
+  const changes = states.filter(
+    ({ role, term }, index) => role !== states[index - 1]?.role || term !== states[index - 1]?.term,
+  );
+  const bars = changes.map(({ atMs, role, term }, index) => {
+    if (role === 'absent') return '';
+    const [left, text] = [x(atMs), role === 'down' ? role : `${role}, term ${term}`];
+    const width = Math.max(1, x(changes[index + 1]?.atMs ?? lastedMs) - left - 1);
+    const label = [text, role === 'down' ? role : String(term)].find(
+      ({ length }) => length * characterWidth + 8 < width,
+    );
+    const bar = `<rect class="${role}" x="${left}" y="${y - 10}" width="${width.toFixed(1)}" height="20"><title>${text}</title></rect>`;
+    return label === undefined ? bar : `${bar}<text class="on-${role}" x="${left + 5}" y="${y + 4}">${label}</text>`;
+  });
+  return bars.join('');
+}
+
+/** Operations with the same result that begin at the same pixel get one mark. Failures lie above the others. */
+function operationMarks(operations: readonly ClientOperation[], y: number, x: Scale): string {
+  const marks = new Map<string, ClientOperation>();
+  for (const operation of operations) {
+    const key = `${operation.result} ${Math.round(x(operation.atMs))}`;
+    if (operation.untilMs > (marks.get(key)?.untilMs ?? -Infinity)) marks.set(key, operation);
+  }
+  const inOrder = [...marks.values()].toSorted(
+    (one, other) => Number(one.result !== 'done') - Number(other.result !== 'done'),
+  );
+  const bars = inOrder.map(({ atMs, untilMs, text, result }) => {
+    const width = Math.max(2, x(untilMs) - x(atMs) - 1).toFixed(1);
+    return `<rect class="${result}" x="${x(atMs)}" y="${y - 6}" width="${width}" height="12"><title>${escapeHtml(text)}</title></rect>`;
+  });
+  return `<line class="grid" x1="${x(0)}" x2="${x(Infinity)}" y1="${y}" y2="${y}"/>${bars.join('')}`;
+}
+
+function axisMarks(lastedMs: number, y: number, x: Scale): string {
+  const decade = 10 ** Math.floor(Math.log10(lastedMs / 5));
+  const stepMs = ([1, 2, 5].find((factor) => lastedMs / (factor * decade) <= 9) ?? 10) * decade;
+  const ticks = Array.from({ length: Math.floor(lastedMs / stepMs) + 1 }, (_, index) => index * stepMs);
+  const label = (ms: number): string => (ms === 0 ? '0' : durationText(ms));
+  return ticks
+    .map((ms) => `<text class="soft" x="${x(ms)}" y="${y + 16}" text-anchor="middle">${label(ms)}</text>`)
+    .join('');
+}

@@ -1,0 +1,114 @@
+/** Collects a recording from what happens in a cluster. It keeps a bounded number of messages and operations. */
+
+import type { FaultRule } from '../../../runtime/host/faults.ts';
+import { isCut } from '../../../runtime/host/faults.ts';
+import type {
+  ClientOperation,
+  FaultArea,
+  LinkState,
+  MasterRole,
+  MasterState,
+  Recording,
+  StoreMessage,
+} from './recording.ts';
+
+/** Later messages, operations and positions of logs are left out. Roles and faults are always kept. */
+const itemsMax = 200_000;
+const clientsMax = 12;
+/** Positions of a log are kept at most this often. */
+const logEveryMs = 5;
+
+export class RecordingBuilder {
+  readonly #masters = new Map<string, MasterState[]>();
+  readonly #clients = new Map<string, ClientOperation[]>();
+  readonly #faults: FaultArea[] = [];
+  readonly #links: LinkState[] = [];
+  readonly #messages: StoreMessage[] = [];
+  /** The role that each master has when it is not paused. */
+  readonly #roles = new Map<string, MasterRole>();
+  #items = 0;
+
+  /** Takes what the replica of a master knows about itself. */
+  noteReplica(master: string, state: MasterState): void {
+    const states = this.#statesOf(master);
+    const last = states.at(-1);
+    this.#roles.set(master, state.role);
+    if (last?.role !== state.role || last.term !== state.term) return void states.push(state);
+    if ((last.lastIndex === state.lastIndex && last.commit === state.commit) || !this.#hasRoom()) return;
+    const before = states.at(-2);
+    const isSoon = before?.role === last.role && before.term === last.term && state.atMs - before.atMs < logEveryMs;
+    states[states.length - Number(isSoon)] = state;
+  }
+
+  /** Takes a change of a master from outside. Null ends a pause. */
+  noteRole(master: string, atMs: number, role: MasterRole | null): void {
+    const states = this.#statesOf(master);
+    if (role !== null && role !== 'paused') this.#roles.set(master, role);
+    states.push({ term: 0, ...states.at(-1), atMs, role: role ?? this.#roles.get(master) ?? 'follower' });
+  }
+
+  noteMessage(atMs: number, from: string, to: string, carries: StoreMessage[3]): void {
+    const names = [...this.#masters.keys()];
+    const [sender, receiver] = [names.indexOf(from), names.indexOf(to)];
+    if (sender >= 0 && receiver >= 0 && this.#hasRoom())
+      this.#messages.push([rounded(atMs), sender, receiver, carries]);
+  }
+
+  /** Clients beyond the first ones share a lane. */
+  noteOperation(client: string, operation: ClientOperation): void {
+    const name = this.#clients.has(client) || this.#clients.size < clientsMax ? client : 'other clients';
+    const operations = this.#clients.get(name) ?? [];
+    this.#clients.set(name, operations);
+    if (this.#hasRoom())
+      operations.push({ ...operation, atMs: rounded(operation.atMs), untilMs: rounded(operation.untilMs) });
+  }
+
+  /** Takes the rules that hold for links from now on. */
+  noteRules(atMs: number, rules: readonly FaultRule[]): void {
+    const stores = [...this.#masters.keys()].map((name) => `${name}/store`);
+    const pairs = stores.flatMap((_, from) => stores.map((_other, to) => [from, to] as const));
+    const isAmong = (some: readonly FaultRule[], [from, to]: readonly [number, number]): boolean =>
+      isCut(some, stores[from] ?? '', stores[to] ?? '');
+    const cutting = rules.map((rule) => ({ ...rule, drop: 1 }));
+    const cut = pairs.filter((pair) => isAmong(rules, pair));
+    this.#links.push({ atMs, cut, disturbed: pairs.filter((pair) => isAmong(cutting, pair) && !cut.includes(pair)) });
+  }
+
+  beginFault(atMs: number, text: string, members: readonly string[]): void {
+    this.#faults.push({ atMs, untilMs: Infinity, text, members });
+  }
+
+  /** Ends the oldest open fault whose text passes a test. */
+  endFault(atMs: number, isMeant: (text: string) => boolean): void {
+    const index = this.#faults.findIndex(({ untilMs, text }) => untilMs === Infinity && isMeant(text));
+    const fault = this.#faults[index];
+    if (fault !== undefined) this.#faults[index] = { ...fault, untilMs: atMs };
+  }
+
+  recording(lastedMs: number): Recording {
+    const clients = Array.from(this.#clients, ([name, operations]) => ({ name, operations }));
+    return {
+      lastedMs: Math.max(1, lastedMs),
+      masters: Array.from(this.#masters, ([name, states]) => ({ name, states })),
+      clients: clients.toSorted((one, other) => one.name.localeCompare(other.name, 'en', { numeric: true })),
+      faults: this.#faults.map((fault) => ({ ...fault, untilMs: Math.min(fault.untilMs, lastedMs) })),
+      links: this.#links,
+      messages: this.#messages,
+    };
+  }
+
+  #statesOf(master: string): MasterState[] {
+    const states = this.#masters.get(master) ?? [];
+    this.#masters.set(master, states);
+    return states;
+  }
+
+  #hasRoom(): boolean {
+    this.#items += 1;
+    return this.#items <= itemsMax;
+  }
+}
+
+function rounded(ms: number): number {
+  return Math.round(ms * 10) / 10;
+}

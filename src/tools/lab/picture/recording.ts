@@ -1,0 +1,78 @@
+/** What the picture of a run shows, as plain data. All times are milliseconds since the recording began. */
+
+export type MasterRole = 'leader' | 'follower' | 'candidate' | 'paused' | 'down' | 'absent';
+
+/** The state of a master from a time on. The ends of its log are only known in simulation. */
+export interface MasterState {
+  readonly atMs: number;
+  readonly role: MasterRole;
+  readonly term: number;
+  readonly lastIndex?: number;
+  readonly commit?: number;
+}
+
+export interface ClientOperation {
+  readonly atMs: number;
+  readonly untilMs: number;
+  readonly text: string;
+  /** An unclear operation may have had an effect. */
+  readonly result: 'done' | 'failed' | 'unclear';
+}
+
+export interface FaultArea {
+  readonly atMs: number;
+  readonly untilMs: number;
+  readonly text: string;
+  /** The lanes that it covers. Empty for all. */
+  readonly members: readonly string[];
+}
+
+/** The directed links between masters from a time on, each as the numbers of its sender and receiver. */
+export interface LinkState {
+  readonly atMs: number;
+  readonly cut: readonly (readonly [number, number])[];
+  readonly disturbed: readonly (readonly [number, number])[];
+}
+
+/** A message between the stores of two masters. `carries` is 1 for entries or a snapshot, 2 for votes, else 0. */
+export type StoreMessage = readonly [atMs: number, from: number, to: number, carries: 0 | 1 | 2];
+
+export interface Recording {
+  readonly lastedMs: number;
+  readonly masters: readonly { readonly name: string; readonly states: readonly MasterState[] }[];
+  readonly clients: readonly { readonly name: string; readonly operations: readonly ClientOperation[] }[];
+  readonly faults: readonly FaultArea[];
+  readonly links: readonly LinkState[];
+  readonly messages: readonly StoreMessage[];
+}
+
+/** Returns the number of the items, which are in the order of their times, up to a time. */
+export function countUntil<Item>(items: readonly Item[], atMs: number, timeOf: (item: Item) => number): number {
+  let [low, high] = [0, items.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (timeOf(items[middle] as Item) <= atMs) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** Returns the state that holds at a time. */
+export function stateAt<State extends { readonly atMs: number }>(
+  states: readonly State[],
+  atMs: number,
+): State | undefined {
+  return states[countUntil(states, atMs, (state) => state.atMs) - 1];
+}
+
+/** Returns the moment that a picture shows first: shortly before the end of the longest fault. */
+export function tellingMoment({ faults, lastedMs }: Recording): number {
+  const [longest] = faults.toSorted((one, other) => other.untilMs - other.atMs - (one.untilMs - one.atMs));
+  return longest === undefined ? lastedMs : longest.atMs + 0.9 * (longest.untilMs - longest.atMs);
+}
+
+/** Leaves out the lanes that only have the first read of a stress run, and the checks after its `seconds`. */
+export function withoutChecks(recording: Recording, seconds: number): Recording {
+  const isAtWork = ({ atMs }: ClientOperation): boolean => atMs > 0 && atMs < seconds * 1_000;
+  return { ...recording, clients: recording.clients.filter(({ operations }) => operations.some(isAtWork)) };
+}

@@ -1,0 +1,54 @@
+/** The picture of a run shows what happened, and recording it does not change the run. */
+import { expect, test } from 'vitest';
+import { Cluster } from '../../../actors/cluster/index.ts';
+import { Timeline } from '../../../actors/lab/index.ts';
+import { RunRecorder } from '../../../actors/lab/run-recorder.ts';
+import { stateAt } from '../../../src/tools/lab/picture/recording.ts';
+
+const options = { masters: 3, nodes: 0, controllers: [], scheduler: false, simulated: { seed: 1 } } as const;
+const key = '</script><b>';
+
+async function splitBrain(cluster: Cluster): Promise<void> {
+  await cluster.partition(['master-0'], ['master-1', 'master-2']);
+  await cluster.store.put(key, 'secret', { replica: 'master-0/store', timeoutMs: 100 }).catch(() => {});
+  await cluster.sleep(2_000);
+  await cluster.store.put('b', '', { replica: 'master-2/store' });
+  await cluster.heal();
+  await cluster.kill('master-2');
+  await cluster.sleep(500);
+}
+
+test('a recording has roles, logs, operations, faults and cut links', async () => {
+  await using cluster = await Cluster.start(options);
+  const recorder = new RunRecorder(cluster);
+  await splitBrain(cluster);
+  const { masters, clients, faults, links, messages, lastedMs } = recorder.recording();
+  const statesAt = (atMs: number) => masters.map(({ states }) => stateAt(states, atMs));
+  const [old] = statesAt(90);
+  expect(old).toMatchObject({ role: 'leader', term: 2 });
+  expect(old?.lastIndex).toBeGreaterThan(old?.commit ?? Infinity);
+  expect(statesAt(1_900).filter((state) => state?.role === 'leader')).toMatchObject([{ term: 3 }]);
+  expect(statesAt(lastedMs)[2]?.role).toBe('down');
+  expect(clients.map(({ name, operations }) => [name, operations.at(-1)?.result])).toEqual([
+    ['client at master-0', 'unclear'],
+    ['client at master-2', 'done'],
+  ]);
+  expect(faults).toMatchObject([{ text: 'partition: master-0 | master-1, master-2' }]);
+  expect([stateAt(links, 1_000)?.cut.length, stateAt(links, lastedMs)?.cut.length]).toEqual([4, 0]);
+  expect(new Set(messages.map(([, , , carries]) => carries))).toEqual(new Set([0, 1, 2]));
+  await using unrecorded = await Cluster.start(options);
+  await splitBrain(unrecorded);
+  expect(unrecorded.traceHash()).toBe(cluster.traceHash());
+});
+
+test('a timeline draws a partition in each of its forms, and keys stay text', async () => {
+  await using cluster = await Cluster.start(options);
+  using timeline = new Timeline(cluster);
+  await splitBrain(cluster);
+  expect(timeline.toMermaid()).toMatch(/Note over master_0,master_\d: partitioned[^]*: healed/);
+  expect(timeline.toSvg().match(/class="link cut"/g)).toHaveLength(2);
+  expect(timeline.toSvg(9_000)).not.toContain('class="link cut"');
+  const page = timeline.toHtml();
+  expect(page).toContain('put &lt;/script&gt;&lt;b&gt; at master-0');
+  expect(page).not.toMatch(/<b>|secret/);
+});
