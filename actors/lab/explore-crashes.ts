@@ -68,7 +68,8 @@ async function exploreController(given: CrashOptions | CrashModuleOptions): Prom
 
 async function explore(options: CrashOptions, seed: number, warn: (text: string) => void): Promise<CrashReport> {
   const { faultsPerRun = 1, pairsMax = pairsMaxUsual, only, onProgress } = options;
-  const { module: _, ...own } = options as CrashModuleOptions;
+  // The options of the module are among them already.
+  const own = Object.fromEntries(Object.entries(options).filter(([name]) => name !== 'module'));
   const runOne = async (points: readonly CrashPoint[]): Promise<ControllerResult> => {
     const trial: Trial = { seed, subject: 'controller', module: null, options: own, steps: stepsOf(points) };
     const { controller, verdict } = await runTrial(trial);

@@ -7,7 +7,7 @@ import { faultNames } from '../../../src/tools/lab/faults/kinds.ts';
 import { describeKinds, planOfTyped } from '../../../src/tools/lab/faults/typed-fault.ts';
 
 async function after<T>(turns: number, value: T): Promise<T> {
-  for (let turn = 0; turn < turns; turn += 1) await null;
+  for (let turn = 0; turn < turns; turn += 1) await Promise.resolve();
   return value;
 }
 

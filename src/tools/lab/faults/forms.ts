@@ -60,7 +60,7 @@ export const duration = defined(
   'duration',
   durationForm('a duration such as 500ms, 3s or 1m', positiveForm, 'aboveZero'),
 );
-export const moment = defined('time', durationForm('a time such as 0s, 500ms or 3s', anyForm, 0));
+const moment = defined('time', durationForm('a time such as 0s, 500ms or 3s', anyForm, 0));
 export const offset = durationForm('a duration such as 500ms or -30s', signedForm, -daysMs);
 
 /** One duration, or a list of the shortest and the longest. */
@@ -98,7 +98,7 @@ export const rate = numberForm(
   (value) => value >= 0.1 && value <= 10,
 );
 
-export const seed = numberForm(
+const seed = numberForm(
   'a whole number from 0',
   { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER },
   (value) => Number.isSafeInteger(value) && value >= 0,
@@ -118,7 +118,7 @@ export const flag: Form<boolean> = {
   read: (value) => (typeof value === 'boolean' ? value : undefined),
 };
 
-export const text: Form<string> = {
+const text: Form<string> = {
   expected: 'a text',
   schema: { type: 'string', minLength: 1 },
   read: (value) => (typeof value === 'string' && value !== '' ? value : undefined),
