@@ -38,6 +38,7 @@ const long = [
   'test/threads/machines.test.ts',
   'test/threads/masters.test.ts',
   'test/threads/programs.test.ts',
+  'test/threads/recovery.test.ts',
   'test/threads/registry.test.ts',
   'test/threads/runtime-agnhost.test.ts',
   'test/threads/runtime-conformance.test.ts',

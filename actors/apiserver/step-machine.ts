@@ -52,7 +52,12 @@ export interface ApiServerState {
   readonly upkeep: CacheUpkeep;
   readonly requests: Requests;
   readonly sessions: Sessions;
+  /** The actor ends when it has answered its calls. */
+  isDraining: boolean;
 }
+
+/** How long an API server that is stopped may take to answer its calls. */
+const drainMs = 500;
 
 export const apiServerMachine: StepMachine<ApiServerSettings, ApiServerState, ApiServerProtocol, ApiServerEvents> = {
   init,
@@ -69,7 +74,7 @@ function init(settings: ApiServerSettings, context: ActorContext): ApiServerStat
   const upkeep = new CacheUpkeep(environment, runner, new StoreFeed(environment, exchanges), hub);
   const requests = new Requests(environment, runner, hub, new Relays(exchanges));
   const sessions = new Sessions(environment, runner, exchanges);
-  return { environment, exchanges, runner, hub, upkeep, requests, sessions };
+  return { environment, exchanges, runner, hub, upkeep, requests, sessions, isDraining: false };
 }
 
 function step(state: ApiServerState, input: ApiServerInput): readonly Effect[] {
@@ -106,7 +111,8 @@ function step(state: ApiServerState, input: ApiServerInput): readonly Effect[] {
     case 'io':
       return heard(state, input);
     case 'stop':
-      return [...hub.endAll(), { type: 'stop' }];
+      state.isDraining = true;
+      return [...hub.endAll(), { type: 'timer', key: 'drain', afterMs: drainMs }];
     default:
       return [];
   }
@@ -131,7 +137,8 @@ function asked(state: ApiServerState, input: ApiServerInput & { readonly type: '
  * Returns the effects that are collected during a turn: changes that waited for others, one request for the revision of
  * all reads, the frames of all watchers, and the credit for all consumed items.
  */
-function flush({ environment, hub, upkeep, requests }: ApiServerState, stamp: ClockReading): readonly Effect[] {
+function flush(state: ApiServerState, stamp: ClockReading): readonly Effect[] {
+  const { environment, hub, upkeep, requests, isDraining } = state;
   environment.stamp = { monotonicMs: stamp.monotonicMs, wallMs: stamp.wallMs };
   return [
     ...requests.passTurns(),
@@ -144,6 +151,7 @@ function flush({ environment, hub, upkeep, requests }: ApiServerState, stamp: Cl
     ...environment.webhookClient.takeCommands(),
     ...environment.extensions.client.takeCommands(),
     ...environment.openapiDescriptions.takeCommands(),
+    ...(isDraining && requests.isIdle ? [{ type: 'stop' } as const] : []),
   ];
 }
 
@@ -199,6 +207,8 @@ function timer(state: ApiServerState, input: ApiServerInput & { readonly type: '
   switch (input.key) {
     case 'probe':
       return [...requests.checkContact(), ...upkeep.probe()];
+    case 'drain':
+      return [{ type: 'stop' }];
     case 'resync':
       return upkeep.synchronize();
     case 'follow':

@@ -8,6 +8,7 @@ import type { KubernetesObject } from '../../src/kubernetes/api/kubernetes-objec
 import type { FaultRule } from '../../src/runtime/host/faults.ts';
 import type { Inspector } from '../../src/runtime/host/inspector.ts';
 import type { ClusterStatus } from '../../src/tools/cli/cluster-status.ts';
+import type { RecoveryReport } from '../../src/tools/cli/recovery.ts';
 import type { Why } from '../../src/tools/why/why.ts';
 import { checkCalls } from '../custom/checked-calls.ts';
 import type { ImageContent } from '../io/images/image-push.ts';
@@ -45,6 +46,7 @@ import type { FaultPlans } from './faults/fault-plans.ts';
 import { type Access, type KubeConfigOptions, kubeConfigOptions } from './folder/access.ts';
 import { type ForkOptions, forkCluster } from './lifecycle/fork-cluster.ts';
 import { type JoinOptions, joinCluster, makeToken } from './lifecycle/machines.ts';
+import { recoverRunning } from './lifecycle/recover.ts';
 import type { ClusterParts, RunningCluster } from './lifecycle/running-cluster.ts';
 import { startCluster } from './lifecycle/start-cluster.ts';
 import { Member } from './member.ts';
@@ -178,10 +180,7 @@ export class Cluster implements AsyncDisposable {
     return this.#running.mustHaveAccess();
   }
 
-  /**
-   * The path of a file for `kubectl --kubeconfig`. The file is deleted when the cluster stops, unless the cluster has a
-   * data directory.
-   */
+  /** The path of a file for `kubectl --kubeconfig`. Without a data directory, it is deleted when the cluster stops. */
   get kubeconfigPath(): string {
     return this.access.kubeconfigPath;
   }
@@ -288,10 +287,7 @@ export class Cluster implements AsyncDisposable {
     return new Member(this.#faults, await this.#running.status.untilLeader());
   }
 
-  /**
-   * Resolves with the new leader when a master other than `former` leads the store. Use it after `former` has failed,
-   * or when it is about to.
-   */
+  /** Resolves with the leader when a master other than `former` leads the store. Use it when `former` fails. */
   async waitForNewLeader(former: Member | string): Promise<Member> {
     const name = typeof former === 'string' ? former : former.name;
     this.#faults.target(name);
@@ -305,7 +301,7 @@ export class Cluster implements AsyncDisposable {
 
   /** Resolves with the state of the cluster within about a second, even if most masters are down. */
   async status(): Promise<ClusterStatus> {
-    return { ...(await this.#running.status.status()), notes: this.#running.refusals.advice() };
+    return this.#running.statusWithAdvice();
   }
 
   // --- Faults --------------------------------------------------------------------------------------------------------
@@ -393,6 +389,14 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
+   * Replaces all masters by one with the newest data of those that still run, when the majority is lost for good.
+   * Rejects with RecoveryError while a majority runs. Acknowledged writes can be lost; see docs/recovery.md.
+   */
+  recover(): Promise<RecoveryReport> {
+    return recoverRunning(this.#running);
+  }
+
+  /**
    * Adds a worker node, to `group` if it is given, and resolves with its handle. To wait until the node is Ready, use
    * `waitFor('node/NAME', 'Ready')`.
    */
@@ -405,7 +409,7 @@ export class Cluster implements AsyncDisposable {
     await this.#running.nodes.remove(name);
   }
 
-  // --- Custom actors -------------------------------------------------------------------------------------------------
+  // --- Custom actors, locks and elections ----------------------------------------------------------------------------
 
   /**
    * Starts a custom actor on its own thread and resolves with its handle. The actor is the default export of an ES
@@ -431,8 +435,6 @@ export class Cluster implements AsyncDisposable {
     return new SpawnedActor(this.#running, name);
   }
 
-  // --- Locks and elections -------------------------------------------------------------------------------------------
-
   /** Waits for a fair lock in the store. The lock is held until it is released or its lease is lost. */
   acquireLock(name: string, options?: CoordinationOptions): Promise<Held> {
     return acquireLock(this.store, this.#fabric, name, options);
@@ -453,7 +455,7 @@ export class Cluster implements AsyncDisposable {
     return leaderOf$(this.store, this.#fabric, name);
   }
 
-  // --- Forks ---------------------------------------------------------------------------------------------------------
+  // --- Forks, time and end -------------------------------------------------------------------------------------------
 
   /**
    * Resolves with a second cluster that begins in the present state of this one. After that, the two clusters are
@@ -462,8 +464,6 @@ export class Cluster implements AsyncDisposable {
   async fork(options: ForkOptions = {}): Promise<Cluster> {
     return new Cluster(await forkCluster(this.#running, options));
   }
-
-  // --- Time and end --------------------------------------------------------------------------------------------------
 
   /** Resolves after `durationMs` of the cluster's time. In a simulated cluster this is virtual time. */
   sleep(durationMs: number): Promise<void> {

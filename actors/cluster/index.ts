@@ -122,6 +122,7 @@ export type {
   PartStatus,
   ThreadStatus,
 } from '../../src/tools/cli/cluster-status.ts';
+export type { RecoveryReport } from '../../src/tools/cli/recovery.ts';
 export type { FaultName } from '../../src/tools/lab/faults/kinds.ts';
 export type {
   FaultAction,
@@ -200,8 +201,10 @@ export type { Access, EtcdAccess, KubeConfigOptions } from './folder/access.ts';
 export type { ForkOptions } from './lifecycle/fork-cluster.ts';
 export { ForkError, type ForkErrorCode } from './lifecycle/fork-error.ts';
 export type { JoinOptions } from './lifecycle/machines.ts';
+export { recoverDataDirectory } from './lifecycle/recover.ts';
 export { Member } from './member.ts';
 export { MembershipError, type MembershipErrorCode } from './membership/membership-error.ts';
+export { RecoveryError, type RecoveryErrorCode } from './membership/recovery-error.ts';
 export type { ApiServerOptions } from './options/api-server-options.ts';
 export type { CniOptions } from './options/cni-options.ts';
 export type { MachineProfile } from './options/machines.ts';

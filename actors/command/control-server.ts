@@ -14,6 +14,7 @@ import { planOfTyped } from '../../src/tools/lab/faults/typed-fault.ts';
 import { rolloutsOf } from '../cluster/api/rollouts.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { MembershipError } from '../cluster/membership/membership-error.ts';
+import { RecoveryError } from '../cluster/membership/recovery-error.ts';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
 import { listenHost } from '../cluster/topology/names.ts';
 import { isSameText } from '../io/same-text.ts';
@@ -95,7 +96,7 @@ async function runFaults(
 }
 
 function statusOf(error: unknown): number {
-  if (error instanceof MembershipError) return 409;
+  if (error instanceof MembershipError || error instanceof RecoveryError) return 409;
   return error instanceof ClusterOptionsError ? 400 : 500;
 }
 
@@ -142,6 +143,8 @@ async function carryOut(cluster: Cluster, command: PlainCommand): Promise<object
     case 'removeMaster':
       await cluster.removeMaster(command.member);
       return {};
+    case 'recover':
+      return cluster.recover();
     case 'addNode':
       return { member: (await cluster.addNode(command.group === null ? {} : { group: command.group })).name };
     case 'removeNode':

@@ -85,7 +85,7 @@ export async function showWhy(
 }
 
 /** Commands that print one line. */
-type Order = Exclude<PlainCommand, { type: 'status' | 'why' }>;
+type Order = Exclude<PlainCommand, { type: 'status' | 'why' | 'recover' }>;
 
 /**
  * Sends a command to the cluster and resolves with its answer. Throws CommandError if the cluster does not run or
@@ -128,6 +128,11 @@ export async function control(
   const isLost =
     summary.dataDirectory === null && record.options.etcd === undefined && record.options.joined === undefined;
   if (command.type === 'stop' && isLost) terminal.warn(lostNote);
+  if (command.type === 'saveSnapshot' && answer.survivor !== undefined) {
+    terminal.warn(
+      `no majority of the masters answers: these are the data of ${answer.survivor}, and the last writes can be missing`,
+    );
+  }
   printResult(terminal, output, doneText(name, command, answer), { name, ok: true, command, ...answer });
   return 0;
 }
@@ -213,7 +218,7 @@ export async function post(
 }
 
 function timeoutMsOf({ type }: ControlCommand): number {
-  return type.endsWith('Master') ? changeTimeoutMs : answerTimeoutMs;
+  return type.endsWith('Master') || type === 'recover' ? changeTimeoutMs : answerTimeoutMs;
 }
 
 async function awaitEnd(name: string, identity: ProcessIdentity): Promise<void> {
@@ -235,6 +240,8 @@ interface Answer {
   readonly token?: string;
   /** The number of saved keys. */
   readonly keys?: number;
+  /** The master whose data were saved without a majority. */
+  readonly survivor?: string;
 }
 
 /** Returns the command with the flags of `kubeadm join`. */

@@ -12,6 +12,7 @@ const plainErrors: ReadonlySet<string> = new Set([
   'FaultPlanError',
   'ForkError',
   'MembershipError',
+  'RecoveryError',
   'StatusError',
   'TextFileError',
   'WaitTimeoutError',

@@ -13,6 +13,7 @@ import { runWithLock } from './lock.ts';
 import { printLogs } from './logs.ts';
 import { plainMessageOf } from './plain-errors.ts';
 import { pushFolder } from './push.ts';
+import { recoverCluster } from './recover.ts';
 import { restoreFromEtcd } from './restore.ts';
 import { type Start, startHere, titleOf } from './start.ts';
 import { processTerminal as terminal } from './terminal.ts';
@@ -75,6 +76,8 @@ async function carryOut(invocation: Invocation, detach: Start): Promise<number> 
       return runWithLock(surroundings, invocation.name, invocation.request);
     case 'restoreSnapshot':
       return restoreFromEtcd(surroundings, invocation, invocation.output);
+    case 'recover':
+      return recoverCluster(surroundings, invocation);
     case 'injectFault':
       return askForFaults(surroundings, invocation.name, invocation.command, invocation.output);
     case 'listFaultKinds':

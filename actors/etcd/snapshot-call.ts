@@ -42,6 +42,15 @@ export class SnapshotCall implements StreamCall {
   received(): readonly Effect[] {
     return this.#check(needsOfMethod(snapshotMethod), (refusal) => {
       if (refusal !== null) return [finish(this.#call, refusal)];
+      if (this.#store.leader === null) {
+        return [
+          this.#ask({ type: 'status' }, (reply) =>
+            reply.type === 'status'
+              ? this.#readKeys('', reply.status.revision)
+              : [finish(this.#call, failures.stopped)],
+          ),
+        ];
+      }
       return [
         this.#ask({ type: 'readRevision' }, (reply) =>
           reply.type === 'revision' ? this.#readKeys('', reply.revision) : [finish(this.#call, failures.stopped)],
@@ -75,9 +84,10 @@ export class SnapshotCall implements StreamCall {
         if (reply.type !== 'range') return [finish(this.#call, failures.stopped)];
         for (const keyValue of reply.keyValues) this.#keyValues.push(keyValue);
         const last = reply.keyValues.at(-1);
-        return reply.more && last !== undefined
-          ? this.#readKeys(`${last.key}\0`, revision)
-          : [this.#ask({ type: 'leaseList' }, (leases) => this.#readLeases(idsOf(leases), revision))];
+        if (reply.more && last !== undefined) return this.#readKeys(`${last.key}\0`, revision);
+        // Only a leader can tell about leases.
+        if (this.#store.leader === null) return this.#begin(revision);
+        return [this.#ask({ type: 'leaseList' }, (leases) => this.#readLeases(idsOf(leases), revision))];
       }),
     ];
   }

@@ -12,7 +12,7 @@ import type { Input } from '../../src/runtime/actor/input.ts';
 import type { GrpcEvent } from '../../src/runtime/ports/grpc-port.ts';
 import type { PasswordEvent } from '../../src/runtime/ports/password-port.ts';
 import { type Need, needsOf, needsOfMethod } from '../../src/store/etcd/auth/permission.ts';
-import { callMethods, readCall } from '../../src/store/etcd/calls.ts';
+import { callMethods, isForLearners, readCall } from '../../src/store/etcd/calls.ts';
 import type { Contest } from '../../src/store/etcd/contest.ts';
 import { failures } from '../../src/store/etcd/failure.ts';
 import { memberChangeMethods } from '../../src/store/etcd/member-changes.ts';
@@ -26,6 +26,7 @@ import { finish, grpc } from './grpc-effects.ts';
 import { MemberCalls } from './member-calls.ts';
 import { LeaderMoves, moveLeaderMethod, transferTimer } from './move-leader.ts';
 import { bookTimer } from './shared-book.ts';
+import { snapshotMethod } from './snapshot-call.ts';
 import { StoreAccess } from './store-access.ts';
 import { leaderlessTimer, Streams, streamMethods } from './streams.ts';
 
@@ -153,6 +154,7 @@ function happened(state: EtcdState, event: GrpcEvent, atMs: WallMs): readonly Ef
     case 'called':
       return called(state, event, { ...event.credentials, atMs });
     case 'opened':
+      if (state.store.isLearner && event.method !== snapshotMethod) return [finish(event.call, failures.notForLearner)];
       return state.streams.opened(event, { ...event.credentials, atMs });
     case 'received':
       return state.streams.get(event.call)?.received(event.bytes) ?? [];
@@ -183,6 +185,7 @@ function listenElsewhere(state: EtcdState, error: string): readonly Effect[] {
 
 function called(state: EtcdState, event: CalledEvent, visitor: Visitor): readonly Effect[] {
   const { call, method, bytes } = event;
+  if (state.store.isLearner && !isForLearners(method, bytes)) return [finish(call, failures.notForLearner)];
   if (authMethods.includes(method)) return state.access.called(event, visitor);
   const read = ownMethods.includes(method) ? null : readCall(method, bytes);
   if (read !== null && 'code' in read) return [finish(call, read)];

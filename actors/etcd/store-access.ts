@@ -32,7 +32,10 @@ export class StoreAccess {
   readonly #store: StoreRef;
   #identity: Omit<Identity, 'raftTerm'>;
   #revision = firstRevision;
-  #leadership: Pick<StoreLeadership, 'term' | 'leader'> = { term: 0 as StoreLeadership['term'], leader: noReplica };
+  #leadership: Pick<StoreLeadership, 'term' | 'leader' | 'isLearner'> = {
+    term: 0 as StoreLeadership['term'],
+    leader: noReplica,
+  };
 
   constructor({ store, id, members }: EtcdArgs, clusterId: number) {
     this.#store = store;
@@ -59,6 +62,11 @@ export class StoreAccess {
   /** The leader of the store; null if the replica knows none. */
   get leader(): StoreLeadership['leader'] | null {
     return this.#leadership.leader === noReplica ? null : this.#leadership.leader;
+  }
+
+  /** Whether the replica is a member without a vote. */
+  get isLearner(): boolean {
+    return this.#leadership.isLearner === true;
   }
 
   /** Follows the leader of the store. `changed` is called after each change. */

@@ -65,6 +65,7 @@ interface Running {
   readonly reachable: Set<ReplicaId>;
   hasStoodFirst: boolean;
   leadership: StoreLeadership;
+  isLearner: boolean;
   /** The last tick that was counted. */
   lastTickMs: MonotonicMs;
   /** The time of the next timer. There is no timer for ticks that would only be counted. */
@@ -189,6 +190,7 @@ function recover(state: StoreState, progress: RecoveryStep, stamp: ClockReading)
     followers: new Map(),
     reachable: new Set(),
     hasStoodFirst: false,
+    isLearner: replica.status().membership.learners.includes(args.id),
     leadership: { role: 'follower', term: replica.status().term, leader: noReplica },
     lastTickMs: stamp.monotonicMs,
     timerAtMs: Number.POSITIVE_INFINITY,
@@ -428,6 +430,9 @@ function carryOut(
       return;
     case 'membership':
       effects.push({ type: 'log', level: 'info', message: 'membership changed', fields: { ...effect.membership } });
+      if (running.isLearner === effect.membership.learners.includes(state.args.id)) return;
+      running.isLearner = !running.isLearner;
+      for (const stream of running.followers.keys()) effects.push(...tellFollower(running, stream));
   }
 }
 
@@ -473,5 +478,6 @@ function tellFollower(running: Running, stream: number): Effect[] {
   const credit = running.followers.get(stream) ?? 0;
   if (credit === 0) return [];
   running.followers.set(stream, credit - 1);
-  return [{ type: 'emit', stream, body: running.leadership }];
+  const { leadership, isLearner } = running;
+  return [{ type: 'emit', stream, body: isLearner ? { ...leadership, isLearner } : leadership }];
 }

@@ -123,9 +123,15 @@ describe.skipIf(!hasEtcdctl)('etcdctl', () => {
     const peer = '--peer-urls=https://localhost:2380';
     expect(await change('add', 'extra', '--learner', peer)).toMatch(/^Member +4 added /);
     expect((await change('list')).split('\n')[3]).toMatch(/^4, started, master-3, , https:.*, true$/);
+    const env = { ...environment(), ETCDCTL_ENDPOINTS: access.endpoints.at(-1) };
+    const atLearner = (...words: string[]): Promise<unknown> => promisify(execFile)('etcdctl', words, { env });
+    await atLearner('get', 'colour', '--consistency=s');
+    await expect(atLearner('get', 'colour')).rejects.toThrow('rpc not supported for learner');
+    await expect(atLearner('put', 'colour', 'green')).rejects.toThrow('rpc not supported for learner');
     expect(await change('promote', '4')).toMatch(/^Member +4 promoted in cluster/);
     await expect(change('promote', '4')).rejects.toThrow('can only promote a learner member');
     expect(cluster.masters()).toContain('master-3');
+    await expect.poll(() => atLearner('get', 'colour'), { timeout: 10_000 }).toBeDefined();
     expect(await change('remove', '4')).toMatch(/^Member +4 removed from cluster/);
     await expect(change('remove', '4')).rejects.toThrow('member not found');
     expect(cluster.masters()).toHaveLength(3);

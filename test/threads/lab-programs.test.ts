@@ -60,6 +60,12 @@ test('the example of locks lets one worker print at a time, also when the leadin
   );
 });
 
+test('the example of a recovery keeps the data', async () => {
+  expect(await run('examples/recover.ts')).toMatch(
+    /^master-3 replaces master-0, master-1, master-2\. [^]*\nmaster-3, master-4, master-5: the lamp is bright\n$/,
+  );
+});
+
 test('each known bug has an effect that its witness shows', async () => {
   const lines = (await run('examples/known-bugs/main.ts')).trim().split(/\n(?! )/);
   const seen = lines.map((text) => text.split(/\n +with(?: the bug|out it): +/));

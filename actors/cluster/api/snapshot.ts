@@ -11,22 +11,38 @@ import { ownerBytes, ownerKey } from '../../../src/store/etcd/client/suitability
 import { snapshotFile } from '../../../src/store/etcd/snapshot-file.ts';
 import { type KeyValue, type LeaseId, noLease, type Revision } from '../../../src/store/mvcc/key-value.ts';
 import { rangeQuery } from '../../../src/store/mvcc/transaction.ts';
+import { furthestAmong } from '../../../src/store/replica/member-plan.ts';
 import { prepareOutputFile } from '../../io/output-file.ts';
 import { ClusterOptionsError } from '../options/options.ts';
+import type { StatusReader } from '../reports/status.ts';
+import { storePath } from '../topology/names.ts';
 import type { StoreClient } from './store-client.ts';
 
 export interface SavedSnapshot {
   /** The revision of the store that the file has. */
   readonly revision: number;
   readonly keys: number;
+  /**
+   * Present if no majority of the masters answered: the master whose data were saved. The last writes can be missing,
+   * and so are the keys with a lease.
+   */
+  readonly survivor?: string;
+}
+
+interface SnapshotSources {
+  readonly store: StoreClient;
+  readonly status: StatusReader;
 }
 
 const keysPerRead = 500;
 
 /** Writes the file. Resolves when it is complete. An existing file is replaced only then. */
-export async function saveSnapshot(store: StoreClient, clusterId: string, path: string): Promise<SavedSnapshot> {
-  const revision = await store.revision();
-  const keyValues = await readAll(store, revision);
+export async function saveSnapshot(sources: SnapshotSources, clusterId: string, path: string): Promise<SavedSnapshot> {
+  const { store } = sources;
+  const origin = await originOf(sources);
+  const { revision, survivor } = origin;
+  // Only a leader can tell how long a lease lasts.
+  const keyValues = (await readAll(store, origin)).filter(({ lease }) => survivor === undefined || lease === noLease);
   const leases = new Map<LeaseId, number>();
   for (const id of new Set(keyValues.map(({ lease }) => lease))) {
     if (id === noLease) continue;
@@ -58,14 +74,28 @@ export async function saveSnapshot(store: StoreClient, clusterId: string, path: 
     await rm(draft, { force: true }).catch(() => {});
     throw new ClusterOptionsError(`${path} cannot be written: ${(error as Error).message}`);
   }
-  return { revision, keys: moved.length };
+  return { ...origin, keys: moved.length };
 }
 
-async function readAll(store: StoreClient, revision: Revision): Promise<readonly KeyValue[]> {
+type Origin = Pick<SavedSnapshot, 'survivor'> & { readonly revision: Revision };
+
+/** Resolves with the current revision. Without a majority, takes that of the replica that has applied the most. */
+async function originOf({ store, status }: SnapshotSources): Promise<Origin> {
+  try {
+    return { revision: await store.revision() };
+  } catch (error) {
+    const furthest = furthestAmong(await status.storeStatuses());
+    if (furthest === undefined) throw error;
+    return { revision: furthest.revision, survivor: furthest.name };
+  }
+}
+
+async function readAll(store: StoreClient, { revision, survivor }: Origin): Promise<readonly KeyValue[]> {
+  const options = survivor === undefined ? {} : { replica: storePath(survivor) };
   const keyValues: KeyValue[] = [];
   for (let start = ''; ; ) {
     const query = rangeQuery({ start, end: null }, { revision, limit: keysPerRead });
-    const page = await store.request({ type: 'range', query, serializable: false }, 'range');
+    const page = await store.request({ type: 'range', query, serializable: survivor !== undefined }, 'range', options);
     keyValues.push(...page.keyValues);
     const last = page.keyValues.at(-1);
     if (!page.more || last === undefined) return keyValues;

@@ -104,8 +104,8 @@ export class DashboardFeed {
       repeat({ delay: () => this.#after(rolloutsMs) }),
       ignoreElements(),
     );
-    const statuses$ = defer(() => reader.status()).pipe(
-      map((status) => ({ ...status, notes: this.#cluster.refusals.advice(), rollouts })),
+    const statuses$ = defer(() => this.#cluster.statusWithAdvice(reader)).pipe(
+      map((status) => ({ ...status, rollouts })),
       repeat({ delay: () => this.#after(lookMs) }),
     );
     return merge(statuses$, rollouts$);

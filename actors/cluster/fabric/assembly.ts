@@ -3,7 +3,7 @@
  * that only crashed ones are restarted automatically.
  */
 
-import { must } from '../../../src/base/assert.ts';
+import { assert, must } from '../../../src/base/assert.ts';
 import { memberOf } from '../../../src/runtime/actor/address.ts';
 import type { ActorSpec } from '../../../src/runtime/host/cell.ts';
 import {
@@ -243,6 +243,16 @@ export class Assembly {
     this.#threads.set(design.name, design);
     this.#links = linksBetween([...this.#threads.values()], this.#options.ownThread);
     await this.#launch(design.name, 'first');
+  }
+
+  /** Adds actors to the topology as if their thread had been killed, so that they can be started later. */
+  plan(design: ThreadDesign): void {
+    if (design.actors.length === 0) return;
+    const standing = this.#threads.get(design.name);
+    assert(!this.#up.has(design.name), 'a planned thread does not run', { thread: design.name });
+    this.#threads.set(design.name, standing === undefined ? design : joined(standing, design.actors));
+    this.#downOnPurpose.add(design.name);
+    this.#links = linksBetween([...this.#threads.values()], this.#options.ownThread);
   }
 
   async #addActors(design: ThreadDesign): Promise<void> {

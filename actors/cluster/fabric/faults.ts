@@ -48,6 +48,10 @@ export class Faults {
   readonly historyReaders = new Set<{ readonly through: number }>();
   /** The members of each site, if an experiment has placed them. */
   sites: ReadonlyMap<string, readonly string[]> = new Map();
+  /** Masters that a recovery is replacing. They must not start. */
+  readonly retiring = new Set<string>();
+  /** Returns the masters that a recovery has replaced. */
+  replaced: () => readonly string[] = () => [];
   #partition: readonly FaultRule[] = [];
   #disturbances: readonly FaultRule[] = [];
   /** Rules in addition to those of `disturb` and partitions. Each list ends separately. */
@@ -190,6 +194,7 @@ export class Faults {
   }
 
   async restart(name: string): Promise<void> {
+    if ([...this.retiring, ...this.replaced()].includes(memberOf(name))) throw replacedError(memberOf(name));
     this.#assertReplica(name);
     const target = this.target(name);
     if (target.type === 'actors') {
@@ -345,6 +350,7 @@ export class Faults {
     const { topology } = this.#assembly;
     const target = findTarget(topology, name);
     if (target !== undefined) return target;
+    if (this.replaced().includes(memberOf(name))) throw replacedError(memberOf(name));
     const members = membersOf(topology);
     throw new ClusterOptionsError(
       `no member ${name}; there are ${members.join(', ')}, and parts such as ${members[0]}/store`,
@@ -384,6 +390,12 @@ export class Faults {
   async #apply(): Promise<void> {
     await this.#fabric.setFaults(this.rules());
   }
+}
+
+function replacedError(master: string): ClusterOptionsError {
+  return new ClusterOptionsError(
+    `${master} belongs to the cluster before the recovery. It cannot come back, because its log contradicts that of the new cluster. Add a new master instead`,
+  );
 }
 
 function pathsOf(threads: readonly ThreadDesign[]): readonly string[] {

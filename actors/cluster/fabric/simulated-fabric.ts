@@ -18,6 +18,8 @@ import { type Act, type History, Outside } from '../../../src/runtime/sim/outsid
 import type { SimulatedThread } from '../../../src/runtime/sim/simulated-thread.ts';
 import type { Universe } from '../../../src/runtime/sim/universe.ts';
 import type { ThreadEvent } from '../../threads/thread-control.ts';
+import type { ReplicaFiles } from '../folder/replica-files.ts';
+import { storePath } from '../topology/names.ts';
 import type { Bridge } from './bridge.ts';
 import type { Errand, Fabric, FabricEvents, LinkEnd, ThreadPlan } from './fabric.ts';
 import { IdleProgram } from './idle-program.ts';
@@ -173,6 +175,17 @@ export class SimulatedFabric implements Fabric {
     const known = this.universe.thread(thread);
     return known === undefined || this.universe.isPaused(thread) ? null : known.host.inspect();
   }
+
+  /** The files on the simulated disks of the masters. */
+  readonly replicaFiles: ReplicaFiles = {
+    read: async (master) => this.universe.disk(storePath(master)).contents(),
+    write: async (master, writes) => {
+      for (const write of writes) {
+        const chunks = write.type === 'replace' ? write.chunks : [write.bytes];
+        this.#perform(({ universe }) => universe.disk(storePath(master)).put(write.file, chunks));
+      }
+    },
+  };
 
   traceHash(): string {
     return this.universe.trace.digest();

@@ -6,7 +6,7 @@
  *   kubeconfig      for kubectl
  *   lock            names the process that uses the folder; lock.held is locked by it (process-lock.ts)
  *   reserve         space for the files above, so that a cluster can start on a full disk
- *   master-N/       the log of a replica; removed when that master leaves
+ *   master-N/       the log of a replica; removed when that master leaves, but kept when a recovery replaces it
  *   nodes/          the files of real programs in pods; removed at the next start
  *   volumes/        persistent volumes of real programs
  *   registry/       images that were pushed to the cluster's own registry
@@ -162,7 +162,7 @@ export async function persistentFolder(
     const known = written?.isFounded === false ? await foundedLate(path, written, replicas) : written;
     const isExisting = known?.isFounded === true;
     const { ino: inode } = await stat(path);
-    if (isExisting && known.inode !== undefined && known.inode !== inode) await acceptCopy(path, replicas);
+    if (isExisting && known.inode !== undefined && known.inode !== inode) await acceptCopy(path, rosterOf(known));
     if (isExisting) checkStore(path, known, etcd);
     for (const name of [...ownFolders, ...replicas]) await closeToOthers(join(path, name));
     await rm(join(path, nodesFolder), { recursive: true, force: true });
@@ -199,8 +199,8 @@ export async function persistentFolder(
  * whole up to the time at which it was copied, but the lengths of its segments were copied later. Several masters need
  * their lengths: their logs were copied one after another, and together might have forgotten an acknowledged write.
  */
-async function acceptCopy(path: string, replicas: readonly string[]): Promise<void> {
-  const [only, ...others] = replicas;
+async function acceptCopy(path: string, { masters }: RosterRecord): Promise<void> {
+  const [only, ...others] = masters.map(({ name }) => name);
   if (only !== undefined && others.length === 0) await rm(join(path, only, segmentLengthsFile), { force: true });
 }
 

@@ -51,7 +51,7 @@ async function writeFoundingLog(
 
 /** Writes the first files of a log. Resolves when they are durable. */
 export async function writeLog(folder: string, writes: readonly DiskWrite[]): Promise<void> {
-  await mkdir(folder, { recursive: true });
+  await mkdir(folder, { recursive: true, mode: 0o700 });
   for (const write of writes) {
     assert(write.type !== 'append', 'a log begins with new files', { type: write.type });
     const file = await open(join(folder, write.file), 'w');

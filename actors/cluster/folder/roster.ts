@@ -27,6 +27,8 @@ export interface RosterRecord {
   readonly masters: readonly RosterEntry[];
   /** The number of the next master. */
   readonly next: number;
+  /** The masters that a recovery has replaced. Absent if there was none. */
+  readonly replaced?: readonly string[];
 }
 
 export function masterName(index: number): string {
@@ -95,8 +97,22 @@ export class Roster {
     const { masters, next } = this.record;
     const name = masterName(next);
     const entry: RosterEntry = { name, phase: 'joining', ...(isLearner ? { isLearner } : {}) };
-    await this.#change({ masters: [...masters, entry], next: next + 1 });
+    await this.#change({ ...this.record, masters: [...masters, entry], next: next + 1 });
     return name;
+  }
+
+  /** Returns a name that no other master will get, whether it is used or not. */
+  async reserve(): Promise<string> {
+    const { next } = this.record;
+    await this.#change({ ...this.record, next: next + 1 });
+    return masterName(next);
+  }
+
+  /** Makes a master with a reserved name the only one, in a single write. */
+  async replaceAll(name: string): Promise<void> {
+    const { masters, next, replaced = [] } = this.record;
+    const former = masters.map((entry) => entry.name);
+    await this.#change({ masters: [{ name, phase: 'member' }], next, replaced: [...replaced, ...former] });
   }
 
   async set(name: string, phase: MasterPhase): Promise<void> {

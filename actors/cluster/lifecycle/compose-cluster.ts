@@ -19,6 +19,7 @@ import { emptyServersWorld } from '../fabric/simulated-servers.ts';
 import { ThreadSupervisor } from '../fabric/thread-supervisor.ts';
 import type { DataFolder } from '../folder/data-folder.ts';
 import type { ClusterIdentity } from '../folder/identity.ts';
+import { replicaFilesIn } from '../folder/replica-files.ts';
 import type { Roster } from '../folder/roster.ts';
 import { answerMemberChange } from '../membership/member-requests.ts';
 import type { CheckedOptions } from '../options/options.ts';
@@ -92,6 +93,7 @@ export function composeCluster(foundation: ClusterFoundation): ComposedCluster {
       open: (name) => listeners.open(name),
       clear: (name) => Promise.all([listeners.close(name), folder.eraseReplica(name)]).then(() => {}),
     },
+    replicaFiles: fabric instanceof SimulatedFabric ? fabric.replicaFiles : replicaFilesIn(folder.path),
     cleanUp: folder.cleanUp,
     importedModules,
     published,

@@ -13,8 +13,9 @@ import { builtInSchemas } from '../../../src/kubernetes/kinds/decoding/schema.ts
 import { defaultEtcdPrefix, KeySpace } from '../../../src/store/etcd/client/key-space.ts';
 import { ownerKey, readOwner } from '../../../src/store/etcd/client/suitability.ts';
 import { readSnapshotFile, type SavedState } from '../../../src/store/etcd/snapshot-reader.ts';
-import { type KeyValue, noLease, type Revision } from '../../../src/store/mvcc/key-value.ts';
+import { type KeyValue, noLease } from '../../../src/store/mvcc/key-value.ts';
 import { membershipOf } from '../../../src/store/raft/membership.ts';
+import type { Term } from '../../../src/store/raft/message.ts';
 import { restoredLog } from '../../../src/store/replica/founding-log.ts';
 import { unreadableText } from '../../io/text-file.ts';
 import { persistentFolder } from '../folder/data-folder.ts';
@@ -38,8 +39,6 @@ export interface RestoredSnapshot {
   /** Objects that cannot be read: they are encrypted, or of unknown kinds. */
   readonly ignored: readonly string[];
 }
-
-const markerKey = '/threemaster/restored';
 
 /** Throws ClusterOptionsError if the file is no snapshot, or if the data directory has a cluster. */
 export async function restoreSnapshot(
@@ -92,18 +91,10 @@ async function found({ dataDirectory, masters, clusterId, revision, keyValues }:
     const roster = firstRoster(masters);
     const replicas = roster.masters.map(({ name }) => replicaIdOf(name));
     const membership = membershipOf(replicas);
-    const markedAt = (revision + 1) as Revision;
-    const marker: KeyValue = {
-      key: markerKey,
-      value: new Uint8Array(0),
-      createRevision: markedAt,
-      modRevision: markedAt,
-      version: 1,
-      lease: noLease,
-    };
+    const inherited = { revision, keyValues, leases: [], term: 0 as Term };
     for (const { name } of roster.masters) {
       const log = { clusterId: folder.clusterId, replica: replicaIdOf(name) };
-      await writeLog(join(dataDirectory, name), restoredLog(log, membership, keyValues, marker));
+      await writeLog(join(dataDirectory, name), restoredLog(log, membership, inherited));
     }
     const { services } = networksOf(folder.clusterId, process.platform === 'linux');
     await loadIdentity(dataDirectory, undefined, apiServerAddress(services));

@@ -10,6 +10,7 @@ import type { ApiServerRef } from '../../../src/kubernetes/protocol/apiserver.ts
 import type { StoreRef } from '../../../src/kubernetes/protocol/store.ts';
 import { memberOf } from '../../../src/runtime/actor/address.ts';
 import type { ModulesEvent } from '../../../src/runtime/ports/modules-port.ts';
+import type { ClusterStatus } from '../../../src/tools/cli/cluster-status.ts';
 import type { ImageContent } from '../../io/images/image-push.ts';
 import { writeCodeCaches } from '../../threads/code-cache.ts';
 import type { ThreadEvent } from '../../threads/thread-control.ts';
@@ -30,6 +31,7 @@ import { FaultPlans } from '../faults/fault-plans.ts';
 import { PlanObjects } from '../faults/plan-objects.ts';
 import { type Access, registryOwner } from '../folder/access.ts';
 import type { ClusterIdentity } from '../folder/identity.ts';
+import type { ReplicaFiles } from '../folder/replica-files.ts';
 import type { Roster } from '../folder/roster.ts';
 import { type MasterPlaces, Masters } from '../membership/masters.ts';
 import { NodeGroups } from '../membership/node-groups.ts';
@@ -66,6 +68,7 @@ export interface ClusterParts {
   readonly redesign: (apiServer: CheckedApiServer) => Topology;
   readonly listeners: Listeners;
   readonly places: MasterPlaces;
+  readonly replicaFiles: ReplicaFiles;
   /** Returns the thread of node number `index`. `group` is the group of the node, if it has one. */
   readonly designNode: (index: number, group?: string) => ThreadDesign;
   /** User modules that were imported on this thread for simulated actors; see openImportedModules. */
@@ -104,6 +107,7 @@ export class RunningCluster {
     this.parts = parts;
     this.reports = new Reports(fabric, options.log);
     this.faults = new Faults(fabric, assembly, (event) => this.reports.emit(event), options.etcd === null);
+    this.faults.replaced = () => roster.record.replaced ?? [];
     this.store = new StoreClient(bridge, fabric, () => this.#replicas());
     this.api = new ApiClient({ bridge, fabric, random }, () => this.apiServers());
     this.program = this.#makeClient();
@@ -117,6 +121,7 @@ export class RunningCluster {
       store: this.store,
       api: this.api,
       faults: this.faults,
+      name: options.name,
       topology: () => assembly.topology,
       masters: () => roster.members(),
       replicas: () => roster.replicas().filter((name) => assembly.holds(storePath(name))),
@@ -262,6 +267,12 @@ export class RunningCluster {
     return new ApiClient(client.parts, () => (this.faults.isRunning(server) ? [server] : []));
   }
 
+  /** See Cluster.status. */
+  async statusWithAdvice(reader: StatusReader = this.status): Promise<ClusterStatus> {
+    const status = await reader.status();
+    return { ...status, notes: [...this.refusals.advice(), ...(status.notes ?? [])] };
+  }
+
   /** See Cluster.access. */
   mustHaveAccess(): Access {
     if (this.access === null) throw new ClusterOptionsError('this cluster has no address: it is simulated');
@@ -287,7 +298,7 @@ export class RunningCluster {
     const { options, clusterId } = this.parts;
     if (options.etcd !== null) throw new ClusterOptionsError('the data are in an etcd: use `etcdctl snapshot save`');
     const { saveSnapshot } = await import('../api/snapshot.ts');
-    return saveSnapshot(this.store, clusterId, path);
+    return saveSnapshot(this, clusterId, path);
   }
 
   /** Processes an event that the host of a thread reports. */

@@ -72,7 +72,8 @@ export async function startCluster(
   };
   const folder = { ...opened, cleanUp };
   const isNewMachine = invitation !== undefined && folder.roster === null;
-  const machine = isNewMachine ? ((await claim?.addMachine()) ?? 0) : machineOf(folder.roster);
+  // Only machines that share an etcd have ranges of numbers. Otherwise high numbers come from replaced masters.
+  const machine = claim === null ? 0 : isNewMachine ? await claim.addMachine() : machineOf(folder.roster);
   const asked = { ...checked, machine };
   const seed = seedOf(asked, folder);
   const fabric = await openFabric(asked, seed, bridge, events, importedModules, inspector);

@@ -106,7 +106,7 @@ export class Masters {
    * Adds a master and resolves with its name when it serves. With `isLearner`, its replica has no vote until `promote`.
    */
   add({ isLearner = false }: { readonly isLearner?: boolean } = {}): Promise<string> {
-    return this.#inTurn(async () => {
+    return this.inTurn(async () => {
       const { roster, emit, fabric } = this.#sources;
       if (isLearner) this.#assertReplicas();
       if (roster.replicas().length >= mastersMax) {
@@ -123,7 +123,7 @@ export class Masters {
 
   /** Gives the replica of a learner a vote. Does nothing if the replica has one. */
   promote(name: string): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.inTurn(async () => {
       this.#assertReplicas();
       const { roster, fabric } = this.#sources;
       if (!roster.members().includes(name)) {
@@ -137,7 +137,7 @@ export class Masters {
 
   /** Removes a master permanently. Does nothing if it was removed before. */
   remove(name: string): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.inTurn(async () => {
       const { roster } = this.#sources;
       if (roster.isFormer(name)) return;
       if (roster.phaseOf(name) === undefined) {
@@ -162,7 +162,7 @@ export class Masters {
 
   /** Finishes joins and removals that an earlier process has not completed. If that fails, retries later. */
   resume(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.inTurn(async () => {
       const { roster, warn } = this.#sources;
       for (const name of roster.in('joining', 'promoting')) {
         await this.#join(name, joinTimeoutMs).catch((error: Error) => {
@@ -180,7 +180,8 @@ export class Masters {
     await this.#sources.fabric.drive(this.#turn);
   }
 
-  #inTurn<Result>(run: () => Promise<Result>): Promise<Result> {
+  /** Runs a change of the masters when the earlier ones have ended. */
+  inTurn<Result>(run: () => Promise<Result>): Promise<Result> {
     const mine = this.#turn.then(() => {
       this.#assertNotStopping();
       return run();
@@ -332,7 +333,7 @@ export class Masters {
   /** Finishes interrupted joins and removals. If that fails, retries later. */
   finish(): void {
     this.#isFinishDue = false;
-    void this.#inTurn(() => this.#finishPending()).catch(({ message }: Error) => {
+    void this.inTurn(() => this.#finishPending()).catch(({ message }: Error) => {
       this.#sources.warn('what masters left cannot be cleared away', { reason: message });
     });
   }

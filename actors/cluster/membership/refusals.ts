@@ -74,7 +74,7 @@ export class Refusals {
     if (refused.length === 0 || (replicas.length - refused.length) * 2 > replicas.length) return null;
     const damage = refused.map((name) => this.#describe(name)).join('; ');
     if (replicas.length > 1) {
-      return `too few of the ${replicas.length} masters can start: ${damage}. Put those files back from a copy of the data directory. If this is itself a copy, and the cluster ran while it was made, use \`threemaster snapshot save\` and \`snapshot restore\` instead`;
+      return `too few of the ${replicas.length} masters can start: ${damage}. Put those files back from a copy of the data directory. If this is itself a copy, and the cluster ran while it was made, use \`threemaster snapshot save\` and \`snapshot restore\` instead${this.#recovery(refused.length < replicas.length)}`;
     }
     const remedy = `${damage}. Nothing was changed. Put the file back from a copy of the data directory`;
     const remains = this.#refused.get(refused[0] as string)?.remains ?? null;
@@ -83,6 +83,11 @@ export class Refusals {
     const folder = this.#dataDirectory === null ? '' : ` --data-dir ${quoted(this.#dataDirectory)}`;
     const command = `threemaster start --name ${this.#cluster} --cut-damaged-log${folder}`;
     return `${remedy}, or go on with what can be saved (${extentOf(remains)}): ${command}`;
+  }
+
+  #recovery(hasSurvivor: boolean): string {
+    if (!hasSurvivor || this.#dataDirectory === null) return '';
+    return `. If the files are lost for good, stop the cluster and use: threemaster recover --data-dir ${quoted(this.#dataDirectory)}`;
   }
 
   /** Returns a text for each replica that does not start. It says what the user can do. */

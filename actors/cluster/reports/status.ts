@@ -6,11 +6,12 @@
  */
 
 import type { KubernetesObject } from '../../../src/kubernetes/api/kubernetes-object.ts';
-import type { ApiRequest, ApiServerRef } from '../../../src/kubernetes/protocol/apiserver.ts';
+import type { ApiServerRef } from '../../../src/kubernetes/protocol/apiserver.ts';
 import { memberOf } from '../../../src/runtime/actor/address.ts';
 import { disturbedLinks } from '../../../src/runtime/host/disturbed-links.ts';
 import type { HostReport } from '../../../src/runtime/host/host.ts';
-import { hasCaughtUp, leaderAmong } from '../../../src/store/replica/member-plan.ts';
+import { membershipOf } from '../../../src/store/raft/membership.ts';
+import { areMajority, furthestAmong, hasCaughtUp, leaderAmong } from '../../../src/store/replica/member-plan.ts';
 import type { StoreStatus } from '../../../src/store/replica/store-request.ts';
 import type {
   ClusterStatus,
@@ -27,7 +28,7 @@ import type { Bridge } from '../fabric/bridge.ts';
 import { withinTime } from '../fabric/deadline.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 import type { Faults } from '../fabric/faults.ts';
-import { apiServerPath, electionKeys, storePath } from '../topology/names.ts';
+import { apiServerPath, electionKeys, replicaIdOf, storePath } from '../topology/names.ts';
 import type { ThreadDesign, Topology } from '../topology/topology.ts';
 import { machinesOf, machineTrouble } from './machines.ts';
 
@@ -43,6 +44,8 @@ export interface StatusSources {
   readonly api: ApiClient;
   readonly faults: Faults;
   readonly topology: () => Topology;
+  /** The name of the cluster. */
+  readonly name: string;
   readonly masters: () => readonly string[];
   /** Masters whose replicas run or should run, including masters that are joining or leaving. */
   readonly replicas: () => readonly string[];
@@ -85,6 +88,7 @@ const readyTimeoutMs = 30_000;
 const readyTimeoutMsPerMegabyte = 200;
 const readyTimeoutMsPerNode = 100;
 const pollMs = 5;
+const noLeader = 'the store has no leader';
 
 export class StatusReader {
   readonly #sources: StatusSources;
@@ -126,6 +130,34 @@ export class StatusReader {
    */
   holders(): Promise<Omit<ClusterStatus['leaders'], 'store'>> {
     return this.#look().holders();
+  }
+
+  /**
+   * Resolves with the masters whose replicas run, or are about to after a crash, and with whether they are a majority.
+   * `stores` are the states of the replicas that answer.
+   */
+  async survivors(stores: readonly StoreMemberStatus[]): Promise<{ names: string[]; areMajority: boolean }> {
+    const { replicas, masters, faults } = this.#sources;
+    const names: string[] = [];
+    for (const name of replicas()) {
+      if (!faults.isStopped(storePath(name)) && !(await faults.hasEnded(storePath(name)))) names.push(name);
+    }
+    const membership = furthestAmong(stores)?.membership ?? membershipOf(masters().map(replicaIdOf));
+    return { names, areMajority: areMajority(names.map(replicaIdOf), membership) };
+  }
+
+  /** Resolves with what the user can do if no majority of the masters runs. */
+  async #majorityNotes(stores: readonly StoreMemberStatus[]): Promise<string[]> {
+    const { etcd, masters, name } = this.#sources;
+    if (etcd !== null || leaderAmong(stores) !== undefined) return [];
+    const { names, areMajority: areEnough } = await this.survivors(stores);
+    if (areEnough) return [];
+    const lost = masters().filter((master) => !names.includes(master));
+    const furthest = furthestAmong(stores);
+    const kept = furthest === undefined ? '' : ` ${furthest.name} has the data up to revision ${furthest.revision}.`;
+    return [
+      `No majority of the masters runs, so the cluster serves no requests.${kept} Restart or resume ${lost.join(' or ')}. If that is not possible: threemaster recover --name ${name}`,
+    ];
   }
 
   /** Resolves with the leader of the store as soon as there is one other than `former`. Rejects after a timeout. */
@@ -215,6 +247,7 @@ export class StatusReader {
       this.#machines(),
     ]);
     const leader = leaderAmong(stores);
+    const furthest = leader ?? furthestAmong(stores);
     // A store without space is the reason for much else, such as nodes that cannot report.
     const missing = storeTrouble(stores) ?? (await this.#missingOf(look)) ?? machineTrouble(machines);
     const links = disturbedLinks(faults.rules(), [...masters(), ...nodes()]);
@@ -245,12 +278,14 @@ export class StatusReader {
       leader: leader?.name ?? null,
       ...(etcd === null ? {} : { etcdServers: etcd }),
       leaders: { store: leader?.name ?? null, ...holders },
-      term: leader?.term ?? 0,
-      commitIndex: leader?.commit ?? 0,
-      revision: leader?.revision ?? 0,
+      term: furthest?.term ?? 0,
+      commitIndex: furthest?.commit ?? 0,
+      revision: furthest?.revision ?? 0,
+      notes: await this.#majorityNotes(stores),
       masters: masters().map((name) => {
         const isFull = stores.some((store) => store.name === name && store.isFull);
-        return memberStatus(name, this.#masterTrouble(name, stores, servers) ?? (isFull ? 'refuses writes' : null));
+        const refusal = leader === undefined ? noLeader : isFull ? 'refuses writes' : null;
+        return memberStatus(name, this.#masterTrouble(name, stores, servers) ?? refusal);
       }),
       nodes: nodes().map((name) => memberStatus(name, nodeTrouble(nodeTroubles, name))),
       ...(machines === null ? {} : { machines }),
@@ -300,7 +335,7 @@ export class StatusReader {
     if (down !== undefined) return `${down} is down`;
     const stores = await look.stores();
     if (leaderAmong(stores) === undefined) {
-      if (etcd === null) return 'the store has no leader';
+      if (etcd === null) return noLeader;
       return `no etcd with a leader answers at ${etcd.join(', ')}${await this.#etcdProblem()}`;
     }
     const servers = await look.servers();
@@ -340,10 +375,8 @@ export class StatusReader {
 
   async #isReady(path: ApiServerRef): Promise<boolean> {
     const { bridge, fabric } = this.#sources;
-    const credentials = { type: 'anonymous' } as const;
-    const request: ApiRequest = { type: 'nonResource', path: '/readyz', parameters: {}, accept: '', credentials };
-    const outcome = await fabric.drive(bridge.ask(path, { type: 'call', request }, answerTimeoutMs));
-    return outcome.type === 'reply' && outcome.reply.status === 200;
+    const outcome = await fabric.drive(bridge.ask(path, { type: 'readiness', request: null }, answerTimeoutMs));
+    return outcome.type === 'reply' && outcome.reply.isReady;
   }
 
   async #inspect(designs: readonly ThreadDesign[]): Promise<ReadonlyMap<string, HostReport | null>> {

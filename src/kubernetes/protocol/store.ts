@@ -49,6 +49,8 @@ export interface StoreLeadership {
   readonly term: Term;
   /** 0 if the replica knows no leader. */
   readonly leader: ReplicaId;
+  /** Present while the replica is a member without a vote. */
+  readonly isLearner?: true;
 }
 
 /** The log message of a replica while it reads a large log. */

@@ -78,6 +78,16 @@ export class SimulatedDisk {
     return this.#read(name);
   }
 
+  /** Returns the current content of all files, by name. */
+  contents(): ReadonlyMap<string, Uint8Array> {
+    return new Map([...this.#files.keys()].map((name) => [name, must(this.#read(name), 'a listed file')]));
+  }
+
+  /** Writes a whole file durably, for a program. */
+  put(name: string, chunks: readonly Uint8Array[]): void {
+    this.#files.set(name, { durable: [concatBytes(chunks)], volatile: [] });
+  }
+
   /** See Random.divert. */
   divert(seed: number): void {
     this.#random.divert(seed);
@@ -190,7 +200,7 @@ export class SimulatedDisk {
         return command.sync ? this.#sync(command.file, id) : { type: 'done', id };
       case 'replace':
         if (this.#faults.isFull || this.#random.chance(this.#faults.syncFailure)) return failed(id);
-        this.#files.set(command.file, { durable: [concatBytes(command.chunks)], volatile: [] });
+        this.put(command.file, command.chunks);
         this.#deleted = [];
         return { type: 'done', id };
       case 'renew':

@@ -33,3 +33,10 @@ export function readCall(method: string, bytes: Uint8Array): ReadCall {
     return failure('internal', `grpc: error unmarshalling request: ${(error as Error).message}`);
   }
 }
+
+/** Returns whether a member without a vote answers a call. It only tells its status, and serves serializable reads. */
+export function isForLearners(method: string, bytes: Uint8Array): boolean {
+  if (method !== '/etcdserverpb.KV/Range') return method === '/etcdserverpb.Maintenance/Status';
+  const read = readCall(method, bytes);
+  return !('request' in read) || (read.request.type === 'range' && read.request.serializable);
+}

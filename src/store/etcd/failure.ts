@@ -50,6 +50,7 @@ export const failures = {
   leaseTooLong: failure('outOfRange', 'etcdserver: too large lease TTL'),
   memberNotFound: failure('notFound', 'etcdserver: member not found'),
   notLearner: failure('failedPrecondition', 'etcdserver: can only promote a learner member'),
+  notForLearner: failure('failedPrecondition', 'etcdserver: rpc not supported for learner'),
   notEnoughStarted: failure(
     'failedPrecondition',
     'etcdserver: re-configuration failed due to not enough started members',

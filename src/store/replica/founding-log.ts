@@ -2,8 +2,9 @@
  * The initial log of a replica in a new cluster. The host writes the logs of all founding replicas before any of them
  * starts. After that, a replica without a log must have lost it.
  */
-import type { KeyValue } from '../mvcc/key-value.ts';
-import type { LogIndex, Membership } from '../raft/message.ts';
+import { type KeyValue, noLease, type Revision } from '../mvcc/key-value.ts';
+import type { Lease } from '../mvcc/lease-table.ts';
+import type { LogIndex, Membership, Term } from '../raft/message.ts';
 import { DiskPlan, type DiskWrite, snapshotFile } from './disk-plan.ts';
 import type { LogOwner, SegmentFile } from './log-recovery.ts';
 import { wholeRecords } from './log-salvage.ts';
@@ -17,20 +18,44 @@ export function foundingLog(owner: LogOwner, membership: Membership): readonly D
   return new DiskPlan({ ...owner, ...unused, segments: [], snapshot, hardState }).start();
 }
 
+/** The data of a backup or of a survivor, with which a new cluster begins. */
+export interface InheritedState {
+  readonly revision: Revision;
+  readonly keyValues: readonly KeyValue[];
+  readonly leases: readonly Lease[];
+  /** The highest term of the former cluster, as far as it is known. */
+  readonly term: Term;
+}
+
+/**
+ * How far the revision of inherited data jumps. Clients may have seen later revisions of the former cluster. None of
+ * these is used again, and all count as compacted, so that the clients list again.
+ */
+export const revisionBump = 1_000_000_000;
+
+/** The only key that is written in the revision after the jump. */
+const markerKey = '/threemaster/restored';
+
 /** Returns the writes for a founding replica of a cluster that begins with data from elsewhere. */
-export function restoredLog(
-  owner: LogOwner,
-  membership: Membership,
-  keyValues: readonly KeyValue[],
-  marker: KeyValue,
-): readonly DiskWrite[] {
+export function restoredLog(owner: LogOwner, membership: Membership, inherited: InheritedState): readonly DiskWrite[] {
   const { base, hardState } = raftStart({ type: 'found', membership });
   // Index 1 is an empty store.
   const index = (base.index + 1) as LogIndex;
-  const snapshot = { ...base, index };
+  const term = Math.max(base.term, inherited.term) as Term;
+  const snapshot = { ...base, index, term };
   const unused = { segmentBytesMax: 0, snapshotEveryEntries: 0, snapshotEveryBytes: 0 };
-  const log = { ...owner, ...unused, segments: [], snapshot, hardState: { ...hardState, commit: index } };
-  const state = foreignState(snapshot, keyValues, marker);
+  const log = { ...owner, ...unused, segments: [], snapshot, hardState: { ...hardState, term, commit: index } };
+  const revision = (inherited.revision + revisionBump) as Revision;
+  const marker: KeyValue = {
+    key: markerKey,
+    value: new Uint8Array(0),
+    createRevision: revision,
+    modRevision: revision,
+    version: 1,
+    lease: noLease,
+  };
+  const keyValues = inherited.keyValues.filter(({ key }) => key !== markerKey);
+  const state = foreignState(snapshot, { keyValues, leases: inherited.leases }, marker);
   return [{ type: 'replace', file: snapshotFile(snapshot), chunks: state }, ...new DiskPlan(log).start()];
 }
 

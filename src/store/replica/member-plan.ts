@@ -7,7 +7,7 @@
  * election before it has applied the removal, too. So the leadership is transferred first.
  */
 import { membersOf } from '../raft/membership.ts';
-import type { ReplicaId } from '../raft/message.ts';
+import type { Membership, ReplicaId } from '../raft/message.ts';
 import type { MemberRequest, StoreRequest, StoreStatus } from './store-request.ts';
 
 type TransferRequest = Extract<StoreRequest, { readonly type: 'transferLeadership' }>;
@@ -30,6 +30,18 @@ const done: MemberStep = { type: 'done' };
 export function leaderAmong<Status extends StoreStatus>(statuses: readonly Status[]): Status | undefined {
   const leading = statuses.filter(({ role }) => role === 'leader');
   return leading.toSorted((left, right) => right.term - left.term)[0];
+}
+
+/** Returns the status of the replica that has applied the most entries. */
+export function furthestAmong<Status extends StoreStatus>(statuses: readonly Status[]): Status | undefined {
+  return statuses.toSorted((left, right) => right.applied - left.applied || right.term - left.term)[0];
+}
+
+/** Returns whether `replicas` can elect a leader. While the voters change, that takes a majority of the old ones, too. */
+export function areMajority(replicas: readonly ReplicaId[], { voters, votersOutgoing }: Membership): boolean {
+  const isMost = (all: readonly ReplicaId[]): boolean =>
+    all.filter((id) => replicas.includes(id)).length * 2 > all.length;
+  return isMost(voters) && (votersOutgoing.length === 0 || isMost(votersOutgoing));
 }
 
 /** Returns whether a replica has applied all entries that its leader has committed, or almost all. */

@@ -9,6 +9,7 @@ import { ByteWriter } from '../../base/byte-writer.ts';
 import { concatBytes, emptyBytes } from '../../base/bytes.ts';
 import { crc32c } from '../../base/hash.ts';
 import type { KeyValue } from '../mvcc/key-value.ts';
+import type { Lease } from '../mvcc/lease-table.ts';
 import { SnapshotExport } from '../mvcc/snapshot-export.ts';
 import { SnapshotImport } from '../mvcc/snapshot-import.ts';
 import { type SnapshotRecord, snapshotFormatVersion, writeRecord } from '../mvcc/snapshot-record.ts';
@@ -53,7 +54,7 @@ export class StateExport {
  */
 export function foreignState(
   metadata: SnapshotMetadata,
-  keyValues: readonly KeyValue[],
+  { keyValues, leases }: { readonly keyValues: readonly KeyValue[]; readonly leases: readonly Lease[] },
   marker: KeyValue,
 ): readonly Uint8Array[] {
   const { modRevision: revision } = marker;
@@ -63,6 +64,7 @@ export function foreignState(
     checksum = writeRecord(writer, record, checksum);
   };
   append({ type: 'header', formatVersion: snapshotFormatVersion, floor: revision, revision });
+  for (const lease of leases) append({ type: 'lease', lease });
   for (const keyValue of keyValues) append({ type: 'base', keyValue });
   append({ type: 'revision', versions: [marker] });
   append({ type: 'end' });

@@ -77,7 +77,7 @@ export interface ClusterStatus {
     readonly controllers: string | null;
     readonly scheduler: string | null;
   };
-  /** The term of the store's leader, or 0 without a leader. */
+  /** Of the store's leader. Without one, of the replica that has applied the most entries; 0 if none answers. */
   readonly term: number;
   readonly commitIndex: number;
   readonly revision: number;

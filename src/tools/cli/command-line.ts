@@ -4,7 +4,6 @@ import { Command, CommanderError, InvalidArgumentError, Option } from 'commander
 import { startOptions } from '../options/table.ts';
 import { wholeNumber } from './argument-forms.ts';
 import { addCompletionCommands } from './completion-commands.ts';
-import type { PlainCommand } from './control.ts';
 import { addDemo } from './demo-command.ts';
 import { addImageCommands } from './image-commands.ts';
 import type { Invocation } from './invocation.ts';
@@ -75,11 +74,15 @@ export function addCommands(program: Command, version: string, take: Take): void
   addLabCommands(lab, (request) => take({ type: 'lab', request }));
   const control = (name: string, description: string): Command =>
     common(program.command(name)).description(description);
-  const asControl = ({ name, output }: Common, command: PlainCommand): void =>
-    take({ type: 'control', name, output, command });
+  const asControl: TakeControl = ({ name, output }, command) => take({ type: 'control', name, output, command });
   addWatchingCommands(control, take);
   addFaultCommands(control, asControl);
   addMembershipCommands(control, asControl);
+  control('recover', 'make a new cluster of a surviving master, when the majority is lost for good; writes can be lost')
+    .option('--data-dir <folder>', 'the data directory of a cluster that does not run')
+    .action(({ name, output, dataDir }: Common & { readonly dataDir?: string }) =>
+      take({ type: 'recover', name, output, dataDirectory: dataDir ?? null }),
+    );
   addFaults(program, take);
   addSnapshot(program, asControl, take);
   addLockCommand(control, ({ name }, request) => take({ type: 'lock', name, request }));

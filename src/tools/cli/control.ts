@@ -39,6 +39,8 @@ export type ControlCommand =
   /** The answer has the name of the new master, as `member`. */
   | { readonly type: 'addMaster'; readonly learner?: true }
   | { readonly type: 'promoteMaster' | 'removeMaster'; readonly member: string }
+  /** The answer is a `RecoveryReport`. */
+  | { readonly type: 'recover' }
   /** `group` is null for a node without a group. The answer has the name of the node, as `member`. */
   | { readonly type: 'addNode'; readonly group: string | null }
   | { readonly type: 'removeNode'; readonly member: string }
@@ -102,6 +104,7 @@ function parseFields(fields: Record<string, unknown>): ParsedControlCommand {
       return { type: 'command', command: learner === true ? { type, learner } : { type } };
     case 'heal':
     case 'joinToken':
+    case 'recover':
     case 'stop':
       return { type: 'command', command: { type } };
     case 'kill':

@@ -86,7 +86,14 @@ export type Invocation =
       readonly type: 'control';
       readonly name: string;
       readonly output: OutputFormat;
-      readonly command: PlainCommand;
+      readonly command: Exclude<PlainCommand, { readonly type: 'recover' }>;
+    }
+  /** Makes a new cluster of a survivor. `dataDirectory` is null for the cluster of that name. */
+  | {
+      readonly type: 'recover';
+      readonly name: string;
+      readonly output: OutputFormat;
+      readonly dataDirectory: string | null;
     }
   /** Prints the status again whenever it changes. */
   | { readonly type: 'watchStatus'; readonly name: string; readonly output: OutputFormat }

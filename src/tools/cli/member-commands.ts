@@ -10,7 +10,7 @@ export interface Common {
 }
 
 export type AddCommand = (name: string, description: string) => Command;
-export type TakeControl = (options: Common, command: PlainCommand) => void;
+export type TakeControl = (options: Common, command: Exclude<PlainCommand, { readonly type: 'recover' }>) => void;
 
 const memberHelp = 'a master or node, or a part of one: master-0, node-2, master-0/apiserver';
 

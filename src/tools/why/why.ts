@@ -47,6 +47,9 @@ const whatWidthMax = 60;
 const unknown = 'unknown';
 const noStore = 'the store has no leader, so the cluster accepts no changes';
 
+const noStoreAdvice =
+  'The store needs a majority of the masters. `threemaster status` says which are missing, and what to do.';
+
 /** Returns the objects whose writes matter: the one in question, and those down to the one that has the cause. */
 export function subjectsOf(evidence: Evidence, target: Known): readonly Known[] {
   const problem = problemOf(evidence, target);
@@ -69,6 +72,7 @@ export function explain(evidence: Evidence, place: ObjectPlace, target: Known | 
   const notes = evidence.silent.map(
     (server) => `${server} does not answer, so the writes that it remembers are missing.`,
   );
+  if (!evidence.hasStore) notes.push(noStoreAdvice);
   const last = spent === null ? '' : spentText(spent);
   const text = [headline, ...tableOf(shown, new Set(steps.map(({ revision }) => revision))), ...notes, last]
     .filter((line) => line !== '')

@@ -45,6 +45,9 @@ test('health says ok; readiness only while the cache follows the store', () => {
   lost.universe.killThread('store');
   lost.settle(50);
   expect(lost.path('/livez').status).toBe(200);
+  lost.settle(4_000);
+  expect(lost.path('/readyz').status).toBe(500);
+  expect(lost.path('/readyz').body.text).toContain('[-]etcd failed: reason withheld\n[-]etcd-readiness failed');
 });
 
 test('/metrics/slis has the results of the health checks', () => {
@@ -109,6 +112,8 @@ test('health is told in a word, by its checks, or one check at a time', () => {
   const { text } = ask('/readyz', { verbose: '' }).body;
   expect(text.split('\n')).toEqual([
     '[+]ping ok',
+    '[+]etcd ok',
+    '[+]etcd-readiness ok',
     '[+]informer-sync ok',
     '[+]poststarthook/bootstrap-objects ok',
     '[+]poststarthook/rbac/bootstrap-roles ok',
@@ -119,7 +124,7 @@ test('health is told in a word, by its checks, or one check at a time', () => {
   const query = parseQuery('exclude=ping&exclude=mood&exclude=informer-sync&verbose');
   const some = harness.call({ type: 'nonResource', path: '/readyz', ...query, accept: '', credentials });
   expect(some.body.text).toMatch(
-    /^\[\+\]ping excluded: ok\n\[\+\]informer-sync excluded: ok\n.*\nwarn: .*: no matches for "mood"\nreadyz check passed\n$/s,
+    /^\[\+\]ping excluded: ok\n.*\[\+\]informer-sync excluded: ok\n.*\nwarn: .*: no matches for "mood"\nreadyz check passed\n$/s,
   );
   expect(ask('/readyz/informer-sync').body.text).toBe('ok');
   expect(ask('/readyz/mood').status).toBe(404);

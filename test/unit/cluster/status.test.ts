@@ -73,7 +73,8 @@ test('whoever is cut off or disturbed says so, and an old leader that is alone i
   const [one = '', other = ''] = cluster.masters().filter((name) => name !== former);
   await cluster.partition([former]);
   await cluster.disturb({ from: one, to: 'node-1', delayMinMs: 1 });
-  await cluster.sleep(1_000);
+  await cluster.waitForNewLeader(former);
+  await cluster.sleep(100);
   const { masters, nodes } = await cluster.status();
   expect(named(masters, former)).toMatchObject({ ready: false, trouble: null, cutOffFrom: ['*'] });
   expect(named(masters, one)).toMatchObject({ ready: true, cutOffFrom: [former], disturbedWith: ['node-1'] });
@@ -90,13 +91,22 @@ test('whoever is cut off or disturbed says so, and an old leader that is alone i
 
 test('a cluster without its majority still tells its status, soon, and says what is missing', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 3 }, masters: 3, nodes: 1 });
+  const revision = await cluster.store.revision({ replica: 'master-2/store' });
+  expect((await cluster.status()).notes).toEqual([]);
   await cluster.kill('master-0');
   await cluster.kill('master-1');
   await cluster.sleep(2_000);
   const askedAtMs = cluster.nowMs();
   const status = await cluster.status();
   expect(cluster.nowMs() - askedAtMs).toBeLessThan(2_500);
-  expect(status).toMatchObject({ ready: false, missing: 'the store has no leader', leader: null, term: 0 });
+  expect(status).toMatchObject({ ready: false, missing: 'the store has no leader', leader: null, term: 2 });
+  expect(status.revision).toBeGreaterThanOrEqual(revision);
+  expect(named(status.masters, 'master-2')).toMatchObject({ ready: false, trouble: 'the store has no leader' });
+  expect(status.notes).toEqual([
+    expect.stringMatching(
+      /master-2 has the data up to revision [1-9]\d+\. Restart or resume master-0 or master-1\. .* recover /,
+    ),
+  ]);
   expect(status.leaders).toEqual({ store: null, controllers: null, scheduler: null });
   expect(named(status.masters, 'master-0')?.threads.every(({ state }) => state === 'down')).toBe(true);
 });

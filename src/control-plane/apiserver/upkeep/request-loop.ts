@@ -81,6 +81,11 @@ export class Requests {
     return effects;
   }
 
+  /** True if every call has been answered. Streams do not count. */
+  get isIdle(): boolean {
+    return this.#calls.size === 0;
+  }
+
   /** Cancels a request whose sender has disconnected. */
   cancel(request: RequestId): readonly Effect[] {
     const call = this.#calls.get(request);

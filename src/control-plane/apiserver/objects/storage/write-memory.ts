@@ -40,6 +40,8 @@ interface Moment {
 }
 
 const refusalLengthMax = 1_000;
+/** A revision that arrives this long after it was written has been held up. */
+const lateArrivalMs = 500;
 const nothing: WriteCause = { revisions: [] };
 
 export class WriteMemory {
@@ -54,8 +56,12 @@ export class WriteMemory {
     this.#moments.push({ revision, wallMs });
   }
 
-  /** Returns when a revision arrived; null if that was before the first moment that is remembered. */
-  timeOf(revision: number): number | null {
+  /**
+   * Returns when a revision arrived; null if that was before the first moment that is remembered. `writtenMs` is when
+   * it existed according to another API server. That time counts if it lies in a silence before the arrival, as when
+   * this master was cut off. Otherwise it is ignored, because the other clock can be wrong.
+   */
+  timeOf(revision: number, writtenMs: number = Number.POSITIVE_INFINITY): number | null {
     const first = this.#moments.at(0);
     if (first === undefined || revision <= first.revision) return null;
     let low = 0;
@@ -66,7 +72,11 @@ export class WriteMemory {
       else high = middle;
     }
     const found = this.#moments.at(low) as Moment;
-    return found.revision < revision ? null : found.wallMs;
+    if (found.revision < revision) return null;
+    const lateMs = found.wallMs - lateArrivalMs;
+    if (writtenMs >= lateMs) return found.wallMs;
+    while (low > 0 && (this.#moments.at(low) as Moment).wallMs >= lateMs) low -= 1;
+    return writtenMs >= (this.#moments.at(low) as Moment).wallMs - lateArrivalMs ? writtenMs : found.wallMs;
   }
 
   /** Remembers a write that the store has accepted. */

@@ -16,18 +16,20 @@ interface Check {
 }
 
 const ping: Check = { name: 'ping', isPassed: () => true };
-/** An API server is alive if it answers. It is ready if its cache follows the store. */
+const hasStore: Check['isPassed'] = ({ contact, stamp }) => !contact.isSilent(stamp.monotonicMs);
+/** These pass when the API server has started, whatever becomes of the store afterwards. */
+const startChecks: readonly Check[] = [
+  { name: 'informer-sync', isPassed: ({ cache }) => cache.isSynced },
+  { name: 'poststarthook/bootstrap-objects', isPassed: ({ isBootstrapped }) => isBootstrapped },
+  { name: 'poststarthook/rbac/bootstrap-roles', isPassed: ({ hasRights }) => hasRights },
+];
+/** An API server is alive if it answers. It is ready if its cache follows a store that has a majority. */
 const checksByRoot: ReadonlyMap<string, readonly Check[]> = new Map([
   ['healthz', [ping]],
   ['livez', [ping]],
   [
     'readyz',
-    [
-      ping,
-      { name: 'informer-sync', isPassed: ({ cache }) => cache.isSynced },
-      { name: 'poststarthook/bootstrap-objects', isPassed: ({ isBootstrapped }) => isBootstrapped },
-      { name: 'poststarthook/rbac/bootstrap-roles', isPassed: ({ hasRights }) => hasRights },
-    ],
+    [ping, { name: 'etcd', isPassed: hasStore }, { name: 'etcd-readiness', isPassed: hasStore }, ...startChecks],
   ],
 ]);
 
@@ -36,7 +38,7 @@ export function isHealthPath(path: string): boolean {
 }
 
 export function readinessOf(environment: RequestEnvironment): ApiServerReadiness {
-  const isReady = checksByRoot.get('readyz')?.every(({ isPassed }) => isPassed(environment)) ?? false;
+  const isReady = startChecks.every(({ isPassed }) => isPassed(environment));
   const { contact, replicas, stamp } = environment;
   return { isReady, isAtLeader: replicas.isPreferredLeading, hasStore: !contact.isLost(stamp.monotonicMs) };
 }

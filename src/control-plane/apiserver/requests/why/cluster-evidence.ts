@@ -32,6 +32,7 @@ export function evidenceOf(environment: RequestEnvironment, gathered: Gathered):
   const kinds = new Map<string, StoredResource>();
   for (const stored of catalog.stored()) kinds.set(`${stored.info.group}/${stored.info.kind}`, stored);
   const events = catalog.mustServe(eventKind).stored;
+  const accepted = gathered.writes.filter(({ action }) => action !== 'refused');
   const children = new Map<string, readonly Known[]>();
   const eventsByName = new Map<string, ReadonlyMap<string, readonly CacheEntry[]>>();
   return {
@@ -72,7 +73,7 @@ export function evidenceOf(environment: RequestEnvironment, gathered: Gathered):
         .map(toldBy)
         .sort((left, right) => left.firstRevision - right.firstRevision);
     },
-    timeOf: (revision) => memory.timeOf(revision),
+    timeOf: (revision) => memory.timeOf(revision, accepted.find((write) => write.revision >= revision)?.wallMs),
   };
 }
 

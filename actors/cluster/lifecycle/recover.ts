@@ -1,0 +1,107 @@
+/** Recovers a cluster that has lost its majority, while it runs or in its data directory; see membership/recovery.ts. */
+import { resolve } from 'node:path';
+import { must } from '../../../src/base/assert.ts';
+import type { RecoveryReport } from '../../../src/tools/cli/recovery.ts';
+import { isNoSpace } from '../../io/disk/no-space.ts';
+import { fullMessage, mastersIn, persistentFolder } from '../folder/data-folder.ts';
+import { replicaFilesIn } from '../folder/replica-files.ts';
+import { Roster } from '../folder/roster.ts';
+import { replaceMasters } from '../membership/recovery.ts';
+import { RecoveryError } from '../membership/recovery-error.ts';
+import { ClusterOptionsError } from '../options/options.ts';
+import { storePath } from '../topology/names.ts';
+import type { ThreadDesign } from '../topology/topology.ts';
+import type { RunningCluster } from './running-cluster.ts';
+
+/**
+ * Does the same as `cluster.recover` for a cluster that does not run. The survivors are the masters whose logs are
+ * whole. Rejects with RecoveryError if they are a majority or if there is none, and with ClusterOptionsError if the
+ * directory has no cluster or is in use.
+ */
+export async function recoverDataDirectory(dataDirectory: string): Promise<RecoveryReport> {
+  if (typeof dataDirectory !== 'string' || (await mastersIn(dataDirectory)) === null) {
+    throw new ClusterOptionsError(`expected the data directory of a cluster, but ${String(dataDirectory)} is none`);
+  }
+  const path = resolve(dataDirectory);
+  const folder = await persistentFolder(path);
+  try {
+    const roster = new Roster(must(folder.roster, 'a founded cluster has masters'), folder.saveRoster);
+    const place = { clusterId: folder.clusterId, files: replicaFilesIn(path), dataDirectory: path };
+    return await replaceMasters({ ...place, roster, candidates: roster.replicas() });
+  } catch (error) {
+    throw isNoSpace(error) ? new ClusterOptionsError(fullMessage(path)) : error;
+  } finally {
+    await folder.keepReserve();
+    await folder.cleanUp();
+  }
+}
+
+/** See Cluster.recover. */
+export async function recoverRunning(cluster: RunningCluster): Promise<RecoveryReport> {
+  const { options, roster, fabric } = cluster.parts;
+  if (options.etcd !== null) throw new ClusterOptionsError('the data are in an etcd: recover that with its own tools');
+  const report = await cluster.masters.inTurn(async () => {
+    const former = roster.record.masters.map(({ name }) => name);
+    const committed = await endOldCluster(cluster);
+    await startNewCluster(cluster, committed.master, former);
+    for (const name of former) cluster.reports.emit({ type: 'masterRemoved', wallMs: fabric.wallMs(), name });
+    cluster.reports.emit({ type: 'masterAdded', wallMs: fabric.wallMs(), name: committed.master });
+    return committed;
+  });
+  await cluster.status.withoutNodes().untilReady(() => {});
+  return report;
+}
+
+/** Ends the old masters, and replaces them in the roster. If that fails, starts the survivors again. */
+async function endOldCluster({ parts, status, faults, reports }: RunningCluster): Promise<RecoveryReport> {
+  const { options, roster, assembly, clusterId, replicaFiles: files, designMaster } = parts;
+  const { names: survivors, areMajority } = await status.survivors(await status.storeStatuses());
+  if (areMajority) {
+    throw new RecoveryError(
+      'hasQuorum',
+      `there is nothing to recover: a majority of the masters runs (${survivors.join(', ')}). If they cannot reach each other, heal the network`,
+    );
+  }
+  const old = roster.replicas().filter((name) => assembly.holds(storePath(name)));
+  let planned: readonly ThreadDesign[] = [];
+  // A majority that came back now would acknowledge writes that the new cluster lacks.
+  for (const name of old) faults.retiring.add(name);
+  try {
+    for (const name of old) await faults.kill(name);
+    const report = await replaceMasters({
+      roster,
+      clusterId,
+      files,
+      candidates: survivors.length > 0 ? survivors : old,
+      dataDirectory: options.dataDirectory,
+      quotaBytes: options.store.quotaBytes,
+      beforeCommit: (master) => {
+        planned = Object.values(designMaster(master)).flat();
+        for (const design of planned) assembly.plan(design);
+      },
+    });
+    reports.log('masters', 'warn', report.text, {});
+    return report;
+  } catch (error) {
+    faults.retiring.clear();
+    await assembly.removeDesigns(planned);
+    for (const name of survivors) await faults.restart(name);
+    throw error;
+  } finally {
+    faults.retiring.clear();
+  }
+}
+
+async function startNewCluster({ parts, faults }: RunningCluster, master: string, former: readonly string[]) {
+  const { assembly, designMaster, listeners } = parts;
+  for (const name of former) {
+    await assembly.removeDesigns(Object.values(designMaster(name)).flat());
+    await listeners.close(name);
+  }
+  try {
+    await faults.restart(master);
+    await listeners.open(master);
+  } finally {
+    await assembly.reconfigure('replicas', 'masters');
+  }
+}

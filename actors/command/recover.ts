@@ -1,0 +1,35 @@
+/** `threemaster recover`: makes a new cluster of a master that has outlived the majority. */
+import { resolve } from 'node:path';
+import { quoted } from '../../src/base/shell-word.ts';
+import type { Invocation } from '../../src/tools/cli/invocation.ts';
+import type { RecoveryReport } from '../../src/tools/cli/recovery.ts';
+import { recoverDataDirectory } from '../cluster/lifecycle/recover.ts';
+import { CommandError } from './command-error.ts';
+import { ask, mustRead, type Surroundings } from './control.ts';
+import { printResult } from './terminal.ts';
+
+/** Returns the exit code. */
+export async function recoverCluster(
+  surroundings: Surroundings,
+  { name, dataDirectory, output }: Extract<Invocation, { readonly type: 'recover' }>,
+): Promise<number> {
+  const { terminal, command } = surroundings;
+  const folder = dataDirectory === null ? await folderIfStopped(surroundings, name) : resolve(dataDirectory);
+  const report =
+    folder === null
+      ? ((await ask(surroundings, name, { type: 'recover' })) as RecoveryReport)
+      : await recoverDataDirectory(folder);
+  const start =
+    folder === null ? [] : [`Start the cluster with: ${command} start --name ${name} --data-dir ${quoted(folder)}`];
+  const text = [report.text, ...start, `Add more masters with: ${command} add-master --name ${name}`].join('\n');
+  printResult(terminal, output, text, { name, ok: true, ...report });
+  return 0;
+}
+
+/** Resolves with the data directory of a cluster, or with null if the cluster runs. */
+async function folderIfStopped({ home }: Surroundings, name: string): Promise<string | null> {
+  const { state, dataDirectory } = home.summaryOf(name, await mustRead(home, name));
+  if (state === 'running') return null;
+  if (dataDirectory !== null) return dataDirectory;
+  throw new CommandError(`cluster ${name} does not run and has no data directory, so there is nothing to recover`);
+}
