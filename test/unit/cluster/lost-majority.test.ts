@@ -120,12 +120,12 @@ test.each(Array.from({ length: seeds }, (_, seed) => seed))(
     await cluster.sleep(random.integer(20, 60));
     await kill(cluster, ...lost.slice(1));
     await writing;
-    const recovery = cluster.recover();
+    const recovery = cluster.recover().catch((error: RecoveryError) => error.code ?? error.message);
     for (let kills = 0; kills < 3; kills += 1) {
       await cluster.sleep(random.pick([1, 10, 400]) * random.fraction());
       await cluster.restart(random.pick([...lost, survivor, 'master-3', 'master-3'])).catch(() => {});
     }
-    const outcome = await recovery.catch((error: RecoveryError) => error.code);
+    const outcome = await recovery;
     // A lost master can be back before the recovery has begun.
     expect(outcome === 'hasQuorum' || cluster.masters().join() === 'master-3', String(outcome)).toBe(true);
     await cluster.ready();
