@@ -12,9 +12,9 @@ import { snapshotFile } from '../../../src/store/etcd/snapshot-file.ts';
 import { type KeyValue, type LeaseId, noLease, type Revision } from '../../../src/store/mvcc/key-value.ts';
 import { rangeQuery } from '../../../src/store/mvcc/transaction.ts';
 import { furthestAmong } from '../../../src/store/replica/member-plan.ts';
+import type { StoreStatus } from '../../../src/store/replica/store-request.ts';
 import { prepareOutputFile } from '../../io/output-file.ts';
 import { ClusterOptionsError } from '../options/options.ts';
-import type { StatusReader } from '../reports/status.ts';
 import { storePath } from '../topology/names.ts';
 import type { StoreClient } from './store-client.ts';
 
@@ -31,7 +31,7 @@ export interface SavedSnapshot {
 
 interface SnapshotSources {
   readonly store: StoreClient;
-  readonly status: StatusReader;
+  readonly status: { storeStatuses(): Promise<readonly (StoreStatus & { readonly name: string })[]> };
 }
 
 const keysPerRead = 500;

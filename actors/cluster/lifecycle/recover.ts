@@ -1,4 +1,4 @@
-/** Recovers a cluster that has lost its majority, while it runs or in its data directory; see membership/recovery.ts. */
+/** Recovers a cluster that has lost its majority, while it runs or in its data directory. */
 import { resolve } from 'node:path';
 import { must } from '../../../src/base/assert.ts';
 import type { RecoveryReport } from '../../../src/tools/cli/recovery.ts';

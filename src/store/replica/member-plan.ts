@@ -37,7 +37,7 @@ export function furthestAmong<Status extends StoreStatus>(statuses: readonly Sta
   return statuses.toSorted((left, right) => right.applied - left.applied || right.term - left.term)[0];
 }
 
-/** Returns whether `replicas` can elect a leader. While the voters change, that takes a majority of the old ones, too. */
+/** Returns whether `replicas` can elect a leader. While the voters change, most of the old ones must agree. */
 export function areMajority(replicas: readonly ReplicaId[], { voters, votersOutgoing }: Membership): boolean {
   const isMost = (all: readonly ReplicaId[]): boolean =>
     all.filter((id) => replicas.includes(id)).length * 2 > all.length;
