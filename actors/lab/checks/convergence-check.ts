@@ -243,17 +243,18 @@ export class ConvergenceCheck {
 function coreOf(cluster: Cluster): Core {
   const { faults, parts } = runningOf(cluster);
   const { roster, options } = parts;
-  const masters = cluster.masters();
+  const [masters, nodes] = [cluster.masters(), cluster.nodes()];
   return findCore({
     masters,
     voters: masters.filter((master) => !beganAsLearner(cluster, master)),
     // With an etcd, any master is enough.
     possibleVoters: options.etcd === null ? roster.replicas() : [],
-    nodes: cluster.nodes(),
+    nodes,
     rules: faults.rules(),
     isImpaired: (member) => faults.stopsClients || faults.refusesWrites || faults.isImpaired(member),
     isStopped: (path) => faults.isStopped(path),
-    partsOf: (member) => (member === 'main' ? [member] : faults.partsOf(member)),
+    // A master that joins or leaves may have no actors.
+    partsOf: (member) => (masters.includes(member) || nodes.includes(member) ? faults.partsOf(member) : [member]),
   });
 }
 

@@ -39,3 +39,9 @@ test('a node is dead only if no master can hear from it', () => {
     'dead',
   ]);
 });
+
+test('a master that leads with the only other voter it reaches leaves the rest without service', () => {
+  const all = [...masters, 'master-3', 'master-4'];
+  const rules = ['master-1', 'master-3', 'master-4'].map((to) => ({ from: 'master-2', to, drop: 1 }));
+  expect(coreWith([], { masters: all, possibleVoters: all, rules }).masters).toEqual(['master-0']);
+});

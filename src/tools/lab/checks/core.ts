@@ -19,7 +19,7 @@ export interface Troubles {
 export type NodeHealth = 'live' | 'dead' | 'unsure';
 
 export interface Core {
-  /** The masters that every majority without faults can reach. Empty if there is no such majority. */
+  /** The masters of a majority without faults that every possible leader reaches. */
   readonly masters: readonly string[];
   readonly nodes: ReadonlyMap<string, NodeHealth>;
   readonly isWhole: boolean;
@@ -40,12 +40,13 @@ export function findCore(troubles: Troubles): Core {
   const hasMajority = (group: readonly string[]): boolean =>
     group.filter((master) => voters.includes(master)).length >
     possibleVoters.filter((master) => !group.includes(master)).length;
-  const majorities = groups.filter(hasMajority);
-  // In a partial partition, any of the majorities may have the leader, which serves only those that it reaches.
-  const isInAll = (master: string): boolean =>
-    majorities.every((group) => group.every((each) => isLinked(each, master)));
-  const able = [...new Set(majorities.flat())];
-  const core = able.filter(isInAll);
+  const able = [...new Set(groups.filter(hasMajority).flat())];
+  // In a partial partition, a leader serves only the masters that it reaches.
+  const mayLead = (master: string): boolean =>
+    possibleVoters.filter((other) => isLinked(master, other)).length >
+    voters.filter((other) => !isLinked(master, other)).length;
+  const leaders = masters.filter(mayLead);
+  const core = able.filter((master) => leaders.every((leader) => isLinked(master, leader)));
   const healthOf = (node: string): NodeHealth => {
     const kubelet = `${node}/kubelet`;
     if (isStopped(kubelet) || masters.every((master) => isCut(rules, kubelet, `${master}/apiserver`))) return 'dead';
