@@ -33,8 +33,8 @@ export function normalized(response: Response): Response {
 }
 
 /**
- * Returns the fields and times of managedFields, by their places. Entries are sorted by their times in whole seconds, so
- * their order depends on the moment of a request. The time of an entry that `others` lacks is left out.
+ * Returns the fields and times of managedFields, by their places. Entries are sorted by their times in whole seconds,
+ * so their order depends on the moment of a request. The time of an entry that `others` lacks is left out.
  */
 function ownedFields(entries: readonly Tree[], others: readonly Tree[]): Tree {
   const nameOf = ({ manager, operation, subresource, apiVersion }: Tree): string =>

@@ -58,6 +58,14 @@ export const listedDifferences: readonly ListedDifference[] = [
       place.endsWith('internalTrafficPolicy') && lastState(request, earlier)?.spec?.type === 'ExternalName',
   },
   {
+    title: 'Reads at a recent resourceVersion',
+    reason:
+      'They are answered at once. The cache of Kubernetes can stay behind while a resource has no changes, and answers 504.',
+    matches: ({ request, real }) =>
+      request.query?.resourceVersion === '$resourceVersion' &&
+      String(real).startsWith('504 Timeout: Too large resource'),
+  },
+  {
     title: 'Resizing a container with claims',
     reason: 'It works. Version 1.34 loses the claims while it compares the containers, and refuses every such resize.',
     matches: ({ request, real }, earlier) =>
@@ -239,8 +247,11 @@ export const listedDifferences: readonly ListedDifference[] = [
   {
     title: 'List items without their key',
     reason: 'Their fields get owners. Kubernetes drops all managedFields of an object with such an item.',
-    matches: ({ place, real, ours }) =>
-      place.endsWith('.managedFields') && real === undefined && JSON.stringify(ours).includes('"k:{}"'),
+    matches: ({ request, place, real, ours }) =>
+      place.endsWith('.managedFields') &&
+      real === undefined &&
+      (JSON.stringify(ours).includes('"k:{}"') ||
+        request.body?.status?.conditions?.some?.((condition: Tree) => condition?.type === undefined) === true),
   },
   {
     title: 'Extended resources of nodes',

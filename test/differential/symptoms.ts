@@ -120,7 +120,7 @@ export function hasEmptyListInItem({ path, body, edits = [] }: Request): boolean
   return !isCustom(path) && allPaths(sent).some((place) => isInItem(place) && isEmptyList(place));
 }
 
-/** Returns whether only the real server breaks a rule that compares an optional `oldSelf` with formats or open fields. */
+/** Returns whether only the real server breaks a rule with an optional `oldSelf` that has formats or open fields. */
 export function isAboutOptionalOld({ request, place, real }: Difference, earlier: readonly Exchange[]): boolean {
   if (place !== 'cause' || real === undefined || request.method === 'POST' || real.includes(' in body ')) return false;
   const definition = earlier.findLast(({ ours }) => ours.body?.kind === 'CustomResourceDefinition')?.ours.body;

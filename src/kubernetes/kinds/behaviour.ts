@@ -39,8 +39,11 @@ export const allMetadata: readonly ClientMetadata[] = [
 ];
 
 export interface KindBehaviour<T extends KubeObject> {
-  /** Whether metadata.generation counts the changes of the desired state. `fixed` means that it is always 1. */
-  readonly hasGeneration?: boolean | 'fixed';
+  /**
+   * Whether metadata.generation counts the changes of the desired state. `fixed` means that it is always 1, and
+   * `fromUpdates` that a new object does not get one.
+   */
+  readonly hasGeneration?: boolean | 'fixed' | 'fromUpdates';
   /** Metadata that counts as a part of the desired state. */
   readonly countedMetadata?: readonly ClientMetadata[];
   /**

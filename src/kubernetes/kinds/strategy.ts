@@ -115,7 +115,8 @@ export class KindStrategy {
   prepareForCreate(object: AnyObject, facts: CreationFacts): void {
     const metadata = object.metadata as Mutable<ObjectMeta>;
     fillMetadata(object, facts);
-    if (this.#behaviour.hasGeneration !== undefined) metadata.generation = 1;
+    const { hasGeneration } = this.#behaviour;
+    if (hasGeneration === true || hasGeneration === 'fixed') metadata.generation = 1;
     if (hasStatus(this.info) && this.#behaviour.keepsStatusOnCreate !== true && object.status !== undefined) {
       (object as Mutable<AnyObject>).status = {};
     }
@@ -219,7 +220,7 @@ export class KindStrategy {
    */
   #countGeneration(object: AnyObject, old: AnyObject): void {
     const { hasGeneration, countedMetadata = [] } = this.#behaviour;
-    if (hasGeneration !== true) return;
+    if (hasGeneration !== true && hasGeneration !== 'fromUpdates') return;
     const isStatusApart = hasStatus(this.info);
     // In a custom resource, an empty or null field differs from an absent one.
     const equal = this.#behaviour.comparesValues === true ? equalJson : equalSemantic;

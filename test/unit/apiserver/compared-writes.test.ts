@@ -272,3 +272,23 @@ test('the port of an Ingress backend has one owner', () => {
   const { body } = harness.create('networking.k8s.io/v1/default/ingresses', { ...named, spec });
   expect(body.metadata.managedFields[0].fieldsV1['f:spec']['f:defaultBackend']['f:service']['f:port']).toEqual({});
 });
+
+test('one true condition of a repeated type completes a Job', () => {
+  const jobs = 'batch/v1/default/jobs';
+  harness.create(jobs, { ...named, spec: { template: { spec: { containers, restartPolicy: 'Never' } } } });
+  const conditions = [
+    { type: 'SuccessCriteriaMet', status: 'True' },
+    { type: 'Complete', status: 'Unknown' },
+    { type: 'Complete', status: 'True' },
+  ];
+  const status = { conditions, startTime: '2020-01-02T00:00:00Z', completionTime: '2020-01-02T00:00:00Z' };
+  expect(harness.patch(`${jobs}/a/status`, 'merge', { status }).status).toBe(200);
+});
+
+test('a new CSIDriver keeps the generation that it was sent with', () => {
+  const { body } = harness.create('storage.k8s.io/v1/-/csidrivers', {
+    metadata: { name: 'a', generation: 5 },
+    spec: {},
+  });
+  expect(body.metadata.generation).toBe(5);
+});

@@ -4,8 +4,8 @@
  */
 
 import { at, child, duplicate, type FieldError, invalid, notSupported } from '../../api/field-error.ts';
-import { type Mutable, setDefault } from '../../api/json/json.ts';
-import type { KubeObject, ObjectMeta } from '../../api/object-meta.ts';
+import { setDefault } from '../../api/json/json.ts';
+import type { KubeObject } from '../../api/object-meta.ts';
 import type { KindBehaviour } from '../behaviour.ts';
 import { checkedChoice, checkedImmutable } from '../field-checks.ts';
 
@@ -37,11 +37,7 @@ const updatePeriodSecondsMin = 10;
 
 export const csiDriverBehaviour: KindBehaviour<CSIDriver> = {
   needsVersion: true,
-  hasGeneration: true,
-  prepareForCreate({ metadata }) {
-    // Kubernetes counts the changes of a driver from zero.
-    delete (metadata as Mutable<ObjectMeta>).generation;
-  },
+  hasGeneration: 'fromUpdates',
   setDefaults({ spec }, features) {
     if (spec === undefined) return;
     setDefault(spec, 'attachRequired', true);

@@ -4,7 +4,7 @@
  */
 
 import { at, child, duplicate, type FieldError, invalid, invalidWhole, required } from '../../api/field-error.ts';
-import { findCondition, isConditionTrue } from '../condition.ts';
+import { findCondition } from '../condition.ts';
 import { checkedCounts, checkedImmutable } from '../field-checks.ts';
 import { firstCommon, indexesComplaint, parseIndexes } from './indexes.ts';
 import type { Job, JobSpec, JobStatus } from './types.ts';
@@ -49,7 +49,7 @@ function validateUncounted({ uncountedTerminatedPods: uncounted = {} }: JobStatu
 }
 
 function validateConditions({ successPolicy }: JobSpec, { conditions }: JobStatus): FieldError[] {
-  const has = (type: string): boolean => isConditionTrue(conditions, type);
+  const has = (type: string): boolean => holds(conditions, type);
   const complaints = [
     ...contradictions
       .filter(([first, second]) => has(first) && has(second))
@@ -67,7 +67,7 @@ function validateConditions({ successPolicy }: JobSpec, { conditions }: JobStatu
 /** Validates the times, and that a finished Job has no pods. */
 function validateEnd(spec: JobSpec, status: JobStatus): FieldError[] {
   const { conditions, startTime, completionTime, active = 0, ready, terminating = 0 } = status;
-  const isComplete = isConditionTrue(conditions, 'Complete');
+  const isComplete = holds(conditions, 'Complete');
   const path = 'status.completionTime';
   const errors =
     ready !== undefined && ready > active
@@ -81,7 +81,7 @@ function validateEnd(spec: JobSpec, status: JobStatus): FieldError[] {
     if (completionTime < (startTime ?? ''))
       errors.push(invalid(path, completionTime, 'must be equal to or after `startTime`'));
   }
-  if (!isComplete && !isConditionTrue(conditions, 'Failed')) return errors;
+  if (!isComplete && !holds(conditions, 'Failed')) return errors;
   for (const [name, count] of Object.entries({ active, terminating })) {
     if (count > 0) errors.push(invalid(child('status', name), count, `${name}>0 is invalid for finished job`));
   }
@@ -127,7 +127,7 @@ function validateProgress(spec: JobSpec, status: JobStatus, former: JobStatus): 
   const [has, had] = [status, former].map(
     ({ conditions }) =>
       (type: string) =>
-        isConditionTrue(conditions, type),
+        holds(conditions, type),
   ) as [Has, Has];
   const errors = ['Failed', 'Complete', 'FailureTarget', 'SuccessCriteriaMet']
     .filter((type) => had(type) && !has(type))
@@ -154,3 +154,8 @@ function validateProgress(spec: JobSpec, status: JobStatus, former: JobStatus): 
 }
 
 type Has = (type: string) => boolean;
+
+/** The conditions of a Job can repeat a type. One that is true is enough. */
+function holds(conditions: JobStatus['conditions'], type: string): boolean {
+  return conditions?.some((condition) => condition.type === type && condition.status === 'True') === true;
+}

@@ -205,6 +205,9 @@ function validatePolicies(spec: ServiceSpec, features: Features): FieldError[] {
     const detail = "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'";
     errors.push(invalid('spec.healthCheckNodePort', spec.healthCheckNodePort, detail));
   }
+  if (spec.healthCheckNodePort && needsHealthPort(spec)) {
+    errors.push(...checkedPort('spec.healthCheckNodePort', spec.healthCheckNodePort));
+  }
   if (internalTrafficPolicy !== undefined && !policies.includes(internalTrafficPolicy)) {
     errors.push(notSupported('spec.internalTrafficPolicy', internalTrafficPolicy, policies));
   }
