@@ -5,6 +5,7 @@ import { listenToFaults } from './inject.ts';
 import { listenToMasters, showCluster, showMasters } from './masters.ts';
 import { showNodes } from './nodes.ts';
 import { listenToObjects } from './objects.ts';
+import { listenToPartition, showPartitionChoices } from './partition.ts';
 import { listenToRates } from './rates.ts';
 import { say } from './requests.ts';
 import { addHappenings, clearHappenings, drawLanes } from './timeline.ts';
@@ -24,6 +25,7 @@ function draw(): void {
   isDrawing = false;
   if (cluster !== null) showCluster(cluster);
   showMasters(names().flatMap((name) => masters.get(name) ?? []));
+  showPartitionChoices(names());
   showNodes(nodes);
 }
 
@@ -75,6 +77,7 @@ setInterval(() => {
   if (!document.hidden) drawLanes(names());
 }, lanesMs);
 listenToMasters();
+listenToPartition();
 listenToRates();
 connect();
 listenToFaults().catch((error: unknown) => say(String(error)));
