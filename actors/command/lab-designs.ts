@@ -1,7 +1,6 @@
 /** `threemaster lab compare` with designs: runs them under the same load and faults, and prints a row for each. */
 
 import { readStrictYaml } from '../../src/kubernetes/api/yaml/yaml-text.ts';
-import type { FaultRule } from '../../src/runtime/host/faults.ts';
 import type { DesignsRequest } from '../../src/tools/cli/lab-commands.ts';
 import type { LabSetup } from '../../src/tools/cli/lab-setup.ts';
 import { progressLine } from '../../src/tools/cli/progress-line.ts';
@@ -48,7 +47,7 @@ function designOf(setup: LabSetup): Design {
 }
 
 /** Returns the rules for the delay between the masters of a set-up. */
-export function delayedLinks({ masters, delayMs, delayMaxMs = delayMs }: LabSetup): readonly FaultRule[] {
+export function delayedLinks({ masters, delayMs, delayMaxMs = delayMs }: LabSetup): NonNullable<Design['links']> {
   const names = Array.from({ length: delayMaxMs === 0 ? 0 : masters }, (_, index) => masterName(index));
   return names.flatMap((from) => names.map((to) => ({ from, to, delayMinMs: delayMs, delayMaxMs })));
 }

@@ -160,6 +160,7 @@ function problemOf(name: keyof TimingOptions, value: number, min: number, max: n
 
 /** Adds the given settings of Raft, or returns why they do not fit together. */
 export function withRaftSettings(timing: TimingProfile, given: Partial<RaftSettings>): TimingProfile | string {
+  if ([given.preVote, given.checkQuorum, given.readMode].every((value) => value === undefined)) return timing;
   const { preVote = true, checkQuorum = true, readMode = 'readIndex' } = given;
   if (readMode === 'lease' && !checkQuorum)
     return "readMode 'lease' needs checkQuorum: without it, followers vote for others while their leader has its lease";

@@ -1,10 +1,10 @@
 /** The configurations for a comparison, as users write them. */
 import { expect, test } from 'vitest';
-import { labSetup } from '../../../src/tools/cli/lab-setup.ts';
+import { labSetups } from '../../../src/tools/cli/lab-setup.ts';
 
 test('a set-up has timings, learners and regions', () => {
   const text = 'masters=5,learners=2,heartbeat=20,election=100,lease=1,regions=eu/us-east,rtt=eu:us-east:80';
-  expect(labSetup(text)).toEqual({
+  expect(labSetups(text)[0]).toEqual({
     name: text,
     masters: 5,
     learners: 2,
@@ -19,9 +19,9 @@ test('a set-up has timings, learners and regions', () => {
 test.each([
   ['masters=3,region=eu', 'Must be one or more settings'],
   ['masters=3,learners=3', 'Must be a whole number from 0 to 2'],
-  ['regions=eu/eu', 'different names'],
+  ['regions=eu/US', 'lower-case letters'],
   ['regions=eu/us,rtt=eu:us', 'two regions and the milliseconds'],
   ['regions=eu/us,rtt=eu:us:far', 'Must be a whole number from 0 to 60000'],
 ])('%s is refused', (text, message) => {
-  expect(() => labSetup(text)).toThrow(message);
+  expect(() => labSetups(text)).toThrow(message);
 });

@@ -48,7 +48,7 @@ test('a story has the messages about the violation, and says who got no answer',
     expect.stringContaining('Messages by number and time'),
     ' 1  0.0010 s  client          > master-0/store  put seat/1 = ann',
     ' 2  0.0020 s  master-0/store  > master-1/store  append seat/1 = ann (and 1 more)',
-    '    0.0030 s  master-0                          killed; the client gets no answer to 1',
+    '    0.0030 s  master-0                          killed; client gets no answer to 1',
     ' 4  0.0040 s  client          > master-1/store  put seat/2 = ann',
     ' 5  0.0050 s  master-1/store  > client          answer to 4',
   ]);

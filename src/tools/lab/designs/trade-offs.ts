@@ -1,4 +1,4 @@
-/** Draws the figures that pull against each other, side by side: a dot for each design, with the range of its margin. */
+/** Draws the main figures side by side: a dot for each design, with the range of its margin. */
 import { escapeHtml, seriesColors } from '../page/html.ts';
 import { durationText } from '../page/time-scale.ts';
 import type { DesignRow, Figure } from './figures.ts';
