@@ -292,3 +292,7 @@ test('a new CSIDriver keeps the generation that it was sent with', () => {
   });
   expect(body.metadata.generation).toBe(5);
 });
+
+test('the data of a ControllerRevision must be an object', () => {
+  expect(fieldsOf(harness.create('apps/v1/default/controllerrevisions', { ...named, data: [] }))).toEqual(['data']);
+});

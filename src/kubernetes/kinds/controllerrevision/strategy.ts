@@ -4,7 +4,7 @@
  */
 
 import { invalid, required } from '../../api/field-error.ts';
-import { equalJson, type JsonObject } from '../../api/json/json.ts';
+import { equalJson, isJsonObject, type JsonObject } from '../../api/json/json.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
 import type { KindBehaviour } from '../behaviour.ts';
 import { checkedNonNegative } from '../field-checks.ts';
@@ -22,7 +22,10 @@ export interface ControllerRevision extends KubeObject {
 
 export const controllerRevisionBehaviour: KindBehaviour<ControllerRevision> = {
   validate: ({ revision }) => checkedNonNegative('revision', revision),
-  validateCreate: ({ data }) => (data === undefined || data === null ? [required('data', 'data is mandatory')] : []),
+  validateCreate({ data = null }) {
+    if (data === null) return [required('data', 'data is mandatory')];
+    return isJsonObject(data) ? [] : [required('data', 'data must be a valid JSON object')];
+  },
   validateUpdate: (next, old) =>
     equalJson(next.data ?? null, old.data ?? null) ? [] : [invalid('data', next.data, 'field is immutable')],
 };
