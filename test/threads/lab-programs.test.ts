@@ -95,6 +95,7 @@ test('the example of failovers prints a table and draws a page', async () => {
 
 test.for([
   ['split-brain', /^OK after.*\n.* unclear/],
+  ['replace-all', /^master-3, master-4, master-5: \d\d+ creates, 0 failed/],
   ['pre-vote', /true: the leader stays\n.*false: the leader is deposed/],
   ['partial-partition', /true: 0 elections\n.*false: ([5-9]|\d\d) elections/],
   ['lease-reads', /readIndex: no old answer\nlease: .* was committed before/],

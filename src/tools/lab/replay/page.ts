@@ -31,7 +31,7 @@ export function storyHtml({ messages }: RunRecord, story: Story): string {
     return `${name}<line class="grid" x1="${x}" x2="${x}" y1="24" y2="${height}"/>`;
   });
   const marks = rows.map((row, index) => rowMark(row, top + (index + 0.5) * rowHeight, columns));
-  const svg = `<svg viewBox="0 0 ${width} ${height}" style="width:${width}px">${arrow}${[...lines, ...marks].join('\n')}</svg>`;
+  const svg = `<svg viewBox="0 0 ${width} ${height}" style="max-width:${width}px;min-width:${Math.round(0.7 * width)}px">${arrow}${[...lines, ...marks].join('\n')}</svg>`;
   return `<pre>${escapeHtml(story.text)}</pre>\n<div class="plot">${svg}</div>`;
 }
 
