@@ -7,7 +7,7 @@ import tab from '@bomb.sh/tab/commander';
 import { Command } from 'commander';
 import { addCommands } from '../../src/tools/cli/command-line.ts';
 import type { Invocation } from '../../src/tools/cli/invocation.ts';
-import type { Surroundings } from './control.ts';
+import type { CommandContext } from './control.ts';
 import type { Home } from './home.ts';
 
 type Completion = Extract<Invocation, { readonly type: 'completion' | 'complete' }>;
@@ -20,7 +20,7 @@ const ofMembers = ['kill', 'restart', 'pause', 'resume', 'partition', 'logs'];
 const ofMasters = ['remove-master', 'promote-master'];
 
 /** Returns the exit code. */
-export async function printCompletion({ home }: Surroundings, asked: Completion, version: string): Promise<number> {
+export async function printCompletion({ home }: CommandContext, asked: Completion, version: string): Promise<number> {
   const program = new Command(name);
   addCommands(program, version, () => {});
   const commands: RootCommand = tab(program, { completionCommandName: 'completion' });

@@ -19,7 +19,7 @@ import { printResult, type Terminal } from './terminal.ts';
 import { asTyped } from './typed-command.ts';
 
 /** The arguments that all commands need. */
-export interface Surroundings {
+export interface CommandContext {
   readonly home: Home;
   readonly terminal: Terminal;
   /** How people type this command here. */
@@ -36,7 +36,7 @@ const stopTimeoutMs = 15_000;
 const pollMs = 20;
 
 /** Lists all clusters of this user. Returns the exit code. */
-export async function listClusters({ home, terminal, command }: Surroundings, output: OutputFormat): Promise<number> {
+export async function listClusters({ home, terminal, command }: CommandContext, output: OutputFormat): Promise<number> {
   const summaries: ClusterSummary[] = [];
   for (const name of await home.names()) {
     // If one record is damaged, list the others.
@@ -53,7 +53,7 @@ export async function listClusters({ home, terminal, command }: Surroundings, ou
 
 /** Prints the status of a cluster. Returns 0 only if the cluster and all its masters are ready. */
 export async function showStatus(
-  { home, terminal, command }: Surroundings,
+  { home, terminal, command }: CommandContext,
   name: string,
   output: OutputFormat,
 ): Promise<number> {
@@ -74,7 +74,7 @@ export async function showStatus(
 
 /** Prints why an object is in its present state. Returns the exit code. */
 export async function showWhy(
-  surroundings: Surroundings,
+  surroundings: CommandContext,
   name: string,
   command: Extract<PlainCommand, { type: 'why' }>,
   output: OutputFormat,
@@ -91,12 +91,12 @@ type Order = Exclude<PlainCommand, { type: 'status' | 'why' | 'recover' }>;
  * Sends a command to the cluster and resolves with its answer. Throws CommandError if the cluster does not run or
  * refuses.
  */
-export async function ask(surroundings: Surroundings, name: string, command: ControlCommand): Promise<unknown> {
+export async function ask(surroundings: CommandContext, name: string, command: ControlCommand): Promise<unknown> {
   return send(name, await running(surroundings, name), command);
 }
 
 /** Resolves with the addresses of a running cluster. Throws CommandError if it does not run. */
-export async function running({ home, command }: Surroundings, name: string): Promise<Running> {
+export async function running({ home, command }: CommandContext, name: string): Promise<Running> {
   const record = await mustRead(home, name);
   const summary = home.summaryOf(name, record);
   if (summary.state !== 'running' || record.running === null) throw new CommandError(absenceReport(summary, command));
@@ -108,7 +108,7 @@ export async function running({ home, command }: Surroundings, name: string): Pr
  * not run or refuses.
  */
 export async function control(
-  { home, terminal, command: typed }: Surroundings,
+  { home, terminal, command: typed }: CommandContext,
   name: string,
   order: Order,
   output: OutputFormat,
@@ -139,7 +139,7 @@ export async function control(
 
 /** Stops a cluster if it runs, and removes its files. Returns the exit code. */
 export async function deleteCluster(
-  { home, terminal }: Surroundings,
+  { home, terminal }: CommandContext,
   name: string,
   output: OutputFormat,
 ): Promise<number> {

@@ -7,25 +7,25 @@ import { quoted } from '../../src/base/shell-word.ts';
 import type { DemoRequest } from '../../src/tools/cli/demo-command.ts';
 import { obstacleToContainers } from '../io/linux/node-namespaces.ts';
 import { CommandError } from './command-error.ts';
-import type { Surroundings } from './control.ts';
+import type { CommandContext } from './control.ts';
 import { runDemo } from './demo.ts';
 import { readEtcdOptions } from './etcd-files.ts';
 import { findPlace, leavePlace } from './free-place.ts';
 import { type Registration, register } from './registration.ts';
-import { beginSuccession, succeedWhenQuiet } from './standby/succession.ts';
+import { beginRespawn, respawnWhenQuiet } from './standby/respawn.ts';
 
 const firstName = 'demo';
 
 /** Runs the demo. Keeps the cluster running until it is stopped, unless `once` is set. Returns the exit code. */
 export async function showDemo(
-  { home, terminal, command }: Surroundings,
+  { home, terminal, command }: CommandContext,
   request: DemoRequest,
   manifest: URL,
 ): Promise<number> {
   const { masters, nodes, runtime, registryMirrors, etcd } = request;
   const obstacle = runtime === 'containers' ? obstacleToContainers() : null;
   if (obstacle !== null) throw new CommandError(obstacle);
-  beginSuccession();
+  beginRespawn();
   const place = await findPlace(home, firstName).catch((error: Error) => {
     terminal.warn(`other commands cannot find this cluster: ${error.message}`);
     return null;
@@ -61,7 +61,7 @@ export async function showDemo(
         print(`  ${command} status --name ${name}`);
         print(`  ${command} kill ${summary.leader ?? 'master-0'} --name ${name}`);
       }
-      succeedWhenQuiet();
+      respawnWhenQuiet();
       await untilStopped(registration);
       print('stopping the cluster');
     }

@@ -9,7 +9,7 @@ import type { OutputFormat } from '../../src/tools/cli/invocation.ts';
 import { earlyEndText } from '../../src/tools/cli/standby/rules.ts';
 import { logLine } from '../cluster/reports/log-lines.ts';
 import { CommandError } from './command-error.ts';
-import type { Surroundings } from './control.ts';
+import type { CommandContext } from './control.ts';
 import { EndSignals, exitCodeOf } from './end-signals.ts';
 import { plainMessageOf } from './plain-errors.ts';
 import { exitIfEnded, type Outlets, type ServeOrder, type Started, serve, startedText, titleOf } from './start.ts';
@@ -23,7 +23,7 @@ type ServeReport =
 
 /** Starts a cluster in a separate process, and returns the exit code when the cluster is ready. */
 export async function startDetached(
-  { home, terminal }: Surroundings,
+  { home, terminal }: CommandContext,
   order: ServeOrder,
   output: OutputFormat,
 ): Promise<number> {
@@ -62,7 +62,7 @@ export async function startDetached(
 }
 
 /** The main function of a detached process. Returns the exit code. */
-export async function serveDetached(surroundings: Surroundings): Promise<number> {
+export async function serveDetached(surroundings: CommandContext): Promise<number> {
   if (process.send === undefined) throw new CommandError('only `start --detach` can use the command serve');
   const tell = (report: ServeReport): void => {
     // The parent may have ended, so nobody waits for the message to be sent.
@@ -75,7 +75,7 @@ export async function serveDetached(surroundings: Surroundings): Promise<number>
 
 /** Runs a cluster whose log is the output of this process, and tells how its start goes. Returns the exit code. */
 export async function serveReporting(
-  surroundings: Surroundings,
+  surroundings: CommandContext,
   order: ServeOrder,
   tell: (report: ServeReport) => void,
 ): Promise<number> {

@@ -12,20 +12,20 @@ import type { FaultReport } from '../../src/tools/lab/faults/report.ts';
 import { describeKinds } from '../../src/tools/lab/faults/typed-fault.ts';
 import { readTextFile } from '../io/text-file.ts';
 import { CommandError } from './command-error.ts';
-import { ask, type Surroundings } from './control.ts';
+import { ask, type CommandContext } from './control.ts';
 import { printResult } from './terminal.ts';
 
 const readyPlans: ReadonlyMap<string, FaultPlan> = new Map(Object.entries(readyFaultPlans));
 
 /** Lists the built-in plans. */
-export function listFaultPlans({ terminal }: Surroundings, output: OutputFormat): number {
+export function listFaultPlans({ terminal }: CommandContext, output: OutputFormat): number {
   const plans = [...readyPlans].map(([name, { description = '' }]) => ({ name, description }));
   const rows = plans.map(({ name, description }) => [name, description]);
   printResult(terminal, output, alignedColumns([['NAME', 'WHAT HAPPENS'], ...rows]), { plans });
   return 0;
 }
 
-export function listFaultKinds({ terminal }: Surroundings, output: OutputFormat): number {
+export function listFaultKinds({ terminal }: CommandContext, output: OutputFormat): number {
   const kinds = describeKinds();
   const rows = kinds.map(({ name, help, fields }) => [
     name,
@@ -38,7 +38,7 @@ export function listFaultKinds({ terminal }: Surroundings, output: OutputFormat)
 
 /** Runs a plan until all its faults have ended. Returns 0 only if every fault happened. */
 export async function runFaultPlan(
-  surroundings: Surroundings,
+  surroundings: CommandContext,
   name: string,
   { plan: wanted, seed }: FaultsRequest,
   output: OutputFormat,
@@ -54,7 +54,7 @@ export async function runFaultPlan(
 
 /** Returns when all faults have ended: 0 only if each of them happened. */
 export async function askForFaults(
-  surroundings: Surroundings,
+  surroundings: CommandContext,
   name: string,
   command: Extract<ControlCommand, { readonly type: 'runFaults' | 'injectFault' }>,
   output: OutputFormat,

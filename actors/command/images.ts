@@ -8,7 +8,7 @@ import type { PushedImage } from '../cluster/api/push-image.ts';
 import { registryOwner } from '../cluster/folder/access.ts';
 import { isProcessRunning } from '../cluster/folder/process-identity.ts';
 import { CommandError } from './command-error.ts';
-import type { Surroundings } from './control.ts';
+import type { CommandContext } from './control.ts';
 import type { Home } from './home.ts';
 import { printResult } from './terminal.ts';
 
@@ -16,7 +16,7 @@ const bytesPerMegabyte = 1_000_000;
 
 /** Returns the exit code. Throws CommandError with the reason if the archive or the registry cannot be used. */
 export async function manageImages(
-  surroundings: Surroundings,
+  surroundings: CommandContext,
   name: string,
   request: ImageRequest,
   output: OutputFormat,
@@ -27,7 +27,7 @@ export async function manageImages(
 }
 
 async function carryOut(
-  { home, terminal }: Surroundings,
+  { home, terminal }: CommandContext,
   name: string,
   request: ImageRequest,
   output: OutputFormat,

@@ -10,7 +10,7 @@ import type { ControlCommand, LockNews } from '../../src/tools/cli/control.ts';
 import type { LockRequest } from '../../src/tools/cli/lock-command.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { CommandError } from './command-error.ts';
-import { post, running, type Surroundings } from './control.ts';
+import { type CommandContext, post, running } from './control.ts';
 
 /** How often a line is sent, because clients time out when they receive nothing. */
 const signMs = 10_000;
@@ -48,7 +48,7 @@ export async function holdLock(
  * lost, ends the command and returns 1.
  */
 export async function runWithLock(
-  surroundings: Surroundings,
+  surroundings: CommandContext,
   name: string,
   { command, ...request }: LockRequest,
 ): Promise<number> {

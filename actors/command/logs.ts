@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { LogsRequest, OutputFormat } from '../../src/tools/cli/invocation.ts';
 import { plainLine, readLogLine } from '../cluster/reports/log-lines.ts';
 import { CommandError } from './command-error.ts';
-import { mustRead, type Surroundings } from './control.ts';
+import { type CommandContext, mustRead } from './control.ts';
 import type { Home } from './home.ts';
 
 /** How often the file is checked for new lines. */
@@ -13,7 +13,7 @@ const lookMs = 200;
 
 /** Returns the exit code. */
 export async function printLogs(
-  { home, terminal }: Surroundings,
+  { home, terminal }: CommandContext,
   name: string,
   { member, follow, tail }: LogsRequest,
   output: OutputFormat,

@@ -5,12 +5,12 @@ import type { OutputFormat, PushRequest } from '../../src/tools/cli/invocation.t
 import { registryOwner } from '../cluster/folder/access.ts';
 import { isProcessRunning } from '../cluster/folder/process-identity.ts';
 import { CommandError } from './command-error.ts';
-import type { Surroundings } from './control.ts';
+import type { CommandContext } from './control.ts';
 import { printResult } from './terminal.ts';
 
 /** Pushes an image. Returns the exit code. Throws CommandError if the push fails. */
 export async function pushFolder(
-  { home, terminal }: Surroundings,
+  { home, terminal }: CommandContext,
   name: string,
   { image: asked, directory: folder, ...content }: PushRequest,
   output: OutputFormat,

@@ -5,12 +5,12 @@ import type { Invocation } from '../../src/tools/cli/invocation.ts';
 import type { RecoveryReport } from '../../src/tools/cli/recovery.ts';
 import { recoverDataDirectory } from '../cluster/lifecycle/recover.ts';
 import { CommandError } from './command-error.ts';
-import { ask, mustRead, type Surroundings } from './control.ts';
+import { ask, type CommandContext, mustRead } from './control.ts';
 import { printResult } from './terminal.ts';
 
 /** Returns the exit code. */
 export async function recoverCluster(
-  surroundings: Surroundings,
+  surroundings: CommandContext,
   { name, dataDirectory, output }: Extract<Invocation, { readonly type: 'recover' }>,
 ): Promise<number> {
   const { terminal, command } = surroundings;
@@ -27,7 +27,7 @@ export async function recoverCluster(
 }
 
 /** Resolves with the data directory of a cluster, or with null if the cluster runs. */
-async function folderIfStopped({ home }: Surroundings, name: string): Promise<string | null> {
+async function folderIfStopped({ home }: CommandContext, name: string): Promise<string | null> {
   const { state, dataDirectory } = home.summaryOf(name, await mustRead(home, name));
   if (state === 'running') return null;
   if (dataDirectory !== null) return dataDirectory;

@@ -3,14 +3,14 @@ import { resolve } from 'node:path';
 import { quoted } from '../../src/base/shell-word.ts';
 import type { OutputFormat } from '../../src/tools/cli/invocation.ts';
 import type { RestoreOptions } from '../cluster/lifecycle/restore-snapshot.ts';
-import type { Surroundings } from './control.ts';
+import type { CommandContext } from './control.ts';
 import { printResult } from './terminal.ts';
 
 const shownMax = 10;
 
 /** Returns the exit code. */
 export async function restoreFromEtcd(
-  { terminal, command }: Surroundings,
+  { terminal, command }: CommandContext,
   { path, dataDirectory, masters, prefix }: RestoreOptions & { readonly path: string },
   output: OutputFormat,
 ): Promise<number> {

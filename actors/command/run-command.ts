@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { parseCommandLine } from '../../src/tools/cli/command-line.ts';
 import type { Invocation } from '../../src/tools/cli/invocation.ts';
-import { control, deleteCluster, listClusters, type Surroundings, showStatus, showWhy } from './control.ts';
+import { type CommandContext, control, deleteCluster, listClusters, showStatus, showWhy } from './control.ts';
 import { showDemo } from './demo-cluster.ts';
 import { serveDetached, startDetached } from './detached.ts';
 import { askForFaults, listFaultKinds, listFaultPlans, runFaultPlan } from './fault-plans.ts';
@@ -46,7 +46,7 @@ export async function runCommand(invocation: Invocation, detach: Start = startDe
 }
 
 async function carryOut(invocation: Invocation, detach: Start): Promise<number> {
-  const surroundings: Surroundings = { home: new Home(), terminal, command: ownCommand() };
+  const surroundings: CommandContext = { home: new Home(), terminal, command: ownCommand() };
   switch (invocation.type) {
     case 'print':
       (invocation.exitCode === 0 ? process.stdout : process.stderr).write(invocation.text);

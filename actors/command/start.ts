@@ -17,13 +17,13 @@ import { logLine, plainLine, warningSink } from '../cluster/reports/log-lines.ts
 import { obstacleToContainers } from '../io/linux/node-namespaces.ts';
 import { readTextFile } from '../io/text-file.ts';
 import { CommandError } from './command-error.ts';
-import type { Surroundings } from './control.ts';
+import type { CommandContext } from './control.ts';
 import { EndSignals, exitCodeOf } from './end-signals.ts';
 import { readEtcdOptions } from './etcd-files.ts';
 import type { Home } from './home.ts';
 import { type KeptOptions, keptOptions, transientOptions } from './kept-options.ts';
 import { asItIs, type Registration, register } from './registration.ts';
-import { beginSuccession, succeedWhenQuiet } from './standby/succession.ts';
+import { beginRespawn, respawnWhenQuiet } from './standby/respawn.ts';
 import { printResult } from './terminal.ts';
 
 /** The result of a start. `--output json` prints it. */
@@ -51,7 +51,7 @@ export interface ServeOrder {
 }
 
 /** A way to carry out `threemaster start`. Returns the exit code. */
-export type Start = (surroundings: Surroundings, order: ServeOrder, output: OutputFormat) => Promise<number>;
+export type Start = (surroundings: CommandContext, order: ServeOrder, output: OutputFormat) => Promise<number>;
 
 /** Returns the title of a process. The arguments can contain the token, and everybody on the machine can read them. */
 export function titleOf(name: string): string {
@@ -59,7 +59,11 @@ export function titleOf(name: string): string {
 }
 
 /** Runs a cluster until it is stopped by a signal or a command. Returns the exit code. */
-export async function startHere(surroundings: Surroundings, order: ServeOrder, output: OutputFormat): Promise<number> {
+export async function startHere(
+  surroundings: CommandContext,
+  order: ServeOrder,
+  output: OutputFormat,
+): Promise<number> {
   const { terminal } = surroundings;
   const log = warningSink(terminal.warn, output === 'json' ? logLine : plainLine);
   return exitIfEnded(
@@ -97,7 +101,7 @@ async function startUnlessEnded(start: () => Promise<Cluster>, signals: EndSigna
 
 /** Runs a cluster until it is stopped. Returns the exit code. */
 export async function serve(
-  { home }: Surroundings,
+  { home }: CommandContext,
   { name, request }: ServeOrder,
   { log, progress }: Outlets,
   onReady: (started: Started) => void,
@@ -110,7 +114,7 @@ export async function serve(
     );
   }
   const signals = new EndSignals();
-  beginSuccession();
+  beginRespawn();
   const earlier = await home.read(name);
   let isRegistered = false;
   try {
@@ -194,7 +198,7 @@ async function runUntilStopped(
   try {
     registration = await register(home, name, options, cluster);
     onReady(registration.pid);
-    succeedWhenQuiet();
+    respawnWhenQuiet();
     await Promise.race([signals.asked, registration.askedToStop]);
   } finally {
     await cluster.stop();

@@ -8,7 +8,7 @@ import type { OutputFormat } from '../../src/tools/cli/invocation.ts';
 import { absenceReport } from '../../src/tools/cli/reports.ts';
 import { visibleText } from '../../src/tools/cli/visible-text.ts';
 import { fitted, watchReport, withColors, withoutPositions } from '../../src/tools/cli/watch-report.ts';
-import { mustRead, type Surroundings, send } from './control.ts';
+import { type CommandContext, mustRead, send } from './control.ts';
 import { printResult } from './terminal.ts';
 
 /**
@@ -24,7 +24,7 @@ const hideCursor = '\u001B[?25l';
 const showCursor = '\u001B[?25h';
 
 /** Returns 0 after Ctrl-C, and 1 if the cluster has ended. */
-export async function watchStatus(surroundings: Surroundings, name: string, output: OutputFormat): Promise<number> {
+export async function watchStatus(surroundings: CommandContext, name: string, output: OutputFormat): Promise<number> {
   const { home, terminal } = surroundings;
   const interrupt = new AbortController();
   const end = (): void => interrupt.abort();
@@ -63,7 +63,7 @@ export async function watchStatus(surroundings: Surroundings, name: string, outp
 type Show = (status: ClusterStatus, name: string) => void;
 
 /** Prints the status when it changes. Ignores positions in logs, which change all the time. */
-function printed({ terminal }: Surroundings, output: OutputFormat): Show {
+function printed({ terminal }: CommandContext, output: OutputFormat): Show {
   let shown = '';
   return (status, name) => {
     const text = watchReport(name, withoutPositions(status));

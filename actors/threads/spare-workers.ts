@@ -20,7 +20,7 @@ export interface ControlledWorker {
   readonly worker: Worker;
   readonly control: Remote<WorkerControl>;
   /** Equal for workers that can take each other's place. */
-  readonly likeness: string;
+  readonly fingerprint: string;
 }
 
 interface Spare extends ControlledWorker {
@@ -63,15 +63,15 @@ export function releaseWorkers(): void {
 
 /** Returns a spare worker or a new one, which works for the cluster that `life` describes. */
 export function employWorker(shape: WorkerShape, life: ThreadLife): ControlledWorker {
-  const likeness = likenessOf(shape);
-  const alike = spares.filter((candidate) => candidate.likeness === likeness);
+  const fingerprint = fingerprintOf(shape);
+  const alike = spares.filter((candidate) => candidate.fingerprint === fingerprint);
   const spare = alike.find(({ thread }) => thread === life.thread) ?? alike[0];
-  if (spare === undefined) return newWorker(shape, life, likeness);
+  if (spare === undefined) return newWorker(shape, life, fingerprint);
   spare.remove();
   spare.worker.ref();
   // If the worker ends now, each later call fails, too.
   spare.control.begin(transfer(life, [life.reports as never])).catch(() => {});
-  return { worker: spare.worker, control: spare.control, likeness };
+  return { worker: spare.worker, control: spare.control, fingerprint };
 }
 
 /** Keeps a worker for the next cluster. Returns false if it is not wanted. */
@@ -97,7 +97,7 @@ export function keepWorker(kept: ControlledWorker, entry: string, thread: string
   return true;
 }
 
-function newWorker({ entry, resourceLimits }: WorkerShape, life: ThreadLife, likeness: string): ControlledWorker {
+function newWorker({ entry, resourceLimits }: WorkerShape, life: ThreadLife, fingerprint: string): ControlledWorker {
   const workerData: ThreadBirth = { bundle: entry, life };
   const worker = new Worker(pathToFileURL(require.resolve('#workers/worker-entry')), {
     name: life.thread,
@@ -110,10 +110,10 @@ function newWorker({ entry, resourceLimits }: WorkerShape, life: ThreadLife, lik
   worker.once('exit', () => control[releaseProxy]());
   // Who employs the worker listens, too. A spare one that fails is only missing.
   worker.on('error', () => {});
-  return { worker, control, likeness };
+  return { worker, control, fingerprint };
 }
 
 /** A worker has the environment variables of its first day, unless it shares them. */
-function likenessOf(shape: WorkerShape): string {
+function fingerprintOf(shape: WorkerShape): string {
   return JSON.stringify([shape, sharesEnvironment ? null : process.env]);
 }

@@ -7,14 +7,14 @@
 import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { argv, pid } from 'node:process';
-import { readShape } from '../../../src/tools/cli/envtest/cluster-shape.ts';
+import { readEnvtestOptions } from '../../../src/tools/cli/envtest/envtest-options.ts';
 import { receive } from '../json-lines.ts';
-import { announce } from '../standby/notices.ts';
-import { ownLikeness } from '../standby/own-likeness.ts';
+import { ownFingerprint } from '../standby/own-fingerprint.ts';
+import { announce } from '../standby/pid-files.ts';
 import { isStandbyWanted, launch } from './launch.ts';
 import { send, type ToCluster } from './messages.ts';
 import { openScriptPipes, removeScriptPipes } from './script-calls.ts';
-import { attendEtcd, attendServer, type Host, type Visitor } from './script-programs.ts';
+import { type ClusterHandle, handleEtcd, handleServer, type ScriptConnection } from './script-programs.ts';
 import { keyOf, removeSocket, renamed, takenName, waitingName, waitingSockets } from './sockets.ts';
 
 /** A process that no test takes ends after this time. */
@@ -23,7 +23,7 @@ const waitMs = 3 * 60_000;
 const connectMs = 20_000;
 
 const [, program = '', mode] = argv;
-const shape = readShape(process.env);
+const shape = readEnvtestOptions(process.env);
 if (typeof shape === 'string') throw new Error(shape);
 const folder = process.cwd();
 const key = keyOf(shape);
@@ -38,14 +38,14 @@ const use = (): void => {
   notice?.withdraw();
 };
 
-const host: Host = {
+const host: ClusterHandle = {
   take: (visitor, message) => void hosted.then((cluster) => cluster.take(visitor, message)),
   left: (visitor) => void hosted.then((cluster) => cluster.left(visitor)),
 };
 
 const server = createServer((socket) => {
   use();
-  const visitor: Visitor = { send: (message) => send(socket, message) };
+  const visitor: ScriptConnection = { send: (message) => send(socket, message) };
   receive<ToCluster>(socket, (message) => host.take(visitor, message));
   socket.on('error', () => {});
   socket.on('close', () => host.left(visitor));
@@ -54,8 +54,8 @@ server.listen(name);
 if (mode === 'waiting') {
   openScriptPipes(pid, (script, call) => {
     use();
-    if (script === 'etcd') attendEtcd(call, host, pid, `${folder}/${taken}`);
-    else attendServer(call, host);
+    if (script === 'etcd') handleEtcd(call, host, pid, `${folder}/${taken}`);
+    else handleServer(call, host);
   });
 }
 process.on('exit', () => {
@@ -63,7 +63,7 @@ process.on('exit', () => {
   removeScriptPipes(pid);
 });
 
-const notice = mode === 'waiting' ? announce(folder, ownLikeness(), waitMs, endUnused) : null;
+const notice = mode === 'waiting' ? announce(folder, ownFingerprint(), waitMs, endUnused) : null;
 if (notice === null) setTimeout(endUnlessConnected, connectMs);
 
 /** Ends the process, unless a program has taken it just now. */

@@ -6,7 +6,7 @@ import { answerAt, clientUrlsOf } from './etcd-answers.ts';
 import { openCluster } from './launch.ts';
 import { send } from './messages.ts';
 
-export interface Place {
+export interface EtcdAddress {
   /** The bundle of cluster-process.ts. */
   readonly program: string;
   readonly key: string;
@@ -15,7 +15,7 @@ export interface Place {
 }
 
 /** Runs until it gets a signal. Ends the process if the flags are wrong or the cluster ends. */
-export async function runEtcd(given: readonly string[], place: Place): Promise<void> {
+export async function runEtcd(given: readonly string[], place: EtcdAddress): Promise<void> {
   const flags = readFlags(etcdFlags, given);
   if (flags.type === 'refused') return leave(flags.text, flags.exitCode);
   // The script answers that itself.

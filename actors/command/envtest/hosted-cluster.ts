@@ -1,5 +1,5 @@
 /** The cluster of a test, and what the programs `etcd` and `kube-apiserver` ask of it. */
-import type { ClusterShape } from '../../../src/tools/cli/envtest/cluster-shape.ts';
+import type { EnvtestOptions } from '../../../src/tools/cli/envtest/envtest-options.ts';
 import { type ServerRequest, usualServiceRange } from '../../../src/tools/cli/envtest/server-request.ts';
 import { Cluster, runningOf } from '../../cluster/cluster.ts';
 import { serveAnew, stopServing } from '../../cluster/lifecycle/serve-anew.ts';
@@ -14,7 +14,7 @@ import { plainMessageOf } from '../plain-errors.ts';
 import { type Registration, register } from '../registration.ts';
 import { leaveCertificate, serviceSettings, settingsOf } from './api-server-settings.ts';
 import type { ToCluster } from './messages.ts';
-import type { Host, Visitor } from './script-programs.ts';
+import type { ClusterHandle, ScriptConnection } from './script-programs.ts';
 
 /** The successor starts this long after the API serves, because the test itself is busy then. */
 const successorMs = 300;
@@ -24,24 +24,24 @@ interface Registered {
   readonly registration: Registration;
 }
 
-export class HostedCluster implements Host {
-  readonly #shape: ClusterShape;
+export class HostedCluster implements ClusterHandle {
+  readonly #shape: EnvtestOptions;
   readonly #succeed: () => void;
   readonly #home = new Home();
   #cluster: Promise<Cluster>;
   /** The program `etcd`, whose end is the end of the cluster. */
-  #holder: Visitor | undefined;
+  #holder: ScriptConnection | undefined;
   /** Its flags without effect. */
   #etcdFlags: readonly string[] = [];
   /** The program `kube-apiserver`. */
-  #server: Visitor | undefined;
+  #server: ScriptConnection | undefined;
   #registered: Promise<Registered | null> = Promise.resolve(null);
   #hasServed = false;
   /** Launches the successor later. Null if that was done, or if no test has used the API yet. */
   #succession: NodeJS.Timeout | null = null;
 
   /** `succeed` starts the cluster for the next test. It is called while this test is running. */
-  constructor(shape: ClusterShape, succeed: () => void) {
+  constructor(shape: EnvtestOptions, succeed: () => void) {
     this.#shape = shape;
     this.#succeed = succeed;
     this.#cluster = Cluster.start(this.#options(this.#usual));
@@ -49,7 +49,7 @@ export class HostedCluster implements Host {
     this.#cluster.catch(() => {});
   }
 
-  async take(visitor: Visitor, message: ToCluster): Promise<void> {
+  async take(visitor: ScriptConnection, message: ToCluster): Promise<void> {
     switch (message.type) {
       case 'hold':
         this.#holder = visitor;
@@ -67,7 +67,7 @@ export class HostedCluster implements Host {
   }
 
   /** Called when a program has ended. */
-  async left(visitor: Visitor): Promise<void> {
+  async left(visitor: ScriptConnection): Promise<void> {
     if (visitor === this.#holder) await this.#end();
     else if (visitor === this.#server) await this.#withdraw();
   }
@@ -94,7 +94,7 @@ export class HostedCluster implements Host {
     };
   }
 
-  async #serve(visitor: Visitor, request: ServerRequest): Promise<void> {
+  async #serve(visitor: ScriptConnection, request: ServerRequest): Promise<void> {
     if (this.#server !== undefined) {
       throw new Error('a kube-apiserver runs already with this etcd; THREEMASTER_MASTERS=3 starts several');
     }
@@ -122,7 +122,7 @@ export class HostedCluster implements Host {
 
   /** Starts the cluster again if the one that was started in advance cannot have these settings. */
   async #prepare(
-    visitor: Visitor,
+    visitor: ScriptConnection,
     { serviceRanges, omitsEndpoints, features, etcd }: ServerRequest,
     apiServer: ApiServerOptions,
   ): Promise<void> {

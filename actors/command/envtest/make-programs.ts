@@ -6,23 +6,23 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { fnv1a } from '../../../src/base/hash.ts';
 import { emulatedVersions } from '../../../src/kubernetes/kinds/features/features.ts';
-import { readShape, usualShape } from '../../../src/tools/cli/envtest/cluster-shape.ts';
+import { defaultEnvtestOptions, readEnvtestOptions } from '../../../src/tools/cli/envtest/envtest-options.ts';
 import { type ProgramFile, programFiles } from '../../../src/tools/cli/envtest/program-files.ts';
 import { type AskedVersion, assetsFolder, readVersion } from '../../../src/tools/cli/envtest/versions.ts';
 import type { EnvtestInvocation } from '../../../src/tools/cli/invocation.ts';
 import { CommandError } from '../command-error.ts';
-import type { Surroundings } from '../control.ts';
+import type { CommandContext } from '../control.ts';
 import { printResult } from '../terminal.ts';
 import { isStandbyWanted, launch } from './launch.ts';
 import { enterSocketFolder, keyOf } from './sockets.ts';
 
 /** Returns the exit code. `version` is that of Threemaster. */
 export async function printPrograms(
-  { terminal }: Surroundings,
+  { terminal }: CommandContext,
   version: string,
   { kubernetesVersion, binDir, output }: EnvtestInvocation,
 ): Promise<number> {
-  const shape = readShape(process.env);
+  const shape = readEnvtestOptions(process.env);
   if (typeof shape === 'string') throw new CommandError(shape);
   const asked = askedVersion(kubernetesVersion);
   const { release } = asked;
@@ -33,7 +33,7 @@ export async function printPrograms(
   const id = fnv1a([node, program, version, release].join('\n')).toString(36);
   const sockets = enterSocketFolder();
   const folder = chosen ?? join(sockets, `programs-${id}`);
-  const key = keyOf(usualShape);
+  const key = keyOf(defaultEnvtestOptions);
   await writePrograms(folder, programFiles({ node, program, folder, sockets, key, version, release }));
   printResult(terminal, output, folder, { folder });
   // The compiler needs some seconds until the first test starts. The process for that test is warm by then.

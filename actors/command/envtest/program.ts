@@ -3,7 +3,7 @@
  * again and again. The cluster runs in another process.
  */
 import { fileURLToPath } from 'node:url';
-import { readShape } from '../../../src/tools/cli/envtest/cluster-shape.ts';
+import { readEnvtestOptions } from '../../../src/tools/cli/envtest/envtest-options.ts';
 import { leave, runEtcd } from './etcd-program.ts';
 import { runServer } from './server-program.ts';
 import { enterSocketFolder, keyOf } from './sockets.ts';
@@ -11,7 +11,7 @@ import { enterSocketFolder, keyOf } from './sockets.ts';
 const [, , name = '', ...given] = process.argv;
 const typedIn = process.cwd();
 const program = fileURLToPath(new URL('envtest-cluster.js', import.meta.url));
-const shape = readShape(process.env);
+const shape = readEnvtestOptions(process.env);
 if (typeof shape === 'string') leave(`${name}: ${shape}\n`, 1);
 try {
   const folder = enterSocketFolder();

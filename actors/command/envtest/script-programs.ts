@@ -10,18 +10,18 @@ import type { ScriptCall } from './script-calls.ts';
 import { withPaths } from './server-paths.ts';
 
 /** The cluster, from the view of a program. */
-export interface Host {
-  take(visitor: Visitor, message: ToCluster): void;
-  left(visitor: Visitor): void;
+export interface ClusterHandle {
+  take(visitor: ScriptConnection, message: ToCluster): void;
+  left(visitor: ScriptConnection): void;
 }
 
 /** A program that is connected with the cluster. */
-export interface Visitor {
+export interface ScriptConnection {
   send(message: FromCluster): void;
 }
 
 /** `socket` is the path at which other programs reach the cluster. */
-export function attendEtcd(call: ScriptCall, host: Host, pid: number, socket: string): void {
+export function handleEtcd(call: ScriptCall, host: ClusterHandle, pid: number, socket: string): void {
   const flags = readFlags(etcdFlags, call.given);
   const refuse = (text: string, code: number): void => {
     call.print(text);
@@ -37,7 +37,7 @@ export function attendEtcd(call: ScriptCall, host: Host, pid: number, socket: st
     for (const file of files.splice(0)) rmSync(file, { force: true });
   };
   const close = answerAt(urls, Promise.resolve(socket), (problem) => refuse(`etcd: ${problem}`, 1));
-  const visitor: Visitor = { send: () => {} };
+  const visitor: ScriptConnection = { send: () => {} };
   host.take(visitor, { type: 'hold', ineffective: ineffectiveEtcdFlags(flags.values) });
   // The next etcd may have the same port.
   call.whenAsked(() => {
@@ -49,13 +49,13 @@ export function attendEtcd(call: ScriptCall, host: Host, pid: number, socket: st
   call.whenGone(() => host.left(visitor));
 }
 
-export function attendServer(call: ScriptCall, host: Host): void {
+export function handleServer(call: ScriptCall, host: ClusterHandle): void {
   const read = readServerFlags(call.given);
   if (read.type !== 'serve') {
     if (read.type === 'refused') call.print(read.text);
     return call.exit(read.type === 'refused' ? read.exitCode : 0);
   }
-  const visitor: Visitor = {
+  const visitor: ScriptConnection = {
     send: (message) => {
       if (message.type === 'log') call.print(message.text);
       if (message.type === 'ended') call.exit(0);

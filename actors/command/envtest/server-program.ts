@@ -4,7 +4,7 @@ import { basename, dirname } from 'node:path';
 import { readServerFlags, type ServerRequest } from '../../../src/tools/cli/envtest/server-request.ts';
 import { receive } from '../json-lines.ts';
 import { bare, socketPath } from './etcd-answers.ts';
-import { leave, type Place } from './etcd-program.ts';
+import { type EtcdAddress, leave } from './etcd-program.ts';
 import { openCluster, tryConnect } from './launch.ts';
 import { type FromCluster, send } from './messages.ts';
 import { withPaths } from './server-paths.ts';
@@ -14,7 +14,7 @@ const etcdPatienceMs = 60_000;
 const etcdPollMs = 20;
 
 /** Runs until it gets a signal. `typedIn` is the folder to which relative paths refer. */
-export async function runServer(given: readonly string[], place: Place, typedIn: string): Promise<void> {
+export async function runServer(given: readonly string[], place: EtcdAddress, typedIn: string): Promise<void> {
   const read = readServerFlags(given);
   if (read.type === 'refused') return leave(read.text, read.exitCode);
   if (read.type !== 'serve') return;
@@ -40,7 +40,7 @@ export async function runServer(given: readonly string[], place: Place, typedIn:
 }
 
 /** Returns the cluster of the program `etcd`, or a new one that has its data in a real etcd. */
-async function clusterOf(request: ServerRequest, place: Place): Promise<{ socket: Socket; isOwn: boolean }> {
+async function clusterOf(request: ServerRequest, place: EtcdAddress): Promise<{ socket: Socket; isOwn: boolean }> {
   const { servers } = request.etcd;
   // The cluster checks the settings. While there is none, a mistake in them should not have to wait.
   const checkSettings = (): Promise<unknown> =>

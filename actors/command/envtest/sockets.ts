@@ -2,7 +2,7 @@
  * The sockets of clusters for tests, in a folder that only the user can read. The name of a socket says whether its
  * process waits for a test. A program takes the process by renaming the socket, which only one program can do.
  *
- *   waiting-KEY-PID   a process with warm code. KEY stands for its likeness and the shape of its cluster
+ *   waiting-KEY-PID   a process with warm code. KEY stands for its fingerprint and the shape of its cluster
  *   taken-PID         a process whose cluster belongs to a test
  *
  * The programs work in this folder, because the path of a socket can have about 100 characters only.
@@ -10,10 +10,10 @@
 import { chmodSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fnv1a } from '../../../src/base/hash.ts';
-import type { ClusterShape } from '../../../src/tools/cli/envtest/cluster-shape.ts';
+import type { EnvtestOptions } from '../../../src/tools/cli/envtest/envtest-options.ts';
 import { CommandError } from '../command-error.ts';
 import { homePath } from '../home-path.ts';
-import { ownLikeness } from '../standby/own-likeness.ts';
+import { ownFingerprint } from '../standby/own-fingerprint.ts';
 
 export function socketFolder(): string {
   return join(homePath(), '.envtest');
@@ -34,8 +34,8 @@ export function enterSocketFolder(): string {
 }
 
 /** Returns the key of clusters with a shape. Another build has another key, and so has another container. */
-export function keyOf(shape: ClusterShape): string {
-  return fnv1a(JSON.stringify([shape, ownLikeness()])).toString(36);
+export function keyOf(shape: EnvtestOptions): string {
+  return fnv1a(JSON.stringify([shape, ownFingerprint()])).toString(36);
 }
 
 export function takenName(pid: number): string {

@@ -5,8 +5,8 @@ import { mayHandOver } from '../../../src/tools/cli/standby/rules.ts';
 import { receive } from '../json-lines.ts';
 import { folderInUse } from './folder.ts';
 import { send, type ToCommand } from './messages.ts';
-import { livingNoticesIn, socketOf } from './notices.ts';
-import { ownLikeness } from './own-likeness.ts';
+import { ownFingerprint } from './own-fingerprint.ts';
+import { livingPidFilesIn, socketOf } from './pid-files.ts';
 import { Relay } from './relay.ts';
 
 /** A waiting process answers within milliseconds, unless it is stopped or frozen. */
@@ -39,8 +39,8 @@ function offer(): { readonly socket: Socket; readonly pid: number } | null {
   try {
     const folder = folderInUse();
     if (folder === null) return null;
-    const likeness = ownLikeness();
-    const notice = livingNoticesIn(folder).find((each) => each.likeness === likeness);
+    const fingerprint = ownFingerprint();
+    const notice = livingPidFilesIn(folder).find((each) => each.fingerprint === fingerprint);
     if (notice === undefined) return null;
     const call = { argv: process.argv, folder: process.cwd(), variables: process.env };
     const socket = connectIn(folder, socketOf(notice));

@@ -1,6 +1,6 @@
 /** The messages between a command and the waiting process that runs its cluster. */
 import type { Socket } from 'node:net';
-import type { Variables } from '../../../src/tools/cli/standby/likeness.ts';
+import type { Variables } from '../../../src/tools/cli/standby/fingerprint.ts';
 import { sendLine } from '../json-lines.ts';
 
 /** A command as the user has typed it. */

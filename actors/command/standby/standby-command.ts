@@ -11,13 +11,13 @@ import {
 import { isProcessRunning } from '../../cluster/folder/process-identity.ts';
 import { logIn } from '../background.ts';
 import { CommandError } from '../command-error.ts';
-import type { Surroundings } from '../control.ts';
+import type { CommandContext } from '../control.ts';
 import { socketFolder } from '../envtest/sockets.ts';
 import { printResult } from '../terminal.ts';
 import { folderInUse, ownObstacle, standbyFolder, switchIn } from './folder.ts';
-import { dismiss, livingNoticesIn, type Notice, noticesIn, socketOf } from './notices.ts';
-import { ownLikeness } from './own-likeness.ts';
-import { launchWaiting } from './succession.ts';
+import { ownFingerprint } from './own-fingerprint.ts';
+import { livingPidFilesIn, type PidFile, pidFilesIn, socketOf, stopWaiting } from './pid-files.ts';
+import { launchWaiting } from './respawn.ts';
 
 const pollMs = 20;
 const warmTimeoutMs = 60_000;
@@ -25,7 +25,7 @@ const endTimeoutMs = 15_000;
 
 /** Returns the exit code. */
 export async function manageStandby(
-  { terminal }: Surroundings,
+  { terminal }: CommandContext,
   request: StandbyRequest,
   output: OutputFormat,
 ): Promise<number> {
@@ -38,12 +38,12 @@ export async function manageStandby(
 }
 
 function summariesOf(purpose: WaitingSummary['purpose'], folder: string): readonly WaitingSummary[] {
-  const stateOf = (notice: Notice): WaitingSummary['state'] => {
-    if (notice.likeness !== ownLikeness()) return 'different';
+  const stateOf = (notice: PidFile): WaitingSummary['state'] => {
+    if (notice.fingerprint !== ownFingerprint()) return 'different';
     // A test can take its process at any time.
     return purpose === 'envtest' || existsSync(join(folder, socketOf(notice))) ? 'ready' : 'warming';
   };
-  return livingNoticesIn(folder).map((notice) => ({
+  return livingPidFilesIn(folder).map((notice) => ({
     pid: notice.process.pid,
     purpose,
     state: stateOf(notice),
@@ -59,8 +59,9 @@ async function switchOn(folder: string): Promise<void> {
   chmodSync(folder, 0o700);
   writeFileSync(switchIn(folder), '');
   if (folderInUse() === null) throw new CommandError(`standby cannot be switched on: ${folder} is not yours alone`);
-  const isOfUse = (notice: Notice): boolean => notice.likeness === ownLikeness() && isProcessRunning(notice.process);
-  for (const notice of noticesIn(folder)) if (!isOfUse(notice)) dismiss(folder, notice);
+  const isOfUse = (notice: PidFile): boolean =>
+    notice.fingerprint === ownFingerprint() && isProcessRunning(notice.process);
+  for (const notice of pidFilesIn(folder)) if (!isOfUse(notice)) stopWaiting(folder, notice);
   const states = (): readonly string[] => summariesOf('start', folder).map(({ state }) => state);
   const child = states().length === 0 ? launchWaiting(folder) : null;
   const isWarming = (): boolean =>
@@ -74,9 +75,9 @@ async function switchOn(folder: string): Promise<void> {
 async function switchOff(folder: string): Promise<void> {
   rmSync(switchIn(folder), { force: true });
   const dismissed = [folder, socketFolder()].flatMap((each) =>
-    noticesIn(each).filter((notice) => dismiss(each, notice)),
+    pidFilesIn(each).filter((notice) => stopWaiting(each, notice)),
   );
-  const left = (): Notice | undefined => dismissed.find((notice) => isProcessRunning(notice.process));
+  const left = (): PidFile | undefined => dismissed.find((notice) => isProcessRunning(notice.process));
   await until(() => left() === undefined, endTimeoutMs);
   const pid = left()?.process.pid;
   if (pid !== undefined) throw new CommandError(`process ${pid} did not end within ${endTimeoutMs / 1_000} s`);

@@ -8,8 +8,8 @@ import { dirname } from 'node:path';
 import { receive } from '../json-lines.ts';
 import { switchIn } from './folder.ts';
 import { type FromCommand, send } from './messages.ts';
-import { announce, dismiss, livingNoticesIn, socketOf } from './notices.ts';
-import { ownLikeness } from './own-likeness.ts';
+import { ownFingerprint } from './own-fingerprint.ts';
+import { announce, livingPidFilesIn, socketOf, stopWaiting } from './pid-files.ts';
 
 /** A process that no command takes ends after this time. */
 const waitMs = 30 * 60_000;
@@ -18,12 +18,12 @@ const leave = (): never => process.exit(0);
 
 process.title = 'threemaster standby';
 const folder = process.cwd();
-const notice = announce(folder, ownLikeness(), waitMs, leave);
+const notice = announce(folder, ownFingerprint(), waitMs, leave);
 // `standby off` removes the switch before it looks for notices.
 if (!existsSync(switchIn(folder))) leave();
 // Of several processes that were started at the same time, one stays.
-const rivals = livingNoticesIn(folder).toSorted((left, right) => left.process.pid - right.process.pid);
-for (const rival of rivals.slice(0, -1)) dismiss(folder, rival);
+const rivals = livingPidFilesIn(folder).toSorted((left, right) => left.process.pid - right.process.pid);
+for (const rival of rivals.slice(0, -1)) stopWaiting(folder, rival);
 
 // The notice comes first, so that a start can end this process while it loads its code.
 const { warmUp } = await import('./warm-up.ts');

@@ -4,7 +4,11 @@ import {
   admissionPlugins,
   optionalPlugins as serverOptionalPlugins,
 } from '../../../src/control-plane/apiserver/objects/flag-settings.ts';
-import { type ClusterShape, readShape, usualShape } from '../../../src/tools/cli/envtest/cluster-shape.ts';
+import {
+  defaultEnvtestOptions,
+  type EnvtestOptions,
+  readEnvtestOptions,
+} from '../../../src/tools/cli/envtest/envtest-options.ts';
 import { etcdFlags, serverFlags } from '../../../src/tools/cli/envtest/flag-tables.ts';
 import { effectiveFlags, ineffectiveEtcdFlags } from '../../../src/tools/cli/envtest/ineffective-flags.ts';
 import { optionalPlugins, usualPlugins } from '../../../src/tools/cli/envtest/plugin-tables.ts';
@@ -162,9 +166,9 @@ test('the tables know the flags with an effect, and the plugins that an API serv
   expect([...optionalPlugins]).toEqual(serverOptionalPlugins);
 });
 
-const alone = usualShape;
+const alone = defaultEnvtestOptions;
 
-test.each<readonly [Record<string, string>, ClusterShape | string]>([
+test.each<readonly [Record<string, string>, EnvtestOptions | string]>([
   [{}, alone],
   [
     { THREEMASTER_MASTERS: '3', THREEMASTER_NODES: '' },
@@ -181,7 +185,7 @@ test.each<readonly [Record<string, string>, ClusterShape | string]>([
     'THREEMASTER_NAME must be 1 to 40 lower-case letters, digits or dashes, not "My test"',
   ],
 ])('the variables %j', (variables, shape) => {
-  expect(readShape(variables)).toEqual(shape);
+  expect(readEnvtestOptions(variables)).toEqual(shape);
 });
 
 test('the folder has the programs of envtest, and paths with quotes are safe', () => {

@@ -1,7 +1,7 @@
 /** The decisions about processes that wait for a start. */
 import { describe, expect, test } from 'vitest';
 import { parseCommandLine } from '../../../src/tools/cli/command-line.ts';
-import { likenessOf, type ProcessFacts, waitingVariablesOf } from '../../../src/tools/cli/standby/likeness.ts';
+import { fingerprintOf, type ProcessFacts, waitingVariablesOf } from '../../../src/tools/cli/standby/fingerprint.ts';
 import { endingOf, isQuiet, mayHandOver, obstacleToStandby } from '../../../src/tools/cli/standby/rules.ts';
 import { standbyReport } from '../../../src/tools/cli/standby/standby-command.ts';
 
@@ -22,18 +22,20 @@ describe('likeness', () => {
       (name): [string, Partial<ProcessFacts>] => [`another ${name}`, { variables: { ...variables, [name]: 'x' } }],
     ),
   ])('a process with %s is different', (_name, change) => {
-    expect(likenessOf({ ...facts, ...change })).not.toBe(likenessOf(facts));
+    expect(fingerprintOf({ ...facts, ...change })).not.toBe(fingerprintOf(facts));
   });
 
   test('a process from another terminal, or one that npm has started, is alike', () => {
     const other = { variables: { TZ: 'UTC', LANG: 'C', PWD: '/b', NODE: 'node', npm_command: 'start' } };
-    expect(likenessOf({ ...facts, ...other, status: status.replace('Pid:\t7', 'Pid:\t8') })).toBe(likenessOf(facts));
+    expect(fingerprintOf({ ...facts, ...other, status: status.replace('Pid:\t7', 'Pid:\t8') })).toBe(
+      fingerprintOf(facts),
+    );
   });
 
   test('a waiting process is like its parent, without the token of that one', () => {
     const waiting = waitingVariablesOf(variables);
     expect(waiting).toEqual({ LANG: 'C', TZ: 'UTC', TMPDIR: '/scratch' });
-    expect(likenessOf({ ...facts, variables: waiting })).toBe(likenessOf(facts));
+    expect(fingerprintOf({ ...facts, variables: waiting })).toBe(fingerprintOf(facts));
   });
 });
 

@@ -4,7 +4,7 @@
  */
 
 import { quoted } from '../../../base/shell-word.ts';
-import { shapeVariables } from './cluster-shape.ts';
+import { optionVariables } from './envtest-options.ts';
 import { binaryVersionFlag, etcdFlags, serverFlags } from './flag-tables.ts';
 import { effectiveEtcdFlags, effectiveFlags } from './ineffective-flags.ts';
 import type { FlagTable } from './read-flags.ts';
@@ -106,7 +106,7 @@ exec ${quoted(node)} ${quoted(program)} ${name} "$@"
 
 /** A process that is older than `program` has the code from before an upgrade. */
 function findWaiting(key: string, program: string): string {
-  return `if [ -z "${shapeVariables.map((name) => `$${name}`).join('')}" ] && [ "$THREEMASTER_STANDBY" != off ]; then
+  return `if [ -z "${optionVariables.map((name) => `$${name}`).join('')}" ] && [ "$THREEMASTER_STANDBY" != off ]; then
   for socket in "$sockets/waiting-${key}-"*; do
     pid=\${socket##*-}
     [ ${quoted(program)} -nt "$socket" ] && continue

@@ -1,5 +1,5 @@
 /** When a command uses a waiting process, when the next one is prepared, and how such a command ends. */
-import type { Variables } from './likeness.ts';
+import type { Variables } from './fingerprint.ts';
 
 /** How Node.js was started. */
 export interface NodeStart {

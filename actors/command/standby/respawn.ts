@@ -1,11 +1,11 @@
 /** Starts the process that waits for the next start, if the user has switched standby on. */
 import type { ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { waitingVariablesOf } from '../../../src/tools/cli/standby/likeness.ts';
+import { waitingVariablesOf } from '../../../src/tools/cli/standby/fingerprint.ts';
 import { isQuiet } from '../../../src/tools/cli/standby/rules.ts';
 import { runInBackground } from '../background.ts';
 import { folderInUse } from './folder.ts';
-import { dismiss, livingNoticesIn, noticesIn } from './notices.ts';
+import { livingPidFilesIn, pidFilesIn, stopWaiting } from './pid-files.ts';
 
 /** The cluster must be quiet for this long. */
 const quietMs = 1_000;
@@ -19,21 +19,21 @@ export function launchWaiting(folder: string): ChildProcess {
  * Is called before this process starts a cluster. If another process is still waiting, it was of no use for this start,
  * and may be busy with warming up. So it ends, and gets a successor when this process ends, at the latest.
  */
-export function beginSuccession(): void {
+export function beginRespawn(): void {
   withFolder((folder) => {
-    for (const notice of noticesIn(folder)) dismiss(folder, notice);
+    for (const notice of pidFilesIn(folder)) stopWaiting(folder, notice);
   });
   process.on('exit', succeed);
 }
 
 /** Is called when the cluster is ready. Warming up takes processors, so it waits until the cluster has little work. */
-export function succeedWhenQuiet(): void {
+export function respawnWhenQuiet(): void {
   withFolder(() => {
     const [before, beganMs] = [process.cpuUsage(), performance.now()];
     const look = (): void => {
       const { user, system } = process.cpuUsage(before);
       if (isQuiet((user + system) / 1_000, performance.now() - beganMs)) succeed();
-      else succeedWhenQuiet();
+      else respawnWhenQuiet();
     };
     setTimeout(look, quietMs).unref();
   });
@@ -41,7 +41,7 @@ export function succeedWhenQuiet(): void {
 
 function succeed(): void {
   withFolder((folder) => {
-    if (livingNoticesIn(folder).length === 0) launchWaiting(folder);
+    if (livingPidFilesIn(folder).length === 0) launchWaiting(folder);
   });
 }
 

@@ -2,17 +2,17 @@
 import { readFileSync, readlinkSync, statSync } from 'node:fs';
 import { getPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { likenessOf } from '../../../src/tools/cli/standby/likeness.ts';
+import { fingerprintOf } from '../../../src/tools/cli/standby/fingerprint.ts';
 
 const namespaces = ['cgroup', 'ipc', 'mnt', 'net', 'pid', 'time', 'user', 'uts'];
 /** `attr/current` has the profile of AppArmor or SELinux. */
 const settings = ['cgroup', 'limits', 'oom_score_adj', 'attr/current'];
 
-export function ownLikeness(): string {
+export function ownFingerprint(): string {
   // Each build and each installation writes this file anew.
   const command = fileURLToPath(new URL('command.js', import.meta.url));
   const root = statSync('/');
-  return likenessOf({
+  return fingerprintOf({
     programs: [process.version, ...[process.execPath, command].map(versionOf)],
     variables: process.env,
     status: ownFile('status'),

@@ -8,12 +8,12 @@ import { clusterOptions } from '../../options/table.ts';
 type Values = VariableValues<typeof clusterOptions>;
 
 /** Options of `Cluster.start`. `name` is the first name that the cluster tries to have in `threemaster list`. */
-export type ClusterShape = Values & Required<Pick<Values, 'masters' | 'nodes' | 'controllers' | 'name'>>;
+export type EnvtestOptions = Values & Required<Pick<Values, 'masters' | 'nodes' | 'controllers' | 'name'>>;
 
 /** An API server alone. */
-export const usualShape = collect(clusterOptions, ({ variable }) => variable?.default) as ClusterShape;
+export const defaultEnvtestOptions = collect(clusterOptions, ({ variable }) => variable?.default) as EnvtestOptions;
 
-export const shapeVariables: readonly string[] = Object.values(
+export const optionVariables: readonly string[] = Object.values(
   collect(clusterOptions, ({ variable }) => variable?.name),
 );
 
@@ -21,8 +21,8 @@ export const shapeVariables: readonly string[] = Object.values(
 const nameLengthMax = 37;
 
 /** Returns the shape, or a text that says which variable is wrong. The names of controllers are checked later. */
-export function readShape(variables: Readonly<Record<string, string | undefined>>): ClusterShape | string {
-  const shape = { ...usualShape };
+export function readEnvtestOptions(variables: Readonly<Record<string, string | undefined>>): EnvtestOptions | string {
+  const shape = { ...defaultEnvtestOptions };
   for (const [name, { variable, parse, form }] of Object.entries<Row>(clusterOptions)) {
     const text = variable === undefined ? '' : (variables[variable.name] ?? '');
     if (text === '') continue;

@@ -7,11 +7,11 @@ import { existsSync, readdirSync, readFileSync, renameSync, rmSync, unlinkSync, 
 import { join } from 'node:path';
 import { isProcessRunning, ownProcess, type ProcessIdentity } from '../../cluster/folder/process-identity.ts';
 
-export interface Notice {
+export interface PidFile {
   /** The name of the file, without its ending. */
   readonly name: string;
   readonly process: ProcessIdentity;
-  readonly likeness: string;
+  readonly fingerprint: string;
   /** The time at which the process ends by itself, in milliseconds since 1970. */
   readonly endsAtMs: number;
 }
@@ -19,31 +19,31 @@ export interface Notice {
 const ending = '.notice';
 
 /** Returns the name of the socket at which a process listens when it is warm. */
-export function socketOf({ name }: Pick<Notice, 'name'>): string {
+export function socketOf({ name }: Pick<PidFile, 'name'>): string {
   return `${name}.socket`;
 }
 
 /** Returns the notices in a folder, also those of processes that were killed. */
-export function noticesIn(folder: string): readonly Notice[] {
+export function pidFilesIn(folder: string): readonly PidFile[] {
   const names = existsSync(folder) ? readdirSync(folder) : [];
   return names.filter((name) => name.endsWith(ending)).flatMap((name) => readNotice(join(folder, name)) ?? []);
 }
 
-export function livingNoticesIn(folder: string): readonly Notice[] {
-  return noticesIn(folder).filter((notice) => isProcessRunning(notice.process));
+export function livingPidFilesIn(folder: string): readonly PidFile[] {
+  return pidFilesIn(folder).filter((notice) => isProcessRunning(notice.process));
 }
 
 /** Returns null if the file has just been removed, or if a crash of the machine has damaged it. */
-function readNotice(path: string): Notice | null {
+function readNotice(path: string): PidFile | null {
   try {
-    return JSON.parse(readFileSync(path, 'utf8')) as Notice;
+    return JSON.parse(readFileSync(path, 'utf8')) as PidFile;
   } catch {
     return null;
   }
 }
 
 /** Tells a waiting process to end. Returns false if a command or a test has taken it in the meantime. */
-export function dismiss(folder: string, notice: Notice): boolean {
+export function stopWaiting(folder: string, notice: PidFile): boolean {
   if (!remove(folder, notice)) return false;
   try {
     // A process that was stopped by a signal must run to end.
@@ -55,7 +55,7 @@ export function dismiss(folder: string, notice: Notice): boolean {
 }
 
 /** Returns false if another process has removed the notice. */
-function remove(folder: string, notice: Notice): boolean {
+function remove(folder: string, notice: PidFile): boolean {
   try {
     rmSync(join(folder, socketOf(notice)), { force: true });
     unlinkSync(join(folder, notice.name + ending));
@@ -65,18 +65,18 @@ function remove(folder: string, notice: Notice): boolean {
   }
 }
 
-export interface OwnNotice {
+export interface OwnPidFile {
   readonly name: string;
   /** Ends the waiting. Returns false if the process was dismissed before. */
   withdraw(): boolean;
 }
 
 /** Writes the notice of this process. Calls `end` when it is dismissed, or after `waitMs`, unless it has withdrawn. */
-export function announce(folder: string, likeness: string, waitMs: number, end: () => void): OwnNotice {
+export function announce(folder: string, fingerprint: string, waitMs: number, end: () => void): OwnPidFile {
   const nowMs = Date.now();
   // Containers that share a home folder can have the same process ids.
   const name = `${process.pid}-${nowMs.toString(36)}`;
-  const notice: Notice = { name, process: ownProcess(), likeness, endsAtMs: nowMs + waitMs };
+  const notice: PidFile = { name, process: ownProcess(), fingerprint, endsAtMs: nowMs + waitMs };
   const path = join(folder, name + ending);
   const withdraw = (): boolean => {
     clearTimeout(expiry);

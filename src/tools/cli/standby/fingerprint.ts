@@ -24,7 +24,7 @@ const startVariable =
 const inheritedLine = /^(Umask|Uid|Gid|Groups|Cap\w+|NoNewPrivs|Seccomp\w*|Cpus_allowed|Mems_allowed):/;
 
 /** Returns a short text that is the same for processes that can take each other's place. */
-export function likenessOf({ programs, variables, status, confinement }: ProcessFacts): string {
+export function fingerprintOf({ programs, variables, status, confinement }: ProcessFacts): string {
   const inherited = status.split('\n').filter((line) => inheritedLine.test(line));
   const read = Object.entries(startVariablesOf(variables)).map(([name, value]) => `${name}=${value}`);
   return fnv1a(JSON.stringify([programs, read.sort(), inherited, confinement])).toString(36);
