@@ -5,7 +5,7 @@ import type { DesignsRequest } from '../../src/tools/cli/lab-commands.ts';
 import type { LabSetup } from '../../src/tools/cli/lab-setup.ts';
 import { progressLine } from '../../src/tools/cli/progress-line.ts';
 import type { DesignRegions } from '../../src/tools/lab/designs/places.ts';
-import { masterName } from '../cluster/folder/roster.ts';
+import { masterName } from '../cluster/folder/member-list.ts';
 import { readTextFile } from '../io/text-file.ts';
 import { compare } from '../lab/compare.ts';
 import type { Design } from '../lab/designs/compare-designs.ts';

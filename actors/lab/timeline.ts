@@ -11,7 +11,7 @@ import { mermaidOf } from '../../src/tools/lab/timeline/mermaid.ts';
 import { perfettoOf } from '../../src/tools/lab/timeline/perfetto.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { partsOf } from '../cluster/cluster.ts';
-import { type Happening, happeningsOf } from '../cluster/reports/happenings.ts';
+import { eventFeed, type FeedEntry } from '../cluster/reports/event-feed.ts';
 import { checkArguments, runningCluster } from './lab-calls.ts';
 import { pictureOnPage, RunRecorder } from './run-recorder.ts';
 
@@ -38,7 +38,7 @@ export class Timeline implements Disposable {
     const { messages = false, entriesMax = 100_000 } = options;
     this.#cluster = cluster;
     this.#entriesMax = entriesMax;
-    this.#subscription.add(happeningsOf(cluster).subscribe((happening) => this.#add(happening)));
+    this.#subscription.add(eventFeed(cluster).subscribe((happening) => this.#add(happening)));
     this.#recorder = new RunRecorder(cluster);
     this.#subscription.add(() => this.#recorder.close());
     if (!messages) return;
@@ -94,7 +94,7 @@ export class Timeline implements Disposable {
     this.close();
   }
 
-  #add(entry: Happening): void {
+  #add(entry: FeedEntry): void {
     // Drops half of the entries at once. Dropping them one by one would move all others each time.
     if (this.#entries.length >= this.#entriesMax) this.#entries = this.#entries.slice(this.#entriesMax / 2);
     this.#entries.push({ atMs: this.#cluster.nowMs(), ...entry });

@@ -45,7 +45,7 @@ import { type ApiGate, openGate } from './api-gate.ts';
 import { type Applied, type ApplyOptions, applyObject } from './apply-manifest.ts';
 import { buildRequest, objectIn, pathDefaults, requestDefaults } from './build-request.ts';
 import { KnownKinds } from './known-kinds.ts';
-import { type ApiEvent, eventsFrom, type WatchError, type WatchedEvent, watchOver } from './lasting-watch.ts';
+import { type ApiEvent, eventsFrom, type WatchError, type WatchedEvent, watchOver } from './retry-watcher.ts';
 
 export interface Reference {
   /** Default: `default`. For lists, an empty namespace means all namespaces. */

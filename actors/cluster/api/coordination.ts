@@ -18,8 +18,8 @@ import {
 } from '../../../src/store/replica/recipes/election.ts';
 import { enqueue, enqueueIfFree, readQueue, release } from '../../../src/store/replica/recipes/lock.ts';
 import type { Fabric } from '../fabric/fabric.ts';
-import { abortable, patiently, untilChanged, valueOf$ } from './patience.ts';
 import { type StoreClient, type StoreReplyOf, StoreRequestError } from './store-client.ts';
+import { abortable, patiently, untilChanged, valueOf$ } from './wait-for-keys.ts';
 
 export interface Held extends AsyncDisposable {
   /** The condition that the lock or leadership is still held: its key has this create revision. */

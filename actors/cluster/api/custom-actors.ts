@@ -2,9 +2,9 @@
 import type { ModulesEvent } from '../../../src/runtime/ports/modules-port.ts';
 import { actorOf, type CustomArgs } from '../../custom/host-actor.ts';
 import { importModules } from '../../io/modules.ts';
-import type { Assembly } from '../fabric/assembly.ts';
 import type { Fabric } from '../fabric/fabric.ts';
-import type { Roster } from '../folder/roster.ts';
+import type { Launcher } from '../fabric/launcher.ts';
+import type { MemberList } from '../folder/member-list.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 import { findTarget, type ThreadDesign } from '../topology/topology.ts';
@@ -16,8 +16,8 @@ export interface SpawnOptions<Args = unknown> {
 
 export interface CustomActorsParts {
   readonly fabric: Fabric;
-  readonly assembly: Assembly;
-  readonly roster: Roster;
+  readonly launcher: Launcher;
+  readonly roster: MemberList;
   /** Receives the imported modules of actors that are simulated on this thread. */
   readonly importedModules: Map<string, ModulesEvent>;
   /** Stops the actors of these threads gracefully. */
@@ -41,7 +41,7 @@ export class CustomActors {
   }
 
   async spawn(name: string, module: string | URL, { args }: SpawnOptions): Promise<void> {
-    const { fabric, assembly, importedModules } = this.#parts;
+    const { fabric, launcher, importedModules } = this.#parts;
     this.#checkName(name);
     const url = String(module);
     const imported = await importModules([url]);
@@ -49,7 +49,7 @@ export class CustomActors {
     checkActor(imported);
     importedModules.set(url, imported);
     this.#spawned.set(name, { url, args: copied });
-    await fabric.drive(assembly.add(this.#design(name, { url, args: copied })));
+    await fabric.drive(launcher.add(this.#design(name, { url, args: copied })));
   }
 
   /** Takes over the actors of `former`, when this cluster is a fork of its cluster. */
@@ -71,11 +71,11 @@ export class CustomActors {
 
   /** Stops an actor and removes it from the list. */
   async remove(name: string): Promise<void> {
-    const { fabric, assembly, end } = this.#parts;
-    const design = assembly.topology.threads.get(name);
+    const { fabric, launcher, end } = this.#parts;
+    const design = launcher.topology.threads.get(name);
     if (design === undefined) return;
     await end([design]);
-    await fabric.drive(assembly.remove([name]));
+    await fabric.drive(launcher.remove([name]));
     this.#spawned.delete(name);
   }
 
@@ -96,7 +96,7 @@ export class CustomActors {
         `the name of an actor must be of lower-case letters, digits and hyphens, not ${JSON.stringify(name)}`,
       );
     }
-    if (findTarget(this.#parts.assembly.topology, name) !== undefined || /^(master|node)-\d+$/.test(name)) {
+    if (findTarget(this.#parts.launcher.topology, name) !== undefined || /^(master|node)-\d+$/.test(name)) {
       throw new ClusterOptionsError(`${name} is the name of something else in the cluster`);
     }
   }

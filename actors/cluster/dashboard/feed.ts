@@ -22,10 +22,10 @@ import { Board, type BoardTexts } from '../../../src/tools/dashboard/board.ts';
 import { happeningsKept, ratePairsMax } from '../../../src/tools/dashboard/limits.ts';
 import type { MessageRate, TimelineRow } from '../../../src/tools/dashboard/messages.ts';
 import { MessageRates } from '../../../src/tools/dashboard/rates.ts';
-import { watchOver } from '../api/lasting-watch.ts';
+import { watchOver } from '../api/retry-watcher.ts';
 import { rolloutsOf } from '../api/rollouts.ts';
 import type { RunningCluster } from '../lifecycle/running-cluster.ts';
-import { happeningsOf } from '../reports/happenings.ts';
+import { eventFeed } from '../reports/event-feed.ts';
 import { leadershipOf } from '../reports/leadership.ts';
 
 /** The minimum time between two updates of a page. */
@@ -51,7 +51,7 @@ export class DashboardFeed {
   constructor(cluster: RunningCluster) {
     this.#cluster = cluster;
     const { events$, logs$ } = cluster.reports;
-    const happenings$ = happeningsOf({ events$, logs$, leadership$: leadershipOf(cluster.parts) });
+    const happenings$ = eventFeed({ events$, logs$, leadership$: leadershipOf(cluster.parts) });
     this.#subscription = happenings$.subscribe(({ type, about, text, ...rest }) => {
       if (type === 'message') return;
       this.#lastId += 1;

@@ -31,7 +31,7 @@ export interface LinkEnd {
 }
 
 /** A delayed task of a cluster, as data, so that forks of the cluster can do it; see RunningCluster.run. */
-export type Errand =
+export type ScheduledTask =
   | { readonly type: 'resume'; readonly member: string }
   /** A wait of a fault plan is over. */
   | { readonly type: 'faultPlan'; readonly plan: number; readonly wait: string }
@@ -96,7 +96,7 @@ export interface Fabric {
    * Calls `run` after `delayMs` of the fabric's time. The returned function cancels the call. `errand` describes the
    * task for forks of the cluster. Tasks without it belong to the program, and forks do not repeat them.
    */
-  after(delayMs: number, run: () => void, errand?: Errand): () => void;
+  after(delayMs: number, run: () => void, errand?: ScheduledTask): () => void;
   /**
    * Calls `run` when the message with this number has been sent, unless the returned function is called before. Returns
    * null on real threads, where messages have no numbers.

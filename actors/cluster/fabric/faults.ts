@@ -9,8 +9,8 @@ import type { ClusterEvent } from '../events.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { storePath } from '../topology/names.ts';
 import { findTarget, type MemberTarget, membersOf, type ThreadDesign } from '../topology/topology.ts';
-import type { Assembly } from './assembly.ts';
 import type { Fabric } from './fabric.ts';
+import type { Launcher } from './launcher.ts';
 import { checkGroups, partitionRules } from './partitions.ts';
 
 /** The name for pausing all members together, as if their machine were suspended. */
@@ -39,7 +39,7 @@ export interface SlownessOptions extends Slowness {
 
 export class Faults {
   readonly #fabric: Fabric;
-  readonly #assembly: Assembly;
+  readonly #launcher: Launcher;
   readonly #emit: (event: ClusterEvent) => void;
   readonly #hasReplicas: boolean;
   /** The program, and clients in it that can be paused or cut off by themselves, by name. */
@@ -67,9 +67,9 @@ export class Faults {
   readonly #slow = new Map<string, Partial<HostFaults>>();
 
   /** `hasReplicas`: the masters have a store of their own. */
-  constructor(fabric: Fabric, assembly: Assembly, emit: (event: ClusterEvent) => void, hasReplicas: boolean) {
+  constructor(fabric: Fabric, launcher: Launcher, emit: (event: ClusterEvent) => void, hasReplicas: boolean) {
     this.#fabric = fabric;
-    this.#assembly = assembly;
+    this.#launcher = launcher;
     this.#emit = emit;
     this.#hasReplicas = hasReplicas;
   }
@@ -89,10 +89,10 @@ export class Faults {
     const target = this.target(name);
     this.#emit({ type: 'killed', wallMs: this.#fabric.wallMs(), name });
     if (target.type === 'actors') {
-      await this.#assembly.killActors(target.thread.name, target.paths);
+      await this.#launcher.killActors(target.thread.name, target.paths);
       return;
     }
-    await Promise.all(target.threads.map((thread) => this.#assembly.kill(thread.name)));
+    await Promise.all(target.threads.map((thread) => this.#launcher.kill(thread.name)));
   }
 
   async pause(name: string, { forMs }: { readonly forMs?: number } = {}): Promise<void> {
@@ -103,7 +103,7 @@ export class Faults {
     const target = this.target(name);
     this.#paused.set(name, [...(this.#paused.get(name) ?? []), target]);
     if (target.type === 'actors') {
-      await this.#assembly.suspendActors(target.thread.name, target.paths);
+      await this.#launcher.suspendActors(target.thread.name, target.paths);
     } else {
       for (const thread of target.threads) this.#fabric.pauseThread(thread.name);
     }
@@ -131,7 +131,7 @@ export class Faults {
     this.#paused.delete(name);
     await this.#endSlowness(name);
     for (const target of targets) {
-      if (target.type === 'actors') await this.#assembly.resumeActors(target.thread.name, target.paths);
+      if (target.type === 'actors') await this.#launcher.resumeActors(target.thread.name, target.paths);
       else for (const thread of target.threads) this.#fabric.resumeThread(thread.name);
     }
     this.#emit({ type: 'resumed', wallMs: this.#fabric.wallMs(), name });
@@ -198,13 +198,13 @@ export class Faults {
     this.#assertReplica(name);
     const target = this.target(name);
     if (target.type === 'actors') {
-      await this.#assembly.killActors(target.thread.name, target.paths);
-      await this.#assembly.startActorsAgain(target.thread.name, target.paths);
+      await this.#launcher.killActors(target.thread.name, target.paths);
+      await this.#launcher.startActorsAgain(target.thread.name, target.paths);
     } else {
-      const running = target.threads.filter((thread) => this.#assembly.isUp(thread.name));
-      await Promise.all(running.map((thread) => this.#assembly.kill(thread.name)));
-      this.#assembly.forgetDown(pathsOf(target.threads));
-      await Promise.all(target.threads.map((thread) => this.#assembly.startAgain(thread.name)));
+      const running = target.threads.filter((thread) => this.#launcher.isUp(thread.name));
+      await Promise.all(running.map((thread) => this.#launcher.kill(thread.name)));
+      this.#launcher.forgetDown(pathsOf(target.threads));
+      await Promise.all(target.threads.map((thread) => this.#launcher.startAgain(thread.name)));
     }
     this.#emit({ type: 'restarted', wallMs: this.#fabric.wallMs(), name });
   }
@@ -276,8 +276,8 @@ export class Faults {
   downParts(name: string): readonly string[] {
     const target = this.target(name);
     const threads = target.type === 'actors' ? [target.thread] : target.threads;
-    const down = threads.filter((thread) => !this.#assembly.isUp(thread.name));
-    return this.partsOf(name).filter((path) => this.#assembly.isActorKilled(path) || pathsOf(down).includes(path));
+    const down = threads.filter((thread) => !this.#launcher.isUp(thread.name));
+    return this.partsOf(name).filter((path) => this.#launcher.isActorKilled(path) || pathsOf(down).includes(path));
   }
 
   /** Returns the paths of the actors with a given name: of a member, a part or a thread. */
@@ -290,8 +290,8 @@ export class Faults {
   isRunning(name: string): boolean {
     const target = this.target(name);
     const threads = target.type === 'actors' ? [target.thread] : target.threads;
-    const isUp = threads.every((thread) => this.#assembly.isUp(thread.name) && !this.#fabric.isPaused(thread.name));
-    return isUp && !this.partsOf(name).some((path) => this.#assembly.isActorDown(path));
+    const isUp = threads.every((thread) => this.#launcher.isUp(thread.name) && !this.#fabric.isPaused(thread.name));
+    return isUp && !this.partsOf(name).some((path) => this.#launcher.isActorDown(path));
   }
 
   /** Returns whether an actor is killed or paused on purpose. A crash does not count. */
@@ -304,7 +304,7 @@ export class Faults {
   /** Returns whether a part of a member is stopped on purpose, or has a fault of its disk, clock or processor. */
   isImpaired(member: string): boolean {
     const isHit = (name: string): boolean => this.partsOf(name).some((path) => memberOf(path) === member);
-    const threads = this.#assembly.topology.threads;
+    const threads = this.#launcher.topology.threads;
     return (
       this.partsOf(member).some((path) => this.isStopped(path)) ||
       [...this.#hostFaults].some(
@@ -335,19 +335,19 @@ export class Faults {
   async hasEnded(path: string): Promise<boolean> {
     const target = this.target(path);
     const thread = target.type === 'actors' ? target.thread : target.threads[0];
-    if (thread === undefined || !this.#assembly.isUp(thread.name) || this.#assembly.isActorDown(path)) return false;
+    if (thread === undefined || !this.#launcher.isUp(thread.name) || this.#launcher.isActorDown(path)) return false;
     const report = await this.#fabric.inspect(thread.name);
     return report !== null && !report.actors.some((actor) => actor.path === path);
   }
 
   /** Returns whether a thread has crashed and is not running again yet. */
   isMissing(thread: string): boolean {
-    return !this.#assembly.isUp(thread) && !this.#assembly.isDownOnPurpose(thread);
+    return !this.#launcher.isUp(thread) && !this.#launcher.isDownOnPurpose(thread);
   }
 
   /** Returns the threads or actors with a given name. Throws ClusterOptionsError, with a list of the existing names. */
   target(name: string): MemberTarget {
-    const { topology } = this.#assembly;
+    const { topology } = this.#launcher;
     const target = findTarget(topology, name);
     if (target !== undefined) return target;
     if (this.replaced().includes(memberOf(name))) throw replacedError(memberOf(name));

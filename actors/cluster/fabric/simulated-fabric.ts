@@ -21,7 +21,7 @@ import type { ThreadEvent } from '../../threads/thread-control.ts';
 import type { ReplicaFiles } from '../folder/replica-files.ts';
 import { storePath } from '../topology/names.ts';
 import type { Bridge } from './bridge.ts';
-import type { Errand, Fabric, FabricEvents, LinkEnd, ThreadPlan } from './fabric.ts';
+import type { Fabric, FabricEvents, LinkEnd, ScheduledTask, ThreadPlan } from './fabric.ts';
 import { IdleProgram } from './idle-program.ts';
 import type { SimulatedRoles } from './simulated-roles.ts';
 import { type ServersWorld, SimulatedServers } from './simulated-servers.ts';
@@ -62,7 +62,7 @@ export class SimulatedFabric implements Fabric {
   readonly servers: SimulatedServers;
   readonly simulatedRoles: SimulatedRoles;
   readonly #options: SimulatedFabricOptions;
-  readonly #outside: Outside<SimulatedWorld, Errand>;
+  readonly #outside: Outside<SimulatedWorld, ScheduledTask>;
   /** True while this cluster repeats the simulation of another one. Then no events are reported. */
   #isFollowing = false;
   /** The number of `whileStill` calls that wait or run. Time stands still for them. */
@@ -211,7 +211,7 @@ export class SimulatedFabric implements Fabric {
     );
   }
 
-  after(delayMs: number, run: () => void, errand?: Errand): () => void {
+  after(delayMs: number, run: () => void, errand?: ScheduledTask): () => void {
     const runInTime = (): void => {
       this.#mustDrain = true;
       run();
@@ -241,7 +241,7 @@ export class SimulatedFabric implements Fabric {
   }
 
   /** Returns the recorded history of this simulation, or null if it is too long to be kept. */
-  history(): History<SimulatedWorld, Errand> | null {
+  history(): History<SimulatedWorld, ScheduledTask> | null {
     return this.#outside.history();
   }
 
@@ -249,7 +249,7 @@ export class SimulatedFabric implements Fabric {
    * Repeats another simulation with the same seed. Returns whether this simulation has reached the same state. `run` is
    * called when a delayed task is due.
    */
-  follow(history: History<SimulatedWorld, Errand>, run: (errand: Errand) => void): boolean {
+  follow(history: History<SimulatedWorld, ScheduledTask>, run: (errand: ScheduledTask) => void): boolean {
     this.#isFollowing = true;
     const isSame = this.#outside.follow(history, (errand) => {
       this.#mustDrain = true;

@@ -5,20 +5,20 @@
 import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';
 import { FaultRecord, restartByDefault } from '../../../src/runtime/actor/supervision.ts';
-import type { Assembly } from './assembly.ts';
 import type { Fabric } from './fabric.ts';
+import type { Launcher } from './launcher.ts';
 
 export class ThreadSupervisor {
   readonly #fabric: Fabric;
-  readonly #assembly: Assembly;
+  readonly #launcher: Launcher;
   #random: Random;
   readonly #records = new Map<string, FaultRecord>();
   readonly #onGivenUp: (thread: string) => void;
   #isClosed = false;
 
-  constructor(fabric: Fabric, assembly: Assembly, seed: number, onGivenUp: (thread: string) => void) {
+  constructor(fabric: Fabric, launcher: Launcher, seed: number, onGivenUp: (thread: string) => void) {
     this.#fabric = fabric;
-    this.#assembly = assembly;
+    this.#launcher = launcher;
     this.#random = new Random(seed, 'thread-keeper');
     this.#onGivenUp = onGivenUp;
   }
@@ -26,7 +26,7 @@ export class ThreadSupervisor {
   /** Restarts a thread that has crashed, or whose actor has failed too often and escalated. */
   onCrash(thread: string): void {
     if (!this.#isKept(thread)) return;
-    this.#assembly.noteCrash(thread);
+    this.#launcher.noteCrash(thread);
     const record = this.#records.get(thread) ?? new FaultRecord(restartByDefault);
     this.#records.set(thread, record);
     const decision = record.decide(this.#fabric.monotonicMs() as MonotonicMs, this.#random);
@@ -42,7 +42,7 @@ export class ThreadSupervisor {
 
   /** Restarts a thread that has crashed, if the topology still has it. */
   startAgain(thread: string): void {
-    if (this.#isKept(thread)) this.#assembly.startAgain(thread).catch(() => this.onCrash(thread));
+    if (this.#isKept(thread)) this.#launcher.startAgain(thread).catch(() => this.onCrash(thread));
   }
 
   /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
@@ -57,8 +57,8 @@ export class ThreadSupervisor {
   }
 
   #isKept(thread: string): boolean {
-    const isPlanned = this.#assembly.topology.threads.has(thread);
-    return isPlanned && !this.#isClosed && !this.#assembly.isDownOnPurpose(thread);
+    const isPlanned = this.#launcher.topology.threads.has(thread);
+    return isPlanned && !this.#isClosed && !this.#launcher.isDownOnPurpose(thread);
   }
 
   close(): void {

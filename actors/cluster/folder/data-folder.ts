@@ -1,7 +1,7 @@
 /**
  * The folder with the files of a cluster: its data directory, or a temporary folder.
  *
- *   cluster.json    the cluster's id, its masters (roster.ts), and whether its first start was finished
+ *   cluster.json    the cluster's id, its masters (member-list.ts), and whether its first start was finished
  *   identity.json   certificate authority, token, ports (identity.ts)
  *   kubeconfig      for kubectl
  *   lock            names the process that uses the folder; lock.held is locked by it (process-lock.ts)
@@ -14,7 +14,7 @@
  *   webhooks/       certificate and key for the user's webhook server (webhooks.ts)
  *   extensions/     certificate and key for the user's extension API server (extensions.ts)
  *
- * A cluster serves only after `cluster.json` says that it is founded and each master has a log (founding.ts). If the
+ * A cluster serves only after `cluster.json` says that it is founded and each master has a log (bootstrap.ts). If the
  * first start was interrupted before that, no write was acknowledged, and the next start begins again. After the
  * founding, a log must never be missing, because a replica without its log could vote twice.
  */
@@ -26,10 +26,10 @@ import type { Membership } from '../../../src/store/raft/message.ts';
 import { segmentLengthsFile } from '../../../src/store/replica/segment-lengths.ts';
 import { isNoSpace } from '../../io/disk/no-space.ts';
 import { ClusterOptionsError } from '../options/options.ts';
-import { servedMembership, writeFoundingLogs } from './founding.ts';
+import { servedMembership, writeBootstrapLogs } from './bootstrap.ts';
 import { readKept, writeKept } from './kept-file.ts';
+import { firstMemberList, type MemberListRecord } from './member-list.ts';
 import { lockFolder } from './process-lock.ts';
-import { firstRoster, type RosterRecord } from './roster.ts';
 import { makeTemporaryFolder, removeTemporaryFolder } from './temporary-folders.ts';
 
 /** The folder of a cluster, opened for this run. */
@@ -37,7 +37,7 @@ export interface DataFolder {
   readonly path: string;
   readonly clusterId: string;
   /** The masters of the existing cluster in this folder, or null for a new cluster. */
-  readonly roster: RosterRecord | null;
+  readonly roster: MemberListRecord | null;
   /** The replicas have logs from an earlier run. */
   readonly isExisting: boolean;
   /** How often the cluster was started, including this time. */
@@ -45,9 +45,9 @@ export interface DataFolder {
   /**
    * Makes the logs of a new cluster and records that it is founded. The cluster must not serve before this resolves.
    */
-  found(record: RosterRecord, membership: Membership): Promise<void>;
+  found(record: MemberListRecord, membership: Membership): Promise<void>;
   /** Saves the masters. */
-  saveRoster(record: RosterRecord): Promise<void>;
+  saveRoster(record: MemberListRecord): Promise<void>;
   /** Reserves disk space for the next start. Call it when this start is complete. */
   keepReserve(): Promise<void>;
   /** Removes the log of a replica that will never run again. */
@@ -59,7 +59,7 @@ export interface DataFolder {
 interface ClusterFile {
   readonly clusterId: string;
   /** A number in files of earlier versions, in which masters could not join or leave. */
-  readonly masters: number | RosterRecord;
+  readonly masters: number | MemberListRecord;
   readonly isFounded: boolean;
   /** Absent in files of earlier versions. */
   readonly starts?: number;
@@ -179,7 +179,7 @@ export async function persistentFolder(
       isExisting,
       starts,
       found: async (masters, membership) => {
-        if (etcd === null) await writeFoundingLogs(path, clusterId, membership);
+        if (etcd === null) await writeBootstrapLogs(path, clusterId, membership);
         await writeCluster(path, { clusterId, masters, isFounded: true, starts, ...store, inode });
       },
       keepReserve: () => writeReserve(join(path, reserveName)),
@@ -199,7 +199,7 @@ export async function persistentFolder(
  * whole up to the time at which it was copied, but the lengths of its segments were copied later. Several masters need
  * their lengths: their logs were copied one after another, and together might have forgotten an acknowledged write.
  */
-async function acceptCopy(path: string, { masters }: RosterRecord): Promise<void> {
+async function acceptCopy(path: string, { masters }: MemberListRecord): Promise<void> {
   const [only, ...others] = masters.map(({ name }) => name);
   if (only !== undefined && others.length === 0) await rm(join(path, only, segmentLengthsFile), { force: true });
 }
@@ -234,8 +234,8 @@ async function writeReserve(path: string): Promise<void> {
 async function foundedLate(path: string, found: ClusterFile, replicas: readonly string[]): Promise<ClusterFile> {
   const membership = await servedMembership(path, found.clusterId, replicas);
   if (membership === null) return found;
-  await writeFoundingLogs(path, found.clusterId, membership);
-  const masters = firstRoster(membership.voters.length + membership.learners.length);
+  await writeBootstrapLogs(path, found.clusterId, membership);
+  const masters = firstMemberList(membership.voters.length + membership.learners.length);
   const founded = { ...found, masters, isFounded: true };
   await writeCluster(path, founded);
   return founded;
@@ -265,8 +265,8 @@ export async function mastersIn(path: string): Promise<number | null> {
   return rosterOf(known).masters.filter(({ phase }) => phase === 'member').length;
 }
 
-function rosterOf({ masters }: ClusterFile): RosterRecord {
-  return typeof masters === 'number' ? firstRoster(masters) : masters;
+function rosterOf({ masters }: ClusterFile): MemberListRecord {
+  return typeof masters === 'number' ? firstMemberList(masters) : masters;
 }
 
 /**

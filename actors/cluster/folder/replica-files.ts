@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type DiskWrite, readDirectory } from '../../../src/store/replica/disk-plan.ts';
 import { segmentLengthsFile } from '../../../src/store/replica/segment-lengths.ts';
 import { syncFolder } from '../../io/disk/sync-folder.ts';
-import { writeLog } from './founding.ts';
+import { writeLog } from './bootstrap.ts';
 
 export interface ReplicaFiles {
   /** Resolves with the content of the files of a master's log, by name. There are none if its folder is gone. */

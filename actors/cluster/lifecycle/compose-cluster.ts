@@ -10,17 +10,17 @@ import type { ModulesEvent } from '../../../src/runtime/ports/modules-port.ts';
 import { Universe } from '../../../src/runtime/sim/universe.ts';
 import { machineResolver } from '../../io/names/machine-resolver.ts';
 import { PublishedPorts } from '../api/published-ports.ts';
-import { Assembly } from '../fabric/assembly.ts';
 import { Bridge } from '../fabric/bridge.ts';
 import type { Fabric, FabricEvents } from '../fabric/fabric.ts';
+import { Launcher } from '../fabric/launcher.ts';
 import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
 import type { SimulatedRoles } from '../fabric/simulated-roles.ts';
 import { emptyServersWorld } from '../fabric/simulated-servers.ts';
 import { ThreadSupervisor } from '../fabric/thread-supervisor.ts';
 import type { DataFolder } from '../folder/data-folder.ts';
 import type { ClusterIdentity } from '../folder/identity.ts';
+import type { MemberList } from '../folder/member-list.ts';
 import { replicaFilesIn } from '../folder/replica-files.ts';
-import type { Roster } from '../folder/roster.ts';
 import { answerMemberChange } from '../membership/member-requests.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import type { BlueprintOptions } from '../topology/blueprint.ts';
@@ -40,7 +40,7 @@ export interface ClusterFoundation {
   readonly fabric: Fabric;
   readonly bridge: Bridge;
   readonly folder: DataFolder;
-  readonly roster: Roster;
+  readonly roster: MemberList;
   readonly identity: ClusterIdentity | null;
   readonly importedModules: Map<string, ModulesEvent>;
 }
@@ -52,12 +52,12 @@ export interface ComposedCluster {
 
 export function composeCluster(foundation: ClusterFoundation): ComposedCluster {
   const { options, seed, random, fabric, bridge, folder, roster, identity, importedModules } = foundation;
-  const published = new PublishedPorts(() => assembly.reconfigureAt([machineProxyPath]));
+  const published = new PublishedPorts(() => launcher.reconfigureAt([machineProxyPath]));
   const drafted = { options, dataFolder: folder.path, ...folder, roster, ownThread, identity, published };
   let blueprint: BlueprintOptions = identity === null ? drafted : { ...drafted, machineResolver: machineResolver() };
   const topology = designCluster(blueprint);
-  const assembly = new Assembly({ fabric, topology, ownThread, ownPaths: [bridgePath] });
-  const supervisor = new ThreadSupervisor(fabric, assembly, seed, (thread) =>
+  const launcher = new Launcher({ fabric, topology, ownThread, ownPaths: [bridgePath] });
+  const supervisor = new ThreadSupervisor(fabric, launcher, seed, (thread) =>
     cluster.onThreadCrash(thread, 'given up'),
   );
   const listenersOf = (master: string): readonly ListenerRef[] =>
@@ -66,21 +66,21 @@ export function composeCluster(foundation: ClusterFoundation): ComposedCluster {
     bridge,
     identity,
     options.dataDirectory,
-    (paths) => assembly.reconfigureAt(paths),
+    (paths) => launcher.reconfigureAt(paths),
     listenersOf,
   );
   const cluster: RunningCluster = new RunningCluster({
     options,
     fabric,
     bridge,
-    assembly,
+    launcher,
     supervisor,
     clusterId: folder.clusterId,
     random,
     roster,
     designMaster: (name) => {
       const { store, api, control, others } = designMaster(blueprint, name);
-      const located = (part: ThreadDesign): ThreadDesign => assembly.located(part);
+      const located = (part: ThreadDesign): ThreadDesign => launcher.located(part);
       return { store: located(store), api: located(api), control: located(control), others };
     },
     redesign: (apiServer) => {

@@ -8,7 +8,7 @@ import { Bridge } from '../fabric/bridge.ts';
 import type { FabricEvents } from '../fabric/fabric.ts';
 import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
 import { simulatedFolder } from '../folder/data-folder.ts';
-import { Roster } from '../folder/roster.ts';
+import { MemberList } from '../folder/member-list.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { bridgePath } from '../topology/names.ts';
 import { composeCluster, simulatedFabric } from './compose-cluster.ts';
@@ -89,7 +89,7 @@ function copy(
   // Subscribers of messages observe the original, not the fork.
   void fabric.observeMessages(false);
   const folder = simulatedFolder(firstSeed);
-  const ownRoster = new Roster(roster.record, folder.saveRoster);
+  const ownRoster = new MemberList(roster.record, folder.saveRoster);
   cluster = composeCluster({
     options,
     seed,

@@ -4,8 +4,8 @@ import { must } from '../../../src/base/assert.ts';
 import type { RecoveryReport } from '../../../src/tools/cli/recovery.ts';
 import { isNoSpace } from '../../io/disk/no-space.ts';
 import { fullMessage, mastersIn, persistentFolder } from '../folder/data-folder.ts';
+import { MemberList } from '../folder/member-list.ts';
 import { replicaFilesIn } from '../folder/replica-files.ts';
-import { Roster } from '../folder/roster.ts';
 import { replaceMasters } from '../membership/recovery.ts';
 import { RecoveryError } from '../membership/recovery-error.ts';
 import { ClusterOptionsError } from '../options/options.ts';
@@ -25,7 +25,7 @@ export async function recoverDataDirectory(dataDirectory: string): Promise<Recov
   const path = resolve(dataDirectory);
   const folder = await persistentFolder(path);
   try {
-    const roster = new Roster(must(folder.roster, 'a founded cluster has masters'), folder.saveRoster);
+    const roster = new MemberList(must(folder.roster, 'a founded cluster has masters'), folder.saveRoster);
     const place = { clusterId: folder.clusterId, files: replicaFilesIn(path), dataDirectory: path };
     return await replaceMasters({ ...place, roster, candidates: roster.replicas() });
   } catch (error) {
@@ -54,7 +54,7 @@ export async function recoverRunning(cluster: RunningCluster): Promise<RecoveryR
 
 /** Ends the old masters, and replaces them in the roster. If that fails, starts the survivors again. */
 async function endOldCluster({ parts, status, faults, reports }: RunningCluster): Promise<RecoveryReport> {
-  const { options, roster, assembly, clusterId, replicaFiles: files, designMaster } = parts;
+  const { options, roster, launcher, clusterId, replicaFiles: files, designMaster } = parts;
   const { names: survivors, areMajority } = await status.survivors(await status.storeStatuses());
   if (areMajority) {
     throw new RecoveryError(
@@ -62,7 +62,7 @@ async function endOldCluster({ parts, status, faults, reports }: RunningCluster)
       `there is nothing to recover: a majority of the masters runs (${survivors.join(', ')}). If they cannot reach each other, heal the network`,
     );
   }
-  const old = roster.replicas().filter((name) => assembly.holds(storePath(name)));
+  const old = roster.replicas().filter((name) => launcher.holds(storePath(name)));
   let planned: readonly ThreadDesign[] = [];
   // A majority that came back now would acknowledge writes that the new cluster lacks.
   for (const name of old) faults.retiring.add(name);
@@ -77,14 +77,14 @@ async function endOldCluster({ parts, status, faults, reports }: RunningCluster)
       quotaBytes: options.store.quotaBytes,
       beforeCommit: (master) => {
         planned = Object.values(designMaster(master)).flat();
-        for (const design of planned) assembly.plan(design);
+        for (const design of planned) launcher.plan(design);
       },
     });
     reports.log('masters', 'warn', report.text, {});
     return report;
   } catch (error) {
     faults.retiring.clear();
-    await assembly.removeDesigns(planned);
+    await launcher.removeDesigns(planned);
     for (const name of survivors) await faults.restart(name);
     throw error;
   } finally {
@@ -93,15 +93,15 @@ async function endOldCluster({ parts, status, faults, reports }: RunningCluster)
 }
 
 async function startNewCluster({ parts, faults }: RunningCluster, master: string, former: readonly string[]) {
-  const { assembly, designMaster, listeners } = parts;
+  const { launcher, designMaster, listeners } = parts;
   for (const name of former) {
-    await assembly.removeDesigns(Object.values(designMaster(name)).flat());
+    await launcher.removeDesigns(Object.values(designMaster(name)).flat());
     await listeners.close(name);
   }
   try {
     await faults.restart(master);
     await listeners.open(master);
   } finally {
-    await assembly.reconfigure('replicas', 'masters');
+    await launcher.reconfigure('replicas', 'masters');
   }
 }

@@ -16,12 +16,12 @@ import { readSnapshotFile, type SavedState } from '../../../src/store/etcd/snaps
 import { type KeyValue, noLease } from '../../../src/store/mvcc/key-value.ts';
 import { membershipOf } from '../../../src/store/raft/membership.ts';
 import type { Term } from '../../../src/store/raft/message.ts';
-import { restoredLog } from '../../../src/store/replica/founding-log.ts';
+import { restoredLog } from '../../../src/store/replica/bootstrap-log.ts';
 import { unreadableText } from '../../io/text-file.ts';
+import { writeLog } from '../folder/bootstrap.ts';
 import { persistentFolder } from '../folder/data-folder.ts';
-import { writeLog } from '../folder/founding.ts';
 import { loadIdentity } from '../folder/identity.ts';
-import { firstRoster } from '../folder/roster.ts';
+import { firstMemberList } from '../folder/member-list.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { replicaIdOf } from '../topology/names.ts';
 import { networksOf } from '../topology/networks.ts';
@@ -88,7 +88,7 @@ async function found({ dataDirectory, masters, clusterId, revision, keyValues }:
   const folder = await persistentFolder(dataDirectory, null, clusterId);
   try {
     if (folder.isExisting) throw new ClusterOptionsError(`${dataDirectory} has a cluster already: use another folder`);
-    const roster = firstRoster(masters);
+    const roster = firstMemberList(masters);
     const replicas = roster.masters.map(({ name }) => replicaIdOf(name));
     const membership = membershipOf(replicas);
     const inherited = { revision, keyValues, leases: [], term: 0 as Term };

@@ -21,18 +21,18 @@ import type { Published, PublishedPorts, PublishOptions } from '../api/published
 import type { PushedImage } from '../api/push-image.ts';
 import type { SavedSnapshot } from '../api/snapshot.ts';
 import { StoreClient } from '../api/store-client.ts';
-import type { Assembly } from '../fabric/assembly.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { ClientOptions } from '../fabric/client-bridge.ts';
-import type { Errand, Fabric } from '../fabric/fabric.ts';
+import type { Fabric, ScheduledTask } from '../fabric/fabric.ts';
 import { Faults, wholeProgram } from '../fabric/faults.ts';
+import type { Launcher } from '../fabric/launcher.ts';
 import type { ThreadSupervisor } from '../fabric/thread-supervisor.ts';
 import { FaultPlans } from '../faults/fault-plans.ts';
 import { PlanObjects } from '../faults/plan-objects.ts';
 import { type Access, registryOwner } from '../folder/access.ts';
 import type { ClusterIdentity } from '../folder/identity.ts';
+import type { MemberList } from '../folder/member-list.ts';
 import type { ReplicaFiles } from '../folder/replica-files.ts';
-import type { Roster } from '../folder/roster.ts';
 import { type MasterPlaces, Masters } from '../membership/masters.ts';
 import { NodeGroups } from '../membership/node-groups.ts';
 import { Nodes } from '../membership/nodes.ts';
@@ -57,12 +57,12 @@ export interface ClusterParts {
   /** Sends requests to actors on behalf of user code. */
   readonly bridge: Bridge;
   /** Manages the threads and actors of the topology: starts them, links them, and restarts them after a crash. */
-  readonly assembly: Assembly;
+  readonly launcher: Launcher;
   readonly supervisor: ThreadSupervisor;
   readonly clusterId: string;
   /** For the requests of user code. */
   readonly random: Random;
-  readonly roster: Roster;
+  readonly roster: MemberList;
   readonly designMaster: (name: string) => MasterDesign;
   /** Designs the cluster again, for other settings of its API servers. Masters that join later follow them, too. */
   readonly redesign: (apiServer: CheckedApiServer) => Topology;
@@ -103,10 +103,10 @@ export class RunningCluster {
   #openedClients = 0;
 
   constructor(parts: ClusterParts) {
-    const { options, fabric, bridge, assembly, roster, random } = parts;
+    const { options, fabric, bridge, launcher, roster, random } = parts;
     this.parts = parts;
     this.reports = new Reports(fabric, options.log);
-    this.faults = new Faults(fabric, assembly, (event) => this.reports.emit(event), options.etcd === null);
+    this.faults = new Faults(fabric, launcher, (event) => this.reports.emit(event), options.etcd === null);
     this.faults.replaced = () => roster.record.replaced ?? [];
     this.store = new StoreClient(bridge, fabric, () => this.#replicas());
     this.api = new ApiClient({ bridge, fabric, random }, () => this.apiServers());
@@ -122,9 +122,9 @@ export class RunningCluster {
       api: this.api,
       faults: this.faults,
       name: options.name,
-      topology: () => assembly.topology,
+      topology: () => launcher.topology,
       masters: () => roster.members(),
-      replicas: () => roster.replicas().filter((name) => assembly.holds(storePath(name))),
+      replicas: () => roster.replicas().filter((name) => launcher.holds(storePath(name))),
       nodes: () => this.nodes.names(),
       etcd: options.etcd?.endpoints ?? null,
       hasMachines: options.bind !== null,
@@ -214,11 +214,11 @@ export class RunningCluster {
 
   /** Takes over the state of `former`, when this cluster is a fork of it. */
   inherit(former: RunningCluster): void {
-    const { assembly, roster, designMaster, supervisor } = this.parts;
+    const { launcher, roster, designMaster, supervisor } = this.parts;
     this.nodes.inherit(former.nodes);
     this.customActors.inherit(former.customActors);
     const masters = roster.record.masters.flatMap(({ name }) => Object.values(designMaster(name)).flat());
-    assembly.inherit(former.parts.assembly, [...masters, ...this.nodes.designs(), ...this.customActors.designs()]);
+    launcher.inherit(former.parts.launcher, [...masters, ...this.nodes.designs(), ...this.customActors.designs()]);
     supervisor.inherit(former.parts.supervisor);
     this.faults.inherit(former.faults);
     this.refusals.inherit(former.refusals);
@@ -231,7 +231,7 @@ export class RunningCluster {
   }
 
   /** Runs a delayed task that the original of this fork had planned. */
-  run(errand: Errand): void {
+  run(errand: ScheduledTask): void {
     switch (errand.type) {
       case 'finishMasters':
         return this.masters.finish();
@@ -303,13 +303,13 @@ export class RunningCluster {
 
   /** Processes an event that the host of a thread reports. */
   onThreadEvent(thread: string, event: ThreadEvent): void {
-    const { assembly, fabric } = this.parts;
+    const { launcher, fabric } = this.parts;
     if (event.type === 'started') {
-      assembly.noteStarted(event.path, event.incarnation);
+      launcher.noteStarted(event.path, event.incarnation);
       if (event.path === storePath(memberOf(event.path))) this.refusals.forget(memberOf(event.path));
     }
     if (event.type === 'log' && this.recoveries.take(event.entry)) return;
-    if (event.type === 'log' && this.refusals.take(event.entry)) assembly.leaveDown(event.entry.actor);
+    if (event.type === 'log' && this.refusals.take(event.entry)) launcher.leaveDown(event.entry.actor);
     this.reports.onThreadEvent(event);
     if (event.type !== 'escalated') return;
     void fabric.killThread(thread).then(() => this.onThreadCrash(thread, `${event.path} failed too often`));
@@ -337,7 +337,7 @@ export class RunningCluster {
   }
 
   async #end(): Promise<void> {
-    const { supervisor, fabric, bridge, assembly, cleanUp } = this.parts;
+    const { supervisor, fabric, bridge, launcher, cleanUp } = this.parts;
     // While the whole cluster is paused, its time stands still, and requests would wait forever.
     fabric.resumeAll();
     for (const client of this.faults.clients.values()) client.resume();
@@ -347,7 +347,7 @@ export class RunningCluster {
     supervisor.close();
     this.#nodeGroups.stop();
     bridge.prepareToClose();
-    await this.#endThreads([...assembly.topology.threads.values()]);
+    await this.#endThreads([...launcher.topology.threads.values()]);
     bridge.close();
     await fabric.close();
     await cleanUp();

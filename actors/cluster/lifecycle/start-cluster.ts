@@ -23,7 +23,7 @@ import type { EtcdClaim } from '../folder/etcd-claim.ts';
 import { openEtcdAccess } from '../folder/etcd-files.ts';
 import type { EtcdHold } from '../folder/etcd-hold.ts';
 import type { ClusterIdentity } from '../folder/identity.ts';
-import { firstRoster, Roster, type RosterRecord } from '../folder/roster.ts';
+import { firstMemberList, MemberList, type MemberListRecord } from '../folder/member-list.ts';
 import type { AcceptedInvitation } from '../machines/read-invitation.ts';
 import { type CheckedOptions, type ClusterOptions, ClusterOptionsError, checkOptions } from '../options/options.ts';
 import { foundersOf } from '../topology/masters.ts';
@@ -82,7 +82,7 @@ export async function startCluster(
     asked.log?.({ wallMs: fabric.wallMs(), actor: 'main/stages', level: 'warn', message, fields: {} });
   }
   try {
-    const roster = new Roster(rosterOf(asked, options.masters, folder), folder.saveRoster);
+    const roster = new MemberList(rosterOf(asked, options.masters, folder), folder.saveRoster);
     if (asked.cutDamagedLog && roster.replicas().length > 1) throw new ClusterOptionsError(cutDamagedLogError);
     const identity = await openIdentity(asked, folder, invitation);
     const random = new Random(seed, 'requests');
@@ -93,11 +93,11 @@ export async function startCluster(
     if (!folder.isExisting) await folder.found(roster.record, foundersOf(asked, roster));
     const composed = composeCluster(foundation);
     cluster = composed.cluster;
-    const { assembly } = cluster.parts;
+    const { launcher } = cluster.parts;
     await fabric.startActors(ownThread, [{ path: bridgePath, role: 'bridge', args: null, incarnation: 1 }]);
     const serve = serveFrom(cluster, folder, identity, composed.listeners);
     await cluster.refusals.failIfUnstartable(async () => {
-      await fabric.drive(assembly.start());
+      await fabric.drive(launcher.start());
       await serve(asked);
     });
     for (const text of cluster.refusals.advice()) asked.progress(text);
@@ -184,7 +184,7 @@ async function openClaim({ etcd }: CheckedOptions): Promise<EtcdClaim | null> {
 }
 
 /** Makes sure that no other process runs these masters on the same etcd. */
-async function openHold({ etcd, progress }: CheckedOptions, roster: Roster): Promise<EtcdHold | null> {
+async function openHold({ etcd, progress }: CheckedOptions, roster: MemberList): Promise<EtcdHold | null> {
   if (etcd === null) return null;
   const { EtcdHold: Hold } = await import('../folder/etcd-hold.ts');
   const hold = new Hold(etcd, must(roster.replicas()[0], 'a cluster has a master'));
@@ -221,8 +221,8 @@ function rosterOf(
   { masters, machine }: CheckedOptions,
   asked: number | undefined,
   { path, roster }: DataFolder,
-): RosterRecord {
-  if (roster === null) return firstRoster(masters, firstOfMachine(machine).master);
+): MemberListRecord {
+  if (roster === null) return firstMemberList(masters, firstOfMachine(machine).master);
   const held = roster.masters.filter(({ phase }) => phase === 'member').length;
   if (asked === undefined || asked === held) return roster;
   throw new ClusterOptionsError(

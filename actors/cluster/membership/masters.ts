@@ -21,9 +21,9 @@ import type { StoreReply, StoreStatus } from '../../../src/store/replica/store-r
 import { mastersMax } from '../../../src/tools/options/table.ts';
 import { type StoreClient, StoreRequestError } from '../api/store-client.ts';
 import type { ClusterEvent } from '../events.ts';
-import type { Assembly } from '../fabric/assembly.ts';
 import type { Fabric } from '../fabric/fabric.ts';
-import type { Roster } from '../folder/roster.ts';
+import type { Launcher } from '../fabric/launcher.ts';
+import type { MemberList } from '../folder/member-list.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import type { StatusReader } from '../reports/status.ts';
 import { type MasterDesign } from '../topology/masters.ts';
@@ -32,9 +32,9 @@ import type { ThreadDesign } from '../topology/topology.ts';
 import { MembershipError } from './membership-error.ts';
 
 export interface MastersSources {
-  readonly roster: Roster;
+  readonly roster: MemberList;
   readonly fabric: Fabric;
-  readonly assembly: Assembly;
+  readonly launcher: Launcher;
   readonly store: StoreClient;
   readonly status: StatusReader;
   readonly design: (master: string) => MasterDesign;
@@ -227,26 +227,26 @@ export class Masters {
   }
 
   async #join(name: string, timeoutMs: number): Promise<void> {
-    const { roster, assembly, fabric, design, places } = this.#sources;
+    const { roster, launcher, fabric, design, places } = this.#sources;
     const endMs = fabric.monotonicMs() + timeoutMs;
     const { store, api, control, others } = design(name);
     const nextStep = roster.joinsAsLearner(name) ? learnerStep : joinStep;
     try {
-      if (!assembly.holds(...pathsOf(store))) await assembly.add(store);
-      await assembly.reconfigure('replicas');
+      if (!launcher.holds(...pathsOf(store))) await launcher.add(store);
+      await launcher.reconfigure('replicas');
       await this.#carryOut((statuses) => nextStep(replicaIdOf(name), statuses), {
         what: name,
         endMs,
         // The phase is saved before the request, because the replica may get a vote even if the request seems to fail.
         before: ({ type }) => (type === 'memberPromote' ? roster.set(name, 'promoting') : Promise.resolve()),
       });
-      await assembly.add(api);
-      await assembly.add(control);
-      for (const other of others) await assembly.add(other);
+      await launcher.add(api);
+      await launcher.add(control);
+      for (const other of others) await launcher.add(other);
       await places.open(name);
       await this.#untilServing(name, endMs);
       await roster.set(name, 'member');
-      await assembly.reconfigure('replicas', 'masters');
+      await launcher.reconfigure('replicas', 'masters');
     } catch (error) {
       if (this.#isOver) throw error;
       await this.#undoJoin(name);
@@ -266,13 +266,13 @@ export class Masters {
   }
 
   async #leave(name: string, timeoutMs: number): Promise<void> {
-    const { roster, assembly, fabric, end, emit } = this.#sources;
+    const { roster, launcher, fabric, end, emit } = this.#sources;
     const endMs = fabric.monotonicMs() + timeoutMs;
-    await assembly.reconfigure('masters');
+    await launcher.reconfigure('masters');
     const { api, control, others } = this.#sources.design(name);
-    const serving = [api, control, ...others].filter((design) => assembly.holds(...pathsOf(design)));
+    const serving = [api, control, ...others].filter((design) => launcher.holds(...pathsOf(design)));
     await end(serving);
-    await assembly.removeDesigns(serving);
+    await launcher.removeDesigns(serving);
     await this.#removeReplica(name, endMs);
     await this.#removeParts(name);
     await roster.remove(name);
@@ -281,11 +281,11 @@ export class Masters {
 
   /** Ends the threads of a master without a vote, and removes its log. */
   async #removeParts(name: string): Promise<void> {
-    const { roster, assembly, places } = this.#sources;
+    const { roster, launcher, places } = this.#sources;
     await roster.set(name, 'abandoned');
     const { store, api, control, others } = this.#sources.design(name);
-    await assembly.removeDesigns([...others, control, api, store]);
-    await assembly.reconfigure('replicas');
+    await launcher.removeDesigns([...others, control, api, store]);
+    await launcher.reconfigure('replicas');
     await places.clear(name);
   }
 

@@ -1,7 +1,7 @@
 /** Adds and removes masters on behalf of clients of etcd's API. */
 import type { MemberChangeReply } from '../../../src/kubernetes/protocol/membership.ts';
 import type { MemberChange } from '../../../src/store/replica/member-change.ts';
-import type { Roster } from '../folder/roster.ts';
+import type { MemberList } from '../folder/member-list.ts';
 import { replicaIdOf } from '../topology/names.ts';
 import type { Masters } from './masters.ts';
 import { MembershipError } from './membership-error.ts';
@@ -10,7 +10,7 @@ import { MembershipError } from './membership-error.ts';
 export async function answerMemberChange(
   change: MemberChange,
   masters: Masters,
-  roster: Roster,
+  roster: MemberList,
 ): Promise<MemberChangeReply> {
   try {
     if (change.type === 'add') return { replica: replicaIdOf(await masters.add({ isLearner: change.isLearner })) };

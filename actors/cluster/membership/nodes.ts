@@ -2,15 +2,15 @@
 import type { GroupMember } from '../../../src/control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import { isNotFound } from '../../../src/kubernetes/api/status-errors.ts';
 import type { ApiClient } from '../api/api-client.ts';
-import type { Assembly } from '../fabric/assembly.ts';
 import type { Faults } from '../fabric/faults.ts';
+import type { Launcher } from '../fabric/launcher.ts';
 import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts';
 import { firstOfMachine, nodeIndex, nodeName } from '../topology/names.ts';
 import type { ThreadDesign } from '../topology/topology.ts';
 
 export interface NodesSources {
   readonly options: CheckedOptions;
-  readonly assembly: Assembly;
+  readonly launcher: Launcher;
   readonly faults: Faults;
   readonly api: ApiClient;
   /** Returns the thread of node number `index`. `group` is the group of the node, if it has one. */
@@ -55,7 +55,7 @@ export class Nodes {
 
   /** Adds a node, to `group` if it is not empty, and returns the name of the node. */
   async add(group = ''): Promise<string> {
-    const { assembly, designNode, options } = this.#sources;
+    const { launcher, designNode, options } = this.#sources;
     if (group !== '' && !options.nodeGroups.some(({ name }) => name === group)) {
       throw new ClusterOptionsError(`no node group ${group}`);
     }
@@ -64,21 +64,21 @@ export class Nodes {
     this.#next += 1;
     this.#names.push(name);
     if (group !== '') this.#groupOf.set(name, group);
-    await assembly.add(designNode(index, group));
+    await launcher.add(designNode(index, group));
     return name;
   }
 
   /** Removes a node and its Node object permanently. */
   async remove(name: string): Promise<void> {
-    const { assembly, faults, api } = this.#sources;
+    const { launcher, faults, api } = this.#sources;
     if (!this.#names.includes(name)) {
       throw new ClusterOptionsError(`no node ${name}; there are ${this.#names.join(', ')}`);
     }
     const target = faults.target(name);
     this.#names.splice(this.#names.indexOf(name), 1);
     this.#groupOf.delete(name);
-    if (target.type === 'threads') await assembly.remove(target.threads.map((thread) => thread.name));
-    else await assembly.removeActors(target.thread.name, target.paths);
+    if (target.type === 'threads') await launcher.remove(target.threads.map((thread) => thread.name));
+    else await launcher.removeActors(target.thread.name, target.paths);
     try {
       await api.delete(`node/${name}`);
     } catch (error) {

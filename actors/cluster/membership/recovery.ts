@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import type { KeyValue, Revision } from '../../../src/store/mvcc/key-value.ts';
 import { membershipOf } from '../../../src/store/raft/membership.ts';
 import type { Term } from '../../../src/store/raft/message.ts';
-import { restoredLog, revisionBump } from '../../../src/store/replica/founding-log.ts';
+import { restoredLog, revisionBump } from '../../../src/store/replica/bootstrap-log.ts';
 import { areMajority } from '../../../src/store/replica/member-plan.ts';
 import { defaultReplicaSettings } from '../../../src/store/replica/replica-options.ts';
 import {
@@ -21,13 +21,13 @@ import {
 } from '../../../src/store/replica/surviving-log.ts';
 import type { RecoveryReport } from '../../../src/tools/cli/recovery.ts';
 import { recoveryText } from '../../../src/tools/cli/recovery.ts';
+import type { MemberList } from '../folder/member-list.ts';
 import type { ReplicaFiles } from '../folder/replica-files.ts';
-import type { Roster } from '../folder/roster.ts';
 import { electionKeys, replicaIdOf } from '../topology/names.ts';
 import { RecoveryError } from './recovery-error.ts';
 
 export interface RecoverySources {
-  readonly roster: Roster;
+  readonly roster: MemberList;
   readonly clusterId: string;
   readonly files: ReplicaFiles;
   /** The masters whose data may be used. No replica may run. */

@@ -14,7 +14,7 @@ import {
 import { memberOf } from '../../../src/runtime/actor/address.ts';
 import type { LogEntry } from '../../../src/runtime/host/cell.ts';
 import type { Remains } from '../../../src/store/replica/replica-start.ts';
-import type { Roster } from '../folder/roster.ts';
+import type { MemberList } from '../folder/member-list.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 
 /** Describes how much of the log can be kept. The replica may have lost more entries than are known. */
@@ -26,13 +26,13 @@ function extentOf({ keptIndex, lostEntries }: Remains): string {
 export class Refusals {
   readonly #cluster: string;
   readonly #dataDirectory: string | null;
-  readonly #roster: Roster;
+  readonly #roster: MemberList;
   readonly #refused = new Map<string, StoreRefusal>();
   /** Replicas that have stopped because of their disks, with the reason. */
   readonly #stopped = new Map<string, string>();
   readonly #unstartable$ = new Subject<string>();
 
-  constructor(cluster: string, roster: Roster, dataDirectory: string | null = null) {
+  constructor(cluster: string, roster: MemberList, dataDirectory: string | null = null) {
     this.#dataDirectory = dataDirectory;
     this.#cluster = cluster;
     this.#roster = roster;

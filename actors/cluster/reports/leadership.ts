@@ -15,12 +15,12 @@ import type { StoreLeadership } from '../../../src/kubernetes/protocol/store.ts'
 import type { Leadership } from '../events.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { Fabric } from '../fabric/fabric.ts';
-import type { Roster } from '../folder/roster.ts';
+import type { MemberList } from '../folder/member-list.ts';
 import { storePath } from '../topology/names.ts';
 
 export interface LeadershipSources {
   readonly bridge: Bridge;
-  readonly roster: Roster;
+  readonly roster: MemberList;
   readonly fabric: Fabric;
 }
 

@@ -2,14 +2,14 @@
 import type { ResolverSettings } from '../../../src/node/names/resolver-file.ts';
 import type { PublishedPort } from '../../../src/node/network/service-routes.ts';
 import type { ClusterIdentity } from '../folder/identity.ts';
-import type { Roster } from '../folder/roster.ts';
+import type { MemberList } from '../folder/member-list.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import { type Networks, networksOf } from './networks.ts';
 
 export interface BlueprintOptions {
   readonly options: CheckedOptions;
   /** Read each time an actor is started or reconfigured. */
-  readonly roster: Roster;
+  readonly roster: MemberList;
   readonly clusterId: string;
   /** The folder with one subfolder for each replica. */
   readonly dataFolder: string;

@@ -12,7 +12,7 @@ import type { GatewayArgs } from '../../gateway/step-machine.ts';
 import type { SchedulerArgs } from '../../scheduler/scheduler.ts';
 import type { StoreArgs } from '../../store/store-args.ts';
 import { certificateKeyOf } from '../folder/identity.ts';
-import type { Roster } from '../folder/roster.ts';
+import type { MemberList } from '../folder/member-list.ts';
 import type { CheckedEtcd } from '../options/etcd-options.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import { type BlueprintOptions, networksOfCluster } from './blueprint.ts';
@@ -88,7 +88,7 @@ function storeThread(blueprint: BlueprintOptions, master: string): ThreadDesign 
 }
 
 /** Returns the thread that connects a master with the etcd. */
-function etcdStoreThread({ endpoints, ...etcd }: CheckedEtcd, roster: Roster, master: string): ThreadDesign {
+function etcdStoreThread({ endpoints, ...etcd }: CheckedEtcd, roster: MemberList, master: string): ThreadDesign {
   const id = replicaIdOf(master);
   const first = (id - 1) % endpoints.length;
   const args = (): EtcdStoreArgs => ({
@@ -110,7 +110,7 @@ function intentOf({ options, roster, isExisting }: BlueprintOptions, master: str
 }
 
 /** Returns the first members of a new cluster. */
-export function foundersOf(options: Pick<CheckedOptions, 'learners'>, roster: Roster): Membership {
+export function foundersOf(options: Pick<CheckedOptions, 'learners'>, roster: MemberList): Membership {
   const replicas = roster.members().map(replicaIdOf);
   const voters = replicas.length - options.learners;
   return membershipOf(replicas.slice(0, voters), replicas.slice(voters));

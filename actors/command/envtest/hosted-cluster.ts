@@ -2,7 +2,7 @@
 import type { EnvtestOptions } from '../../../src/tools/cli/envtest/envtest-options.ts';
 import { type ServerRequest, usualServiceRange } from '../../../src/tools/cli/envtest/server-request.ts';
 import { Cluster, runningOf } from '../../cluster/cluster.ts';
-import { serveAnew, stopServing } from '../../cluster/lifecycle/serve-anew.ts';
+import { restartApiServers, stopServing } from '../../cluster/lifecycle/restart-api-servers.ts';
 import type { ApiServerOptions } from '../../cluster/options/api-server-options.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { plainLine } from '../../cluster/reports/log-lines.ts';
@@ -107,7 +107,7 @@ export class HostedCluster implements ClusterHandle {
       visitor.send({ type: 'log', text: `kube-apiserver: warning: ${text}` });
     await this.#prepare(visitor, request, apiServer);
     const cluster = await this.#cluster;
-    await serveAnew(runningOf(cluster), { port: request.port, apiServer });
+    await restartApiServers(runningOf(cluster), { port: request.port, apiServer });
     visitor.send({ type: 'serving' });
     const { certificates } = runningOf(cluster).parts.identity ?? {};
     if (certificates !== undefined) {

@@ -29,7 +29,7 @@ import { FaultPlanError } from '../../../src/tools/lab/faults/plan-error.ts';
 import { clusterOptions } from '../../../src/tools/options/table.ts';
 import { Cluster } from '../../cluster/cluster.ts';
 import { signal } from '../../cluster/cluster-calls.ts';
-import { masterName } from '../../cluster/folder/roster.ts';
+import { masterName } from '../../cluster/folder/member-list.ts';
 import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
 import { nodeName } from '../../cluster/topology/names.ts';
 import { WorkerPool } from '../../io/worker-pool.ts';

@@ -10,7 +10,7 @@ import { MessageLog } from '../../../src/tools/lab/replay/message-log.ts';
 import type { RunRecord } from '../../../src/tools/lab/replay/run-message.ts';
 import type { StressVerdict } from '../../../src/tools/lab/stress/verdict.ts';
 import { Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
-import { happeningOf } from '../../cluster/reports/happenings.ts';
+import { describeEvent } from '../../cluster/reports/event-feed.ts';
 import { RunRecorder } from '../run-recorder.ts';
 import type { TrialResult } from './run-trial.ts';
 import { runTrial } from './run-trial.ts';
@@ -47,7 +47,7 @@ export async function recordTrial({ trial, record, delays }: TrialTask): Promise
     // A subscription of user code to `cluster.events$` could change when time passes.
     runningOf(cluster).reports.events$.subscribe((event) => {
       coverage?.happened(event);
-      const told = happeningOf(event);
+      const told = describeEvent(event);
       if (told !== null) log?.tell(cluster.nowMs(), told.about, told.text);
     });
   };

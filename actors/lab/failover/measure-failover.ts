@@ -10,7 +10,7 @@ import type { FailoverFault, FailoverRound } from '../../../src/tools/lab/failov
 import { clusterOptions } from '../../../src/tools/options/table.ts';
 import { Cluster } from '../../cluster/cluster.ts';
 import { signal } from '../../cluster/cluster-calls.ts';
-import { masterName } from '../../cluster/folder/roster.ts';
+import { masterName } from '../../cluster/folder/member-list.ts';
 import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
 import { timingOf } from '../../cluster/options/timing.ts';
 import { nodeName } from '../../cluster/topology/names.ts';

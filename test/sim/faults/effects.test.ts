@@ -28,9 +28,9 @@ const masters: Measure = async ({ cluster }) => cluster.masters().length;
 /** Whether each of a hundred writes costs a follower's store more inputs than usual. */
 const isDoubled: Measure = async ({ cluster, leader }) => {
   const follower = cluster.masters().find((name) => name !== leader) ?? '';
-  const { fabric, assembly } = partsOf(cluster);
+  const { fabric, launcher } = partsOf(cluster);
   const taken = async (): Promise<number> => {
-    const reports = await Promise.all([...assembly.topology.threads.keys()].map((thread) => fabric.inspect(thread)));
+    const reports = await Promise.all([...launcher.topology.threads.keys()].map((thread) => fabric.inspect(thread)));
     const actors = reports.flatMap((report) => report?.actors ?? []);
     return actors.find(({ path }) => path === `${follower}/store`)?.inputs ?? 0;
   };

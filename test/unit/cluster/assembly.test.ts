@@ -1,11 +1,11 @@
 /**
  * Goal: the running actors always equal the planned ones, also if a thread fails while actors are added and removed.
- * Method: an assembly with a fabric that only records calls, and starts threads when the test says so.
+ * Method: a launcher with a fabric that only records calls, and starts threads when the test says so.
  */
 import { expect, test } from 'vitest';
-import { Assembly } from '../../../actors/cluster/fabric/assembly.ts';
 import type { Fabric } from '../../../actors/cluster/fabric/fabric.ts';
 import { Faults } from '../../../actors/cluster/fabric/faults.ts';
+import { Launcher } from '../../../actors/cluster/fabric/launcher.ts';
 import type { ThreadDesign } from '../../../actors/cluster/topology/topology.ts';
 import type { ActorSpec } from '../../../src/runtime/host/cell.ts';
 
@@ -59,9 +59,9 @@ class StandInFabric {
     return this.paused.has(name);
   }
 
-  crash(name: string, assembly: Assembly): void {
+  crash(name: string, launcher: Launcher): void {
     this.running.delete(name);
-    assembly.noteCrash(name);
+    launcher.noteCrash(name);
   }
 
   runs(thread: string): string[] {
@@ -79,122 +79,122 @@ function design(...paths: readonly string[]): ThreadDesign {
   return { name: 'server', entry: 'master', actors: paths.map((path) => ({ path, role: path, args: () => null })) };
 }
 
-async function standing(...paths: readonly string[]): Promise<{ fabric: StandInFabric; assembly: Assembly }> {
+async function standing(...paths: readonly string[]): Promise<{ fabric: StandInFabric; launcher: Launcher }> {
   const fabric = new StandInFabric();
   const topology = { threads: new Map([['server', design(...paths)]]), links: [] };
-  const assembly = new Assembly({ fabric: fabric as unknown as Fabric, topology, ownThread: 'main', ownPaths: [] });
-  await assembly.start();
-  return { fabric, assembly };
+  const launcher = new Launcher({ fabric: fabric as unknown as Fabric, topology, ownThread: 'main', ownPaths: [] });
+  await launcher.start();
+  return { fabric, launcher };
 }
 
 test('actors that are added to a thread while it is started again run on it', async () => {
-  const { fabric, assembly } = await standing('store');
-  fabric.crash('server', assembly);
+  const { fabric, launcher } = await standing('store');
+  fabric.crash('server', launcher);
   let start = (): void => {};
   fabric.starting = new Promise((resolve) => {
     start = resolve;
   });
-  const again = assembly.startAgain('server');
-  const added = assembly.add(design('apiserver'));
+  const again = launcher.startAgain('server');
+  const added = launcher.add(design('apiserver'));
   start();
   await Promise.all([again, added]);
   expect(fabric.runs('server')).toEqual(['apiserver', 'store']);
 });
 
 test('actors that are added to a thread that is down start with it', async () => {
-  const { fabric, assembly } = await standing('store');
-  fabric.crash('server', assembly);
-  await assembly.add(design('apiserver'));
+  const { fabric, launcher } = await standing('store');
+  fabric.crash('server', launcher);
+  await launcher.add(design('apiserver'));
   expect(fabric.runs('server')).toEqual([]);
-  await assembly.startAgain('server');
+  await launcher.startAgain('server');
   expect(fabric.runs('server')).toEqual(['apiserver', 'store']);
 });
 
 test('an actor that was killed stays down when its thread is replaced, until it is started again; a suspended one is as new', async () => {
-  const { fabric, assembly } = await standing('store', 'apiserver', 'gateway');
-  await assembly.killActors('server', ['store']);
-  await assembly.suspendActors('server', ['gateway']);
-  fabric.crash('server', assembly);
-  await assembly.startAgain('server');
+  const { fabric, launcher } = await standing('store', 'apiserver', 'gateway');
+  await launcher.killActors('server', ['store']);
+  await launcher.suspendActors('server', ['gateway']);
+  fabric.crash('server', launcher);
+  await launcher.startAgain('server');
   expect(fabric.runs('server')).toEqual(['apiserver', 'gateway']);
-  expect(['store', 'gateway'].map((path) => assembly.isActorDown(path))).toEqual([true, false]);
-  await assembly.startActorsAgain('server', ['store']);
-  expect(assembly.isActorDown('store')).toBe(false);
+  expect(['store', 'gateway'].map((path) => launcher.isActorDown(path))).toEqual([true, false]);
+  await launcher.startActorsAgain('server', ['store']);
+  expect(launcher.isActorDown('store')).toBe(false);
   expect(fabric.runs('server')).toEqual(['apiserver', 'gateway', 'store']);
 });
 
 test('a part of a thread that was killed too comes back alone, and the rest when it is asked for', async () => {
-  const { fabric, assembly } = await standing('store', 'apiserver');
-  await assembly.killActors('server', ['store']);
-  await assembly.kill('server');
-  await assembly.killActors('server', ['store']);
-  await assembly.startActorsAgain('server', ['store']);
+  const { fabric, launcher } = await standing('store', 'apiserver');
+  await launcher.killActors('server', ['store']);
+  await launcher.kill('server');
+  await launcher.killActors('server', ['store']);
+  await launcher.startActorsAgain('server', ['store']);
   expect(fabric.runs('server')).toEqual(['store']);
-  expect(assembly.isActorDown('apiserver')).toBe(true);
-  await assembly.startActorsAgain('server', ['apiserver']);
+  expect(launcher.isActorDown('apiserver')).toBe(true);
+  await launcher.startActorsAgain('server', ['apiserver']);
   expect(fabric.runs('server')).toEqual(['apiserver', 'store']);
 });
 
 test('a part of a thread that crashed comes back with the others', async () => {
-  const { fabric, assembly } = await standing('store', 'apiserver');
-  fabric.crash('server', assembly);
-  await assembly.startActorsAgain('server', ['store']);
+  const { fabric, launcher } = await standing('store', 'apiserver');
+  fabric.crash('server', launcher);
+  await launcher.startActorsAgain('server', ['store']);
   expect(fabric.runs('server')).toEqual(['apiserver', 'store']);
 });
 
 test('resuming does not wake the dead, and nothing is suspended on a thread that is down', async () => {
-  const { assembly } = await standing('store', 'apiserver');
-  await assembly.killActors('server', ['store']);
-  await assembly.resumeActors('server', ['store']);
-  expect(assembly.isActorDown('store')).toBe(true);
-  await assembly.kill('server');
-  await assembly.suspendActors('server', ['apiserver']);
-  expect(assembly.isActorDown('apiserver')).toBe(false);
+  const { launcher } = await standing('store', 'apiserver');
+  await launcher.killActors('server', ['store']);
+  await launcher.resumeActors('server', ['store']);
+  expect(launcher.isActorDown('store')).toBe(true);
+  await launcher.kill('server');
+  await launcher.suspendActors('server', ['apiserver']);
+  expect(launcher.isActorDown('apiserver')).toBe(false);
 });
 
 test('two removals at once take both away, and neither comes back', async () => {
-  const { fabric, assembly } = await standing('a', 'b', 'c');
-  await Promise.all([assembly.removeActors('server', ['a']), assembly.removeActors('server', ['b'])]);
+  const { fabric, launcher } = await standing('a', 'b', 'c');
+  await Promise.all([launcher.removeActors('server', ['a']), launcher.removeActors('server', ['b'])]);
   expect(fabric.runs('server')).toEqual(['c']);
-  fabric.crash('server', assembly);
-  await assembly.startAgain('server');
+  fabric.crash('server', launcher);
+  await launcher.startAgain('server');
   expect(fabric.runs('server')).toEqual(['c']);
 });
 
 test('a thread of which all actors are removed at once goes with them', async () => {
-  const { fabric, assembly } = await standing('a', 'b');
-  await Promise.all([assembly.removeActors('server', ['a']), assembly.removeActors('server', ['b'])]);
+  const { fabric, launcher } = await standing('a', 'b');
+  await Promise.all([launcher.removeActors('server', ['a']), launcher.removeActors('server', ['b'])]);
   expect(fabric.running.has('server')).toBe(false);
-  expect(assembly.topology.threads.size).toBe(0);
+  expect(launcher.topology.threads.size).toBe(0);
 });
 
 test('nobody waits for a paused thread, and the others on it are left alone', async () => {
-  const { fabric, assembly } = await standing('a', 'b');
+  const { fabric, launcher } = await standing('a', 'b');
   fabric.paused.add('server');
-  await assembly.removeDesigns([design('a')]);
-  expect(assembly.holds('b')).toBe(true);
-  expect(assembly.holds('a')).toBe(false);
+  await launcher.removeDesigns([design('a')]);
+  expect(launcher.holds('b')).toBe(true);
+  expect(launcher.holds('a')).toBe(false);
   expect(fabric.running.has('server')).toBe(true);
 });
 
 test('a thread goes with the last of its actors', async () => {
-  const { fabric, assembly } = await standing('a', 'b');
-  await assembly.removeDesigns([design('a'), design('b'), design('b')]);
+  const { fabric, launcher } = await standing('a', 'b');
+  await launcher.removeDesigns([design('a'), design('b'), design('b')]);
   expect(fabric.running.has('server')).toBe(false);
-  expect(assembly.topology.threads.size).toBe(0);
+  expect(launcher.topology.threads.size).toBe(0);
 });
 
 test('what was paused is resumed by the same name, though actors have come or gone on its thread', async () => {
-  const { fabric, assembly } = await standing('store', 'apiserver');
-  const faults = new Faults(fabric as unknown as Fabric, assembly, () => {});
+  const { fabric, launcher } = await standing('store', 'apiserver');
+  const faults = new Faults(fabric as unknown as Fabric, launcher, () => {});
   await faults.pause('store');
-  await assembly.removeDesigns([design('apiserver')]);
+  await launcher.removeDesigns([design('apiserver')]);
   expect(faults.isRunning('store')).toBe(false);
   await faults.resume('store');
   expect(faults.isRunning('store')).toBe(true);
 
   await faults.pause('store');
-  await assembly.add(design('apiserver'));
+  await launcher.add(design('apiserver'));
   expect(faults.isRunning('store')).toBe(false);
   await faults.resume('store');
   expect(faults.isRunning('store')).toBe(true);

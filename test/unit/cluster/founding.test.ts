@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import { type DataFolder, persistentFolder } from '../../../actors/cluster/folder/data-folder.ts';
-import { firstRoster } from '../../../actors/cluster/folder/roster.ts';
+import { firstMemberList } from '../../../actors/cluster/folder/member-list.ts';
 import { membershipOf } from '../../../src/store/raft/membership.ts';
 import type { ReplicaId } from '../../../src/store/raft/message.ts';
 import { recoverLog } from '../../../src/store/replica/log-recovery.ts';
@@ -46,7 +46,7 @@ test('a cluster that can serve is founded, and each of its masters has a log', a
   const path = mkdtempSync(join(tmpdir(), 'founding-'));
   folders.push(path);
   const clusterId = await opened(path, async (data) => {
-    await data.found(firstRoster(3), three);
+    await data.found(firstMemberList(3), three);
     return data.clusterId;
   });
   for (const replica of three.voters) {
@@ -56,14 +56,14 @@ test('a cluster that can serve is founded, and each of its masters has a log', a
   }
   expect(await opened(path, ({ isExisting, roster }) => ({ isExisting, roster }))).toEqual({
     isExisting: true,
-    roster: firstRoster(3),
+    roster: firstMemberList(3),
   });
 });
 
 test('a first start that was killed before the cluster was founded begins anew', async () => {
   const path = mkdtempSync(join(tmpdir(), 'founding-'));
   folders.push(path);
-  await opened(path, (data) => data.found(firstRoster(3), three));
+  await opened(path, (data) => data.found(firstMemberList(3), three));
   takeBackFounding(path);
   expect(await opened(path, ({ isExisting, roster }) => ({ isExisting, roster }))).toEqual({
     isExisting: false,
@@ -81,7 +81,7 @@ test('a cluster that served before it was marked as founded keeps its logs', asy
   expect(before.size).toBeGreaterThan(1);
   expect(await opened(path, ({ isExisting, roster }) => ({ isExisting, roster }))).toEqual({
     isExisting: true,
-    roster: firstRoster(3),
+    roster: firstMemberList(3),
   });
   const after = logsOf(path);
   expect([...after.keys()].filter((name) => !before.has(name))).toEqual([`master-2/${firstSegment}`]);

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { persistentFolder } from '../../../actors/cluster/folder/data-folder.ts';
 import { loadIdentity, makeIdentity, saveIdentity } from '../../../actors/cluster/folder/identity.ts';
-import { firstRoster } from '../../../actors/cluster/folder/roster.ts';
+import { firstMemberList } from '../../../actors/cluster/folder/member-list.ts';
 import { seedOf } from '../../../actors/cluster/lifecycle/start-cluster.ts';
 import { ClusterOptionsError, checkOptions } from '../../../actors/cluster/options/options.ts';
 import { Home } from '../../../actors/command/home.ts';
@@ -63,7 +63,7 @@ test('the certificates of an identity without a checksum are checked by themselv
 
 test('a cluster file with a changed byte is refused, and no log is removed', async () => {
   const founded = await persistentFolder(folder);
-  await founded.saveRoster(firstRoster(3));
+  await founded.saveRoster(firstMemberList(3));
   await founded.cleanUp();
   const path = join(folder, 'cluster.json');
   const read = async (): Promise<unknown> => {
@@ -93,7 +93,7 @@ test('each start of a cluster with a seed draws other names, and the first what 
   const seeds: number[] = [];
   for (let start = 1; start <= 3; start += 1) {
     const data = await persistentFolder(folder);
-    if (start === 1) await data.saveRoster(firstRoster(1));
+    if (start === 1) await data.saveRoster(firstMemberList(1));
     seeds.push(seedOf(options, data));
     await data.cleanUp();
   }

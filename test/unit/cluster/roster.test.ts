@@ -1,10 +1,10 @@
 /** The roster of masters: it is saved before each change, and no name is reused. */
 import { expect, test } from 'vitest';
-import { firstRoster, Roster, type RosterRecord } from '../../../actors/cluster/folder/roster.ts';
+import { firstMemberList, MemberList, type MemberListRecord } from '../../../actors/cluster/folder/member-list.ts';
 
 test('each change is written down before it can be seen, and names are given once', async () => {
-  const kept: RosterRecord[] = [];
-  const roster: Roster = new Roster(firstRoster(2), async (record) => {
+  const kept: MemberListRecord[] = [];
+  const roster: MemberList = new MemberList(firstMemberList(2), async (record) => {
     expect(roster.record).not.toEqual(record);
     kept.push(record);
   });
@@ -31,7 +31,7 @@ test('each change is written down before it can be seen, and names are given onc
 });
 
 test('what could not be written down has not happened', async () => {
-  const roster = new Roster(firstRoster(1), () => Promise.reject(new Error('disk full')));
+  const roster = new MemberList(firstMemberList(1), () => Promise.reject(new Error('disk full')));
   await expect(roster.add()).rejects.toThrow('disk full');
-  expect(roster.record).toEqual(firstRoster(1));
+  expect(roster.record).toEqual(firstMemberList(1));
 });

@@ -9,7 +9,7 @@ import { type Sighting, Sightings } from '../../../../src/tools/lab/stress/sight
 import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
 import { buildRequest } from '../../../cluster/api/build-request.ts';
-import type { ApiEvent } from '../../../cluster/api/lasting-watch.ts';
+import type { ApiEvent } from '../../../cluster/api/retry-watcher.ts';
 import { StoreRequestError } from '../../../cluster/api/store-client.ts';
 import { storePath } from '../../../cluster/topology/names.ts';
 import { attempt } from '../../attempt.ts';

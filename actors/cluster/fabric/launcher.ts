@@ -16,15 +16,15 @@ import {
 } from '../topology/topology.ts';
 import type { Fabric, ThreadPlan } from './fabric.ts';
 
-export interface AssemblyOptions {
+export interface LauncherOptions {
   readonly fabric: Fabric;
   readonly topology: Topology;
   readonly ownThread: string;
   readonly ownPaths: readonly string[];
 }
 
-export class Assembly {
-  readonly #options: AssemblyOptions;
+export class Launcher {
+  readonly #options: LauncherOptions;
   /** The last incarnation of each actor, by path. The next incarnation has a higher number, also on another thread. */
   readonly #incarnations = new Map<string, number>();
   readonly #up = new Set<string>();
@@ -36,7 +36,7 @@ export class Assembly {
   #threads: Map<string, ThreadDesign>;
   #links: readonly (readonly [string, string])[];
 
-  constructor(options: AssemblyOptions) {
+  constructor(options: LauncherOptions) {
     this.#options = options;
     this.#threads = new Map(options.topology.threads);
     this.#links = options.topology.links;
@@ -46,7 +46,7 @@ export class Assembly {
    * Takes over the state of `former`, when this cluster is a fork of its cluster. `designs` has all its actors, with
    * args for this cluster.
    */
-  inherit(former: Assembly, designs: readonly ThreadDesign[]): void {
+  inherit(former: Launcher, designs: readonly ThreadDesign[]): void {
     const plans = new Map(designs.flatMap(({ actors }) => actors.map((plan) => [plan.path, plan])));
     const own = ({ path }: ActorPlan): ActorPlan => must(plans.get(path), `no design of ${path}`);
     this.#threads = new Map(

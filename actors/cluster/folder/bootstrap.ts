@@ -7,13 +7,13 @@ import { mkdir, open, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { assert } from '../../../src/base/assert.ts';
 import type { Membership, ReplicaId } from '../../../src/store/raft/message.ts';
+import { bootstrapLog, writtenMembership } from '../../../src/store/replica/bootstrap-log.ts';
 import { type DiskWrite, readDirectory } from '../../../src/store/replica/disk-plan.ts';
-import { foundingLog, writtenMembership } from '../../../src/store/replica/founding-log.ts';
 import { syncFolder } from '../../io/disk/sync-folder.ts';
-import { masterName } from './roster.ts';
+import { masterName } from './member-list.ts';
 
 /** Writes the first log of each member that has none. Resolves when the logs are durable. */
-export async function writeFoundingLogs(path: string, clusterId: string, membership: Membership): Promise<void> {
+export async function writeBootstrapLogs(path: string, clusterId: string, membership: Membership): Promise<void> {
   const replicas = [...membership.voters, ...membership.learners];
   await Promise.all(replicas.map((replica) => writeFoundingLog(path, { clusterId, replica }, membership)));
   await syncFolder(path);
@@ -46,7 +46,7 @@ async function writeFoundingLog(
   const folder = join(path, masterName(owner.replica - 1));
   await mkdir(folder, { recursive: true });
   if (readDirectory(await readdir(folder)).segments.length > 0) return;
-  await writeLog(folder, foundingLog(owner, membership));
+  await writeLog(folder, bootstrapLog(owner, membership));
 }
 
 /** Writes the first files of a log. Resolves when they are durable. */

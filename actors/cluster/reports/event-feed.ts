@@ -5,21 +5,21 @@ import type { ClusterEvent, Leadership, LogEntry } from '../events.ts';
 
 type WithoutTime<Entry> = Entry extends unknown ? Omit<Entry, 'atMs'> : never;
 /** An entry of a timeline without its time. */
-export type Happening = WithoutTime<TimelineEntry>;
+export type FeedEntry = WithoutTime<TimelineEntry>;
 
-export interface HappeningSources {
+export interface FeedSources {
   readonly events$: Observable<ClusterEvent>;
   readonly leadership$: Observable<Leadership>;
   readonly logs$: Observable<LogEntry>;
 }
 
 /** Emits each event at once. Debug log entries are left out. */
-export function happeningsOf({ events$, leadership$, logs$ }: HappeningSources): Observable<Happening> {
+export function eventFeed({ events$, leadership$, logs$ }: FeedSources): Observable<FeedEntry> {
   return merge(
     events$.pipe(mergeMap(fromEvent)),
     leadership$.pipe(
       map(
-        ({ leader, term }): Happening => ({
+        ({ leader, term }): FeedEntry => ({
           type: 'leader',
           about: leader,
           term,
@@ -31,19 +31,19 @@ export function happeningsOf({ events$, leadership$, logs$ }: HappeningSources):
   );
 }
 
-function fromLog({ actor, level, message, fields }: LogEntry): Observable<Happening> {
+function fromLog({ actor, level, message, fields }: LogEntry): Observable<FeedEntry> {
   if (level === 'debug') return EMPTY;
   const told = Object.keys(fields).length === 0 ? '' : ` ${JSON.stringify(fields)}`;
   return of({ type: 'log', about: actor, level, text: `${level}: ${message}${told}` });
 }
 
-function fromEvent(event: ClusterEvent): Observable<Happening> {
-  const told = happeningOf(event);
+function fromEvent(event: ClusterEvent): Observable<FeedEntry> {
+  const told = describeEvent(event);
   return told === null ? EMPTY : of({ type: 'event', ...told });
 }
 
 /** Returns null for events that are not worth reading: actors that start and end normally. */
-export function happeningOf(event: ClusterEvent): { readonly about: string; readonly text: string } | null {
+export function describeEvent(event: ClusterEvent): { readonly about: string; readonly text: string } | null {
   switch (event.type) {
     case 'actorFailed':
       return { about: event.fault.path, text: `failed: ${event.fault.error.message}` };

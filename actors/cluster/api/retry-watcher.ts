@@ -42,7 +42,7 @@ export type WatchedEvent = Pick<ApiEvent, 'isAfterGap'> &
     | { readonly type: 'BOOKMARK'; readonly object: KubeObject }
   );
 
-export interface LastingWatch {
+export interface RetryWatcher {
   readonly bridge: ActorCalls;
   readonly fabric: Fabric;
   /** Returns the API servers that run at the moment. */
@@ -99,12 +99,12 @@ export function eventsFrom(
  * keeps the known objects. So each change is emitted once, also if the servers no longer have the history since the
  * last event. Actors return to a preferred server (src/kubernetes/informers/api-connection.ts), but user code has none.
  */
-export function watchOver(watch: LastingWatch): Observable<WatchedEvent> {
+export function watchOver(watch: RetryWatcher): Observable<WatchedEvent> {
   return new Observable((subscriber) => new Watching(watch, subscriber).begin());
 }
 
 class Watching {
-  readonly #watch: LastingWatch;
+  readonly #watch: RetryWatcher;
   readonly #subscriber: Subscriber<WatchedEvent>;
   readonly #informer: Informer;
   /** This watch has its own list, so that it does not affect which server gets requests. */
@@ -113,7 +113,7 @@ class Watching {
   #cancelTimer = (): void => {};
   #stream = new Subscription();
 
-  constructor(watch: LastingWatch, subscriber: Subscriber<WatchedEvent>) {
+  constructor(watch: RetryWatcher, subscriber: Subscriber<WatchedEvent>) {
     this.#watch = watch;
     this.#subscriber = subscriber;
     // Only this watch reads its events, so there is nothing to remember.

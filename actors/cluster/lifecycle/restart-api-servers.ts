@@ -16,16 +16,16 @@ export interface Serving {
   readonly apiServer: ApiServerOptions;
 }
 
-/** Closes the port of the API, until `serveAnew` opens another one. The data stay. */
+/** Closes the port of the API, until `restartApiServers` opens another one. The data stay. */
 export async function stopServing({ parts }: RunningCluster): Promise<void> {
-  await parts.assembly.killActors(balancerPath, [balancerPath]);
+  await parts.launcher.killActors(balancerPath, [balancerPath]);
 }
 
 const roles: ReadonlySet<string> = new Set(['apiserver', 'gateway', 'balancer']);
 
 /** Resolves when clients can connect at the new port. Rejects with ClusterOptionsError for invalid settings. */
-export async function serveAnew(cluster: RunningCluster, { port, apiServer }: Serving): Promise<void> {
-  const { options, identity, assembly, listeners, roster, redesign } = cluster.parts;
+export async function restartApiServers(cluster: RunningCluster, { port, apiServer }: Serving): Promise<void> {
+  const { options, identity, launcher, listeners, roster, redesign } = cluster.parts;
   if (identity === null) throw new ClusterOptionsError('this cluster has no address: it is simulated');
   const checked = checkApiServerOptions(apiServer);
   if (typeof checked === 'string') throw new ClusterOptionsError(checked);
@@ -33,7 +33,7 @@ export async function serveAnew(cluster: RunningCluster, { port, apiServer }: Se
   identity.ports[balancerPath] = port;
   // The former gateways may not have closed their ports yet.
   for (const name of roster.members()) identity.ports[gatewayPath(name)] = 0;
-  await assembly.replaceActors(redesign(checked), ({ role }) => roles.has(role));
+  await launcher.replaceActors(redesign(checked), ({ role }) => roles.has(role));
   await listeners.openAll(roster.members(), []);
   const changed = { ...options, apiServer: checked };
   cluster.access = { ...(await openAccess(changed, dirname(kubeconfigPath), identity, cluster.api)), etcd };

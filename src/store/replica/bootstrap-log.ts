@@ -12,7 +12,7 @@ import { raftStart } from './replica-start.ts';
 import { foreignState } from './state-snapshot.ts';
 
 /** Returns the writes for the first segment of a founding replica. They must be durable before any replica starts. */
-export function foundingLog(owner: LogOwner, membership: Membership): readonly DiskWrite[] {
+export function bootstrapLog(owner: LogOwner, membership: Membership): readonly DiskWrite[] {
   const { base: snapshot, hardState } = raftStart({ type: 'found', membership });
   const unused = { segmentBytesMax: 0, snapshotEveryEntries: 0, snapshotEveryBytes: 0 };
   return new DiskPlan({ ...owner, ...unused, segments: [], snapshot, hardState }).start();

@@ -23,7 +23,7 @@ interface RosterEntry {
 }
 
 /** The roster as it is saved. */
-export interface RosterRecord {
+export interface MemberListRecord {
   readonly masters: readonly RosterEntry[];
   /** The number of the next master. */
   readonly next: number;
@@ -36,7 +36,7 @@ export function masterName(index: number): string {
 }
 
 /** Returns the roster of a new cluster. `first` is the number of its first master. */
-export function firstRoster(masters: number, first = 0): RosterRecord {
+export function firstMemberList(masters: number, first = 0): MemberListRecord {
   const entries = Array.from({ length: masters }, (_, index) => ({
     name: masterName(first + index),
     phase: 'member' as const,
@@ -44,22 +44,22 @@ export function firstRoster(masters: number, first = 0): RosterRecord {
   return { masters: entries, next: first + masters };
 }
 
-export class Roster {
-  readonly #keep: (record: RosterRecord) => Promise<void>;
-  readonly #record$: BehaviorSubject<RosterRecord>;
+export class MemberList {
+  readonly #keep: (record: MemberListRecord) => Promise<void>;
+  readonly #record$: BehaviorSubject<MemberListRecord>;
 
   /** `keep` saves a record. It resolves when the record is as durable as the logs of the cluster. */
-  constructor(record: RosterRecord, keep: (record: RosterRecord) => Promise<void>) {
+  constructor(record: MemberListRecord, keep: (record: MemberListRecord) => Promise<void>) {
     this.#record$ = new BehaviorSubject(record);
     this.#keep = keep;
   }
 
-  get record(): RosterRecord {
+  get record(): MemberListRecord {
     return this.#record$.value;
   }
 
   /** Emits the present record, then each new one. */
-  get record$(): Observable<RosterRecord> {
+  get record$(): Observable<MemberListRecord> {
     return this.#record$;
   }
 
@@ -125,7 +125,7 @@ export class Roster {
     await this.#change({ ...this.record, masters: this.record.masters.filter((entry) => entry.name !== name) });
   }
 
-  async #change(record: RosterRecord): Promise<void> {
+  async #change(record: MemberListRecord): Promise<void> {
     await this.#keep(record);
     this.#record$.next(record);
   }
