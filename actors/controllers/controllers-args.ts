@@ -1,7 +1,7 @@
 /** The arguments of a master's controllers. */
 
 import type { ControllerSettings } from '../../src/control-plane/controllers/registry.ts';
-import type { LifelineProtocol } from '../../src/kubernetes/election/lifeline.ts';
+import type { DeathWatchProtocol } from '../../src/kubernetes/election/death-watch.ts';
 import type { ApiServerRef, Credentials, Fence } from '../../src/kubernetes/protocol/apiserver.ts';
 import type { StoreRef } from '../../src/kubernetes/protocol/store.ts';
 import type { ActorRef, Protocol } from '../../src/runtime/actor/protocol.ts';
@@ -39,7 +39,7 @@ export interface ControllersProtocol extends Protocol {
     /** From a controller's actor to its parent: a write was refused, because another master leads. */
     readonly fenceLost: { readonly controller: string };
   };
-  readonly streams: LifelineProtocol['streams'];
+  readonly streams: DeathWatchProtocol['streams'];
 }
 
 /** The credentials for the writes of controllers. */

@@ -28,7 +28,7 @@ import {
   takeWhile,
   tap,
 } from 'rxjs';
-import { HeldStore } from '../../src/kubernetes/election/held-store.ts';
+import { FencedStore } from '../../src/kubernetes/election/fenced-store.ts';
 import { leadership$ } from '../../src/kubernetes/election/leadership.ts';
 import { lock$ } from '../../src/kubernetes/election/lock.ts';
 import { StoreRequests } from '../../src/kubernetes/election/store-requests.ts';
@@ -40,7 +40,7 @@ import type { Flow } from '../../src/runtime/actor/flow.ts';
 import { ActorApi } from './actor-api.ts';
 
 /** A lock or a leadership that an actor has. Its writes are refused after it was lost. */
-export interface Hold extends Pick<HeldStore, 'put$' | 'transaction$'> {
+export interface Hold extends Pick<FencedStore, 'put$' | 'transaction$'> {
   /** The Kubernetes API. Its writes fail with a Conflict after the loss. */
   readonly api: ActorApi;
   /** The condition that the lock or leadership is still held: its key has this create revision. */
@@ -170,7 +170,7 @@ export class Holds {
   #holdOf(fence: Fence | null): Hold | null {
     if (fence === null) return null;
     const guard = { fence: () => fence, refused: () => this.#refused$.next(fence) };
-    const store = new HeldStore(fence, this.#store, this.#context);
+    const store = new FencedStore(fence, this.#store, this.#context);
     return {
       fence,
       api: new ActorApi(this.#connection, this.#context, guard),

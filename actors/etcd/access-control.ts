@@ -3,7 +3,7 @@ import type { WallMs } from '../../src/base/brand.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { GrpcCredentials, GrpcEvent } from '../../src/runtime/ports/grpc-port.ts';
 import type { PasswordCommand, PasswordEvent } from '../../src/runtime/ports/password-port.ts';
-import { type AuthBook, isRoot, userOf } from '../../src/store/etcd/auth/auth-book.ts';
+import { type AuthStore, isRoot, userOf } from '../../src/store/etcd/auth/auth-store.ts';
 import { type BookChange, bookChanges } from '../../src/store/etcd/auth/changes.ts';
 import { authenticateRequest, authenticateResponse } from '../../src/store/etcd/auth/messages.ts';
 import { isPermitted, type Need } from '../../src/store/etcd/auth/permission.ts';
@@ -15,7 +15,7 @@ import { headerOf } from '../../src/store/etcd/header.ts';
 import { plainResponse } from '../../src/store/etcd/messages.ts';
 import type { LeaseId } from '../../src/store/mvcc/key-value.ts';
 import { finish } from './grpc-effects.ts';
-import { SharedBook } from './shared-book.ts';
+import { SharedAuthStore } from './shared-auth-store.ts';
 import type { StoreAccess } from './store-access.ts';
 
 /** A client at the time of its call. */
@@ -37,7 +37,7 @@ export const authMethods: readonly string[] = [
 ];
 
 export class AccessControl {
-  readonly book: SharedBook;
+  readonly book: SharedAuthStore;
   readonly #store: StoreAccess;
   /** Signs tokens. All masters have the same one. */
   readonly #secret: string;
@@ -47,7 +47,7 @@ export class AccessControl {
   constructor(store: StoreAccess, secret: string) {
     this.#store = store;
     this.#secret = secret;
-    this.book = new SharedBook(store);
+    this.book = new SharedAuthStore(store);
   }
 
   /** Calls `then` with null if the client may do all this, otherwise with the refusal. */
@@ -93,7 +93,7 @@ export class AccessControl {
     return answered?.(event) ?? [];
   }
 
-  #judge(book: AuthBook, visitor: Visitor, needs: readonly Need[], then: Verdict): readonly Effect[] {
+  #judge(book: AuthStore, visitor: Visitor, needs: readonly Need[], then: Verdict): readonly Effect[] {
     const name = this.#userOf(book, visitor);
     if (typeof name !== 'string') return then(name);
     const leases = isRoot(userOf(book, name)) ? [] : needs.flatMap((need) => (need.type === 'lease' ? need.lease : []));
@@ -119,7 +119,7 @@ export class AccessControl {
   }
 
   /** Returns the name of the user, or why there is none. As in etcd, a token counts before a certificate. */
-  #userOf(book: AuthBook, { token, commonName, atMs }: Visitor): string | EtcdFailure {
+  #userOf(book: AuthStore, { token, commonName, atMs }: Visitor): string | EtcdFailure {
     if (token !== null) return userOfToken(book, token, atMs, this.#secret) ?? failures.invalidToken;
     return commonName ?? failures.userEmpty;
   }

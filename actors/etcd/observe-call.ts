@@ -2,8 +2,8 @@
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { needsOf } from '../../src/store/etcd/auth/permission.ts';
 import { tryDecode } from '../../src/store/etcd/codec.ts';
-import { contendersQuery, oldestOf } from '../../src/store/etcd/contest.ts';
-import { leaderRequest, leaderResponse } from '../../src/store/etcd/contest-messages.ts';
+import { contendersQuery, oldestOf } from '../../src/store/etcd/concurrency.ts';
+import { leaderRequest, leaderResponse } from '../../src/store/etcd/concurrency-messages.ts';
 import { failures } from '../../src/store/etcd/failure.ts';
 import { headerOf } from '../../src/store/etcd/header.ts';
 import type { Revision } from '../../src/store/mvcc/key-value.ts';

@@ -2,7 +2,7 @@
 import { concatBytes } from '../../src/base/bytes.ts';
 import { Sha256 } from '../../src/base/sha256.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
-import { withoutBook } from '../../src/store/etcd/auth/auth-book.ts';
+import { withoutBook } from '../../src/store/etcd/auth/auth-store.ts';
 import { needsOfMethod } from '../../src/store/etcd/auth/permission.ts';
 import { type EtcdFailure, failures } from '../../src/store/etcd/failure.ts';
 import { snapshotResponse } from '../../src/store/etcd/maintenance-messages.ts';

@@ -13,22 +13,22 @@ import type { GrpcEvent } from '../../src/runtime/ports/grpc-port.ts';
 import type { PasswordEvent } from '../../src/runtime/ports/password-port.ts';
 import { type Need, needsOf, needsOfMethod } from '../../src/store/etcd/auth/permission.ts';
 import { callMethods, isForLearners, readCall } from '../../src/store/etcd/calls.ts';
-import type { Contest } from '../../src/store/etcd/contest.ts';
+import type { Contest } from '../../src/store/etcd/concurrency.ts';
 import { failures } from '../../src/store/etcd/failure.ts';
 import { memberChangeMethods } from '../../src/store/etcd/member-changes.ts';
 import type { StoreCall } from '../../src/store/etcd/store-call.ts';
 import type { LeaseId } from '../../src/store/mvcc/key-value.ts';
 import { requestBytesMax } from '../../src/store/replica/limits.ts';
 import { AccessControl, authMethods, type Visitor } from './access-control.ts';
-import { Contenders } from './contenders.ts';
 import type { EtcdArgs } from './etcd-args.ts';
 import { finish, grpc } from './grpc-effects.ts';
 import { MemberCalls } from './member-calls.ts';
 import { LeaderMoves, moveLeaderMethod, transferTimer } from './move-leader.ts';
-import { bookTimer } from './shared-book.ts';
+import { bookTimer } from './shared-auth-store.ts';
 import { snapshotMethod } from './snapshot-call.ts';
 import { StoreAccess } from './store-access.ts';
 import { leaderlessTimer, Streams, streamMethods } from './streams.ts';
+import { Waiters } from './waiters.ts';
 
 type CalledEvent = Extract<GrpcEvent, { readonly type: 'called' }>;
 
@@ -43,7 +43,7 @@ interface EtcdState {
   readonly streams: Streams;
   readonly moves: LeaderMoves;
   readonly members: MemberCalls;
-  readonly contenders: Contenders;
+  readonly contenders: Waiters;
   readonly access: AccessControl;
   /** Calls whose rights are being checked. */
   readonly checked: Set<number>;
@@ -81,7 +81,7 @@ function init(args: EtcdArgs): EtcdState {
     streams: new Streams(store, access),
     moves: new LeaderMoves(store),
     members: new MemberCalls(store, args.masters),
-    contenders: new Contenders(store),
+    contenders: new Waiters(store),
   };
 }
 

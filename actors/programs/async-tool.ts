@@ -8,7 +8,7 @@ import type { Task, Tasks } from '../../src/programs/shell/tasks.ts';
 import { openWriter, type ToolCall } from '../../src/programs/shell/tool.ts';
 import type { Container } from '../container/container.ts';
 import type { ContainerFiles } from '../container/container-files.ts';
-import type { Bell } from './bell.ts';
+import type { ConditionVariable } from './condition-variable.ts';
 
 /** A writer with Promises. */
 export interface AsyncWriter {
@@ -55,7 +55,7 @@ export interface AsyncCall {
 /** The shell that runs asynchronous commands. */
 export interface ToolHost {
   readonly tasks: Tasks;
-  readonly bell: Bell;
+  readonly bell: ConditionVariable;
   readonly container: Container;
   /** Calls `handler` when the container is asked to stop. The returned function removes the handler. */
   onAskedToEnd(handler: () => void): () => void;
@@ -77,7 +77,7 @@ export function* asTask(machine: ToolHost, call: ToolCall, tool: AsyncTool): Tas
 }
 
 /** Waits for a Promise in a task. */
-function* awaited<Result>(bell: Bell, promise: Promise<Result>): Task<Result> {
+function* awaited<Result>(bell: ConditionVariable, promise: Promise<Result>): Task<Result> {
   const outcomes: ({ readonly result: Result } | { readonly error: unknown })[] = [];
   const settle = (outcome: (typeof outcomes)[number]): void => {
     outcomes.push(outcome);
@@ -145,7 +145,7 @@ function untilAsked(machine: ToolHost, over: AbortSignal): Promise<void> {
   });
 }
 
-function innerStreams(bell: Bell, outer: Streams, { input, stdout, stderr }: InnerStreams): Streams {
+function innerStreams(bell: ConditionVariable, outer: Streams, { input, stdout, stderr }: InnerStreams): Streams {
   const reading = (source: AsyncIterable<Uint8Array>): Reader => {
     const chunks = source[Symbol.asyncIterator]();
     return new Source(function* () {

@@ -10,7 +10,7 @@ import { type Job, type Task, Tasks } from '../../src/programs/shell/tasks.ts';
 import type { Machine, ShellUser, Tool } from '../../src/programs/shell/tool.ts';
 import type { Container } from '../container/container.ts';
 import { type AsyncTool, asTask, type ToolHost } from './async-tool.ts';
-import { Bell } from './bell.ts';
+import { ConditionVariable } from './condition-variable.ts';
 
 const stepsPerTurn = 1_000;
 
@@ -44,7 +44,7 @@ export class ShellMachine implements Machine, ToolHost {
   readonly release = 'threemaster worker';
   readonly user: ShellUser;
   readonly tasks = new Tasks(performance.now());
-  readonly bell = new Bell();
+  readonly bell = new ConditionVariable();
   readonly container: Container;
   readonly #tools: Readonly<Record<string, AsyncTool>>;
   /** The handlers of programs that end by themselves when they are asked to stop. */

@@ -10,7 +10,7 @@ import {
 } from '../../src/control-plane/scheduler/configuration.ts';
 import { type SchedulerLimits, schedulerLimits } from '../../src/control-plane/scheduler/limits.ts';
 import { type ImportedModule, registryWith } from '../../src/control-plane/scheduler/registry.ts';
-import type { LifelineProtocol } from '../../src/kubernetes/election/lifeline.ts';
+import type { DeathWatchProtocol } from '../../src/kubernetes/election/death-watch.ts';
 import { whileLeading$ } from '../../src/kubernetes/election/while-leading.ts';
 import { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import type { ApiServerRef } from '../../src/kubernetes/protocol/apiserver.ts';
@@ -44,7 +44,7 @@ interface SchedulerEvents {
 
 const credentials = { type: 'component', user: 'system:kube-scheduler', groups: ['system:masters'] } as const;
 
-export const schedulerActor: Actor<SchedulerArgs, LifelineProtocol, SchedulerEvents> = (inputs$, context) => {
+export const schedulerActor: Actor<SchedulerArgs, DeathWatchProtocol, SchedulerEvents> = (inputs$, context) => {
   const { args, args$ } = context;
   const { configuration = {}, modules = [] } = args;
   const servers$ = args$.pipe(map(({ apiServers }) => apiServers));

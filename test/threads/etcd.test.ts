@@ -18,7 +18,7 @@ import {
   lockResponse,
   resignRequest,
   unlockRequest,
-} from '../../src/store/etcd/contest-messages.ts';
+} from '../../src/store/etcd/concurrency-messages.ts';
 import {
   leaseGrantRequest,
   leaseGrantResponse,

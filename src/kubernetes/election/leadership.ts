@@ -40,9 +40,9 @@ import type { LeaseId, Revision } from '../../store/mvcc/key-value.ts';
 import type { Fence } from '../protocol/apiserver.ts';
 import type { StoreRef } from '../protocol/store.ts';
 import { type Campaign, Candidate, type Lost, type Won } from './candidate.ts';
-import { death$, type LifelineRef } from './lifeline.ts';
+import { type DeathWatchRef, death$ } from './death-watch.ts';
+import { renewUntilLost$ } from './lease-renewal.ts';
 import { electionRetryMs, standbyPollMs } from './limits.ts';
-import { tenureEnd$ } from './tenure.ts';
 
 export interface Candidacy {
   /** The key in the store that represents the leadership. */
@@ -60,7 +60,7 @@ export interface Candidacy {
    * Returns the path of the actor that is the candidate `name`. It must publish `lifelines$`. If its thread dies while
    * it leads, its lease is revoked. Without this field, the other candidates wait until the lease expires.
    */
-  readonly pathOf?: (name: string) => LifelineRef;
+  readonly pathOf?: (name: string) => DeathWatchRef;
 }
 
 export type LeadershipEvent =
@@ -130,7 +130,7 @@ class Standing {
   #lead$(won: Won): Observable<LeadershipEvent> {
     this.#isLeading = true;
     const elected: LeadershipEvent = { type: 'elected', fence: won.fence };
-    const ended$ = tenureEnd$(won, this.#candidate, this.#context);
+    const ended$ = renewUntilLost$(won, this.#candidate, this.#context);
     const deposed$ = merge(ended$, this.#candidacy.refusals$).pipe(
       take(1),
       tap(() => this.#leave()),

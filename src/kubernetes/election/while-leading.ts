@@ -8,9 +8,9 @@ import type { Input } from '../../runtime/actor/input.ts';
 import { actorAt } from '../../runtime/actor/protocol.ts';
 import type { ApiServerClient } from '../client/api-client.ts';
 import type { Fence } from '../protocol/apiserver.ts';
+import { type DeathWatchProtocol, type DeathWatchRef, deathWatches$ } from './death-watch.ts';
 import { type Candidacy, leadership$, resignedReason } from './leadership.ts';
 import { mirrorLeadership } from './lease-mirror.ts';
-import { type LifelineProtocol, type LifelineRef, lifelines$ } from './lifeline.ts';
 
 type Effects = Effect | readonly Effect[];
 
@@ -20,7 +20,7 @@ export interface LedTask {
   /** The Lease in kube-system that shows users and tools who leads. */
   readonly leaseName: string;
   readonly client: ApiServerClient;
-  readonly inputs$: Observable<Input<LifelineProtocol>>;
+  readonly inputs$: Observable<Input<DeathWatchProtocol>>;
 }
 
 /**
@@ -35,7 +35,7 @@ export function whileLeading$(
 ): Observable<Effects> {
   const { task, inputs$ } = led;
   const fence$ = new BehaviorSubject<Fence | null>(null);
-  const pathOf = (master: string): LifelineRef => actorAt(pathOnMember(context.self.path, master));
+  const pathOf = (master: string): DeathWatchRef => actorAt(pathOnMember(context.self.path, master));
   const led$ = leadership$({ ...candidacy, pathOf }, context).pipe(
     tap((event) => fence$.next(event.type === 'elected' ? event.fence : null)),
     switchMap((event): Observable<Effects> => {
@@ -60,7 +60,7 @@ export function whileLeading$(
       }
     }),
   );
-  return merge(lifelines$(inputs$, fence$), led$);
+  return merge(deathWatches$(inputs$, fence$), led$);
 }
 
 function mirror$(

@@ -1,6 +1,6 @@
 /** The calls of etcd's API that take one message and give one. */
-import { type Contest, contests } from './contest.ts';
-import { contestCalls } from './contest-calls.ts';
+import { type Contest, contests } from './concurrency.ts';
+import { concurrencyCalls } from './concurrency-calls.ts';
 import { type EtcdFailure, failure } from './failure.ts';
 import { keyCalls } from './key-calls.ts';
 import { leaseCalls } from './lease-calls.ts';
@@ -16,7 +16,7 @@ const calls: Readonly<Record<string, (bytes: Uint8Array) => ReadCall>> = {
   ...leaseCalls,
   ...maintenanceCalls,
   ...memberCalls,
-  ...contestCalls,
+  ...concurrencyCalls,
   ...contests,
 };
 

@@ -6,7 +6,7 @@ import { compareBytes, emptyBytes } from '../../base/bytes.ts';
 import { type KeyRange, singleKey } from '../mvcc/key-range.ts';
 import type { KeyValue, Revision } from '../mvcc/key-value.ts';
 import { type RangeQuery, type RangeResult, rangeQuery } from '../mvcc/transaction.ts';
-import { withoutBook } from './auth/auth-book.ts';
+import { withoutBook } from './auth/auth-store.ts';
 import type { Draft } from './codec.ts';
 import { type EtcdFailure, failures } from './failure.ts';
 import { type RangeRequest, type RangeResponse, sortOrders, sortTargets } from './messages.ts';

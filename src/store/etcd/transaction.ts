@@ -13,7 +13,7 @@ import {
   type Transaction,
 } from '../mvcc/transaction.ts';
 import { operationsPerTransactionMax } from '../replica/limits.ts';
-import { bookKey } from './auth/auth-book.ts';
+import { authKey } from './auth/auth-store.ts';
 import type { Draft } from './codec.ts';
 import { type EtcdFailure, failures } from './failure.ts';
 import { isLeaseId } from './lease-id.ts';
@@ -35,7 +35,7 @@ const targets = ['version', 'createRevision', 'modRevision', 'value', 'lease'] a
 
 export function checkPut({ key, value, lease, ignoreValue, ignoreLease }: PutRequest): EtcdFailure | null {
   if (key === '') return failures.emptyKey;
-  if (key === bookKey) return failures.permissionDenied;
+  if (key === authKey) return failures.permissionDenied;
   if (ignoreValue && value.length > 0) return failures.valueProvided;
   if (ignoreLease && lease !== 0) return failures.leaseProvided;
   return isLeaseId(lease) ? null : failures.leaseNotFound;

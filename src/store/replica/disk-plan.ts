@@ -21,7 +21,7 @@ import {
 } from '../raft/message.ts';
 import { snapshotGainBytesMin } from './limits.ts';
 import type { RecoveredSegment } from './log-recovery.ts';
-import type { DiskSpace } from './room.ts';
+import type { DiskSpace } from './quota.ts';
 import { encodeSegmentLengths, segmentLengthsFile } from './segment-lengths.ts';
 import { type WalRecord, writeWalRecord } from './wal-record.ts';
 

@@ -11,9 +11,9 @@ import type { Mvcc } from '../mvcc/mvcc.ts';
 import { type LogIndex, noReplica, type ReplicaId } from '../raft/message.ts';
 import type { RaftNode } from '../raft/node.ts';
 import type { EffectQueue } from './effect-queue.ts';
-import { LeaderAsks } from './leader-asks.ts';
 import type { Lessor } from './lessor.ts';
 import { askRetryMs } from './limits.ts';
+import { PendingLeaderRequests } from './pending-leader-requests.ts';
 import { ReadQueue } from './read-queue.ts';
 import { type ReadRequest, readReply } from './reply.ts';
 import { definiteError } from './store-error.ts';
@@ -38,12 +38,12 @@ export interface LinearizableReadsOptions {
 export class LinearizableReads {
   readonly #options: LinearizableReadsOptions;
   readonly #queue: ReadQueue<Read>;
-  readonly #asks: LeaderAsks;
+  readonly #asks: PendingLeaderRequests;
 
   constructor(options: LinearizableReadsOptions) {
     this.#options = options;
     this.#queue = new ReadQueue(options.session);
-    this.#asks = new LeaderAsks(options.session);
+    this.#asks = new PendingLeaderRequests(options.session);
   }
 
   /** The number of unanswered reads and questions. */

@@ -1,6 +1,6 @@
 /**
  * Restores the durable state of a replica from the segments of its log. A crash during a write can break only the end
- * of the last segment (torn-end.ts distinguishes that from damage). The segment is then cut at the bad record. That
+ * of the last segment (torn-write.ts distinguishes that from damage). The segment is then cut at the bad record. That
  * record cannot have been acknowledged, because a write is acknowledged only after everything before it is durable.
  *
  * Any other error is `corrupt`. The replica must not start, because it may have forgotten a vote or an acknowledged
@@ -12,7 +12,7 @@
 import { assert } from '../../base/assert.ts';
 import type { Entry, HardState, LogIndex, ReplicaId, SnapshotMetadata, Term } from '../raft/message.ts';
 import type { SegmentLengths } from './segment-lengths.ts';
-import { damageAt } from './torn-end.ts';
+import { damageAt } from './torn-write.ts';
 import { readWalRecord, type SegmentHeader, type WalRecord } from './wal-record.ts';
 
 /** A segment file. `sequence` comes from its name. */

@@ -2,7 +2,7 @@
  * Finds the parts of a damaged log that can be kept. This is only for the single replica of a cluster whose user
  * accepts the loss of the rest. With other replicas, a forgotten vote or acknowledgement could cause inconsistencies.
  *
- * Damage rarely affects the whole rest of a log. The records after it have valid checksums again (torn-end.ts), and a
+ * Damage rarely affects the whole rest of a log. The records after it have valid checksums again (torn-write.ts), and a
  * snapshot can cover the entries before it. So the entries are collected in runs without gaps, and the combination of
  * snapshot and run that reaches furthest is chosen:
  *
@@ -16,7 +16,7 @@ import type { Entry, HardState, LogIndex, SnapshotMetadata, Term } from '../raft
 import { noReplica } from '../raft/message.ts';
 import { DiskPlan, hasFile } from './disk-plan.ts';
 import { checkHeader, type LogOwner, type RecoveredLog, type SegmentFile } from './log-recovery.ts';
-import { wholeRecordBehind } from './torn-end.ts';
+import { wholeRecordBehind } from './torn-write.ts';
 import { readWalRecord, type WalRecord } from './wal-record.ts';
 
 /** The log that can be made from the undamaged parts, as one segment. */

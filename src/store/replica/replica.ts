@@ -28,12 +28,12 @@ import { LinearizableReads } from './linearizable-reads.ts';
 import { MemberChanges } from './member-changes.ts';
 import type { PeerMessage } from './peer-message.ts';
 import { Proposer } from './proposer.ts';
+import { Quota } from './quota.ts';
 import type { ReplicaEffect } from './replica-effect.ts';
 import { defaultReplicaSettings, type ReplicaOptions, type ReplicaSettings } from './replica-options.ts';
 import { type Leadership, type LogListener, ReplicatedLog } from './replicated-log.ts';
 import { readReply } from './reply.ts';
 import { checkRequest, takesSpace } from './request-check.ts';
-import { Room } from './room.ts';
 import { type AppliedBatch, StateMachine } from './state-machine.ts';
 import { definiteError, type StoreError } from './store-error.ts';
 import type { RequestHandle, StoreRequest, StoreStatus } from './store-request.ts';
@@ -54,7 +54,7 @@ export class Replica {
   readonly #reads: LinearizableReads;
   readonly #members: MemberChanges;
   #nowMs: MonotonicMs;
-  readonly #room: Room;
+  readonly #room: Quota;
   /** Why new data are refused, as the host knows it; null if they are accepted. */
   #noSpace: string | null = null;
   /** Ticks since the last check of deadlines. */
@@ -68,7 +68,7 @@ export class Replica {
     this.#random = options.random;
     this.#nowMs = nowMs;
     this.#machine = new StateMachine(this.#settings);
-    this.#room = new Room(this.#settings.quotaBytes);
+    this.#room = new Quota(this.#settings.quotaBytes);
     const effects = this.#effects;
     const emit = (effect: ReplicaEffect): void => effects.add(effect);
     this.#log = new ReplicatedLog(options, this.#settings, this.#machine, emit, this.#listener());

@@ -2,8 +2,8 @@
 import { BehaviorSubject, ignoreElements, map, merge, tap } from 'rxjs';
 import { expect, test } from 'vitest';
 import { must } from '../../../src/base/assert.ts';
+import { deathWatches$ } from '../../../src/kubernetes/election/death-watch.ts';
 import { type LeadershipEvent, leadership$ } from '../../../src/kubernetes/election/leadership.ts';
-import { lifelines$ } from '../../../src/kubernetes/election/lifeline.ts';
 import type { Fence } from '../../../src/kubernetes/protocol/apiserver.ts';
 import type { Actor } from '../../../src/runtime/actor/actor.ts';
 import { tells } from '../../../src/runtime/actor/inputs.ts';
@@ -57,7 +57,7 @@ function startCandidates(count: number, { seed = 1, ttlSeconds = 2, areLinked = 
       }),
       ignoreElements(),
     );
-    return merge(lifelines$(inputs$, fence$), noted$);
+    return merge(deathWatches$(inputs$, fence$), noted$);
   };
   const role = defineRole({ name: 'candidate', actor });
   universe.startThread('s', [new ScriptedStore().role()]);

@@ -1,6 +1,6 @@
 /** Users and roles of etcd's API: changes, permissions, tokens. */
 import { describe, expect, test } from 'vitest';
-import { type AuthBook, bookKey, emptyBook, type Permission } from '../../../src/store/etcd/auth/auth-book.ts';
+import { type AuthStore, authKey, emptyAuthStore, type Permission } from '../../../src/store/etcd/auth/auth-store.ts';
 import { bookChanges } from '../../../src/store/etcd/auth/changes.ts';
 import { grantRequest, nameRequest, userAddRequest, userRoleRequest } from '../../../src/store/etcd/auth/messages.ts';
 import { isPermitted, needsOf, reads } from '../../../src/store/etcd/auth/permission.ts';
@@ -12,12 +12,12 @@ import type { LeaseId } from '../../../src/store/mvcc/key-value.ts';
 import { putOperation } from '../../../src/store/mvcc/transaction.ts';
 
 /** Carries out calls one after the other; the last one may fail. */
-function after(...calls: readonly (readonly [string, Uint8Array])[]): AuthBook | EtcdFailure {
-  return calls.reduce<AuthBook | EtcdFailure>((book, [name, bytes]) => {
+function after(...calls: readonly (readonly [string, Uint8Array])[]): AuthStore | EtcdFailure {
+  return calls.reduce<AuthStore | EtcdFailure>((book, [name, bytes]) => {
     if ('code' in book) throw new Error(`${name} came after a failure: ${book.message}`);
     const changed = bookChanges[`/etcdserverpb.Auth/${name}`]?.(bytes).apply(book, 'hash') ?? book;
     return 'code' in changed ? changed : { ...changed, revision: book.revision + 1 };
-  }, emptyBook);
+  }, emptyAuthStore);
 }
 
 const named = (name: string): Uint8Array => nameRequest.encode({ name });
@@ -52,9 +52,9 @@ describe('changes', () => {
   });
 });
 
-function bookWith(...permissions: readonly Permission[]): AuthBook {
+function bookWith(...permissions: readonly Permission[]): AuthStore {
   const user = { password: null, passwordRevision: 2, roles: ['r'] };
-  return { ...emptyBook, isEnabled: true, users: { a: user }, roles: { r: permissions } };
+  return { ...emptyAuthStore, isEnabled: true, users: { a: user }, roles: { r: permissions } };
 }
 
 describe('permissions', () => {
@@ -85,10 +85,10 @@ describe('permissions', () => {
 
   test('no range contains the key of the book', () => {
     for (const range of [
-      { key: bookKey, rangeEnd: null },
-      { key: bookKey, rangeEnd: '\0' },
+      { key: authKey, rangeEnd: null },
+      { key: authKey, rangeEnd: '\0' },
     ]) {
-      expect(containsKey(keyRangeOf(range), bookKey)).toBe(false);
+      expect(containsKey(keyRangeOf(range), authKey)).toBe(false);
     }
   });
 });

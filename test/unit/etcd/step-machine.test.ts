@@ -7,9 +7,9 @@ import type { ActorContext } from '../../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import type { InputBody } from '../../../src/runtime/actor/input.ts';
 import type { GrpcCommand, GrpcEvent } from '../../../src/runtime/ports/grpc-port.ts';
-import { type AuthBook, emptyBook, encodeBook } from '../../../src/store/etcd/auth/auth-book.ts';
+import { type AuthStore, emptyAuthStore, encodeAuthStore } from '../../../src/store/etcd/auth/auth-store.ts';
 import type { Draft, MessageOf } from '../../../src/store/etcd/codec.ts';
-import { lockRequest } from '../../../src/store/etcd/contest-messages.ts';
+import { lockRequest } from '../../../src/store/etcd/concurrency-messages.ts';
 import { memberListResponse, memberRemoveRequest } from '../../../src/store/etcd/maintenance-messages.ts';
 import { putRequest } from '../../../src/store/etcd/messages.ts';
 import { watchRequest, watchResponse } from '../../../src/store/etcd/watch-messages.ts';
@@ -66,15 +66,15 @@ class Conversation {
   }
 
   /** Tells that users and roles have changed. */
-  changeBook(book: AuthBook | null): void {
+  changeBook(book: AuthStore | null): void {
     this.feed({ type: 'item', id: 2, body: { type: 'progress', revision: 1 } });
     this.tellBook(book);
   }
 
   /** Answers the question about users and roles that was asked last. */
-  tellBook(book: AuthBook | null): void {
+  tellBook(book: AuthStore | null): void {
     const asked = this.effects.find((effect) => effect.type === 'ask');
-    const keyValues = book === null ? [] : [{ value: encodeBook(book), modRevision: 1 }];
+    const keyValues = book === null ? [] : [{ value: encodeAuthStore(book), modRevision: 1 }];
     const body = { type: 'range', revision: 1, keyValues };
     this.feed({ type: 'reply', id: asked?.type === 'ask' ? asked.id : 0, body });
   }
@@ -270,7 +270,7 @@ test('a refusal waits for the latest users and roles', () => {
   const talk = new Conversation();
   const users = { client: { password: null, passwordRevision: 1, roles: ['reader'] } };
   const roles = { reader: [{ access: 'read', key: 'a', rangeEnd: 'b' } as const] };
-  const book = { ...emptyBook, isEnabled: true, users, roles };
+  const book = { ...emptyAuthStore, isEnabled: true, users, roles };
   talk.changeBook(book);
   expect(talk.watch('a1')).toBeGreaterThan(0);
   expect(talk.watch('b1')).toBe(0);

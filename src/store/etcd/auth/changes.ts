@@ -1,7 +1,7 @@
 /** The calls that change users and roles: each returns the changed book. */
 
 import { type EtcdFailure, failures } from '../failure.ts';
-import { type AuthBook, isRoot, type Permission, roleOf, root, type User, userOf } from './auth-book.ts';
+import { type AuthStore, isRoot, type Permission, roleOf, root, type User, userOf } from './auth-store.ts';
 import {
   grantRequest,
   nameRequest,
@@ -15,7 +15,7 @@ import { accesses } from './permission.ts';
 export interface BookChange {
   /** The new password, which is kept as a hash only. */
   readonly password: string | null;
-  readonly apply: (book: AuthBook, passwordHash: string | null) => AuthBook | EtcdFailure;
+  readonly apply: (book: AuthStore, passwordHash: string | null) => AuthStore | EtcdFailure;
 }
 
 /** Parses a call, by method. Throws if the bytes are not such a message. */
@@ -115,11 +115,11 @@ export const bookChanges: Readonly<Record<string, (bytes: Uint8Array) => BookCha
   },
 };
 
-function change(apply: (book: AuthBook) => AuthBook | EtcdFailure): BookChange {
+function change(apply: (book: AuthStore) => AuthStore | EtcdFailure): BookChange {
   return { password: null, apply };
 }
 
-function changeUser(book: AuthBook, name: string, edit: (user: User) => User | EtcdFailure): AuthBook | EtcdFailure {
+function changeUser(book: AuthStore, name: string, edit: (user: User) => User | EtcdFailure): AuthStore | EtcdFailure {
   const user = userOf(book, name);
   if (user === undefined) return failures.userNotFound;
   const edited = edit(user);
@@ -127,21 +127,21 @@ function changeUser(book: AuthBook, name: string, edit: (user: User) => User | E
 }
 
 function changeRole(
-  book: AuthBook,
+  book: AuthStore,
   name: string,
   edit: (permissions: readonly Permission[]) => readonly Permission[] | EtcdFailure,
-): AuthBook | EtcdFailure {
+): AuthStore | EtcdFailure {
   const role = roleOf(book, name);
   if (role === undefined) return failures.roleNotFound;
   const edited = edit(role);
   return 'code' in edited ? edited : withRole(book, name, edited);
 }
 
-function withUser(book: AuthBook, name: string, user: User): AuthBook {
+function withUser(book: AuthStore, name: string, user: User): AuthStore {
   return { ...book, users: { ...book.users, [name]: user } };
 }
 
-function withRole(book: AuthBook, name: string, permissions: readonly Permission[]): AuthBook {
+function withRole(book: AuthStore, name: string, permissions: readonly Permission[]): AuthStore {
   return { ...book, roles: { ...book.roles, [name]: permissions } };
 }
 

@@ -5,7 +5,7 @@ import type { Operation, Transaction } from '../../mvcc/transaction.ts';
 import type { StoreRequest } from '../../replica/store-request.ts';
 import { memberChangeMethods } from '../member-changes.ts';
 import { keyRangeOf } from '../range.ts';
-import { type Access, type AuthBook, isRoot, roleOf, userOf } from './auth-book.ts';
+import { type Access, type AuthStore, isRoot, roleOf, userOf } from './auth-store.ts';
 
 /** The kinds of access, by their number in messages. */
 export const accesses: readonly Access[] = ['read', 'write', 'readwrite'];
@@ -45,7 +45,7 @@ export function needsOf(request: StoreRequest): readonly Need[] {
 
 /** Returns whether the user has all this. `keysOf` returns the keys of a lease. */
 export function isPermitted(
-  book: AuthBook,
+  book: AuthStore,
   name: string,
   needs: readonly Need[],
   keysOf: (lease: LeaseId) => readonly string[],
@@ -91,7 +91,7 @@ function needsOfOperation(operation: Operation): readonly Need[] {
 }
 
 /** Returns the ranges that the roles give access to, in order and merged where they touch. */
-function rangesOf(book: AuthBook, roles: readonly string[], access: 'read' | 'write'): readonly KeyRange[] {
+function rangesOf(book: AuthStore, roles: readonly string[], access: 'read' | 'write'): readonly KeyRange[] {
   const ranges = roles
     .flatMap((role) => roleOf(book, role) ?? [])
     .filter((permission) => permission.access === access || permission.access === 'readwrite')

@@ -2,14 +2,14 @@
 import type { Draft } from '../codec.ts';
 import { type EtcdFailure, failures } from '../failure.ts';
 import type { ResponseHeader } from '../messages.ts';
-import { type AuthBook, isRoot, roleOf, root, userOf } from './auth-book.ts';
+import { type AuthStore, isRoot, roleOf, root, userOf } from './auth-store.ts';
 import { authStatusResponse, nameRequest, namesResponse, roleResponse, type WirePermission } from './messages.ts';
 import { accesses } from './permission.ts';
 
 /** Returns the answer. `reader` is the user who asks; null while authentication is off. */
 type Question = (
   bytes: Uint8Array,
-  book: AuthBook,
+  book: AuthStore,
   reader: string | null,
   header: ResponseHeader,
 ) => Uint8Array | EtcdFailure;
@@ -46,6 +46,6 @@ export const bookQuestions: Readonly<Record<string, Question>> = {
 };
 
 /** Returns whether the user may see and change all users and roles. */
-export function mayManage(book: AuthBook, name: string | null): boolean {
+export function mayManage(book: AuthStore, name: string | null): boolean {
   return name === null || isRoot(userOf(book, name));
 }

@@ -5,20 +5,20 @@
 import { decodeBase64Url, encodeBase64Url } from '../../../base/base64-url.ts';
 import { utf8 } from '../../../base/bytes.ts';
 import { equalSecrets, sha256 } from '../../../base/sha256.ts';
-import { type AuthBook, userOf } from './auth-book.ts';
+import { type AuthStore, userOf } from './auth-store.ts';
 
 /** The lifetime of etcd's tokens. Clients then send their password again. */
 const lifetimeMs = 5 * 60 * 1_000;
 const blockBytes = 64;
 
-export function tokenOf(book: AuthBook, name: string, nowMs: number, secret: string): string {
+export function tokenOf(book: AuthStore, name: string, nowMs: number, secret: string): string {
   const revision = userOf(book, name)?.passwordRevision ?? 0;
   const claims = [encodeBase64Url(utf8(name)), nowMs + lifetimeMs, revision].join('.');
   return `${claims}.${encodeBase64Url(signature(claims, secret))}`;
 }
 
 /** Returns the user of the token; null if the token is not valid. */
-export function userOfToken(book: AuthBook, token: string, nowMs: number, secret: string): string | null {
+export function userOfToken(book: AuthStore, token: string, nowMs: number, secret: string): string | null {
   const end = token.lastIndexOf('.');
   const claims = token.slice(0, Math.max(0, end));
   const [encodedName = '', expiresMs, revision] = claims.split('.');

@@ -23,7 +23,7 @@ import { calmRenewals, renewalsPerLease, stretchedLeaseSecondsMax } from './limi
 import { leaseEnd$ } from './renewal.ts';
 
 /** Emits the reason once when the leadership cannot be relied on any more. */
-export function tenureEnd$(won: Won, candidate: Candidate, context: StreamContext): Observable<string> {
+export function renewUntilLost$(won: Won, candidate: Candidate, context: StreamContext): Observable<string> {
   return defer(() => {
     const lease$ = new BehaviorSubject<Granted>(won);
     const change$ = new Subject<'lengthen' | 'shorten'>();

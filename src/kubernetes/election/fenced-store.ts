@@ -34,7 +34,7 @@ export interface HeldResult {
   readonly results: readonly OperationResult[];
 }
 
-export class HeldStore {
+export class FencedStore {
   readonly #fence: Fence;
   readonly #store: StoreRequests;
   readonly #run$: StreamContext['run$'];

@@ -1,6 +1,6 @@
 /** Calls that wait until a lock is free, or until their candidate leads. */
 import type { Effect } from '../../src/runtime/actor/effect.ts';
-import type { Contest } from '../../src/store/etcd/contest.ts';
+import type { Contest } from '../../src/store/etcd/concurrency.ts';
 import { type EtcdFailure, failures } from '../../src/store/etcd/failure.ts';
 import { headerOf } from '../../src/store/etcd/header.ts';
 import { isLeaseId } from '../../src/store/etcd/lease-id.ts';
@@ -23,7 +23,7 @@ interface Contender {
 /** The lease of a client that has none, in seconds, as in etcd. The client cannot renew it. */
 const leaseSeconds = 60;
 
-export class Contenders {
+export class Waiters {
   readonly #store: StoreAccess;
   readonly #waiting = new Map<number, Contender>();
 

@@ -1,7 +1,7 @@
 import { timerMsMax } from '../../src/base/timer-limit.ts';
 
 /** Wakes tasks that wait for an event. */
-export class Bell {
+export class ConditionVariable {
   #wake: (() => void) | null = null;
 
   ring(): void {

@@ -31,17 +31,17 @@ import type { Fence } from '../protocol/apiserver.ts';
 import { lifelineRetryMs } from './limits.ts';
 
 /** The stream by which the other candidates notice the death of a leader. A candidate can have further messages. */
-export interface LifelineProtocol extends AnyProtocol {
+export interface DeathWatchProtocol extends AnyProtocol {
   readonly streams: {
     readonly lifeline: { readonly request: { readonly createRevision: Revision }; readonly item: null };
   };
 }
 
-export type LifelineRef = ActorRef<LifelineProtocol>;
+export type DeathWatchRef = ActorRef<DeathWatchProtocol>;
 
 /** Confirms this actor's leadership to other candidates. `fence$` emits the present fence, and null when it is lost. */
-export function lifelines$(
-  inputs$: Observable<Input<LifelineProtocol>>,
+export function deathWatches$(
+  inputs$: Observable<Input<DeathWatchProtocol>>,
   fence$: Observable<Fence | null>,
 ): Observable<Effect> {
   return publishes(inputs$, 'lifeline', ({ request }) => {
@@ -55,7 +55,7 @@ export function lifelines$(
 }
 
 /** Emits if the actor at `path` ends after it has confirmed that its key has this create revision. */
-export function death$(path: LifelineRef, createRevision: Revision, context: StreamContext): Observable<unknown> {
+export function death$(path: DeathWatchRef, createRevision: Revision, context: StreamContext): Observable<unknown> {
   const { stream$, scheduler } = context;
   let isConfirmed = false;
   return stream$(subscription(path, 'lifeline', { createRevision }, 1)).pipe(

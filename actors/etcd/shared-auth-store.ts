@@ -1,6 +1,12 @@
 /** This master's copy of the users and roles, which all masters share through the store. */
 import type { Effect } from '../../src/runtime/actor/effect.ts';
-import { type AuthBook, bookKey, decodeBook, emptyBook, encodeBook } from '../../src/store/etcd/auth/auth-book.ts';
+import {
+  type AuthStore,
+  authKey,
+  decodeAuthStore,
+  emptyAuthStore,
+  encodeAuthStore,
+} from '../../src/store/etcd/auth/auth-store.ts';
 import { type EtcdFailure, failures } from '../../src/store/etcd/failure.ts';
 import { singleKey } from '../../src/store/mvcc/key-range.ts';
 import type { Revision } from '../../src/store/mvcc/key-value.ts';
@@ -11,13 +17,13 @@ import type { StoreAccess } from './store-access.ts';
 export const bookTimer = 'book';
 const retryMs = 100;
 
-export class SharedBook {
+export class SharedAuthStore {
   readonly #store: StoreAccess;
   /** Null until it was read. */
-  #book: AuthBook | null = null;
+  #book: AuthStore | null = null;
   /** The revision of the store in which the book was written; 0 if there is none. */
   #writtenAt = 0 as Revision;
-  readonly #waiting: ((book: AuthBook) => readonly Effect[])[] = [];
+  readonly #waiting: ((book: AuthStore) => readonly Effect[])[] = [];
 
   constructor(store: StoreAccess) {
     this.#store = store;
@@ -25,7 +31,7 @@ export class SharedBook {
 
   /** Reads the book, and again after each change. */
   follow(): Effect {
-    const options = { range: singleKey(bookKey), startRevision: 0 as Revision };
+    const options = { range: singleKey(authKey), startRevision: 0 as Revision };
     const again: Effect = { type: 'timer', key: bookTimer, afterMs: retryMs };
     return this.#store.subscribe('watch', { options, progressMs: 0 }, 1, (id) => ({
       // The replica itself has the change, so it needs no leader to answer.
@@ -35,34 +41,34 @@ export class SharedBook {
   }
 
   /** Passes the book to `then` as soon as it is known. */
-  use(then: (book: AuthBook) => readonly Effect[]): readonly Effect[] {
+  use(then: (book: AuthStore) => readonly Effect[]): readonly Effect[] {
     if (this.#book !== null) return then(this.#book);
     this.#waiting.push(then);
     return [];
   }
 
   /** Passes the book to `then` with all changes that any master has acknowledged. */
-  useLatest(then: (book: AuthBook | EtcdFailure) => readonly Effect[]): Effect {
+  useLatest(then: (book: AuthStore | EtcdFailure) => readonly Effect[]): Effect {
     return this.#read(false, then, null);
   }
 
   /** Changes the book. `then` gets the failure, or null. */
   change(
-    edit: (book: AuthBook) => AuthBook | EtcdFailure,
+    edit: (book: AuthStore) => AuthStore | EtcdFailure,
     then: (failure: EtcdFailure | null) => readonly Effect[],
   ): Effect {
     return this.useLatest((book) => {
       if ('code' in book) return then(book);
       const edited = edit(book);
       if ('code' in edited) return then(edited);
-      const value = encodeBook({ ...edited, revision: book.revision + 1 });
+      const value = encodeAuthStore({ ...edited, revision: book.revision + 1 });
       const isUnchanged = {
         type: 'modRevision',
-        range: singleKey(bookKey),
+        range: singleKey(authKey),
         operator: '=',
         operand: this.#writtenAt,
       } as const;
-      const transaction = { compares: [isUnchanged], success: [putOperation(bookKey, value)], failure: [] };
+      const transaction = { compares: [isUnchanged], success: [putOperation(authKey, value)], failure: [] };
       return [
         this.#store.ask({ type: 'transaction', transaction }, (reply) => {
           if (reply.type !== 'transaction') return then(reply.type === 'failure' ? reply : failures.stopped);
@@ -76,10 +82,10 @@ export class SharedBook {
 
   #read(
     serializable: boolean,
-    then: (book: AuthBook | EtcdFailure) => readonly Effect[],
+    then: (book: AuthStore | EtcdFailure) => readonly Effect[],
     otherwise: Effect | null,
   ): Effect {
-    const query = rangeQuery(singleKey(bookKey));
+    const query = rangeQuery(singleKey(authKey));
     return this.#store.ask({ type: 'range', query, serializable }, (reply) => {
       if (reply.type !== 'range') {
         if (otherwise !== null) return [otherwise];
@@ -88,10 +94,10 @@ export class SharedBook {
       const [found] = reply.keyValues;
       const isNews = this.#book === null || (found?.modRevision ?? 0) > this.#writtenAt;
       if (isNews) {
-        this.#book = found === undefined ? emptyBook : decodeBook(found.value);
+        this.#book = found === undefined ? emptyAuthStore : decodeAuthStore(found.value);
         this.#writtenAt = found?.modRevision ?? (0 as Revision);
       }
-      const book = this.#book ?? emptyBook;
+      const book = this.#book ?? emptyAuthStore;
       return [...this.#waiting.splice(0).flatMap((use) => use(book)), ...then(book)];
     });
   }

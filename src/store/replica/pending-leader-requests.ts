@@ -14,7 +14,7 @@ interface Pending {
   askedAtMs: number;
 }
 
-export class LeaderAsks {
+export class PendingLeaderRequests {
   readonly #pending = new Map<number, Pending>();
   #nextId: number;
   #hasNew = false;

@@ -16,7 +16,7 @@ const scarceFactor = 2;
 /** When the disk was low, this multiple of the limit must be free before new data are accepted again. */
 const enoughFactor = 2;
 
-export class Room {
+export class Quota {
   readonly #quotaBytes: number;
   #freeBytes = Number.POSITIVE_INFINITY;
   #disk: DiskSpace = 'enough';

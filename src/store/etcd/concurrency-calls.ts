@@ -2,7 +2,7 @@
 import { singleKey } from '../mvcc/key-range.ts';
 import type { LeaseId } from '../mvcc/key-value.ts';
 import { type Compare, type Operation, putOperation } from '../mvcc/transaction.ts';
-import { contendersQuery, oldestOf } from './contest.ts';
+import { contendersQuery, oldestOf } from './concurrency.ts';
 import {
   type LeaderKey,
   leaderRequest,
@@ -10,7 +10,7 @@ import {
   proclaimRequest,
   resignRequest,
   unlockRequest,
-} from './contest-messages.ts';
+} from './concurrency-messages.ts';
 import { type EtcdFailure, failure, failures } from './failure.ts';
 import { headerOf } from './header.ts';
 import { isLeaseId } from './lease-id.ts';
@@ -21,7 +21,7 @@ const noLeaderKey = failure('unknown', '"leader" field must be provided');
 const notLeader = failure('unknown', 'election: not leader');
 const noLeader = failure('unknown', 'election: no leader');
 
-export const contestCalls: Readonly<Record<string, CallReader>> = {
+export const concurrencyCalls: Readonly<Record<string, CallReader>> = {
   '/v3lockpb.Lock/Unlock': (bytes) => {
     const { key } = unlockRequest.decode(bytes);
     return key === '' ? failures.emptyKey : transactionCall([], [deletion(key)]);

@@ -8,7 +8,7 @@ import { putOperation, rangeQuery, type Transaction } from '../mvcc/transaction.
 import type { Fence } from '../replica/recipes/election.ts';
 import { enqueue, lockKey } from '../replica/recipes/lock.ts';
 import type { StoreRequest } from '../replica/store-request.ts';
-import { campaignRequest, campaignResponse, lockRequest, lockResponse } from './contest-messages.ts';
+import { campaignRequest, campaignResponse, lockRequest, lockResponse } from './concurrency-messages.ts';
 import { type EtcdFailure, failure } from './failure.ts';
 import type { ResponseHeader } from './messages.ts';
 

@@ -22,7 +22,7 @@ export interface User {
   readonly roles: readonly string[];
 }
 
-export interface AuthBook {
+export interface AuthStore {
   readonly isEnabled: boolean;
   /** Grows with each change. */
   readonly revision: number;
@@ -30,10 +30,10 @@ export interface AuthBook {
   readonly roles: Readonly<Record<string, readonly Permission[]>>;
 }
 
-export const emptyBook: AuthBook = { isEnabled: false, revision: 1, users: {}, roles: {} };
+export const emptyAuthStore: AuthStore = { isEnabled: false, revision: 1, users: {}, roles: {} };
 
 /** The key of the book. It is the lowest key that etcd knows. */
-export const bookKey = '\0';
+export const authKey = '\0';
 /** The first key that clients can name. */
 const firstKey = '\0\0';
 
@@ -42,22 +42,22 @@ export const root = 'root';
 
 /** Returns the part of the range that clients can see. */
 export function withoutBook(range: KeyRange): KeyRange {
-  return range.start > bookKey ? range : { start: firstKey, end: range.end };
+  return range.start > authKey ? range : { start: firstKey, end: range.end };
 }
 
-export function encodeBook(book: AuthBook): Uint8Array {
+export function encodeAuthStore(book: AuthStore): Uint8Array {
   return utf8(JSON.stringify(book));
 }
 
-export function decodeBook(bytes: Uint8Array): AuthBook {
-  return JSON.parse(utf8Text(bytes)) as AuthBook;
+export function decodeAuthStore(bytes: Uint8Array): AuthStore {
+  return JSON.parse(utf8Text(bytes)) as AuthStore;
 }
 
-export function userOf(book: AuthBook, name: string): User | undefined {
+export function userOf(book: AuthStore, name: string): User | undefined {
   return Object.hasOwn(book.users, name) ? book.users[name] : undefined;
 }
 
-export function roleOf(book: AuthBook, name: string): readonly Permission[] | undefined {
+export function roleOf(book: AuthStore, name: string): readonly Permission[] | undefined {
   return Object.hasOwn(book.roles, name) ? book.roles[name] : undefined;
 }
 
