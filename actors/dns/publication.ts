@@ -10,7 +10,7 @@ import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 
 const retryMs = 1_000;
 
-export interface Place {
+export interface DnsAddress {
   readonly address: string;
   /** Emits the port when the name server listens. */
   readonly port$: Observable<number>;
@@ -20,7 +20,7 @@ export interface Place {
 
 /** Writes the address when a master can accept the write. Emits nothing. */
 export function published$(
-  { address, port$, balancer }: Place,
+  { address, port$, balancer }: DnsAddress,
   api: ApiConnection,
   context: StreamContext,
 ): Observable<never> {

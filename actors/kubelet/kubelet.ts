@@ -8,7 +8,7 @@
  *              (api-writes.ts)
  *   served$    answers to the API servers: logs and sessions (relays.ts), usage and pages (answers.ts)
  *
- * node-upkeep.ts maintains the Node object and its Lease. stage-player.ts runs the stages of pods without containers.
+ * node-registration.ts maintains the Node object and its Lease. stage-player.ts runs the stages of pods without containers.
  */
 import { filter, ignoreElements, map, merge, mergeMap, type Observable, share, tap } from 'rxjs';
 import { Alarm } from '../../src/kubernetes/informers/alarm.ts';
@@ -22,7 +22,7 @@ import { stopsAtOnce, tells } from '../../src/runtime/actor/inputs.ts';
 import { answers, publishes } from '../../src/runtime/actor/serving.ts';
 import type { KubeletArgs } from './kubelet-args.ts';
 import { type KubeletParts, makeParts } from './kubelet-parts.ts';
-import { keepNode$ } from './node-upkeep.ts';
+import { keepNode$ } from './node-registration.ts';
 import type { NeedChange } from './object-watches.ts';
 
 export const kubeletActor: Actor<KubeletArgs, KubeletProtocol> = (inputs$, context) => {

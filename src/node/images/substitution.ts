@@ -7,7 +7,7 @@ export type Lookup = (name: string) => string | undefined;
 /** Gets what is wrong with a variable. */
 export type Report = (problem: string) => void;
 
-export interface Surroundings {
+export interface SubstitutionContext {
   readonly lookup: Lookup;
   readonly report: Report;
   /** The sign that protects the next character. */
@@ -20,10 +20,10 @@ const start = /^\$\{([A-Za-z_]\w*|\d+)(\}|:?[-+?]|##?|%%?|\/\/?)/;
 /** Reads a text part by part. */
 export class WordReader {
   readonly #text: string;
-  readonly #surroundings: Surroundings;
+  readonly #surroundings: SubstitutionContext;
   #at = 0;
 
-  constructor(text: string, surroundings: Surroundings) {
+  constructor(text: string, surroundings: SubstitutionContext) {
     this.#text = text;
     this.#surroundings = surroundings;
   }

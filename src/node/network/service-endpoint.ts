@@ -24,7 +24,7 @@ export interface ServiceEndpoint extends SocketAddress {
 }
 
 /** Where connections come from. */
-export interface Place {
+export interface Origin {
   /** Empty for the machine. All nodes run on it, so the endpoints of all nodes count as local. */
   readonly nodeName: string;
   /** The node's zone; empty if it has none. */
@@ -32,7 +32,7 @@ export interface Place {
 }
 
 /** A client that is on no node. */
-export const anywhere: Place = { nodeName: '', zone: '' };
+export const anywhere: Origin = { nodeName: '', zone: '' };
 
 export function protocolOf({ protocol = 'TCP' }: Pick<ServicePort, 'protocol'>): PortProtocol {
   return protocol.toLowerCase() as PortProtocol;
@@ -80,20 +80,20 @@ function endpointAt({ conditions, nodeName, hints, targetRef }: Endpoint, host: 
  * Returns the endpoints for connections to any node: the ready ones, only those nearby if there are hints, or else
  * those that are draining.
  */
-export function clusterEndpoints(endpoints: readonly ServiceEndpoint[], place: Place): readonly ServiceEndpoint[] {
+export function clusterEndpoints(endpoints: readonly ServiceEndpoint[], place: Origin): readonly ServiceEndpoint[] {
   const ready = endpoints.filter(({ isReady }) => isReady);
   return ready.length > 0 ? nearest(ready, place) : endpoints.filter(({ isDraining }) => isDraining);
 }
 
 /** Returns the endpoints on the node itself: the ready ones, or else those that are draining. */
-export function localEndpoints(endpoints: readonly ServiceEndpoint[], place: Place): readonly ServiceEndpoint[] {
+export function localEndpoints(endpoints: readonly ServiceEndpoint[], place: Origin): readonly ServiceEndpoint[] {
   const local = place.nodeName === '' ? endpoints : endpoints.filter(({ nodeName }) => nodeName === place.nodeName);
   const ready = local.filter(({ isReady }) => isReady);
   return ready.length > 0 ? ready : local.filter(({ isDraining }) => isDraining);
 }
 
 /** Returns the nearest endpoints. Hints count only if every endpoint has them, and at least one is for this place. */
-function nearest(ready: readonly ServiceEndpoint[], { nodeName, zone }: Place): readonly ServiceEndpoint[] {
+function nearest(ready: readonly ServiceEndpoint[], { nodeName, zone }: Origin): readonly ServiceEndpoint[] {
   if (ready.every(({ forNodes }) => forNodes.length > 0)) {
     const own = ready.filter(({ forNodes }) => forNodes.includes(nodeName));
     if (own.length > 0) return own;

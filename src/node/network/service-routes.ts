@@ -16,7 +16,7 @@ import {
   clusterEndpoints,
   endpointsOf,
   localEndpoints,
-  type Place,
+  type Origin,
   protocolOf,
   type ServiceEndpoint,
 } from './service-endpoint.ts';
@@ -27,7 +27,7 @@ const labelsOfOthers = ['service.kubernetes.io/service-proxy-name', 'service.kub
 export type ServiceRoute = Route<ServiceEndpoint>;
 
 /** The place of a proxy. */
-export interface ProxyPlace extends Place {
+export interface ProxyPlace extends Origin {
   /** The address of the node ports. */
   readonly nodeAddress: string;
   /** The machine has the addresses of Services and nodes, so programs can listen there. */
@@ -46,7 +46,7 @@ export interface PublishedPort {
 
 const defaultAffinitySeconds = 10_800;
 
-export function podRoutes(state: ServiceState, place: Place): readonly ServiceRoute[] {
+export function podRoutes(state: ServiceState, place: Origin): readonly ServiceRoute[] {
   const { slices } = state;
   return eachPort(servedHere(state.service), ({ service, spec, port, protocol }) => {
     const endpoints = endpointsOf(slices, port.name ?? '', protocol);

@@ -74,14 +74,14 @@ export class FaultyDisks {
   }
 }
 
-interface Surroundings extends Omit<FaultyDiskOptions, 'randomOf'> {
+interface DiskContext extends Omit<FaultyDiskOptions, 'randomOf'> {
   readonly faults: () => readonly DiskFault[];
   readonly random: Random;
   readonly onClose: () => void;
 }
 
 class FaultyDisk implements Port {
-  readonly #around: Surroundings;
+  readonly #around: DiskContext;
   readonly #emit: (event: DiskEvent) => void;
   readonly #disk: Port;
   readonly #waiting: Waiting[] = [];
@@ -89,7 +89,7 @@ class FaultyDisk implements Port {
   #under = 0;
   #isBroken = false;
 
-  constructor(around: Surroundings, emit: (event: unknown) => void, open: (onEvent: (event: unknown) => void) => Port) {
+  constructor(around: DiskContext, emit: (event: unknown) => void, open: (onEvent: (event: unknown) => void) => Port) {
     this.#around = around;
     this.#emit = emit;
     this.#disk = open((event) => {

@@ -6,6 +6,7 @@ import { expect, test } from 'vitest';
 import type { WallMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';
 import { timestampSeconds } from '../../../src/base/time.ts';
+import { capacityOf, place } from '../../../src/control-plane/controllers/nodeautoscaler/capacity.ts';
 import {
   type GroupMember,
   groupLabel,
@@ -14,7 +15,6 @@ import {
   type NodesObserved,
   planNodes,
 } from '../../../src/control-plane/controllers/nodeautoscaler/plan-nodes.ts';
-import { place, roomOf } from '../../../src/control-plane/controllers/nodeautoscaler/room.ts';
 import type { Node } from '../../../src/kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../../src/kubernetes/kinds/pod/types.ts';
 
@@ -102,7 +102,7 @@ class Model {
   #schedule(pod: Json): void {
     const target = (this.nodes as Node[]).find((node) => {
       const here = this.pods.filter(({ spec }) => spec.nodeName === node.metadata.name) as Pod[];
-      return place(roomOf(node, here), pod as Pod);
+      return place(capacityOf(node, here), pod as Pod);
     });
     if (target !== undefined) {
       pod.spec.nodeName = target.metadata.name;

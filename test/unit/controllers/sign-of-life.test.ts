@@ -2,13 +2,13 @@
 import { expect, test } from 'vitest';
 import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';
-import { NodeMemory } from '../../../src/control-plane/controllers/nodelifecycle/memory.ts';
-import { nodeReads, reconcileNode } from '../../../src/control-plane/controllers/nodelifecycle/reconcile.ts';
 import {
   isFullDisruption,
   type Signs,
   silenceOf,
-} from '../../../src/control-plane/controllers/nodelifecycle/sign-of-life.ts';
+} from '../../../src/control-plane/controllers/nodelifecycle/heartbeat-monitor.ts';
+import { NodeMemory } from '../../../src/control-plane/controllers/nodelifecycle/memory.ts';
+import { nodeReads, reconcileNode } from '../../../src/control-plane/controllers/nodelifecycle/reconcile.ts';
 import type { ApiAnswer } from '../../../src/kubernetes/client/api-client.ts';
 import { Indexer } from '../../../src/kubernetes/informers/indexer.ts';
 import type { Lease } from '../../../src/kubernetes/kinds/lease/strategy.ts';

@@ -1,7 +1,7 @@
 /** The resources that a pod needs on its node. All components compute the same values. */
 import { expect, test } from 'vitest';
 import type { WallMs } from '../../../src/base/brand.ts';
-import { requestsOf as ofNodeGroups } from '../../../src/control-plane/controllers/nodeautoscaler/room.ts';
+import { requestsOf as ofNodeGroups } from '../../../src/control-plane/controllers/nodeautoscaler/capacity.ts';
 import { requestsOf as ofScheduler } from '../../../src/control-plane/scheduler/resources.ts';
 import { setPodDefaults } from '../../../src/kubernetes/kinds/pod/defaults.ts';
 import { qosClassOf } from '../../../src/kubernetes/kinds/pod/quality.ts';

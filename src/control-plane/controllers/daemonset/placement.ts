@@ -15,7 +15,7 @@ import type { Eligibility } from './eligibility.ts';
 export const hashLabel = 'controller-revision-hash';
 
 /** A node on which the DaemonSet should run or has pods. */
-export interface Place {
+export interface NodeSlot {
   readonly name: string;
   readonly eligibility: Eligibility;
   /** Pods on this node, including those that are being deleted. */
@@ -36,7 +36,7 @@ export function placesOf(
   nodes: readonly Node[],
   pods: readonly Pod[],
   judge: (node: Node) => Eligibility,
-): readonly Place[] {
+): readonly NodeSlot[] {
   const byNode = new Map<string, Pod[]>();
   for (const pod of pods) {
     const name = targetNode(pod);
@@ -44,7 +44,7 @@ export function placesOf(
     if (known === undefined) byNode.set(name, [pod]);
     else known.push(pod);
   }
-  return nodes.flatMap((node): Place[] => {
+  return nodes.flatMap((node): NodeSlot[] => {
     const name = nameOf(node);
     const place = { name, eligibility: judge(node), pods: (byNode.get(name) ?? []).sort(byAge) };
     return place.eligibility.shouldRun || place.pods.length > 0 ? [place] : [];
@@ -58,7 +58,7 @@ export function strandedPods(nodes: readonly Node[], pods: readonly Pod[]): read
 }
 
 export function placeChange(
-  place: Place,
+  place: NodeSlot,
   daemonSet: DaemonSet,
   hash: string,
   surges: boolean,

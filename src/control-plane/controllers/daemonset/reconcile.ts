@@ -26,7 +26,7 @@ import { controllerRevisionResource, daemonSetResource, podResource } from '../r
 import { prunedRevisions, type RevisionHistory, revisionHistory } from '../revision-history.ts';
 import { nodeJudge, templateForNode } from './eligibility.ts';
 import type { DaemonSetObserved } from './observe.ts';
-import { hashLabel, type Place, placeChange, placesOf, strandedPods, targetNode } from './placement.ts';
+import { hashLabel, type NodeSlot, placeChange, placesOf, strandedPods, targetNode } from './placement.ts';
 import { allowsSurge, updateStep } from './rolling-update.ts';
 import { daemonSetStatus, isSameStatus } from './status.ts';
 
@@ -105,7 +105,7 @@ function historyOf({ daemonSet, revisions, isRevisionNameTaken }: DaemonSetObser
 
 function changeOf(
   observed: DaemonSetObserved,
-  places: readonly Place[],
+  places: readonly NodeSlot[],
   hash: string,
   context: ReconcileContext<Backoffs>,
 ): Change {

@@ -10,7 +10,7 @@ import { isBeingDeleted } from '../../../kubernetes/api/object-meta.ts';
 import type { DaemonSet } from '../../../kubernetes/kinds/daemonset/strategy.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { availableInMs } from '../pod-state.ts';
-import { isOfRevision, type Place } from './placement.ts';
+import { isOfRevision, type NodeSlot } from './placement.ts';
 
 interface UpdateLimits {
   readonly surge: number;
@@ -37,7 +37,7 @@ export function allowsSurge({ spec }: DaemonSet): boolean {
   return type === 'RollingUpdate' && (scaledValue(rollingUpdate?.maxSurge ?? 0, 100, 'up') ?? 0) > 0;
 }
 
-export function updateStep(daemonSet: DaemonSet, places: readonly Place[], hash: string, nowMs: WallMs): UpdateStep {
+export function updateStep(daemonSet: DaemonSet, places: readonly NodeSlot[], hash: string, nowMs: WallMs): UpdateStep {
   const desired = places.filter(({ eligibility }) => eligibility.shouldRun).length;
   const limits = updateLimits(daemonSet, desired);
   const minReadySeconds = daemonSet.spec.minReadySeconds ?? 0;
@@ -131,7 +131,7 @@ function withdrawn(leaving: readonly Pair[], surplus: number, isAvailable: (pod:
   return [...pods.filter((pod) => !serving.includes(pod)), ...serving.slice(0, Math.max(0, surplus))];
 }
 
-function pairOn({ name, pods, eligibility: { shouldRun } }: Place, hash: string): Pair {
+function pairOn({ name, pods, eligibility: { shouldRun } }: NodeSlot, hash: string): Pair {
   const staying = pods.filter((pod) => !isBeingDeleted(pod));
   const fresh = staying.filter((pod) => isOfRevision(pod, hash));
   const old = staying.filter((pod) => !isOfRevision(pod, hash));

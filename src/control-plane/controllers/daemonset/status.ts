@@ -8,12 +8,12 @@ import { equalSemantic } from '../../../kubernetes/api/json/json.ts';
 import { generationOf } from '../../../kubernetes/api/object-meta.ts';
 import type { DaemonSet, DaemonSetStatus } from '../../../kubernetes/kinds/daemonset/strategy.ts';
 import { availableInMs, isReady } from '../pod-state.ts';
-import { isOfRevision, type Place } from './placement.ts';
+import { isOfRevision, type NodeSlot } from './placement.ts';
 
 /** Counts each node once, by the oldest of its pods. */
 export function daemonSetStatus(
   daemonSet: DaemonSet,
-  places: readonly Place[],
+  places: readonly NodeSlot[],
   { hash, collisionCount, wallMs }: { readonly hash: string; readonly collisionCount: number; readonly wallMs: WallMs },
 ): DaemonSetStatus {
   const minReadySeconds = daemonSet.spec.minReadySeconds ?? 0;

@@ -23,15 +23,15 @@ import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ResourceList } from '../../../kubernetes/kinds/resource-list.ts';
 import { isFinished } from '../pod-state.ts';
 import {
-  imaginedRoom,
+  capacityOf,
+  imaginedCapacity,
   isBoundToNode,
   isReadyNode,
+  type NodeCapacity,
   overheadOf,
   place,
-  type Room,
-  roomOf,
   utilizationOf,
-} from './room.ts';
+} from './capacity.ts';
 
 export interface NodeGroup {
   readonly name: string;
@@ -109,12 +109,12 @@ function additions(observed: NodesObserved): readonly NodeAction[] {
   const actions: NodeAction[] = [];
   const overhead = overheadOf(pods);
   const rooms = roomsNow(observed, overhead);
-  const add = (group: NodeGroup): Room => {
+  const add = (group: NodeGroup): NodeCapacity => {
     const size = (sizes.get(group.name) ?? 0) + 1;
     assert(size <= group.max, 'a node group stays within its maximum', { group: group.name, size, max: group.max });
     sizes.set(group.name, size);
     actions.push({ type: 'add', group: group.name });
-    const room = imaginedRoom(`${group.name}-${size}`, group.capacity, group.labels, overhead);
+    const room = imaginedCapacity(`${group.name}-${size}`, group.capacity, group.labels, overhead);
     rooms.push(room);
     return room;
   };
@@ -124,7 +124,7 @@ function additions(observed: NodesObserved): readonly NodeAction[] {
     const group = groups.find(
       (each) =>
         (sizes.get(each.name) ?? 0) < each.max &&
-        place(imaginedRoom(each.name, each.capacity, each.labels, overhead), pod),
+        place(imaginedCapacity(each.name, each.capacity, each.labels, overhead), pod),
     );
     if (group !== undefined) place(add(group), pod);
   }
@@ -135,14 +135,14 @@ function additions(observed: NodesObserved): readonly NodeAction[] {
 function roomsNow(
   { groups, members, nodes, pods, nowMs, timing }: NodesObserved,
   overhead: ReturnType<typeof overheadOf>,
-): Room[] {
+): NodeCapacity[] {
   const byNode = podsByNode(pods);
-  const rooms = nodes.filter(isReadyNode).map((node) => roomOf(node, byNode.get(nameOf(node)) ?? []));
+  const rooms = nodes.filter(isReadyNode).map((node) => capacityOf(node, byNode.get(nameOf(node)) ?? []));
   for (const { name, group } of members) {
     const node = nodes.find((each) => nameOf(each) === name);
     const found = groups.find((each) => each.name === group);
     if (found === undefined || (node !== undefined && !isComing(node, nowMs, timing))) continue;
-    rooms.push(imaginedRoom(name, found.capacity, found.labels, overhead));
+    rooms.push(imaginedCapacity(name, found.capacity, found.labels, overhead));
   }
   return rooms;
 }
@@ -207,7 +207,7 @@ function canBeSpared(node: Node, { nodes }: NodesObserved, byNode: ReadonlyMap<s
   if (!movable.every(mayMove)) return false;
   const rooms = nodes
     .filter((other) => other !== node && isReadyNode(other))
-    .map((other) => roomOf(other, byNode.get(nameOf(other)) ?? []));
+    .map((other) => capacityOf(other, byNode.get(nameOf(other)) ?? []));
   return movable.every((pod) => rooms.some((room) => place(room, pod)));
 }
 

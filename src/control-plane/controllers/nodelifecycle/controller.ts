@@ -10,7 +10,7 @@ import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { type CacheChange, type Caches, type Controller, sidesOf } from '../controller.ts';
 import { leaseResource, nodeResource, podResource } from '../resources.ts';
-import { leaseNamespace } from './last-question.ts';
+import { leaseNamespace } from './live-lease-read.ts';
 import { NodeMemory } from './memory.ts';
 import { type NodeObserved, type NodeTiming, nodeReads, reconcileNode } from './reconcile.ts';
 import { noExecuteTaints } from './taints.ts';

@@ -18,10 +18,10 @@ import { type ApiCall, type EventRecord, type Plan, patch, plan, remove, update 
 import { conditionPatch } from '../pod-patch.ts';
 import { isFinished, isReady } from '../pod-state.ts';
 import { nodeResource, podResource } from '../resources.ts';
-import { confirmsSilence, leaseQuestion } from './last-question.ts';
+import { isFullDisruption, type Signs, silenceOf } from './heartbeat-monitor.ts';
+import { confirmsSilence, leaseQuestion } from './live-lease-read.ts';
 import type { NodeMemory } from './memory.ts';
 import { allocateRange } from './pod-range.ts';
-import { isFullDisruption, type Signs, silenceOf } from './sign-of-life.ts';
 import { isManaged, noExecuteTaints, outOfServiceTaint, toleratedMs, wantedTaints } from './taints.ts';
 
 export interface NodeTiming {

@@ -17,18 +17,18 @@ import { memberSchemas, rootFields } from './schema-tree.ts';
 import { uncompiledRules } from './validate-expressions.ts';
 
 /** Puts a value at its place in the nearest whole object. */
-interface Surroundings {
+interface DefaultContext {
   readonly isInsideMetadata: boolean;
   readonly wrap: (value: Json) => Json;
 }
 
-const rootSurroundings: Surroundings = {
+const rootSurroundings: DefaultContext = {
   isInsideMetadata: false,
   wrap: (value) => ({ apiVersion: 'validation/v1', kind: 'Validation', ...(value as JsonObject) }),
 };
 
 /** As in Kubernetes, defaults below `additionalProperties` are not validated. `outer` is absent for the root. */
-export function validateDefaults(tree: JsonObject, path: string, outer?: Surroundings): FieldError[] {
+export function validateDefaults(tree: JsonObject, path: string, outer?: DefaultContext): FieldError[] {
   const isRoot = outer === undefined || tree['x-kubernetes-embedded-resource'] === true;
   const { isInsideMetadata, wrap } = isRoot ? rootSurroundings : outer;
   const inner = memberSchemas(tree, path).flatMap(({ keyword, name, ...own }) => {
@@ -52,7 +52,7 @@ function validateDefault(
   value: Json,
   schema: StructuralSchema,
   path: string,
-  wrap: Surroundings['wrap'] | undefined,
+  wrap: DefaultContext['wrap'] | undefined,
 ): FieldError[] {
   const isUnknown = wrap === undefined && pruneDefault(cloneJson(value), schema).length > 0;
   const unknown = isUnknown ? [invalid(path, value, 'must not have unknown fields')] : [];

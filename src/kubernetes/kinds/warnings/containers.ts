@@ -14,13 +14,13 @@ const apparmorPrefix = 'container.apparmor.security.beta.kubernetes.io/';
  * The annotations of the pod or template, and their path. In a pod, old annotations were copied to fields when the pod
  * was created. In a template they were not, so `isTemplate` matters.
  */
-export interface Surroundings {
+export interface PodContext {
   readonly annotations: StringMap;
   readonly annotationsPath: string;
   readonly isTemplate: boolean;
 }
 
-export function containerWarnings(spec: PodSpec, path: string, surroundings: Surroundings): readonly string[] {
+export function containerWarnings(spec: PodSpec, path: string, surroundings: PodContext): readonly string[] {
   const placed = allContainers(spec, path);
   return [
     ...placed.flatMap((each) => ownWarnings(each, surroundings)),
@@ -29,7 +29,7 @@ export function containerWarnings(spec: PodSpec, path: string, surroundings: Sur
   ];
 }
 
-function ownWarnings({ container, path }: PlacedContainer, surroundings: Surroundings): readonly string[] {
+function ownWarnings({ container, path }: PlacedContainer, surroundings: PodContext): readonly string[] {
   const { resources, env = [] } = container;
   return [
     ...profileWarnings(container, surroundings),
@@ -43,7 +43,7 @@ function ownWarnings({ container, path }: PlacedContainer, surroundings: Surroun
 
 function profileWarnings(
   container: Container,
-  { annotations, annotationsPath, isTemplate }: Surroundings,
+  { annotations, annotationsPath, isTemplate }: PodContext,
 ): readonly string[] {
   const { name, securityContext } = container;
   const context = (securityContext ?? {}) as { readonly seccompProfile?: unknown; readonly appArmorProfile?: unknown };

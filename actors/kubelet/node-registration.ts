@@ -42,7 +42,7 @@ import type { RuntimeConnection } from './runtime-connection.ts';
 /** Nodes of a thread renew their Leases together if they are due within this part of the pause. */
 const beatsPerPause = 10;
 
-export interface NodeUpkeepParts {
+export interface NodeRegistrationParts {
   readonly node: NodeSituation;
   readonly kubelet: Kubelet;
   readonly runtime: RuntimeConnection;
@@ -54,7 +54,7 @@ export interface NodeUpkeepParts {
   readonly takenForDead$: Observable<unknown>;
 }
 
-export function keepNode$(parts: NodeUpkeepParts, context: StreamContext): Observable<never> {
+export function keepNode$(parts: NodeRegistrationParts, context: StreamContext): Observable<never> {
   const { node, kubelet, runtime, synced$, pulls$, takenForDead$ } = parts;
   const { limits } = node;
   const { run$, scheduler, now } = context;

@@ -14,7 +14,7 @@ import type { ResourceList } from '../../../kubernetes/kinds/resource-list.ts';
 import { isFinished } from '../pod-state.ts';
 
 /** The free resources of a node that exists or could be added. */
-export interface Room {
+export interface NodeCapacity {
   readonly name: string;
   readonly labels: StringMap;
   readonly taints: readonly Taint[];
@@ -29,7 +29,7 @@ export function requestsOf(pod: Pod): NanoAmounts {
 }
 
 /** Returns the free resources of a node with these pods. */
-export function roomOf(node: Node, pods: readonly Pod[]): Room {
+export function capacityOf(node: Node, pods: readonly Pod[]): NodeCapacity {
   const free = nanoAmountsOf(node.status?.allocatable ?? {});
   for (const pod of pods) if (!isFinished(pod)) take(free, requestsOf(pod));
   const { taints = [], unschedulable = false } = node.spec;
@@ -40,14 +40,19 @@ export function roomOf(node: Node, pods: readonly Pod[]): Room {
 }
 
 /** Returns the free resources of a node that does not exist yet, without those that every node needs itself. */
-export function imaginedRoom(name: string, capacity: ResourceList, labels: StringMap, overhead: NanoAmounts): Room {
+export function imaginedCapacity(
+  name: string,
+  capacity: ResourceList,
+  labels: StringMap,
+  overhead: NanoAmounts,
+): NodeCapacity {
   const free = nanoAmountsOf(capacity);
   take(free, overhead);
   return { name, labels: { 'kubernetes.io/hostname': name, 'kubernetes.io/os': 'linux', ...labels }, taints: [], free };
 }
 
 /** Places the pod if it fits, and returns whether it did. */
-export function place(room: Room, pod: Pod): boolean {
+export function place(room: NodeCapacity, pod: Pod): boolean {
   const { name, labels, taints, free } = room;
   const requests = requestsOf(pod);
   for (const [resource, amount] of requests) if (amount > 0n && (free.get(resource) ?? 0n) < amount) return false;
