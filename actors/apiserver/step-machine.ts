@@ -14,8 +14,8 @@ import { readinessOf } from '../../src/control-plane/apiserver/requests/handlers
 import { Relays } from '../../src/control-plane/apiserver/requests/sessions/relays.ts';
 import { Sessions } from '../../src/control-plane/apiserver/requests/sessions/sessions.ts';
 import { WatchHub } from '../../src/control-plane/apiserver/requests/watches/watch-hub.ts';
-import { CacheUpkeep, contactTimer } from '../../src/control-plane/apiserver/upkeep/cache-upkeep.ts';
-import { definitionTimer } from '../../src/control-plane/apiserver/upkeep/definitions/definition-upkeep.ts';
+import { Cacher, contactTimer } from '../../src/control-plane/apiserver/upkeep/cacher.ts';
+import { definitionTimer } from '../../src/control-plane/apiserver/upkeep/definitions/crd-controller.ts';
 import { makeEnvironment } from '../../src/control-plane/apiserver/upkeep/make-environment.ts';
 import { Requests } from '../../src/control-plane/apiserver/upkeep/request-loop.ts';
 import type { ApiServerProtocol } from '../../src/kubernetes/protocol/apiserver.ts';
@@ -49,7 +49,7 @@ export interface ApiServerState {
   readonly exchanges: Exchanges;
   readonly runner: FlowRunner;
   readonly hub: WatchHub;
-  readonly upkeep: CacheUpkeep;
+  readonly upkeep: Cacher;
   readonly requests: Requests;
   readonly sessions: Sessions;
   /** The actor ends when it has answered its calls. */
@@ -71,7 +71,7 @@ function init(settings: ApiServerSettings, context: ActorContext): ApiServerStat
   const exchanges = new Exchanges();
   const runner = new FlowRunner(exchanges);
   const hub = new WatchHub(environment, runner);
-  const upkeep = new CacheUpkeep(environment, runner, new StoreFeed(environment, exchanges), hub);
+  const upkeep = new Cacher(environment, runner, new StoreFeed(environment, exchanges), hub);
   const requests = new Requests(environment, runner, hub, new Relays(exchanges));
   const sessions = new Sessions(environment, runner, exchanges);
   return { environment, exchanges, runner, hub, upkeep, requests, sessions, isDraining: false };

@@ -144,7 +144,7 @@ test('cores reach the world only through ports', () => {
 
 test('behaviours reach time and chance only through their inputs', () => {
   const wrong = sources
-    .filter((file) => file.startsWith('actors/') && file.endsWith('/behaviour.ts'))
+    .filter((file) => file.startsWith('actors/') && file.endsWith('/rest-strategy.ts'))
     .filter((file) =>
       /\bDate\.now\b|\bperformance\.now\b|\bMath\.random\b|\bset(Timeout|Interval)\b/.test(
         code(readFileSync(join(root, file), 'utf8')),

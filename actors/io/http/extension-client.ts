@@ -7,8 +7,8 @@ import type { Port } from '../../../src/runtime/actor/port.ts';
 import type {
   ExtensionCommand,
   ExtensionEvent,
-  ExtensionOrder,
   ExtensionRequest,
+  ProxyRequest,
 } from '../../../src/runtime/ports/extensions-port.ts';
 import { deadlineMessage } from '../../../src/runtime/ports/webhooks-port.ts';
 import { Deadline } from './deadline.ts';
@@ -123,7 +123,7 @@ class ExtensionExchange {
   }
 }
 
-export function orderOf(command: ExtensionOrder): ServerOrder {
+export function orderOf(command: ProxyRequest): ServerOrder {
   const { method, origin, target, endpoints, authorities, isUnverified, client, headers, body } = command;
   const length = body.length === 0 && !/^(POST|PUT|PATCH)$/.test(method) ? {} : { 'content-length': body.length };
   const options = {

@@ -7,7 +7,7 @@ import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import type { Http2ServerRequest, Http2ServerResponse } from 'node:http2';
 import { type Duplex, pipeline } from 'node:stream';
 import { endToEndHeaders, locationOf, returnedHeaders } from '../../../src/kubernetes/http/forwarding.ts';
-import type { ExtensionOrder } from '../../../src/runtime/ports/extensions-port.ts';
+import type { ProxyRequest } from '../../../src/runtime/ports/extensions-port.ts';
 import type { HttpHeaders, ListenerEvent } from '../../../src/runtime/ports/listener-port.ts';
 import { breakOff } from './break-off.ts';
 import { orderOf } from './extension-client.ts';
@@ -49,7 +49,7 @@ export class ForwardedExchange {
   }
 
   /** Sends the request to an API server of another machine, which forwards it to the port. */
-  pass(order: ExtensionOrder): void {
+  pass(order: ProxyRequest): void {
     const { options, ...rest } = orderOf(order);
     const { 'content-length': length } = this.#request.headers;
     const framing = length === undefined ? framingOf(this.#request) : { 'content-length': length };

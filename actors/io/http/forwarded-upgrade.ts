@@ -2,7 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { returnedHeaders } from '../../../src/kubernetes/http/forwarding.ts';
-import type { ExtensionOrder } from '../../../src/runtime/ports/extensions-port.ts';
+import type { ProxyRequest } from '../../../src/runtime/ports/extensions-port.ts';
 import type { HttpHeaders, ListenerEvent } from '../../../src/runtime/ports/listener-port.ts';
 import { PassedUpgrade } from './passed-upgrade.ts';
 import { type ForwardCommand, PortRequest } from './port-request.ts';
@@ -43,7 +43,7 @@ export class ForwardedUpgrade {
   }
 
   /** Sends the request to an API server of another machine, which forwards it to the port. */
-  pass(order: ExtensionOrder): void {
+  pass(order: ProxyRequest): void {
     const { request, socket, head } = this.#arrived;
     this.#elsewhere = new ServerUpgrade(request, socket, head, order, (message) =>
       this.#upstream.fail(new Error(message)),

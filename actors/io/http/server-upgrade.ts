@@ -2,7 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { endToEndHeaders } from '../../../src/kubernetes/http/forwarding.ts';
-import type { ExtensionOrder } from '../../../src/runtime/ports/extensions-port.ts';
+import type { ProxyRequest } from '../../../src/runtime/ports/extensions-port.ts';
 import type { HttpHeaders } from '../../../src/runtime/ports/listener-port.ts';
 import { deadlineMessage } from '../../../src/runtime/ports/webhooks-port.ts';
 import { Deadline } from './deadline.ts';
@@ -22,7 +22,7 @@ export class ServerUpgrade {
     request: IncomingMessage,
     socket: Socket,
     head: Buffer,
-    order: ExtensionOrder,
+    order: ProxyRequest,
     failed: (message: string) => void,
   ) {
     this.#failed = failed;

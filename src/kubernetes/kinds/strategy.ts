@@ -17,12 +17,9 @@ import { equalJson, equalSemantic, type JsonObject, type Mutable } from '../api/
 import { checkPathSegment, checkSubdomain, type NameCheck } from '../api/names.ts';
 import { type AnyObject, nameOf, namespaceOf, type ObjectMeta } from '../api/object-meta.ts';
 import type { SelectableFields } from '../api/selectors/field-selector.ts';
-import type { ClientMetadata, KindBehaviour, StatusWrite } from './behaviour.ts';
-import { behaviourOf } from './behaviours.ts';
 import { DisabledFields } from './disabled-fields.ts';
 import { defaultFeatures, type Features } from './features/features.ts';
 import { podSpecPaths } from './features/gated-fields.ts';
-import { newFaults } from './former-faults.ts';
 import {
   type CreationFacts,
   fillMetadata,
@@ -34,7 +31,10 @@ import {
 } from './object-meta-rules.ts';
 import type { PodSpec } from './pod/types.ts';
 import { withGatedRules } from './pod/validate-gated.ts';
+import { ratchetedErrors } from './ratcheting.ts';
 import { hasStatus, type ResourceInfo } from './registry.ts';
+import type { ClientMetadata, RestStrategy, StatusWrite } from './rest-strategy.ts';
+import { restStrategyOf } from './strategies.ts';
 
 type Write = 'create' | 'update' | 'status';
 
@@ -46,13 +46,13 @@ const withFreePrefix: ReadonlySet<string> = new Set(
 
 export class KindStrategy {
   readonly info: ResourceInfo;
-  readonly #behaviour: KindBehaviour<AnyObject>;
+  readonly #behaviour: RestStrategy<AnyObject>;
   readonly #features: Features;
   readonly #disabledFields: DisabledFields;
 
   constructor(
     info: ResourceInfo,
-    behaviour: KindBehaviour<AnyObject> = behaviourOf(info),
+    behaviour: RestStrategy<AnyObject> = restStrategyOf(info),
     features: Features = defaultFeatures,
   ) {
     this.info = info;
@@ -174,10 +174,10 @@ export class KindStrategy {
     );
   }
 
-  /** Adds the errors of a version that is not the storage version to those of the storage version; see behaviour.ts. */
+  /** Adds the errors of a version that is not the storage version to those of the storage version; see rest-strategy.ts. */
   validateServed(stored: AnyObject, old: AnyObject | null, found: readonly FieldError[]): FieldError[] {
     const check = (next: AnyObject): FieldError[] => this.#behaviour.validateServed?.(next, old, this.#features) ?? [];
-    const own = old === null ? check(stored) : newFaults(check(stored), stored, old, () => check(old));
+    const own = old === null ? check(stored) : ratchetedErrors(check(stored), stored, old, () => check(old));
     const aliases = new Map(Object.entries(this.#behaviour.errorAliases ?? {}));
     const known = new Set(found.map(formatFieldError));
     return [...found, ...own.filter((error) => !known.has(formatFieldError(error)))].map((error) => ({
@@ -197,10 +197,10 @@ export class KindStrategy {
   #changed(object: AnyObject, old: AnyObject, write: Write, check: (next: AnyObject) => FieldError[]): FieldError[] {
     const checkMetadata = (next: AnyObject): FieldError[] =>
       validateMetadataUpdate(next, old).concat(this.#validateMetadata(next, write));
-    const errors = newFaults(checkMetadata(object), object, old, () => checkMetadata(old));
+    const errors = ratchetedErrors(checkMetadata(object), object, old, () => checkMetadata(old));
     const ownErrors = check(object);
     return errors.concat(
-      this.#behaviour.comparesValues === true ? ownErrors : newFaults(ownErrors, object, old, () => check(old)),
+      this.#behaviour.comparesValues === true ? ownErrors : ratchetedErrors(ownErrors, object, old, () => check(old)),
     );
   }
 

@@ -4,7 +4,7 @@
  */
 
 import type { ActorRef, Protocol } from '../../runtime/actor/protocol.ts';
-import type { ExtensionOrder } from '../../runtime/ports/extensions-port.ts';
+import type { ProxyRequest } from '../../runtime/ports/extensions-port.ts';
 import type { Fence as StoreFence } from '../../store/replica/recipes/election.ts';
 import type {
   BodyEncoding,
@@ -191,7 +191,7 @@ export type ApiSessionItem =
    * An extension API server serves the session. The listener that has the client's connection must connect to this
    * server. Nothing follows.
    */
-  | { readonly type: 'elsewhere'; readonly order: ExtensionOrder }
+  | { readonly type: 'elsewhere'; readonly order: ProxyRequest }
   | { readonly type: 'accepted' }
   | { readonly type: 'refused'; readonly response: ApiResponse }
   | SessionItem;

@@ -12,7 +12,7 @@ export interface ClientCertificate {
 }
 
 /** A request to an extension API server. */
-export interface ExtensionOrder {
+export interface ProxyRequest {
   readonly method: string;
   /** The origin `https://HOST:PORT`. The certificate of the server must be valid for HOST. */
   readonly origin: string;
@@ -35,7 +35,7 @@ export interface ExtensionOrder {
   readonly answerBytesMax: number;
 }
 
-export interface ExtensionRequest extends ExtensionOrder {
+export interface ExtensionRequest extends ProxyRequest {
   readonly type: 'request';
   readonly id: number;
   readonly isStreamed: boolean;

@@ -11,7 +11,7 @@
  * with `switch`. After `switch`, the listener acts as an HTTP client of the port. It communicates with the port through
  * `received` and `write`, and forwards the answer to the client.
  */
-import type { ExtensionOrder } from './extensions-port.ts';
+import type { ProxyRequest } from './extensions-port.ts';
 
 export interface HttpRequest {
   readonly method: string;
@@ -77,7 +77,7 @@ export type ListenerCommand =
    * Asks a server for the upgrade, and joins both connections if it accepts. Otherwise the client gets the answer of
    * the server.
    */
-  | { readonly type: 'switch'; readonly exchange: number; readonly to: 'server'; readonly order: ExtensionOrder }
+  | { readonly type: 'switch'; readonly exchange: number; readonly to: 'server'; readonly order: ProxyRequest }
   /**
    * Allows this number of additional messages of an upgraded connection, or pieces of up to 64 KiB. Without this,
    * nothing is delivered.

@@ -14,7 +14,7 @@ export interface ObjectPlace {
 }
 
 /** An object that exists. */
-export interface Known extends ObjectPlace {
+export interface KnownObject extends ObjectPlace {
   readonly kind: string;
   readonly object: AnyObject;
   readonly createRevision: number;
@@ -59,10 +59,10 @@ export interface Evidence {
   readonly writes: readonly RememberedWrite[];
   /** API servers that did not answer, so that their writes are missing. */
   readonly silent: readonly string[];
-  find(group: string, kind: string, namespace: string, name: string): Known | undefined;
-  list(group: string, resource: string, namespace: string): readonly Known[];
+  find(group: string, kind: string, namespace: string, name: string): KnownObject | undefined;
+  list(group: string, resource: string, namespace: string): readonly KnownObject[];
   /** Returns the objects that name this one as an owner, the newest first. */
-  ownedBy(owner: Known): readonly Known[];
+  ownedBy(owner: KnownObject): readonly KnownObject[];
   /** Returns the events about an object, in the order in which they began. */
   eventsAbout(place: ObjectPlace & { readonly kind: string }): readonly Told[];
   /** Returns when a revision was written; null if that was too long ago. */

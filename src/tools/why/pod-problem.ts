@@ -2,13 +2,13 @@
 import type { Condition } from '../../kubernetes/kinds/condition.ts';
 import { findCondition } from '../../kubernetes/kinds/condition.ts';
 import type { ContainerStatus, Pod } from '../../kubernetes/kinds/pod/types.ts';
-import type { Evidence, Known, Told } from './evidence.ts';
+import type { Evidence, KnownObject, Told } from './evidence.ts';
 import { duration, sentence, shortened, trimmed } from './wording.ts';
 
 /** What is wrong, and the object at which the search continues; null if this is the cause. */
 export interface PodProblem {
   readonly text: string;
-  readonly next: Known | null;
+  readonly next: KnownObject | null;
 }
 
 /** Reasons that only say that a container is about to start. */
@@ -17,7 +17,7 @@ const hungLimitMs = 1_000;
 const namesMax = 3;
 const noScheduler = 'the scheduler has no leader: no master runs it, so the pod gets no node';
 
-export function podProblem(evidence: Evidence, known: Known): PodProblem | null {
+export function podProblem(evidence: Evidence, known: KnownObject): PodProblem | null {
   const pod = known.object as unknown as Pod;
   const { phase = 'Pending', conditions, reason = '', message = '' } = pod.status ?? {};
   if (phase === 'Succeeded') return null;
@@ -32,7 +32,7 @@ export function podProblem(evidence: Evidence, known: Known): PodProblem | null 
   return containerProblem(evidence, known, pod);
 }
 
-function unscheduled(evidence: Evidence, known: Known, scheduled: Condition | undefined): PodProblem {
+function unscheduled(evidence: Evidence, known: KnownObject, scheduled: Condition | undefined): PodProblem {
   const pod = known.object as unknown as Pod;
   const gates = (pod.spec.schedulingGates ?? []).map(({ name }) => name);
   if (gates.length > 0) return end(`it waits until somebody removes its scheduling gates: ${gates.join(', ')}`);
@@ -58,12 +58,12 @@ function rejected(evidence: Evidence, pod: Pod, { reason = '', message = '' }: C
   return typeof claim === 'string' ? end(`${text}; ${claim}`) : { text, next: claim };
 }
 
-function isCordoned({ object }: Known): boolean {
+function isCordoned({ object }: KnownObject): boolean {
   return (object['spec'] as { readonly unschedulable?: boolean } | undefined)?.unschedulable === true;
 }
 
 /** Returns a claim of the pod that has no volume, or a text if the claim does not exist. */
-function unboundClaim(evidence: Evidence, pod: Pod): Known | string | null {
+function unboundClaim(evidence: Evidence, pod: Pod): KnownObject | string | null {
   const { namespace = '', name = '' } = pod.metadata;
   for (const volume of pod.spec.volumes ?? []) {
     const claimName =
@@ -76,7 +76,7 @@ function unboundClaim(evidence: Evidence, pod: Pod): Known | string | null {
   return null;
 }
 
-function containerProblem(evidence: Evidence, known: Known, pod: Pod): PodProblem | null {
+function containerProblem(evidence: Evidence, known: KnownObject, pod: Pod): PodProblem | null {
   const { status = {} } = pod;
   const events = evidence.eventsAbout(known);
   const all = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
@@ -135,7 +135,7 @@ function endOf({ state, lastState }: ContainerStatus): string | null {
   return join(`ended with exit code ${exitCode}${reason === '' ? '' : ` (${reason})`}`, message);
 }
 
-export function conditionsOf({ object }: Known): readonly Condition[] {
+export function conditionsOf({ object }: KnownObject): readonly Condition[] {
   const { conditions } = (object['status'] ?? {}) as { readonly conditions?: unknown };
   return Array.isArray(conditions) ? (conditions as readonly Condition[]) : [];
 }
@@ -150,7 +150,7 @@ function end(text: string): PodProblem {
 }
 
 /** Returns the pods that a Service selects, or what is wrong with its selector. */
-export function serviceProblem(evidence: Evidence, known: Known): PodProblem | null {
+export function serviceProblem(evidence: Evidence, known: KnownObject): PodProblem | null {
   const { selector } = (known.object['spec'] ?? {}) as { readonly selector?: Readonly<Record<string, string>> };
   if (selector === undefined || Object.keys(selector).length === 0) return null;
   const pods = evidence.list('', 'pods', known.namespace).filter(({ object }) => {

@@ -9,7 +9,7 @@ import { finalizersOf, generationOf, isBeingDeleted } from '../../kubernetes/api
 import type { Condition } from '../../kubernetes/kinds/condition.ts';
 import { findCondition } from '../../kubernetes/kinds/condition.ts';
 import type { PodSpec } from '../../kubernetes/kinds/pod/types.ts';
-import { type Evidence, isSamePlace, type Known, referenceOf } from './evidence.ts';
+import { type Evidence, isSamePlace, type KnownObject, referenceOf } from './evidence.ts';
 import { conditionsOf, join, podProblem, serviceProblem } from './pod-problem.ts';
 import { attemptOf, duration, trimmed, writerOf } from './wording.ts';
 
@@ -17,12 +17,12 @@ export interface Problem {
   /** The cause, without a full stop. */
   readonly text: string;
   /** The objects from the one in question to the one that has the cause. */
-  readonly path: readonly Known[];
+  readonly path: readonly KnownObject[];
 }
 
 interface Finding {
   readonly text: string;
-  readonly next: Known | null;
+  readonly next: KnownObject | null;
 }
 
 /** Conditions that say something bad if they are True. For all others, False is bad. */
@@ -63,7 +63,7 @@ interface WorkloadStatus {
 }
 
 /** Returns the cause, or null if nothing is wrong. */
-export function problemOf(evidence: Evidence, known: Known): Problem | null {
+export function problemOf(evidence: Evidence, known: KnownObject): Problem | null {
   const found = search(evidence, known, []) ?? passedProblem(evidence, known);
   return found === null ? null : { text: found.text, path: found.path };
 }
@@ -73,7 +73,7 @@ interface Found extends Problem {
   readonly isNamed: boolean;
 }
 
-function search(evidence: Evidence, known: Known, former: readonly Known[]): Found | null {
+function search(evidence: Evidence, known: KnownObject, former: readonly KnownObject[]): Found | null {
   const path = [...former, known];
   const finding = findingOf(evidence, known);
   if (finding === null) return null;
@@ -84,11 +84,11 @@ function search(evidence: Evidence, known: Known, former: readonly Known[]): Fou
   if (deeper === null) return text === '' ? null : { text, path, isNamed: false };
   // A controller often repeats the message that it got.
   if (text.includes(deeper.text)) return { text, path: deeper.path, isNamed: false };
-  const inside = deeper.isNamed ? deeper.text : `${referenceOf(next as Known)}: ${deeper.text}`;
+  const inside = deeper.isNamed ? deeper.text : `${referenceOf(next as KnownObject)}: ${deeper.text}`;
   return { text: join(text, inside), path: deeper.path, isNamed: text === '' };
 }
 
-function findingOf(evidence: Evidence, known: Known): Finding | null {
+function findingOf(evidence: Evidence, known: KnownObject): Finding | null {
   if (isBeingDeleted(known.object)) return deletionFinding(evidence, known);
   if (known.resource === 'pods' && known.group === '') return podProblem(evidence, known);
   if (known.resource === 'services' && known.group === '') return serviceProblem(evidence, known);
@@ -116,7 +116,7 @@ function findingOf(evidence: Evidence, known: Known): Finding | null {
 }
 
 /** A claim can wait for a certain volume. No event says that there is no such volume. */
-function missingVolume({ find }: Evidence, { resource, object }: Known): string | null {
+function missingVolume({ find }: Evidence, { resource, object }: KnownObject): string | null {
   if (resource !== 'persistentvolumeclaims') return null;
   const { volumeName = '' } = (object['spec'] ?? {}) as { readonly volumeName?: string };
   if (volumeName === '' || find('', 'PersistentVolume', '', volumeName) !== undefined) return null;
@@ -124,7 +124,7 @@ function missingVolume({ find }: Evidence, { resource, object }: Known): string 
 }
 
 /** Returns what has gone wrong with an object that is as it should be again: restarts, or a change that was refused. */
-function passedProblem(evidence: Evidence, known: Known): Problem | null {
+function passedProblem(evidence: Evidence, known: KnownObject): Problem | null {
   const refused = lastRefusal(evidence, known);
   if (refused !== null) return { text: refused, path: [known] };
   for (const child of isWorkload(known) ? evidence.ownedBy(known) : []) {
@@ -140,18 +140,18 @@ function passedProblem(evidence: Evidence, known: Known): Problem | null {
 }
 
 /** Returns whether a pod has ended, so that another one has its place. */
-function isOver({ object }: Known): boolean {
+function isOver({ object }: KnownObject): boolean {
   const { phase = '' } = (object['status'] ?? {}) as { readonly phase?: string };
   return phase === 'Failed' || phase === 'Succeeded';
 }
 
-function isUpToDate({ object }: Known): boolean {
+function isUpToDate({ object }: KnownObject): boolean {
   const { spec = {}, status = {} } = object as { readonly spec?: Workload; readonly status?: WorkloadStatus };
   return (status.updatedReplicas ?? 0) >= (spec.replicas ?? 1);
 }
 
 /** Returns whether the object says that it does not have what it should have. */
-function isUnfinished({ object, kind }: Known): boolean {
+function isUnfinished({ object, kind }: KnownObject): boolean {
   const { spec = {}, status } = object as { readonly spec?: Workload; readonly status?: WorkloadStatus };
   const { observedGeneration, phase, readyReplicas = 0, updatedReplicas, replicas } = status ?? {};
   if (observedGeneration !== undefined && observedGeneration < generationOf(object)) return true;
@@ -171,7 +171,7 @@ function conditionsOfStatus(status: unknown): readonly Condition[] {
 }
 
 /** An object stays until its finalizers are removed, and a pod until its kubelet has stopped it. */
-function deletionFinding(evidence: Evidence, known: Known): Finding {
+function deletionFinding(evidence: Evidence, known: KnownObject): Finding {
   const { deletionTimestamp = '' } = known.object.metadata;
   const sinceMs = evidence.nowMs - (parseTimestamp(deletionTimestamp) ?? evidence.nowMs);
   const finalizers = finalizersOf(known.object);
@@ -198,7 +198,7 @@ function deletionFinding(evidence: Evidence, known: Known): Finding {
 }
 
 /** Names the pods that use a claim, because the claim stays until they have ended. */
-function usersOf({ list }: Evidence, { resource, namespace, name }: Known): string {
+function usersOf({ list }: Evidence, { resource, namespace, name }: KnownObject): string {
   if (resource !== 'persistentvolumeclaims') return '';
   const users = list('', 'pods', namespace).filter(({ object }) => {
     const { volumes = [] } = object['spec'] as PodSpec;
@@ -207,12 +207,12 @@ function usersOf({ list }: Evidence, { resource, namespace, name }: Known): stri
   return users.length === 0 ? '' : `${users.map(referenceOf).join(', ')} uses it`;
 }
 
-function hasFinalizers({ object }: Known): boolean {
+function hasFinalizers({ object }: KnownObject): boolean {
   return finalizersOf(object).length > 0;
 }
 
 /** Finds an object that was created for this one and is not as it should be. */
-function childFinding(evidence: Evidence, known: Known): Finding | null {
+function childFinding(evidence: Evidence, known: KnownObject): Finding | null {
   for (const child of evidence.ownedBy(known)) {
     const problem = search(evidence, child, [known]);
     if (problem !== null) return { text: '', next: child };
@@ -221,7 +221,7 @@ function childFinding(evidence: Evidence, known: Known): Finding | null {
 }
 
 /** Tells whether nobody does the work for this object. */
-function idleFinding(evidence: Evidence, known: Known): Finding | null {
+function idleFinding(evidence: Evidence, known: KnownObject): Finding | null {
   const { controllers, controllerNames } = evidence;
   const wanted = `${known.kind.toLowerCase()}-controller`;
   if (controllers.type === 'disabled') return end('this cluster was started without controllers');
@@ -240,12 +240,12 @@ function idleFinding(evidence: Evidence, known: Known): Finding | null {
   return end(`the ${wanted.replace('-', ' ')}${where} has not reacted for ${duration(waitedMs)}`);
 }
 
-function isWorkload({ group }: Known): boolean {
+function isWorkload({ group }: KnownObject): boolean {
   return group === 'apps' || group === 'batch';
 }
 
 /** Finds a write that a controller wanted to make because of this object, and that was refused. */
-function refusalFinding({ writes }: Evidence, known: Known): Finding | null {
+function refusalFinding({ writes }: Evidence, known: KnownObject): Finding | null {
   const own = new Set([known.createRevision, known.revision]);
   for (const write of writes) if (isSamePlace(write, known)) own.add(write.revision);
   const refused = writes.findLast(
@@ -255,7 +255,7 @@ function refusalFinding({ writes }: Evidence, known: Known): Finding | null {
 }
 
 /** An object without a problem may not do what its user has last asked for. */
-function lastRefusal({ writes, asker }: Evidence, known: Known): string | null {
+function lastRefusal({ writes, asker }: Evidence, known: KnownObject): string | null {
   const last = writes.findLast((write) => isSamePlace(write, known) && write.revision >= known.createRevision);
   if (last?.action !== 'refused') return null;
   return `${writerOf(last, asker)} tried to ${attemptOf(last)} it, which was refused: ${trimmed(last.refusal ?? '')}`;

@@ -1,7 +1,7 @@
 /** Divides the time until an object was ready into the parts that it was spent on. The parts add up to the whole. */
 import { parseTimestamp } from '../../base/time.ts';
 import { findCondition } from '../../kubernetes/kinds/condition.ts';
-import type { Evidence, Known, Told } from './evidence.ts';
+import type { Evidence, KnownObject, Told } from './evidence.ts';
 import { isSamePlace } from './evidence.ts';
 import { conditionsOf } from './pod-problem.ts';
 import { eventTime, type Step } from './steps.ts';
@@ -24,7 +24,11 @@ const rest = 'everything else';
 const partsMax = 3;
 
 /** `objects`: the object in question, and those that have the cause. The others wait for the last one. */
-export function spentTime(evidence: Evidence, objects: readonly Known[], steps: readonly Step[]): SpentTime | null {
+export function spentTime(
+  evidence: Evidence,
+  objects: readonly KnownObject[],
+  steps: readonly Step[],
+): SpentTime | null {
   const focus = objects.at(-1) ?? null;
   const first = beginning(evidence, objects, steps);
   if (first === undefined) return null;
@@ -39,7 +43,7 @@ export function spentTime(evidence: Evidence, objects: readonly Known[], steps: 
  * Returns the last edit before the newest object was created, because it asked for this object. An older one, such as
  * the node of a pod, can have a long past.
  */
-function beginning({ timeOf }: Evidence, objects: readonly Known[], steps: readonly Step[]): Step | undefined {
+function beginning({ timeOf }: Evidence, objects: readonly KnownObject[], steps: readonly Step[]): Step | undefined {
   const createdMs = timeOf(Math.max(...objects.map(({ createRevision }) => createRevision)));
   const edits = steps.filter(
     ({ revision, because, who, wallMs }) =>
@@ -49,7 +53,7 @@ function beginning({ timeOf }: Evidence, objects: readonly Known[], steps: reado
 }
 
 /** Returns when a pod became ready for the first time; null if it never was. */
-function readyAt(evidence: Evidence, pod: Known): number | null {
+function readyAt(evidence: Evidence, pod: KnownObject): number | null {
   const write = evidence.writes.find(
     (each) =>
       isSamePlace(each, pod) &&
@@ -64,7 +68,7 @@ function readyAt(evidence: Evidence, pod: Known): number | null {
   return Math.max(createdMs, parseTimestamp(ready.lastTransitionTime ?? '') ?? 0);
 }
 
-function turnsOfPod(evidence: Evidence, pod: Known): readonly Turn[] {
+function turnsOfPod(evidence: Evidence, pod: KnownObject): readonly Turn[] {
   const turns: Turn[] = [];
   const add = (revision: number, wallMs: number | null, what: string): void => {
     const atMs = evidence.timeOf(revision) ?? wallMs;

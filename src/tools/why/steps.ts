@@ -5,8 +5,8 @@
 import { parseTimestamp } from '../../base/time.ts';
 import { ownerReferencesOf } from '../../kubernetes/api/object-meta.ts';
 import type { RememberedWrite } from '../../kubernetes/protocol/apiserver.ts';
-import { type Evidence, isSamePlace, type Known, type ObjectPlace, referenceOf, type Told } from './evidence.ts';
-import { deedOf, reporterOf, sentence, shortened, writerOf } from './wording.ts';
+import { type Evidence, isSamePlace, type KnownObject, type ObjectPlace, referenceOf, type Told } from './evidence.ts';
+import { actionOf, reporterOf, sentence, shortened, writerOf } from './wording.ts';
 
 export interface Step {
   /** Milliseconds of the wall clock. */
@@ -39,7 +39,7 @@ const repeated: ReadonlySet<string> = new Set([
 const tellingStatus = /^status\.(phase|reason|conditions\[(Ready|DisruptionTarget)\]\.status)$/;
 
 /** Returns the steps in their order. `objects`: the object in question, and those that have the cause. */
-export function stepsOf(evidence: Evidence, place: ObjectPlace, objects: readonly Known[]): readonly Step[] {
+export function stepsOf(evidence: Evidence, place: ObjectPlace, objects: readonly KnownObject[]): readonly Step[] {
   const own = evidence.writes.filter((write) => isOwn(write, place, objects));
   const chosen = new Set<RememberedWrite>();
   for (const write of own) if (isTelling(write)) addWithCauses(evidence, write, chosen);
@@ -68,7 +68,7 @@ function summed(events: readonly Told[]): readonly Told[] {
 }
 
 /** Returns whether a write concerns one of the objects, and not an earlier object of the same name. */
-function isOwn(write: RememberedWrite, place: ObjectPlace, objects: readonly Known[]): boolean {
+function isOwn(write: RememberedWrite, place: ObjectPlace, objects: readonly KnownObject[]): boolean {
   const known = objects.find((each) => isSamePlace(each, write));
   if (known === undefined) return isSamePlace(place, write);
   return write.revision >= known.createRevision;
@@ -108,7 +108,7 @@ function stepOfWrite(evidence: Evidence, write: RememberedWrite, shown: Readonly
   return {
     wallMs: (action === 'refused' ? null : evidence.timeOf(revision)) ?? write.wallMs,
     who: writerOf(write, evidence.asker),
-    what: deedOf(write),
+    what: actionOf(write),
     object: referenceOf(write),
     revision: action === 'refused' ? null : revision,
     because: causesShown(evidence, write, shown),
@@ -140,7 +140,7 @@ function causesShown({ writes }: Evidence, { revision, because }: RememberedWrit
 }
 
 /** Says that an object exists, and that nobody remembers its creation. */
-function lostStep(evidence: Evidence, known: Known): Step {
+function lostStep(evidence: Evidence, known: KnownObject): Step {
   const { creationTimestamp = '' } = known.object.metadata;
   const [owner] = ownerReferencesOf(known.object);
   const of = owner === undefined ? '' : ` for ${owner.kind.toLowerCase()}/${owner.name}`;
@@ -155,7 +155,7 @@ function lostStep(evidence: Evidence, known: Known): Step {
   };
 }
 
-function stepOfEvent(evidence: Evidence, known: Known, told: Told): Step {
+function stepOfEvent(evidence: Evidence, known: KnownObject, told: Told): Step {
   const { reason, message, reporter, host, count } = told;
   const said = sentence(shortened(message));
   const text = reason === 'FailedScheduling' ? `found no node: ${said}` : said;
@@ -174,7 +174,7 @@ function stepOfEvent(evidence: Evidence, known: Known, told: Told): Step {
  * Returns when an event began. Components record events some time after they have happened, and their clocks can be
  * wrong, so the time lies between the creation of the object and the arrival of the event.
  */
-export function eventTime(evidence: Evidence, known: Known, { firstRevision, firstWallMs }: Told): number {
+export function eventTime(evidence: Evidence, known: KnownObject, { firstRevision, firstWallMs }: Told): number {
   const arrivedMs = evidence.timeOf(firstRevision);
   const createdMs = evidence.timeOf(known.createRevision) ?? 0;
   return Math.max(createdMs, Math.min(firstWallMs ?? Number.POSITIVE_INFINITY, arrivedMs ?? firstWallMs ?? 0));

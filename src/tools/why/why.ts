@@ -4,13 +4,13 @@ import { timestampMicros } from '../../base/time.ts';
 import { isBeingDeleted } from '../../kubernetes/api/object-meta.ts';
 import { findCondition } from '../../kubernetes/kinds/condition.ts';
 import type { RememberedWrite } from '../../kubernetes/protocol/apiserver.ts';
-import { type Evidence, isSamePlace, type Known, type ObjectPlace, referenceOf } from './evidence.ts';
+import { type Evidence, isSamePlace, type KnownObject, type ObjectPlace, referenceOf } from './evidence.ts';
 import { stepsMax } from './limits.ts';
 import { conditionsOf, join } from './pod-problem.ts';
 import { problemOf } from './problem.ts';
 import { type SpentTime, spentText, spentTime } from './spent-time.ts';
 import { type Step, stepsOf } from './steps.ts';
-import { asksForDeletion, deedOf, duration, trimmed, writerOf } from './wording.ts';
+import { actionOf, asksForDeletion, duration, trimmed, writerOf } from './wording.ts';
 
 export interface WhyStep {
   /** The time in RFC 3339. */
@@ -51,14 +51,19 @@ const noStoreAdvice =
   'The store needs a majority of the masters. `threemaster status` says which are missing, and what to do.';
 
 /** Returns the objects whose writes matter: the one in question, and those down to the one that has the cause. */
-export function subjectsOf(evidence: Evidence, target: Known): readonly Known[] {
+export function subjectsOf(evidence: Evidence, target: KnownObject): readonly KnownObject[] {
   const problem = problemOf(evidence, target);
   const below = problem === null ? newestBelow(evidence, target) : problem.path.slice(1);
   return [target, ...below];
 }
 
 /** `target` is null if the object does not exist. */
-export function explain(evidence: Evidence, place: ObjectPlace, target: Known | null, sinceMs: number | null): Why {
+export function explain(
+  evidence: Evidence,
+  place: ObjectPlace,
+  target: KnownObject | null,
+  sinceMs: number | null,
+): Why {
   const objects = target === null ? [] : subjectsOf(evidence, target);
   const problem = target === null ? null : problemOf(evidence, target);
   const steps = stepsOf(evidence, place, objects);
@@ -81,9 +86,9 @@ export function explain(evidence: Evidence, place: ObjectPlace, target: Known | 
 }
 
 /** Returns the newest object below each, down to a pod. */
-function newestBelow(evidence: Evidence, target: Known): readonly Known[] {
-  const found: Known[] = [];
-  for (let current: Known | undefined = target; current !== undefined && current.resource !== 'pods'; ) {
+function newestBelow(evidence: Evidence, target: KnownObject): readonly KnownObject[] {
+  const found: KnownObject[] = [];
+  for (let current: KnownObject | undefined = target; current !== undefined && current.resource !== 'pods'; ) {
     current = evidence.ownedBy(current).find(({ resource }) => ['replicasets', 'jobs', 'pods'].includes(resource));
     if (current !== undefined) found.push(current);
   }
@@ -95,12 +100,12 @@ function lastWord({ writes, asker }: Evidence, place: ObjectPlace): string | nul
   const last = writes.findLast((write) => isSamePlace(write, place));
   if (last === undefined) return null;
   const who = writerOf(last, asker);
-  if (last.action === 'refused') return `${who} ${deedOf(last)}`;
+  if (last.action === 'refused') return `${who} ${actionOf(last)}`;
   const told = writes.findLast((write) => isSamePlace(write, place) && reasonIn(write) !== null);
   const reason = told === undefined ? null : reasonIn(told);
   const why = reason === null ? '' : ` (${reason})`;
   const asked = writes.findLast((write) => isSamePlace(write, place) && asksForDeletion(write));
-  if (last.action !== 'deleted' || asked === undefined) return `${who} ${deedOf(last)}${why}`;
+  if (last.action !== 'deleted' || asked === undefined) return `${who} ${actionOf(last)}${why}`;
   return `${writerOf(asked, asker)} asked for its deletion${why}`;
 }
 
@@ -113,7 +118,7 @@ function reasonIn({ changes }: RememberedWrite): string | null {
   return found?.to ?? null;
 }
 
-function headlineOf(place: ObjectPlace, target: Known | null, cause: string | null): string {
+function headlineOf(place: ObjectPlace, target: KnownObject | null, cause: string | null): string {
   const state = target === null ? 'does not exist' : stateOf(target);
   return `${referenceOf(place)} ${state}${cause === null ? '' : `: ${trimmed(cause)}`}.`;
 }
@@ -125,7 +130,7 @@ interface Status {
   readonly updatedReplicas?: number;
 }
 
-function stateOf(known: Known): string {
+function stateOf(known: KnownObject): string {
   const { spec = {}, status = {} } = known.object as {
     readonly spec?: { readonly replicas?: number };
     readonly status?: Status;

@@ -33,7 +33,7 @@ function controllerName(name: string): string {
 }
 
 /** Returns what a write did, beginning with a verb. */
-export function deedOf(write: RememberedWrite): string {
+export function actionOf(write: RememberedWrite): string {
   const reference = referenceOf(write);
   if (write.action === 'refused')
     return `tried to ${attemptOf(write)} ${reference}, which was refused: ${write.refusal ?? ''}`;

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
-import { type Asker, Rights } from '../../../src/control-plane/apiserver/access/rbac/rights.ts';
+import { type Asker, RbacAuthorizer } from '../../../src/control-plane/apiserver/access/rbac/rbac-authorizer.ts';
 import { type Attributes, ruleAllows } from '../../../src/control-plane/apiserver/access/rbac/rule.ts';
 import { WatchCache } from '../../../src/control-plane/apiserver/objects/cache/watch-cache.ts';
 import { Catalog } from '../../../src/control-plane/apiserver/objects/catalog/catalog.ts';
@@ -85,7 +85,7 @@ test('the index answers as a scan of all bindings would', () => {
   fc.assert(
     fc.property(writes, (script) => {
       const world = new World();
-      const rights = new Rights(world.cache, catalog);
+      const rights = new RbacAuthorizer(world.cache, catalog);
       for (const step of script) {
         if (step === null) world.readAnew();
         else world.write(step);

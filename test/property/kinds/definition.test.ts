@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import { cloneJson, type Json, type JsonObject } from '../../../src/kubernetes/api/json/json.ts';
 import type { AnyObject } from '../../../src/kubernetes/api/object-meta.ts';
 import { StatusError } from '../../../src/kubernetes/api/status.ts';
-import { customBehaviour } from '../../../src/kubernetes/kinds/customresource/behaviour.ts';
 import { decodeCustom } from '../../../src/kubernetes/kinds/customresource/decode.ts';
+import { customStrategy } from '../../../src/kubernetes/kinds/customresource/strategy.ts';
 import { CustomVersion } from '../../../src/kubernetes/kinds/customresource/version.ts';
 import type { CustomResourceDefinition } from '../../../src/kubernetes/kinds/customresourcedefinition/types.ts';
 import { validateSchema } from '../../../src/kubernetes/kinds/customresourcedefinition/validate-schema.ts';
@@ -120,7 +120,7 @@ test('an object of any definition is decoded and validated or refused, and what 
         expect(again.warnings).toEqual([]);
         expect(JSON.stringify(again.object)).toBe(JSON.stringify(object));
       }
-      const behaviour = customBehaviour(version);
+      const behaviour = customStrategy(version);
       expect(Array.isArray(behaviour.validateCreate?.(object))).toBe(true);
       expect(Array.isArray(behaviour.validateUpdate?.(object, cloneJson(object)))).toBe(true);
     }),

@@ -4,7 +4,7 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { qosClassOf } from '../../../src/kubernetes/kinds/pod/quality.ts';
+import { qosClassOf } from '../../../src/kubernetes/kinds/pod/qos.ts';
 import { podRequests } from '../../../src/kubernetes/kinds/pod/requests.ts';
 import type { Pod } from '../../../src/kubernetes/kinds/pod/types.ts';
 import {

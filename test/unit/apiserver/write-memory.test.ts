@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { fieldChanges } from '../../../src/control-plane/apiserver/objects/changes/field-changes.ts';
 import { momentsRememberedMax, writesRememberedMax } from '../../../src/control-plane/apiserver/objects/limits.ts';
-import { WriteMemory } from '../../../src/control-plane/apiserver/objects/storage/write-memory.ts';
+import { WriteHistory } from '../../../src/control-plane/apiserver/objects/storage/write-history.ts';
 import type { AnyObject } from '../../../src/kubernetes/api/object-meta.ts';
 
 const pod = (more: object): AnyObject => ({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' }, ...more });
@@ -65,7 +65,7 @@ test.each([
 });
 
 test('the last writes are remembered, and found by object and by revision', () => {
-  const memory = new WriteMemory();
+  const memory = new WriteHistory();
   const count = writesRememberedMax + 5;
   for (let revision = 1; revision <= count; revision += 1) {
     memory.remember({ ...draft, name: `pod-${revision}` }, revision, revision * 10);
@@ -79,7 +79,7 @@ test('the last writes are remembered, and found by object and by revision', () =
 });
 
 test('a revision has the time at which it arrived, also between two batches', () => {
-  const memory = new WriteMemory();
+  const memory = new WriteHistory();
   expect(memory.timeOf(1)).toBeNull();
   memory.passed(10, 1_000);
   memory.passed(12, 2_000);

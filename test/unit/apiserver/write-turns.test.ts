@@ -1,7 +1,7 @@
 /** Many clients change one object at the same time: each change takes one transaction, and none is lost. */
 import { expect, test } from 'vitest';
 import type { CacheEntry } from '../../../src/control-plane/apiserver/objects/cache/cache-entry.ts';
-import { WriteTurns } from '../../../src/control-plane/apiserver/objects/storage/write-turns.ts';
+import { WriteQueue } from '../../../src/control-plane/apiserver/objects/storage/write-queue.ts';
 import { configMap, Harness, resourceRequest, type Tree } from './harness.ts';
 
 const path = 'core/v1/default/configmaps/shared';
@@ -70,7 +70,7 @@ test('a transaction that the store refuses takes no other change along', () => {
 });
 
 test('the next change begins while the transaction of the one before it is on its way', () => {
-  const turns = new WriteTurns();
+  const turns = new WriteQueue();
   const [first, second] = [turns.of('key'), turns.of('key')];
   expect(first.take().next()).toMatchObject({ done: true, value: false });
   const waiting = second.take();

@@ -1,7 +1,7 @@
 /** APIServices: their defaults, and all validation errors with the messages of Kubernetes. */
 import { expect, test } from 'vitest';
 import { formatFieldError } from '../../../src/kubernetes/api/field-error.ts';
-import { type ApiService, apiServiceBehaviour } from '../../../src/kubernetes/kinds/apiservice/strategy.ts';
+import { type ApiService, apiServiceStrategy } from '../../../src/kubernetes/kinds/apiservice/strategy.ts';
 
 const service = { namespace: 'wardle', name: 'api', port: 443 };
 
@@ -54,18 +54,18 @@ const cases: readonly (readonly [ApiService, readonly string[]])[] = [
 ];
 
 test.each(cases)('%j', (object, expected) => {
-  expect((apiServiceBehaviour.validate?.(object) ?? []).map(formatFieldError)).toEqual(expected);
+  expect((apiServiceStrategy.validate?.(object) ?? []).map(formatFieldError)).toEqual(expected);
 });
 
 test('the port of a Service is 443 unless it says otherwise', () => {
   const object = registration({ service: { namespace: 'wardle', name: 'api' } });
-  apiServiceBehaviour.setDefaults?.(object as never);
+  apiServiceStrategy.setDefaults?.(object as never);
   expect(object.spec?.service).toEqual(service);
 });
 
 test('a condition is True, False or Unknown', () => {
   const status = { conditions: [{ type: 'Available', status: 'Maybe' as 'True' }] };
-  const errors = apiServiceBehaviour.validateStatusUpdate?.(
+  const errors = apiServiceStrategy.validateStatusUpdate?.(
     { ...registration({}), status },
     registration({}),
     {} as never,

@@ -10,8 +10,8 @@ import {
   validateRequest,
   validateStatusChange,
 } from '../../../src/kubernetes/kinds/certificatesigningrequest/validate.ts';
-import { servedEventBehaviour } from '../../../src/kubernetes/kinds/event/served.ts';
-import { eventBehaviour } from '../../../src/kubernetes/kinds/event/strategy.ts';
+import { servedEventStrategy } from '../../../src/kubernetes/kinds/event/served.ts';
+import { eventStrategy } from '../../../src/kubernetes/kinds/event/strategy.ts';
 import { validateStatus } from '../../../src/kubernetes/kinds/flowcontrol/validate-status.ts';
 
 type Validate = (object: never, ...more: never[]) => FieldError[];
@@ -45,13 +45,13 @@ test('a signer must write a certificate as PEM', () => {
 test('only an event with eventTime can be about an object of another namespace', () => {
   const event = { involvedObject: { namespace: 'other' } };
   const eventTime = '2020-01-01T00:00:00.000000Z';
-  expect(errors(eventBehaviour.validate, event, 'involvedObject')).toEqual(holding('does not match event.namespace'));
-  expect(errors(eventBehaviour.validate, { ...event, eventTime }, 'involvedObject')).toEqual([]);
+  expect(errors(eventStrategy.validate, event, 'involvedObject')).toEqual(holding('does not match event.namespace'));
+  expect(errors(eventStrategy.validate, { ...event, eventTime }, 'involvedObject')).toEqual([]);
 });
 
 test('events.k8s.io checks a series when it changes, and names a removed text as an empty one', () => {
   const old = { message: 'a', series: { count: 2, lastObservedTime: '2020-01-01T00:00:00.000000Z' } };
-  expect(errors(servedEventBehaviour.validateServed, { series: { ...old.series, count: 1 } }, '', old)).toEqual(
+  expect(errors(servedEventStrategy.validateServed, { series: { ...old.series, count: 1 } }, '', old)).toEqual(
     holding('message: Invalid value: "": field is immutable', 'series.count'),
   );
 });

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { formatFieldErrors } from '../../../src/kubernetes/api/field-error.ts';
 import { defaultFeatures } from '../../../src/kubernetes/kinds/features/features.ts';
-import { horizontalPodAutoscalerBehaviour as behaviour } from '../../../src/kubernetes/kinds/horizontalpodautoscaler/strategy.ts';
+import { horizontalPodAutoscalerStrategy as behaviour } from '../../../src/kubernetes/kinds/horizontalpodautoscaler/strategy.ts';
 import type { HorizontalPodAutoscaler } from '../../../src/kubernetes/kinds/horizontalpodautoscaler/types.ts';
 
 const autoscaler = (spec: object): HorizontalPodAutoscaler =>

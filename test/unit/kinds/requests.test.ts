@@ -4,7 +4,7 @@ import type { WallMs } from '../../../src/base/brand.ts';
 import { requestsOf as ofNodeGroups } from '../../../src/control-plane/controllers/nodeautoscaler/capacity.ts';
 import { requestsOf as ofScheduler } from '../../../src/control-plane/scheduler/resources.ts';
 import { setPodDefaults } from '../../../src/kubernetes/kinds/pod/defaults.ts';
-import { qosClassOf } from '../../../src/kubernetes/kinds/pod/quality.ts';
+import { qosClassOf } from '../../../src/kubernetes/kinds/pod/qos.ts';
 import { podRequests } from '../../../src/kubernetes/kinds/pod/requests.ts';
 import type { Pod, PodSpec } from '../../../src/kubernetes/kinds/pod/types.ts';
 import { chargeOf, unnamedBy } from '../../../src/kubernetes/kinds/resourcequota/usage.ts';

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { formatFieldError } from '../../../src/kubernetes/api/field-error.ts';
 import { cloneJson } from '../../../src/kubernetes/api/json/json.ts';
-import { mutatingWebhooksBehaviour } from '../../../src/kubernetes/kinds/webhookconfiguration/strategy.ts';
+import { mutatingWebhooksStrategy } from '../../../src/kubernetes/kinds/webhookconfiguration/strategy.ts';
 import type {
   AdmissionWebhook,
   WebhookConfiguration,
@@ -133,7 +133,7 @@ test('names are unique, and what was allowed once stays allowed', () => {
 test('what is left out is filled in', () => {
   const rules = [{ operations: ['CREATE'], apiGroups: [''], apiVersions: ['v1'], resources: ['pods'] }];
   const sparse = cloneJson(configuration({ ...service({}), rules }));
-  mutatingWebhooksBehaviour.setDefaults?.(sparse);
+  mutatingWebhooksStrategy.setDefaults?.(sparse);
   expect(sparse.webhooks?.[0]).toMatchObject({
     failurePolicy: 'Fail',
     matchPolicy: 'Equivalent',

@@ -11,8 +11,8 @@ import type { Flow } from '../../../runtime/actor/flow.ts';
 import type { User } from '../objects/calls/user.ts';
 import { awaitRights } from '../objects/storage/await-bootstrap.ts';
 import type { AccessEnvironment } from './environment.ts';
-import { decideForNode, nodeOf } from './node-rights.ts';
-import type { AccessDecision } from './rbac/rights.ts';
+import { decideForNode, nodeOf } from './node-authorizer.ts';
+import type { AccessDecision } from './rbac/rbac-authorizer.ts';
 import type { Attributes, ResourceAttributes } from './rbac/rule.ts';
 
 const mastersGroup = 'system:masters';

@@ -1,11 +1,11 @@
 /** The state with which users are identified and their rights are checked. */
 import type { ObjectEnvironment } from '../objects/environment.ts';
-import type { Rights } from './rbac/rights.ts';
+import type { RbacAuthorizer } from './rbac/rbac-authorizer.ts';
 import type { Signatures } from './tokens/signatures.ts';
 import type { VerifiedTokens } from './tokens/verified-tokens.ts';
 
 export interface AccessEnvironment extends ObjectEnvironment {
-  readonly rights: Rights;
+  readonly rights: RbacAuthorizer;
   readonly signatures: Signatures;
   readonly verifiedTokens: VerifiedTokens;
 }

@@ -12,7 +12,7 @@ import { referencesOf } from '../../../kubernetes/kinds/pod/references.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ResourceSlice } from '../../../kubernetes/kinds/resourceslice/types.ts';
 import type { Flow } from '../../../runtime/actor/flow.ts';
-import { nodeLeaseNamespace } from '../access/node-rights.ts';
+import { nodeLeaseNamespace } from '../access/node-authorizer.ts';
 import { readThrough } from '../objects/storage/read-through.ts';
 import type { AdmissionAttributes } from './attributes.ts';
 import type { AdmissionEnvironment } from './environment.ts';

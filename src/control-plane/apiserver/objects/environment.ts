@@ -19,8 +19,8 @@ import type { ApiServerSettings } from './settings.ts';
 import type { EventLease } from './storage/event-lease.ts';
 import type { ReplicaChoice } from './storage/replica-choice.ts';
 import type { StoreContact } from './storage/store-contact.ts';
-import type { WriteMemory } from './storage/write-memory.ts';
-import type { WriteTurns } from './storage/write-turns.ts';
+import type { WriteHistory } from './storage/write-history.ts';
+import type { WriteQueue } from './storage/write-queue.ts';
 import type { WebhookClient } from './webhooks/client.ts';
 
 export interface ObjectEnvironment {
@@ -37,9 +37,9 @@ export interface ObjectEnvironment {
   readonly replicas: ReplicaChoice;
   readonly contact: StoreContact;
   readonly eventLease: EventLease;
-  readonly writeTurns: WriteTurns;
+  readonly writeTurns: WriteQueue;
   /** The last writes, for `why`. */
-  readonly memory: WriteMemory;
+  readonly memory: WriteHistory;
   /** Calls the webhooks that convert objects, and those for admission. */
   readonly webhookClient: WebhookClient;
   /** Null if there is no audit log. */

@@ -6,7 +6,7 @@ import { builtInSchemas } from '../../../kubernetes/kinds/decoding/schema.ts';
 import { Features } from '../../../kubernetes/kinds/features/features.ts';
 import { servedRegistry } from '../../../kubernetes/kinds/features/served-registry.ts';
 import type { ClockReading } from '../../../runtime/actor/input.ts';
-import { Rights } from '../access/rbac/rights.ts';
+import { RbacAuthorizer } from '../access/rbac/rbac-authorizer.ts';
 import { Signatures } from '../access/tokens/signatures.ts';
 import { VerifiedTokens } from '../access/tokens/verified-tokens.ts';
 import { AuditNotes } from '../admission/audit-notes.ts';
@@ -22,8 +22,8 @@ import { EventLease } from '../objects/storage/event-lease.ts';
 import { ReplicaChoice } from '../objects/storage/replica-choice.ts';
 import { kubernetesPrefix, storagePrefix } from '../objects/storage/storage-prefix.ts';
 import { StoreContact } from '../objects/storage/store-contact.ts';
-import { WriteMemory } from '../objects/storage/write-memory.ts';
-import { WriteTurns } from '../objects/storage/write-turns.ts';
+import { WriteHistory } from '../objects/storage/write-history.ts';
+import { WriteQueue } from '../objects/storage/write-queue.ts';
 import { WebhookClient } from '../objects/webhooks/client.ts';
 import type { RequestEnvironment } from '../requests/environment.ts';
 import { Extensions } from '../requests/extensions/extensions.ts';
@@ -50,7 +50,7 @@ export function makeEnvironment(settings: ApiServerSettings, random: Random, sta
     barrier: new ReadBarrier(),
     replicas,
     contact: new StoreContact(replicas),
-    rights: new Rights(cache, catalog),
+    rights: new RbacAuthorizer(cache, catalog),
     policies: new Policies(cache, catalog),
     audit,
     auditNotes: new AuditNotes(audit),
@@ -65,8 +65,8 @@ export function makeEnvironment(settings: ApiServerSettings, random: Random, sta
     hasRights: false,
     rightsRevision: 0,
     eventLease: new EventLease(),
-    writeTurns: new WriteTurns(),
-    memory: new WriteMemory(),
+    writeTurns: new WriteQueue(),
+    memory: new WriteHistory(),
     healthMetrics: new HealthMetrics(),
     requestMetrics: new RequestMetrics(catalog, () => environment.stamp.monotonicMs),
     usage: { last: null, isGathering: false },

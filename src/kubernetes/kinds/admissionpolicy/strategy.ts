@@ -3,7 +3,7 @@
  * pkg/registry/admissionregistration.
  */
 import { setDefault } from '../../api/json/json.ts';
-import { clientMetadata, type KindBehaviour } from '../behaviour.ts';
+import { clientMetadata, type RestStrategy } from '../rest-strategy.ts';
 import { setMatchDefaults } from './defaults.ts';
 import type { MutatingAdmissionPolicy, PolicyBinding, PolicySpec, ValidatingAdmissionPolicy } from './types.ts';
 import {
@@ -14,7 +14,7 @@ import {
   validateValidatingPolicy,
 } from './validate.ts';
 
-export const validatingPolicyBehaviour: KindBehaviour<ValidatingAdmissionPolicy> = {
+export const validatingPolicyStrategy: RestStrategy<ValidatingAdmissionPolicy> = {
   hasGeneration: true,
   needsVersion: true,
   allowsAnyFinalizer: true,
@@ -24,7 +24,7 @@ export const validatingPolicyBehaviour: KindBehaviour<ValidatingAdmissionPolicy>
   validateStatusUpdate: validatePolicyStatus,
 };
 
-export const mutatingPolicyBehaviour: KindBehaviour<MutatingAdmissionPolicy> = {
+export const mutatingPolicyStrategy: RestStrategy<MutatingAdmissionPolicy> = {
   hasGeneration: true,
   needsVersion: true,
   allowsAnyFinalizer: true,
@@ -32,7 +32,7 @@ export const mutatingPolicyBehaviour: KindBehaviour<MutatingAdmissionPolicy> = {
   validate: validateMutatingPolicy,
 };
 
-export const validatingBindingBehaviour: KindBehaviour<PolicyBinding> = {
+export const validatingBindingStrategy: RestStrategy<PolicyBinding> = {
   hasGeneration: true,
   needsVersion: true,
   allowsAnyFinalizer: true,
@@ -40,7 +40,7 @@ export const validatingBindingBehaviour: KindBehaviour<PolicyBinding> = {
   validate: validateValidatingBinding,
 };
 
-export const mutatingBindingBehaviour: KindBehaviour<PolicyBinding> = {
+export const mutatingBindingStrategy: RestStrategy<PolicyBinding> = {
   hasGeneration: true,
   needsVersion: true,
   allowsAnyFinalizer: true,

@@ -8,9 +8,9 @@ import { type FieldError, invalid, notSupported, required } from '../../api/fiel
 import { type Mutable, setDefault } from '../../api/json/json.ts';
 import { checkDns1035Label, checkPathSegment, checkPortNumber, checkSubdomain } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
-import { clientMetadata, type KindBehaviour } from '../behaviour.ts';
 import type { Condition } from '../condition.ts';
 import { checkedName } from '../field-checks.ts';
+import { clientMetadata, type RestStrategy } from '../rest-strategy.ts';
 
 /** APIService of apiregistration.k8s.io/v1: names the server for one version of an API group. */
 export interface ApiService extends KubeObject {
@@ -34,7 +34,7 @@ const groupPriorityMax = 20_000;
 const versionPriorityMax = 1_000;
 const conditionStatuses: readonly string[] = ['True', 'False', 'Unknown'];
 
-export const apiServiceBehaviour: KindBehaviour<ApiService> = {
+export const apiServiceStrategy: RestStrategy<ApiService> = {
   needsVersion: true,
   allowsAnyFinalizer: true,
   keptByStatus: clientMetadata,

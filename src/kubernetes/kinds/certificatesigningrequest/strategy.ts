@@ -7,7 +7,7 @@
 import { timestampSeconds } from '../../../base/time.ts';
 import type { Mutable } from '../../api/json/json.ts';
 import { equalJson } from '../../api/json/json.ts';
-import type { KindBehaviour, StatusWrite } from '../behaviour.ts';
+import type { RestStrategy, StatusWrite } from '../rest-strategy.ts';
 import type { CertificateSigningRequest, SigningCondition } from './types.ts';
 import { validateRequest, validateStatusChange } from './validate.ts';
 
@@ -17,7 +17,7 @@ type Owned = Mutable<CertificateSigningRequest>;
 /** The conditions that approve or deny the request. */
 const verdicts: ReadonlySet<string> = new Set(['Approved', 'Denied']);
 
-export const certificateSigningRequestBehaviour: KindBehaviour<CertificateSigningRequest> = {
+export const certificateSigningRequestStrategy: RestStrategy<CertificateSigningRequest> = {
   checkName: () => [],
   hasUnownedSpec: true,
   fieldLabels: ['spec.signerName'],

@@ -4,8 +4,8 @@
  */
 import { type FieldError, invalid, tooLong } from '../../api/field-error.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedImmutable, checkedName } from '../field-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import { checkBundleName, checkedSigner } from '../signer-name.ts';
 
 /** ClusterTrustBundle: the certificates of the authorities that a signer stands for. */
@@ -16,7 +16,7 @@ interface ClusterTrustBundle extends KubeObject {
 const bundleBytesMax = 1024 * 1024;
 const block = /^-----BEGIN ([^\n-]+)-----\r?\n([^-]*)-----END \1-----/gm;
 
-export const clusterTrustBundleBehaviour: KindBehaviour<ClusterTrustBundle> = {
+export const clusterTrustBundleStrategy: RestStrategy<ClusterTrustBundle> = {
   needsVersion: true,
   // The rule for the name depends on the signer.
   checkName: () => [],

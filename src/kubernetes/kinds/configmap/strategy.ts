@@ -6,8 +6,8 @@ import { at, type FieldError, forbiddenField, invalid, tooLong } from '../../api
 import { equalSemantic } from '../../api/json/json.ts';
 import { checkConfigKey } from '../../api/names.ts';
 import type { KubeObject, StringMap } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedName } from '../field-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 
 /** ConfigMap: settings as plain text. */
 export interface ConfigMap extends KubeObject {
@@ -19,7 +19,7 @@ export interface ConfigMap extends KubeObject {
 
 export const payloadBytesMax = 1024 * 1024;
 
-export const configMapBehaviour: KindBehaviour<ConfigMap> = {
+export const configMapStrategy: RestStrategy<ConfigMap> = {
   validate({ data = {}, binaryData = {} }) {
     const errors = [...validateKeys(data, 'data'), ...validateKeys(binaryData, 'binaryData')];
     for (const key of Object.keys(data)) {

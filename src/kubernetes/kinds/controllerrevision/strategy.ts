@@ -6,8 +6,8 @@
 import { invalid, required } from '../../api/field-error.ts';
 import { equalJson, isJsonObject, type JsonObject } from '../../api/json/json.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedNonNegative } from '../field-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 
 /**
  * ControllerRevision: an earlier or the present template of a DaemonSet or StatefulSet. Only its revision number can
@@ -20,7 +20,7 @@ export interface ControllerRevision extends KubeObject {
   readonly revision: number;
 }
 
-export const controllerRevisionBehaviour: KindBehaviour<ControllerRevision> = {
+export const controllerRevisionStrategy: RestStrategy<ControllerRevision> = {
   validate: ({ revision }) => checkedNonNegative('revision', revision),
   validateCreate({ data = null }) {
     if (data === null) return [required('data', 'data is mandatory')];

@@ -1,11 +1,11 @@
 /** The rules for creating and changing CronJobs. Models pkg/apis/batch/v1/defaults.go SetDefaults_CronJob. */
 import { setDefault } from '../../api/json/json.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { setJobTemplateDefaults } from '../job/defaults.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import type { CronJob } from './types.ts';
 import { validateCronJob } from './validate.ts';
 
-export const cronJobBehaviour: KindBehaviour<CronJob> = {
+export const cronJobStrategy: RestStrategy<CronJob> = {
   hasGeneration: true,
   setDefaults({ spec }, features) {
     if (spec === undefined) return;

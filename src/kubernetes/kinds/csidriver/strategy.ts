@@ -6,8 +6,8 @@
 import { at, child, duplicate, type FieldError, invalid, notSupported } from '../../api/field-error.ts';
 import { setDefault } from '../../api/json/json.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedChoice, checkedImmutable } from '../field-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 
 /** CSIDriver: the properties of a storage driver. */
 export interface CSIDriver extends KubeObject {
@@ -35,7 +35,7 @@ const expirationSecondsMin = 600;
 const expirationSecondsMax = 2 ** 32;
 const updatePeriodSecondsMin = 10;
 
-export const csiDriverBehaviour: KindBehaviour<CSIDriver> = {
+export const csiDriverStrategy: RestStrategy<CSIDriver> = {
   needsVersion: true,
   hasGeneration: 'fromUpdates',
   setDefaults({ spec }, features) {

@@ -7,8 +7,8 @@ import { repeatsIn } from '../../../base/repeats.ts';
 import { at, child, duplicate, type FieldError, invalid, required } from '../../api/field-error.ts';
 import { checkQualifiedName } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedImmutable, checkedName, checkedNonNegative } from '../field-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import { checkedDriverName } from '../storage-checks.ts';
 
 /** CSINode: the storage drivers of a node. */
@@ -26,7 +26,7 @@ interface CSINodeDriver {
 
 const nodeIdBytesMax = 192;
 
-export const csiNodeBehaviour: KindBehaviour<CSINode> = {
+export const csiNodeStrategy: RestStrategy<CSINode> = {
   needsVersion: true,
   validate: ({ spec }) => validateDrivers(spec?.drivers ?? []),
   /** A driver can only change its number of volumes, if a gate allows it. For other fields it must register again. */

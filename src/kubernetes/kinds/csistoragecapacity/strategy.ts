@@ -8,8 +8,8 @@ import { checkSubdomain } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
 import { parseQuantity } from '../../api/quantity.ts';
 import { type LabelSelectorSpec, validateLabelSelector } from '../../api/selectors/label-selector.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedImmutable, checkedName, negativeComplaint } from '../field-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 
 export interface CSIStorageCapacity extends KubeObject {
   readonly nodeTopology?: LabelSelectorSpec;
@@ -18,7 +18,7 @@ export interface CSIStorageCapacity extends KubeObject {
   readonly maximumVolumeSize?: string;
 }
 
-export const csiStorageCapacityBehaviour: KindBehaviour<CSIStorageCapacity> = {
+export const csiStorageCapacityStrategy: RestStrategy<CSIStorageCapacity> = {
   needsVersion: true,
   validate: ({ nodeTopology = {}, storageClassName, capacity }) => [
     ...validateLabelSelector(nodeTopology, 'nodeTopology'),

@@ -3,7 +3,7 @@
  * pkg/registry/customresourcedefinition/strategy.go.
  */
 import { type Mutable, setDefault } from '../../api/json/json.ts';
-import type { KindBehaviour } from '../behaviour.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import {
   type CustomResourceDefinition,
   type DefinitionConversion,
@@ -12,7 +12,7 @@ import {
 } from './types.ts';
 import { validateDefinition, validateDefinitionUpdate, validateStoredVersions } from './validate.ts';
 
-export const customResourceDefinitionBehaviour: KindBehaviour<CustomResourceDefinition> = {
+export const customResourceDefinitionStrategy: RestStrategy<CustomResourceDefinition> = {
   hasGeneration: true,
   needsVersion: true,
   // The finalizer of Kubernetes for this kind has no path.

@@ -7,7 +7,6 @@ import { type FieldError, invalid, notSupported, required } from '../../api/fiel
 import type { IntOrString } from '../../api/int-or-string.ts';
 import { equalSemantic, type Mutable, setDefault } from '../../api/json/json.ts';
 import { annotationsOf, type KubeObject, type ObjectMeta } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import type { Condition } from '../condition.ts';
 import {
   checkedAmount,
@@ -19,6 +18,7 @@ import {
 } from '../field-checks.ts';
 import { setPodTemplateDefaults } from '../pod/defaults.ts';
 import type { PodTemplateOwnerSpec } from '../pod/types.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import { validateCollisionCount, validateTemplateOwner } from '../template-owner.ts';
 
 export interface DaemonSetSpec extends Omit<PodTemplateOwnerSpec, 'replicas'> {
@@ -91,7 +91,7 @@ function setTemplateGeneration({ metadata }: DaemonSet, generation: number): voi
   (metadata as Mutable<ObjectMeta>).annotations = annotations;
 }
 
-export const daemonSetBehaviour: KindBehaviour<DaemonSet> = {
+export const daemonSetStrategy: RestStrategy<DaemonSet> = {
   hasGeneration: true,
   setDefaults(daemonSet, features) {
     const { spec } = daemonSet;

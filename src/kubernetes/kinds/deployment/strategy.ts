@@ -4,12 +4,12 @@ import { type FieldError, forbiddenField, invalid, notSupported } from '../../ap
 import type { IntOrString } from '../../api/int-or-string.ts';
 import { setDefault } from '../../api/json/json.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import type { Condition } from '../condition.ts';
 import { Features } from '../features/features.ts';
 import { checkedAmount, checkedImmutable, checkedNonNegative, checkedShare, isNone } from '../field-checks.ts';
 import { setPodTemplateDefaults } from '../pod/defaults.ts';
 import type { PodTemplateOwnerSpec } from '../pod/types.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import { validateCollisionCount, validateReplicaCounts, validateTemplateOwner } from '../template-owner.ts';
 
 interface RollingUpdateDeployment {
@@ -106,7 +106,7 @@ function validateStrategy(strategy: DeploymentStrategy): FieldError[] {
   return errors.concat(checkedShare(`${path}.rollingUpdate.maxUnavailable`, maxUnavailable));
 }
 
-export const deploymentBehaviour: KindBehaviour<Deployment> = {
+export const deploymentStrategy: RestStrategy<Deployment> = {
   hasGeneration: true,
   countedMetadata: ['annotations'],
   keptByStatus: ['labels'],

@@ -1,12 +1,12 @@
 /** The rules for creating and changing DeviceClasses. Models kubernetes pkg/registry/resource/deviceclass. */
 
 import { type FieldError, invalid } from '../../api/field-error.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedConfiguration, checkedItems, checkedSelectors, configurationsMax } from '../devices/checks.ts';
 import { isExtendedResource } from '../resource-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import type { DeviceClass } from './types.ts';
 
-export const deviceClassBehaviour: KindBehaviour<DeviceClass> = {
+export const deviceClassStrategy: RestStrategy<DeviceClass> = {
   hasGeneration: true,
   validateCreate: (next) => validateClass(next),
   validateUpdate: (next, old) => validateClass(next, old),

@@ -3,10 +3,10 @@ import type { WallMs } from '../../../base/brand.ts';
 import { timestampSeconds } from '../../../base/time.ts';
 import type { Mutable } from '../../api/json/json.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedDriver, checkedLabel, checkedPool } from '../devices/checks.ts';
 import type { DeviceTaint } from '../devices/types.ts';
 import { validateTaint } from '../resourceslice/validate-device.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 
 /** DeviceTaintRule: a taint for all devices that a selector matches. */
 interface DeviceTaintRule extends KubeObject {
@@ -16,7 +16,7 @@ interface DeviceTaintRule extends KubeObject {
   };
 }
 
-export const deviceTaintRuleBehaviour: KindBehaviour<DeviceTaintRule> = {
+export const deviceTaintRuleStrategy: RestStrategy<DeviceTaintRule> = {
   hasGeneration: true,
   prepareForCreate: (rule, { wallMs }) => dateTaint(rule, wallMs),
   prepareForUpdate: (rule, _old, wallMs) => dateTaint(rule, wallMs),

@@ -6,13 +6,13 @@ import { at, child, type FieldError, required } from '../../api/field-error.ts';
 import { setDefault } from '../../api/json/json.ts';
 import { checkLabel, checkQualifiedName, checkSubdomain } from '../../api/names.ts';
 import { checkedEndpointAddress, checkedLegacyAddress } from '../address-checks.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import type { EndpointPort } from '../endpointslice/types.ts';
 import type { Features } from '../features/features.ts';
 import { checkedChoice, checkedName, checkedPort } from '../field-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import type { EndpointAddress, EndpointSubset, Endpoints } from './types.ts';
 
-export const endpointsBehaviour: KindBehaviour<Endpoints> = {
+export const endpointsStrategy: RestStrategy<Endpoints> = {
   allowsCreateOnUpdate: true,
   setDefaults({ subsets }) {
     for (const { ports } of subsets ?? []) for (const port of ports ?? []) setDefault(port, 'protocol', 'TCP');

@@ -12,9 +12,9 @@ import {
 import { equalSemantic, type Mutable, setDefault } from '../../api/json/json.ts';
 import { checkLabel, checkLabelValue, checkQualifiedName, checkSubdomain, type NameCheck } from '../../api/names.ts';
 import { checkedEndpointAddress, checkedLegacyAddress } from '../address-checks.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import type { Features } from '../features/features.ts';
 import { checkedChoice, checkedImmutable, checkedName } from '../field-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import { addressFamily } from '../service/validate-addresses.ts';
 import type { Endpoint, EndpointPort, EndpointSlice } from './types.ts';
 
@@ -24,7 +24,7 @@ const portsMax = 20_000;
 const hintsMax = 8;
 const protocols = ['SCTP', 'TCP', 'UDP'];
 
-export const endpointSliceBehaviour: KindBehaviour<EndpointSlice> = {
+export const endpointSliceStrategy: RestStrategy<EndpointSlice> = {
   hasGeneration: true,
   countedMetadata: ['labels'],
   setDefaults({ ports }) {

@@ -7,9 +7,9 @@ import { type FieldError, invalid, required } from '../../api/field-error.ts';
 import { equalSemantic } from '../../api/json/json.ts';
 import { checkSubdomain } from '../../api/names.ts';
 import type { AnyObject } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedImmutable } from '../field-checks.ts';
 import { validateMetadata, validateOwnFinalizers } from '../object-meta-rules.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import { referenceFields } from './strategy.ts';
 import type { Event } from './types.ts';
 
@@ -32,7 +32,7 @@ const fixedFields = {
   reportingInstance: '',
 } as const;
 
-export const servedEventBehaviour: KindBehaviour<AnyObject> = {
+export const servedEventStrategy: RestStrategy<AnyObject> = {
   fieldLabels: ['reason', 'type'],
   fieldAliases: {
     ...Object.fromEntries(referenceFields.map((name) => [`regarding.${name}`, `involvedObject.${name}`])),

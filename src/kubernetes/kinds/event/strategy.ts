@@ -5,8 +5,8 @@ import { utf8 } from '../../../base/bytes.ts';
 import { type FieldError, invalid } from '../../api/field-error.ts';
 import { checkPathSegment, checkQualifiedName } from '../../api/names.ts';
 import { namespaceOf } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedName, requiredText } from '../field-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import type { Event } from './types.ts';
 
 const textLengthMax = 128;
@@ -21,7 +21,7 @@ export const referenceFields = [
   'fieldPath',
 ] as const;
 
-export const eventBehaviour: KindBehaviour<Event> = {
+export const eventStrategy: RestStrategy<Event> = {
   allowsCreateOnUpdate: true,
   allowsAnyFinalizer: true,
   checksMetadataLast: true,

@@ -7,8 +7,8 @@ import { at, child, type FieldError, forbiddenField, invalid, notSupported, requ
 import { setNumberDefault } from '../../api/json/json.ts';
 import { checkLabel, checkSubdomain } from '../../api/names.ts';
 import { nameOf } from '../../api/object-meta.ts';
-import { allMetadata, type KindBehaviour } from '../behaviour.ts';
 import { checkedName } from '../field-checks.ts';
+import { allMetadata, type RestStrategy } from '../rest-strategy.ts';
 import { checkedSchema } from './mandatory.ts';
 import type { FlowSchema, FlowSubject, NonResourcePolicyRule, ResourcePolicyRule } from './types.ts';
 import { validateStatus } from './validate-status.ts';
@@ -18,7 +18,7 @@ const methods = ['ByNamespace', 'ByUser'];
 const subjectKinds = ['Group', 'ServiceAccount', 'User'];
 const verbs = ['create', 'delete', 'deletecollection', 'get', 'list', 'patch', 'proxy', 'update', 'watch'];
 
-export const flowSchemaBehaviour: KindBehaviour<FlowSchema> = {
+export const flowSchemaStrategy: RestStrategy<FlowSchema> = {
   hasGeneration: true,
   keptByStatus: allMetadata,
   setDefaults({ spec }) {

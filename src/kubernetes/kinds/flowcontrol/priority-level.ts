@@ -6,7 +6,7 @@
 import { child, type FieldError, forbiddenField, invalid, notSupported, required } from '../../api/field-error.ts';
 import { setDefault, setNumberDefault } from '../../api/json/json.ts';
 import { nameOf } from '../../api/object-meta.ts';
-import { allMetadata, type KindBehaviour } from '../behaviour.ts';
+import { allMetadata, type RestStrategy } from '../rest-strategy.ts';
 import { checkedLevel } from './mandatory.ts';
 import type { LimitedPriorityLevel, PriorityLevelConfiguration, QueuingConfiguration } from './types.ts';
 import { validateStatus } from './validate-status.ts';
@@ -16,7 +16,7 @@ const responses = ['Queue', 'Reject'];
 const queuesMax = 10_000_000;
 const hashBitsMax = 60;
 
-export const priorityLevelBehaviour: KindBehaviour<PriorityLevelConfiguration> = {
+export const priorityLevelStrategy: RestStrategy<PriorityLevelConfiguration> = {
   hasGeneration: true,
   keptByStatus: allMetadata,
   setDefaults({ spec }) {

@@ -4,8 +4,8 @@
  */
 import { type Mutable, setDefault } from '../../api/json/json.ts';
 import type { ObjectMeta } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedCounts } from '../field-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import { noteAnnotations } from './notes.ts';
 import type { HorizontalPodAutoscaler, ScalingRules } from './types.ts';
 import { validateAutoscaler } from './validate.ts';
@@ -14,7 +14,7 @@ const defaultUtilization = 80;
 const defaultPeriodSeconds = 15;
 const hundredPercent = { type: 'Percent', value: 100, periodSeconds: defaultPeriodSeconds };
 
-export const horizontalPodAutoscalerBehaviour: KindBehaviour<HorizontalPodAutoscaler> = {
+export const horizontalPodAutoscalerStrategy: RestStrategy<HorizontalPodAutoscaler> = {
   setDefaults({ metadata, spec, apiVersion }) {
     if (spec === undefined) return;
     setDefault(spec, 'minReplicas', 1);

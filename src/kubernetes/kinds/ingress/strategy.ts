@@ -6,9 +6,9 @@ import type { Mutable } from '../../api/json/json.ts';
 import { checkPortName, checkPortNumber, checkSubdomain, checkWildcard } from '../../api/names.ts';
 import { annotationsOf } from '../../api/object-meta.ts';
 import { checkedLegacyAddress } from '../address-checks.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import type { Features } from '../features/features.ts';
 import { checkedName } from '../field-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import { checkServiceName } from '../service/strategy.ts';
 import { validateBalancerHost } from '../service/validate.ts';
 import { validateReference } from './reference.ts';
@@ -18,7 +18,7 @@ const pathTypes = ['Exact', 'ImplementationSpecific', 'Prefix'];
 const misleading = ['//', '/./', '/../', '%2f', '%2F'];
 const misleadingEnds = ['/..', '/.'];
 
-export const ingressBehaviour: KindBehaviour<Ingress> = {
+export const ingressStrategy: RestStrategy<Ingress> = {
   hasGeneration: true,
   prepareForCreate(ingress) {
     (ingress as Mutable<Ingress>).status = { loadBalancer: {} };

@@ -10,15 +10,15 @@ import {
 } from '../../api/field-error.ts';
 import { setDefault } from '../../api/json/json.ts';
 import { checkLabel, checkSubdomain } from '../../api/names.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedImmutable, checkedName } from '../field-checks.ts';
 import { validateReference } from '../ingress/reference.ts';
 import type { IngressClass, IngressClassParameters } from '../ingress/types.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 
 const controllerBytesMax = 250;
 const scopes = ['Cluster', 'Namespace'];
 
-export const ingressClassBehaviour: KindBehaviour<IngressClass> = {
+export const ingressClassStrategy: RestStrategy<IngressClass> = {
   hasGeneration: true,
   setDefaults({ spec }) {
     if (spec?.parameters !== undefined) setDefault(spec.parameters, 'scope', 'Cluster');

@@ -6,8 +6,8 @@ import { parseSloppyCidr } from '../../api/ip-address.ts';
 import { checkPathSegment, checkSubdomain } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
 import { checkCanonicalAddress, checkCanonicalCidr } from '../address-checks.ts';
-import { clientMetadata, type KindBehaviour } from '../behaviour.ts';
 import { checkedImmutable, checkedName } from '../field-checks.ts';
+import { clientMetadata, type RestStrategy } from '../rest-strategy.ts';
 
 interface ParentReference {
   readonly group?: string;
@@ -27,14 +27,14 @@ export interface ServiceCIDR extends KubeObject {
 const rangesPath = 'spec.cidrs';
 
 /** The name of an IPAddress is the address itself. */
-export const ipAddressBehaviour: KindBehaviour<IPAddress> = {
+export const ipAddressStrategy: RestStrategy<IPAddress> = {
   checkName: checkCanonicalAddress,
   validate: ({ spec }) =>
     spec?.parentRef === undefined ? [required('spec.parentRef')] : validateParent(spec.parentRef, 'spec.parentRef'),
   validateUpdate: (next, old) => checkedImmutable('spec.parentRef', next.spec?.parentRef, old.spec?.parentRef),
 };
 
-export const serviceCidrBehaviour: KindBehaviour<ServiceCIDR> = {
+export const serviceCidrStrategy: RestStrategy<ServiceCIDR> = {
   keptByStatus: clientMetadata,
   validateCreate: ({ spec }) => validateRanges(spec?.cidrs ?? []),
   validateUpdate: (next, old) => validateRangeChange(next.spec?.cidrs ?? [], old.spec?.cidrs ?? []),

@@ -1,12 +1,12 @@
 /** The rules for creating and changing Jobs. Models kubernetes pkg/registry/batch/job/strategy.go. */
 import { quoted } from '../../api/json/json.ts';
-import type { KindBehaviour } from '../behaviour.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import { generateSelector, setJobDefaults } from './defaults.ts';
 import type { Job } from './types.ts';
 import { validateJob, validateJobCreate, validateJobUpdate } from './validate.ts';
 import { validateJobStatusUpdate } from './validate-status.ts';
 
-export const jobBehaviour: KindBehaviour<Job> = {
+export const jobStrategy: RestStrategy<Job> = {
   hasGeneration: true,
   fieldLabels: ['status.successful'],
   complaintOfField: (label) => `field label ${quoted(label)} not supported for Job`,

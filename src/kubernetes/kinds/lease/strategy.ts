@@ -2,8 +2,8 @@
 
 import { forbiddenField, invalid } from '../../api/field-error.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedNonNegative } from '../field-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import { checkedElection } from './election.ts';
 
 /** Lease: the present holder of a role, and the time until which it holds the role. */
@@ -19,7 +19,7 @@ export interface Lease extends KubeObject {
   };
 }
 
-export const leaseBehaviour: KindBehaviour<Lease> = {
+export const leaseStrategy: RestStrategy<Lease> = {
   allowsCreateOnUpdate: true,
   needsVersion: true,
   allowsAnyFinalizer: true,

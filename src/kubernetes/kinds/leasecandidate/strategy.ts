@@ -2,9 +2,9 @@
 import { type FieldError, invalid, required } from '../../api/field-error.ts';
 import { checkConfigKey } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedImmutable, isSemanticVersion } from '../field-checks.ts';
 import { builtInElection, checkedElection } from '../lease/election.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 
 /** LeaseCandidate: a process that wants to hold a Lease. */
 interface LeaseCandidate extends KubeObject {
@@ -16,7 +16,7 @@ interface LeaseCandidate extends KubeObject {
   };
 }
 
-export const leaseCandidateBehaviour: KindBehaviour<LeaseCandidate> = {
+export const leaseCandidateStrategy: RestStrategy<LeaseCandidate> = {
   allowsCreateOnUpdate: true,
   needsVersion: true,
   checkName: checkConfigKey,

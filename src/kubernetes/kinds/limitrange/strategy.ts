@@ -6,7 +6,6 @@ import { at, child, duplicate, type FieldError, forbiddenField, invalid, require
 import { type Mutable, setDefault } from '../../api/json/json.ts';
 import { checkQualifiedName } from '../../api/names.ts';
 import { type KubeObject, uidOf } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedName } from '../field-checks.ts';
 import {
   checkedContainerResourceName,
@@ -16,6 +15,7 @@ import {
   roundResources,
 } from '../resource-checks.ts';
 import type { ResourceList } from '../resource-list.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 
 export interface LimitRangeItem {
   /** `Container`, `Pod` or `PersistentVolumeClaim`. */
@@ -35,7 +35,7 @@ export interface LimitRange extends KubeObject {
 const amountFields = ['max', 'min', 'default', 'defaultRequest', 'maxLimitRequestRatio'] as const;
 type AmountField = (typeof amountFields)[number];
 
-export const limitRangeBehaviour: KindBehaviour<LimitRange> = {
+export const limitRangeStrategy: RestStrategy<LimitRange> = {
   allowsCreateOnUpdate: true,
   prepareForCreate: (range) => setDefault(range.metadata, 'name', uidOf(range)),
   setDefaults({ spec }) {

@@ -4,10 +4,10 @@ import { at, type FieldError, invalid } from '../../api/field-error.ts';
 import { type Mutable, setDefault } from '../../api/json/json.ts';
 import { checkLabel, checkQualifiedName } from '../../api/names.ts';
 import { type KubeObject, nameOf, type ObjectMeta } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import type { Condition } from '../condition.ts';
 import { checkedName } from '../field-checks.ts';
 import { checkOwnFinalizer } from '../object-meta-rules.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 
 /** Namespace: a scope for the names of objects. It is deleted only after all objects in it. */
 export interface Namespace extends KubeObject {
@@ -19,7 +19,7 @@ export interface Namespace extends KubeObject {
 const nameLabel = 'kubernetes.io/metadata.name';
 const ownFinalizer = 'kubernetes';
 
-export const namespaceBehaviour: KindBehaviour<Namespace> = {
+export const namespaceStrategy: RestStrategy<Namespace> = {
   checkName: checkLabel,
   fieldLabels: ['status.phase'],
   selectableFields: ({ status }) => ({ 'status.phase': status?.phase ?? '' }),
@@ -33,7 +33,7 @@ export const namespaceBehaviour: KindBehaviour<Namespace> = {
   prepareForCreate(namespace, _facts, features) {
     const own = namespace as Mutable<Namespace>;
     // The defaults depend on the name, and a generated name is only known now. A wrong name is one error, not two.
-    if (checkLabel(nameOf(namespace)).length === 0) namespaceBehaviour.setDefaults?.(namespace, features);
+    if (checkLabel(nameOf(namespace)).length === 0) namespaceStrategy.setDefaults?.(namespace, features);
     const finalizers = own.spec?.finalizers ?? [];
     own.spec = { finalizers: finalizers.includes(ownFinalizer) ? finalizers : [...finalizers, ownFinalizer] };
     own.status = { phase: 'Active' };

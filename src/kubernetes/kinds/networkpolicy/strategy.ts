@@ -10,9 +10,9 @@ import { checkPortNumber } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
 import { type LabelSelectorSpec, validateLabelSelector } from '../../api/selectors/label-selector.ts';
 import { checkedLegacyCidr } from '../address-checks.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import type { Features } from '../features/features.ts';
 import { checkedPort } from '../field-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 
 /** A range of addresses in a NetworkPolicy of networking.k8s.io/v1. */
 interface IpBlock {
@@ -52,7 +52,7 @@ export interface NetworkPolicy extends KubeObject {
 const policyTypes = ['Ingress', 'Egress'];
 const protocols = ['TCP', 'UDP', 'SCTP'];
 
-export const networkPolicyBehaviour: KindBehaviour<NetworkPolicy> = {
+export const networkPolicyStrategy: RestStrategy<NetworkPolicy> = {
   hasGeneration: true,
   setDefaults({ spec }) {
     if (spec === undefined) return;

@@ -15,13 +15,13 @@ import { equalSemantic, type Mutable, setDefault } from '../../api/json/json.ts'
 import { checkLabelValue, checkQualifiedName } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
 import { checkedLegacyCidr, isOneForEachFamily } from '../address-checks.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import type { Condition } from '../condition.ts';
 import { Features } from '../features/features.ts';
 import { checkedName, requiredChoice } from '../field-checks.ts';
 import type { Taint } from '../pod/scheduling-types.ts';
 import { checkedResourceAmount, isExtendedResource, roundResources } from '../resource-checks.ts';
 import type { ResourceList } from '../resource-list.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 
 export interface NodeSpec {
   readonly podCIDR?: string;
@@ -77,7 +77,7 @@ export interface Node extends KubeObject {
   readonly status?: NodeStatus;
 }
 
-export const nodeBehaviour: KindBehaviour<Node> = {
+export const nodeStrategy: RestStrategy<Node> = {
   // A kubelet registers its node with the addresses and the capacity in a single request.
   keepsStatusOnCreate: true,
   fieldLabels: ['spec.unschedulable'],

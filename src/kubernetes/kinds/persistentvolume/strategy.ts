@@ -7,10 +7,10 @@ import { timestampSeconds } from '../../../base/time.ts';
 import { at, child, type FieldError, forbiddenField, invalid, notSupported, required } from '../../api/field-error.ts';
 import { equalSemantic, type Mutable, setDefault } from '../../api/json/json.ts';
 import { nameOf } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedChoice, checkedImmutable } from '../field-checks.ts';
 import { validateNodeSelector } from '../pod/validate-scheduling.ts';
 import { roundResources } from '../resource-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import {
   checkedAccessModes,
   checkedClassName,
@@ -30,7 +30,7 @@ const sourceOrder =
   );
 const inline = 'in the context of inline volumes';
 
-export const persistentVolumeBehaviour: KindBehaviour<PersistentVolume> = {
+export const persistentVolumeStrategy: RestStrategy<PersistentVolume> = {
   setDefaults({ spec, ...volume }: Mutable<PersistentVolume>) {
     if (spec === undefined) return;
     setDefault(spec, 'persistentVolumeReclaimPolicy', 'Retain');

@@ -7,9 +7,9 @@ import { at, child, type FieldError, forbiddenField, notSupported, required } fr
 import { equalSemantic, type Mutable, setDefault } from '../../api/json/json.ts';
 import { checkQualifiedName } from '../../api/names.ts';
 import { validateLabelSelector } from '../../api/selectors/label-selector.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedChoice, checkedImmutable, checkedName } from '../field-checks.ts';
 import { isNativeResource, nanosIn, roundResources } from '../resource-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import {
   checkedAccessModes,
   checkedClassName,
@@ -20,7 +20,7 @@ import {
 import { completeDataSources, validateDataSources, withDataSources } from './data-sources.ts';
 import type { PersistentVolumeClaim, PersistentVolumeClaimSpec } from './types.ts';
 
-export const persistentVolumeClaimBehaviour: KindBehaviour<PersistentVolumeClaim> = {
+export const persistentVolumeClaimStrategy: RestStrategy<PersistentVolumeClaim> = {
   setDefaults(claim: Mutable<PersistentVolumeClaim>) {
     if (claim.spec !== undefined) setClaimSpecDefaults(claim.spec);
     claim.status ??= {};

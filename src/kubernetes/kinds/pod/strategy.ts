@@ -2,11 +2,11 @@
 
 import { timestampSeconds } from '../../../base/time.ts';
 import { type Mutable, setDefault } from '../../api/json/json.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import type { Condition } from '../condition.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import { setPodDefaults, setPodStatusDefaults } from './defaults.ts';
 import { mergeLabelKeys } from './label-keys.ts';
-import { qosClassOf } from './quality.ts';
+import { qosClassOf } from './qos.ts';
 import type { Pod } from './types.ts';
 import { validatePod, validatePodCreate } from './validate.ts';
 import { validatePodStatusUpdate } from './validate-status.ts';
@@ -19,7 +19,7 @@ const gated: Condition = {
   message: 'Scheduling is blocked due to non-empty scheduling gates',
 };
 
-export const podBehaviour: KindBehaviour<Pod> = {
+export const podStrategy: RestStrategy<Pod> = {
   hasGeneration: true,
   keptByStatus: ['ownerReferences', 'deletionTimestamp'],
   fieldLabels: [

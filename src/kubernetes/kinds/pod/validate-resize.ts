@@ -9,7 +9,7 @@ import { equalSemantic } from '../../api/json/json.ts';
 import { Features } from '../features/features.ts';
 import { requiredChoice } from '../field-checks.ts';
 import type { ResourceList } from '../resource-list.ts';
-import { qosClassOf } from './quality.ts';
+import { qosClassOf } from './qos.ts';
 import { hasOwnResources } from './requests.ts';
 import type { Container, Pod, ResourceRequirements } from './types.ts';
 import { mirrorAnnotation } from './validate-annotations.ts';

@@ -9,10 +9,10 @@ import type { Mutable } from '../../api/json/json.ts';
 import { checkPathSegment } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
 import { type LabelSelectorSpec, validateLabelSelector } from '../../api/selectors/label-selector.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import type { Condition } from '../condition.ts';
 import { checkedConditions } from '../condition-checks.ts';
 import { checkedAmount, checkedChoice, checkedCounts, checkedShare } from '../field-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 
 export interface PodDisruptionBudgetSpec {
   readonly minAvailable?: IntOrString;
@@ -38,7 +38,7 @@ export interface PodDisruptionBudget extends KubeObject {
   readonly status?: PodDisruptionBudgetStatus;
 }
 
-export const podDisruptionBudgetBehaviour: KindBehaviour<PodDisruptionBudget> = {
+export const podDisruptionBudgetStrategy: RestStrategy<PodDisruptionBudget> = {
   hasGeneration: true,
   needsVersion: true,
   checkName: checkPathSegment,

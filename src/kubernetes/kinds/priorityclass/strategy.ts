@@ -6,9 +6,9 @@
 import { type FieldError, forbiddenField } from '../../api/field-error.ts';
 import { setDefault } from '../../api/json/json.ts';
 import { type KubeObject, nameOf } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedImmutable, requiredChoice } from '../field-checks.ts';
 import { preemptionPolicies } from '../pod/validate.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 
 /** PriorityClass: a named priority for pods. */
 export interface PriorityClass extends KubeObject {
@@ -26,7 +26,7 @@ const systemValues: Readonly<Record<string, number>> = {
   'system-node-critical': 2_000_001_000,
 };
 
-export const priorityClassBehaviour: KindBehaviour<PriorityClass> = {
+export const priorityClassStrategy: RestStrategy<PriorityClass> = {
   hasGeneration: 'fixed',
   setDefaults: (priorityClass) => setDefault(priorityClass, 'preemptionPolicy', 'PreemptLowerPriority'),
   validateCreate: (priorityClass) => [

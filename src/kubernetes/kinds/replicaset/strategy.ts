@@ -2,11 +2,11 @@
 
 import { setDefault } from '../../api/json/json.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import type { Condition } from '../condition.ts';
 import { checkedImmutable } from '../field-checks.ts';
 import { setPodTemplateDefaults } from '../pod/defaults.ts';
 import type { PodTemplateOwnerSpec } from '../pod/types.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import { validateReplicaCounts, validateTemplateOwner } from '../template-owner.ts';
 
 export interface ReplicaSetStatus {
@@ -25,7 +25,7 @@ export interface ReplicaSet extends KubeObject {
   readonly status?: ReplicaSetStatus;
 }
 
-export const replicaSetBehaviour: KindBehaviour<ReplicaSet> = {
+export const replicaSetStrategy: RestStrategy<ReplicaSet> = {
   hasGeneration: true,
   fieldLabels: ['status.replicas'],
   selectableFields: ({ status }) => ({ 'status.replicas': String(status?.replicas ?? 0) }),

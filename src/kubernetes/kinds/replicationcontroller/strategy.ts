@@ -7,12 +7,12 @@ import { type FieldError, required } from '../../api/field-error.ts';
 import { type Mutable, setDefault } from '../../api/json/json.ts';
 import type { KubeObject, ObjectMeta, StringMap } from '../../api/object-meta.ts';
 import { labelSelectorOfMap } from '../../api/selectors/label-selector.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedNonNegative } from '../field-checks.ts';
 import { setPodTemplateDefaults } from '../pod/defaults.ts';
 import type { PodTemplateSpec } from '../pod/types.ts';
 import { validateLastingTemplate } from '../pod/validate.ts';
 import type { ReplicaSetStatus } from '../replicaset/strategy.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import { validateMatch, validateReplicaCounts } from '../template-owner.ts';
 
 /** ReplicationController: the predecessor of the ReplicaSet. Its selector has no expressions. */
@@ -26,7 +26,7 @@ export interface ReplicationController extends KubeObject {
   readonly status?: Omit<ReplicaSetStatus, 'terminatingReplicas'>;
 }
 
-export const replicationControllerBehaviour: KindBehaviour<ReplicationController> = {
+export const replicationControllerStrategy: RestStrategy<ReplicationController> = {
   hasGeneration: true,
   fieldLabels: ['status.replicas'],
   selectableFields: ({ status }) => ({ 'status.replicas': String(status?.replicas ?? 0) }),

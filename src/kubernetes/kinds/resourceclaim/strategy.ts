@@ -1,14 +1,14 @@
 /** The rules for creating and changing ResourceClaims. Models kubernetes pkg/registry/resource/resourceclaim. */
 import type { Mutable } from '../../api/json/json.ts';
-import { clientMetadata, type KindBehaviour } from '../behaviour.ts';
 import { shareKey } from '../devices/device-key.ts';
 import { checkedImmutable } from '../field-checks.ts';
+import { clientMetadata, type RestStrategy } from '../rest-strategy.ts';
 import { setDemandDefaults } from './defaults.ts';
 import type { ResourceClaim, ResourceClaimStatus } from './types.ts';
 import { validateClaimSpec } from './validate.ts';
 import { validateClaimStatus } from './validate-status.ts';
 
-export const resourceClaimBehaviour: KindBehaviour<ResourceClaim> = {
+export const resourceClaimStrategy: RestStrategy<ResourceClaim> = {
   keptByStatus: clientMetadata,
   setDefaults: ({ spec }) => setDemandDefaults(spec),
   prepareForStatusUpdate: forgetDevices,

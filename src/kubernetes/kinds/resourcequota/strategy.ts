@@ -5,7 +5,6 @@
 
 import { at, child, type FieldError, invalid, required } from '../../api/field-error.ts';
 import { equalSemantic } from '../../api/json/json.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import {
   checkedResourceAmount,
   checkedResourceName,
@@ -13,6 +12,7 @@ import {
   roundResources,
 } from '../resource-checks.ts';
 import type { ResourceList } from '../resource-list.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import type { ResourceQuota, ScopeRequirement } from './types.ts';
 
 const podResources = ['pods', ...['cpu', 'memory'].flatMap((name) => [name, `requests.${name}`, `limits.${name}`])];
@@ -31,7 +31,7 @@ const selectorPath = 'spec.scopeSelector.matchExpressions';
 
 type Spec = NonNullable<ResourceQuota['spec']>;
 
-export const resourceQuotaBehaviour: KindBehaviour<ResourceQuota> = {
+export const resourceQuotaStrategy: RestStrategy<ResourceQuota> = {
   setDefaults: ({ spec, status }) => roundResources(spec?.hard, status?.hard, status?.used),
   validate: ({ spec = {} }) => [
     ...validateAmounts(spec.hard, 'spec.hard'),

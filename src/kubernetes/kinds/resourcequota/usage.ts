@@ -10,7 +10,7 @@ import { formatGroupResource, type GroupResource } from '../../api/group-version
 import type { AnyObject } from '../../api/object-meta.ts';
 import { addQuantities, compareQuantities, formatQuantity, parseQuantity, type Quantity } from '../../api/quantity.ts';
 import type { PersistentVolumeClaim } from '../persistentvolumeclaim/types.ts';
-import { qosClassOf } from '../pod/quality.ts';
+import { qosClassOf } from '../pod/qos.ts';
 import { type Arithmetic, addNeeds, hasOwnResources, neededAtOnce } from '../pod/requests.ts';
 import type { Container, Pod, PodSpec } from '../pod/types.ts';
 import type { ResourceList } from '../resource-list.ts';

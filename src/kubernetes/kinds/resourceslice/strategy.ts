@@ -3,13 +3,13 @@
 import type { WallMs } from '../../../base/brand.ts';
 import { timestampSeconds } from '../../../base/time.ts';
 import type { Mutable } from '../../api/json/json.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import type { DeviceTaint } from '../devices/types.ts';
 import { checkedImmutable } from '../field-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import type { ResourceSlice } from './types.ts';
 import { validateSlice } from './validate.ts';
 
-export const resourceSliceBehaviour: KindBehaviour<ResourceSlice> = {
+export const resourceSliceStrategy: RestStrategy<ResourceSlice> = {
   hasGeneration: true,
   fieldLabels: ['spec.nodeName', 'spec.driver'],
   selectableFields: ({ spec }) => ({ 'spec.nodeName': spec?.nodeName ?? '', 'spec.driver': spec?.driver ?? '' }),

@@ -8,8 +8,8 @@ import { equalSemantic, type Mutable, setDefault } from '../../api/json/json.ts'
 import { checkPathSegment, checkSubdomain } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
 import { type LabelSelectorSpec, validateLabelSelector } from '../../api/selectors/label-selector.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedName } from '../field-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 
 /** The API group of the four RBAC kinds. */
 export const rbacGroup = 'rbac.authorization.k8s.io';
@@ -58,20 +58,20 @@ export interface Binding extends KubeObject {
 
 const common = { checkName: checkPathSegment, allowsCreateOnUpdate: true };
 
-export const roleBehaviour: KindBehaviour<Role> = {
+export const roleStrategy: RestStrategy<Role> = {
   ...common,
   validate: ({ rules }) => validateRules(rules ?? [], true),
 };
 
-export const clusterRoleBehaviour: KindBehaviour<ClusterRole> = {
+export const clusterRoleStrategy: RestStrategy<ClusterRole> = {
   ...common,
   validate: (role) => [...validateRules(role.rules ?? [], false), ...validateAggregation(role)],
 };
 
-export const roleBindingBehaviour: KindBehaviour<Binding> = bindingBehaviour(['Role', 'ClusterRole'], true);
-export const clusterRoleBindingBehaviour: KindBehaviour<Binding> = bindingBehaviour(['ClusterRole'], false);
+export const roleBindingStrategy: RestStrategy<Binding> = bindingBehaviour(['Role', 'ClusterRole'], true);
+export const clusterRoleBindingStrategy: RestStrategy<Binding> = bindingBehaviour(['ClusterRole'], false);
 
-function bindingBehaviour(roleKinds: readonly string[], isNamespaced: boolean): KindBehaviour<Binding> {
+function bindingBehaviour(roleKinds: readonly string[], isNamespaced: boolean): RestStrategy<Binding> {
   return {
     ...common,
     setDefaults: setBindingDefaults,

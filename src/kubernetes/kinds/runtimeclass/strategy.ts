@@ -5,12 +5,12 @@ import { at, duplicate, type FieldError } from '../../api/field-error.ts';
 import { checkLabel } from '../../api/names.ts';
 import type { KubeObject, StringMap } from '../../api/object-meta.ts';
 import { validateLabels } from '../../api/selectors/label-selector.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedImmutable, checkedName } from '../field-checks.ts';
 import type { Toleration } from '../pod/scheduling-types.ts';
 import { validateResources } from '../pod/validate-resources.ts';
 import { validateTolerations } from '../pod/validate-scheduling.ts';
 import type { ResourceList } from '../resource-list.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 
 /** RuntimeClass: selects the container runtime configuration for pods. */
 export interface RuntimeClass extends KubeObject {
@@ -22,7 +22,7 @@ export interface RuntimeClass extends KubeObject {
   readonly scheduling?: { readonly nodeSelector?: StringMap; readonly tolerations?: readonly Toleration[] };
 }
 
-export const runtimeClassBehaviour: KindBehaviour<RuntimeClass> = {
+export const runtimeClassStrategy: RestStrategy<RuntimeClass> = {
   allowsCreateOnUpdate: true,
   needsVersion: true,
   allowsAnyFinalizer: true,

@@ -6,9 +6,9 @@ import { utf8 } from '../../../base/bytes.ts';
 import { type FieldError, invalid, required, tooLong } from '../../api/field-error.ts';
 import { type Mutable, setDefault } from '../../api/json/json.ts';
 import type { KubeObject, StringMap } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { payloadBytesMax, sum, validateFrozen, validateKeys } from '../configmap/strategy.ts';
 import { checkedImmutable } from '../field-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 
 /** Secret: confidential settings. */
 export interface Secret extends KubeObject {
@@ -34,7 +34,7 @@ const configurations: Readonly<Record<string, string>> = {
   'kubernetes.io/dockerconfigjson': '.dockerconfigjson',
 };
 
-export const secretBehaviour: KindBehaviour<Secret> = {
+export const secretStrategy: RestStrategy<Secret> = {
   fieldLabels: ['type'],
   selectableFields: ({ type }) => ({ type: type ?? '' }),
   setDefaults(secret) {

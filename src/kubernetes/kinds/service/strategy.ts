@@ -1,14 +1,14 @@
 /** The rules for creating and changing Services. Models kubernetes pkg/registry/core/service/strategy.go. */
 import { equalSemantic, type Mutable } from '../../api/json/json.ts';
 import { checkDns1035Label, checkLabel } from '../../api/names.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import type { Features } from '../features/features.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import { setServiceDefaults } from './defaults.ts';
 import { canHaveNodePorts, isBalanced, isReachedFromOutside, needsAddress, needsHealthPort } from './needs.ts';
 import type { Service, ServicePort, ServiceSpec } from './types.ts';
 import { validateService, validateServiceStatus, validateServiceUpdate } from './validate.ts';
 
-export const serviceBehaviour: KindBehaviour<Service> = {
+export const serviceStrategy: RestStrategy<Service> = {
   allowsCreateOnUpdate: true,
   setStatusDefaults: setServiceDefaults,
   checkName: checkServiceName,

@@ -1,10 +1,10 @@
 /** The rules for creating and changing ServiceAccounts. Models kubernetes pkg/registry/core/serviceaccount. */
 
 import type { Mutable } from '../../api/json/json.ts';
-import type { KindBehaviour } from '../behaviour.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import type { ServiceAccount } from './types.ts';
 
-export const serviceAccountBehaviour: KindBehaviour<ServiceAccount> = {
+export const serviceAccountStrategy: RestStrategy<ServiceAccount> = {
   prepareForCreate: keepSecretNames,
   prepareForUpdate: keepSecretNames,
 };

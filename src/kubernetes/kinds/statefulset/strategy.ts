@@ -8,7 +8,6 @@ import type { IntOrString } from '../../api/int-or-string.ts';
 import { equalSemantic, type Mutable, setDefault } from '../../api/json/json.ts';
 import { checkLabel } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import type { Condition } from '../condition.ts';
 import { Features } from '../features/features.ts';
 import {
@@ -24,6 +23,7 @@ import type { PersistentVolumeClaim } from '../persistentvolumeclaim/types.ts';
 import { setPodTemplateDefaults } from '../pod/defaults.ts';
 import type { PodTemplateOwnerSpec, PodTemplateSpec } from '../pod/types.ts';
 import { roundResources } from '../resource-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import { validateCollisionCount, validateReplicaCounts, validateTemplateOwner } from '../template-owner.ts';
 
 export interface StatefulSetSpec extends PodTemplateOwnerSpec {
@@ -138,7 +138,7 @@ function isOneOf(value: string | undefined, ...supported: readonly string[]): bo
   return value === undefined || value === '' || supported.includes(value);
 }
 
-export const statefulSetBehaviour: KindBehaviour<StatefulSet> = {
+export const statefulSetStrategy: RestStrategy<StatefulSet> = {
   hasGeneration: true,
   // Pods get their host names from it.
   checkName: checkLabel,

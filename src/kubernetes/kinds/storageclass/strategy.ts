@@ -11,9 +11,9 @@ import {
 import { equalSemantic, setDefault } from '../../api/json/json.ts';
 import { checkQualifiedName } from '../../api/names.ts';
 import type { KubeObject, StringMap } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { checkedImmutable, checkedName } from '../field-checks.ts';
 import type { ReclaimPolicy } from '../persistentvolume/types.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import { checkedParameters } from '../storage-checks.ts';
 
 interface TopologySelectorTerm {
@@ -35,7 +35,7 @@ export interface StorageClass extends KubeObject {
 const policies = ['Delete', 'Retain'];
 const bindingModes = ['Immediate', 'WaitForFirstConsumer'];
 
-export const storageClassBehaviour: KindBehaviour<StorageClass> = {
+export const storageClassStrategy: RestStrategy<StorageClass> = {
   setDefaults(storageClass) {
     setDefault(storageClass, 'reclaimPolicy', 'Delete');
     setDefault(storageClass, 'volumeBindingMode', 'Immediate');

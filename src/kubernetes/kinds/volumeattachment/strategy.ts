@@ -7,11 +7,11 @@ import { type FieldError, forbiddenField, required } from '../../api/field-error
 import { type Mutable, setDefault } from '../../api/json/json.ts';
 import { checkSubdomain } from '../../api/names.ts';
 import type { KubeObject, StringMap } from '../../api/object-meta.ts';
-import { clientMetadata, type KindBehaviour } from '../behaviour.ts';
 import { checkedImmutable, checkedName, requiredText } from '../field-checks.ts';
 import { validateInlineSpec } from '../persistentvolume/strategy.ts';
 import type { PersistentVolumeSpec } from '../persistentvolume/types.ts';
 import { roundResources } from '../resource-checks.ts';
+import { clientMetadata, type RestStrategy } from '../rest-strategy.ts';
 import { checkedDriverName } from '../storage-checks.ts';
 import { setVolumeSourceDefaults } from '../volume-sources.ts';
 
@@ -35,7 +35,7 @@ export interface VolumeAttachment extends KubeObject {
   };
 }
 
-export const volumeAttachmentBehaviour: KindBehaviour<VolumeAttachment> = {
+export const volumeAttachmentStrategy: RestStrategy<VolumeAttachment> = {
   needsVersion: true,
   keptByStatus: clientMetadata,
   setDefaults({ spec, status }) {

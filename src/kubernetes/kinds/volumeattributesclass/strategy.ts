@@ -7,8 +7,8 @@ import { forbiddenField, required } from '../../api/field-error.ts';
 import { equalSemantic } from '../../api/json/json.ts';
 import { checkQualifiedName } from '../../api/names.ts';
 import type { KubeObject, StringMap } from '../../api/object-meta.ts';
-import type { KindBehaviour } from '../behaviour.ts';
 import { requiredName } from '../field-checks.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import { checkedParameters } from '../storage-checks.ts';
 
 /** VolumeAttributesClass: settings of a driver that can be changed for existing volumes. */
@@ -17,7 +17,7 @@ export interface VolumeAttributesClass extends KubeObject {
   readonly parameters?: StringMap;
 }
 
-export const volumeAttributesClassBehaviour: KindBehaviour<VolumeAttributesClass> = {
+export const volumeAttributesClassStrategy: RestStrategy<VolumeAttributesClass> = {
   validate: ({ driverName, parameters }) => [
     ...requiredName('driverName', driverName.toLowerCase(), checkQualifiedName),
     ...(parameters === undefined

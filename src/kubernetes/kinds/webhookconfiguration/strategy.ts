@@ -4,14 +4,14 @@
  */
 import { setDefault } from '../../api/json/json.ts';
 import { setRuleDefaults } from '../admissionpolicy/defaults.ts';
-import type { KindBehaviour } from '../behaviour.ts';
+import type { RestStrategy } from '../rest-strategy.ts';
 import type { AdmissionWebhook, WebhookConfiguration } from './types.ts';
 import { validateWebhooks } from './validate.ts';
 
 const defaultPort = 443;
 const defaultTimeoutSeconds = 10;
 
-export const validatingWebhooksBehaviour: KindBehaviour<WebhookConfiguration> = {
+export const validatingWebhooksStrategy: RestStrategy<WebhookConfiguration> = {
   hasGeneration: true,
   needsVersion: true,
   allowsAnyFinalizer: true,
@@ -20,8 +20,8 @@ export const validatingWebhooksBehaviour: KindBehaviour<WebhookConfiguration> = 
   validateUpdate: (configuration, old) => validateWebhooks(configuration, old),
 };
 
-export const mutatingWebhooksBehaviour: KindBehaviour<WebhookConfiguration> = {
-  ...validatingWebhooksBehaviour,
+export const mutatingWebhooksStrategy: RestStrategy<WebhookConfiguration> = {
+  ...validatingWebhooksStrategy,
   setDefaults({ webhooks = [] }) {
     for (const webhook of webhooks) {
       setWebhookDefaults(webhook);

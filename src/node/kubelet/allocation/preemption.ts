@@ -4,7 +4,7 @@
  * pkg/kubelet/preemption/preemption.go.
  */
 import { assert } from '../../../base/assert.ts';
-import { qosClassOf } from '../../../kubernetes/kinds/pod/quality.ts';
+import { qosClassOf } from '../../../kubernetes/kinds/pod/qos.ts';
 import { podRequests } from '../../../kubernetes/kinds/pod/requests.ts';
 import type { Pod, PodQosClass } from '../../../kubernetes/kinds/pod/types.ts';
 import { isCritical } from '../context/critical-pod.ts';

@@ -5,7 +5,7 @@
  * Models kubernetes pkg/kubelet/eviction/eviction_manager.go.
  */
 import { parseQuantity, valueOf } from '../../../kubernetes/api/quantity.ts';
-import { qosClassOf } from '../../../kubernetes/kinds/pod/quality.ts';
+import { qosClassOf } from '../../../kubernetes/kinds/pod/qos.ts';
 import { tolerates } from '../../../kubernetes/kinds/pod/toleration.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ResourceList } from '../../../kubernetes/kinds/resource-list.ts';

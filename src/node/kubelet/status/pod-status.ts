@@ -8,7 +8,7 @@ import { timestampSeconds } from '../../../base/time.ts';
 import type { Mutable } from '../../../kubernetes/api/json/json.ts';
 import { generationOf } from '../../../kubernetes/api/object-meta.ts';
 import { type Condition, findCondition, isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
-import { qosClassOf } from '../../../kubernetes/kinds/pod/quality.ts';
+import { qosClassOf } from '../../../kubernetes/kinds/pod/qos.ts';
 import type { ContainerState, ContainerStatus, Pod, PodPhase, PodStatus } from '../../../kubernetes/kinds/pod/types.ts';
 import type { PendingResize } from '../allocation/pod-allocation.ts';
 import { type ContainerRecord, type Exit, hasSucceeded } from '../container/container-record.ts';

@@ -11,7 +11,7 @@ import type { KubeletLogsRequest, KubeletProtocol } from '../../../../kubernetes
 import type { SessionRequest } from '../../../../kubernetes/protocol/session.ts';
 import type { FlowEnd } from '../../../../runtime/actor/flow-runner.ts';
 import type { ActorRef } from '../../../../runtime/actor/protocol.ts';
-import type { ExtensionOrder } from '../../../../runtime/ports/extensions-port.ts';
+import type { ProxyRequest } from '../../../../runtime/ports/extensions-port.ts';
 import type { Selection } from '../cache/selection.ts';
 import type { Form } from './form.ts';
 
@@ -35,7 +35,7 @@ export interface WatchPlan {
 /** The client receives the stream of an extension API server. */
 export interface ExtensionAnswer {
   readonly type: 'extension';
-  readonly order: ExtensionOrder;
+  readonly order: ProxyRequest;
   /** The server sends lines, which must not be split. */
   readonly isWatch: boolean;
   /**
@@ -63,7 +63,7 @@ export type Answer =
    * The client's connection is joined with a connection to an extension API server. Only for requests that open
    * sessions.
    */
-  | { readonly type: 'upgrade'; readonly order: ExtensionOrder }
+  | { readonly type: 'upgrade'; readonly order: ProxyRequest }
   /** The client receives a session with the kubelet at `to`. Only for requests that open sessions. */
   | {
       readonly type: 'session';

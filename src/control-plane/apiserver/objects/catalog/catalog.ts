@@ -13,13 +13,13 @@ import {
   type GroupVersion,
   type GroupVersionResource,
 } from '../../../../kubernetes/api/group-version.ts';
-import { behaviourOf } from '../../../../kubernetes/kinds/behaviours.ts';
 import {
   type CustomResourceDefinition,
   storageVersionOf,
 } from '../../../../kubernetes/kinds/customresourcedefinition/types.ts';
 import { defaultFeatures, type Features } from '../../../../kubernetes/kinds/features/features.ts';
 import { builtInRegistry, type KindRegistry, type ResourceInfo } from '../../../../kubernetes/kinds/registry.ts';
+import { restStrategyOf } from '../../../../kubernetes/kinds/strategies.ts';
 import { KindStrategy } from '../../../../kubernetes/kinds/strategy.ts';
 import { registryPrefix, type StoragePrefix, storagePrefix } from '../storage/storage-prefix.ts';
 import { decodeKeyText, type ServedResource, type StoredResource } from '../storage/stored-resource.ts';
@@ -207,7 +207,7 @@ export class Catalog {
   }
 
   #strategy(info: ResourceInfo): KindStrategy {
-    return new KindStrategy(info, behaviourOf(info), this.#features);
+    return new KindStrategy(info, restStrategyOf(info), this.#features);
   }
 
   /** Objects are stored in the best version that exists, whichever are served. So the settings can change. */

@@ -12,8 +12,8 @@ import { jsonText } from '../../../../kubernetes/api/json/json-text.ts';
 import { type AnyObject, nameOf, namespaceOf } from '../../../../kubernetes/api/object-meta.ts';
 import { readObject, treeOf } from '../../../../kubernetes/api/object-tree.ts';
 import type { SelectableFields } from '../../../../kubernetes/api/selectors/field-selector.ts';
-import { customBehaviour } from '../../../../kubernetes/kinds/customresource/behaviour.ts';
 import { coerceStored } from '../../../../kubernetes/kinds/customresource/decode.ts';
+import { customStrategy } from '../../../../kubernetes/kinds/customresource/strategy.ts';
 import { CustomVersion } from '../../../../kubernetes/kinds/customresource/version.ts';
 import {
   type CustomResourceDefinition,
@@ -145,7 +145,7 @@ export class StoredCustom implements StoredResource {
 function strategyOfAll(storage: CustomVersion, versions: Versions): KindStrategy {
   const all = [...versions.values()].filter(({ selectable }) => selectable.length > 0);
   return new KindStrategy(storage.info, {
-    ...customBehaviour(storage),
+    ...customStrategy(storage),
     selectableFields: (object) =>
       Object.assign({}, ...all.map((version) => version.fieldsOf(object))) as SelectableFields,
   });
@@ -277,7 +277,7 @@ export class CustomResources {
   #serve(own: CustomVersion): ServedResource {
     const { stored } = this;
     const custom = new ServedCustom(own, stored);
-    const strategy = new KindStrategy(own.info, customBehaviour(own));
+    const strategy = new KindStrategy(own.info, customStrategy(own));
     return { info: own.info, strategy, stored, isConverted: own.info.version !== stored.info.version, custom };
   }
 }

@@ -27,7 +27,7 @@ import { storedBytes } from '../storage/stored-bytes.ts';
 import { withPresentDefaults } from '../storage/stored-defaults.ts';
 import { type ServedResource, storageKey } from '../storage/stored-resource.ts';
 import { commit } from '../storage/write.ts';
-import type { WriteTurn } from '../storage/write-turns.ts';
+import type { WriteTurn } from '../storage/write-queue.ts';
 
 /** The revision of a version whose transaction is not answered yet: it is newer than every known one. */
 const draftRevision = Number.MAX_SAFE_INTEGER;

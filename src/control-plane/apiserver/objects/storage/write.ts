@@ -30,8 +30,8 @@ import { allocationsOf, usesPool } from './allocation.ts';
 import { ipAddressBytes, ipAddressKey } from './ip-addresses.ts';
 import { askStore, transact } from './store-client.ts';
 import type { StoredResource } from './stored-resource.ts';
+import { draftOf } from './write-history.ts';
 import { assertNew, assertSuccessor } from './write-invariants.ts';
-import { draftOf } from './write-memory.ts';
 
 const vitalResources: ReadonlySet<string> = new Set(['coordination.k8s.io/leases', '/nodes']);
 

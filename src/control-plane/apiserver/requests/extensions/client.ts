@@ -7,19 +7,19 @@ import { PortQuestions } from '../../../../runtime/actor/port-questions.ts';
 import type {
   ExtensionAnswer,
   ExtensionFailure,
-  ExtensionOrder,
   ExtensionRequest,
+  ProxyRequest,
 } from '../../../../runtime/ports/extensions-port.ts';
 
 export class ExtensionClient {
   readonly #questions = new PortQuestions<ExtensionRequest, ExtensionAnswer | ExtensionFailure>('extensions');
 
-  ask(order: ExtensionOrder): Flow<ExtensionAnswer | ExtensionFailure> {
+  ask(order: ProxyRequest): Flow<ExtensionAnswer | ExtensionFailure> {
     return this.#questions.ask((id) => ({ type: 'request', id, isStreamed: false, ...order }));
   }
 
   /** Sends several requests at once. Returns their answers in the order of the requests. */
-  askAll(orders: readonly ExtensionOrder[]): Flow<readonly (ExtensionAnswer | ExtensionFailure)[]> {
+  askAll(orders: readonly ProxyRequest[]): Flow<readonly (ExtensionAnswer | ExtensionFailure)[]> {
     return this.#questions.askAll(
       orders.map((order) => (id: number) => ({ type: 'request', id, isStreamed: false, ...order }) as const),
     );

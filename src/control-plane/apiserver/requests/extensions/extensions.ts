@@ -2,16 +2,16 @@
 import { compareVersions } from '../../../../kubernetes/api/group-version.ts';
 import type { WatchCache } from '../../objects/cache/watch-cache.ts';
 import type { Catalog } from '../../objects/catalog/catalog.ts';
+import { CircuitBreaker } from './circuit-breaker.ts';
 import { ExtensionClient } from './client.ts';
 import { DiscoveredResources } from './discovered-resources.ts';
 import type { Known } from './merged-discovery.ts';
 import { RegisteredExtensions } from './registered-extensions.ts';
 import { ExtensionSchemas } from './schemas.ts';
-import { Silences } from './silences.ts';
 
 export class Extensions {
   readonly client = new ExtensionClient();
-  readonly silences = new Silences();
+  readonly silences = new CircuitBreaker();
   readonly schemas = new ExtensionSchemas();
   readonly registered: RegisteredExtensions;
   readonly discovered: DiscoveredResources;

@@ -4,9 +4,9 @@
  */
 import { emptyBytes } from '../../../../base/bytes.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
-import type { ExtensionAnswer, ExtensionFailure, ExtensionOrder } from '../../../../runtime/ports/extensions-port.ts';
+import type { ExtensionAnswer, ExtensionFailure, ProxyRequest } from '../../../../runtime/ports/extensions-port.ts';
 import type { RequestEnvironment } from '../environment.ts';
-import { aggregatorUser } from './examine.ts';
+import { aggregatorUser } from './availability-check.ts';
 import { type ForwardedRequest, userHeaders } from './forwarded-request.ts';
 import { extensionProbeTimeoutMs, extensionSchemasBytesMax } from './limits.ts';
 import { orderOf } from './order.ts';
@@ -19,7 +19,7 @@ const target = '/openapi/v2';
 export function* fetchSchemas(environment: RequestEnvironment, wanted: readonly Extension[]): Flow<void> {
   const { client, registered, schemas } = environment.extensions;
   schemas.forgetAllBut(registered.all());
-  const asked = new Map<string, { readonly extension: Extension; readonly order: ExtensionOrder }>();
+  const asked = new Map<string, { readonly extension: Extension; readonly order: ProxyRequest }>();
   for (const extension of wanted) {
     const etag = extension.isAvailable ? schemas.staleTag(extension, environment.stamp.monotonicMs) : null;
     if (etag === null) continue;

@@ -11,14 +11,14 @@ import { StatusError } from '../../../../kubernetes/api/status.ts';
 import { serviceUnavailable } from '../../../../kubernetes/api/status-errors.ts';
 import type { ApiRequest, NonResourceRequest, ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
-import type { ExtensionAnswer, ExtensionFailure, ExtensionOrder } from '../../../../runtime/ports/extensions-port.ts';
+import type { ExtensionAnswer, ExtensionFailure, ProxyRequest } from '../../../../runtime/ports/extensions-port.ts';
 import { identify } from '../../access/impersonation.ts';
 import { type Answer, completeJson, errorResponse } from '../../objects/calls/answer.ts';
 import type { User } from '../../objects/calls/user.ts';
 import type { RequestEnvironment } from '../environment.ts';
+import { aggregatorUser } from './availability-check.ts';
 import { initialEventsIn, isOfCache, keepOf, listOf, startsWithList, watchBehind } from './cache-watch.ts';
 import { cleanAnswer, cleanRefusal } from './clean-answer.ts';
-import { aggregatorUser } from './examine.ts';
 import { fetchSchemas } from './fetch-schemas.ts';
 import { forwardedRequest, isStreamed } from './forwarded-request.ts';
 import { extensionTimeoutMs } from './limits.ts';
@@ -115,7 +115,7 @@ export function orderFor(
   request: ApiRequest,
   user: User,
   extension: Extension,
-): ExtensionOrder | Answer {
+): ProxyRequest | Answer {
   if (!extension.isAvailable) return refused(serviceUnavailable('service unavailable'));
   const order = orderOf(environment, extension, forwardedRequest(request, user), extensionTimeoutMs);
   if (typeof order === 'string') return refused(unreachable(order));
@@ -123,7 +123,7 @@ export function orderFor(
   return isSilent && user.name === controllersUser ? refused(unreachable('it does not answer')) : order;
 }
 
-function* forward(environment: RequestEnvironment, order: ExtensionOrder): Flow<Forwarded> {
+function* forward(environment: RequestEnvironment, order: ProxyRequest): Flow<Forwarded> {
   const answer = yield* ask(environment, order);
   if (answer.type === 'failed') return refused(unreachable(answer.message));
   const { status, bytes } = answer;
@@ -133,7 +133,7 @@ function* forward(environment: RequestEnvironment, order: ExtensionOrder): Flow<
   return { type: 'complete', response: { status, contentType, bytes, warnings: [], headers, isForwarded: true } };
 }
 
-function* ask(environment: RequestEnvironment, order: ExtensionOrder): Flow<ExtensionAnswer | ExtensionFailure> {
+function* ask(environment: RequestEnvironment, order: ProxyRequest): Flow<ExtensionAnswer | ExtensionFailure> {
   const { client, silences } = environment.extensions;
   silences.asked(order.origin, environment.stamp.monotonicMs);
   let isAnswered = false;

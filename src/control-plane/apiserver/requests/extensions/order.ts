@@ -1,5 +1,5 @@
 /** Prepares a request to an extension API server: finds its address, and decides how to trust it. */
-import type { ExtensionOrder } from '../../../../runtime/ports/extensions-port.ts';
+import type { ProxyRequest } from '../../../../runtime/ports/extensions-port.ts';
 import { destinationOf } from '../../objects/webhooks/destination.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import type { ForwardedRequest } from './forwarded-request.ts';
@@ -12,7 +12,7 @@ export function orderOf(
   { service, authorities, isUnverified }: Extension,
   request: ForwardedRequest,
   timeoutMs: number,
-): ExtensionOrder | string {
+): ProxyRequest | string {
   const { url: origin, endpoints } = destinationOf(environment, { service });
   if (endpoints === null) return 'no service';
   if ('problem' in endpoints) return endpoints.problem;

@@ -22,7 +22,7 @@ import { complaintsOfAdminAccess } from '../../admission/admin-access.ts';
 import { admitNew, checkNew, completeNew } from '../../admission/admit.ts';
 import { admitted, mutated } from '../../admission/dynamic-admission.ts';
 import { admitContent } from '../../admission/namespace-lifecycle.ts';
-import { complaintsOfParameters } from '../../admission/parameter-rights.ts';
+import { complaintsOfParameters } from '../../admission/parameter-permissions.ts';
 import { chargeQuotas } from '../../admission/quota.ts';
 import { withResourceVersion } from '../../objects/cache/splice.ts';
 import { type Answer, complete } from '../../objects/calls/answer.ts';

@@ -13,7 +13,7 @@ import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { authorizeRequest } from '../../access/authorization.ts';
 import { identify } from '../../access/impersonation.ts';
 import { isInternal, isSystemComponent } from '../../access/internal.ts';
-import { asSigner } from '../../access/signer-rights.ts';
+import { asSigner } from '../../access/signer-permissions.ts';
 import { type Answer, statusResponse } from '../../objects/calls/answer.ts';
 import { type Call, isApply } from '../../objects/calls/call.ts';
 import type { Part } from '../../objects/changes/field-ownership.ts';

@@ -2,7 +2,7 @@
 import { parseTimestamp } from '../../../../base/time.ts';
 import type { Event } from '../../../../kubernetes/kinds/event/types.ts';
 import type { ResourceInfo } from '../../../../kubernetes/kinds/registry.ts';
-import type { Evidence, Known, ObjectPlace, Told } from '../../../../tools/why/evidence.ts';
+import type { Evidence, KnownObject, ObjectPlace, Told } from '../../../../tools/why/evidence.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import type { StoredResource } from '../../objects/storage/stored-resource.ts';
 import type { RequestEnvironment } from '../environment.ts';
@@ -33,7 +33,7 @@ export function evidenceOf(environment: RequestEnvironment, gathered: Gathered):
   for (const stored of catalog.stored()) kinds.set(`${stored.info.group}/${stored.info.kind}`, stored);
   const events = catalog.mustServe(eventKind).stored;
   const accepted = gathered.writes.filter(({ action }) => action !== 'refused');
-  const children = new Map<string, readonly Known[]>();
+  const children = new Map<string, readonly KnownObject[]>();
   const eventsByName = new Map<string, ReadonlyMap<string, readonly CacheEntry[]>>();
   return {
     ...gathered,
@@ -95,7 +95,7 @@ function mayBeChild(info: ResourceInfo, group: string, resource: string): boolea
   return children === undefined || children.includes(info.resource);
 }
 
-export function knownOf({ stored, namespace, name, object, createRevision, revision }: CacheEntry): Known {
+export function knownOf({ stored, namespace, name, object, createRevision, revision }: CacheEntry): KnownObject {
   const { group, resource, kind } = stored.info;
   return { group, resource, kind, namespace, name, object, createRevision, revision };
 }
@@ -105,7 +105,7 @@ function isAbout(
   { kind, name, ...place }: ObjectPlace & { readonly kind: string },
 ): boolean {
   if (involvedObject.kind !== kind || involvedObject.name !== name) return false;
-  const { object } = place as Partial<Known>;
+  const { object } = place as Partial<KnownObject>;
   const { uid = '' } = involvedObject;
   // Events about a node have its name as the uid.
   return uid === '' || uid === name || object === undefined || uid === object.metadata.uid;

@@ -8,14 +8,14 @@ import { invalidObject, notFound } from '../../../../kubernetes/api/status-error
 import { integerOf, valueOf } from '../../../../kubernetes/http/query.ts';
 import type { ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
-import { type Evidence, isSamePlace, type Known, type ObjectPlace } from '../../../../tools/why/evidence.ts';
+import { type Evidence, isSamePlace, type KnownObject, type ObjectPlace } from '../../../../tools/why/evidence.ts';
 import { explain, subjectsOf } from '../../../../tools/why/why.ts';
 import { authorizeRequest } from '../../access/authorization.ts';
 import { type Answer, completeJson } from '../../objects/calls/answer.ts';
 import type { User } from '../../objects/calls/user.ts';
 import { awaitBarrier } from '../../objects/storage/store-client.ts';
 import type { ServedResource, StoredResource } from '../../objects/storage/stored-resource.ts';
-import { writeKey } from '../../objects/storage/write-memory.ts';
+import { writeKey } from '../../objects/storage/write-history.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { evidenceOf, type Gathered, knownOf } from './cluster-evidence.ts';
 import { gatherWrites, readLeader } from './gather.ts';
@@ -85,7 +85,7 @@ function knownAt(
   { cache }: RequestEnvironment,
   { namespace, name }: ObjectPlace,
   stored: StoredResource,
-): Known | null {
+): KnownObject | null {
   const entry = cache.get(stored, namespace, name);
   return entry === undefined ? null : knownOf(entry);
 }

@@ -30,8 +30,8 @@ import { defaultsMark } from '../../objects/storage/stored-defaults.ts';
 import type { RequestEnvironment } from '../../requests/environment.ts';
 import { trustConfigMap, trustName } from '../../requests/extensions/trust.ts';
 import { builtInRegistrations, removeFormerRegistrations } from '../definitions/registrations.ts';
+import { reconcileRbac } from './reconcile-rbac.ts';
 import { repairAllocations } from './repair-allocations.ts';
-import { repairRights } from './repair-rights.ts';
 import { ensureServices } from './system-services.ts';
 
 const namespaces = ['default', 'kube-system', 'kube-public', 'kube-node-lease'];
@@ -78,7 +78,7 @@ export function* bootstrapRights(environment: RequestEnvironment): Flow<void> {
   if (trust !== null) originals.push(trust);
   environment.rightsRevision = yield* ensure(environment, [...defaultRights(), ...originals, ...flowControl()]);
   // In a new cluster, no role can have been changed yet, and all requests wait for this flow.
-  if (!isNew) yield* repairRights(environment, defaultRights());
+  if (!isNew) yield* reconcileRbac(environment, defaultRights());
   yield* removeFormerRegistrations(environment);
   if (trust !== null) yield* renewTrust(environment, trust);
 }

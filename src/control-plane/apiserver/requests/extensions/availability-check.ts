@@ -12,7 +12,7 @@ import type { ApiService } from '../../../../kubernetes/kinds/apiservice/strateg
 import { withCondition } from '../../../../kubernetes/kinds/condition.ts';
 import type { Service } from '../../../../kubernetes/kinds/service/types.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
-import type { ExtensionAnswer, ExtensionFailure, ExtensionOrder } from '../../../../runtime/ports/extensions-port.ts';
+import type { ExtensionAnswer, ExtensionFailure, ProxyRequest } from '../../../../runtime/ports/extensions-port.ts';
 import { slicesOf } from '../../objects/cache/service-slices.ts';
 import type { User } from '../../objects/calls/user.ts';
 import { registrationResource } from '../../objects/catalog/group-priorities.ts';
@@ -32,9 +32,9 @@ const services = { group: '', version: 'v1', resource: 'services' };
 
 type Reply = ExtensionAnswer | ExtensionFailure;
 
-export type Examined = 'available' | 'unavailable' | 'local';
+export type CheckResult = 'available' | 'unavailable' | 'local';
 
-export function* examine(environment: RequestEnvironment, name: string): Flow<Examined> {
+export function* checkAvailability(environment: RequestEnvironment, name: string): Flow<CheckResult> {
   const { cache, extensions } = environment;
   const registration = cache.get(extensions.registered.stored, '', name)?.object as ApiService | undefined;
   const extension = registration === undefined ? undefined : extensionOf(registration);
@@ -84,7 +84,7 @@ function* fetchDocuments(
   targets: readonly [string, string],
 ): Flow<readonly [Reply, Reply]> {
   const headers = { accept: 'application/json', 'user-agent': 'threemaster', ...userHeaders(aggregatorUser) };
-  const orders: ExtensionOrder[] = [];
+  const orders: ProxyRequest[] = [];
   for (const target of targets) {
     const request = { method: 'GET', target, headers, body: emptyBytes };
     const order = orderOf(environment, extension, request, extensionProbeTimeoutMs);

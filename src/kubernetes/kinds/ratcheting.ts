@@ -16,7 +16,7 @@ const aboutSize: ReadonlySet<FieldError['reason']> = new Set(['FieldValueTooLong
  * Returns the errors that are new. An error is old if `old` has the same one, for the same field with the same value.
  * `formerErrors` returns the errors of a change that leaves `old` as it is.
  */
-export function newFaults(
+export function ratchetedErrors(
   errors: FieldError[],
   object: AnyObject,
   old: AnyObject,

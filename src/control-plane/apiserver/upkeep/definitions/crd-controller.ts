@@ -16,7 +16,7 @@ import { areRegistrationsDue, updateRegistrations } from './registrations.ts';
 
 export const definitionTimer = 'definitions';
 
-export class DefinitionUpkeep {
+export class CrdController {
   readonly #environment: RequestEnvironment;
   readonly #runner: FlowRunner;
   readonly #hub: WatchHub;

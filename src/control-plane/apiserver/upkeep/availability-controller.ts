@@ -14,14 +14,14 @@ import type { CacheEvent } from '../objects/cache/watch-cache.ts';
 import { requestTimeoutMs } from '../objects/limits.ts';
 import type { StoredResource } from '../objects/storage/stored-resource.ts';
 import type { RequestEnvironment } from '../requests/environment.ts';
+import { type CheckResult, checkAvailability } from '../requests/extensions/availability-check.ts';
 import { discoverySignal } from '../requests/extensions/discovered-resources.ts';
-import { type Examined, examine } from '../requests/extensions/examine.ts';
 import { extensionProbeMs, extensionRetryMs } from '../requests/extensions/limits.ts';
 import { extensionOf } from '../requests/extensions/registered-extensions.ts';
 
 const timerPrefix = 'extension:';
 
-export class ExtensionUpkeep {
+export class AvailabilityController {
   readonly #environment: RequestEnvironment;
   readonly #runner: FlowRunner;
   readonly #services: StoredResource;
@@ -42,17 +42,17 @@ export class ExtensionUpkeep {
   /** Handles the changes that the cache has just applied. */
   observe(changes: readonly CacheEvent[]): readonly Effect[] {
     const names = new Set(changes.flatMap((change) => this.#concerned(change)));
-    return [...names].flatMap((name) => this.#examine(name));
+    return [...names].flatMap((name) => this.#checkAvailability(name));
   }
 
   /** Checks all servers after the cache has been filled again. */
   work(): readonly Effect[] {
-    return this.#environment.extensions.registered.registrations().flatMap(({ name }) => this.#examine(name));
+    return this.#environment.extensions.registered.registrations().flatMap(({ name }) => this.#checkAvailability(name));
   }
 
   /** Handles a timer; returns null if the timer belongs to another part. */
   timer(key: string): readonly Effect[] | null {
-    return key.startsWith(timerPrefix) ? this.#examine(key.slice(timerPrefix.length)) : null;
+    return key.startsWith(timerPrefix) ? this.#checkAvailability(key.slice(timerPrefix.length)) : null;
   }
 
   /** Returns the names of the APIServices that a change concerns. */
@@ -77,22 +77,26 @@ export class ExtensionUpkeep {
     return extension?.isAvailable === true && this.#environment.extensions.discovered.of(extension).isStale;
   }
 
-  #examine(name: string): readonly Effect[] {
+  #checkAvailability(name: string): readonly Effect[] {
     if (this.#busy.has(name)) {
       this.#busy.set(name, true);
       return [];
     }
     this.#busy.set(name, false);
-    return this.#runner.start(examine(this.#environment, name), requestTimeoutMs, (end) => {
+    return this.#runner.start(checkAvailability(this.#environment, name), requestTimeoutMs, (end) => {
       const isOutdated = this.#busy.get(name) === true;
       this.#busy.delete(name);
       const signals = this.#runner.signal(discoverySignal);
       const examined = end.type === 'returned' ? end.result : 'unavailable';
-      return [...logOf(name, end), ...signals, ...(isOutdated ? this.#examine(name) : this.#wait(name, examined))];
+      return [
+        ...logOf(name, end),
+        ...signals,
+        ...(isOutdated ? this.#checkAvailability(name) : this.#wait(name, examined)),
+      ];
     }).effects;
   }
 
-  #wait(name: string, examined: Examined): readonly Effect[] {
+  #wait(name: string, examined: CheckResult): readonly Effect[] {
     const key = timerPrefix + name;
     const failures = examined === 'unavailable' ? (this.#failures.get(name) ?? 0) : 0;
     if (examined === 'unavailable') this.#failures.set(name, failures + 1);
@@ -104,7 +108,7 @@ export class ExtensionUpkeep {
   }
 }
 
-function logOf(name: string, end: FlowEnd<Examined>): readonly Effect[] {
+function logOf(name: string, end: FlowEnd<CheckResult>): readonly Effect[] {
   if (end.type === 'returned') return [];
   const message = end.type === 'threw' && end.error instanceof Error ? end.error.message : end.type;
   const fields = { name, message };

@@ -14,23 +14,23 @@ import { bootstrapSignal, rightsSignal } from '../objects/storage/await-bootstra
 import { cacheSignal, probeReplicas } from '../objects/storage/store-client.ts';
 import type { RequestEnvironment } from '../requests/environment.ts';
 import type { WatchHub } from '../requests/watches/watch-hub.ts';
+import { AvailabilityController } from './availability-controller.ts';
 import { bootstrap, bootstrapRights } from './bootstrap/bootstrap.ts';
 import { publishAddress } from './bootstrap/system-services.ts';
-import { DefinitionUpkeep } from './definitions/definition-upkeep.ts';
-import { ExtensionUpkeep } from './extension-upkeep.ts';
+import { CrdController } from './definitions/crd-controller.ts';
 
 /** The time for a complete read of the store, which may be large. After this time, the read starts again. */
 const synchronizeTimeoutMs = 60_000;
 const resyncMs = 10 * storeRetryMs;
 export const contactTimer = 'contact';
 
-export class CacheUpkeep {
+export class Cacher {
   readonly #environment: RequestEnvironment;
   readonly #runner: FlowRunner;
   readonly #feed: StoreFeed;
   readonly #hub: WatchHub;
-  readonly #definitions: DefinitionUpkeep;
-  readonly #extensions: ExtensionUpkeep;
+  readonly #definitions: CrdController;
+  readonly #extensions: AvailabilityController;
   readonly #reader: StreamReader<WatchItem> = {
     item: (item) => this.#item(item),
     ended: () => this.#ended(),
@@ -49,8 +49,8 @@ export class CacheUpkeep {
     this.#runner = runner;
     this.#feed = feed;
     this.#hub = hub;
-    this.#definitions = new DefinitionUpkeep(environment, runner, hub);
-    this.#extensions = new ExtensionUpkeep(environment, runner);
+    this.#definitions = new CrdController(environment, runner, hub);
+    this.#extensions = new AvailabilityController(environment, runner);
   }
 
   /** Reads the whole store again. Ends all watches, because the changes in between are unknown. */

@@ -6,7 +6,7 @@
 import type { MonotonicMs } from '../../../../base/brand.ts';
 import { extensionPatienceMs, extensionTimeoutMs } from './limits.ts';
 
-export class Silences {
+export class CircuitBreaker {
   /** The time of the first request after which the server has not answered. By origin. */
   readonly #sinceMs = new Map<string, MonotonicMs>();
 

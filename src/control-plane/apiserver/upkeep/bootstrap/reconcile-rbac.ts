@@ -8,7 +8,7 @@ import { change } from '../../objects/changes/change.ts';
 import { type Original, replace } from '../../objects/storage/ensure.ts';
 import type { RequestEnvironment } from '../../requests/environment.ts';
 
-export function* repairRights(environment: RequestEnvironment, originals: readonly Original[]): Flow<void> {
+export function* reconcileRbac(environment: RequestEnvironment, originals: readonly Original[]): Flow<void> {
   const { cache, catalog } = environment;
   for (const original of originals) {
     const served = catalog.mustServe({ group: original.group, version: 'v1', resource: original.resource });

@@ -19,7 +19,7 @@ import type { CacheEntry } from '../objects/cache/cache-entry.ts';
 import { selectionOf } from '../objects/cache/selection.ts';
 import type { User } from '../objects/calls/user.ts';
 import type { AccessEnvironment } from './environment.ts';
-import type { AccessDecision } from './rbac/rights.ts';
+import type { AccessDecision } from './rbac/rbac-authorizer.ts';
 import { type Attributes, type ResourceAttributes, ruleAllows } from './rbac/rule.ts';
 
 const nodesGroup = 'system:nodes';

@@ -52,7 +52,7 @@ type Visit = (rule: PolicyRule | null, grant: Grant, error: string) => boolean;
 const serviceAccountPrefix = 'system:serviceaccount:';
 const noGrants: ReadonlyMap<string, Grant> = new Map();
 
-export class Rights {
+export class RbacAuthorizer {
   readonly #cache: WatchCache;
   readonly #roles: StoredResource;
   readonly #clusterRoles: StoredResource;

@@ -38,7 +38,7 @@ export const allMetadata: readonly ClientMetadata[] = [
   'deletionGracePeriodSeconds',
 ];
 
-export interface KindBehaviour<T extends KubeObject> {
+export interface RestStrategy<T extends KubeObject> {
   /**
    * Whether metadata.generation counts the changes of the desired state. `fixed` means that it is always 1, and
    * `fromUpdates` that a new object does not get one.
@@ -63,7 +63,7 @@ export interface KindBehaviour<T extends KubeObject> {
   readonly allowsAnyFinalizer?: boolean;
   /**
    * True if `validateUpdate` decides itself which faults of the former object count. For other kinds, none of them does
-   * (former-faults.ts).
+   * (ratcheting.ts).
    */
   readonly comparesValues?: boolean;
   /** True if errors in the metadata of a new object are reported only if it has no others. */

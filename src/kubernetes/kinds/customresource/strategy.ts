@@ -7,14 +7,14 @@ import { type FieldError, invalid } from '../../api/field-error.ts';
 import { fieldOf, type JsonObject, type Mutable } from '../../api/json/json.ts';
 import type { AnyObject } from '../../api/object-meta.ts';
 import { treeOf } from '../../api/object-tree.ts';
-import { allMetadata, type KindBehaviour } from '../behaviour.ts';
+import { allMetadata, type RestStrategy } from '../rest-strategy.ts';
 import { validateEmbedded } from '../structural/embedded.ts';
 import { validateListTypes } from '../structural/list-types.ts';
 import { validateValue } from '../structural/validate-value.ts';
 import { validateScaleFields } from './scale-fields.ts';
 import type { CustomVersion } from './version.ts';
 
-export function customBehaviour(version: CustomVersion): KindBehaviour<AnyObject> {
+export function customStrategy(version: CustomVersion): RestStrategy<AnyObject> {
   return {
     hasGeneration: true,
     needsVersion: true,

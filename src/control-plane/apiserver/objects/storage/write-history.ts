@@ -44,7 +44,7 @@ const refusalLengthMax = 1_000;
 const lateArrivalMs = 500;
 const nothing: WriteCause = { revisions: [] };
 
-export class WriteMemory {
+export class WriteHistory {
   readonly #writes = new RingBuffer<RememberedWrite>(writesRememberedMax);
   readonly #refusals = new RingBuffer<RememberedWrite>(refusalsRememberedMax);
   readonly #changes = new Map<string, FieldChange>();

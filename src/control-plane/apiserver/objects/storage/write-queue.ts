@@ -28,7 +28,7 @@ interface Queue {
   open: number;
 }
 
-export class WriteTurns {
+export class WriteQueue {
   readonly #queues = new Map<string, Queue>();
   #given: string[] = [];
   #lastTurn = 0;
@@ -71,13 +71,13 @@ export class WriteTurns {
 }
 
 export class WriteTurn {
-  readonly #turns: WriteTurns;
+  readonly #turns: WriteQueue;
   readonly #key: string;
   #place: { readonly signal: string; readonly queue: Queue } | null = null;
   /** The draft with which this change has passed its turn on, until its transaction is answered. */
   #passed: { readonly queue: Queue; readonly version: TurnVersion } | null = null;
 
-  constructor(turns: WriteTurns, key: string) {
+  constructor(turns: WriteQueue, key: string) {
     this.#turns = turns;
     this.#key = key;
   }
