@@ -6,6 +6,10 @@
  * a watch that a flow plans is attached at the revision for which it was planned.
  */
 
+import { Cacher, contactTimer } from '../../src/control-plane/apiserver/background/cacher.ts';
+import { definitionTimer } from '../../src/control-plane/apiserver/background/definitions/crd-controller.ts';
+import { makeEnvironment } from '../../src/control-plane/apiserver/background/make-environment.ts';
+import { Requests } from '../../src/control-plane/apiserver/background/request-loop.ts';
 import { StoreFeed } from '../../src/control-plane/apiserver/objects/cache/store-feed.ts';
 import { bookmarkMs, storeProbeMs } from '../../src/control-plane/apiserver/objects/limits.ts';
 import type { ApiServerSettings } from '../../src/control-plane/apiserver/objects/settings.ts';
@@ -14,10 +18,6 @@ import { readinessOf } from '../../src/control-plane/apiserver/requests/handlers
 import { Relays } from '../../src/control-plane/apiserver/requests/sessions/relays.ts';
 import { Sessions } from '../../src/control-plane/apiserver/requests/sessions/sessions.ts';
 import { WatchHub } from '../../src/control-plane/apiserver/requests/watches/watch-hub.ts';
-import { Cacher, contactTimer } from '../../src/control-plane/apiserver/upkeep/cacher.ts';
-import { definitionTimer } from '../../src/control-plane/apiserver/upkeep/definitions/crd-controller.ts';
-import { makeEnvironment } from '../../src/control-plane/apiserver/upkeep/make-environment.ts';
-import { Requests } from '../../src/control-plane/apiserver/upkeep/request-loop.ts';
 import type { ApiServerProtocol } from '../../src/kubernetes/protocol/apiserver.ts';
 import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
