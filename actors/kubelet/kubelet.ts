@@ -8,7 +8,8 @@
  *              (api-writes.ts)
  *   served$    answers to the API servers: logs and sessions (relays.ts), usage and pages (answers.ts)
  *
- * node-registration.ts maintains the Node object and its Lease. stage-player.ts runs the stages of pods without containers.
+ * node-registration.ts maintains the Node object and its Lease. stage-player.ts runs the stages of pods without
+ * containers.
  */
 import { filter, ignoreElements, map, merge, mergeMap, type Observable, share, tap } from 'rxjs';
 import { Alarm } from '../../src/kubernetes/informers/alarm.ts';

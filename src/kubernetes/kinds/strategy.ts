@@ -174,7 +174,7 @@ export class KindStrategy {
     );
   }
 
-  /** Adds the errors of a version that is not the storage version to those of the storage version; see rest-strategy.ts. */
+  /** Adds the errors of another version to those of the storage version; see rest-strategy.ts. */
   validateServed(stored: AnyObject, old: AnyObject | null, found: readonly FieldError[]): FieldError[] {
     const check = (next: AnyObject): FieldError[] => this.#behaviour.validateServed?.(next, old, this.#features) ?? [];
     const own = old === null ? check(stored) : ratchetedErrors(check(stored), stored, old, () => check(old));
