@@ -47,7 +47,6 @@ const lastingFaults: ReadonlySet<FaultName> = new Set([
   'pause',
   'isolate',
   'partition',
-  'drop',
   'fullDisk',
   'failingDisk',
 ]);
