@@ -160,6 +160,11 @@ test('an eviction that no budget granted, and an overdrawn budget, are found', (
   expect(checkBudgets(historyOf(budget(1), member(), member(evicted)))).toEqual([]);
   expect(checkBudgets(historyOf(budget(1), member(ready), member(ready, evicted)))).toHaveLength(1);
   expect(checkBudgets(historyOf(budget(-1)))).toHaveLength(1);
+  const terminating = (...conditions: object[]): Change => {
+    const metadata = { name: 'a', uid: 'a', labels: { app: 'web' }, deletionTimestamp: '2023-11-14T22:13:32Z' };
+    return ['/registry/pods/default/a', { metadata, spec: { nodeName: 'node-1' }, status: { conditions } }];
+  };
+  expect(checkBudgets(historyOf(budget(1), terminating(ready), terminating(ready, evicted)))).toEqual([]);
 });
 
 test('a disk that is attached to two nodes, or goes from one claim to another, is found', () => {

@@ -1,5 +1,5 @@
 /** What must hold in every step of a history in which users only do what the workload `apps` does. */
-import { controllerOf, nameOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
+import { controllerOf, isBeingDeleted, nameOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { findCondition, isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
 import type { Job } from '../../../kubernetes/kinds/job/types.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
@@ -154,6 +154,8 @@ function evictionFault(pod: Pod, before: Pod, budgets: ReadonlyMap<string, PodDi
   const wasMarked = findCondition(before.status?.conditions, 'DisruptionTarget')?.reason === reason;
   const isMarked = findCondition(pod.status?.conditions, 'DisruptionTarget')?.reason === reason;
   if (wasMarked || !isMarked || !isConditionTrue(before.status?.conditions, 'Ready')) return null;
+  // A pod that is being deleted already needs no grant.
+  if (isBeingDeleted(before)) return null;
   const budget = budgets.get(pod.metadata.labels?.['app'] ?? '');
   if (budget === undefined || nameOf(pod) in (budget.status?.disruptedPods ?? {})) return null;
   return `${nameOf(pod)} was evicted without a grant of its budget`;
