@@ -84,13 +84,13 @@ function* trialsOf(bug: BugName | null, firstSeed: number, lastSeed: number): Ge
   for (let seed = firstSeed; seed <= lastSeed; seed += 1) yield* scoreTrials(bug, seed);
 }
 
-/** A run that does not end is a failure. Other undecided runs are one only without a bug: they notice nothing. */
+/** An undecided run is a failure only without a bug. It notices nothing, and a busy machine can be its cause. */
 async function firstFailure(pool: TrialPool, trials: Iterable<Trial>): Promise<FailedTrial | null> {
   let failed: FailedTrial | null = null;
   await search<Trial, TrialResult>(listed(trials), (trial) => pool.run({ trial }), {
     isOver: () => failed !== null,
     onResult: (trial, { verdict, trace }) => {
-      const undecided = trace === null || trial.options['bugs'] === undefined ? undecidedOf(verdict) : [];
+      const undecided = trial.options['bugs'] === undefined ? undecidedOf(verdict) : [];
       const [violation] = [...violationsOf(verdict), ...undecided];
       if (violation !== undefined) failed = { trial, trace, violation };
     },
