@@ -3,18 +3,13 @@ import { Cluster } from 'threemaster';
 
 const cluster = await Cluster.start({ masters: 3, nodes: 0, simulated: { seed: 1 } });
 const note = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'note-' } };
-const count = { done: 0, failed: 0, isOver: false };
-const writing = (async () => {
-  while (!count.isOver)
-    count[
-      await cluster.api.create(note).then(
-        () => 'done',
-        () => 'failed',
-      )
-    ] += 1;
-})();
-for (const old of cluster.masters()) await cluster.addMaster().then(() => cluster.removeMaster(old));
-count.isOver = true;
+const [results, old] = [[], [...cluster.masters()]];
+const write = async () => {
+  while (old.length > 0) results.push(...(await Promise.allSettled([cluster.api.create(note)])));
+};
+const writing = write();
+for (; old.length > 0; old.shift()) await cluster.addMaster().then(() => cluster.removeMaster(old[0]));
 await writing;
-console.log(`${cluster.masters().join(', ')}: ${count.done} creates, ${count.failed} failed`);
+const failed = results.filter(({ status }) => status === 'rejected');
+console.log(`${cluster.masters().join(', ')}: ${results.length} creates, ${failed.length} failed`);
 await cluster.stop();
