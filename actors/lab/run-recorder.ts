@@ -37,11 +37,13 @@ export class RunRecorder {
   readonly #subscription = new Subscription();
   readonly #cluster: Cluster;
   readonly #startMs: number;
+  readonly #sites: ReadonlyMap<string, readonly string[]>;
   #endMs: number | null = null;
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
     this.#startMs = cluster.nowMs();
+    this.#sites = runningOf(cluster).faults.sites;
     const { fabric, bridge } = partsOf(cluster);
     for (const master of cluster.masters()) this.#builder.noteRole(master, 0, 'follower');
     this.#builder.noteRules(0, runningOf(cluster).faults.rules());
@@ -67,7 +69,7 @@ export class RunRecorder {
   }
 
   recording(): Recording {
-    return this.#builder.recording(this.#endMs ?? this.#nowMs());
+    return this.#builder.recording(this.#endMs ?? this.#nowMs(), this.#sites);
   }
 
   close(): void {

@@ -26,6 +26,7 @@ import { namedTargets } from '../../../src/tools/lab/faults/named-targets.ts';
 import { parseFaultPlan } from '../../../src/tools/lab/faults/parse-plan.ts';
 import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
 import { FaultPlanError } from '../../../src/tools/lab/faults/plan-error.ts';
+import type { Recording } from '../../../src/tools/lab/picture/recording.ts';
 import { clusterOptions } from '../../../src/tools/options/table.ts';
 import { Cluster } from '../../cluster/cluster.ts';
 import { signal } from '../../cluster/cluster-calls.ts';
@@ -38,8 +39,9 @@ import { runEach } from '../engine/search.ts';
 import { rethrowTyped } from '../engine/trial-pool.ts';
 import type { Fields } from '../lab-calls.ts';
 import { checkArguments, clusterFields, finite, links, members, positive, roundTripMs, seed } from '../lab-calls.ts';
+import { pictureOnPage } from '../run-recorder.ts';
 import type { OwnWorkload } from '../stress/workloads/own.ts';
-import { type DesignLoad, measureDesign } from './measure-design.ts';
+import { type DesignLoad, type Measurement, measureDesign } from './measure-design.ts';
 
 /** The options of a cluster. It has no nodes by default. */
 export interface Design extends Omit<ClusterOptions, 'simulated'> {
@@ -82,6 +84,9 @@ export interface DesignProgress {
   /** The last completed run. */
   readonly last: DesignRun;
 }
+
+/** The designs whose first run has a picture in the report. Each picture can take megabytes. */
+const picturesMax = 12;
 
 /** Writes a key of its own. */
 const put: OwnWorkload = ({ cluster, client }) => cluster.store.put(`lab/${client}`, 'x');
@@ -128,15 +133,22 @@ export async function compareDesigns(
     throw new ClusterOptionsError("there must be at least one design, such as { '3 masters': { masters: 3 } }");
   for (const [name, design] of Object.entries(designs)) planOf(name, design, given);
   const tasks = Array.from({ length: seeds }, (_, index) =>
-    Object.entries(designs).map(
-      ([name, design]): DesignTask => ({ name, design, options: given, seed: firstSeed + index }),
-    ),
+    Object.entries(designs).map(([name, design], place): DesignTask => {
+      const isRecorded = index === 0 && place < picturesMax;
+      return { name, design, options: given, seed: firstSeed + index, isRecorded };
+    }),
   ).flat();
   // Functions cannot go to another thread.
   const threads = functionIn({ designs, given }, '') === null ? availableParallelism() : 1;
   const pool = new WorkerPool('#workers/lab', threads);
-  const run = (task: DesignTask): Promise<DesignRun> =>
-    threads === 1 ? runDesign(task) : pool.run<DesignTask, DesignRun>('runDesign', task).catch(rethrowTyped);
+  const recordings = new Map<string, Recording>();
+  const run = async (task: DesignTask): Promise<DesignRun> => {
+    const measured = await (threads === 1
+      ? runDesign(task)
+      : pool.run<DesignTask, Measurement>('runDesign', task).catch(rethrowTyped));
+    if (measured.recording !== null) recordings.set(task.name, measured.recording);
+    return { design: task.name, ...measured.run };
+  };
   let done = 0;
   const onResult = (_task: DesignTask, last: DesignRun): void => {
     done += 1;
@@ -145,7 +157,10 @@ export async function compareDesigns(
   // The runs that have begun are finished, so that the report has them.
   const isOver = (): boolean => signal?.aborted === true;
   const runs = await runEach(tasks, run, { threads, onResult, isOver }).finally(() => pool.close());
-  return new DesignReport(names, runs);
+  return new DesignReport(names, runs, (design) => {
+    const recording = recordings.get(design);
+    return recording === undefined ? null : pictureOnPage(recording);
+  });
 }
 
 interface DesignTask {
@@ -153,13 +168,14 @@ interface DesignTask {
   readonly design: Design;
   readonly options: DesignOptions;
   readonly seed: number;
+  readonly isRecorded: boolean;
 }
 
 /** Measures one design with one seed, on any thread. */
-export async function runDesign({ name, design, options, seed }: DesignTask): Promise<DesignRun> {
+export async function runDesign({ name, design, options, seed, isRecorded }: DesignTask): Promise<Measurement> {
   const { cluster: wanted, places, load } = planOf(name, design, options);
   await using cluster = await Cluster.start({ ...wanted, simulated: { seed } });
-  return { design: name, ...(await measureDesign(cluster, places, load, seed)) };
+  return await measureDesign(cluster, places, load, { seed, isRecorded });
 }
 
 interface PlannedDesign {

@@ -8,10 +8,12 @@ import type { DesignFault, DesignRun } from '../../../src/tools/lab/designs/run.
 import { needlessElections } from '../../../src/tools/lab/designs/run.ts';
 import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
 import type { FaultReport } from '../../../src/tools/lab/faults/report.ts';
+import type { Recording } from '../../../src/tools/lab/picture/recording.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { runningOf } from '../../cluster/cluster.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { attempt } from '../attempt.ts';
+import { RunRecorder } from '../run-recorder.ts';
 import type { OwnWorkload } from '../stress/workloads/own.ts';
 import { RegionClients } from './region-clients.ts';
 
@@ -34,13 +36,19 @@ const idleMs = 1_000;
 /** How long writes are tried after a master was killed. Far masters need several seconds for an election. */
 const survivalMs = 15_000;
 
+export interface Measurement {
+  readonly run: Omit<DesignRun, 'design'>;
+  /** The time of the load, if it was to be recorded. */
+  readonly recording: Recording | null;
+}
+
 /** The cluster must have just started. Its masters are killed at the end. */
 export async function measureDesign(
   cluster: Cluster,
   places: Places,
   load: DesignLoad,
-  seed: number,
-): Promise<Omit<DesignRun, 'design'>> {
+  { seed, isRecorded }: { readonly seed: number; readonly isRecorded: boolean },
+): Promise<Measurement> {
   const [first = ''] = cluster.masters();
   await leadBy(cluster, first);
   // With slow links, each write would also have a share of the heartbeats.
@@ -54,6 +62,7 @@ export async function measureDesign(
     .subscribe(() => electedMs.push(cluster.nowMs() - startMs));
   runningOf(cluster).faults.sites = places.sites;
   await cluster.disturb(...places.links);
+  const recorder = isRecorded ? new RunRecorder(cluster) : null;
   const over = new AbortController();
   const clients = new RegionClients(cluster, places, load, new Random(seed, 'clients'), over.signal);
   const startMs = cluster.nowMs();
@@ -61,6 +70,7 @@ export async function measureDesign(
   // A wrong plan is refused at once, and its error must not wait for the end of the load.
   const refused = Promise.all(failing).then(() => new Promise<never>(() => {}));
   const measured = await Promise.race([clients.run(), refused]);
+  recorder?.close();
   over.abort();
   elections.unsubscribe();
   const faults = (await Promise.all(failing)).flatMap((report) => faultsOf(report, startMs));
@@ -68,7 +78,8 @@ export async function measureDesign(
   const isUnusable = (await attempt(() => cluster.ready())).type !== 'done' && !(await canWrite(cluster));
   const survives = isUnusable ? 0 : await killOneByOne(cluster);
   const counts = { messagesPerWrite, survives, needlessElections: needlessElections(electedMs, faults) };
-  return { seed, ...measured, ...counts, isUnusable, sites, faults };
+  const run = { seed, ...measured, ...counts, isUnusable, sites, faults };
+  return { run, recording: recorder?.recording() ?? null };
 }
 
 /** Waits until a given master leads the store. The place of the leader decides how long writes take. */

@@ -146,3 +146,19 @@ test('a site is a target of faults', async () => {
   const wrong = { steps: [{ kill: 'site mars', for: '1s' }] };
   await expect(compare({ two: bare }, { ...load, faults: wrong })).rejects.toThrow('a site among the regions');
 });
+
+test('the page has a picture of the first run of each design, with the masters by site', async () => {
+  const faults = { steps: [{ at: '500ms', kill: 'site us', for: '500ms' }] };
+  const report = await compare(
+    { two: { masters: 3, sites: ['eu', 'us'] }, three: { masters: 3 } },
+    { regions: { roundTripMs }, clients: { eu: 1 }, seeds: 2, seconds: 2, faults },
+  );
+  const pictures = report.toHtml().split('<details>').slice(1);
+  const mastersIn = (picture: string) => picture.match(/master-\d in \w+/g);
+  expect(pictures.map(mastersIn)).toEqual([
+    ['master-0 in eu', 'master-2 in eu', 'master-1 in us'],
+    ['master-0 in eu', 'master-1 in us', 'master-2 in asia'],
+  ]);
+  for (const picture of pictures) expect(picture).toContain('<title>kill master-1</title>');
+  expect(JSON.stringify(report)).not.toContain('"states"');
+});

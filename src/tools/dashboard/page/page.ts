@@ -8,7 +8,7 @@ import { listenToObjects } from './objects.ts';
 import { listenToPartition, showPartitionChoices } from './partition.ts';
 import { listenToRates } from './rates.ts';
 import { say } from './requests.ts';
-import { addHappenings, clearHappenings, drawLanes } from './timeline.ts';
+import { addHappenings, clearHappenings, drawLanes, styleLanes } from './timeline.ts';
 
 const lanesMs = 1_000;
 
@@ -76,6 +76,7 @@ byId('show-logs').addEventListener('change', ({ target }) => {
 setInterval(() => {
   if (!document.hidden) drawLanes(names());
 }, lanesMs);
+styleLanes();
 listenToMasters();
 listenToPartition();
 listenToRates();

@@ -1,19 +1,20 @@
-/** The events of the cluster, the newest first, and a chart of the store's leaders. */
+/** The events of the cluster, the newest first, and the lanes of the masters. */
+import { lanesHeight, lanesMarks, lanesWidth } from '../../lab/picture/lanes.ts';
+import { pictureStyle } from '../../lab/picture/picture.ts';
 import type { TimelineRow } from '../messages.ts';
 import { byId, element } from './dom.ts';
+import { recentRun } from './recent-run.ts';
 import { say } from './requests.ts';
 
 const rowsMax = 300;
-const spanMs = 120_000;
-const [laneHeight, labelWidth] = [22, 80];
-const svgNamespace = 'http://www.w3.org/2000/svg';
 
 let rows: TimelineRow[] = [];
 /** The difference between the clocks of the server and the browser. */
 let aheadMs = 0;
 
 export function addHappenings(added: readonly TimelineRow[], isFirst: boolean): void {
-  rows = [...rows, ...added].slice(-rowsMax);
+  // Many log entries must not push the elections out of the lanes.
+  rows = [...rows, ...added.filter(({ type }) => type !== 'log')].slice(-rowsMax);
   const latest = added.at(-1);
   if (latest !== undefined && !isFirst) aheadMs = Math.max(aheadMs, latest.wallMs - Date.now());
   const list = byId('timeline');
@@ -42,49 +43,17 @@ function lineOf(row: TimelineRow): HTMLElement {
   return element('li', { class: classOf(row) }, element('time', { datetime: date.toISOString() }, time), said);
 }
 
-/** Draws a line for each master, with bars for the times when it led and marks for its events. */
+/** Draws the roles of the masters and the faults, as the picture of any run does. */
 export function drawLanes(masters: readonly string[]): void {
-  const toMs = Date.now() + aheadMs;
-  const width = Math.max(2 * labelWidth, byId('lanes').clientWidth);
-  const x = (wallMs: number): number =>
-    labelWidth + (width - labelWidth) * Math.min(1, Math.max(0, 1 - (toMs - wallMs) / spanMs));
-  const elections = rows.filter(({ type }) => type === 'leader');
-  const shapes = masters.flatMap((master, index) => {
-    const y = index * laneHeight;
-    const middle = y + laneHeight / 2;
-    const reigns = elections.flatMap((election, at) => {
-      const [from, to] = [x(election.wallMs), x(endOf(election, elections[at + 1], toMs))];
-      if (election.about !== master || to <= labelWidth) return [];
-      return [shape('rect', { class: 'reign', x: from, y: y + 7, width: Math.max(2, to - from), height: 8 })];
-    });
-    const marks = rows
-      .filter(({ type, about, wallMs }) => type === 'event' && about.split('/')[0] === master && toMs - wallMs < spanMs)
-      .map((row) => {
-        const place = { class: `mark ${classOf(row)}`, cx: x(row.wallMs), cy: middle, r: 5 };
-        return shape('circle', place, shape('title', {}, row.text));
-      });
-    const lane = shape('line', { class: 'lane', x1: labelWidth, x2: width, y1: middle, y2: middle });
-    return [shape('text', { x: 0, y: middle + 4 }, master), lane, ...reigns, ...marks];
-  });
-  const height = masters.length * laneHeight;
-  byId('lanes').replaceChildren(shape('svg', { viewBox: `0 0 ${width} ${height}` }, ...shapes));
+  const recording = recentRun(rows, masters, Date.now() + aheadMs);
+  // The marks have all texts escaped.
+  const marks = lanesMarks(recording, recording.lastedMs);
+  byId('lanes').innerHTML = `<svg class="run" viewBox="0 0 ${lanesWidth} ${lanesHeight(recording)}">${marks}</svg>`;
 }
 
-/** The time of a leader also ends when it is killed or stopped, even if there is no new leader yet. */
-function endOf({ about, wallMs }: TimelineRow, next: TimelineRow | undefined, nowMs: number): number {
-  const fall = rows.find(
-    (row) => row.wallMs >= wallMs && row.type === 'event' && row.about === about && row.text === 'killed',
-  );
-  return Math.min(fall?.wallMs ?? nowMs, next?.wallMs ?? nowMs);
-}
-
-function shape(
-  name: string,
-  attributes: Readonly<Record<string, string | number>>,
-  ...children: readonly (Node | string)[]
-): SVGElement {
-  const made = document.createElementNS(svgNamespace, name);
-  for (const [key, value] of Object.entries(attributes)) made.setAttribute(key, String(value));
-  made.append(...children);
-  return made;
+/** The page's security policy allows no element `style`. */
+export function styleLanes(): void {
+  const sheet = new CSSStyleSheet();
+  sheet.replaceSync(pictureStyle);
+  document.adoptedStyleSheets = [sheet];
 }

@@ -23,7 +23,10 @@ const pointsMax = 150;
 /** A line is broken where no operation has succeeded for this time, or for several times its usual interval. */
 const outageMinMs = 150;
 
-export function designsPage(rows: readonly DesignRow[], runs: readonly DesignRun[]): string {
+/** Returns the HTML of the picture of a design's first run, or null if it has none. */
+export type PictureOf = (design: string) => string | null;
+
+export function designsPage(rows: readonly DesignRow[], runs: readonly DesignRun[], pictureOf: PictureOf): string {
   const regions = Object.keys(rows[0]?.latency ?? {});
   const seeds = new Set(runs.map(({ seed }) => seed)).size;
   const head = [
@@ -42,7 +45,9 @@ export function designsPage(rows: readonly DesignRow[], runs: readonly DesignRun
     .join('');
   const plots = rows.map(({ design }) => {
     const own = runs.filter((run) => run.design === design);
-    return `<h2>${escapeHtml(design)}</h2>\n${plot(design, own, lines, scale, lasted)}`;
+    const picture = pictureOf(design);
+    const details = picture === null ? '' : `\n<details><summary>The first run in detail</summary>${picture}</details>`;
+    return `<h2>${escapeHtml(design)}</h2>\n${plot(design, own, lines, scale, lasted)}${details}`;
   });
   return htmlPage(
     'Designs under the same load and the same faults',

@@ -1,7 +1,7 @@
 /** The report of a comparison of designs: a row for each of them, as values, text, CSV, JSON, or an HTML page. */
 import { alignedColumns } from '../../../base/aligned-columns.ts';
 import { type DesignRow, rowOf } from './figures.ts';
-import { designsPage } from './page.ts';
+import { designsPage, type PictureOf } from './page.ts';
 import type { DesignRun } from './run.ts';
 import { cellsOf, countText, marginText, otherColumns } from './table.ts';
 
@@ -10,7 +10,10 @@ export class DesignReport {
   /** One run for each design and seed. */
   readonly runs: readonly DesignRun[];
 
-  constructor(designs: readonly string[], runs: readonly DesignRun[]) {
+  readonly #pictureOf: PictureOf;
+
+  constructor(designs: readonly string[], runs: readonly DesignRun[], pictureOf: PictureOf = () => null) {
+    this.#pictureOf = pictureOf;
     this.designs = designs;
     this.runs = runs;
   }
@@ -61,7 +64,7 @@ ${alignedColumns([head, ...rows.map((row) => cellsOf(row))])}`;
 
   /** Returns an HTML page with plots, which needs no other file. */
   toHtml(): string {
-    return designsPage(this.rows(), this.runs);
+    return designsPage(this.rows(), this.runs, this.#pictureOf);
   }
 
   toJSON(): object {

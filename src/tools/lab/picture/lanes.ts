@@ -11,7 +11,8 @@ const axisHeight = 48;
 /** The width of a character of the labels. */
 const characterWidth = 6.8;
 
-const legend = ['leader', 'follower', 'candidate', 'paused', 'down', 'done', 'failed', 'unclear'];
+const roles = ['leader', 'follower', 'candidate', 'paused', 'down'];
+const results = ['done', 'failed', 'unclear'];
 
 export function lanesHeight({ masters, clients }: Recording): number {
   return top + (masters.length + clients.length) * laneHeight + axisHeight;
@@ -38,7 +39,7 @@ export function lanesMarks(recording: Recording, atMs: number): string {
     ...masters.map(({ states }, lane) => roleMarks(states, recording.lastedMs, middleOf(lane), x)),
     ...clients.map(({ operations }, lane) => operationMarks(operations, middleOf(masters.length + lane), x)),
     axisMarks(recording.lastedMs, bottom, x),
-    ...legend.map((name, index) => {
+    ...[...roles, ...(clients.length === 0 ? [] : results)].map((name, index) => {
       const left = labelWidth + index * 84;
       return `<rect class="${name}" x="${left}" y="${bottom + 30}" width="10" height="10"/><text class="soft" x="${left + 14}" y="${bottom + 39}">${name}</text>`;
     }),

@@ -10,11 +10,12 @@ const [blue, red, green, purple, amber] = seriesColors;
 const gap = 30;
 
 /** The variables are those of a page. An SVG by itself has the light colours. */
-const style = `
+export const pictureStyle = `
 .run text { font: 12px system-ui, sans-serif; fill: var(--ink, #1b1f24); } .run .soft { fill: var(--soft, #59636e); }
 .run .halo { paint-order: stroke; stroke: var(--ground, #fff); stroke-width: 3px; }
 .run .grid, .run .link { stroke: var(--line, #d1d9e0); stroke-width: 1.5; } .run .missing { fill: none; stroke: var(--line, #d1d9e0); }
 .run .cut { stroke: ${red}; stroke-dasharray: 2 6; } .run .disturbed { stroke: ${amber}; stroke-dasharray: 8 3; }
+.run .site { fill: ${blue}; stroke: ${blue}; opacity: .16; stroke-linecap: round; stroke-linejoin: round; }
 .run .area { fill: ${red}; fill-opacity: .14; } .run .cursor { stroke: var(--ink, #1b1f24); stroke-width: 1.5; }
 .run .leader { fill: ${blue}; } .run .follower { fill: #c3d5e3; } .run .candidate { fill: ${purple}; } .run .paused { fill: #e9dfb4; } .run .down { fill: #6e7781; }
 .run .done { fill: ${green}; } .run .failed { fill: ${red}; } .run .unclear { fill: ${amber}; } .run .disc { stroke: var(--ground, #fff); stroke-width: 3; }
@@ -31,26 +32,26 @@ export function pictureSvg(recording: Recording, atMs = tellingMoment(recording)
   const [width, height] = [lanesWidth + gap + ringSize + gap, Math.max(lanesHeight(recording), ringSize) + gap];
   const lanesTop = (height - lanesHeight(recording)) / 2;
   return `<svg xmlns="http://www.w3.org/2000/svg" class="run" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}">
-<style>${style}</style><rect width="100%" height="100%" fill="#fff"/>
+<style>${pictureStyle}</style><rect width="100%" height="100%" fill="#fff"/>
 <g transform="translate(${gap / 2} ${lanesTop})">${lanesMarks(recording, atMs)}</g>
 <g transform="translate(${lanesWidth + gap} ${(height - ringSize) / 2})">${ringMarks(recording, atMs)}</g>
 </svg>
 `;
 }
 
-/** Returns the HTML of the picture with its controls. `player` is the script that moves it. */
+/** Returns the HTML of the picture with its controls. `player` is the script that moves it. A page can have several. */
 export function pictureHtml(recording: Recording, player: string, atMs = tellingMoment(recording)): string {
   const data = JSON.stringify(recording).replaceAll('<', '\\u003c');
   const speeds = [0.02, 0.1, 1, 10].map(
     (speed) => `<option${speed === 0.1 ? ' selected' : ''} value="${speed}">${speed} ×</option>`,
   );
-  return `<style>${style}${pageStyle}</style>
+  return `<div><style>${pictureStyle}${pageStyle}</style>
 <div class="picture">
-<div class="plot"><svg id="lanes" class="run" viewBox="0 0 ${lanesWidth} ${lanesHeight(recording)}" role="img" aria-label="The roles of masters and the operations of clients over time">${lanesMarks(recording, atMs)}</svg></div>
-<svg id="ring" class="run ring" viewBox="0 0 ${ringSize} ${ringSize}" role="img" aria-label="The cluster at the chosen moment">${ringMarks(recording, atMs)}</svg>
+<div class="plot"><svg class="run" viewBox="0 0 ${lanesWidth} ${lanesHeight(recording)}" role="img" aria-label="The roles of masters and the operations of clients over time">${lanesMarks(recording, atMs)}</svg></div>
+<svg class="run ring" viewBox="0 0 ${ringSize} ${ringSize}" role="img" aria-label="The cluster at the chosen moment">${ringMarks(recording, atMs)}</svg>
 </div>
-<div class="player"><button id="play" type="button">Play</button><input id="moment" type="range" min="0" max="${Math.ceil(recording.lastedMs)}" step="1" value="${Math.round(atMs)}" aria-label="The moment, in milliseconds"><select id="speed" aria-label="Speed">${speeds.join('')}</select><button id="save" type="button">Save as SVG</button></div>
+<div class="player"><button class="play" type="button">Play</button><input type="range" min="0" max="${Math.ceil(recording.lastedMs)}" step="1" value="${Math.round(atMs)}" aria-label="The moment, in milliseconds"><select aria-label="Speed">${speeds.join('')}</select><button class="save" type="button">Save as SVG</button></div>
 <p class="note">Dotted links are cut, and dashed ones are slow or lossy. Dots are messages, each shown for 20 ms: blue with entries, purple about votes. The squares are the newest entries of each log: green if committed, amber if not yet.</p>
-<script id="recording" type="application/json">${data}</script>
-<script>${player}</script>`;
+<script class="recording" type="application/json">${data}</script>
+<script>${player}</script></div>`;
 }

@@ -85,11 +85,13 @@ export class RecordingBuilder {
     if (fault !== undefined) this.#faults[index] = { ...fault, untilMs: atMs };
   }
 
-  recording(lastedMs: number): Recording {
+  /** `sites` has the members of each site. */
+  recording(lastedMs: number, sites: ReadonlyMap<string, readonly string[]> = new Map()): Recording {
+    const places = new Map([...sites].flatMap(([site, members]) => members.map((name) => [name, { site }] as const)));
     const clients = Array.from(this.#clients, ([name, operations]) => ({ name, operations }));
     return {
       lastedMs: Math.max(1, lastedMs),
-      masters: Array.from(this.#masters, ([name, states]) => ({ name, states })),
+      masters: Array.from(this.#masters, ([name, states]) => ({ name, ...places.get(name), states })),
       clients: clients.toSorted((one, other) => one.name.localeCompare(other.name, 'en', { numeric: true })),
       faults: this.#faults.map((fault) => ({ ...fault, untilMs: Math.min(fault.untilMs, lastedMs) })),
       links: this.#links,

@@ -37,9 +37,16 @@ export interface LinkState {
 /** A message between the stores of two masters. `carries` is 1 for entries or a snapshot, 2 for votes, else 0. */
 export type StoreMessage = readonly [atMs: number, from: number, to: number, carries: 0 | 1 | 2];
 
+export interface RecordedMaster {
+  readonly name: string;
+  /** Absent if the cluster has no sites. */
+  readonly site?: string;
+  readonly states: readonly MasterState[];
+}
+
 export interface Recording {
   readonly lastedMs: number;
-  readonly masters: readonly { readonly name: string; readonly states: readonly MasterState[] }[];
+  readonly masters: readonly RecordedMaster[];
   readonly clients: readonly { readonly name: string; readonly operations: readonly ClientOperation[] }[];
   readonly faults: readonly FaultArea[];
   readonly links: readonly LinkState[];

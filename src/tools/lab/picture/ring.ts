@@ -1,7 +1,10 @@
-/** Draws the cluster at one moment: the masters in a ring, their links, the messages on them, and the ends of logs. */
+/**
+ * Draws the cluster at one moment: the masters in a ring and by site, their links, the messages on them, and the ends
+ * of logs.
+ */
 
 import { escapeHtml } from '../page/html.ts';
-import type { LinkState, MasterState, Recording } from './recording.ts';
+import type { LinkState, MasterState, RecordedMaster, Recording } from './recording.ts';
 import { countUntil, stateAt } from './recording.ts';
 
 export const ringSize = 380;
@@ -17,7 +20,20 @@ type Point = readonly [x: number, y: number];
 export function ringMarks({ masters, links, messages }: Recording, atMs: number): string {
   const states = masters.map((master) => stateAt(master.states, atMs));
   const present = masters.flatMap((_, index) => ((states[index]?.role ?? 'absent') === 'absent' ? [] : [index]));
-  const places = new Map(present.map((master, index) => [master, placeInRing(index, present.length)]));
+  const bySite = [...new Set(present.map((index) => masters[index]?.site))].map((site) => ({
+    site,
+    members: present.filter((index) => masters[index]?.site === site),
+  }));
+  const inOrder = bySite.flatMap(({ members }) => members);
+  const places = new Map(inOrder.map((master, index) => [master, placeInRing(index, present.length)]));
+  const sites = bySite.map(({ site, members }) =>
+    site === undefined
+      ? ''
+      : siteMarks(
+          site,
+          members.map((master) => places.get(master) as Point),
+        ),
+  );
   const { cut = [], disturbed = [] } = stateAt(links, atMs) ?? {};
   const has = (pairs: LinkState['cut'], from: number, to: number): boolean =>
     pairs.some(([one, other]) => one === from && other === to);
@@ -38,9 +54,9 @@ export function ringMarks({ masters, links, messages }: Recording, atMs: number)
   });
   const newest = Math.max(0, ...states.map((state) => state?.lastIndex ?? 0));
   const discs = [...places].map(([index, place]) =>
-    masterMarks(masters[index]?.name ?? '', states[index] as MasterState, place, newest),
+    masterMarks(masters[index] as RecordedMaster, states[index] as MasterState, place, newest),
   );
-  return [`<text x="0" y="14">${(atMs / 1_000).toFixed(3)} s</text>`, ...lines, ...dots, ...discs].join('');
+  return [`<text x="0" y="14">${(atMs / 1_000).toFixed(3)} s</text>`, ...sites, ...lines, ...dots, ...discs].join('');
 }
 
 function placeInRing(index: number, count: number): Point {
@@ -49,13 +65,20 @@ function placeInRing(index: number, count: number): Point {
   return [Math.round(ringSize / 2 + radius * Math.sin(angle)), Math.round(ringSize / 2 - radius * Math.cos(angle))];
 }
 
+/** A site is an area behind its masters, which are neighbours in the ring. */
+function siteMarks(site: string, places: readonly Point[]): string {
+  // A polygon needs two points, also for one master.
+  const points = [places[0], ...places].join(' ');
+  return `<polygon class="site" points="${points}" stroke-width="${2 * masterRadius + 14}"><title>${escapeHtml(site)}</title></polygon>`;
+}
+
 /** The name and the log are on the outer side of a master. */
-function masterMarks(name: string, state: MasterState, [x, y]: Point, newest: number): string {
+function masterMarks({ name, site }: RecordedMaster, state: MasterState, [x, y]: Point, newest: number): string {
   const { role, term, lastIndex, commit = 0 } = state;
   const disc = `<circle class="${role} disc" cx="${x}" cy="${y}" r="${masterRadius}"><title>${role}, term ${term}</title></circle>`;
   const inner = `<text class="on-${role}" x="${x}" y="${y + 4}" text-anchor="middle">${role === 'down' ? role : `term ${term}`}</text>`;
   const first = y < ringSize / 2 ? y - masterRadius - 34 : y + masterRadius + 14;
-  const head = `<text class="halo" x="${x}" y="${first}" text-anchor="middle">${escapeHtml(name)}${role === 'leader' ? ' leads' : ''}</text>`;
+  const head = `<text class="halo" x="${x}" y="${first}" text-anchor="middle">${escapeHtml(site === undefined ? name : `${name} in ${site}`)}${role === 'leader' ? ' leads' : ''}</text>`;
   if (lastIndex === undefined) return `${disc}${inner}${head}`;
   // All logs show the same positions, so that one sees which of them are behind.
   const entries = Array.from({ length: entriesShown }, (_, place) => {
