@@ -10,7 +10,7 @@ import type { Why } from '../../src/tools/why/why.ts';
 import { entryNames } from '../cluster/folder/access.ts';
 import { removeDataFolder } from '../cluster/folder/data-folder.ts';
 import { removeFromFile } from '../cluster/folder/kubeconfig-file.ts';
-import { isProcessRunning, type ProcessIdentity } from '../cluster/folder/process-identity.ts';
+import { isProcessRunning, type ProcessIdentity, signalProcess } from '../cluster/folder/process-identity.ts';
 import { flagsOfToken } from '../cluster/machines/join-token.ts';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
 import { CommandError } from './command-error.ts';
@@ -118,7 +118,7 @@ export async function control(
   const record = await mustRead(home, name);
   const summary = home.summaryOf(name, record);
   if (command.type === 'stop' && record.starting !== undefined && summary.state === 'starting') {
-    await endStart(name, record.starting, terminal);
+    if (!(await endStart(name, record.starting, terminal))) return 1;
     printResult(terminal, output, `the start of cluster ${name} was cancelled`, { name, ok: true, command });
     return 0;
   }
@@ -158,14 +158,15 @@ export async function deleteCluster(
 
 const lostNote = 'its objects are lost; use --data-dir next time to keep them';
 
-/** Ends the process of a cluster that is still starting, by force if it does not react. */
-async function endStart(name: string, starting: ProcessIdentity, terminal: Terminal): Promise<void> {
-  process.kill(starting.pid, 'SIGTERM');
-  await awaitEnd(name, starting).catch(async (error: Error) => {
-    terminal.warn(`${error.message}; killing process ${starting.pid}`);
-    process.kill(starting.pid, 'SIGKILL');
+/** Ends the process of a cluster that is still starting, by force if it does not react. Returns true if it ended. */
+async function endStart(name: string, starting: ProcessIdentity, terminal: Terminal): Promise<boolean> {
+  try {
+    if (!signalProcess(starting, 'SIGTERM')) return hasEnded(name, starting, terminal);
     await awaitEnd(name, starting);
-  });
+    return true;
+  } catch (error) {
+    return await kill(name, starting, (error as Error).message, terminal);
+  }
 }
 
 /** Stops a cluster. Kills its process if it does not answer. */
@@ -174,10 +175,25 @@ async function end(name: string, running: Running, terminal: Terminal): Promise<
     await send(name, running, { type: 'stop' });
     await awaitEnd(name, running.process);
   } catch (error) {
-    terminal.warn(`${(error as Error).message}; killing process ${running.process.pid}`);
-    process.kill(running.process.pid, 'SIGKILL');
-    await awaitEnd(name, running.process);
+    await kill(name, running.process, (error as Error).message, terminal);
   }
+}
+
+/** Returns whether the process has ended. */
+async function kill(name: string, identity: ProcessIdentity, reason: string, terminal: Terminal): Promise<boolean> {
+  if (!signalProcess(identity, 'SIGKILL')) return hasEnded(name, identity, terminal);
+  terminal.warn(`${reason}; killing process ${identity.pid}`);
+  await awaitEnd(name, identity);
+  return true;
+}
+
+/** For a process that got no signal. Warns if one with its id runs. */
+function hasEnded(name: string, identity: ProcessIdentity, terminal: Terminal): boolean {
+  if (!isProcessRunning(identity)) return true;
+  terminal.warn(
+    `process ${identity.pid} is left alone, because it may be another program by now; if it is cluster ${name}, end it yourself`,
+  );
+  return false;
 }
 
 export async function mustRead(home: Home, name: string): Promise<ClusterRecord> {

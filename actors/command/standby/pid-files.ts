@@ -5,7 +5,12 @@
  */
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, unlinkSync, watch, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isProcessRunning, ownProcess, type ProcessIdentity } from '../../cluster/folder/process-identity.ts';
+import {
+  isProcessRunning,
+  ownProcess,
+  type ProcessIdentity,
+  signalProcess,
+} from '../../cluster/folder/process-identity.ts';
 
 export interface PidFile {
   /** The name of the file, without its ending. */
@@ -45,12 +50,8 @@ function readNotice(path: string): PidFile | null {
 /** Tells a waiting process to end. Returns false if a command or a test has taken it in the meantime. */
 export function stopWaiting(folder: string, notice: PidFile): boolean {
   if (!remove(folder, notice)) return false;
-  try {
-    // A process that was stopped by a signal must run to end.
-    if (isProcessRunning(notice.process)) process.kill(notice.process.pid, 'SIGCONT');
-  } catch {
-    // It has ended already.
-  }
+  // A process that was stopped by a signal must run to end.
+  signalProcess(notice.process, 'SIGCONT');
   return true;
 }
 
