@@ -128,7 +128,8 @@ test('time stands still for a program with a subscription while it does somethin
   expect(await run('test/programs/observed-time.ts')).toBe('');
 });
 
-test.each(programs)('%s: program %i runs', async (page, index, code) => {
+// One of the programs gives its search five minutes.
+test.each(programs)('%s: program %i runs', { timeout: 360_000 }, async (page, index, code) => {
   const source = join(folder, `${page.replace(/\W/g, '-')}-${index}.ts`);
   writeFileSync(source, code);
   expect(await run(source)).toBe('');
