@@ -1,15 +1,13 @@
 /** Finds and runs the real clients. `PEERS` names the folder in which .ci/peers has installed them. */
 import { execFile } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { findProgram } from '../installed.ts';
 
 /** Returns the folder of a client, or null if it is not installed. In CI, a missing client is an error. */
 export function findClient(name: 'python' | 'java' | 'helm'): string | null {
-  const { PEERS: peers, CI: ci } = process.env;
-  if (peers !== undefined && existsSync(join(peers, name, 'bin', name))) return join(peers, name);
-  if (ci === 'true') throw new Error(`${name} is missing: run export PEERS=$(.ci/peers)`);
-  return null;
+  const folder = resolve(process.env['PEERS'] ?? '/PEERS', name);
+  return findProgram(join(folder, 'bin', name), 'export PEERS=$(.ci/peers)') === null ? null : folder;
 }
 
 /** Runs a program in this folder, and resolves with the lines of its output. Rejects if it fails. */

@@ -1,7 +1,8 @@
 /** Finds the kubectl binaries of this machine: the one in PATH, and other versions in the folder to which it links. */
 import { execFileSync } from 'node:child_process';
-import { accessSync, constants, readdirSync, realpathSync } from 'node:fs';
-import { delimiter, dirname, join } from 'node:path';
+import { readdirSync, realpathSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { findPackaged } from '../installed.ts';
 
 export interface Binary {
   readonly path: string;
@@ -11,22 +12,9 @@ export interface Binary {
 
 const minorMin = 28;
 
-function onPath(): string | null {
-  for (const folder of (process.env['PATH'] ?? '').split(delimiter)) {
-    const path = join(folder, 'kubectl');
-    try {
-      accessSync(path, constants.X_OK);
-      return path;
-    } catch {
-      // Not in this folder.
-    }
-  }
-  return null;
-}
-
 /** All versions from 1.28 on, the newest last; none where there is no kubectl. */
 export function kubectlBinaries(): Binary[] {
-  const path = onPath();
+  const path = findPackaged('kubectl', 'kubernetes-client');
   if (path === null) return [];
   const folder = dirname(realpathSync(path));
   const beside = readdirSync(folder).flatMap((name): Binary[] => {

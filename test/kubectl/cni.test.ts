@@ -7,9 +7,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Cluster } from '../../actors/cluster/index.ts';
-import { obstacleToContainers } from '../../actors/io/linux/node-namespaces.ts';
-import { isAlone } from './alone.ts';
+import { findPackaged } from '../installed.ts';
 import { type Binary, kubectlBinaries } from './binaries.ts';
+import { containerObstacle } from './container-obstacle.ts';
 import { ImageRoot, missingPackages } from './debian-images.ts';
 import { Kubectl } from './kubectl.ts';
 
@@ -17,10 +17,9 @@ const binary = kubectlBinaries().at(-1);
 
 /** Returns why the tests cannot run here, or null. */
 function obstacle(): string | null {
-  if (!isAlone()) return 'they need a network namespace without other networks: use .ci/alone';
-  if (!existsSync('/usr/lib/cni/bridge')) return 'run "apt-get install containernetworking-plugins"';
+  if (findPackaged('/usr/lib/cni/bridge', 'containernetworking-plugins') === null) return 'they need CNI plugins';
   if (binary === undefined) return 'they need kubectl';
-  return missingPackages() ?? obstacleToContainers();
+  return missingPackages() ?? containerObstacle();
 }
 
 const skipped = obstacle();

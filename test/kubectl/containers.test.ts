@@ -10,13 +10,12 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { buildFolder } from '../../actors/cluster/api/image-archives.ts';
 import { registryOwner } from '../../actors/cluster/folder/access.ts';
 import { Cluster } from '../../actors/cluster/index.ts';
-import { obstacleToContainers } from '../../actors/io/linux/node-namespaces.ts';
-import { isAlone } from './alone.ts';
+import { findPackaged } from '../installed.ts';
 import { type Binary, kubectlBinaries } from './binaries.ts';
-import { ImageRoot, redis } from './debian-images.ts';
+import { containerObstacle } from './container-obstacle.ts';
+import { busybox, ImageRoot, redis } from './debian-images.ts';
 import { Kubectl } from './kubectl.ts';
 
-const busybox = ['/usr/bin/busybox', '/bin/busybox'].find((path) => existsSync(path));
 const binary = kubectlBinaries().at(-1);
 const tools = [
   'sh',
@@ -40,10 +39,9 @@ const tools = [
 
 /** Returns why the tests cannot run here, or null. */
 function obstacle(): string | null {
-  if (!isAlone()) return 'they need a network namespace without other networks: use .ci/alone';
   if (busybox === undefined) return 'they need busybox: run "apt-get install busybox-static"';
   if (binary === undefined) return 'they need kubectl';
-  return obstacleToContainers();
+  return containerObstacle();
 }
 
 const skipped = obstacle();
@@ -325,19 +323,22 @@ spec:
     await expect.poll(() => eventsOf('armed')).toContain('Cannot enforce AppArmor: ');
   });
 
-  test.skipIf(!existsSync(redis))('redis from its Debian package serves other pods', async () => {
-    using root = new ImageRoot();
-    root.program(redis, '/usr/bin/redis-server').program('/usr/bin/redis-cli');
-    const entrypoint = ['redis-server', '--protected-mode', 'no', '--save', ''];
-    const { image } = await cluster.pushImage('test/redis:1', { directory: root.folder, entrypoint });
-    await kubectl.ok(`run redis --image=${image} --port=6379 --expose`);
-    await cluster.waitFor('pod/redis', 'Ready');
-    await expect
-      .poll(() => kubectl.run('exec redis -- redis-cli -h redis incr visits'), { timeout: 20_000 })
-      .toMatchObject({
-        stdout: '1\n',
-      });
-  });
+  test.skipIf(findPackaged(redis, 'redis-tools') === null)(
+    'redis from its Debian package serves other pods',
+    async () => {
+      using root = new ImageRoot();
+      root.program(redis, '/usr/bin/redis-server').program('/usr/bin/redis-cli');
+      const entrypoint = ['redis-server', '--protected-mode', 'no', '--save', ''];
+      const { image } = await cluster.pushImage('test/redis:1', { directory: root.folder, entrypoint });
+      await kubectl.ok(`run redis --image=${image} --port=6379 --expose`);
+      await cluster.waitFor('pod/redis', 'Ready');
+      await expect
+        .poll(() => kubectl.run('exec redis -- redis-cli -h redis incr visits'), { timeout: 20_000 })
+        .toMatchObject({
+          stdout: '1\n',
+        });
+    },
+  );
 
   test('a container that handles SIGTERM ends in its own time', async () => {
     const log = kubectl.start('logs -f box');

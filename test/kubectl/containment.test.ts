@@ -22,23 +22,21 @@ import { registryOwner } from '../../actors/cluster/folder/access.ts';
 import { Cluster } from '../../actors/cluster/index.ts';
 import { packLayer } from '../../actors/io/images/image-archive.ts';
 import { pushLayers } from '../../actors/io/images/image-push.ts';
-import { obstacleToContainers } from '../../actors/io/linux/node-namespaces.ts';
 import { configBytes } from '../../src/node/images/push-flow.ts';
 import { type ImageReference, parseReference } from '../../src/node/images/reference.ts';
-import { isAlone } from './alone.ts';
 import { type Binary, kubectlBinaries } from './binaries.ts';
+import { containerObstacle } from './container-obstacle.ts';
+import { busybox } from './debian-images.ts';
 import { Kubectl } from './kubectl.ts';
 
-const busybox = ['/usr/bin/busybox', '/bin/busybox'].find((path) => existsSync(path));
 const binary = kubectlBinaries().at(-1);
 const tools = ['cat', 'echo', 'id', 'ln', 'ls', 'sh', 'sleep', 'touch', 'truncate'];
 
 /** Returns why the tests cannot run here, or null. */
 function obstacle(): string | null {
-  if (!isAlone()) return 'they need a network namespace without other networks: use .ci/alone';
   if (busybox === undefined) return 'they need busybox: run "apt-get install busybox-static"';
   if (binary === undefined) return 'they need kubectl';
-  return obstacleToContainers();
+  return containerObstacle();
 }
 
 const skipped = obstacle();

@@ -6,7 +6,6 @@ import { execFileSync } from 'node:child_process';
 import {
   chmodSync,
   copyFileSync,
-  existsSync,
   mkdirSync,
   mkdtempSync,
   realpathSync,
@@ -17,19 +16,20 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Cluster } from '../../actors/cluster/index.ts';
+import { findPackaged } from '../installed.ts';
 
 /** Debian's package `redis-tools` has the server under this name. */
 export const redis = '/usr/bin/redis-check-rdb';
 const nginx = '/usr/sbin/nginx';
 const setpriv = '/usr/bin/setpriv';
-const busybox = ['/usr/bin/busybox', '/bin/busybox'].find((path) => existsSync(path));
+export const busybox = findPackaged('busybox', 'busybox-static') ?? undefined;
 
 /** Returns the packages that are missing for the images, or null. */
 export function missingPackages(): string | null {
   const missing = [
     ...(busybox === undefined ? ['busybox-static'] : []),
-    ...(existsSync(nginx) ? [] : ['nginx']),
-    ...(existsSync(redis) ? [] : ['redis-tools']),
+    ...(findPackaged(nginx, 'nginx') === null ? ['nginx'] : []),
+    ...(findPackaged(redis, 'redis-tools') === null ? ['redis-tools'] : []),
   ];
   return missing.length === 0 ? null : `run "apt-get install ${missing.join(' ')}"`;
 }

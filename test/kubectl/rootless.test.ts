@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { kubectlBinaries } from './binaries.ts';
+import { hasContainerPrograms } from './container-obstacle.ts';
 import { ImageRoot, missingPackages } from './debian-images.ts';
 
 const command = resolve('dist/command.js');
@@ -18,7 +19,7 @@ const inside = [...asUser, 'unshare', '--user', '--map-root-user', '--net', '--m
 
 /** Returns why the test cannot run here, or null. */
 function obstacle(): string | null {
-  if (process.platform !== 'linux' || !existsSync('/usr/sbin/runc')) return 'it needs Linux and runc';
+  if (process.platform !== 'linux' || !hasContainerPrograms()) return 'it needs Linux and runc';
   if (binary === undefined) return 'it needs kubectl';
   const probe = spawnSync('env', [...inside, 'test', '-r', command], { encoding: 'utf8' });
   return probe.status === 0 ? missingPackages() : 'this machine allows no user namespaces, or hides this folder';

@@ -1,5 +1,5 @@
 /** A real etcd of one or more members on this machine, for tests of clusters that have their data there. */
-import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -7,14 +7,12 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { makeCertificates, makeClientCertificate } from '../../actors/cluster/folder/certificates.ts';
 import { freePort } from '../free-port.ts';
+import { findPackaged } from '../installed.ts';
 
 const environment = { ...process.env, ETCDCTL_API: '3' };
 
 /** Whether this machine has the programs `etcd` and `etcdctl`. */
-export const hasEtcd = ['etcd --version', 'etcdctl version'].every((line) => {
-  const [program = '', argument = ''] = line.split(' ');
-  return spawnSync(program, [argument], { env: environment }).status === 0;
-});
+export const hasEtcd = [findPackaged('etcd', 'etcd-server'), findPackaged('etcdctl', 'etcd-client')].every(Boolean);
 
 if (!hasEtcd) process.stderr.write('skipped: tests with a real etcd need the programs etcd and etcdctl\n');
 

@@ -27,9 +27,10 @@ import {
 } from '../../src/store/etcd/lease-messages.ts';
 import { plainResponse, putRequest, putResponse, rangeRequest, rangeResponse } from '../../src/store/etcd/messages.ts';
 import { type WatchResponse, watchRequest, watchResponse } from '../../src/store/etcd/watch-messages.ts';
+import { findPackaged } from '../installed.ts';
 import { EtcdClient } from './etcd-client.ts';
 
-const hasEtcdctl = spawnSync('etcdctl', ['version'], { env: { ...process.env, ETCDCTL_API: '3' } }).status === 0;
+const hasEtcdctl = findPackaged('etcdctl', 'etcd-client') !== null;
 
 let cluster: Cluster;
 let access: EtcdAccess;

@@ -5,10 +5,10 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterEach, expect, test } from 'vitest';
-import { NodeNamespaces, obstacleToContainers } from '../../actors/io/linux/node-namespaces.ts';
+import { NodeNamespaces } from '../../actors/io/linux/node-namespaces.ts';
 import { PacketRules } from '../../actors/io/linux/packet-rules.ts';
 import type { ConnectionRules } from '../../src/runtime/ports/connection-rules.ts';
-import { isAlone } from '../kubectl/alone.ts';
+import { containerObstacle } from '../kubectl/container-obstacle.ts';
 
 const run = promisify(execFile);
 let node: NodeNamespaces | undefined;
@@ -19,7 +19,7 @@ afterEach(() => {
   node?.close();
 });
 
-test.skipIf(!isAlone() || obstacleToContainers() !== null)(
+test.skipIf(containerObstacle() !== null)(
   'a policy that nft refuses closes its own pod, and the others have theirs',
   async () => {
     const namespaces = await NodeNamespaces.create();
