@@ -2,7 +2,7 @@
  * Linux containers in a network of Debian's CNI plugins: a bridge and the links of `ptp`. They need root, runc, the
  * plugins, and a network namespace without other networks, as `.ci/alone` makes one.
  */
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';

@@ -2,7 +2,7 @@
  * Real Linux containers with kubectl, from images of Debian's static busybox. They need root, runc, and a network
  * namespace without other networks, as `.ci/alone` makes one.
  */
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

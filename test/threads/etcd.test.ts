@@ -1,5 +1,5 @@
 /** The API of etcd, as its own command and a plain gRPC client see it, also while the leader is killed. */
-import { execFile, spawn, spawnSync } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
