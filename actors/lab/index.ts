@@ -45,24 +45,24 @@ export type { MeterReading, OutcomeFigures, OutcomeKind } from '../../src/tools/
 export type { Finding, SlowMaster, StressVerdict, WorkloadFigures } from '../../src/tools/lab/stress/verdict.ts';
 export type { TimelineEntry } from '../../src/tools/lab/timeline/entry.ts';
 export { type ClientNodeConfig, kubeConfigFor } from './client-node/kube-config.ts';
-export { compare } from './compare.ts';
 export type { Controller, ControllerContext } from './crashes/controller-run.ts';
 export type { CrashModuleOptions, CrashOptions, CrashProgress } from './crashes/options.ts';
-export type { Design, DesignOptions, DesignProgress } from './designs/compare-designs.ts';
-export { type SweepValues, sweep } from './designs/sweep.ts';
 export { exploreCrashes } from './explore-crashes.ts';
+export { type FuzzOptions, type FuzzOptions as HuntOptions, fuzz, fuzz as hunt } from './fuzz/fuzz.ts';
+export { builtInInvariants } from './invariants/built-in.ts';
+export { type KeyChange, keys$ } from './invariants/feed.ts';
+export { leaders$, type ObjectsSeen, objects$ } from './invariants/streams.ts';
+export { type InvariantWatch, type Violation, watchInvariants } from './invariants/watch-invariants.ts';
+export { compare } from './measurements/compare.ts';
+export type { Design, DesignOptions, DesignProgress } from './measurements/compare-designs.ts';
 export {
   type ComparisonOptions,
   type FailoverOptions,
   type FailoverProgress,
   measureFailover,
   type Setup,
-} from './failover/measure-failover.ts';
-export { type FuzzOptions, type FuzzOptions as HuntOptions, fuzz, fuzz as hunt } from './fuzz/fuzz.ts';
-export { builtInInvariants } from './invariants/built-in.ts';
-export { type KeyChange, keys$ } from './invariants/feed.ts';
-export { leaders$, type ObjectsSeen, objects$ } from './invariants/streams.ts';
-export { type InvariantWatch, type Violation, watchInvariants } from './invariants/watch-invariants.ts';
+} from './measurements/measure-failover.ts';
+export { type SweepValues, sweep } from './measurements/sweep.ts';
 export type { ProgramCrashOptions, ProgramModuleOptions } from './programs/options.ts';
 export type { ScenarioStep } from './programs/scenario.ts';
 export { Run, replay, replay as again } from './replay/replay.ts';

@@ -12,6 +12,7 @@ import { controllerSubject } from '../crashes/controller-subject.ts';
 import { programSubject } from '../programs/program-subject.ts';
 import { workloadsSubject } from '../stress/workloads-subject.ts';
 import type { SubjectResult, TrialSubject } from '../subject.ts';
+import { measurementSubject } from '../subject.ts';
 
 export interface TrialResult extends SubjectResult {
   /** The digest of all messages between threads. Null on real threads. */
@@ -32,6 +33,7 @@ const subjects: Readonly<Record<Trial['subject'], (trial: Trial) => Promise<Tria
   workloads: workloadsSubject,
   controller: controllerSubject,
   program: programSubject,
+  measurement: measurementSubject,
 };
 
 /** Rejects with ClusterOptionsError for invalid options, and with FaultPlanError for an invalid plan. */

@@ -22,6 +22,11 @@ test('phases follow each other, no request to a Service is lost, and equal seeds
     expect(phases.elected).toBeLessThan(fault === 'kill' ? 100 : 1_000);
   }
   expect(again.toCsv()).toBe(report.toCsv());
+  const pictures = report.toHtml().split('<h3>').slice(1);
+  expect(
+    pictures.map((picture) => /<rect class="(down|paused|area)" x="[\d.]+" y="\d+" width="\d{3}/.exec(picture)?.[1]),
+  ).toEqual(['down', 'paused', 'area']);
+  for (const picture of pictures) expect(picture).toMatch(/leader, term \d.*<title>the pod has a node after /s);
 });
 
 test('a lone master is started again, and nobody else notices', async () => {

@@ -4,6 +4,7 @@
  */
 
 import { must } from '../../../base/assert.ts';
+import type { PictureOf } from '../page/html.ts';
 import { escapeHtml, htmlPage, htmlTable, seriesColors } from '../page/html.ts';
 import { durationText, type TimeScale, timeScale } from '../page/time-scale.ts';
 import { quantile } from '../statistics.ts';
@@ -22,9 +23,6 @@ const right = 20;
 const pointsMax = 150;
 /** A line is broken where no operation has succeeded for this time, or for several times its usual interval. */
 const outageMinMs = 150;
-
-/** Returns the HTML of the picture of a design's first run, or null if it has none. */
-export type PictureOf = (design: string) => string | null;
 
 export function designsPage(rows: readonly DesignRow[], runs: readonly DesignRun[], pictureOf: PictureOf): string {
   const regions = Object.keys(rows[0]?.latency ?? {});

@@ -1,7 +1,9 @@
 /** The report of a comparison of designs: a row for each of them, as values, text, CSV, JSON, or an HTML page. */
+
 import { alignedColumns } from '../../../base/aligned-columns.ts';
+import type { PictureOf } from '../page/html.ts';
 import { type DesignRow, rowOf } from './figures.ts';
-import { designsPage, type PictureOf } from './page.ts';
+import { designsPage } from './page.ts';
 import type { DesignRun } from './run.ts';
 import { cellsOf, countText, marginText, otherColumns } from './table.ts';
 

@@ -14,7 +14,7 @@ export type TrialStep = FaultStep | MessageChange | RequestFault;
 export interface Trial {
   /** The seed of the simulation and of the plan. Null for a cluster on real threads. */
   readonly seed: number | null;
-  readonly subject: 'workloads' | 'controller' | 'program';
+  readonly subject: 'workloads' | 'controller' | 'program' | 'measurement';
   /** The file with further options, because they contain functions. Null if there is none. */
   readonly module: string | null;
   /**

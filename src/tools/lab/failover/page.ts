@@ -1,19 +1,10 @@
-/**
- * Draws a report of failovers: a plot for each fault, with the times of all rounds by phase. Shaded areas show when
- * each phase is due according to the timings.
- */
-import { must } from '../../../base/assert.ts';
-import { escapeHtml, htmlPage, htmlTable, seriesColors } from '../page/html.ts';
-import { durationText, type TimeScale, timeScale } from '../page/time-scale.ts';
+/** The page of a report of failovers: for each fault, the times of the phases and the picture of the first rounds. */
+import { escapeHtml, htmlPage, htmlTable, type PictureOf } from '../page/html.ts';
+import { durationText } from '../page/time-scale.ts';
+import type { Recording } from '../picture/recording.ts';
 import type { FailoverResults, FailoverRow, FailoverSetup } from './results.ts';
-import { type FailoverFault, type FailoverPhase, failoverPhaseNames, failoverPhases } from './round.ts';
+import { type FailoverFault, type FailoverRound, failoverPhaseNames, failoverPhases } from './round.ts';
 import { windowOf } from './windows.ts';
-
-const width = 900;
-const labelWidth = 290;
-const rowHeight = 14;
-const phaseGap = 14;
-const axisHeight = 22;
 
 const faultTitles: Readonly<Record<FailoverFault, string>> = {
   kill: 'The leading master is killed',
@@ -21,12 +12,9 @@ const faultTitles: Readonly<Record<FailoverFault, string>> = {
   partition: 'The leading master is disconnected from the others',
 };
 
-export function failoverPage(report: FailoverResults): string {
+/** `pictureOf` takes a fault and the name of a set-up, such as `kill 3 masters`. */
+export function failoverPage(report: FailoverResults, pictureOf: PictureOf): string {
   const faults = [...new Set(report.rounds.map(({ fault }) => fault))];
-  const names = report.setups.map(({ name }) => name);
-  const key = names
-    .map((name, index) => `<span><i style="background:${colorOf(index)}"></i>${escapeHtml(name)}</span>`)
-    .join('');
   const traffic = report
     .traffic()
     .map(({ fault, setup, sent, failed, longestGapMs }) => [
@@ -38,94 +26,50 @@ export function failoverPage(report: FailoverResults): string {
     ]);
   return htmlPage(
     'Failovers of the leading master',
-    `<p class="note">Time from the fault to the end of each phase. Each dot is one round, and the line is the median. The scale is logarithmic. The shaded areas show when each phase is expected according to the configured timings.</p>
-<p class="key">${key}</p>
-${faults.map((fault) => section(report, fault)).join('\n')}
+    `<p class="note">Time from the fault to the end of each phase. The expected times follow from the configured timings. Controllers and scheduler wait only if the lost master led them.</p>
+${faults.map((fault) => section(report, fault, pictureOf)).join('\n')}
 <h2>Requests to a Service during the failovers</h2>
 ${htmlTable(['Fault', 'Set-up', 'Sent', 'Failed', 'Longest time without an answer'], traffic)}`,
   );
 }
 
-function section(report: FailoverResults, fault: FailoverFault): string {
+/** Gives each phase of a round a lane, in place of the clients that have measured it. */
+export function withPhases(recording: Recording, faultAtMs: number, phases: FailoverRound['phases']): Recording {
+  const clients = failoverPhaseNames.flatMap((name) => {
+    const tookMs = phases[name];
+    if (tookMs === null) return [];
+    const text = `${failoverPhases[name]} after ${durationText(tookMs)}`;
+    const operation = { atMs: faultAtMs, untilMs: faultAtMs + tookMs, text, result: 'done' } as const;
+    return [{ name: `until ${name}`, operations: [operation] }];
+  });
+  return { ...recording, clients };
+}
+
+function section(report: FailoverResults, fault: FailoverFault, pictureOf: PictureOf): string {
   const rows = report.rows().filter((row) => row.fault === fault);
   const byPhase = failoverPhaseNames.flatMap((phase) => rows.filter((row) => row.phase === phase));
-  const cells = byPhase.map(({ setup, phase, times, missing }, index) => [
-    byPhase[index - 1]?.phase === phase ? '' : failoverPhases[phase],
-    setup,
-    ...(times === null
-      ? ['-', '-', '-', '-']
-      : [times.median, times.p90, times.p99, times.max].map((time) => durationText(time))),
-    times === null || missing === 0 ? '' : String(missing),
-  ]);
-  return `<h2>${faultTitles[fault]}</h2>
-${plot(report, fault, rows)}
-${htmlTable(['Until', 'Set-up', 'Median', 'p90', 'p99', 'Longest', 'Did not happen'], cells)}`;
-}
-
-function plot(report: FailoverResults, fault: FailoverFault, rows: readonly FailoverRow[]): string {
-  const rounds = report.rounds.filter((round) => round.fault === fault);
-  const times = rounds.flatMap(({ phases }) => Object.values(phases).flatMap((time) => time ?? []));
-  const scale = timeScale(times.length === 0 ? [1] : times, labelWidth, width - 20);
-  const phaseHeight = report.setups.length * rowHeight + phaseGap;
-  const height = failoverPhaseNames.length * phaseHeight + axisHeight;
-  const grid = scale.ticks.map(
-    ({ x, label }) =>
-      `<line class="grid" x1="${x}" x2="${x}" y1="0" y2="${height - axisHeight}"/><text class="soft" x="${x}" y="${height - 6}" text-anchor="middle">${label}</text>`,
-  );
-  const lines = failoverPhaseNames.map((phase, index) => {
-    const top = index * phaseHeight + phaseGap / 2;
-    const dots = report.setups.map((setup, place) => {
-      const row = rows.find((one) => one.setup === setup.name && one.phase === phase);
-      const own = rounds.flatMap((round) => (round.setup === setup.name ? (round.phases[phase] ?? []) : []));
-      return series({
-        scale,
-        fault,
-        phase,
-        setup,
-        row,
-        times: own,
-        color: colorOf(place),
-        top: top + place * rowHeight,
-      });
-    });
-    const middle = top + (report.setups.length * rowHeight) / 2 + 4;
-    return `<text x="0" y="${middle}">${escapeHtml(failoverPhases[phase])}</text>${dots.join('')}`;
+  const cells = byPhase.map((row, index) => {
+    const { setup, phase, times, missing } = row;
+    return [
+      byPhase[index - 1]?.phase === phase ? '' : failoverPhases[phase],
+      setup,
+      ...(['median', 'p90', 'p99', 'max'] as const).map((name) => (times === null ? '-' : durationText(times[name]))),
+      expectedText(row, report.setups),
+      times === null || missing === 0 ? '' : String(missing),
+    ];
   });
-  return `<div class="plot"><svg viewBox="0 0 ${width} ${height}" role="img" aria-label="${escapeHtml(faultTitles[fault])}: times of all phases; the table below has the figures">${grid.join('')}${lines.join('')}</svg></div>`;
+  const pictures = report.setups.map(({ name }) => {
+    const picture = pictureOf(`${fault} ${name}`);
+    return picture === null ? '' : `<h3>The first round of ${escapeHtml(name)}</h3>\n${picture}`;
+  });
+  return `<h2>${faultTitles[fault]}</h2>
+${htmlTable(['Until', 'Set-up', 'Median', 'p90', 'p99', 'Longest', 'Expected', 'Did not happen'], cells)}
+${pictures.join('\n')}`;
 }
 
-interface Series {
-  readonly scale: TimeScale;
-  readonly fault: FailoverFault;
-  readonly phase: FailoverPhase;
-  readonly setup: FailoverSetup;
-  readonly row: FailoverRow | undefined;
-  readonly times: readonly number[];
-  readonly color: string;
-  readonly top: number;
-}
-
-function series({ scale, fault, phase, setup, row, times, color, top }: Series): string {
-  if (row?.times === undefined || row.times === null) return '';
-  const due = windowOf(phase, fault, setup.timings);
-  const [from, to] = [scale.at(due.fromMs), scale.at(due.toMs)];
-  const shade =
-    due.toMs === 0 || setup.isLone
-      ? ''
-      : `<rect class="window" x="${round(from)}" y="${top}" width="${round(Math.max(2, to - from))}" height="${rowHeight}"/>`;
-  const y = top + rowHeight / 2;
-  const dots = times
-    .map((time) => `<circle cx="${round(scale.at(time))}" cy="${y}" r="3" fill="${color}" fill-opacity="0.45"/>`)
-    .join('');
-  const median = round(scale.at(row.times.median));
-  const title = `${setup.name}: median ${durationText(row.times.median)}, p99 ${durationText(row.times.p99)}`;
-  return `<g><title>${escapeHtml(title)}</title>${shade}${dots}<line x1="${median}" x2="${median}" y1="${top + 1}" y2="${top + rowHeight - 1}" stroke="${color}" stroke-width="2.5"/></g>`;
-}
-
-function round(pixels: number): number {
-  return Math.round(pixels * 10) / 10;
-}
-
-function colorOf(index: number): string {
-  return must(seriesColors[index % seriesColors.length], 'a colour');
+function expectedText({ setup, fault, phase }: FailoverRow, setups: readonly FailoverSetup[]): string {
+  const own = setups.find(({ name }) => name === setup);
+  if (own === undefined || own.isLone) return '';
+  const { fromMs, toMs } = windowOf(phase, fault, own.timings);
+  return toMs === 0 ? 'at once' : [...new Set([fromMs, toMs])].map(durationText).join(' to ');
 }

@@ -1,7 +1,9 @@
 /**
- * The results of many failovers: distributions for each phase, as values, text, CSV, JSON, or an HTML page with plots.
+ * The results of many failovers: distributions for each phase, as values, text, CSV, JSON, or an HTML page.
  */
+
 import { alignedColumns } from '../../../base/aligned-columns.ts';
+import type { PictureOf } from '../page/html.ts';
 import { distributionOf } from '../statistics.ts';
 import { failoverPage } from './page.ts';
 import type { FailoverResults, FailoverRow, FailoverSetup, TrafficRow } from './results.ts';
@@ -11,7 +13,10 @@ export class FailoverReport implements FailoverResults {
   readonly setups: readonly FailoverSetup[];
   readonly rounds: readonly FailoverRound[];
 
-  constructor(setups: readonly FailoverSetup[], rounds: readonly FailoverRound[]) {
+  readonly #pictureOf: PictureOf;
+
+  constructor(setups: readonly FailoverSetup[], rounds: readonly FailoverRound[], pictureOf: PictureOf = () => null) {
+    this.#pictureOf = pictureOf;
     this.setups = setups;
     this.rounds = rounds;
   }
@@ -67,9 +72,9 @@ export class FailoverReport implements FailoverResults {
       .join('');
   }
 
-  /** Returns an HTML page with plots, which needs no other file. */
+  /** Returns an HTML page with the picture of each first round, which needs no other file. */
   toHtml(): string {
-    return failoverPage(this);
+    return failoverPage(this, this.#pictureOf);
   }
 
   toJSON(): object {

@@ -16,8 +16,8 @@ export function escapeHtml(text: string): string {
 export const seriesColors = ['#0072b2', '#d55e00', '#009e73', '#cc79a7', '#e69f00', '#56b4e9', '#999999'] as const;
 
 const style = `
-:root { color-scheme: light dark; --ink: #1b1f24; --soft: #59636e; --line: #d1d9e0; --ground: #ffffff; --window: #0072b21a; }
-@media (prefers-color-scheme: dark) { :root { --ink: #e6edf3; --soft: #9198a1; --line: #3d444d; --ground: #0d1117; --window: #56b4e926; } }
+:root { color-scheme: light dark; --ink: #1b1f24; --soft: #59636e; --line: #d1d9e0; --ground: #ffffff;  }
+@media (prefers-color-scheme: dark) { :root { --ink: #e6edf3; --soft: #9198a1; --line: #3d444d; --ground: #0d1117;  } }
 body { font: 15px/1.5 system-ui, sans-serif; color: var(--ink); background: var(--ground); max-width: 60rem; margin: 2rem auto; padding: 0 1rem; }
 h1 { font-size: 1.5rem; } h2 { font-size: 1.15rem; margin-top: 2.2rem; }
 p.note { color: var(--soft); }
@@ -29,7 +29,7 @@ td:nth-child(n + 3) { white-space: nowrap; }
 .plot { overflow-x: auto; } .plot svg { min-width: 44rem; }
 @media (max-width: 40rem) { body { margin: 1rem auto; } th, td { padding: .2rem .45rem; } }
 svg { width: 100%; height: auto; } svg text { font: 12px system-ui, sans-serif; fill: var(--ink); } svg .soft { fill: var(--soft); }
-svg .grid { stroke: var(--line); stroke-width: 1; } svg .window { fill: var(--window); } svg .fault { fill: var(--soft); }
+svg .grid { stroke: var(--line); stroke-width: 1; }  svg .fault { fill: var(--soft); }
 .key span { display: inline-block; margin-right: 1.2rem; } .key i { display: inline-block; width: .8em; height: .8em; border-radius: 50%; margin-right: .4em; }
 `;
 
@@ -53,3 +53,6 @@ export function htmlTable(head: readonly string[], rows: readonly (readonly stri
     `<tr>${row.map((cell) => `<${tag}>${escapeHtml(cell)}</${tag}>`).join('')}</tr>`;
   return `<div class="wide"><table><thead>${cells('th', head)}</thead><tbody>${rows.map((row) => cells('td', row)).join('\n')}</tbody></table></div>`;
 }
+
+/** Returns the HTML of the picture of a run with a name, or null if it has none. */
+export type PictureOf = (name: string) => string | null;

@@ -3,20 +3,20 @@
 import type { Check } from '../../../src/base/argument-checks.ts';
 import { callback, exactFields, listOf, oneOf, options, text, wholeNumber } from '../../../src/base/argument-checks.ts';
 import type { FaultRule } from '../../../src/runtime/host/faults.ts';
+import type { Places } from '../../../src/tools/lab/designs/places.ts';
 import { type Regions, regionLinks } from '../../../src/tools/lab/failover/regions.ts';
 import { FailoverReport } from '../../../src/tools/lab/failover/report.ts';
 import type { FailoverSetup } from '../../../src/tools/lab/failover/results.ts';
 import type { FailoverFault, FailoverRound } from '../../../src/tools/lab/failover/round.ts';
+import type { Recording } from '../../../src/tools/lab/picture/recording.ts';
 import { clusterOptions } from '../../../src/tools/options/table.ts';
-import { Cluster } from '../../cluster/cluster.ts';
 import { signal } from '../../cluster/cluster-calls.ts';
-import { masterName } from '../../cluster/folder/member-list.ts';
 import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
 import { timingOf } from '../../cluster/options/timing.ts';
-import { nodeName } from '../../cluster/topology/names.ts';
 import type { Fields } from '../lab-calls.ts';
 import { checkArguments, clusterFields, clusterOf, links, members, roundTripMs } from '../lab-calls.ts';
 import { measureRound } from './measure-round.ts';
+import { memberNames, picturesOf, placeMembers, runMeasurement } from './run-measurement.ts';
 import { openService } from './traffic.ts';
 
 export interface FailoverProgress {
@@ -109,32 +109,31 @@ async function measure(setups: readonly Setup[], options: ComparisonOptions): Pr
   const total = setups.length * faults.length * rounds;
   // Checks all set-ups before the first one is measured.
   for (const { cluster } of setups) checkAgainstTable(cluster);
-  const planned = setups.map((setup) => ({ ...setup, links: linksOf(setup) }));
-  for (const setup of planned) {
-    await using cluster = await Cluster.start({ nodes: usualNodes, ...setup.cluster });
-    await cluster.disturb(...setup.links);
-    await openService(cluster);
-    for (const fault of faults) {
-      for (let round = 1; round <= rounds; round += 1) {
-        if (signal?.aborted === true) break;
-        const last = { setup: setup.name, ...(await measureRound(cluster, fault, round)) };
-        measured.push(last);
-        onProgress?.({ done: measured.length, rounds: total, last });
+  const planned = setups.map((setup) => ({ ...setup, places: placesOf(setup) }));
+  const recordings = new Map<string, Recording>();
+  for (const { name, cluster: wanted, places } of planned) {
+    await runMeasurement({ nodes: usualNodes, ...wanted }, async (cluster) => {
+      await placeMembers(cluster, places);
+      await openService(cluster);
+      for (const fault of faults) {
+        for (let round = 1; round <= rounds && signal?.aborted !== true; round += 1) {
+          const { recording, ...times } = await measureRound(cluster, fault, round);
+          if (recording !== null) recordings.set(`${fault} ${name}`, recording);
+          const last = { setup: name, ...times };
+          measured.push(last);
+          onProgress?.({ done: measured.length, rounds: total, last });
+        }
       }
-    }
+    });
   }
-  return new FailoverReport(setups.map(describe), measured);
+  return new FailoverReport(setups.map(describe), measured, picturesOf(recordings));
 }
 
-function linksOf({ links = [], regions, cluster: { masters = 1, nodes = usualNodes } }: Setup): readonly FaultRule[] {
-  if (regions === undefined) return links;
-  const known = [
-    ...Array.from({ length: masters }, (_, index) => masterName(index)),
-    ...Array.from({ length: nodes }, (_, index) => nodeName(index)),
-  ];
-  const between = regionLinks(regions, known);
+function placesOf({ links = [], regions, cluster }: Setup): Pick<Places, 'sites' | 'links'> {
+  const members = memberNames(cluster.masters ?? 1, cluster.nodes ?? usualNodes).flat();
+  const between = regions === undefined ? [] : regionLinks(regions, members);
   if (typeof between === 'string') throw new ClusterOptionsError(between);
-  return [...links, ...between];
+  return { sites: new Map(Object.entries(regions?.members ?? {})), links: [...links, ...between] };
 }
 
 function describe({ name, cluster }: Setup): FailoverSetup {

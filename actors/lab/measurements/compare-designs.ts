@@ -28,20 +28,17 @@ import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
 import { FaultPlanError } from '../../../src/tools/lab/faults/plan-error.ts';
 import type { Recording } from '../../../src/tools/lab/picture/recording.ts';
 import { clusterOptions } from '../../../src/tools/options/table.ts';
-import { Cluster } from '../../cluster/cluster.ts';
 import { signal } from '../../cluster/cluster-calls.ts';
-import { masterName } from '../../cluster/folder/member-list.ts';
 import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
-import { nodeName } from '../../cluster/topology/names.ts';
 import { WorkerPool } from '../../io/worker-pool.ts';
 import { functionIn } from '../engine/failure-file.ts';
 import { runEach } from '../engine/search.ts';
 import { rethrowTyped } from '../engine/trial-pool.ts';
 import type { Fields } from '../lab-calls.ts';
 import { checkArguments, clusterFields, finite, links, members, positive, roundTripMs, seed } from '../lab-calls.ts';
-import { pictureOnPage } from '../run-recorder.ts';
 import type { OwnWorkload } from '../stress/workloads/own.ts';
 import { type DesignLoad, type Measurement, measureDesign } from './measure-design.ts';
+import { memberNames, picturesOf, runMeasurement } from './run-measurement.ts';
 
 /** The options of a cluster. It has no nodes by default. */
 export interface Design extends Omit<ClusterOptions, 'simulated'> {
@@ -157,10 +154,7 @@ export async function compareDesigns(
   // The runs that have begun are finished, so that the report has them.
   const isOver = (): boolean => signal?.aborted === true;
   const runs = await runEach(tasks, run, { threads, onResult, isOver }).finally(() => pool.close());
-  return new DesignReport(names, runs, (design) => {
-    const recording = recordings.get(design);
-    return recording === undefined ? null : pictureOnPage(recording);
-  });
+  return new DesignReport(names, runs, picturesOf(recordings));
 }
 
 interface DesignTask {
@@ -174,8 +168,9 @@ interface DesignTask {
 /** Measures one design with one seed, on any thread. */
 export async function runDesign({ name, design, options, seed, isRecorded }: DesignTask): Promise<Measurement> {
   const { cluster: wanted, places, load } = planOf(name, design, options);
-  await using cluster = await Cluster.start({ ...wanted, simulated: { seed } });
-  return await measureDesign(cluster, places, load, { seed, isRecorded });
+  return runMeasurement({ ...wanted, simulated: { seed } }, (cluster) =>
+    measureDesign(cluster, places, load, { seed, isRecorded }),
+  );
 }
 
 interface PlannedDesign {
@@ -191,12 +186,7 @@ function planOf(name: string, design: Design, options: DesignOptions): PlannedDe
     );
   const { links = [], faults: own, sites, ...given } = design;
   const cluster = { masters: 3, nodes: 0, ...checkAgainstTable(given) };
-  const places = placeDesign(
-    options.regions ?? null,
-    Array.from({ length: cluster.masters }, (_, index) => masterName(index)),
-    Array.from({ length: cluster.nodes }, (_, index) => nodeName(index)),
-    sites,
-  );
+  const places = placeDesign(options.regions ?? null, ...memberNames(cluster.masters, cluster.nodes), sites);
   if (typeof places === 'string') throw new ClusterOptionsError(places);
   const faults = [options.faults, own].filter((plan) => plan !== undefined);
   for (const { path, name: site, isSite } of faults.flatMap((plan) => namedTargets(parseFaultPlan(plan)))) {

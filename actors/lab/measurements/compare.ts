@@ -1,8 +1,8 @@
 /** `compare`: failovers of two set-ups, or any number of designs under one load. */
-import type { DesignReport } from '../../src/tools/lab/designs/report.ts';
-import type { FailoverReport } from '../../src/tools/lab/failover/report.ts';
-import { compareDesigns, type Design, type DesignOptions } from './designs/compare-designs.ts';
-import { type ComparisonOptions, compareFailovers, type Setup } from './failover/measure-failover.ts';
+import type { DesignReport } from '../../../src/tools/lab/designs/report.ts';
+import type { FailoverReport } from '../../../src/tools/lab/failover/report.ts';
+import { compareDesigns, type Design, type DesignOptions } from './compare-designs.ts';
+import { type ComparisonOptions, compareFailovers, type Setup } from './measure-failover.ts';
 
 /** Makes the leading master fail in two set-ups. Simulated set-ups with the same seed get the same random numbers. */
 export function compare(one: Setup, other: Setup, options?: ComparisonOptions): Promise<FailoverReport>;

@@ -1,16 +1,21 @@
 /** Measures one failover of a running cluster: the leading master fails, and the time of each phase is taken. */
 
+import { firstValueFrom, ReplaySubject } from 'rxjs';
 import { utf8Text } from '../../../src/base/bytes.ts';
 import { registryPrefix } from '../../../src/control-plane/apiserver/objects/storage/storage-prefix.ts';
 import { isAlreadyExists } from '../../../src/kubernetes/api/status-errors.ts';
 import type { Event } from '../../../src/store/mvcc/event.ts';
+import { withPhases } from '../../../src/tools/lab/failover/page.ts';
 import type { FailoverFault, FailoverRound } from '../../../src/tools/lab/failover/round.ts';
+import type { Recording } from '../../../src/tools/lab/picture/recording.ts';
 import { StatusError } from '../../cluster/api/api-client.ts';
 import { StoreRequestError } from '../../cluster/api/store-client.ts';
 import { type Cluster, partsOf } from '../../cluster/cluster.ts';
 import { withinTime } from '../../cluster/fabric/deadline.ts';
+import type { ReplicaView } from '../../cluster/reports/leadership.ts';
+import { replicaViews } from '../../cluster/reports/leadership.ts';
+import { RunRecorder } from '../run-recorder.ts';
 import { Traffic } from './traffic.ts';
-import { ElectionWitness } from './witness.ts';
 
 /** The limit for a phase. A longer phase counts as not happened. */
 const limitMs = 60_000;
@@ -18,18 +23,30 @@ const limitMs = 60_000;
 const loneOutageMs = 1_000;
 const retryMs = 1;
 const attemptMs = 1_000;
+/** A picture begins this long before the fault, so that it shows who led. */
+const leadInMs = 100;
 
-/** Resolves when all phases have ended or the limit has passed, and the cluster is ready again. */
+/** Resolves when all phases have ended or the limit has passed, and the cluster is ready again. The first round is recorded. */
 export async function measureRound(
   cluster: Cluster,
   fault: FailoverFault,
   round: number,
-): Promise<Omit<FailoverRound, 'setup'>> {
+): Promise<Omit<FailoverRound, 'setup'> & { readonly recording: Recording | null }> {
+  const [recorder, recordedFromMs] = [round === 1 ? new RunRecorder(cluster) : null, cluster.nowMs()];
+  if (recorder !== null) await cluster.sleep(leadInMs);
   const statuses = await cluster.storeStatuses();
   const { name: victim = '', term = 0 } = statuses.find(({ role }) => role === 'leader') ?? {};
   const others = cluster.masters().filter((name) => name !== victim);
   const isLone = others.length === 0;
-  const witness = new ElectionWitness(cluster, victim, term);
+  const views$ = replicaViews(partsOf(cluster));
+  const isBereft = (view: ReplicaView): boolean =>
+    view.master !== victim && (view.role !== 'follower' || view.leader === 0 || view.term > term);
+  let noticed: number | null = null;
+  const hasLeader = new ReplaySubject<void>(1);
+  const watching = views$.subscribe((view) => {
+    if (isBereft(view)) noticed ??= cluster.nowMs() - faultAtMs;
+    if (view.role === 'leader' && view.term > term) hasLeader.next();
+  });
   const traffic = new Traffic(cluster);
   const measured = new Measured(cluster, isLone ? [victim] : others, `failover-${fault}-${round}`);
   const faultAtMs = cluster.nowMs();
@@ -47,19 +64,21 @@ export async function measureRound(
   const pod = measured.pod();
   const [elected, written, controlled, scheduled] = await Promise.all([
     // After a pause, the only master still leads in the same term.
-    isLone && fault !== 'kill' ? null : within(witness.elected),
+    isLone && fault !== 'kill' ? null : within(firstValueFrom(hasLeader)),
     within(measured.written()),
     within(pod.made),
     within(pod.scheduled),
   ]);
   await outage;
+  recorder?.close();
   if (!isLone) await undo(cluster, fault, victim);
   const requests = await traffic.end();
-  witness.close();
+  watching.unsubscribe();
   await measured.close();
   await cluster.ready();
-  const noticed = witness.noticedAtMs === null ? null : witness.noticedAtMs - faultAtMs;
-  return { fault, round, phases: { noticed, elected, written, controlled, scheduled }, traffic: requests };
+  const phases = { noticed, elected, written, controlled, scheduled };
+  const recording = recorder && withPhases(recorder.recording(), faultAtMs - recordedFromMs, phases);
+  return { fault, round, phases, traffic: requests, recording };
 }
 
 function inject(cluster: Cluster, fault: FailoverFault, victim: string): Promise<void> {
@@ -107,22 +126,15 @@ class Measured {
    * has a node.
    */
   pod(): { readonly made: Promise<void>; readonly scheduled: Promise<void> } {
-    let tellMade = (): void => {};
-    let tellScheduled = (): void => {};
-    const made = new Promise<void>((resolve) => {
-      tellMade = resolve;
-    });
-    const scheduled = new Promise<void>((resolve) => {
-      tellScheduled = resolve;
-    });
+    const [made, scheduled] = [new ReplaySubject<void>(1), new ReplaySubject<void>(1)];
     void this.#watch(({ type, keyValue }) => {
       if (type !== 'put') return;
-      tellMade();
+      made.next();
       const { spec } = JSON.parse(utf8Text(keyValue.value)) as { readonly spec: { readonly nodeName?: string } };
-      if ((spec.nodeName ?? '') !== '') tellScheduled();
+      if ((spec.nodeName ?? '') !== '') scheduled.next();
     });
     void this.#insist((master) => this.#create(master));
-    return { made, scheduled };
+    return { made: firstValueFrom(made), scheduled: firstValueFrom(scheduled) };
   }
 
   async close(): Promise<void> {

@@ -10,12 +10,12 @@ import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
 import type { FaultReport } from '../../../src/tools/lab/faults/report.ts';
 import type { Recording } from '../../../src/tools/lab/picture/recording.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { runningOf } from '../../cluster/cluster.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { attempt } from '../attempt.ts';
 import { RunRecorder } from '../run-recorder.ts';
 import type { OwnWorkload } from '../stress/workloads/own.ts';
 import { RegionClients } from './region-clients.ts';
+import { placeMembers } from './run-measurement.ts';
 
 export interface DesignLoad {
   readonly workload: OwnWorkload;
@@ -60,8 +60,7 @@ export async function measureDesign(
   const elections = cluster.leadership$
     .pipe(filter(({ term }) => statuses.every((status) => term > status.term)))
     .subscribe(() => electedMs.push(cluster.nowMs() - startMs));
-  runningOf(cluster).faults.sites = places.sites;
-  await cluster.disturb(...places.links);
+  await placeMembers(cluster, places);
   const recorder = isRecorded ? new RunRecorder(cluster) : null;
   const over = new AbortController();
   const clients = new RegionClients(cluster, places, load, new Random(seed, 'clients'), over.signal);
