@@ -235,7 +235,8 @@ async function foundedLate(path: string, found: ClusterFile, replicas: readonly 
   const membership = await servedMembership(path, found.clusterId, replicas);
   if (membership === null) return found;
   await writeBootstrapLogs(path, found.clusterId, membership);
-  const masters = firstMemberList(membership.voters.length + membership.learners.length);
+  const { voters, learners } = membership;
+  const masters = firstMemberList(voters.length + learners.length, 0, learners.length);
   const founded = { ...found, masters, isFounded: true };
   await writeCluster(path, founded);
   return founded;

@@ -18,7 +18,7 @@ export type MasterPhase = 'joining' | 'promoting' | 'member' | 'leaving' | 'aban
 interface RosterEntry {
   readonly name: string;
   readonly phase: MasterPhase;
-  /** Of a master that is joining: it gets no vote. */
+  /** The master began without a vote. Only the store knows whether it has got one since. */
   readonly isLearner?: true;
 }
 
@@ -35,12 +35,16 @@ export function masterName(index: number): string {
   return `master-${index}`;
 }
 
-/** Returns the roster of a new cluster. `first` is the number of its first master. */
-export function firstMemberList(masters: number, first = 0): MemberListRecord {
-  const entries = Array.from({ length: masters }, (_, index) => ({
-    name: masterName(first + index),
-    phase: 'member' as const,
-  }));
+/** Returns the roster of a new cluster. `first` is the number of its first master. The last masters are the learners. */
+export function firstMemberList(masters: number, first = 0, learners = 0): MemberListRecord {
+  const entries = Array.from(
+    { length: masters },
+    (_, index): RosterEntry => ({
+      name: masterName(first + index),
+      phase: 'member',
+      ...(index < masters - learners ? {} : { isLearner: true }),
+    }),
+  );
   return { masters: entries, next: first + masters };
 }
 
@@ -87,8 +91,8 @@ export class MemberList {
     return number !== undefined && Number(number) < this.record.next && this.phaseOf(name) === undefined;
   }
 
-  /** Returns whether a master joins without a vote. */
-  joinsAsLearner(name: string): boolean {
+  /** Returns whether a master founded or joined the cluster without a vote. It may have got one since. */
+  beganAsLearner(name: string): boolean {
     return this.record.masters.some((entry) => entry.name === name && entry.isLearner === true);
   }
 
@@ -117,7 +121,7 @@ export class MemberList {
 
   async set(name: string, phase: MasterPhase): Promise<void> {
     if (this.phaseOf(name) === phase) return;
-    const masters = this.record.masters.map((entry) => (entry.name === name ? { name, phase } : entry));
+    const masters = this.record.masters.map((entry) => (entry.name === name ? { ...entry, phase } : entry));
     await this.#change({ ...this.record, masters });
   }
 

@@ -218,11 +218,11 @@ async function openDataFolder(options: CheckedOptions, claim: EtcdClaim | null):
  * different number of masters than the existing cluster has.
  */
 function rosterOf(
-  { masters, machine }: CheckedOptions,
+  { masters, learners, machine }: CheckedOptions,
   asked: number | undefined,
   { path, roster }: DataFolder,
 ): MemberListRecord {
-  if (roster === null) return firstMemberList(masters, firstOfMachine(machine).master);
+  if (roster === null) return firstMemberList(masters, firstOfMachine(machine).master, learners);
   const held = roster.masters.filter(({ phase }) => phase === 'member').length;
   if (asked === undefined || asked === held) return roster;
   throw new ClusterOptionsError(

@@ -230,7 +230,7 @@ export class Masters {
     const { roster, launcher, fabric, design, places } = this.#sources;
     const endMs = fabric.monotonicMs() + timeoutMs;
     const { store, api, control, others } = design(name);
-    const nextStep = roster.joinsAsLearner(name) ? learnerStep : joinStep;
+    const nextStep = roster.beganAsLearner(name) ? learnerStep : joinStep;
     try {
       if (!launcher.holds(...pathsOf(store))) await launcher.add(store);
       await launcher.reconfigure('replicas');

@@ -23,7 +23,7 @@ import { WorkloadInvariant } from '../../../src/tools/lab/stress/workload-invari
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { buildRequest } from '../../cluster/api/build-request.ts';
 import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
-import { replicaIdOf, storePath } from '../../cluster/topology/names.ts';
+import { storePath } from '../../cluster/topology/names.ts';
 import { attempt } from '../attempt.ts';
 import type { ModelCheck } from './model-check.ts';
 import { readAt } from './stored-state.ts';
@@ -246,7 +246,7 @@ function coreOf(cluster: Cluster): Core {
   const [masters, nodes] = [cluster.masters(), cluster.nodes()];
   return findCore({
     masters,
-    voters: masters.filter((master) => !beganAsLearner(cluster, master)),
+    voters: masters.filter((master) => !roster.beganAsLearner(master)),
     // With an etcd, any master is enough.
     possibleVoters: options.etcd === null ? roster.replicas() : [],
     nodes,
@@ -256,13 +256,6 @@ function coreOf(cluster: Cluster): Core {
     // A master that joins or leaves may have no actors.
     partsOf: (member) => (masters.includes(member) || nodes.includes(member) ? faults.partsOf(member) : [member]),
   });
-}
-
-/** Only the store knows whether it has got a vote since. */
-export function beganAsLearner(cluster: Cluster, master: string): boolean {
-  const { roster, options } = partsOf(cluster);
-  const id = replicaIdOf(master);
-  return roster.joinsAsLearner(master) || (id <= options.masters && id > options.masters - options.learners);
 }
 
 function debt(claim: Debt['claim'], id: string, detail: string): Debt {

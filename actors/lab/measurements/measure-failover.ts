@@ -116,7 +116,8 @@ async function measure(setups: readonly Setup[], options: ComparisonOptions): Pr
       await placeMembers(cluster, places);
       await openService(cluster);
       for (const fault of faults) {
-        for (let round = 1; round <= rounds && signal?.aborted !== true; round += 1) {
+        for (let round = 1; round <= rounds; round += 1) {
+          if (signal?.aborted === true) return;
           const { recording, ...times } = await measureRound(cluster, fault, round);
           if (recording !== null) recordings.set(`${fault} ${name}`, recording);
           const last = { setup: name, ...times };

@@ -25,7 +25,7 @@ import { SimulatedFabric } from '../../cluster/fabric/simulated-fabric.ts';
 import { isOutageForced } from '../../cluster/faults/forced-outage.ts';
 import { prepareOutputFile } from '../../io/output-file.ts';
 import { attempt } from '../attempt.ts';
-import { beganAsLearner, ConvergenceCheck } from '../checks/convergence-check.ts';
+import { ConvergenceCheck } from '../checks/convergence-check.ts';
 import { ModelCheck } from '../checks/model-check.ts';
 import { schedulerOf } from '../invariants/clock.ts';
 import { leaders$ } from '../invariants/streams.ts';
@@ -272,7 +272,7 @@ export class StressRun {
   #isOutageForced(): boolean {
     const { faults, parts } = runningOf(this.#cluster);
     const { roster, options } = parts;
-    const voters = roster.members().filter((master) => !beganAsLearner(this.#cluster, master));
+    const voters = roster.members().filter((master) => !roster.beganAsLearner(master));
     return isOutageForced(faults, roster.members(), options.etcd === null ? voters : null);
   }
 

@@ -35,3 +35,9 @@ test('what could not be written down has not happened', async () => {
   await expect(roster.add()).rejects.toThrow('disk full');
   expect(roster.record).toEqual(firstMemberList(1));
 });
+
+test('founding and joining learners stay known as such after they serve', async () => {
+  const roster = new MemberList(firstMemberList(3, 0, 1), async () => {});
+  for (const isLearner of [true, false]) await roster.set(await roster.add({ isLearner }), 'member');
+  expect(roster.members().filter((name) => roster.beganAsLearner(name))).toEqual(['master-2', 'master-3']);
+});

@@ -10,7 +10,6 @@ import { partsOf, runningOf } from '../../../cluster/cluster.ts';
 import { MembershipError } from '../../../cluster/index.ts';
 import { replicaIdOf } from '../../../cluster/topology/names.ts';
 import { attempt } from '../../attempt.ts';
-import { beganAsLearner } from '../../checks/convergence-check.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 
 const mastersMax = 5;
@@ -66,14 +65,14 @@ export class Masters implements Workload {
 
   async #membershipFault(): Promise<string | null> {
     const { cluster } = this.#context;
-    const { faults } = runningOf(cluster);
+    const { faults, parts } = runningOf(cluster);
     const leader = (await cluster.storeStatuses()).find(({ role }) => role === 'leader');
     if (leader === undefined) return 'the store has no leader';
     for (const name of this.#removed)
       if ((await attempt(async () => faults.target(name))).type === 'done') return `${name} stays`;
     const { voters, learners } = leader.membership;
     const isMember = (name: string): boolean =>
-      voters.includes(replicaIdOf(name)) || (learners.includes(replicaIdOf(name)) && beganAsLearner(cluster, name));
+      voters.includes(replicaIdOf(name)) || (learners.includes(replicaIdOf(name)) && parts.roster.beganAsLearner(name));
     const masters = cluster.masters();
     if (masters.every(isMember) && voters.length + learners.length === masters.length) return null;
     return `the store has the voters [${voters}] and the learners [${learners}] for ${masters.join(', ')}`;
