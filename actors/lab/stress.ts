@@ -11,13 +11,13 @@ import { violationsOf } from '../../src/tools/lab/engine/violation.ts';
 import { escapeHtml, htmlPage } from '../../src/tools/lab/page/html.ts';
 import { withoutChecks } from '../../src/tools/lab/picture/recording.ts';
 import { type StressVerdict, withAdvice } from '../../src/tools/lab/stress/verdict.ts';
-import { Cluster } from '../cluster/cluster.ts';
+import { Cluster, runningOf } from '../cluster/cluster.ts';
 import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../cluster/options/options.ts';
+import { pictureOnPage, RunRecorder } from '../cluster/recording/run-recorder.ts';
 import { prepareOutputFile } from '../io/output-file.ts';
 import { checkSavable, testOf, writeFailure } from './engine/failure-file.ts';
 import { runTrial } from './engine/run-trial.ts';
 import { checkArguments } from './lab-calls.ts';
-import { pictureOnPage, RunRecorder } from './run-recorder.ts';
 import { stressOptions, testOptions } from './stress/option-checks.ts';
 import type { StressOptions } from './stress/options.ts';
 import { StressRun } from './stress/run.ts';
@@ -80,7 +80,9 @@ async function withReport<Result extends SubjectResult>(
   if (file === undefined) return run(() => {});
   prepareOutputFile(file);
   const recorders: RunRecorder[] = [];
-  const result = await run((cluster) => recorders.push(new RunRecorder(cluster))).finally(() => recorders[0]?.close());
+  const result = await run((cluster) => recorders.push(new RunRecorder(runningOf(cluster)))).finally(() =>
+    recorders[0]?.close(),
+  );
   const { outcome, text, seconds } = result.verdict;
   const pictures = recorders.map((recorder) => pictureOnPage(withoutChecks(recorder.recording(), seconds)));
   await writeFile(file, htmlPage(`Stress test: ${outcome}`, `${pictures.join('')}\n<pre>${escapeHtml(text)}</pre>`));

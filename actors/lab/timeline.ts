@@ -10,10 +10,10 @@ import { type TimelineEntry, timelineText } from '../../src/tools/lab/timeline/e
 import { mermaidOf } from '../../src/tools/lab/timeline/mermaid.ts';
 import { perfettoOf } from '../../src/tools/lab/timeline/perfetto.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { partsOf } from '../cluster/cluster.ts';
+import { partsOf, runningOf } from '../cluster/cluster.ts';
+import { pictureOnPage, RunRecorder } from '../cluster/recording/run-recorder.ts';
 import { eventFeed, type FeedEntry } from '../cluster/reports/event-feed.ts';
 import { checkArguments, runningCluster } from './lab-calls.ts';
-import { pictureOnPage, RunRecorder } from './run-recorder.ts';
 
 export interface TimelineOptions {
   /** Also records every message between actors. This is costly: there are thousands a second. Default: false. */
@@ -39,7 +39,7 @@ export class Timeline implements Disposable {
     this.#cluster = cluster;
     this.#entriesMax = entriesMax;
     this.#subscription.add(eventFeed(cluster).subscribe((happening) => this.#add(happening)));
-    this.#recorder = new RunRecorder(cluster);
+    this.#recorder = new RunRecorder(runningOf(cluster));
     this.#subscription.add(() => this.#recorder.close());
     if (!messages) return;
     const isSimulated = partsOf(cluster).options.simulatedSeed !== null;

@@ -91,6 +91,10 @@ test('a page with the cookie follows the death of a leader; nobody else is told 
   });
   const happenings = eventsOf<readonly TimelineRow[]>((await watched).text, 'happenings').flat();
   expect(happenings).toContainEqual(expect.objectContaining({ type: 'event', about: leader, text: 'killed' }));
+  const recording = JSON.parse((await ask(`${page}/recording`, authority, { headers: { cookie } })).text) as Recording;
+  const { states = [] } = recording.masters.find(({ name }) => name === leader) ?? {};
+  expect(states).toContainEqual(expect.objectContaining({ role: 'leader', commit: expect.any(Number) }));
+  expect([states.at(-1)?.role, recording.clients]).toEqual(['down', []]);
   const rates = await ask(`${page}/rates`, authority, {
     headers: { cookie },
     isEnough: (text) => text.includes('data'),

@@ -61,7 +61,7 @@ test('the example of locks lets one worker print at a time, also when the leadin
 });
 
 test('the example of a recovery keeps the data', async () => {
-  expect(await run('examples/recover.ts')).toMatch(
+  expect(await run('examples/masters/recover.mjs')).toMatch(
     /^master-3 replaces master-0, master-1, master-2\. [^]*\nmaster-3, master-4, master-5: the lamp is bright\n$/,
   );
 });
@@ -95,7 +95,7 @@ test('the example of failovers prints a table and draws a page', async () => {
 
 test.for([
   ['split-brain', /^OK after.*\n.* unclear/],
-  ['replace-all', /^master-3, master-4, master-5: \d\d+ creates, 0 failed/],
+  ['replace-all', /^OK after.*\nrun +\d+ done, [\d.]+ a second[^]*removeMasters master-2/],
   ['pre-vote', /true: the leader stays\n.*false: the leader is deposed/],
   ['partial-partition', /true: 0 elections\n.*false: ([5-9]|\d\d) elections/],
   ['lease-reads', /readIndex: no old answer\nlease: .* was committed before/],

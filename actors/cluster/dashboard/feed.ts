@@ -2,6 +2,7 @@
  * The data that all pages of a dashboard receive: the state of the cluster, its events, and the rates of messages
  * between actors.
  */
+
 import {
   audit,
   defer,
@@ -19,12 +20,14 @@ import {
 } from 'rxjs';
 import { builtInRegistry } from '../../../src/kubernetes/kinds/registry.ts';
 import { Board, type BoardTexts } from '../../../src/tools/dashboard/board.ts';
-import { happeningsKept, ratePairsMax } from '../../../src/tools/dashboard/limits.ts';
+import { happeningsKept, ratePairsMax, recordingKeptMs } from '../../../src/tools/dashboard/limits.ts';
 import type { MessageRate, TimelineRow } from '../../../src/tools/dashboard/messages.ts';
 import { MessageRates } from '../../../src/tools/dashboard/rates.ts';
+import type { Recording } from '../../../src/tools/lab/picture/recording.ts';
 import { watchOver } from '../api/retry-watcher.ts';
 import { rolloutsOf } from '../api/rollouts.ts';
 import type { RunningCluster } from '../lifecycle/running-cluster.ts';
+import { RunRecorder } from '../recording/run-recorder.ts';
 import { eventFeed } from '../reports/event-feed.ts';
 import { leadershipOf } from '../reports/leadership.ts';
 
@@ -40,6 +43,7 @@ export class DashboardFeed {
   readonly #cluster: RunningCluster;
   readonly #subscription: Subscription;
   readonly #happened$ = new Subject<void>();
+  readonly #recorder: RunRecorder;
   #timeline: TimelineRow[] = [];
   #lastId = 0;
   /** All subscribers share one source. Nothing is read while no page is open. */
@@ -50,13 +54,14 @@ export class DashboardFeed {
   /** Begins to record the timeline, so that it is complete for pages that open later. */
   constructor(cluster: RunningCluster) {
     this.#cluster = cluster;
+    this.#recorder = new RunRecorder(cluster, { clients: false });
     const { events$, logs$ } = cluster.reports;
     const happenings$ = eventFeed({ events$, logs$, leadership$: leadershipOf(cluster.parts) });
-    this.#subscription = happenings$.subscribe(({ type, about, text, ...rest }) => {
+    this.#subscription = happenings$.subscribe(({ type, about, text }) => {
       if (type === 'message') return;
       this.#lastId += 1;
-      const row = { id: this.#lastId, wallMs: cluster.parts.fabric.wallMs(), type, about, text };
-      this.#timeline.push('term' in rest ? { ...row, term: rest.term } : row);
+      this.#recorder.keepLast(recordingKeptMs);
+      this.#timeline.push({ id: this.#lastId, wallMs: cluster.parts.fabric.wallMs(), type, about, text });
       if (this.#timeline.length > 2 * happeningsKept) this.#timeline = this.#timeline.slice(-happeningsKept);
       this.#happened$.next();
     });
@@ -75,7 +80,14 @@ export class DashboardFeed {
     return this.#timeline.slice(-happeningsKept).filter((row) => row.id > id);
   }
 
+  /** Returns the roles, logs and faults of the last minutes. Logs are only known for the time that a page was open. */
+  recording(): Recording {
+    this.#recorder.keepLast(recordingKeptMs);
+    return this.#recorder.recording();
+  }
+
   close(): void {
+    this.#recorder.close();
     this.#subscription.unsubscribe();
     this.#happened$.complete();
   }
@@ -105,6 +117,10 @@ export class DashboardFeed {
       ignoreElements(),
     );
     const statuses$ = defer(() => this.#cluster.statusWithAdvice(reader)).pipe(
+      tap(({ masters }) => {
+        for (const { name, log } of masters) if (log) this.#recorder.noteLog(name, log.last, log.committed);
+        this.#recorder.keepLast(recordingKeptMs);
+      }),
       map((status) => ({ ...status, rollouts })),
       repeat({ delay: () => this.#after(lookMs) }),
     );

@@ -115,6 +115,8 @@ class Pages {
         return this.#stream(response, { board: this.#board(), happenings: this.#happenings() });
       case '/rates':
         return this.#stream(response, { rates: this.#rates() });
+      case '/recording':
+        return end(response, 200, json, JSON.stringify(this.#feed.recording()));
       case '/fault-kinds':
         return end(response, 200, json, JSON.stringify(describeKinds()));
       case '/kinds':

@@ -10,8 +10,8 @@ import { MessageLog } from '../../../src/tools/lab/replay/message-log.ts';
 import type { RunRecord } from '../../../src/tools/lab/replay/run-message.ts';
 import type { StressVerdict } from '../../../src/tools/lab/stress/verdict.ts';
 import { Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
+import { RunRecorder } from '../../cluster/recording/run-recorder.ts';
 import { describeEvent } from '../../cluster/reports/event-feed.ts';
-import { RunRecorder } from '../run-recorder.ts';
 import type { TrialResult } from './run-trial.ts';
 import { runTrial } from './run-trial.ts';
 
@@ -41,7 +41,7 @@ export async function recordTrial({ trial, record, delays }: TrialTask): Promise
   const recorder = log ?? coverage;
   const pictures: { readonly recorder: RunRecorder; readonly fromMs: number }[] = [];
   const onCluster = (cluster: Cluster): void => {
-    if (log !== null) pictures.push({ recorder: new RunRecorder(cluster), fromMs: cluster.nowMs() });
+    if (log !== null) pictures.push({ recorder: new RunRecorder(runningOf(cluster)), fromMs: cluster.nowMs() });
     const { bridge } = partsOf(cluster);
     recorder?.open((request) => bridge.senders.get(request));
     // A subscription of user code to `cluster.events$` could change when time passes.

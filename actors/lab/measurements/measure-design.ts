@@ -10,9 +10,10 @@ import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
 import type { FaultReport } from '../../../src/tools/lab/faults/report.ts';
 import type { Recording } from '../../../src/tools/lab/picture/recording.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { runningOf } from '../../cluster/cluster.ts';
+import { RunRecorder } from '../../cluster/recording/run-recorder.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { attempt } from '../attempt.ts';
-import { RunRecorder } from '../run-recorder.ts';
 import type { OwnWorkload } from '../stress/workloads/own.ts';
 import { RegionClients } from './region-clients.ts';
 import { placeMembers } from './run-measurement.ts';
@@ -61,7 +62,7 @@ export async function measureDesign(
     .pipe(filter(({ term }) => statuses.every((status) => term > status.term)))
     .subscribe(() => electedMs.push(cluster.nowMs() - startMs));
   await placeMembers(cluster, places);
-  const recorder = isRecorded ? new RunRecorder(cluster) : null;
+  const recorder = isRecorded ? new RunRecorder(runningOf(cluster)) : null;
   const over = new AbortController();
   const clients = new RegionClients(cluster, places, load, new Random(seed, 'clients'), over.signal);
   const startMs = cluster.nowMs();

@@ -10,11 +10,11 @@ import type { FailoverFault, FailoverRound } from '../../../src/tools/lab/failov
 import type { Recording } from '../../../src/tools/lab/picture/recording.ts';
 import { StatusError } from '../../cluster/api/api-client.ts';
 import { StoreRequestError } from '../../cluster/api/store-client.ts';
-import { type Cluster, partsOf } from '../../cluster/cluster.ts';
+import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
 import { withinTime } from '../../cluster/fabric/deadline.ts';
+import { RunRecorder } from '../../cluster/recording/run-recorder.ts';
 import type { ReplicaView } from '../../cluster/reports/leadership.ts';
 import { replicaViews } from '../../cluster/reports/leadership.ts';
-import { RunRecorder } from '../run-recorder.ts';
 import { Traffic } from './traffic.ts';
 
 /** The limit for a phase. A longer phase counts as not happened. */
@@ -32,7 +32,7 @@ export async function measureRound(
   fault: FailoverFault,
   round: number,
 ): Promise<Omit<FailoverRound, 'setup'> & { readonly recording: Recording | null }> {
-  const [recorder, recordedFromMs] = [round === 1 ? new RunRecorder(cluster) : null, cluster.nowMs()];
+  const [recorder, recordedFromMs] = [round === 1 ? new RunRecorder(runningOf(cluster)) : null, cluster.nowMs()];
   if (recorder !== null) await cluster.sleep(leadInMs);
   const statuses = await cluster.storeStatuses();
   const { name: victim = '', term = 0 } = statuses.find(({ role }) => role === 'leader') ?? {};

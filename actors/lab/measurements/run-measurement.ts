@@ -6,9 +6,9 @@ import type { Recording } from '../../../src/tools/lab/picture/recording.ts';
 import { runningOf } from '../../cluster/cluster.ts';
 import { masterName } from '../../cluster/folder/member-list.ts';
 import type { Cluster, ClusterOptions } from '../../cluster/index.ts';
+import { pictureOnPage } from '../../cluster/recording/run-recorder.ts';
 import { nodeName } from '../../cluster/topology/names.ts';
 import { runTrial } from '../engine/run-trial.ts';
-import { pictureOnPage } from '../run-recorder.ts';
 import type { MeasurementSetup } from '../subject.ts';
 
 /** Resolves with the result of `measure`, and rejects like it. A cluster that floods itself with messages is an error. */

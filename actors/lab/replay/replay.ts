@@ -26,11 +26,11 @@ import { type Story, storyAbout, storyOf, storyUntil } from '../../../src/tools/
 import type { StressVerdict } from '../../../src/tools/lab/stress/verdict.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { pictureOnPage } from '../../cluster/recording/run-recorder.ts';
 import { readFailure } from '../engine/failure-file.ts';
 import type { RecordedTrial, RunLog, TrialTask } from '../engine/recorded-trial.ts';
 import { TrialPool } from '../engine/trial-pool.ts';
 import { checkArguments, positive } from '../lab-calls.ts';
-import { pictureOnPage } from '../run-recorder.ts';
 import { clusterAt } from './cluster-at.ts';
 import { findPreventions, type Prevention, type PreventionOptions } from './preventions.ts';
 

@@ -9,3 +9,5 @@ export const tableRowsMax = 500;
 /** Lines and bytes of a container's log that a page receives. */
 export const logLinesMax = 1_000;
 export const logBytesMax = 500_000;
+/** The time that the picture of a dashboard shows. */
+export const recordingKeptMs = 120_000;

@@ -58,8 +58,6 @@ export interface TimelineRow {
   /** A member or a part of one. Empty for the whole cluster. */
   readonly about: string;
   readonly text: string;
-  /** The term of a new leader. */
-  readonly term?: number;
 }
 
 /**

@@ -1,8 +1,9 @@
 /** The picture of a run shows what happened, and recording it does not change the run. */
 import { expect, test } from 'vitest';
+import { runningOf } from '../../../actors/cluster/cluster.ts';
 import { Cluster } from '../../../actors/cluster/index.ts';
+import { RunRecorder } from '../../../actors/cluster/recording/run-recorder.ts';
 import { Timeline } from '../../../actors/lab/index.ts';
-import { RunRecorder } from '../../../actors/lab/run-recorder.ts';
 import { stateAt } from '../../../src/tools/lab/picture/recording.ts';
 
 const options = { masters: 3, nodes: 0, controllers: [], scheduler: false, simulated: { seed: 1 } } as const;
@@ -20,7 +21,7 @@ async function splitBrain(cluster: Cluster): Promise<void> {
 
 test('a recording has roles, logs, operations, faults and cut links', async () => {
   await using cluster = await Cluster.start(options);
-  const recorder = new RunRecorder(cluster);
+  const recorder = new RunRecorder(runningOf(cluster));
   await splitBrain(cluster);
   const { masters, clients, faults, links, messages, lastedMs } = recorder.recording();
   const statesAt = (atMs: number) => masters.map(({ states }) => stateAt(states, atMs));

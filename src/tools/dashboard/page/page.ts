@@ -7,10 +7,9 @@ import { showNodes } from './nodes.ts';
 import { listenToObjects } from './objects.ts';
 import { listenToPartition, showPartitionChoices } from './partition.ts';
 import { listenToRates } from './rates.ts';
+import { followRun } from './recent-run.ts';
 import { say } from './requests.ts';
-import { addHappenings, clearHappenings, drawLanes, styleLanes } from './timeline.ts';
-
-const lanesMs = 1_000;
+import { addHappenings, clearHappenings } from './timeline.ts';
 
 const masters = new Map<string, MasterView>();
 const nodes = new Map<string, NodeView>();
@@ -60,7 +59,6 @@ function connect(): void {
   source.addEventListener('happenings', ({ data }) => {
     addHappenings(JSON.parse(data) as readonly TimelineRow[], isFirst);
     isFirst = false;
-    drawLanes(names());
   });
   source.addEventListener('error', () => {
     const state = byId('state');
@@ -73,13 +71,10 @@ byId('node-filter').addEventListener('input', drawSoon);
 byId('show-logs').addEventListener('change', ({ target }) => {
   byId('timeline').classList.toggle('quiet', !(target as HTMLInputElement).checked);
 });
-setInterval(() => {
-  if (!document.hidden) drawLanes(names());
-}, lanesMs);
-styleLanes();
 listenToMasters();
 listenToPartition();
 listenToRates();
 connect();
+followRun().catch((error: unknown) => say(String(error)));
 listenToFaults().catch((error: unknown) => say(String(error)));
 listenToObjects().catch((error: unknown) => say(String(error)));

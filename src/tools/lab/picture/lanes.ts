@@ -19,12 +19,9 @@ export function lanesHeight({ masters, clients }: Recording): number {
 }
 
 /** Returns the horizontal position of a time. */
-export function positionOf({ lastedMs }: Recording, atMs: number): number {
-  return (
-    Math.round(
-      (labelWidth + ((lanesWidth - labelWidth - 16) * Math.min(Math.max(0, atMs), lastedMs)) / lastedMs) * 10,
-    ) / 10
-  );
+export function positionOf({ fromMs = 0, lastedMs }: Recording, atMs: number): number {
+  const share = Math.min(Math.max(0, (atMs - fromMs) / (lastedMs - fromMs)), 1);
+  return Math.round((labelWidth + (lanesWidth - labelWidth - 16) * share) * 10) / 10;
 }
 
 /** Returns the elements of the lanes, with a line of the class `cursor` at a moment. */
@@ -38,7 +35,7 @@ export function lanesMarks(recording: Recording, atMs: number): string {
     ...names.map((name, lane) => `<text x="0" y="${middleOf(lane) + 4}">${escapeHtml(name)}</text>`),
     ...masters.map(({ states }, lane) => roleMarks(states, recording.lastedMs, middleOf(lane), x)),
     ...clients.map(({ operations }, lane) => operationMarks(operations, middleOf(masters.length + lane), x)),
-    axisMarks(recording.lastedMs, bottom, x),
+    axisMarks(recording, bottom, x),
     ...[...roles, ...(clients.length === 0 ? [] : results)].map((name, index) => {
       const left = labelWidth + index * 84;
       return `<rect class="${name}" x="${left}" y="${bottom + 30}" width="10" height="10"/><text class="soft" x="${left + 14}" y="${bottom + 39}">${name}</text>`;
@@ -100,10 +97,11 @@ function operationMarks(operations: readonly ClientOperation[], y: number, x: Sc
   return `<line class="grid" x1="${x(0)}" x2="${x(Infinity)}" y1="${y}" y2="${y}"/>${bars.join('')}`;
 }
 
-function axisMarks(lastedMs: number, y: number, x: Scale): string {
-  const decade = 10 ** Math.floor(Math.log10(lastedMs / 5));
-  const stepMs = ([1, 2, 5].find((factor) => lastedMs / (factor * decade) <= 9) ?? 10) * decade;
-  const ticks = Array.from({ length: Math.floor(lastedMs / stepMs) + 1 }, (_, index) => index * stepMs);
+function axisMarks({ fromMs = 0, lastedMs }: Recording, y: number, x: Scale): string {
+  const decade = 10 ** Math.floor(Math.log10((lastedMs - fromMs) / 5));
+  const stepMs = ([1, 2, 5].find((factor) => (lastedMs - fromMs) / (factor * decade) <= 9) ?? 10) * decade;
+  const [first, last] = [Math.ceil(fromMs / stepMs), Math.floor(lastedMs / stepMs)];
+  const ticks = Array.from({ length: last - first + 1 }, (_, index) => (first + index) * stepMs);
   const label = (ms: number): string => (ms === 0 ? '0' : durationText(ms));
   return ticks
     .map((ms) => `<text class="soft" x="${x(ms)}" y="${y + 16}" text-anchor="middle">${label(ms)}</text>`)

@@ -10,7 +10,10 @@ import { ofStoreRequest } from '../replay/messages/store-messages.ts';
 import { isStore, memberOf } from '../replay/places.ts';
 import type { ClientOperation } from './recording.ts';
 
-/** Returns what a request does and how it ended, or null if it is not for the store or the API. */
+/** The cluster sends these when it finds the target of a fault or changes its masters. */
+const administration = /^(status|readRevision|transferLeadership|member[A-Z]\w*)$/;
+
+/** Returns what a request does and how it ended, or null if it is not about the data of the store or the API. */
 export function operationOf(
   to: string,
   body: Body,
@@ -18,7 +21,7 @@ export function operationOf(
 ): Pick<ClientOperation, 'text' | 'result'> | null {
   const ofApi = apiRequestIn(to, body);
   const ofStore = isStore(to) && body.type === 'request' ? (body.request as StoreRequest) : null;
-  if (ofStore?.type === 'status' || (ofApi === null && ofStore === null)) return null;
+  if (ofStore === null ? ofApi === null : administration.test(ofStore.type)) return null;
   const { type, parts } = ofApi === null ? ofStoreRequest(ofStore as StoreRequest) : ofApiRequest(ofApi);
   const { answer, result } = resultOf(outcome, ofApi !== null);
   const isWrite = parts.some((part) => part.type === 'write');

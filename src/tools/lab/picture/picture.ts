@@ -21,11 +21,13 @@ export const pictureStyle = `
 .run .done { fill: ${green}; } .run .failed { fill: ${red}; } .run .unclear { fill: ${amber}; } .run .disc { stroke: var(--ground, #fff); stroke-width: 3; }
 .run .on-leader, .run .on-down { fill: #fff; } .run .on-follower, .run .on-candidate, .run .on-paused { fill: #1b1f24; }`;
 
-const pageStyle = `
-body { max-width: 84rem; } .picture { display: flex; flex-wrap: wrap; gap: 1.5rem; align-items: flex-start; }
+export const playerStyle = `
+.picture { display: flex; flex-wrap: wrap; gap: 1.5rem; align-items: flex-start; }
 .picture .plot { flex: 3 1 44rem; min-width: 0; } .picture .ring { flex: 1 1 20rem; max-width: 28rem; }
-.player { display: flex; flex-wrap: wrap; gap: .7rem; align-items: center; margin: 1rem 0; } .player input { flex: 1 1 12rem; }
-.player button, .player select { font: inherit; padding: .2rem .8rem; } pre { overflow-x: auto; }`;
+.player { display: flex; flex-wrap: wrap; gap: .7rem; align-items: center; margin: 1rem 0; } .player input { flex: 1 1 12rem; padding: 0; }
+.player button, .player select { font: inherit; width: auto; padding: .2rem .8rem; } `;
+
+const reportStyle = ' body { max-width: 84rem; } pre { overflow-x: auto; }';
 
 /** Returns an SVG file with the lanes, and beside them the cluster at a moment. */
 export function pictureSvg(recording: Recording, atMs = tellingMoment(recording)): string {
@@ -39,18 +41,23 @@ export function pictureSvg(recording: Recording, atMs = tellingMoment(recording)
 `;
 }
 
-/** Returns the HTML of the picture with its controls. `player` is the script that moves it. A page can have several. */
-export function pictureHtml(recording: Recording, player: string, atMs = tellingMoment(recording)): string {
-  const data = JSON.stringify(recording).replaceAll('<', '\\u003c');
+/** Returns the HTML of the picture with its controls. It needs `pictureStyle` and `playerStyle`. */
+export function playerHtml(recording: Recording, atMs: number): string {
   const speeds = [0.02, 0.1, 1, 10].map(
     (speed) => `<option${speed === 0.1 ? ' selected' : ''} value="${speed}">${speed} ×</option>`,
   );
-  return `<div><style>${pictureStyle}${pageStyle}</style>
-<div class="picture">
-<div class="plot"><svg class="run" viewBox="0 0 ${lanesWidth} ${lanesHeight(recording)}" role="img" aria-label="The roles of masters and the operations of clients over time">${lanesMarks(recording, atMs)}</svg></div>
+  return `<div class="picture">
+<div class="plot"><svg class="run lanes" viewBox="0 0 ${lanesWidth} ${lanesHeight(recording)}" role="img" aria-label="The roles of masters and the operations of clients over time">${lanesMarks(recording, atMs)}</svg></div>
 <svg class="run ring" viewBox="0 0 ${ringSize} ${ringSize}" role="img" aria-label="The cluster at the chosen moment">${ringMarks(recording, atMs)}</svg>
 </div>
-<div class="player"><button class="play" type="button">Play</button><input type="range" min="0" max="${Math.ceil(recording.lastedMs)}" step="1" value="${Math.round(atMs)}" aria-label="The moment, in milliseconds"><select aria-label="Speed">${speeds.join('')}</select><button class="save" type="button">Save as SVG</button></div>
+<div class="player"><button class="play" type="button">Play</button><input type="range" min="0" max="${Math.ceil(recording.lastedMs)}" step="1" value="${Math.round(atMs)}" aria-label="The moment, in milliseconds"><select aria-label="Speed">${speeds.join('')}</select><button class="save" type="button">Save as SVG</button></div>`;
+}
+
+/** Returns the picture as a part of a report. `player` is the script that moves it. A report can have several. */
+export function pictureHtml(recording: Recording, player: string, atMs = tellingMoment(recording)): string {
+  const data = JSON.stringify(recording).replaceAll('<', '\\u003c');
+  return `<div><style>${pictureStyle}${playerStyle}${reportStyle}</style>
+${playerHtml(recording, atMs)}
 <p class="note">Dotted links are cut, and dashed ones are slow or lossy. Dots are messages, each shown for 20 ms: blue with entries, purple about votes. The squares are the newest entries of each log: green if committed, amber if not yet.</p>
 <script class="recording" type="application/json">${data}</script>
 <script>${player}</script></div>`;

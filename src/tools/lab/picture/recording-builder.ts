@@ -11,6 +11,7 @@ import type {
   Recording,
   StoreMessage,
 } from './recording.ts';
+import { countUntil } from './recording.ts';
 
 /** Later messages, operations and positions of logs are left out. Roles and faults are always kept. */
 const itemsMax = 200_000;
@@ -21,23 +22,33 @@ const logEveryMs = 5;
 export class RecordingBuilder {
   readonly #masters = new Map<string, MasterState[]>();
   readonly #clients = new Map<string, ClientOperation[]>();
-  readonly #faults: FaultArea[] = [];
-  readonly #links: LinkState[] = [];
+  #faults: FaultArea[] = [];
+  #links: LinkState[] = [];
   readonly #messages: StoreMessage[] = [];
   /** The role that each master has when it is not paused. */
   readonly #roles = new Map<string, MasterRole>();
   #items = 0;
+  #fromMs = 0;
 
   /** Takes what the replica of a master knows about itself. */
   noteReplica(master: string, state: MasterState): void {
     const states = this.#statesOf(master);
     const last = states.at(-1);
     this.#roles.set(master, state.role);
-    if (last?.role !== state.role || last.term !== state.term) return void states.push(state);
+    if (last?.role !== state.role || last.term !== state.term) return void states.push({ ...last, ...state });
+    if (state.lastIndex === undefined) return;
     if ((last.lastIndex === state.lastIndex && last.commit === state.commit) || !this.#hasRoom()) return;
     const before = states.at(-2);
     const isSoon = before?.role === last.role && before.term === last.term && state.atMs - before.atMs < logEveryMs;
     states[states.length - Number(isSoon)] = state;
+  }
+
+  /** Takes the ends of a log. The role stays as it is. */
+  noteLog(master: string, atMs: number, lastIndex: number, commit: number): void {
+    const states = this.#masters.get(master) ?? [];
+    const last = states.at(-1);
+    if (last === undefined || (last.lastIndex === lastIndex && last.commit === commit)) return;
+    states.push({ ...last, atMs: rounded(atMs), lastIndex, commit });
   }
 
   /** Takes a change of a master from outside. Null ends a pause. */
@@ -85,15 +96,27 @@ export class RecordingBuilder {
     if (fault !== undefined) this.#faults[index] = { ...fault, untilMs: atMs };
   }
 
+  /** Forgets the roles, links and faults that were over at a time. Recordings then begin there. */
+  forgetBefore(atMs: number): void {
+    if (atMs <= this.#fromMs) return;
+    this.#fromMs = atMs;
+    const since = <State extends { readonly atMs: number }>(states: readonly State[]): State[] =>
+      states.slice(Math.max(0, countUntil(states, atMs, (state) => state.atMs) - 1));
+    for (const [master, states] of this.#masters) this.#masters.set(master, since(states));
+    this.#links = since(this.#links);
+    this.#faults = this.#faults.filter(({ untilMs }) => untilMs > atMs);
+  }
+
   /** `sites` has the members of each site. */
-  recording(lastedMs: number, sites: ReadonlyMap<string, readonly string[]> = new Map()): Recording {
+  recording(endMs: number, sites: ReadonlyMap<string, readonly string[]> = new Map()): Recording {
     const places = new Map([...sites].flatMap(([site, members]) => members.map((name) => [name, { site }] as const)));
     const clients = Array.from(this.#clients, ([name, operations]) => ({ name, operations }));
     return {
-      lastedMs: Math.max(1, lastedMs),
+      ...(this.#fromMs > 0 && { fromMs: this.#fromMs }),
+      lastedMs: Math.max(1, endMs),
       masters: Array.from(this.#masters, ([name, states]) => ({ name, ...places.get(name), states })),
       clients: clients.toSorted((one, other) => one.name.localeCompare(other.name, 'en', { numeric: true })),
-      faults: this.#faults.map((fault) => ({ ...fault, untilMs: Math.min(fault.untilMs, lastedMs) })),
+      faults: this.#faults.map((fault) => ({ ...fault, untilMs: Math.min(fault.untilMs, endMs) })),
       links: this.#links,
       messages: this.#messages,
     };

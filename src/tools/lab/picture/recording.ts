@@ -2,7 +2,7 @@
 
 export type MasterRole = 'leader' | 'follower' | 'candidate' | 'paused' | 'down' | 'absent';
 
-/** The state of a master from a time on. The ends of its log are only known in simulation. */
+/** The state of a master from a time on. The ends of its log are known in simulation and in the dashboard. */
 export interface MasterState {
   readonly atMs: number;
   readonly role: MasterRole;
@@ -45,6 +45,8 @@ export interface RecordedMaster {
 }
 
 export interface Recording {
+  /** What was earlier is forgotten. Default: 0. */
+  readonly fromMs?: number;
   readonly lastedMs: number;
   readonly masters: readonly RecordedMaster[];
   readonly clients: readonly { readonly name: string; readonly operations: readonly ClientOperation[] }[];

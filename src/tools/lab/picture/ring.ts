@@ -52,7 +52,7 @@ export function ringMarks({ masters, links, messages }: Recording, atMs: number)
     const [x, y] = [0, 1].map((axis) => Math.round((start[axis] ?? 0) * (1 - share) + (end[axis] ?? 0) * share));
     return `<circle class="${['down', 'leader', 'candidate'][carries]}" cx="${x}" cy="${y}" r="${carries === 0 ? 2.5 : 4.5}"/>`;
   });
-  const newest = Math.max(0, ...states.map((state) => state?.lastIndex ?? 0));
+  const newest = Math.max(0, ...present.map((index) => states[index]?.lastIndex ?? 0));
   const discs = [...places].map(([index, place]) =>
     masterMarks(masters[index] as RecordedMaster, states[index] as MasterState, place, newest),
   );

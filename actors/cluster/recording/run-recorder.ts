@@ -1,28 +1,28 @@
 /**
  * Records a cluster for the picture of its run. In simulation it only listens, so the run is the same as without it.
- * On real threads it asks the replicas for their roles, and knows no logs.
+ * On real threads it asks the replicas for their roles, and knows their logs only from `noteLog`.
  */
 
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { Subscription } from 'rxjs';
-import type { StoreLeadership } from '../../src/kubernetes/protocol/store.ts';
-import type { SentMessage } from '../../src/runtime/host/inspector.ts';
-import { Universe } from '../../src/runtime/sim/universe.ts';
-import type { Replica } from '../../src/store/replica/replica.ts';
-import { raftMessageOf } from '../../src/tools/lab/engine/flood.ts';
-import { faultKinds } from '../../src/tools/lab/faults/kinds.ts';
-import { operationOf } from '../../src/tools/lab/picture/operations.ts';
-import { pictureHtml } from '../../src/tools/lab/picture/picture.ts';
-import type { MasterRole, MasterState, Recording, StoreMessage } from '../../src/tools/lab/picture/recording.ts';
-import { RecordingBuilder } from '../../src/tools/lab/picture/recording-builder.ts';
-import { isStore, memberOf } from '../../src/tools/lab/replay/places.ts';
-import { Cluster, partsOf, runningOf } from '../cluster/cluster.ts';
-import type { ClusterEvent } from '../cluster/events.ts';
-import type { AskListener } from '../cluster/fabric/bridge.ts';
-import { SimulatedFabric } from '../cluster/fabric/simulated-fabric.ts';
-import { replicaViews } from '../cluster/reports/leadership.ts';
-import { storePath } from '../cluster/topology/names.ts';
+import type { StoreLeadership } from '../../../src/kubernetes/protocol/store.ts';
+import type { SentMessage } from '../../../src/runtime/host/inspector.ts';
+import { Universe } from '../../../src/runtime/sim/universe.ts';
+import type { Replica } from '../../../src/store/replica/replica.ts';
+import { raftMessageOf } from '../../../src/tools/lab/engine/flood.ts';
+import { faultKinds } from '../../../src/tools/lab/faults/kinds.ts';
+import { operationOf } from '../../../src/tools/lab/picture/operations.ts';
+import { pictureHtml } from '../../../src/tools/lab/picture/picture.ts';
+import type { MasterRole, MasterState, Recording, StoreMessage } from '../../../src/tools/lab/picture/recording.ts';
+import { RecordingBuilder } from '../../../src/tools/lab/picture/recording-builder.ts';
+import { isStore, memberOf } from '../../../src/tools/lab/replay/places.ts';
+import type { ClusterEvent } from '../events.ts';
+import type { AskListener } from '../fabric/bridge.ts';
+import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
+import { RunningCluster } from '../lifecycle/running-cluster.ts';
+import { replicaViews } from '../reports/leadership.ts';
+import { storePath } from '../topology/names.ts';
 
 const rolesOfEvents: Readonly<Partial<Record<ClusterEvent['type'], MasterRole | null>>> = {
   killed: 'down',
@@ -35,22 +35,55 @@ const rolesOfEvents: Readonly<Partial<Record<ClusterEvent['type'], MasterRole | 
 export class RunRecorder {
   readonly #builder = new RecordingBuilder();
   readonly #subscription = new Subscription();
-  readonly #cluster: Cluster;
+  readonly #cluster: RunningCluster;
   readonly #startMs: number;
   readonly #sites: ReadonlyMap<string, readonly string[]>;
   #endMs: number | null = null;
 
-  constructor(cluster: Cluster) {
+  /** With `clients: false`, the requests of the program are left out. */
+  constructor(cluster: RunningCluster, { clients = true }: { readonly clients?: boolean } = {}) {
+    const { parts, faults, reports } = cluster;
     this.#cluster = cluster;
-    this.#startMs = cluster.nowMs();
-    this.#sites = runningOf(cluster).faults.sites;
-    const { fabric, bridge } = partsOf(cluster);
-    for (const master of cluster.masters()) this.#builder.noteRole(master, 0, 'follower');
-    this.#builder.noteRules(0, runningOf(cluster).faults.rules());
-    if (fabric instanceof SimulatedFabric) this.#listenTo(fabric.universe);
-    else
-      this.#subscription.add(replicaViews(partsOf(cluster)).subscribe((view) => this.#noteReplica(view.master, view)));
-    this.#subscription.add(runningOf(cluster).reports.events$.subscribe((event) => this.#noteEvent(event)));
+    this.#startMs = parts.fabric.trueMs();
+    this.#sites = faults.sites;
+    for (const master of parts.roster.members()) this.#builder.noteRole(master, 0, 'follower');
+    this.#builder.noteRules(0, faults.rules());
+    if (parts.fabric instanceof SimulatedFabric) this.#listenTo(parts.fabric.universe);
+    else this.#subscription.add(replicaViews(parts).subscribe((view) => this.#noteReplica(view.master, view)));
+    this.#subscription.add(reports.events$.subscribe((event) => this.#noteEvent(event)));
+    if (clients) this.#listenToClients();
+  }
+
+  /** Takes the ends of the log of a master. A simulation needs no such call. */
+  noteLog(master: string, lastIndex: number, commit: number): void {
+    this.#builder.noteLog(master, this.#nowMs(), lastIndex, commit);
+  }
+
+  /** Takes a message between any two actors. A simulation needs no such call. */
+  noteMessage(from: string, to: string, carries: StoreMessage[3] = 0): void {
+    if (isStore(from) && isStore(to)) this.#builder.noteMessage(this.#nowMs(), memberOf(from), memberOf(to), carries);
+  }
+
+  recording(): Recording {
+    return this.#builder.recording(this.#endMs ?? this.#nowMs(), this.#sites);
+  }
+
+  /** Forgets all but the last `spanMs`. */
+  keepLast(spanMs: number): void {
+    this.#builder.forgetBefore(this.#nowMs() - spanMs);
+  }
+
+  close(): void {
+    this.#endMs ??= this.#nowMs();
+    this.#subscription.unsubscribe();
+  }
+
+  #nowMs(): number {
+    return this.#cluster.parts.fabric.trueMs() - this.#startMs;
+  }
+
+  #listenToClients(): void {
+    const { bridge } = this.#cluster.parts;
     const onAsk: AskListener = (to, body) => {
       const atMs = this.#nowMs();
       return (outcome) => {
@@ -63,24 +96,6 @@ export class RunRecorder {
     this.#subscription.add(() => bridge.askListeners.delete(onAsk));
   }
 
-  /** Takes a message between any two actors. A simulation needs no such call. */
-  noteMessage(from: string, to: string, carries: StoreMessage[3] = 0): void {
-    if (isStore(from) && isStore(to)) this.#builder.noteMessage(this.#nowMs(), memberOf(from), memberOf(to), carries);
-  }
-
-  recording(): Recording {
-    return this.#builder.recording(this.#endMs ?? this.#nowMs(), this.#sites);
-  }
-
-  close(): void {
-    this.#endMs ??= this.#nowMs();
-    this.#subscription.unsubscribe();
-  }
-
-  #nowMs(): number {
-    return this.#cluster.nowMs() - this.#startMs;
-  }
-
   #listenTo(universe: Universe): void {
     const look = (thread: string, path: string): void => {
       const exposed = universe.thread(thread)?.host.cellAt(path)?.context.exposed ?? [];
@@ -88,7 +103,7 @@ export class RunRecorder {
         if (type === 'replica') this.#noteReplica(memberOf(path), (replica as Replica).status());
     };
     for (const { name } of universe.threads())
-      for (const master of this.#cluster.masters()) look(name, storePath(master));
+      for (const master of this.#cluster.parts.roster.members()) look(name, storePath(master));
     const listener = ({ thread, from, to, envelope }: SentMessage): void => {
       if (!isStore(from)) return;
       look(thread, from);
@@ -134,7 +149,7 @@ export class RunRecorder {
       const groups = event.type === 'healed' ? [] : event.groups.map((group) => group.join(', '));
       if (groups.length > 0) builder.beginFault(atMs, `partition: ${groups.join(' | ')}`, []);
     } else return;
-    builder.noteRules(atMs, runningOf(this.#cluster).faults.rules());
+    builder.noteRules(atMs, this.#cluster.faults.rules());
   }
 }
 

@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import { positionOf } from '../../../src/tools/lab/picture/lanes.ts';
+import { RecordingBuilder } from '../../../src/tools/lab/picture/recording-builder.ts';
+
+test('a recording that forgets its beginning keeps the states and faults that still hold', () => {
+  const builder = new RecordingBuilder();
+  builder.noteReplica('master-0', { atMs: 0, role: 'follower', term: 1 });
+  builder.noteReplica('master-0', { atMs: 10, role: 'leader', term: 2 });
+  builder.beginFault(20, 'over', []);
+  builder.beginFault(30, 'lasting', []);
+  builder.endFault(40, (text) => text === 'over');
+  builder.noteRole('master-0', 70, 'down');
+  builder.forgetBefore(50);
+  const recording = builder.recording(100);
+  expect(recording.masters[0]?.states.map(({ role }) => role)).toEqual(['leader', 'down']);
+  expect(recording.faults.map(({ text }) => text)).toEqual(['lasting']);
+  expect(positionOf(recording, 10)).toBe(positionOf(recording, 50));
+  expect(positionOf(recording, 75)).toBe(positionOf({ ...recording, fromMs: 0 }, 50));
+});
+
+test('the ends of a log do not end a pause, and outlast a change of the role', () => {
+  const builder = new RecordingBuilder();
+  builder.noteReplica('master-0', { atMs: 0, role: 'leader', term: 2 });
+  builder.noteRole('master-0', 10, 'paused');
+  builder.noteLog('master-0', 20, 7, 5);
+  builder.noteReplica('master-0', { atMs: 30, role: 'follower', term: 3 });
+  expect(builder.recording(40).masters[0]?.states.slice(2)).toEqual([
+    { atMs: 20, role: 'paused', term: 2, lastIndex: 7, commit: 5 },
+    { atMs: 30, role: 'follower', term: 3, lastIndex: 7, commit: 5 },
+  ]);
+});
