@@ -5,6 +5,7 @@ import { startOptions } from '../options/table.ts';
 import { wholeNumber } from './argument-forms.ts';
 import { addCompletionCommands } from './completion-commands.ts';
 import { addDemo } from './demo-command.ts';
+import { commandGroups, groupHelp, startFlagGroups } from './help-groups.ts';
 import { addImageCommands } from './image-commands.ts';
 import type { Invocation } from './invocation.ts';
 import { addLabCommands } from './lab-commands.ts';
@@ -38,6 +39,7 @@ export function parseCommandLine(argumentsGiven: readonly string[], version: str
     .addHelpText('after', examples);
   addCommands(program, version, take);
   addCompletionCommands(program, take);
+  groupHelp(program, commandGroups);
   try {
     program.parse(withCommand(argumentsGiven), { from: 'user' });
   } catch (error) {
@@ -50,11 +52,9 @@ export function parseCommandLine(argumentsGiven: readonly string[], version: str
 const examples = `
 Examples:
   threemaster start --masters 3 --nodes 5 --detach
-  export KUBECONFIG=$(threemaster status --output json | node -p 'JSON.parse(require("fs").readFileSync(0)).kubeconfig')
   threemaster kill master-0
-  threemaster partition master-0
-  threemaster heal
-  threemaster stop`;
+  threemaster lab stress --workloads locks --faults leader-killed
+  threemaster lab compare masters=3 masters=5 --seeds 10`;
 
 type Take = (invocation: Invocation) => void;
 
@@ -70,7 +70,9 @@ export function addCommands(program: Command, version: string, take: Take): void
     .action(({ name, output }: Common) => take({ type: 'control', name, output, command: { type: 'joinToken' } }));
   addPush(program, take);
   addImageCommands(program, common, ({ name, output }, request) => take({ type: 'image', name, output, request }));
-  const lab = program.command('lab').description('run experiments with separate clusters, such as measuring failovers');
+  const lab = program
+    .command('lab')
+    .description('stress and fuzz clusters and operators, measure failovers, compare designs');
   addLabCommands(lab, (request) => take({ type: 'lab', request }));
   const control = (name: string, description: string): Command =>
     common(program.command(name)).description(description);
@@ -123,13 +125,13 @@ interface RestoreCommandOptions extends Common {
 
 function addSnapshot(program: Command, take: TakeControl, takeRestore: Take): void {
   const { masters } = startOptions;
-  const snapshot = program.command('snapshot').description('move the data of a cluster to a real etcd, and back');
+  const snapshot = program.command('snapshot').description('save and restore a backup, in the format of etcd');
   common(snapshot.command('save'))
-    .description('save the data as a file for `etcdctl snapshot restore`; then start with --etcd-servers')
+    .description('save a backup of the data, which this command and etcd can restore')
     .argument('<file>', 'the file to write')
     .action((path: string, options: Common) => take(options, { type: 'saveSnapshot', path }));
   addOutput(snapshot.command('restore'))
-    .description('make a data directory from a file of `etcdctl snapshot save`; then start with --data-dir')
+    .description('make a data directory from a backup of a cluster or an etcd; then start with --data-dir')
     .argument('<file>', 'the file to read')
     .requiredOption('--data-dir <folder>', 'the new data directory')
     .option('--masters <count>', masters.help, parser(masters), masters.flag.default)
@@ -174,7 +176,9 @@ function addFaults(program: Command, take: Take): void {
 function addStart(program: Command, take: Take): void {
   const start = common(program.command('start'));
   const request = addOptionFlags(start, startOptions);
+  groupHelp(start, startFlagGroups);
   start
+    .summary('start a cluster, and run until Ctrl-C or in the background')
     .description(
       'start a cluster and run until Ctrl-C, or with --detach, return when it is ready. A cluster that ran before starts with the same options as last time',
     )

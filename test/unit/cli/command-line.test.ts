@@ -1,6 +1,7 @@
 /** The command line: its parsing and the resulting commands. */
 import { describe, expect, test } from 'vitest';
 import { parseCommandLine } from '../../../src/tools/cli/command-line.ts';
+import { commandGroups, startFlagGroups } from '../../../src/tools/cli/help-groups.ts';
 import type { Invocation } from '../../../src/tools/cli/invocation.ts';
 
 const parse = (line: string): Invocation => parseCommandLine(line === '' ? [] : line.split(' '), '1.2.3');
@@ -418,4 +419,11 @@ test('images are loaded, saved and listed', () => {
   expect(requestOf('save', 'b:1', 'a.tar')).toMatchObject({ request: { type: 'save', image: 'b:1', file: 'a.tar' } });
   expect(requestOf('list', '--name', 'x')).toMatchObject({ name: 'x', request: { type: 'list' } });
   expect(requestOf('load')).toMatchObject({ type: 'print', exitCode: 2 });
+});
+
+test('the help lists every command and every flag of start under a heading of its use', () => {
+  const headings = (...words) => parseCommandLine([...words, '--help'], '1').text.match(/^\S.*:$/gm);
+  expect(headings()).toEqual(['Options:', ...Object.keys(commandGroups), 'Examples:']);
+  expect(headings('start')).toEqual(Object.keys(startFlagGroups));
+  expect(parseCommandLine(['--help'], '1').text).toMatch(/\n {2}demo [^]*\n {2}status [^]*\n {2}kill [^]*\n {2}join /);
 });
