@@ -2,10 +2,12 @@
  * Measures how many questions per second the name server of a cluster answers, and how long one takes. `npm run bench
  * -- names`.
  */
+
 import { createSocket } from 'node:dgram';
 import { performance } from 'node:perf_hooks';
 import { encode } from 'dns-packet';
 import { Cluster } from '../actors/cluster/index.ts';
+import { system } from '../actors/system/system.ts';
 import { type Figure, median } from './statistics.ts';
 
 const services = 200;
@@ -22,7 +24,7 @@ export async function benchNames(): Promise<Figure[]> {
     namespace: serverAddress.namespace,
   })) as unknown as { readonly spec: { readonly clusterIP: string } };
   const place = {
-    address: process.platform === 'linux' ? spec.clusterIP : '127.0.0.1',
+    address: system.hasLoopbackNetwork ? spec.clusterIP : '127.0.0.1',
     port: cluster.access.ports['machine/dns'] ?? 0,
   };
   const figures: Figure[] = [];

@@ -191,5 +191,5 @@ function isFresh(): boolean {
 }
 
 function filesIn(folder: string): readonly string[] {
-  return existsSync(folder) ? readdirSync(folder).map((file) => join(folder, file)) : [];
+  return existsSync(folder) ? readdirSync(folder).map((file) => `${folder}/${file}`) : [];
 }

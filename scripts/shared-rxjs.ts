@@ -19,7 +19,11 @@ export function sharedRxjs(folder: string): Plugin {
       build.onResolve({ filter: /^rxjs$/ }, () => ({ path: join(modules, 'index.js'), sideEffects: false }));
       build.onResolve({ filter: classFile }, ({ path, importer }) =>
         importer.startsWith(modules)
-          ? { path: relative(modules, resolve(dirname(importer), path)), namespace, sideEffects: false }
+          ? {
+              path: relative(modules, resolve(dirname(importer), path)).replaceAll('\\', '/'),
+              namespace,
+              sideEffects: false,
+            }
           : null,
       );
       build.onLoad({ filter: /.*/, namespace }, ({ path }) => ({

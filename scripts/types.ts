@@ -5,7 +5,7 @@
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
-import { dirname, join, normalize } from 'node:path';
+import { dirname, join, posix } from 'node:path';
 import { promisify } from 'node:util';
 
 const entries = ['actors/cluster/index.d.ts', 'actors/lab/index.d.ts', 'actors/lab/vitest.d.ts'];
@@ -29,7 +29,7 @@ export async function writeTypes(folder: string): Promise<void> {
     for (const file of waiting) {
       const text = await readFile(join(all, file), 'utf8');
       for (const { groups } of text.matchAll(relativeImport)) {
-        const found = normalize(join(dirname(file), `${groups?.['path']}.d.ts`));
+        const found = posix.join(dirname(file), `${groups?.['path']}.d.ts`);
         if (!taken.has(found)) waiting.push(found);
         taken.add(found);
       }

@@ -2,8 +2,10 @@
  * Finds the programs that some tests need. Without its program, a test is skipped. With `CI=true` on Linux it fails
  * instead, so that a green run has run it. CI installs no programs on other systems.
  */
+
 import { accessSync, constants } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
+import { has } from './needs.ts';
 
 /** Users often do not have these folders in their PATH. */
 const systemFolders = ['/usr/local/sbin', '/usr/sbin', '/sbin'];
@@ -15,7 +17,7 @@ const systemFolders = ['/usr/local/sbin', '/usr/sbin', '/sbin'];
 export function findProgram(name: string, remedy: string, variables = process.env): string | null {
   const folders = [...(variables['PATH'] ?? '').split(delimiter).filter(isAbsolute), ...systemFolders];
   const found = (isAbsolute(name) ? [name] : folders.map((folder) => join(folder, name))).find(isProgram);
-  if (found === undefined && variables['CI'] === 'true' && process.platform === 'linux') {
+  if (found === undefined && variables['CI'] === 'true' && has('linux')) {
     throw new Error(`${name} is missing, and with CI=true its tests are not skipped: run "${remedy}"`);
   }
   return found ?? null;

@@ -8,7 +8,6 @@ export function endWithReader(): void {
     // `status --watch` listens, too, and ends by itself.
     if (process.stdout.listenerCount('error') > 1) return;
     // A cluster in the foreground stops in order.
-    if (process.listenerCount('SIGTERM') > 0) process.kill(process.pid, 'SIGTERM');
-    else process.exit(brokenPipeCode);
+    if (!process.emit('SIGTERM', 'SIGTERM')) process.exit(brokenPipeCode);
   });
 }

@@ -1,7 +1,6 @@
 /** The commands for clusters in other processes, running or not. */
 
 import { resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterStatus } from '../../src/tools/cli/cluster-status.ts';
 import type { ControlCommand, PlainCommand } from '../../src/tools/cli/control.ts';
 import type { OutputFormat } from '../../src/tools/cli/invocation.ts';
@@ -10,9 +9,16 @@ import type { Why } from '../../src/tools/why/why.ts';
 import { entryNames } from '../cluster/folder/access.ts';
 import { removeDataFolder } from '../cluster/folder/data-folder.ts';
 import { removeFromFile } from '../cluster/folder/kubeconfig-file.ts';
-import { isProcessRunning, type ProcessIdentity, signalProcess } from '../cluster/folder/process-identity.ts';
+import {
+  isProcessRunning,
+  type ProcessIdentity,
+  signalProcess,
+  waitForEnd,
+} from '../cluster/folder/process-identity.ts';
 import { flagsOfToken } from '../cluster/machines/join-token.ts';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
+import { directFetch } from '../system/direct-fetch.ts';
+import { typedWord } from '../system/user-shell.ts';
 import { CommandError } from './command-error.ts';
 import type { ClusterRecord, Home } from './home.ts';
 import { printResult, type Terminal } from './terminal.ts';
@@ -33,7 +39,6 @@ const answerTimeoutMs = 30_000;
 /** The timeout for adding and removing masters. A join can take 30 s, and waits for earlier ones. */
 const changeTimeoutMs = 90_000;
 const stopTimeoutMs = 15_000;
-const pollMs = 20;
 
 /** Lists all clusters of this user. Returns the exit code. */
 export async function listClusters({ home, terminal, command }: CommandContext, output: OutputFormat): Promise<number> {
@@ -119,6 +124,10 @@ export async function control(
   const summary = home.summaryOf(name, record);
   if (command.type === 'stop' && record.starting !== undefined && summary.state === 'starting') {
     if (!(await endStart(name, record.starting, terminal))) return 1;
+    // A process that was ended at once could not update its record.
+    if ((await home.read(name))?.starting?.pid === record.starting.pid) {
+      await home.write(name, { options: record.options, running: null });
+    }
     printResult(terminal, output, `the start of cluster ${name} was cancelled`, { name, ok: true, command });
     return 0;
   }
@@ -222,7 +231,7 @@ export async function post(
   command: ControlCommand,
   signal: AbortSignal | null,
 ): Promise<Response> {
-  return fetch(controlUrl, {
+  return directFetch(controlUrl, {
     method: 'POST',
     headers: { Authorization: `Bearer ${controlToken}`, 'Content-Type': 'application/json' },
     body: JSON.stringify(command),
@@ -238,12 +247,8 @@ function timeoutMsOf({ type }: ControlCommand): number {
 }
 
 async function awaitEnd(name: string, identity: ProcessIdentity): Promise<void> {
-  const endMs = performance.now() + stopTimeoutMs;
-  while (isProcessRunning(identity)) {
-    if (performance.now() >= endMs)
-      throw new CommandError(`cluster ${name} did not end within ${stopTimeoutMs / 1000} s`);
-    await sleep(pollMs);
-  }
+  if (await waitForEnd(identity, stopTimeoutMs)) return;
+  throw new CommandError(`cluster ${name} did not end within ${stopTimeoutMs / 1000} s`);
 }
 
 interface Answer {
@@ -296,7 +301,7 @@ function doneText(name: string, command: Order, { member: added = '', url, finge
     case 'joinToken':
       return joinCommand(url, token);
     case 'saveSnapshot':
-      return `saved ${keys} keys to ${command.path}; restore them with: etcdctl snapshot restore ${command.path} --data-dir FOLDER`;
+      return `saved ${keys} keys to ${command.path}; restore them with: etcdctl snapshot restore ${typedWord(command.path)} --data-dir FOLDER`;
     case 'stop':
       return `cluster ${name} is stopped`;
   }

@@ -2,10 +2,12 @@
  * `threemaster demo`: runs the demo on a cluster that other commands can find, under a new name. All its files are
  * removed at the end. If the home folder cannot be written, the demo runs without a name.
  */
+
 import { once } from 'node:events';
-import { quoted } from '../../src/base/shell-word.ts';
+import { exportLine } from '../../src/base/shell-word.ts';
 import type { DemoRequest } from '../../src/tools/cli/demo-command.ts';
 import { obstacleToContainers } from '../io/linux/node-namespaces.ts';
+import { userShell } from '../system/user-shell.ts';
 import { CommandError } from './command-error.ts';
 import type { CommandContext } from './control.ts';
 import { runDemo } from './demo.ts';
@@ -53,7 +55,7 @@ export async function showDemo(
       const shop = summary.shop === undefined ? '' : ` The shop is at ${summary.shop}.`;
       print('');
       print(`The cluster runs until you press Ctrl-C.${shop} Try in another terminal:`);
-      print(`  export KUBECONFIG=${quoted(cluster.kubeconfigPath)}`);
+      print(`  ${exportLine({ KUBECONFIG: cluster.kubeconfigPath }, userShell())}`);
       print('  kubectl get nodes');
       print('  kubectl -n shop get pods -o wide');
       if (place !== null) {

@@ -1,5 +1,7 @@
 /** The client of the demo's shop: sends one purchase after another, and counts failures. */
+
 import { setTimeout as delay } from 'node:timers/promises';
+import { directFetch } from '../system/direct-fetch.ts';
 
 export interface Purchases {
   readonly made: number;
@@ -45,7 +47,7 @@ export class Customer {
 /** Returns the reason of a failure, or null. */
 async function purchase(url: URL): Promise<string | null> {
   try {
-    const response = await fetch(url, {
+    const response = await directFetch(url, {
       method: 'POST',
       // With a kept connection, all purchases would go to the same pod.
       headers: { connection: 'close' },
@@ -61,5 +63,5 @@ async function purchase(url: URL): Promise<string | null> {
 
 /** Returns the number of orders that the shop has. */
 export async function ordersKept(shop: string): Promise<number> {
-  return Number(await (await fetch(new URL('/sold', shop))).text());
+  return Number(await (await directFetch(new URL('/sold', shop))).text());
 }

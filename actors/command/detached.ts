@@ -33,6 +33,7 @@ export async function startDetached(
   if (program === undefined) throw new CommandError('the path of this program is unknown');
   const child = spawn(process.execPath, [program, 'serve'], {
     detached: true,
+    windowsHide: true,
     stdio: ['ignore', log.fd, log.fd, 'ipc'],
   });
   await log.close();

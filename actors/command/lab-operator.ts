@@ -2,13 +2,13 @@
 
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { quoted } from '../../src/base/shell-word.ts';
 import type { OperatorRequest } from '../../src/tools/cli/lab-operator.ts';
 import type { ReplayRequest } from '../../src/tools/cli/lab-replay.ts';
 import { progressLine } from '../../src/tools/cli/progress-line.ts';
 import type { Failure } from '../../src/tools/lab/engine/failure.ts';
 import { parseFaults } from '../../src/tools/lab/programs/program-fault.ts';
 import { exploreProgram, replayProgram } from '../lab/explore-program.ts';
+import { typedWord } from '../system/user-shell.ts';
 import { CommandError } from './command-error.ts';
 import type { Terminal } from './terminal.ts';
 import { ownCommand } from './typed-command.ts';
@@ -53,8 +53,8 @@ export async function replayOperator(failure: Failure, request: ReplayRequest, t
   const { file, changes, about, until, html } = request;
   if (changes.length > 0 || (about ?? until ?? html) !== null)
     throw new CommandError(`${file} is of a program, whose run has no messages to change or show: give only the file`);
-  terminal.warn(`running ${(failure.options['program'] as readonly string[]).map(quoted).join(' ')}`);
-  const report = await replayProgram(failure, `${ownCommand()} lab replay ${quoted(file)}`, interruption());
+  terminal.warn(`running ${(failure.options['program'] as readonly string[]).map(typedWord).join(' ')}`);
+  const report = await replayProgram(failure, `${ownCommand()} lab replay ${typedWord(file)}`, interruption());
   terminal.print(report.text);
   return report.ok ? 0 : 1;
 }
@@ -88,17 +88,17 @@ function commandFor(request: OperatorRequest, faults: string): string {
   return [
     ownCommand(),
     'lab operator',
-    `--scenario ${quoted(scenario.join(','))}`,
-    ...(prepare.length === 0 ? [] : [`--prepare ${quoted(prepare.join(','))}`]),
+    `--scenario ${typedWord(scenario.join(','))}`,
+    ...(prepare.length === 0 ? [] : [`--prepare ${typedWord(prepare.join(','))}`]),
     ...(replicas === 1 ? [] : [`--replicas ${replicas}`]),
     ...(masters === undefined ? [] : [`--masters ${masters}`]),
-    ...(controllers === undefined ? [] : [`--controllers=${quoted(controllers.join())}`]),
+    ...(controllers === undefined ? [] : [`--controllers=${typedWord(controllers.join())}`]),
     ...(quietMs === 700 ? [] : [`--quiet ${quietMs}ms`]),
     ...(settleMs === 10_000 ? [] : [`--settle ${settleMs}ms`]),
     ...(nodes === 1 ? [] : [`--nodes ${nodes}`]),
     ...(bugs.length === 0 ? [] : [`--bug ${bugs.join()}`]),
-    `--only ${quoted(faults)}`,
+    `--only ${typedWord(faults)}`,
     '--',
-    ...program.map(quoted),
+    ...program.map(typedWord),
   ].join(' ');
 }

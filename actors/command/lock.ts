@@ -2,13 +2,15 @@
  * `threemaster lock`: the process of the cluster holds the lock while the command line is connected to it. So the lock
  * is released when this process ends, even if it is killed.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { constants } from 'node:os';
 import type { ControlCommand, LockNews } from '../../src/tools/cli/control.ts';
 import type { LockRequest } from '../../src/tools/cli/lock-command.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import { startProgram, stopProgram } from '../system/processes.ts';
 import { CommandError } from './command-error.ts';
 import { type CommandContext, post, running } from './control.ts';
 
@@ -64,7 +66,7 @@ export async function runWithLock(
       return 1;
     }
     if (first?.type !== 'held') throw new CommandError(first?.type === 'failed' ? first.message : goneText(name));
-    const child = spawn(command[0] as string, command.slice(1), { stdio: 'inherit' });
+    const child = startProgram(command, { stdio: 'inherit' });
     const ended = exitCodeOf(child);
     const lost = news.next().then(
       () => 'lost' as const,
@@ -73,7 +75,7 @@ export async function runWithLock(
     const outcome = await Promise.race([ended, lost]);
     if (outcome !== 'lost') return outcome;
     terminal.warn(`threemaster: the lock ${request.lock} was lost; ending ${command[0]}`);
-    child.kill('SIGTERM');
+    stopProgram(child);
     await ended;
     return 1;
   } finally {
@@ -85,7 +87,7 @@ async function exitCodeOf(child: ChildProcess): Promise<number> {
   // The terminal also sends Ctrl-C to the command. The command decides how to react, and the lock is held until it has
   // ended.
   const wait = (): void => {};
-  const passOn = (): void => void child.kill('SIGTERM');
+  const passOn = (): void => stopProgram(child);
   process.on('SIGINT', wait).on('SIGTERM', passOn);
   try {
     const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals | null];

@@ -1,9 +1,10 @@
 /** `threemaster recover`: makes a new cluster of a master that has outlived the majority. */
+
 import { resolve } from 'node:path';
-import { quoted } from '../../src/base/shell-word.ts';
 import type { Invocation } from '../../src/tools/cli/invocation.ts';
 import type { RecoveryReport } from '../../src/tools/cli/recovery.ts';
 import { recoverDataDirectory } from '../cluster/lifecycle/recover.ts';
+import { typedWord } from '../system/user-shell.ts';
 import { CommandError } from './command-error.ts';
 import { ask, type CommandContext, mustRead } from './control.ts';
 import { printResult } from './terminal.ts';
@@ -20,7 +21,7 @@ export async function recoverCluster(
       ? ((await ask(surroundings, name, { type: 'recover' })) as RecoveryReport)
       : await recoverDataDirectory(folder);
   const start =
-    folder === null ? [] : [`Start the cluster with: ${command} start --name ${name} --data-dir ${quoted(folder)}`];
+    folder === null ? [] : [`Start the cluster with: ${command} start --name ${name} --data-dir ${typedWord(folder)}`];
   const text = [report.text, ...start, `Add more masters with: ${command} add-master --name ${name}`].join('\n');
   printResult(terminal, output, text, { name, ok: true, ...report });
   return 0;

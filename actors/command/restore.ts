@@ -1,8 +1,9 @@
 /** `threemaster snapshot restore`: makes a data directory from a snapshot of an etcd. */
+
 import { resolve } from 'node:path';
-import { quoted } from '../../src/base/shell-word.ts';
 import type { OutputFormat } from '../../src/tools/cli/invocation.ts';
 import type { RestoreOptions } from '../cluster/lifecycle/restore-snapshot.ts';
+import { typedWord } from '../system/user-shell.ts';
 import type { CommandContext } from './control.ts';
 import { printResult } from './terminal.ts';
 
@@ -21,7 +22,7 @@ export async function restoreFromEtcd(
   const { keys, ignored } = await restoreSnapshot(resolve(path), options);
   for (const key of ignored.slice(0, shownMax)) terminal.warn(`${key} cannot be read, and is left out`);
   if (ignored.length > shownMax) terminal.warn(`and ${ignored.length - shownMax} more`);
-  const text = `restored ${keys} keys to ${folder}; start the cluster with: ${command} start --data-dir ${quoted(folder)}`;
+  const text = `restored ${keys} keys to ${folder}; start the cluster with: ${command} start --data-dir ${typedWord(folder)}`;
   printResult(terminal, output, text, { ok: true, keys, ignored, dataDirectory: folder });
   return 0;
 }

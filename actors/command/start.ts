@@ -1,7 +1,7 @@
 /** `threemaster start`: runs a named cluster in this process. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { quoted } from '../../src/base/shell-word.ts';
+import { exportLine } from '../../src/base/shell-word.ts';
 import type { OutputFormat, StartRequest } from '../../src/tools/cli/invocation.ts';
 import { clusterOptions } from '../../src/tools/options/table.ts';
 import { Cluster } from '../cluster/cluster.ts';
@@ -16,6 +16,7 @@ import type { ClusterOptions } from '../cluster/options/options.ts';
 import { logLine, plainLine, warningSink } from '../cluster/reports/log-lines.ts';
 import { obstacleToContainers } from '../io/linux/node-namespaces.ts';
 import { readTextFile } from '../io/text-file.ts';
+import { userShell } from '../system/user-shell.ts';
 import { CommandError } from './command-error.ts';
 import type { CommandContext } from './control.ts';
 import { EndSignals, exitCodeOf } from './end-signals.ts';
@@ -245,7 +246,7 @@ function readStages(path: string): Promise<string> {
 export function startedText({ name, startMs, masters, nodes, kubeconfig, url, registry, etcd }: Started): string {
   return [
     `cluster ${name} is ready after ${startMs} ms: ${count(masters, 'master')}, ${count(nodes, 'node')}, ${url}`,
-    `  export KUBECONFIG=${quoted(kubeconfig)}`,
+    `  ${exportLine({ KUBECONFIG: kubeconfig }, userShell())}`,
     '  kubectl get nodes',
     ...(registry === null ? [] : [`The image registry is at ${registry}`]),
     ...(etcd === null ? [] : etcdText(etcd)),
@@ -254,8 +255,8 @@ export function startedText({ name, startMs, masters, nodes, kubeconfig, url, re
 
 function etcdText({ endpoints, caFile, certFile, keyFile }: EtcdAccess): readonly string[] {
   return [
-    `  export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=${endpoints.join(',')}`,
-    `  export ETCDCTL_CACERT=${quoted(caFile)} ETCDCTL_CERT=${quoted(certFile)} ETCDCTL_KEY=${quoted(keyFile)}`,
+    `  ${exportLine({ ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: endpoints.join(',') }, userShell())}`,
+    `  ${exportLine({ ETCDCTL_CACERT: caFile, ETCDCTL_CERT: certFile, ETCDCTL_KEY: keyFile }, userShell())}`,
     '  etcdctl endpoint status',
   ];
 }

@@ -1,7 +1,10 @@
 /** How people can type this command, for the commands that messages suggest. */
+
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative } from 'node:path';
+import type { Shell } from '../../src/base/shell-word.ts';
 import { quoted } from '../../src/base/shell-word.ts';
+import { typedWord, userShell } from '../system/user-shell.ts';
 
 interface Place {
   /** The search path of the shell. */
@@ -21,8 +24,12 @@ export function ownCommand(): string {
 }
 
 /** Makes the commands that a text suggests, such as `again: threemaster lab again FILE`, work as they are typed. */
-export function asTyped(text: string, command: () => string = ownCommand): string {
-  return text.replaceAll(/(?<=`|: |&& )threemaster(?= [a-z])/g, command);
+export function asTyped(text: string, command: () => string = ownCommand, shell: Shell = userShell()): string {
+  // Reports quote the file of a failure for sh.
+  const requoted = text.replaceAll(/(?<=again: threemaster lab again )'(.*)'$/gm, (_, file: string) =>
+    quoted(file.replaceAll("'\\''", "'"), shell),
+  );
+  return requoted.replaceAll(/(?<=`|: |&& |\{ )threemaster(?= [a-z])/g, command);
 }
 
 /**
@@ -35,7 +42,7 @@ export function typedCommand({ searchPath, folder, file }: Place): string {
   const project = projectOf(folder);
   if (project !== null && leadsTo(join(project, 'node_modules', '.bin', name), file)) return `npx ${name}`;
   const path = relative(folder, file);
-  return `node ${quoted(path.startsWith('..') ? file : path)}`;
+  return `node ${typedWord(path.startsWith('..') ? file : path)}`;
 }
 
 function leadsTo(path: string, file: string): boolean {

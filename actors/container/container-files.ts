@@ -1,9 +1,12 @@
 /** The files of a container, for its program. The program can reach only the container's root and its mounts. */
+
 import type { Dirent, Stats } from 'node:fs';
 import { existsSync } from 'node:fs';
 import * as files from 'node:fs/promises';
 import { fileErrors } from '../../src/programs/shell/files.ts';
+import { nameInContainer } from '../system/file-names.ts';
 import type { ContainerPaths, Place } from './container-paths.ts';
+import { mustHaveLinks } from './container-paths.ts';
 
 export const tmpfsType = 0x01021994;
 
@@ -28,7 +31,7 @@ export class ContainerFiles {
 
   /** Returns an absolute path in the container, without symbolic links. */
   absolute(path: string): string {
-    return this.#paths.find(this.#folder, path).path;
+    return this.#paths.find(this.#folder, path).path.text;
   }
 
   readFile(path: string): Promise<Uint8Array> {
@@ -52,12 +55,13 @@ export class ContainerFiles {
     return told(path, files.open(flags === 'r' ? this.#read(path) : this.#write(path), flags));
   }
 
-  readdir(path: string): Promise<readonly string[]> {
-    return told(path, files.readdir(this.#read(path)));
+  async readdir(path: string): Promise<readonly string[]> {
+    return (await told(path, files.readdir(this.#read(path)))).map(nameInContainer);
   }
 
-  entries(path: string): Promise<readonly Dirent[]> {
-    return told(path, files.readdir(this.#read(path), { withFileTypes: true }));
+  async entries(path: string): Promise<readonly Dirent[]> {
+    const entries = await told(path, files.readdir(this.#read(path), { withFileTypes: true }));
+    return entries.map((entry) => Object.assign(entry, { name: nameInContainer(entry.name) }));
   }
 
   stat(path: string): Promise<Stats> {
@@ -115,6 +119,7 @@ export class ContainerFiles {
 
   async symlink(target: string, path: string): Promise<void> {
     const place = this.#writable(path, this.#paths.find(this.#folder, path, false));
+    mustHaveLinks();
     await told(path, files.symlink(target, place.host));
   }
 

@@ -2,30 +2,35 @@
  * Maps the paths of a container to paths on the machine. Mounts, `..` and symbolic links have the same meaning as in a
  * container, so no path leads out of its root and its mounts.
  */
+
 import { lstatSync, readlinkSync } from 'node:fs';
-import { join, posix } from 'node:path';
 import type { ContainerBirth } from '../../src/runtime/ports/container-thread.ts';
+import type { MountPoint } from '../system/container-path.ts';
+import { ContainerPath, machinePathOf, mountAt } from '../system/container-path.ts';
+import { system } from '../system/system.ts';
 
 export interface Place {
   /** The path on the machine. */
   readonly host: string;
-  /** The path in the container, without symbolic links. */
-  readonly path: string;
+  /** Without symbolic links. */
+  readonly path: ContainerPath;
   readonly isReadOnly: boolean;
   readonly isInMemory: boolean;
 }
+
+type Mount = Omit<ContainerBirth['mounts'][number], 'containerPath'> & MountPoint;
 
 const linksMax = 40;
 
 export class ContainerPaths {
   readonly #root: string;
-  readonly #mounts: ContainerBirth['mounts'];
+  readonly #mounts: readonly Mount[];
   readonly #onlyWritableFile: string | null;
 
   constructor({ root, mounts, onlyWritableFile }: Pick<ContainerBirth, 'root' | 'mounts' | 'onlyWritableFile'>) {
     this.#root = root;
     this.#onlyWritableFile = onlyWritableFile;
-    this.#mounts = mounts.toSorted((left, right) => right.containerPath.length - left.containerPath.length);
+    this.#mounts = mounts.map((mount) => ({ ...mount, containerPath: ContainerPath.of(mount.containerPath) }));
   }
 
   /**
@@ -34,14 +39,14 @@ export class ContainerPaths {
    */
   find(folder: string, path: string, follow = true): Place {
     const waiting = `${path.startsWith('/') ? '' : folder}/${path}`.split('/').filter(isPart);
-    let at = '/';
+    let at = ContainerPath.root;
     let links = 0;
     for (let part = waiting.shift(); part !== undefined; part = waiting.shift()) {
       if (part === '..') {
-        at = posix.dirname(at);
+        at = at.parent;
         continue;
       }
-      const next = posix.join(at, part);
+      const next = at.join(part);
       const target = waiting.length > 0 || follow ? this.#linkAt(next) : null;
       if (target === null) {
         at = next;
@@ -49,33 +54,32 @@ export class ContainerPaths {
       }
       links += 1;
       if (links > linksMax) throw Object.assign(new Error('too many levels of symbolic links'), { code: 'ELOOP' });
-      if (target.startsWith('/')) at = '/';
+      if (target.startsWith('/')) at = ContainerPath.root;
       waiting.unshift(...target.split('/').filter(isPart));
     }
     return this.#placeOf(at);
   }
 
-  #linkAt(path: string): string | null {
-    const { host } = this.#placeOf(path);
-    if (this.#mounts.some(({ containerPath }) => containerPath === path)) return null;
+  #linkAt(path: ContainerPath): string | null {
+    if (this.#mounts.some(({ containerPath }) => containerPath.equals(path))) return null;
+    const host = machinePathOf(path, this.#root, this.#mounts);
     return lstatSync(host, { throwIfNoEntry: false })?.isSymbolicLink() === true ? readlinkSync(host) : null;
   }
 
-  #placeOf(path: string): Place {
-    const mount = this.#mounts.find(
-      ({ containerPath }) => path === containerPath || path.startsWith(`${containerPath}/`),
-    );
-    if (mount === undefined)
-      return { host: join(this.#root, path), path, isReadOnly: !this.#isWritable(path), isInMemory: false };
-    const { containerPath, source, isReadOnly, isInMemory } = mount;
-    const rest = path.slice(containerPath.length);
-    return { host: rest === '' ? source : join(source, rest), path, isReadOnly, isInMemory };
+  #placeOf(path: ContainerPath): Place {
+    const { isReadOnly = !this.#isWritable(path.text), isInMemory = false } = mountAt(path, this.#mounts) ?? {};
+    return { host: machinePathOf(path, this.#root, this.#mounts), path, isReadOnly, isInMemory };
   }
 
   /** Returns whether a path outside of all mounts can be written. /dev is writable in every container. */
   #isWritable(path: string): boolean {
     return this.#onlyWritableFile === null || path === this.#onlyWritableFile || path.startsWith('/dev/');
   }
+}
+
+/** Throws EPERM on Windows, even for users who may make links: it would rewrite the target as a path of the machine. */
+export function mustHaveLinks(): void {
+  if (!system.hasSymbolicLinks) throw Object.assign(new Error('there are no symbolic links'), { code: 'EPERM' });
 }
 
 function isPart(part: string): boolean {

@@ -8,6 +8,7 @@
  *     container.stdout.write(`hello from ${container.hostname}\n`);
  *   }
  */
+
 import { readlinkSync } from 'node:fs';
 import type { Server } from 'node:net';
 import { isIP } from 'node:net';
@@ -15,6 +16,7 @@ import { posix } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import type { ContainerBirth, FromContainer, ToContainer } from '../../src/runtime/ports/container-thread.ts';
 import type { ProgramUser } from '../../src/runtime/ports/programs-port.ts';
+import { system } from '../system/system.ts';
 import { ContainerFiles } from './container-files.ts';
 import { ContainerPaths } from './container-paths.ts';
 import { Input, Output } from './container-streams.ts';
@@ -173,7 +175,7 @@ export class Container {
 
 /** Returns the id of this thread in the operating system, or 0 if it is unknown. */
 function ownThread(): number {
-  if (process.platform !== 'linux') return 0;
+  if (!system.hasProc) return 0;
   try {
     return Number(posix.basename(readlinkSync('/proc/thread-self'))) || 0;
   } catch {

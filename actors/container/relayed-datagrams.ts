@@ -4,8 +4,8 @@
  */
 import { readRelayedDatagram, relayHeader, relayHeaderBytes } from '../../src/node/network/relayed-datagram.ts';
 import type { SocketAddress } from '../../src/runtime/ports/routes.ts';
+import type { SendRequest, UdpHandle } from '../system/socket-handles.ts';
 import type { ServiceRoutes } from './service-routes.ts';
-import type { SendRequest, UdpHandle } from './socket-handles.ts';
 
 /** Changes the handles of all sockets. */
 export function relayDatagrams(prototype: UdpHandle, routes: ServiceRoutes): void {

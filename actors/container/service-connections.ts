@@ -10,21 +10,28 @@
  * The system cannot connect to pods of other machines. The node does that, and this thread connects to the node. For
  * datagrams, see `relayed-datagrams.ts`.
  */
-import { constants } from 'node:os';
+
 import { performance } from 'node:perf_hooks';
 import { defaultServiceNetwork } from '../../src/base/service-network.ts';
 import { inUsualNotation } from '../../src/runtime/ports/connection-rules.ts';
 import { routeKey, type SocketAddress } from '../../src/runtime/ports/routes.ts';
+import {
+  type ConnectRequest,
+  errorNumber,
+  type TcpHandle,
+  tcpPrototype,
+  type UdpHandle,
+  udpPrototype,
+} from '../system/socket-handles.ts';
 import { DatagramPeers } from './datagram-peers.ts';
 import { relayDatagrams } from './relayed-datagrams.ts';
 import type { ServiceRoutes } from './service-routes.ts';
-import { type ConnectRequest, type TcpHandle, tcpPrototype, type UdpHandle, udpPrototype } from './socket-handles.ts';
 
-const refused = -constants.errno.ECONNREFUSED;
-const timedOut = -constants.errno.ETIMEDOUT;
-const aborted = -constants.errno.ECONNABORTED;
-const canceled = -constants.errno.ECANCELED;
-const closed = -constants.errno.EBADF;
+const refused = errorNumber('ECONNREFUSED');
+const timedOut = errorNumber('ETIMEDOUT');
+const aborted = errorNumber('ECONNABORTED');
+const canceled = errorNumber('ECANCELED');
+const closed = errorNumber('EBADF');
 
 /** Takes effect for the whole thread, from now on. */
 export function leadToServices(routes: ServiceRoutes): void {

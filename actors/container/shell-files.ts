@@ -2,6 +2,7 @@
  * The files of a container for the built-in shell. They are the same files that modules use as `container.fs`. The
  * calls are synchronous, because the shell has its own thread.
  */
+
 import {
   chmodSync,
   closeSync,
@@ -30,7 +31,10 @@ import {
   fileErrors,
   type OpenFile,
 } from '../../src/programs/shell/files.ts';
+import { nameInContainer } from '../system/file-names.ts';
+import { system } from '../system/system.ts';
 import type { ContainerPaths, Place } from './container-paths.ts';
+import { mustHaveLinks } from './container-paths.ts';
 
 export class ShellFiles implements Files {
   readonly #paths: ContainerPaths;
@@ -46,7 +50,7 @@ export class ShellFiles implements Files {
   }
 
   absolute(path: string): string {
-    return this.#place(path).path;
+    return this.#place(path).path.text;
   }
 
   open(path: string, flags: 'r' | 'w' | 'a'): OpenFile {
@@ -65,7 +69,7 @@ export class ShellFiles implements Files {
   }
 
   names(path: string): readonly string[] {
-    return told(path, () => readdirSync(this.#place(path).host));
+    return told(path, () => readdirSync(this.#place(path).host)).map(nameInContainer);
   }
 
   stat(path: string): FileStats {
@@ -116,6 +120,7 @@ export class ShellFiles implements Files {
   }
 
   symlink(target: string, path: string): void {
+    told(path, mustHaveLinks);
     told(path, () => symlinkSync(target, this.#writable(path, false)));
   }
 
@@ -148,7 +153,9 @@ export class ShellFiles implements Files {
 
 function statsOf(stats: Stats): FileStats {
   const type = stats.isDirectory() ? 'folder' : stats.isSymbolicLink() ? 'link' : 'file';
-  return { type, size: stats.size, mode: stats.mode & 0o7777, modifiedAtMs: stats.mtimeMs, links: stats.nlink };
+  // Windows only knows whether a file is read-only. Every file can be executed there.
+  const mode = system.hasFileModes ? stats.mode & 0o7777 : (stats.mode & 0o200) | 0o555;
+  return { type, size: stats.size, mode, modifiedAtMs: stats.mtimeMs, links: stats.nlink };
 }
 
 /** Replaces the machine's paths in errors with those of the container. */

@@ -1,6 +1,9 @@
 /** Finds the addresses at which programs can listen on this machine. */
+
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
+import { isMapped } from '../system/port-mapping.ts';
+import { system } from '../system/system.ts';
 
 const own = '127.0.0.1';
 /** The addresses of pods in version 0.1.0. The machine does not have them, unless a CNI plugin uses them. */
@@ -8,11 +11,13 @@ const virtualNetwork = '10.244.';
 
 /**
  * Returns the address for the programs of a pod: the pod's own address if the machine has it or reaches it, otherwise
- * an address of the machine. Linux has all of 127.0.0.0/8, and CNI plugins add others.
+ * an address of the machine. Linux has all of 127.0.0.0/8, and CNI plugins add others. On other systems, the
+ * threads of a cluster translate the addresses of pods.
  */
 export function boundAddress(address: string | null): string {
   if (address === null) return own;
-  if (process.platform === 'linux' && (!address.startsWith(virtualNetwork) || hasRoute(address))) return address;
+  if (isMapped(address)) return address;
+  if (system.hasLoopbackNetwork && (!address.startsWith(virtualNetwork) || hasRoute(address))) return address;
   const known = Object.values(networkInterfaces()).flatMap((found) => found ?? []);
   return known.some((found) => found.address === address) ? address : own;
 }

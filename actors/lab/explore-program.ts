@@ -12,6 +12,7 @@ import { faultText, obstacleTo, type ProgramFault, parseFaults } from '../../src
 import { type ProgramReport, type ProgramResult, programReport } from '../../src/tools/lab/programs/program-report.ts';
 import { manifestText } from '../cluster/options/manifest.ts';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
+import { system } from '../system/system.ts';
 import { checkSavable, testOf, writeFailure } from './engine/failure-file.ts';
 import { runTrial } from './engine/run-trial.ts';
 import { runEach, search } from './engine/search.ts';
@@ -83,7 +84,7 @@ async function explore(
   const endMs = performance.now() + minutesMax * 60_000;
   const first = await firstSetup(options);
   const obstacle = (fault: ProgramFault): string | null =>
-    obstacleTo(fault, first.replicas, first.cluster.masters ?? 1, process.platform);
+    obstacleTo(fault, first.replicas, first.cluster.masters ?? 1, system.hasSignals);
   const chosen = only === undefined ? null : parseFaults(only);
   const impossible = chosen?.find((fault) => obstacle(fault) !== null);
   if (impossible !== undefined) throw new ClusterOptionsError(`'${faultText(impossible)}' ${obstacle(impossible)}`);

@@ -1,4 +1,5 @@
 /** Runs in the thread of a container: creates its Container object and starts its program. */
+
 import { getPriority, setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
@@ -9,6 +10,9 @@ import { confineToPod } from '../container/pod-network.ts';
 import { resolveAsPod } from '../container/pod-resolver.ts';
 import { leadToServices } from '../container/service-connections.ts';
 import { ServiceRoutes } from '../container/service-routes.ts';
+import { mapPodPorts } from '../system/port-mapping.ts';
+import { PortTable } from '../system/port-table.ts';
+import { system } from '../system/system.ts';
 import { builtIns } from './built-ins.ts';
 import { missingTool, runTool } from './run-tool.ts';
 
@@ -22,6 +26,8 @@ export function runContainer(): void {
   const env = process.env as Readonly<Record<string, string>>;
   const container = new Container(birth, { ...env }, must(parentPort, 'a container runs in a worker thread'));
   captureOutput(container);
+  // This comes first, so that all other redirections see the addresses of pods.
+  if (birth.podPorts !== undefined) mapPodPorts(new PortTable(birth.podPorts.memory), birth.podPorts.nodeThread);
   if (birth.hasOwnNetwork) confineToPod(birth.address, birth.hostname);
   leadToServices(new ServiceRoutes(birth, must(parentPort, 'a container runs in a worker thread')));
   resolveAsPod(birth);
@@ -31,7 +37,7 @@ export function runContainer(): void {
 
 /** Lowers the priority of this thread. Only Linux has priorities for single threads. */
 function yieldToMasters(): void {
-  if (process.platform !== 'linux' || getPriority() >= containerNiceness) return;
+  if (!system.hasThreadPriorities || getPriority() >= containerNiceness) return;
   try {
     setPriority(containerNiceness);
   } catch {

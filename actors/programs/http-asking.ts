@@ -4,8 +4,10 @@ import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage,
 import { request as httpsRequest } from 'node:https';
 import { isIPv4 } from 'node:net';
 import { buffer } from 'node:stream/consumers';
+import { defaultServiceNetwork } from '../../src/base/service-network.ts';
 import { timerDelayMs } from '../../src/base/timer-limit.ts';
 import type { Container } from '../container/container.ts';
+import { isMapped } from '../system/port-mapping.ts';
 
 export interface Question {
   readonly method?: string;
@@ -27,7 +29,13 @@ export interface Answer {
  * network. To other machines, the system chooses.
  */
 export function ownEnd({ address }: Pick<Container, 'address'>, host: string): { readonly localAddress?: string } {
-  const areLoopback = [address, host].every((each) => isIPv4(each) && each.startsWith('127.'));
+  const areLoopback = [address, host].every(
+    (each) =>
+      isIPv4(each) &&
+      (each.startsWith('127.') ||
+        isMapped(each) ||
+        (isMapped(address) && each.startsWith(`${defaultServiceNetwork}.`))),
+  );
   return areLoopback ? { localAddress: address } : {};
 }
 

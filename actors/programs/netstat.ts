@@ -1,7 +1,9 @@
 /** The tool `netstat`. It reads the sockets of the machine from /proc, and shows those at the address of the pod. */
+
 import { readFile } from 'node:fs/promises';
 import { optionTable, readOptions } from '../../src/programs/shell/options.ts';
 import { UnsupportedError } from '../../src/programs/shell/tool.ts';
+import { system } from '../system/system.ts';
 import type { AsyncTool } from './async-tool.ts';
 
 interface OpenSocket {
@@ -29,7 +31,7 @@ const states = [
 
 export const netstat: AsyncTool = async ({ args, container, stdout }) => {
   const given = readOptions(args, options);
-  if (process.platform !== 'linux') throw new UnsupportedError('the sockets of a pod are only known on Linux');
+  if (!system.hasProc) throw new UnsupportedError('the sockets of a pod are only known on Linux');
   const protocols = (['tcp', 'udp'] as const).filter((name) => given.has(name[0] ?? '') || !given.has('t', 'u'));
   const tables = await Promise.all(
     protocols.map(async (protocol) => socketsIn(await readFile(`/proc/net/${protocol}`, 'utf8'), protocol)),

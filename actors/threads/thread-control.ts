@@ -66,6 +66,8 @@ export interface ThreadLife {
   /** One 32-bit cell with one of `threadStates`. */
   readonly state: SharedArrayBuffer;
   readonly clock: ClockShare;
+  /** The memory of the cluster's PortTable. Null if the machine has the addresses of pods. */
+  readonly podPorts: SharedArrayBuffer | null;
   readonly reports: MessagePort;
 }
 

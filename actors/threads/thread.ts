@@ -8,6 +8,7 @@ import { MessageChannel, type MessagePort, type ResourceLimits } from 'node:work
 import { transfer } from 'comlink';
 import type { BugName } from '../../src/base/bugs.ts';
 import { processClockMemory } from '../../src/runtime/host/process-clock.ts';
+import { PortTable } from '../system/port-table.ts';
 import { type ControlledWorker, employWorker, keepWorker } from './spare-workers.ts';
 import { type ClockShare, type ThreadControl, type ThreadEvent, threadStates } from './thread-control.ts';
 import { ThreadWorld } from './thread-world.ts';
@@ -47,6 +48,8 @@ export interface WorkerOptions {
   readonly bugs?: readonly BugName[];
   /** Default: a clock for this thread alone. */
   readonly clock?: ClockShare;
+  /** Default: the thread does not map the ports of pods. */
+  readonly podPorts?: PortTable | null;
   readonly onEvent: (event: ThreadEvent) => void;
   readonly onExit: (exit: ThreadExit) => void;
   readonly resourceLimits?: ResourceLimits;
@@ -72,15 +75,16 @@ export class WorkerThread implements Thread {
   #error: (Error & { code?: string }) | undefined;
 
   constructor(options: WorkerOptions) {
-    const { name: thread, entry, clusterSeed, bugs = [], resourceLimits = {} } = options;
+    const { name: thread, entry, clusterSeed, bugs = [], podPorts, resourceLimits = {} } = options;
     this.name = thread;
     this.#entry = entry;
     const state = new SharedArrayBuffer(4);
     this.#state = new Int32Array(state);
     const { port1: reports, port2 } = new MessageChannel();
     const clock = options.clock ?? { memory: processClockMemory(), thread: 0 };
-    const life = { thread, clusterSeed, bugs, state, clock, reports: port2 };
+    const life = { thread, clusterSeed, bugs, state, clock, podPorts: podPorts?.memory ?? null, reports: port2 };
     this.#employed = employWorker({ entry, resourceLimits }, life);
+    const { threadId } = this.#employed.worker;
     reports.on('message', (events: readonly ThreadEvent[]) => {
       for (const event of events) options.onEvent(event);
     });
@@ -91,6 +95,7 @@ export class WorkerThread implements Thread {
     this.#onExit = () => {
       this.#hasEnded = true;
       reports.close();
+      podPorts?.forgetThread(threadId);
       const exit = this.#describeExit();
       resolve(exit);
       options.onExit(exit);

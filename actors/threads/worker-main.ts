@@ -9,6 +9,8 @@ import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
 import { must } from '../../src/base/assert.ts';
 import { switchBugs } from '../../src/base/bugs.ts';
 import type { Role } from '../../src/runtime/actor/role.ts';
+import { mapPodPorts } from '../system/port-mapping.ts';
+import { PortTable } from '../system/port-table.ts';
 import { isAtRest } from './at-rest.ts';
 import type { ThreadBirth, ThreadEvent, ThreadLife, WorkerControl } from './thread-control.ts';
 import { ThreadWorld } from './thread-world.ts';
@@ -37,7 +39,8 @@ export function runWorker(roles: readonly Role[]): void {
 }
 
 function worldOf(life: ThreadLife, roles: readonly Role[]): ThreadWorld {
-  const { thread, clusterSeed, bugs, state, clock, reports } = life;
+  const { thread, clusterSeed, bugs, state, clock, podPorts, reports } = life;
+  if (podPorts !== null) mapPodPorts(new PortTable(podPorts));
   switchBugs(bugs);
   let waiting: ThreadEvent[] = [];
   const report = (event: ThreadEvent): void => {

@@ -2,11 +2,13 @@
  * Linux containers of an ordinary user, in a user namespace with a network of its own. The whole test is a script there,
  * because nothing outside reaches this network.
  */
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { has } from '../needs.ts';
 import { kubectlBinaries } from './binaries.ts';
 import { hasContainerPrograms } from './container-obstacle.ts';
 import { ImageRoot, missingPackages } from './debian-images.ts';
@@ -19,7 +21,7 @@ const inside = [...asUser, 'unshare', '--user', '--map-root-user', '--net', '--m
 
 /** Returns why the test cannot run here, or null. */
 function obstacle(): string | null {
-  if (process.platform !== 'linux' || !hasContainerPrograms()) return 'it needs Linux and runc';
+  if (!has('linux') || !hasContainerPrograms()) return 'it needs Linux and runc';
   if (binary === undefined) return 'it needs kubectl';
   const probe = spawnSync('env', [...inside, 'test', '-r', command], { encoding: 'utf8' });
   return probe.status === 0 ? missingPackages() : 'this machine allows no user namespaces, or hides this folder';

@@ -2,10 +2,12 @@
  * A process that is frozen, for example together with its machine or container, continues as if no time had passed. It
  * elects no leader, gives up no node, and keeps its locks. `PAUSES_MS` contains the length of each pause.
  */
+
 import { deepEqual, equal } from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { Cluster } from 'threemaster';
+import { has } from '../needs.ts';
 
 interface Node {
   readonly status: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
@@ -33,7 +35,7 @@ const terms = async (): Promise<readonly number[]> => (await cluster.storeStatus
 const before = await terms();
 
 // Windows has no such signal.
-for (const pauseMs of process.platform === 'win32' ? [] : pausesMs) {
+for (const pauseMs of !has('signals') ? [] : pausesMs) {
   const script = `kill -STOP ${process.pid}; sleep ${pauseMs / 1_000}; kill -CONT ${process.pid}`;
   await once(spawn('sh', ['-c', script], { stdio: 'ignore' }), 'exit');
   await cluster.store.put('key', String(pauseMs));

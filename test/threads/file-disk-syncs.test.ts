@@ -3,6 +3,7 @@
  * must be complete before the event that depends on it. A crash in a test could not show this, because the page cache
  * survives the process.
  */
+
 import fs from 'node:fs';
 import { mkdtemp, open, rm, writeFile } from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
@@ -12,6 +13,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { openFileDisk } from '../../actors/io/disk/file-disk.ts';
 import { utf8 } from '../../src/base/bytes.ts';
 import type { DiskCommand, DiskEvent } from '../../src/runtime/ports/disk-port.ts';
+import { has } from '../needs.ts';
 
 let folder = '';
 let happened: string[] = [];
@@ -86,11 +88,11 @@ const cases: readonly (readonly [DiskCommand, readonly string[]])[] = [
   [{ type: 'delete', id: 1, file: 'log' }, ['synced the folder', 'done']],
 ];
 
-test.runIf(process.platform === 'linux').each(cases)('%j is done when it is durable', async (command, expected) => {
+test.runIf(has('linux')).each(cases)('%j is done when it is durable', async (command, expected) => {
   await writeFile(join(folder, 'log'), 'before');
   expect(await carryOut(command)).toEqual(expected);
 });
 
-test.runIf(process.platform === 'linux')('a folder that ends with its process is never synced', async () => {
+test.runIf(has('linux'))('a folder that ends with its process is never synced', async () => {
   for (const [command] of cases.slice(0, 5)) expect(await carryOut(command, false)).toEqual(['done']);
 });

@@ -1,6 +1,7 @@
 /**
  * The file disk keeps its contract: the order of commands, group commit, replacement of files, and errors as events.
  */
+
 import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +9,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { openFileDisk } from '../../actors/io/disk/file-disk.ts';
 import { utf8 } from '../../src/base/bytes.ts';
 import type { DiskCommand, DiskEvent } from '../../src/runtime/ports/disk-port.ts';
+import { has } from '../needs.ts';
 
 let folder = '';
 
@@ -131,22 +133,19 @@ function openDisk() {
 /** Writing to this file finds no space. */
 const fullFile = '/dev/full';
 
-test.runIf(process.platform === 'linux')(
-  'on a full disk the log waits, says so, and goes on when there is space',
-  async () => {
-    await symlink(fullFile, join(folder, 'log'));
-    const { port, next } = openDisk();
-    port.handle(append(1, 'one '));
-    port.handle(append(2, 'two'));
-    expect(await next()).toEqual({ type: 'space', freeBytes: 0 });
-    await rm(join(folder, 'log'));
-    expect([await next(), await next()]).toEqual([1, 2].map((id) => ({ type: 'done', id })));
-    expect(await readFile(join(folder, 'log'), 'utf8')).toBe('one two');
-    expect(await next()).toEqual({ type: 'space', freeBytes: expect.any(Number) });
-    expect(await readdir(folder)).toEqual(['log', 'reserve']);
-    port.close();
-  },
-);
+test.runIf(has('linux'))('on a full disk the log waits, says so, and goes on when there is space', async () => {
+  await symlink(fullFile, join(folder, 'log'));
+  const { port, next } = openDisk();
+  port.handle(append(1, 'one '));
+  port.handle(append(2, 'two'));
+  expect(await next()).toEqual({ type: 'space', freeBytes: 0 });
+  await rm(join(folder, 'log'));
+  expect([await next(), await next()]).toEqual([1, 2].map((id) => ({ type: 'done', id })));
+  expect(await readFile(join(folder, 'log'), 'utf8')).toBe('one two');
+  expect(await next()).toEqual({ type: 'space', freeBytes: expect.any(Number) });
+  expect(await readdir(folder)).toEqual(['log', 'reserve']);
+  port.close();
+});
 
 test('nothing more is written when somebody has deleted the folder', async () => {
   const { port, next } = openDisk();
@@ -166,19 +165,16 @@ test('nothing more is written when somebody has deleted the folder', async () =>
   await mkdir(folder);
 });
 
-test.runIf(process.platform === 'linux')(
-  'a snapshot that does not fit leaves nothing behind, and the log goes on',
-  async () => {
-    await symlink(fullFile, join(folder, 'snapshot.draft'));
-    const { port, next } = openDisk();
-    port.handle({ type: 'replace', id: 1, file: 'snapshot', chunks: [utf8('x')], isOptional: true });
-    expect(await next()).toMatchObject({ type: 'failed', id: 1 });
-    port.handle(append(2, 'log'));
-    expect(await next()).toEqual({ type: 'done', id: 2 });
-    expect(await readdir(folder)).toEqual(['log']);
-    port.close();
-  },
-);
+test.runIf(has('linux'))('a snapshot that does not fit leaves nothing behind, and the log goes on', async () => {
+  await symlink(fullFile, join(folder, 'snapshot.draft'));
+  const { port, next } = openDisk();
+  port.handle({ type: 'replace', id: 1, file: 'snapshot', chunks: [utf8('x')], isOptional: true });
+  expect(await next()).toMatchObject({ type: 'failed', id: 1 });
+  port.handle(append(2, 'log'));
+  expect(await next()).toEqual({ type: 'done', id: 2 });
+  expect(await readdir(folder)).toEqual(['log']);
+  port.close();
+});
 
 test('the end of a file is written again in place, and a torn one is cut off', async () => {
   await writeFile(join(folder, 'log'), 'whole torn');

@@ -1,10 +1,12 @@
 /** The program that is started for an image with unpacked files. */
+
 import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { startOfImage, withImageVolumes } from '../../actors/io/programs/image-launch.ts';
+import { ContainerPath } from '../../actors/system/container-path.ts';
 
 test('a working directory that is relative begins at the image', () => {
   const root = mkdtempSync(join(tmpdir(), 'threemaster-launch-'));
@@ -27,9 +29,9 @@ test('the volumes of an image are folders of the root that can be written, excep
   symlinkSync('../run', join(root, 'var/run'));
   const Volumes = { '/data': {}, '/var/run/app': {}, '/own/deep': {} };
   const config = { entrypoint: [], command: [], env: [], workingDirectory: '', diffIds: [], description: { Volumes } };
-  const own = { containerPath: '/own', source: '/elsewhere', isReadOnly: true, isInMemory: false };
+  const own = { containerPath: ContainerPath.of('/own'), source: '/elsewhere', isReadOnly: true, isInMemory: false };
   const paths = withImageVolumes(root, config, [own]).map(({ containerPath, isReadOnly }) => [
-    containerPath,
+    containerPath.text,
     isReadOnly,
   ]);
   expect(paths).toEqual([

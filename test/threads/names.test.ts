@@ -2,6 +2,7 @@
  * The names of Services in a whole cluster: for programs in pods, for programs of the machine, and while parts of the
  * cluster are down.
  */
+
 import { promises as dns } from 'node:dns';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,6 +11,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Cluster } from '../../actors/cluster/index.ts';
 import type { Pod, PodSpec } from '../../src/kubernetes/kinds/pod/types.ts';
 import type { Service } from '../../src/kubernetes/kinds/service/types.ts';
+import { has } from '../needs.ts';
 
 /** Asks for names in the ways that Node has, and leaves what it learnt as its last message. */
 const asking = `
@@ -38,7 +40,6 @@ export default async function main(container) {
 }
 `;
 
-const isLinux = process.platform === 'linux';
 let cluster: Cluster;
 let folder: string;
 /** That of the Service `kube-dns`. */
@@ -86,7 +87,7 @@ async function messageOf(name: string, container: object, spec: Partial<PodSpec>
 function resolver(): dns.Resolver {
   const asker = new dns.Resolver({ timeout: 2_000, tries: 3 });
   const port = cluster.access.ports['machine/dns'];
-  asker.setServers([`${isLinux ? serverAddress : '127.0.0.1'}:${port}`]);
+  asker.setServers([`${has('loopbackNetwork') ? serverAddress : '127.0.0.1'}:${port}`]);
   return asker;
 }
 
@@ -146,12 +147,12 @@ test('a process is told where to ask, and has the same files below its folder', 
   const script = 'echo $THREEMASTER_DNS > dev/termination-log; cat etc/resolv.conf >> dev/termination-log';
   const message = await messageOf('process', { command: ['sh', '-c', script] }, { runtimeClassName: 'process' });
   const [place, search, server, options] = message.split('\n');
-  expect(place).toBe(`${isLinux ? serverAddress : '127.0.0.1'}:${cluster.access.ports['machine/dns']}`);
+  expect(place).toBe(`${has('loopbackNetwork') ? serverAddress : '127.0.0.1'}:${cluster.access.ports['machine/dns']}`);
   expect(search).toMatch(/^search default\.svc\.cluster\.local svc\.cluster\.local cluster\.local/);
   expect([server, options]).toEqual([`nameserver ${serverAddress}`, 'options ndots:5']);
 });
 
-test.runIf(isLinux)('the API tells where names are answered', async () => {
+test.runIf(has('loopbackNetwork'))('the API tells where names are answered', async () => {
   const slice = (await cluster.api.get('endpointslice/kube-dns', { namespace: 'kube-system' })) as never;
   const ports = [expect.objectContaining({ name: 'dns' }), expect.objectContaining({ name: 'dns-tcp' })];
   expect(slice).toMatchObject({ endpoints: [{ addresses: [serverAddress] }], ports });

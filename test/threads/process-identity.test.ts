@@ -1,28 +1,55 @@
-/** A process gets a signal only if its start time shows that its id has not gone to another program. */
-import { spawn } from 'node:child_process';
+/** A process gets a signal only if there is proof that its id has not gone to another program. */
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { isProcessRunning, ownProcess, signalProcess } from '../../actors/cluster/folder/process-identity.ts';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { buildSync } from 'esbuild';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import {
+  isProcessRunning,
+  ownProcess,
+  type ProcessIdentity,
+  signalProcess,
+  waitForEnd,
+} from '../../actors/cluster/folder/process-identity.ts';
 
-afterEach(() => vi.restoreAllMocks());
+const folder = mkdtempSync(join(tmpdir(), 'threemaster-identity-'));
+const program = join(folder, 'hanging.cjs');
 
-test.for([...new Set([process.platform, 'darwin', 'win32'])])(
-  'on %s, another program with the id is left alone',
-  async (platform) => {
-    const other = spawn(process.execPath, ['-e', 'process.stdin.pipe(process.stdout)']);
-    onTestFinished(() => void other.kill());
-    vi.spyOn(process, 'platform', 'get').mockReturnValue(platform as NodeJS.Platform);
-    for (const started of [null, 'Thu Jan 1 00:00:00 1970']) {
-      expect(signalProcess({ pid: other.pid as number, started }, 'SIGKILL')).toBe(false);
-    }
-    other.stdin.write('alive');
-    expect(String(await once(other.stdout, 'data'))).toBe('alive');
-  },
-);
+beforeAll(() => {
+  const contents = `import { ownProcess } from './actors/cluster/folder/process-identity.ts';
+    require('node:fs').writeSync(1, JSON.stringify(ownProcess()));
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0);`;
+  buildSync({ stdin: { contents, resolveDir: process.cwd() }, bundle: true, platform: 'node', outfile: program });
+});
+afterAll(() => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));
 
-test.skipIf(process.platform === 'win32')('the start time proves a process, and exposes a reused id', async () => {
-  const received = new Promise((resolve) => process.once('SIGCONT', resolve));
-  expect(signalProcess(ownProcess(), 'SIGCONT')).toBe(true);
-  expect(await received).toBe('SIGCONT');
-  expect(isProcessRunning({ ...ownProcess(), started: 'earlier' })).toBe(false);
+/** Starts a process that tells its identity, and then no longer reacts. */
+async function hanging(): Promise<{ child: ChildProcess; identity: ProcessIdentity }> {
+  const child = spawn(process.execPath, [program]);
+  onTestFinished(() => void child.kill('SIGKILL'));
+  return { child, identity: JSON.parse(String(await once(child.stdout, 'data'))) as ProcessIdentity };
+}
+
+test('a process that hangs is proved, killed and awaited', async () => {
+  const { identity } = await hanging();
+  expect(await waitForEnd(identity, 50)).toBe(false);
+  expect(signalProcess(identity, 'SIGKILL')).toBe(true);
+  expect(await waitForEnd(identity, 60_000)).toBe(true);
+  expect(signalProcess(identity, 'SIGKILL')).toBe(false);
+});
+
+test('another program with the id is left alone', async () => {
+  const { identity } = await hanging();
+  for (const started of [null, 'Thu Jan 1 00:00:00 1970']) {
+    expect(signalProcess({ pid: identity.pid, started }, 'SIGKILL')).toBe(false);
+  }
+  expect(isProcessRunning(identity)).toBe(true);
+  expect(isProcessRunning({ ...identity, started: 'earlier' })).toBe(false);
+});
+
+test('this process can prove who it is', () => {
+  expect(ownProcess().started).not.toBeNull();
+  expect(isProcessRunning(ownProcess())).toBe(true);
 });

@@ -2,6 +2,7 @@
  * Real programs as pods of a whole cluster: RuntimeClasses, addresses, restarts, and the cleanup after the end of a
  * node or the cluster.
  */
+
 import { spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -13,6 +14,7 @@ import { filter, firstValueFrom, timeout } from 'rxjs';
 import { afterEach, expect, test } from 'vitest';
 import { Cluster } from '../../actors/cluster/index.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
+import { has } from '../needs.ts';
 
 let cluster: Cluster | undefined;
 
@@ -20,8 +22,6 @@ afterEach(async () => {
   await cluster?.stop();
   cluster = undefined;
 });
-
-const isLinux = process.platform === 'linux';
 
 function pod(name: string, container: object, spec: object = {}): string {
   const containers = [{ name: 'main', image: 'busybox', imagePullPolicy: 'IfNotPresent', ...container }];
@@ -47,7 +47,7 @@ async function eventsOf(name: string): Promise<string> {
 function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
-    return !isLinux || !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
+    return !has('linux') || !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
   } catch {
     return false;
   }
@@ -114,24 +114,27 @@ test('a container gets variables from a file that another one has written', asyn
   await expect.poll(() => eventsOf('lacks')).toContain(`Failed: ${message}`);
 });
 
-test.runIf(isLinux)('pods have addresses of their own at which they answer, be it at the same port', async () => {
-  cluster = await Cluster.start({ masters: 1, nodes: 2, runtime: 'worker' });
-  const web = {
-    image: 'threemaster/web',
-    args: ['--port=8080'],
-    readinessProbe: { httpGet: { path: '/', port: 8080 }, periodSeconds: 1 },
-  };
-  for (const name of ['one', 'two', 'three']) await cluster.apply(pod(name, web));
-  for (const name of ['one', 'two', 'three']) await cluster.waitFor(`pod/${name}`, 'Ready');
-  const addresses = await Promise.all(
-    ['one', 'two', 'three'].map(async (name) => (await podNamed(name)).status?.podIP ?? ''),
-  );
-  expect(new Set(addresses).size).toBe(3);
-  for (const address of addresses) {
-    expect(address).toMatch(/^127\./);
-    expect(await speaks(address, 8_080)).toBe(true);
-  }
-});
+test.runIf(has('loopbackNetwork'))(
+  'pods have addresses of their own at which they answer, be it at the same port',
+  async () => {
+    cluster = await Cluster.start({ masters: 1, nodes: 2, runtime: 'worker' });
+    const web = {
+      image: 'threemaster/web',
+      args: ['--port=8080'],
+      readinessProbe: { httpGet: { path: '/', port: 8080 }, periodSeconds: 1 },
+    };
+    for (const name of ['one', 'two', 'three']) await cluster.apply(pod(name, web));
+    for (const name of ['one', 'two', 'three']) await cluster.waitFor(`pod/${name}`, 'Ready');
+    const addresses = await Promise.all(
+      ['one', 'two', 'three'].map(async (name) => (await podNamed(name)).status?.podIP ?? ''),
+    );
+    expect(new Set(addresses).size).toBe(3);
+    for (const address of addresses) {
+      expect(address).toMatch(/^127\./);
+      expect(await speaks(address, 8_080)).toBe(true);
+    }
+  },
+);
 
 test('a program that dies is started again, and the kubelet that takes over finds those that run', async () => {
   cluster = await Cluster.start({ masters: 1, nodes: 1, runtime: 'process' });

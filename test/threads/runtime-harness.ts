@@ -5,9 +5,13 @@ import { join } from 'node:path';
 import { nodeRuntimeRole } from '../../actors/kubelet/main.ts';
 import type { NodeRuntimeArgs } from '../../actors/kubelet/node-runtime.ts';
 import type { RuntimeHandler } from '../../actors/kubelet/runtime-handlers.ts';
+import { mapPodPorts } from '../../actors/system/port-mapping.ts';
+import { PortTable } from '../../actors/system/port-table.ts';
+import { system } from '../../actors/system/system.ts';
 import { OwnThread } from '../../actors/threads/thread.ts';
 import { ThreadWorld } from '../../actors/threads/thread-world.ts';
 import { utf8Text } from '../../src/base/bytes.ts';
+import { defaultPodNetwork } from '../../src/base/pod-network.ts';
 import type {
   ContainerConfig,
   RuntimeContainer,
@@ -26,7 +30,9 @@ const runtimePath = 'node/runtime';
 const timeoutMs = 20_000;
 const allCredit = 1_000_000;
 /** Files of tests run side by side, in processes of their own: each has other addresses. */
-const podRange = `127.77.${process.pid % 256}`;
+const podRange = `${system.hasLoopbackNetwork ? '127.77' : defaultPodNetwork}.${process.pid % 256}`;
+// As the threads of a cluster do.
+if (!system.hasLoopbackNetwork) mapPodPorts(new PortTable());
 
 /** A stream that the client reads. */
 export interface Subscription<Item> {

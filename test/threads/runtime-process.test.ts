@@ -2,13 +2,13 @@
  * Features that only the runtime `process` has: limits that are enforced from outside, and the end of all processes of
  * a program.
  */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { has } from '../needs.ts';
 import { otherAddresses, portFreeEverywhere, reach } from './addresses.ts';
 import { containerConfig, RuntimeHarness } from './runtime-harness.ts';
-
-const isLinux = process.platform === 'linux';
 
 /** A machine that is busy gives a program little time. */
 const patience = { timeout: 20_000 };
@@ -24,7 +24,7 @@ afterEach(() => node[Symbol.asyncDispose]());
 function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
-    return !isLinux || !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
+    return !has('linux') || !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
   } catch {
     return false;
   }
@@ -69,13 +69,13 @@ test('what a program leaves behind ends with it, even in another session', async
   await expect.poll(() => pids.filter(isAlive)).toEqual([]);
 });
 
-test.runIf(isLinux)('one that takes more memory than it may is killed as OOMKilled', async () => {
+test.runIf(has('linux'))('one that takes more memory than it may is killed as OOMKilled', async () => {
   const command = ['node', '-e', 'const all = []; setInterval(() => all.push(Buffer.alloc(8 << 20, 1)), 5)'];
   const { containerId } = await node.run({ command, memoryLimitBytes: 96 * 1024 * 1024 });
   expect(await node.exited(containerId)).toMatchObject({ exitCode: 137, reason: 'OOMKilled' });
 });
 
-test.runIf(isLinux)('one that has too many processes is killed', async () => {
+test.runIf(has('linux'))('one that has too many processes is killed', async () => {
   const script = 'i=0; while [ $i -lt 300 ]; do sleep 1000 & i=$((i + 1)); done; wait';
   const { containerId } = await node.run({ command: ['sh', '-c', script] });
   expect(await node.exited(containerId)).toMatchObject({ exitCode: 137, reason: 'Error' });
@@ -92,7 +92,7 @@ test('with the runtime end all processes and all folders but persistent volumes'
   await expect.poll(() => existsSync(nodes)).toBe(false);
 });
 
-test.runIf(isLinux)('what a busy process and its children use is measured', async () => {
+test.runIf(has('linux'))('what a busy process and its children use is measured', async () => {
   const { containerId } = await node.run({ command: ['sh', '-c', '(while :; do :; done) & sleep 1000'] });
   await expect
     .poll(async () => {
@@ -103,7 +103,7 @@ test.runIf(isLinux)('what a busy process and its children use is measured', asyn
     .toBe(true);
 });
 
-test.runIf(isLinux).each([
+test.runIf(has('loopbackNetwork')).each([
   ['at its pod’s address is refused at all others, and another pod has the same port', 'pod', 'ECONNREFUSED'],
   ['everywhere is everywhere: nothing confines a process', '0.0.0.0', 'answers'],
 ])('a process that listens %s', async (_name, host, elsewhere) => {

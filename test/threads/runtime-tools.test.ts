@@ -2,12 +2,14 @@
  * Goal: small servers that tests start in containers work: servers in one line of shell, and the tools that send
  * requests to them.
  */
+
 import { once } from 'node:events';
 import { createServer as createHttpServer } from 'node:http';
 import { connect, createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { freePort } from '../free-port.ts';
+import { has } from '../needs.ts';
 import { containerConfig, RuntimeHarness } from './runtime-harness.ts';
 
 const patience = { timeout: 20_000 };
@@ -153,7 +155,7 @@ test('host ports lead to a pod until it ends, and one that is taken does not hol
   taken.close();
 });
 
-test.runIf(process.platform === 'linux')('netstat shows the servers and the connections of the pod alone', async () => {
+test.runIf(has('linux'))('netstat shows the servers and the connections of the pod alone', async () => {
   const { containerId, address } = await start('nc -lk -p 8080 -e sleep 1000');
   await expect
     .poll(() => sh('netstat -tln', containerId), patience)
@@ -171,21 +173,18 @@ test.runIf(process.platform === 'linux')('netstat shows the servers and the conn
   peer.destroy();
 });
 
-test.runIf(process.platform === 'linux')(
-  'in the network of the host, 127.0.0.1 is the machine, then the node',
-  async () => {
-    const hostAddress = `127.78.${process.pid % 256}.1`;
-    await using host = await new RuntimeHarness('worker').start({}, hostAddress);
-    const { sandboxId } = await host.sandbox({ podIp: null });
-    const port = await freePort();
-    const command = ['sh', '-c', `while true; do echo -e "HTTP/1.1 200 OK\\n\\nnode" | nc -l -p ${port}; done`];
-    const containerId = await host.create(sandboxId, containerConfig({ command }));
-    await host.ask('startContainer', { containerId });
-    const ask = () => host.sh(containerId, `curl -s http://127.0.0.1:${port}`);
-    await expect.poll(ask, patience).toBe('node\n');
-    const machine = createHttpServer((_request, response) => response.end('machine')).listen(port, '127.0.0.1');
-    await once(machine, 'listening');
-    expect(await ask()).toBe('machine');
-    machine.close();
-  },
-);
+test.runIf(has('loopbackNetwork'))('in the network of the host, 127.0.0.1 is the machine, then the node', async () => {
+  const hostAddress = `127.78.${process.pid % 256}.1`;
+  await using host = await new RuntimeHarness('worker').start({}, hostAddress);
+  const { sandboxId } = await host.sandbox({ podIp: null });
+  const port = await freePort();
+  const command = ['sh', '-c', `while true; do echo -e "HTTP/1.1 200 OK\\n\\nnode" | nc -l -p ${port}; done`];
+  const containerId = await host.create(sandboxId, containerConfig({ command }));
+  await host.ask('startContainer', { containerId });
+  const ask = () => host.sh(containerId, `curl -s http://127.0.0.1:${port}`);
+  await expect.poll(ask, patience).toBe('node\n');
+  const machine = createHttpServer((_request, response) => response.end('machine')).listen(port, '127.0.0.1');
+  await once(machine, 'listening');
+  expect(await ask()).toBe('machine');
+  machine.close();
+});

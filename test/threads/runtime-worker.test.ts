@@ -181,21 +181,18 @@ describe('failures of a program', () => {
     }
   });
 
-  test.runIf(process.platform === 'linux')(
-    'what one that blocks its thread uses is measured all the same',
-    async () => {
-      const { containerId } = await node.run({ image: module('busy', 'setTimeout(() => { for (;;); }, 50)') });
-      await expect
-        .poll(async () => {
-          const usage = await node.ask('stats', null);
-          const [only] = usage.type === 'done' ? usage.containers : [];
-          return (
-            only?.containerId === containerId && only.cpuNanoseconds > 200_000_000 && only.workingSetBytes > 1_000_000
-          );
-        }, patience)
-        .toBe(true);
-    },
-  );
+  test('what one that blocks its thread uses is measured all the same', async () => {
+    const { containerId } = await node.run({ image: module('busy', 'setTimeout(() => { for (;;); }, 50)') });
+    await expect
+      .poll(async () => {
+        const usage = await node.ask('stats', null);
+        const [only] = usage.type === 'done' ? usage.containers : [];
+        return (
+          only?.containerId === containerId && only.cpuNanoseconds > 200_000_000 && only.workingSetBytes > 1_000_000
+        );
+      }, patience)
+      .toBe(true);
+  });
 
   test('one that writes without a pause is slowed down, not stopped', async () => {
     const image = module('floods', 'for (;;) process.stdout.write("x".repeat(100) + "\\n");');
@@ -260,7 +257,7 @@ describe('a pod', () => {
     expect(await output(client, 'wget -qO- http://localhost:8080/')).toContain('Connection refused');
   });
 
-  describe.runIf(process.platform === 'linux')('is reached at its own address alone', () => {
+  describe('is reached at its own address alone', () => {
     const serves = `import { createServer } from 'node:http';
       export default (container) => new Promise((resolve, reject) => {
         const server = createServer((request, response) => response.end(container.hostname));

@@ -2,6 +2,7 @@
  * Connections to Services between real programs: from pods of the runtime `worker`, and from this process as a program
  * of the machine.
  */
+
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -12,8 +13,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Cluster } from '../../actors/cluster/index.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
 import type { Service } from '../../src/kubernetes/kinds/service/types.ts';
-
-const isLinux = process.platform === 'linux';
+import { has } from '../needs.ts';
 
 const server = `
 import { createServer } from 'node:net';
@@ -161,22 +161,25 @@ test('a program in a pod reaches Services by every form of connect and send, and
   expect(answers['empty']).toBe(`connect ECONNREFUSED ${empty}:80`);
   expect(answers['limited']).toEqual([`connect ECONNREFUSED ${limited}:80`, 'ECONNREFUSED', names]);
   expect(answers['guarded']).toBe('ECONNREFUSED');
-  expect(answers['remote']).toMatch(isLinux ? /^127\.\d+\.\d+\.\d+:8080$/ : /^127\.0\.0\.1:8080$/);
+  expect(answers['remote']).toMatch(has('loopbackNetwork') ? /^127\.\d+\.\d+\.\d+:8080$/ : /^10\.244\.\d+\.\d+:8080$/);
 });
 
-test.runIf(isLinux)('programs of the machine reach a Service at its addresses and at every node', async () => {
-  const { clusterIP = '', ports = [] } = (await expose('outer', { type: 'NodePort' })).spec;
-  await expect.poll(() => ask(clusterIP, 80)).toMatch(/^(one|two|three)$/);
-  const answers = [await ask(clusterIP, 80), await ask(clusterIP, 80), await ask(clusterIP, 80)];
-  expect(answers.toSorted()).toEqual(['one', 'three', 'two']);
-  const nodes = (await cluster.api.list('nodes')) as unknown as { status: { addresses: { address: string }[] } }[];
-  for (const { status } of nodes) {
-    const address = status.addresses[0]?.address ?? '';
-    await expect.poll(() => ask(address, ports[0]?.nodePort ?? 0)).toMatch(/^(one|two|three)$/);
-  }
-  await cluster.api.delete('service/outer');
-  await expect.poll(() => ask(clusterIP, 80)).toBe('ECONNREFUSED');
-});
+test.runIf(has('loopbackNetwork'))(
+  'programs of the machine reach a Service at its addresses and at every node',
+  async () => {
+    const { clusterIP = '', ports = [] } = (await expose('outer', { type: 'NodePort' })).spec;
+    await expect.poll(() => ask(clusterIP, 80)).toMatch(/^(one|two|three)$/);
+    const answers = [await ask(clusterIP, 80), await ask(clusterIP, 80), await ask(clusterIP, 80)];
+    expect(answers.toSorted()).toEqual(['one', 'three', 'two']);
+    const nodes = (await cluster.api.list('nodes')) as unknown as { status: { addresses: { address: string }[] } }[];
+    for (const { status } of nodes) {
+      const address = status.addresses[0]?.address ?? '';
+      await expect.poll(() => ask(address, ports[0]?.nodePort ?? 0)).toMatch(/^(one|two|three)$/);
+    }
+    await cluster.api.delete('service/outer');
+    await expect.poll(() => ask(clusterIP, 80)).toBe('ECONNREFUSED');
+  },
+);
 
 test('a Service is published at a port of this machine, until it is withdrawn', async () => {
   const { address, port, withdraw } = await cluster.publish('published');
@@ -188,19 +191,22 @@ test('a Service is published at a port of this machine, until it is withdrawn', 
   await expect.poll(() => ask(address, port)).toBe('ECONNREFUSED');
 });
 
-test.runIf(isLinux)('pods of the host network are reached at their node, by each other too', async () => {
-  const env = [{ name: 'TARGET', value: (await expose('host', {}, 'host')).spec.clusterIP }];
-  await cluster.apply(
-    pod('host', { image: 'threemaster/web', args: ['--port=8080'] }, { app: 'host' }, { hostNetwork: true }),
-  );
-  await cluster.waitFor('pod/host', 'Ready');
-  const command = ['sh', '-c', 'wget -q -O /dev/termination-log http://$TARGET/'];
-  const client = pod('asks', { image: 'busybox', command, env }, {}, { hostNetwork: true, restartPolicy: 'Never' });
-  await cluster.apply(client);
-  await cluster.waitFor('pod/asks', (object) => (object.status as { phase?: string }).phase === 'Succeeded');
-});
+test.runIf(has('loopbackNetwork'))(
+  'pods of the host network are reached at their node, by each other too',
+  async () => {
+    const env = [{ name: 'TARGET', value: (await expose('host', {}, 'host')).spec.clusterIP }];
+    await cluster.apply(
+      pod('host', { image: 'threemaster/web', args: ['--port=8080'] }, { app: 'host' }, { hostNetwork: true }),
+    );
+    await cluster.waitFor('pod/host', 'Ready');
+    const command = ['sh', '-c', 'wget -q -O /dev/termination-log http://$TARGET/'];
+    const client = pod('asks', { image: 'busybox', command, env }, {}, { hostNetwork: true, restartPolicy: 'Never' });
+    await cluster.apply(client);
+    await cluster.waitFor('pod/asks', (object) => (object.status as { phase?: string }).phase === 'Succeeded');
+  },
+);
 
-test.runIf(isLinux)('who has the port of a Service is told of by an event, and makes room', async () => {
+test.runIf(has('loopbackNetwork'))('who has the port of a Service is told of by an event, and makes room', async () => {
   const { createServer } = await import('node:net');
   const { clusterIP = '' } = (await expose('taken', {}, 'later')).spec;
   const other = createServer().listen(80, clusterIP);

@@ -2,6 +2,7 @@
  * A program replaces a folder of a volume by a link to the machine, again and again, while the volume is mounted and
  * given to a group. This needs root and runc's tools.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,6 +11,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { NodeNamespaces, obstacleToContainers } from '../../actors/io/linux/node-namespaces.ts';
 import { giveToGroup } from '../../actors/io/linux/volume-group.ts';
 import { bindParts } from '../../actors/io/linux/volume-parts.ts';
+import { ContainerPath } from '../../actors/system/container-path.ts';
 
 /** The mounts create the folder, too, so each step can find something else than it expects. */
 const swapping = `
@@ -52,7 +54,13 @@ describe.skipIf(obstacleToContainers() !== null)('while a folder is replaced by 
   test('no file of the machine is mounted', async () => {
     const results = { mounted: 0, refused: 0 };
     for (let attempt = 0; attempt < 150; attempt += 1) {
-      const mount = { containerPath: '/m', source: volume, subPath: 's', isReadOnly: false, isInMemory: false };
+      const mount = {
+        containerPath: ContainerPath.of('/m'),
+        source: volume,
+        subPath: 's',
+        isReadOnly: false,
+        isInMemory: false,
+      };
       const parts = join(folder, `parts-${attempt}`);
       const [bind] = await bindParts(node, parts, [mount]).catch(() => []);
       if (bind === undefined) results.refused += 1;

@@ -1,7 +1,9 @@
 /** A missing program must not let CI pass by skipping its tests. */
+
 import { basename, dirname } from 'node:path';
 import { expect, test } from 'vitest';
 import { findProgram } from '../installed.ts';
+import { has } from '../needs.ts';
 
 const PATH = dirname(process.execPath);
 
@@ -14,7 +16,7 @@ test('a missing program skips its tests outside of CI', () => {
   expect(findProgram('no-such-program', 'install it', { PATH })).toBeNull();
 });
 
-test.runIf(process.platform === 'linux')('a missing program fails its tests in CI', () => {
+test.runIf(has('linux'))('a missing program fails its tests in CI', () => {
   expect(() => findProgram('no-such-program', 'install it', { PATH, CI: 'true' })).toThrow(
     'no-such-program is missing, and with CI=true its tests are not skipped: run "install it"',
   );

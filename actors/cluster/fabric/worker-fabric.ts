@@ -12,6 +12,8 @@ import type { ActorSpec } from '../../../src/runtime/host/cell.ts';
 import type { FaultRule } from '../../../src/runtime/host/faults.ts';
 import type { HostReport } from '../../../src/runtime/host/host.ts';
 import { type HostFaults, noHostFaults } from '../../../src/runtime/host/host-faults.ts';
+import { PortTable } from '../../system/port-table.ts';
+import { system } from '../../system/system.ts';
 import { linkThreads, OwnThread, type Thread, WorkerThread } from '../../threads/thread.ts';
 import { ThreadClocks } from '../../threads/thread-clocks.ts';
 import type { ThreadControl } from '../../threads/thread-control.ts';
@@ -54,6 +56,7 @@ export class WorkerFabric implements Fabric {
   readonly #own: OwnThread;
   readonly #workers = new Map<string, WorkerThread>();
   readonly #clocks = new ThreadClocks();
+  readonly #podPorts = system.hasLoopbackNetwork ? null : new PortTable();
   /** Threads that were paused by name. They remain paused when the whole cluster resumes. */
   readonly #paused = new Set<string>();
   #isPausedWhole = false;
@@ -84,6 +87,7 @@ export class WorkerFabric implements Fabric {
       clusterSeed: this.#options.clusterSeed,
       bugs,
       clock,
+      podPorts: this.#podPorts,
       onEvent: (event) => this.#options.onEvent(name, event),
       onExit: (exit) => {
         this.#clocks.giveBack(clock);

@@ -7,10 +7,12 @@
  * program `flock`, of util-linux or BusyBox, gets our open file, locks it and ends. The lock remains until this process
  * closes the file or ends.
  */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:fs';
 import { type FileHandle, open, stat } from 'node:fs/promises';
+import { system } from '../../system/system.ts';
 
 /** `unsupported`: the program `flock` is missing, or the file system does not support locks. */
 export type KernelLock =
@@ -18,13 +20,6 @@ export type KernelLock =
   | { readonly type: 'taken' }
   | { readonly type: 'unsupported' };
 
-const flagsOfSystem: Readonly<Partial<Record<NodeJS.Platform, number>>> = {
-  // O_EXLOCK and O_NONBLOCK.
-  darwin: 0x20 | 0x4,
-  freebsd: 0x20 | 0x4,
-  // UV_FS_O_EXLOCK.
-  win32: 0x1000_0000,
-};
 /** Error codes of an open when the file is locked. */
 const takenCodes = new Set(['EAGAIN', 'EWOULDBLOCK', 'EBUSY']);
 /** Full paths are included, because a system service may run without PATH. */
@@ -43,18 +38,18 @@ export async function lockFile(path: string): Promise<KernelLock> {
 }
 
 async function lockOnce(path: string): Promise<KernelLock> {
-  const flags = flagsOfSystem[process.platform];
+  const flags = system.lockFlags;
   try {
     const file = await open(path, constants.O_RDWR | constants.O_CREAT | (flags ?? 0), 0o600);
-    if (flags !== undefined) return { type: 'held', file };
+    if (flags !== null) return { type: 'held', file };
     const code = await runFlock(file.fd);
     if (code === 0) return { type: 'held', file };
     await file.close();
     return { type: code === conflict ? 'taken' : 'unsupported' };
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;
-    if (flags !== undefined && takenCodes.has(code)) return { type: 'taken' };
-    if (flags !== undefined && code === 'ENOTSUP') return { type: 'unsupported' };
+    if (flags !== null && takenCodes.has(code)) return { type: 'taken' };
+    if (flags !== null && code === 'ENOTSUP') return { type: 'unsupported' };
     throw error;
   }
 }

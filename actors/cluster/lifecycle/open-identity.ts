@@ -1,6 +1,8 @@
 /** Opens the identity of a cluster for a start: certificates, tokens, and the ports of this machine. */
+
 import { apiServerAddress } from '../../../src/base/service-network.ts';
 import { freeNamesPort, freePortFrom } from '../../io/names/free-port.ts';
+import { system } from '../../system/system.ts';
 import type { DataFolder } from '../folder/data-folder.ts';
 import { type ClusterIdentity, identityWithKept, loadIdentity, makeIdentity } from '../folder/identity.ts';
 import type { AcceptedInvitation } from '../machines/read-invitation.ts';
@@ -20,7 +22,7 @@ export async function openIdentity(
   invitation?: AcceptedInvitation,
 ): Promise<ClusterIdentity | null> {
   if (options.simulatedSeed !== null) return null;
-  const networks = networksOf(folder.clusterId, process.platform === 'linux');
+  const networks = networksOf(folder.clusterId, system.hasLoopbackNetwork);
   const address = apiServerAddress(networks.services);
   const identity = await (invitation === undefined
     ? ownIdentity(options, folder, address)

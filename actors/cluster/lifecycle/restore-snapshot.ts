@@ -18,6 +18,7 @@ import { membershipOf } from '../../../src/store/raft/membership.ts';
 import type { Term } from '../../../src/store/raft/message.ts';
 import { restoredLog } from '../../../src/store/replica/bootstrap-log.ts';
 import { unreadableText } from '../../io/text-file.ts';
+import { system } from '../../system/system.ts';
 import { writeLog } from '../folder/bootstrap.ts';
 import { persistentFolder } from '../folder/data-folder.ts';
 import { loadIdentity } from '../folder/identity.ts';
@@ -96,7 +97,7 @@ async function found({ dataDirectory, masters, clusterId, revision, keyValues }:
       const log = { clusterId: folder.clusterId, replica: replicaIdOf(name) };
       await writeLog(join(dataDirectory, name), restoredLog(log, membership, inherited));
     }
-    const { services } = networksOf(folder.clusterId, process.platform === 'linux');
+    const { services } = networksOf(folder.clusterId, system.hasLoopbackNetwork);
     await loadIdentity(dataDirectory, undefined, apiServerAddress(services));
     await folder.found(roster, membership);
   } finally {

@@ -4,7 +4,7 @@
  */
 
 import { firstValueFrom, Subject } from 'rxjs';
-import { quoted } from '../../../src/base/shell-word.ts';
+import { inSequence } from '../../../src/base/shell-word.ts';
 import {
   isStoreReport,
   refusalMessage,
@@ -14,6 +14,7 @@ import {
 import { memberOf } from '../../../src/runtime/actor/address.ts';
 import type { LogEntry } from '../../../src/runtime/host/cell.ts';
 import type { Remains } from '../../../src/store/replica/replica-start.ts';
+import { typedWord, userShell } from '../../system/user-shell.ts';
 import type { MemberList } from '../folder/member-list.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 
@@ -80,14 +81,14 @@ export class Refusals {
     const remains = this.#refused.get(refused[0] as string)?.remains ?? null;
     if (remains === null) return remedy;
     // A first start that fails keeps no options.
-    const folder = this.#dataDirectory === null ? '' : ` --data-dir ${quoted(this.#dataDirectory)}`;
+    const folder = this.#dataDirectory === null ? '' : ` --data-dir ${typedWord(this.#dataDirectory)}`;
     const command = `threemaster start --name ${this.#cluster} --cut-damaged-log${folder}`;
     return `${remedy}, or go on with what can be saved (${extentOf(remains)}): ${command}`;
   }
 
   #recovery(hasSurvivor: boolean): string {
     if (!hasSurvivor || this.#dataDirectory === null) return '';
-    return `. If the files are lost for good, stop the cluster and use: threemaster recover --data-dir ${quoted(this.#dataDirectory)}`;
+    return `. If the files are lost for good, stop the cluster and use: threemaster recover --data-dir ${typedWord(this.#dataDirectory)}`;
   }
 
   /** Returns a text for each replica that does not start. It says what the user can do. */
@@ -104,7 +105,7 @@ export class Refusals {
     return [
       ...refused.map(
         (master) =>
-          `${this.#describe(master)}. The cluster runs without this replica; have a new master in its place: threemaster remove-master ${master} ${name} && threemaster add-master ${name}`,
+          `${this.#describe(master)}. The cluster runs without this replica; have a new master in its place: ${inSequence(`threemaster remove-master ${master} ${name}`, `threemaster add-master ${name}`, userShell())}`,
       ),
       ...stopped.map(
         ({ master, reason }) =>

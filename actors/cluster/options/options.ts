@@ -13,6 +13,7 @@ import type { ReplicaSettings } from '../../../src/store/replica/replica-options
 import { collect, type Row } from '../../../src/tools/options/row.ts';
 import { clusterOptions } from '../../../src/tools/options/table.ts';
 import type { RuntimeHandler } from '../../kubelet/runtime-handlers.ts';
+import { system } from '../../system/system.ts';
 import type { LogEntry } from '../events.ts';
 import { type ApiServerOptions, type CheckedApiServer, checkApiServerOptions } from './api-server-options.ts';
 import { type CniOptions, checkCniOptions } from './cni-options.ts';
@@ -309,7 +310,7 @@ function refuse<Result>(result: Result | string): Result {
 
 function runtimeProblem(runtime: RuntimeHandler, isSimulated: boolean): string | null {
   if (isSimulated && runtime !== 'simulated') return 'a simulated cluster runs simulated containers only';
-  if (runtime !== 'containers' || process.platform === 'linux') return null;
+  if (runtime !== 'containers' || system.hasNamespaces) return null;
   return 'the runtime "containers" needs Linux: use "worker", which runs JavaScript images and stand-ins for common images';
 }
 

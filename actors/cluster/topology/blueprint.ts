@@ -1,6 +1,8 @@
 /** The settings and state from which the topology of a cluster is made. */
+
 import type { ResolverSettings } from '../../../src/node/names/resolver-file.ts';
 import type { PublishedPort } from '../../../src/node/network/service-routes.ts';
+import { system } from '../../system/system.ts';
 import type { ClusterIdentity } from '../folder/identity.ts';
 import type { MemberList } from '../folder/member-list.ts';
 import type { CheckedOptions } from '../options/options.ts';
@@ -26,7 +28,7 @@ export interface BlueprintOptions {
 
 export function networksOfCluster({ options, clusterId }: BlueprintOptions): Networks {
   const { serviceNetwork } = options.apiServer;
-  const networks = networksOf(clusterId, options.simulatedSeed === null && process.platform === 'linux');
+  const networks = networksOf(clusterId, options.simulatedSeed === null && system.hasLoopbackNetwork);
   // The machine does not have the addresses of this network.
   return serviceNetwork === null ? networks : { ...networks, services: serviceNetwork, hasAddresses: false };
 }

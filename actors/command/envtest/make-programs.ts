@@ -10,11 +10,16 @@ import { defaultEnvtestOptions, readEnvtestOptions } from '../../../src/tools/cl
 import { type ProgramFile, programFiles } from '../../../src/tools/cli/envtest/program-files.ts';
 import { type AskedVersion, assetsFolder, readVersion } from '../../../src/tools/cli/envtest/versions.ts';
 import type { EnvtestInvocation } from '../../../src/tools/cli/invocation.ts';
+import { system } from '../../system/system.ts';
 import { CommandError } from '../command-error.ts';
 import type { CommandContext } from '../control.ts';
 import { printResult } from '../terminal.ts';
 import { isStandbyWanted, launch } from './launch.ts';
 import { enterSocketFolder, keyOf } from './sockets.ts';
+
+const withoutShell =
+  'envtest does not work on Windows: its programs etcd and kube-apiserver are scripts for /bin/sh. Run the tests in ' +
+  'WSL, or use `threemaster start` and set USE_EXISTING_CLUSTER=true';
 
 /** Returns the exit code. `version` is that of Threemaster. */
 export async function printPrograms(
@@ -22,13 +27,14 @@ export async function printPrograms(
   version: string,
   { kubernetesVersion, binDir, output }: EnvtestInvocation,
 ): Promise<number> {
+  if (!system.hasPosixShell) throw new CommandError(withoutShell);
   const shape = readEnvtestOptions(process.env);
   if (typeof shape === 'string') throw new CommandError(shape);
   const asked = askedVersion(kubernetesVersion);
   const { release } = asked;
   const bundle = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
   const [node, program] = [process.execPath, bundle('envtest.cjs')];
-  const chosen = binDir === null ? null : resolve(binDir, assetsFolder(asked, process.platform, process.arch));
+  const chosen = binDir === null ? null : resolve(binDir, assetsFolder(asked, system.name, process.arch));
   // Several versions can be in use at the same time.
   const id = fnv1a([node, program, version, release].join('\n')).toString(36);
   const sockets = enterSocketFolder();

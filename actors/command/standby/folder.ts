@@ -6,9 +6,11 @@
  *   NAME.socket   the socket of that process, as soon as it is warm
  *   log           what waiting processes print, which is nothing unless they fail
  */
+
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { obstacleToStandby } from '../../../src/tools/cli/standby/rules.ts';
+import { system } from '../../system/system.ts';
 import { homePath } from '../home-path.ts';
 
 export function standbyFolder(): string {
@@ -21,7 +23,7 @@ export function switchIn(folder: string): string {
 
 /** Returns why this process cannot use waiting processes, or null. */
 export function ownObstacle(): string | null {
-  return obstacleToStandby({ platform: process.platform, options: process.execArgv, variables: process.env });
+  return obstacleToStandby({ hasProc: system.hasProc, options: process.execArgv, variables: process.env });
 }
 
 /** Returns the folder if this process is to use and start waiting processes, or null. */

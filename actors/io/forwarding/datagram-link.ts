@@ -47,8 +47,8 @@ export function linkDatagrams(
   socket.on('error', () => {
     if (!isClosed) events.failed();
   });
-  socket.connect(port, host, () => {
-    if (!isClosed) events.connected();
+  socket.connect(port, host, (error?: Error) => {
+    if (!isClosed) (error === undefined ? events.connected : events.failed)();
   });
   return {
     send: (bytes) => socket.send(bytes),

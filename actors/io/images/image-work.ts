@@ -7,6 +7,7 @@
  *   FOLDER/layers/HEX/0, 1, ...    the contents of its files
  *   FOLDER/trees/HEX.json          an image: its layers, and the merged tree of files
  */
+
 import { createHash, type Hash } from 'node:crypto';
 import { once } from 'node:events';
 import {
@@ -38,7 +39,10 @@ import {
   layerUnpackedBytesMax,
 } from '../../../src/node/images/limits.ts';
 import { type Compression, compressionOfBytes, magicBytes } from '../../../src/node/images/media-types.ts';
+import { ContainerPath } from '../../system/container-path.ts';
+import { system } from '../../system/system.ts';
 import { millisecondsPerSecond } from './image-archive.ts';
+import { copyLinkTargets } from './link-copies.ts';
 
 export interface UnpackTask {
   /** The downloaded archive. */
@@ -122,11 +126,13 @@ export function layOut({ tree, root }: LayOutTask): void {
   const { layers, entries } = JSON.parse(readFileSync(tree, 'utf8')) as WrittenTree;
   mkdirSync(root, { recursive: true });
   for (const entry of entries) {
-    const path = join(root, entry.path);
+    const path = ContainerPath.of(entry.path).below(root);
     if (entry.type === 'directory') mkdirSync(path, { recursive: true, mode: entry.mode | 0o700 });
-    else if (entry.type === 'symlink') symlinkSync(entry.target, path);
-    else copyFileSync(join(layers[entry.layer] ?? '', String(entry.content)), path, constants.COPYFILE_FICLONE);
+    else if (entry.type === 'file') {
+      copyFileSync(join(layers[entry.layer] ?? '', String(entry.content)), path, constants.COPYFILE_FICLONE);
+    } else if (system.hasSymbolicLinks) symlinkSync(entry.target, path);
   }
+  if (!system.hasSymbolicLinks) copyLinkTargets(root, entries);
 }
 
 function openLayer(file: string, compression: Compression): Readable {

@@ -1,4 +1,5 @@
 /** Sends HTTP requests to registries. src/node/images interprets the responses. */
+
 import { createHash } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
 import { Readable, Transform } from 'node:stream';
@@ -6,6 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import type { ReadableStream } from 'node:stream/web';
 import type { RegistryAnswer, RegistryRequest } from '../../../src/node/images/exchange.ts';
 import { manifestBytesMax } from '../../../src/node/images/limits.ts';
+import { directFetch } from '../../system/direct-fetch.ts';
 
 const answerTimeoutMs = 30_000;
 /** The minimum speed of an upload. */
@@ -50,7 +52,7 @@ export async function download(
 }
 
 function send({ method, url, headers, body }: RegistryRequest, signal: AbortSignal): Promise<Response> {
-  return fetch(url, { method, headers: { ...headers }, signal, ...(body === undefined ? {} : { body }) });
+  return directFetch(url, { method, headers: { ...headers }, signal, ...(body === undefined ? {} : { body }) });
 }
 
 async function answerOf(response: Response): Promise<RegistryAnswer> {

@@ -2,10 +2,12 @@
  * The volumes that an image declares with VOLUME. Each container gets its own folders there, with what the image has at
  * these paths, and can write to them although its root is read-only. Models opencontainers/image-spec conversion.md.
  */
+
 import { chmodSync, closeSync, fstatSync, mkdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { declaredVolumes } from '../../../src/node/images/declared-volumes.ts';
 import type { BindMount } from '../../../src/node/oci/specification.ts';
+import { ContainerPath } from '../../system/container-path.ts';
 import type { StoredImage } from '../images/image-store.ts';
 import { openWithin, pathOfOpen } from '../programs/open-within.ts';
 import { throughLinks } from '../programs/root-files.ts';
@@ -24,7 +26,7 @@ export async function makeImageVolumes(
   mounts: readonly BindMount[],
 ): Promise<readonly BindMount[]> {
   // A link can lead to the root, which is no place for a volume.
-  const paths = declaredVolumes(config, mounts).filter((path) => throughLinks(root, path) !== '/');
+  const paths = declaredVolumes(config, mounts).filter((path) => !throughLinks(root, ContainerPath.of(path)).isRoot);
   const copies: string[] = [];
   const volumes = paths.map((containerPath, index): BindMount => {
     const source = join(folder, String(index));

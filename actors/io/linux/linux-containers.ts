@@ -154,7 +154,7 @@ export class LinuxContainers implements ProgramRuntime {
     });
     const found = await Promise.all(mounts.map((mount) => this.#folders.findVolume(podUid, mount)));
     // Without /proc, runc could not protect itself from the container.
-    if (found.some(({ containerPath }) => throughLinks(image.root, containerPath) === '/')) {
+    if (found.some(({ containerPath }) => throughLinks(image.root, containerPath).isRoot)) {
       throw new Error('a volume cannot be mounted at /');
     }
     const placed = await bindParts(node, join(folder, 'parts'), found);

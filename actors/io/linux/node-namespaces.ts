@@ -7,10 +7,12 @@
  *                             `-> unshare --pid --mount
  *                                   `-> shell, process 1 of the node --> runc --> containers
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { system } from '../../system/system.ts';
 
 /** The programs that must be installed, with their Debian packages. */
 const tools: Readonly<Record<string, string>> = {
@@ -188,7 +190,7 @@ else printf '%s %s %s\\n' ${id} $code "$(printf %s "$errors" | tail -c ${errorBy
 
 /** Returns why this machine cannot run Linux containers, and what to do about it. Null if it can. */
 export function obstacleToContainers(): string | null {
-  if (process.platform !== 'linux') return 'Linux containers need Linux';
+  if (!system.hasNamespaces) return 'Linux containers need Linux';
   if (process.getuid?.() !== 0) return `Linux containers need root: ${withoutRoot()}`;
   const folders = toolPath().split(delimiter);
   const missing = Object.keys(tools).filter((name) => !folders.some((folder) => existsSync(join(folder, name))));

@@ -3,11 +3,13 @@
  * so what was opened is mounted, not its path a second time. Models kubernetes pkg/volume/util/subpath
  * doBindSubPath.
  */
+
 import { spawn } from 'node:child_process';
 import { closeSync, fstatSync, mkdirSync, writeFileSync } from 'node:fs';
 import { release } from 'node:os';
 import { join } from 'node:path';
 import type { BindMount } from '../../../src/node/oci/specification.ts';
+import { withPathAsText } from '../../system/container-path.ts';
 import type { VolumeMount } from '../programs/folders.ts';
 import { openWithin } from '../programs/open-within.ts';
 import { type NodeNamespaces, toolPath } from './node-namespaces.ts';
@@ -35,7 +37,7 @@ export async function bindParts(
   const places: string[] = [];
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   try {
-    const placed = mounts.map(({ subPath, source, readOnlyBelow, ...rest }): BindMount => {
+    const placed = mounts.map(withPathAsText).map(({ subPath, source, readOnlyBelow, ...rest }): BindMount => {
       const mount = { ...rest, isReadOnlyBelow: isReadOnlyBelow(rest.containerPath, readOnlyBelow) };
       if (subPath === '') return { ...mount, source };
       const file = openWithin(source, subPath, { makes: true, root: node.pathOf('') });

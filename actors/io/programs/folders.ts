@@ -6,21 +6,24 @@
  *   FOLDER/pods/UID/NAME/          a volume
  *   FOLDER/pods/UID/NAME/..data    in a volume with files: a link to the folder with the present ones
  */
+
 import { spawnSync } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
-import { existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, readlinkSync, rmSync, statSync } from 'node:fs';
-import { chmod, mkdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
-import { dirname, isAbsolute, join, normalize, relative, resolve } from 'node:path';
+import { existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { chmod, mkdir, rm, writeFile } from 'node:fs/promises';
+import { dirname, join, posix } from 'node:path';
 import type { ContainerFile, Mount, MountedImage, VolumeContent } from '../../../src/runtime/ports/programs-port.ts';
+import type { MountPoint } from '../../system/container-path.ts';
+import { ContainerPath, mountAt } from '../../system/container-path.ts';
+import { nameOnMachine } from '../../system/file-names.ts';
 import { volumeFileBytesMax } from './limits.ts';
+import { linkMount } from './mount-links.ts';
 import { readEndWithin } from './open-within.ts';
 import { resolvedWithin } from './resolved-within.ts';
 import { throughLinks, writeRootFiles } from './root-files.ts';
+import { replaceFiles } from './volume-files.ts';
 
 /** A mount for the thread of a program: the path in the container, and the folder or file on the machine. */
-export interface PlacedMount {
-  readonly containerPath: string;
-  readonly source: string;
+export interface PlacedMount extends MountPoint {
   readonly isReadOnly: boolean;
   /** True for a volume that Kubernetes keeps in memory. Here it is a folder, too. */
   readonly isInMemory: boolean;
@@ -40,6 +43,8 @@ export interface VolumeMount extends PlacedMount {
 export interface RootContent {
   readonly folders?: readonly string[];
   readonly files?: readonly ContainerFile[];
+  /** True if its programs can reach the volumes only through the root. */
+  readonly isForProcess?: boolean;
 }
 
 const rootFolders = ['bin', 'dev', 'etc', 'home', 'proc', 'root', 'run', 'tmp', 'usr', 'var'];
@@ -155,7 +160,7 @@ export class ProgramFolders {
     const volume = this.#volumes.get(podUid)?.get(mount.volume);
     if (volume === undefined) throw new Error(`volume "${mount.volume}" is not there`);
     const { content } = volume;
-    const containerPath = normalize(`/${mount.containerPath}`);
+    const containerPath = ContainerPath.of(mount.containerPath);
     return {
       containerPath,
       source: volume.path,
@@ -188,18 +193,18 @@ export class ProgramFolders {
   }
 
   /**
-   * Creates the root of a container, in addition to the files of its image. Mounts are symbolic links in it, so that
+   * Creates the root of a container, in addition to the files of its image. Mounts are links in it, so that
    * processes find them. If a volume is mounted over a file, the file is replaced.
    */
   async makeRoot(
     container: string,
     podUid: string,
     mounts: readonly Mount[],
-    { folders = [], files = [] }: RootContent = {},
+    { folders = [], files = [], isForProcess = false }: RootContent = {},
   ): Promise<void> {
     const root = this.root(container);
     for (const folder of [...rootFolders, ...folders]) {
-      const path = join(root, normalize(`/${folder}`));
+      const path = ContainerPath.of(folder).below(root);
       // The image can have a symbolic link here, which is kept.
       if (lstatSync(path, { throwIfNoEntry: false }) === undefined) await mkdir(path, { recursive: true });
     }
@@ -210,10 +215,10 @@ export class ProgramFolders {
       const { source } = found;
       if (!existsSync(source)) await mkdir(source, { recursive: true });
       const containerPath = throughLinks(root, found.containerPath, (path) =>
-        placed.some((each) => each.containerPath === path),
+        placed.some((each) => each.containerPath.equals(path)),
       );
       placed.push({ ...found, containerPath });
-      await linkMount(root, containerPath, source);
+      await linkMount(root, { ...found, containerPath }, isForProcess);
     }
     this.#mounts.set(container, placed);
   }
@@ -225,11 +230,10 @@ export class ProgramFolders {
 
   /** Returns the last `bytesMax` bytes of a file in a container. Returns an empty string if it cannot be read. */
   read(container: string, path: string, bytesMax: number): string {
-    const mounts = this.mounts(container).filter(({ containerPath }) => isWithin(path, containerPath));
-    const mount = mounts.toSorted((left, right) => right.containerPath.length - left.containerPath.length)[0];
-    const base = mount?.source ?? this.root(container);
-    const rest = mount === undefined ? path : path.slice(mount.containerPath.length);
-    return readEndWithin(base, rest, bytesMax)?.text ?? '';
+    const whole = ContainerPath.of(path);
+    const mount = mountAt(whole, this.mounts(container));
+    const rest = mount === undefined ? whole : whole.from(mount.containerPath);
+    return readEndWithin(mount?.source ?? this.root(container), rest.text, bytesMax)?.text ?? '';
   }
 
   /**
@@ -250,88 +254,32 @@ async function makeOpenFolder(path: string): Promise<void> {
   if ((await mkdir(path, { recursive: true })) !== undefined) await chmod(path, 0o777);
 }
 
-/** Returns whether `path` is `folder` or inside of it. */
-function isWithin(path: string, folder: string): boolean {
-  return path === folder || path.startsWith(folder.endsWith('/') ? folder : `${folder}/`);
-}
-
 /** Returns a name that is safe to use in a path. */
 function safeName(name: string): string {
   const safe = name.replaceAll(/[^A-Za-z0-9._-]/g, (character) => `%${character.charCodeAt(0).toString(16)}`);
-  return safe === '.' || safe === '..' || safe === '' ? `%${safe}` : safe;
+  return safe === '.' || safe === '..' || safe === '' ? `%${safe}` : nameOnMachine(safe);
 }
 
 /** Returns the part of a volume that is mounted. Throws if it is outside of the volume. */
 function subPathOf(path: string, subPath: string, isReplaced: boolean): string {
   if (subPath === '') return path;
-  const way = relative(path, resolve(path, subPath));
-  const isOutside = way === '..' || way.startsWith('../') || isAbsolute(way);
+  const way = ContainerPath.of(subPath);
+  const isOutside = /^(?:\/|\.\.(?:\/|$))/.test(posix.normalize(subPath));
   const resolved = isOutside ? null : resolvedWithin(path, way);
   if (resolved === null) throw new Error(`subPath "${subPath}" leads out of its volume`);
-  return isReplaced ? join(path, way) : resolved;
+  return isReplaced ? way.below(path) : resolved;
 }
 
 function placeImage(path: string, { containerPath, subPath, image }: Mount): PlacedMount {
-  const source = subPath === '' ? path : resolvedWithin(path, subPath);
+  const source = subPath === '' ? path : resolvedWithin(path, ContainerPath.of(subPath));
   if (source === null || !existsSync(source)) throw new Error(`image "${image?.name}" has no "${subPath}"`);
   return {
-    containerPath: normalize(`/${containerPath}`),
+    containerPath: ContainerPath.of(containerPath),
     source,
     isReadOnly: true,
     isInMemory: false,
     isData: true,
   };
-}
-
-async function linkMount(root: string, containerPath: string, source: string): Promise<void> {
-  const link = join(root, containerPath);
-  if (link === join(root, '/')) throw new Error('a volume cannot be mounted at /');
-  // A mount inside another mount gets no link. Worker programs know all mounts, but a process only sees the outer one.
-  if (hasLinkBelow(root, dirname(containerPath))) return;
-  await mkdir(dirname(link), { recursive: true });
-  await rm(link, { recursive: true, force: true });
-  await symlink(source, link);
-}
-
-function hasLinkBelow(root: string, containerPath: string): boolean {
-  let path = root;
-  for (const part of containerPath.split('/').filter((each) => each !== '')) {
-    path = join(path, part);
-    if (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true) return true;
-  }
-  return false;
-}
-
-/**
- * Replaces the files of a folder atomically for readers. They are written to a new folder, and then the link `..data`
- * is changed to it.
- * Models kubernetes pkg/volume/util/atomic_writer.go.
- */
-async function replaceFiles(
-  folder: string,
-  files: readonly { readonly path: string; readonly bytes: Uint8Array; readonly mode: number }[],
-): Promise<void> {
-  await mkdir(folder, { recursive: true, mode: 0o755 });
-  const fresh = `..${randomBytes(8).toString('hex')}`;
-  for (const { path, bytes, mode } of files) {
-    const target = join(folder, fresh, normalize(`/${path}`));
-    await mkdir(dirname(target), { recursive: true });
-    await writeFile(target, bytes, { mode });
-  }
-  await mkdir(join(folder, fresh), { recursive: true });
-  const data = join(folder, '..data');
-  const former = lstatSync(data, { throwIfNoEntry: false }) === undefined ? null : readlinkSync(data);
-  await symlink(fresh, join(folder, '..data_tmp'));
-  await rename(join(folder, '..data_tmp'), data);
-  const names = new Set(files.map(({ path }) => normalize(path).split('/')[0] ?? ''));
-  for (const name of names) {
-    const link = join(folder, name);
-    if (lstatSync(link, { throwIfNoEntry: false }) === undefined) await symlink(join('..data', name), link);
-  }
-  for (const name of readdirSync(folder)) {
-    if (!name.startsWith('..') && !names.has(name)) await rm(join(folder, name), { recursive: true, force: true });
-  }
-  if (former !== null) await rm(join(folder, former), { recursive: true, force: true });
 }
 
 /** Checks a hostPath volume. Models kubernetes pkg/volume/hostpath. */

@@ -1,7 +1,9 @@
 /** The initial files of containers with built-in images, which users can read, change and replace. */
+
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
 import type { BuiltInImage } from '../../../src/runtime/ports/built-in-images.ts';
+import type { MountPoint } from '../../system/container-path.ts';
+import { ContainerPath, mountAt } from '../../system/container-path.ts';
 
 const welcome = `<!DOCTYPE html>
 <html>
@@ -63,15 +65,11 @@ export function filesOf(image: BuiltInImage): Readonly<Record<string, string>> {
 }
 
 /** Writes files into the root of a container, except for paths inside of a mount. */
-export function layOutFiles(
-  root: string,
-  all: Readonly<Record<string, string>>,
-  mounts: readonly { readonly containerPath: string }[],
-): void {
-  for (const [path, text] of Object.entries(all)) {
-    const isMounted = mounts.some(({ containerPath }) => `/${path}/`.startsWith(`${containerPath}/`));
-    if (isMounted) continue;
-    mkdirSync(dirname(join(root, path)), { recursive: true });
-    writeFileSync(join(root, path), text);
+export function layOutFiles(root: string, all: Readonly<Record<string, string>>, mounts: readonly MountPoint[]): void {
+  for (const [name, text] of Object.entries(all)) {
+    const path = ContainerPath.of(name);
+    if (mountAt(path, mounts) !== undefined) continue;
+    mkdirSync(path.parent.below(root), { recursive: true });
+    writeFileSync(path.below(root), text);
   }
 }

@@ -1,11 +1,14 @@
 /** Finds the program for a container with a pulled image, by reading the files of the image. */
+
 import { closeSync, existsSync, mkdirSync, openSync, readSync, statSync } from 'node:fs';
-import { join, posix } from 'node:path';
+import { posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { declaredVolumes } from '../../../src/node/images/declared-volumes.ts';
 import { type Launch, launchOf, launchOfScript, noBinaries, planLaunch } from '../../../src/node/images/launch.ts';
 import type { ImageConfig } from '../../../src/node/images/manifest.ts';
 import type { ContainerBirth } from '../../../src/runtime/ports/container-thread.ts';
+import type { MountPoint } from '../../system/container-path.ts';
+import { ContainerPath, machinePathOf, mountAt, withPathAsText } from '../../system/container-path.ts';
 import type { PlacedMount } from './folders.ts';
 import { throughLinks } from './root-files.ts';
 
@@ -23,6 +26,8 @@ export interface ImageCommand {
   readonly args: readonly string[];
   readonly workingDirectory: string;
   readonly path: string;
+  /** Default: none. */
+  readonly mounts?: readonly MountPoint[];
 }
 
 /** The configuration that `threemaster/node` would have if it were a pulled image. */
@@ -45,11 +50,11 @@ export function withImageVolumes(
   config: ImageConfig | null,
   mounts: readonly PlacedMount[],
 ): readonly PlacedMount[] {
-  const paths = config === null ? [] : declaredVolumes(config, mounts);
-  const own = paths.filter((path) => !mounts.some(({ containerPath }) => path.startsWith(`${containerPath}/`)));
+  const paths = config === null ? [] : declaredVolumes(config, mounts.map(withPathAsText)).map(ContainerPath.of);
+  const own = paths.filter((path) => mountAt(path, mounts) === undefined);
   const volumes = own.map((path): PlacedMount => {
     const containerPath = throughLinks(root, path);
-    const source = join(root, containerPath);
+    const source = containerPath.below(root);
     if (!existsSync(source)) mkdirSync(source, { recursive: true });
     return { containerPath, source, isReadOnly: false, isInMemory: false };
   });
@@ -65,7 +70,7 @@ export function startOfImage(root: string, config: ImageConfig, asked: ImageComm
     return { start: { type: 'tool' }, argv: launch.argv, complaint: noBinaries(launch.argv[0] ?? '') };
   }
   const path = posix.resolve('/', asked.workingDirectory, launch.path);
-  const host = join(root, path);
+  const host = machinePathOf(ContainerPath.of(path), root, asked.mounts ?? []);
   if (statSync(host, { throwIfNoEntry: false })?.isFile() !== true) {
     throw new Error(`exec: "node": cannot find module '${path}' in the container`);
   }
@@ -73,12 +78,16 @@ export function startOfImage(root: string, config: ImageConfig, asked: ImageComm
 }
 
 /** Returns how to start a script: with the interpreter in its first line. */
-function scriptOf(root: string, argv: readonly string[], { workingDirectory, path }: ImageCommand): Launch {
+function scriptOf(
+  root: string,
+  argv: readonly string[],
+  { workingDirectory, path, mounts = [] }: ImageCommand,
+): Launch {
   const [name = '', ...args] = argv;
   const folders = name.includes('/') ? [workingDirectory] : path.split(':');
   for (const folder of folders) {
     const candidate = posix.resolve('/', folder, name);
-    const line = firstLineOf(join(root, candidate));
+    const line = firstLineOf(machinePathOf(ContainerPath.of(candidate), root, mounts));
     if (line === null) continue;
     return launchOfScript(line, candidate, args) ?? { type: 'command', argv };
   }

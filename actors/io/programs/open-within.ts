@@ -4,6 +4,7 @@
  * cannot replace a folder by a link after it was checked, as in CVE-2021-25741. Models kubernetes
  * pkg/volume/util/subpath doSafeOpen.
  */
+
 import {
   chmodSync,
   closeSync,
@@ -17,6 +18,8 @@ import {
   type Stats,
   statSync,
 } from 'node:fs';
+import { ContainerPath } from '../../system/container-path.ts';
+import { system } from '../../system/system.ts';
 import { linksMax, openFoldersMax } from './limits.ts';
 import { resolvedWithin } from './resolved-within.ts';
 
@@ -139,8 +142,8 @@ export function readEndWithin(
 
 function openFile(base: string, path: string, options: OpenOptions): number | null {
   const flags = constants.O_RDONLY | constants.O_NONBLOCK;
-  if (process.platform !== 'linux') {
-    const resolved = resolvedWithin(base, path);
+  if (!system.hasProc) {
+    const resolved = resolvedWithin(base, ContainerPath.of(path));
     if (resolved === null || statSync(resolved, { throwIfNoEntry: false })?.isFile() !== true) return null;
     return openSync(resolved, flags | constants.O_NOFOLLOW);
   }

@@ -2,9 +2,12 @@
  * A program that is a process of the machine, with its own process group. ProcessTable enforces its limits from
  * outside.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+
+import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import type { ProgramLimits } from '../../../src/runtime/ports/programs-port.ts';
+import { signalTree, startTree } from '../../system/processes.ts';
+import { system } from '../../system/system.ts';
 import { ChildStreams } from './child-streams.ts';
 import { type Guard, markVariable } from './guard.ts';
 import type { ProcessTable } from './process-table.ts';
@@ -24,6 +27,16 @@ export interface ProcessProgramOptions {
   readonly listener: ProgramListener;
 }
 
+/** What to do on a machine with one loopback address. */
+export const sharedPortsAdvice =
+  'On this system, all processes share the ports of 127.0.0.1. Listen there, not at status.podIP, and give each pod ' +
+  'another port. Replicas of a server need the runtime "worker", whose pods have their own ports.';
+/** How Node.js, Go, Python and Java say that they cannot listen. */
+const listenErrors =
+  /EADDRINUSE|EADDRNOTAVAIL|address already in use|assign requested address|one usage of each socket|not valid in its context/i;
+/** How long output can follow the exit of a program, if its descendants cannot be ended. */
+const lastOutputMs = 1_000;
+
 export class ProcessProgram implements Program {
   readonly #options: ProcessProgramOptions;
   readonly #child: ChildProcess;
@@ -32,18 +45,22 @@ export class ProcessProgram implements Program {
   readonly #group: number;
   #isOutOfMemory = false;
   #hasEnded = false;
+  #couldNotListen = false;
+  /** On systems without signals, the one for which the program was ended. */
+  #endedFor: 'SIGTERM' | 'SIGKILL' | null = null;
 
   constructor(options: ProcessProgramOptions) {
     this.#options = options;
     const { argv, env, workingDirectory, stdin, guard, table, mark, memoryLimitBytes } = options;
-    const [program = '', ...args] = argv;
-    this.#child = spawn(program, args, {
+    this.#child = startTree(argv, {
       cwd: workingDirectory,
       env: { ...env, [markVariable]: mark },
-      detached: true,
       stdio: [stdin ? 'pipe' : 'ignore', 'pipe', 'pipe'],
     });
-    this.#streams = new ChildStreams(this.#child, (stream, bytes) => options.listener.output(stream, bytes));
+    this.#streams = new ChildStreams(this.#child, (stream, bytes) => {
+      if (!system.hasLoopbackNetwork) this.#couldNotListen ||= listenErrors.test(Buffer.from(bytes).toString('latin1'));
+      options.listener.output(stream, bytes);
+    });
     this.#group = this.#child.pid ?? 0;
     if (this.#group > 0) {
       guard.add(this.#group);
@@ -63,7 +80,8 @@ export class ProcessProgram implements Program {
 
   signal(signal: 'SIGTERM' | 'SIGKILL'): void {
     if (this.#group === 0 || this.#hasEnded) return;
-    signalGroup(this.#group, signal);
+    if (!system.hasSignals && this.#child.exitCode === null) this.#endedFor ??= signal;
+    signalTree(this.#child, signal);
     // Processes that have left the group are found by the mark in their environment.
     if (signal === 'SIGKILL') this.#options.table.killMarked(this.#group);
   }
@@ -89,15 +107,21 @@ export class ProcessProgram implements Program {
     });
     child.once('exit', () => {
       // When the first process ends, the container ends. So the rest of its group is killed.
-      signalGroup(this.#group, 'SIGKILL');
+      signalTree(child, 'SIGKILL');
       this.#options.table.killMarked(this.#group);
+      if (system.hasSignals) return;
+      // Windows has no way to find them now, and they keep the pipes open.
+      this.#options.guard.remove(this.#group);
+      setTimeout(() => child.stdio.map((stream) => stream?.destroy()), lastOutputMs).unref();
     });
     child.once('close', (code, signal) => {
       if (this.#group === 0) return;
       this.#hasEnded = true;
       this.#options.table.forget(this.#group);
       this.#options.guard.remove(this.#group);
-      listener.exited(this.#isOutOfMemory ? exitCodes.killed : codeOf(code, signal), this.#isOutOfMemory);
+      if (this.#couldNotListen && code !== 0) this.#streams.wrote('stderr', Buffer.from(`${sharedPortsAdvice}\n`));
+      const exitCode = this.#endedFor === null ? codeOf(code, signal) : codeOf(null, this.#endedFor);
+      listener.exited(this.#isOutOfMemory ? exitCodes.killed : exitCode, this.#isOutOfMemory);
     });
   }
 
@@ -105,14 +129,6 @@ export class ProcessProgram implements Program {
     this.#isOutOfMemory = excess === 'memory';
     if (excess === 'processes') this.#streams.wrote('stderr', Buffer.from('killed: too many processes\n'));
     this.signal('SIGKILL');
-  }
-}
-
-function signalGroup(group: number, signal: 'SIGTERM' | 'SIGKILL'): void {
-  try {
-    process.kill(-group, signal);
-  } catch {
-    // The process has ended already.
   }
 }
 

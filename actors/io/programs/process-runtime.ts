@@ -1,12 +1,18 @@
 /** Runs the programs of the type `process`: programs of this machine, with the rights of its user. */
+
 import { existsSync, mkdirSync } from 'node:fs';
-import { delimiter, join, normalize } from 'node:path';
+import { delimiter, join } from 'node:path';
+import { threadId } from 'node:worker_threads';
 import { defaultServiceNetwork } from '../../../src/base/service-network.ts';
 import type { MountedImage, ProgramSpec, SandboxSpec } from '../../../src/runtime/ports/programs-port.ts';
+import { ContainerPath } from '../../system/container-path.ts';
+import { isMapped, portTable } from '../../system/port-mapping.ts';
+import { searchPath, systemVariables } from '../../system/processes.ts';
+import { system } from '../../system/system.ts';
 import { environmentOf } from './environment.ts';
 import { filesOf, layOutFiles } from './image-files.ts';
 import { findImage } from './images.ts';
-import { ProcessProgram } from './process-program.ts';
+import { ProcessProgram, sharedPortsAdvice } from './process-program.ts';
 import { ProcessTable } from './process-table.ts';
 import type { Program, ProgramListener } from './program.ts';
 import type { FoundImage, MakeFolder, NodeParts, ProgramRuntime } from './program-runtime.ts';
@@ -16,28 +22,35 @@ const note = 'The runtime "process" runs programs of the machine: the image is a
 export class ProcessRuntime implements ProgramRuntime {
   readonly #node: NodeParts;
   readonly #table = new ProcessTable();
+  /** By sandbox: ends the translation of the pod's address to 127.0.0.1. */
+  readonly #unshare = new Map<string, () => void>();
 
   constructor(node: NodeParts) {
     this.#node = node;
   }
 
   async findImage(): Promise<FoundImage> {
-    return { imageId: '', sizeBytes: 0, note };
+    return { imageId: '', sizeBytes: 0, note: system.hasLoopbackNetwork ? note : `${note} ${sharedPortsAdvice}` };
   }
 
   async makeSandbox(sandbox: string, spec: SandboxSpec): Promise<null> {
     await this.#node.ports.open(sandbox, spec);
+    const ports = spec.address !== null && isMapped(spec.address) ? portTable() : null;
+    if (ports !== null)
+      this.#unshare.set(sandbox, ports.share(spec.address ?? '', { thread: threadId, parent: threadId }));
     return null;
   }
 
   async removeSandbox(sandbox: string): Promise<void> {
     this.#node.ports.close(sandbox);
+    this.#unshare.get(sandbox)?.();
+    this.#unshare.delete(sandbox);
   }
 
   async makeFolder({ container, podUid, mounts, files }: MakeFolder): Promise<void> {
     const { folders } = this.#node;
     await folders.addImages(podUid, mounts, async (image, folder) => this.#writeImage(image, folder));
-    await folders.makeRoot(container, podUid, mounts, { files });
+    await folders.makeRoot(container, podUid, mounts, { files, isForProcess: true });
   }
 
   /** Writes the files of a built-in image that is a volume, and returns their folder. */
@@ -59,9 +72,9 @@ export class ProcessRuntime implements ProgramRuntime {
     const argv = [...command, ...args];
     if (argv.length === 0) throw new Error('the runtime "process" starts programs of the machine: name one as command');
     const root = folders.root(container);
-    const own = withoutOuterServices(environmentOf(spec, process.env['PATH'] ?? '/usr/bin:/bin', root));
-    const env = { ...this.#addresses(), ...own };
-    const workingDirectory = join(root, normalize(`/${spec.workingDirectory}`));
+    const own = withoutOuterServices(environmentOf(spec, searchPath(), root));
+    const env = { ...systemVariables(), ...this.#addresses(), ...own };
+    const workingDirectory = ContainerPath.of(spec.workingDirectory).below(root);
     if (!existsSync(workingDirectory))
       throw new Error(`chdir to cwd ("${spec.workingDirectory}") set in config failed`);
     const [name = '', ...rest] = argv;
@@ -84,6 +97,8 @@ export class ProcessRuntime implements ProgramRuntime {
 
   close(): void {
     this.#table.close();
+    for (const unshare of this.#unshare.values()) unshare();
+    this.#unshare.clear();
   }
 
   /**
@@ -110,10 +125,11 @@ function withoutOuterServices(env: Readonly<Record<string, string>>): Record<str
 /** Finds the program of a process. A file in the container's root takes precedence over one on the machine. */
 function inRoot(name: string, root: string, path: string): string {
   if (name.startsWith('/')) {
-    const own = join(root, normalize(name));
+    const own = ContainerPath.of(name).below(root);
     return existsSync(own) ? own : name;
   }
-  if (name.includes('/')) return name;
+  // On Windows, the file has an extension that the name lacks. It is found when it is started.
+  if (name.includes('/') || !system.hasPosixShell) return name;
   const folder = path.split(delimiter).find((each) => existsSync(join(each, name)));
   return folder === undefined ? name : join(folder, name);
 }

@@ -2,7 +2,9 @@
  * Monitors the process groups of programs, without special privileges: the memory and the number of their processes. It
  * reads /proc, so these limits only work on Linux.
  */
+
 import { readdirSync, readFileSync } from 'node:fs';
+import { system } from '../../system/system.ts';
 import { processesMax, processLookMs } from './limits.ts';
 import type { ProgramUsage } from './program.ts';
 
@@ -25,7 +27,7 @@ export class ProcessTable {
 
   watch(group: number, watched: Watched): void {
     this.#watched.set(group, watched);
-    if (process.platform === 'linux') this.#timer ??= setInterval(() => this.#look(), processLookMs).unref();
+    if (system.hasProc) this.#timer ??= setInterval(() => this.#look(), processLookMs).unref();
   }
 
   /** Changes the memory limit of a monitored group. */
@@ -44,7 +46,7 @@ export class ProcessTable {
   /** Kills processes of a program that have left its group. */
   killMarked(group: number): void {
     const mark = this.#watched.get(group)?.mark;
-    if (mark === undefined || process.platform !== 'linux') return;
+    if (mark === undefined || !system.hasProc) return;
     for (const pid of pids()) {
       if (!text(`/proc/${pid}/environ`).split('\0').includes(mark)) continue;
       try {
@@ -64,7 +66,7 @@ export class ProcessTable {
    * Returns the resource usage of a group, including child processes that have ended. Returns null if it is unknown.
    */
   usageOf(group: number): ProgramUsage | null {
-    const sum = process.platform === 'linux' ? groupSums(new Set([group])).get(group) : undefined;
+    const sum = system.hasProc ? groupSums(new Set([group])).get(group) : undefined;
     if (sum === undefined) return null;
     return { cpuNanoseconds: sum.ticks * nanosecondsPerTick, memoryBytes: sum.pages * pageBytes };
   }

@@ -3,20 +3,22 @@
  * Models kubernetes pkg/volume/util/subpath, which prevents containers from reaching files of the machine through a
  * link in a volume (CVE-2017-1002101).
  */
+
 import { lstatSync, realpathSync } from 'node:fs';
-import { join, normalize, sep } from 'node:path';
+import { join, sep } from 'node:path';
+import { ContainerPath } from '../../system/container-path.ts';
+import { nameOnMachine } from '../../system/file-names.ts';
 
 /**
  * Returns the real path of `path` below `base`, without symbolic links. Parts at the end of the path that do not exist
  * are kept. Returns null if `base` does not exist, or if a link is broken or leads outside.
  */
-export function resolvedWithin(base: string, path: string): string | null {
+export function resolvedWithin(base: string, path: ContainerPath): string | null {
   const start = targetOf(base);
   if (start === null) return null;
   let place = start;
-  for (const part of normalize(`/${path}`).split('/')) {
-    if (part === '') continue;
-    place = join(place, part);
+  for (const part of path.parts) {
+    place = join(place, nameOnMachine(part));
     if (lstatSync(place, { throwIfNoEntry: false })?.isSymbolicLink() !== true) continue;
     const target = targetOf(place);
     if (target === null || (target !== start && !target.startsWith(start + sep))) return null;

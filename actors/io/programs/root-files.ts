@@ -1,8 +1,9 @@
 /** Writes the files into a container's root that its image does not contain. */
+
 import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
-import { dirname, join, normalize, posix } from 'node:path';
 import type { ContainerFile } from '../../../src/runtime/ports/programs-port.ts';
+import { ContainerPath } from '../../system/container-path.ts';
 import { linksMax } from './limits.ts';
 
 /**
@@ -11,10 +12,10 @@ import { linksMax } from './limits.ts';
  */
 export async function writeRootFiles(root: string, files: readonly ContainerFile[]): Promise<void> {
   for (const { path, text, head = '', machineFile } of files) {
-    const clean = normalize(`/${path}`);
-    if (clean === '/') throw new Error(`${JSON.stringify(path)} is no file`);
-    const folder = join(root, throughLinks(root, dirname(clean)));
-    const file = join(folder, posix.basename(clean));
+    const clean = ContainerPath.of(path);
+    if (clean.isRoot) throw new Error(`${JSON.stringify(path)} is no file`);
+    const folder = throughLinks(root, clean.parent).below(root);
+    const file = clean.from(clean.parent).below(folder);
     await mkdir(folder, { recursive: true });
     await rm(file, { recursive: true, force: true });
     await writeFile(file, `${head}${machineFile === undefined ? '' : machineText(machineFile)}${text}`);
@@ -36,20 +37,20 @@ function machineText(path: string): string {
  */
 export function throughLinks(
   root: string,
-  containerPath: string,
-  isMounted = (_path: string): boolean => false,
-): string {
-  const waiting = containerPath.split('/').filter((part) => part !== '');
-  let at = '/';
+  containerPath: ContainerPath,
+  isMounted = (_path: ContainerPath): boolean => false,
+): ContainerPath {
+  const waiting = [...containerPath.parts];
+  let at = ContainerPath.root;
   for (let part = waiting.shift(), links = 0; part !== undefined; part = waiting.shift()) {
-    at = posix.join(at, part);
-    if (isMounted(at)) return posix.join(at, ...waiting);
-    const host = join(root, at);
+    at = at.join(part);
+    if (isMounted(at)) return at.join(waiting.join('/'));
+    const host = at.below(root);
     if (lstatSync(host, { throwIfNoEntry: false })?.isSymbolicLink() !== true) continue;
     links += 1;
-    if (links > linksMax) throw new Error(`${containerPath} leads through too many links`);
+    if (links > linksMax) throw new Error(`${containerPath.text} leads through too many links`);
     const target = readlinkSync(host);
-    at = target.startsWith('/') ? '/' : posix.dirname(at);
+    at = target.startsWith('/') ? ContainerPath.root : at.parent;
     waiting.unshift(...target.split('/').filter((each) => each !== '' && each !== '.'));
   }
   return at;

@@ -3,10 +3,11 @@
 import { createRequire } from 'node:module';
 import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import { type ResourceLimits, Worker } from 'node:worker_threads';
+import { type ResourceLimits, threadId, Worker } from 'node:worker_threads';
 import { ownBytes } from '../../../src/base/bytes.ts';
 import type { ContainerBirth, FromContainer, ToContainer } from '../../../src/runtime/ports/container-thread.ts';
 import type { RouteChanges } from '../../../src/runtime/ports/routes.ts';
+import { portTable } from '../../system/port-mapping.ts';
 import { killWaitMs, measureWaitMs, workerHeapMbMin } from './limits.ts';
 import { exitCodes, type Program, type ProgramListener, type ProgramUsage } from './program.ts';
 import type { SharedMemory } from './shared-memory.ts';
@@ -14,7 +15,7 @@ import { threadNanoseconds } from './thread-time.ts';
 import type { WorkerRoutes } from './worker-routes.ts';
 
 export interface WorkerProgramOptions {
-  readonly birth: Omit<ContainerBirth, 'outputBytes' | 'routes'>;
+  readonly birth: Omit<ContainerBirth, 'outputBytes' | 'routes' | 'podPorts'>;
   readonly env: Readonly<Record<string, string>>;
   /** In bytes. 0 means no limit. */
   readonly memoryLimitBytes: number;
@@ -54,7 +55,9 @@ export class WorkerProgram implements Program {
     const { birth, env, memoryLimitBytes } = options;
     const outputBytes = new SharedArrayBuffer(4);
     this.#outputBytes = new Int32Array(outputBytes);
-    const workerData: ContainerBirth = { ...birth, outputBytes, routes: options.routes.whole() };
+    const ports = portTable();
+    const mapping = ports === null ? {} : { podPorts: { memory: ports.memory, nodeThread: threadId } };
+    const workerData: ContainerBirth = { ...birth, ...mapping, outputBytes, routes: options.routes.whole() };
     const { resolve } = createRequire(import.meta.url);
     this.#worker = new Worker(pathToFileURL(resolve(entry)), {
       name: birth.container,
@@ -68,6 +71,8 @@ export class WorkerProgram implements Program {
       stderr: true,
       resourceLimits: limitsOf(memoryLimitBytes),
     });
+    const { threadId: own } = this.#worker;
+    this.#worker.once('exit', () => ports?.forgetThread(own));
     this.#listen();
   }
 

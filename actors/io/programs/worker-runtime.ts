@@ -1,10 +1,12 @@
 /** Runs the programs of the type `worker` on threads: JavaScript modules, built-in programs, images of registries. */
+
 import { mkdirSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { ImageConfig } from '../../../src/node/images/manifest.ts';
 import { parseReference } from '../../../src/node/images/reference.ts';
 import type { ContainerBirth } from '../../../src/runtime/ports/container-thread.ts';
 import type { MountedImage, ProgramSpec, SandboxSpec } from '../../../src/runtime/ports/programs-port.ts';
+import { withPathAsText } from '../../system/container-path.ts';
 import type { ImageStore, StoredImage } from '../images/image-store.ts';
 import { environmentOf } from './environment.ts';
 import { filesOf, layOutFiles } from './image-files.ts';
@@ -93,7 +95,14 @@ export class WorkerRuntime implements ProgramRuntime {
     const started =
       config === null
         ? { start: this.#startOf(spec, root), argv: [...command, ...args], complaint: '' }
-        : startOfImage(root, config, { isExec, command, args, workingDirectory, path });
+        : startOfImage(root, config, {
+            isExec,
+            command,
+            args,
+            workingDirectory,
+            path,
+            mounts: folders.mounts(container),
+          });
     const { start, argv, complaint } = started;
     if (!isExec && image === undefined) {
       // Tools in the same container find the command line of the program in this file.
@@ -104,7 +113,7 @@ export class WorkerRuntime implements ProgramRuntime {
       birth: {
         container,
         root,
-        mounts: withImageVolumes(root, config, folders.mounts(container)),
+        mounts: withImageVolumes(root, config, folders.mounts(container)).map(withPathAsText),
         onlyWritableFile: spec.isRootReadOnly ? spec.messagePath : null,
         start,
         argv,

@@ -2,13 +2,15 @@
  * A program that is started again and again, as a process group of its own. It ends with this process, even if this
  * process is killed.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { makeTemporaryFolder, removeTemporaryFolder } from '../../cluster/folder/temporary-folders.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { Guard, markVariable } from '../../io/programs/guard.ts';
+import { signalTree, startTree } from '../../system/processes.ts';
 
 export interface ProcessOptions {
   /** The program and its arguments. No shell reads them. */
@@ -51,13 +53,12 @@ export class ProgramProcess {
 
   /** Resolves when the program runs. Rejects with ClusterOptionsError if it cannot be run. */
   async start(): Promise<void> {
-    const [file = '', ...words] = this.#options.program;
     const own = join(this.#folder, 'program');
     const variables = { ...this.#options.variables, KUBECONFIG: join(own, 'kubeconfig'), [markVariable]: `${own}/1` };
     const env = { ...process.env, ...variables };
-    const child = spawn(file, words, { env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = startTree(this.#options.program, { env, stdio: ['ignore', 'pipe', 'pipe'] });
     for (const stream of [child.stdout, child.stderr])
-      stream.setEncoding('utf8').on('data', (text) => this.#note(text));
+      stream?.setEncoding('utf8').on('data', (text) => this.#note(text));
     child.once('exit', (code) => {
       this.#end(child);
       if (this.#child !== child) return;
@@ -104,12 +105,7 @@ export class ProgramProcess {
   #end(child: ChildProcess): void {
     const { pid = 0 } = child;
     if (pid === 0) return;
-    try {
-      process.kill(-pid, 'SIGKILL');
-    } catch {
-      // All its processes have ended, or the system has no process groups.
-      child.kill('SIGKILL');
-    }
+    signalTree(child, 'SIGKILL');
     this.#guard.remove(pid);
   }
 }

@@ -3,6 +3,7 @@
  */
 
 import { assert } from '../../base/assert.ts';
+import { isInDefaultPodNetwork } from '../../base/pod-network.ts';
 import { equalJson } from '../../kubernetes/api/json/json.ts';
 import { type RouteChanges, routeKey, type SocketAddress } from '../../runtime/ports/routes.ts';
 import type { ServiceEndpoint } from './service-endpoint.ts';
@@ -71,14 +72,14 @@ export class RouteFeed<State extends { readonly key: string }> {
 
 /**
  * Returns the changes in the form that ports and programs need. If the machine does not have the addresses of pods,
- * their programs listen at the loopback address.
+ * threads translate those of the default pod network. Other pods listen at the loopback address.
  */
 export function plainChanges(
   { isWhole, set, removed }: RouteChanges<ServiceEndpoint>,
   { hasAddresses }: Pick<ProxyPlace, 'hasAddresses'>,
 ): RouteChanges {
   const plain = ({ host, port, pod, via }: ServiceEndpoint): SocketAddress => ({
-    host: pod === null || hasAddresses ? host : loopback,
+    host: pod === null || hasAddresses || isInDefaultPodNetwork(host) ? host : loopback,
     port,
     ...(via === undefined ? {} : { via }),
   });

@@ -42,13 +42,13 @@ describe('likeness', () => {
 test.each([
   [{}, null],
   [{ variables: { NODE_OPTIONS: '--max-old-space-size=4096' } }, null],
-  [{ platform: 'darwin' }, 'it works on Linux only'],
+  [{ hasProc: false }, 'it works on Linux only'],
   [{ variables: { THREEMASTER_STANDBY: 'off' } }, 'THREEMASTER_STANDBY is off'],
   [{ options: ['--trace-gc'] }, 'Node.js has the option --trace-gc'],
   [{ variables: { NODE_OPTIONS: '--inspect-brk=0' } }, 'NODE_OPTIONS has the option --inspect'],
   [{ variables: { NODE_OPTIONS: '--cpu-prof' } }, 'NODE_OPTIONS has the option --cpu-prof'],
 ])('the obstacle to standby with %j is %s', (change, obstacle) => {
-  expect(obstacleToStandby({ platform: 'linux', options: [], variables: {}, ...change })).toBe(obstacle);
+  expect(obstacleToStandby({ hasProc: true, options: [], variables: {}, ...change })).toBe(obstacle);
 });
 
 test.each([

@@ -1,4 +1,5 @@
 /** A start on a full disk. Writes to /dev/full fail because there is no space. */
+
 import { mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,8 +7,8 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { persistentFolder } from '../../../actors/cluster/folder/data-folder.ts';
 import { Home } from '../../../actors/command/home.ts';
 import type { KeptOptions } from '../../../actors/command/kept-options.ts';
+import { has } from '../../needs.ts';
 
-const isLinux = process.platform === 'linux';
 let folder = '';
 
 beforeEach(() => {
@@ -15,7 +16,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-test.runIf(isLinux)('a reserve that does not fit leaves the space that there is to others', async () => {
+test.runIf(has('linux'))('a reserve that does not fit leaves the space that there is to others', async () => {
   const data = await persistentFolder(folder);
   symlinkSync('/dev/full', join(folder, 'reserve'));
   await data.keepReserve();
@@ -23,7 +24,7 @@ test.runIf(isLinux)('a reserve that does not fit leaves the space that there is 
   await data.cleanUp();
 });
 
-test.runIf(isLinux)('a cluster can start though its record cannot be written yet', async () => {
+test.runIf(has('linux'))('a cluster can start though its record cannot be written yet', async () => {
   const home = new Home({ THREEMASTER_HOME: folder });
   const record = { options: { masters: 1 } as KeptOptions, running: null };
   await home.makeFolder('lab');

@@ -1,4 +1,5 @@
 /** Only one process at a time can use a folder, also between containers, which cannot see each other's processes. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -6,14 +7,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { lockFolder } from '../../../actors/cluster/folder/process-lock.ts';
+import { has } from '../../needs.ts';
 
 let folder = '';
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'lock-'));
 });
 afterEach(() => rmSync(folder, { recursive: true }));
-
-const isLinux = process.platform === 'linux';
 
 function writeLock(changes: object): void {
   const path = join(folder, 'lock');
@@ -45,7 +45,7 @@ test('a lock holds although its process cannot be seen', async () => {
   if (first.type === 'locked') await first.lock.release();
 });
 
-test.runIf(isLinux)('the lock of a killed process is free', async () => {
+test.runIf(has('linux'))('the lock of a killed process is free', async () => {
   const holder: ChildProcess = spawn('flock', [join(folder, 'lock.held'), 'sh', '-c', 'echo locked; exec sleep 100'], {
     stdio: ['ignore', 'pipe', 'inherit'],
     detached: true,
@@ -58,7 +58,7 @@ test.runIf(isLinux)('the lock of a killed process is free', async () => {
   expect(await outcome()).toBe('locked');
 });
 
-test.runIf(isLinux)('without locks of the kernel, a process of another container counts as running', async () => {
+test.runIf(has('linux'))('without locks of the kernel, a process of another container counts as running', async () => {
   const unsupported = async () => ({ type: 'unsupported' }) as const;
   expect((await lockFolder(folder, unsupported)).type).toBe('locked');
   writeLock({ pid: 4_000_000, namespace: 'pid:[1]' });

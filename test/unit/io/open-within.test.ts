@@ -1,4 +1,5 @@
 /** Files are opened below a folder whose links a container has made, and that it can change at the same time. */
+
 import { execFileSync } from 'node:child_process';
 import {
   closeSync,
@@ -18,6 +19,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openFoldersMax } from '../../../actors/io/programs/limits.ts';
 import { type OpenOptions, openWithin, pathOfOpen, readEndWithin } from '../../../actors/io/programs/open-within.ts';
+import { has } from '../../needs.ts';
 
 let folder: string;
 let volume: string;
@@ -55,7 +57,7 @@ function opened(path: string, options: OpenOptions = {}): string | null {
   return real;
 }
 
-describe.skipIf(process.platform !== 'linux')('on Linux', () => {
+describe.runIf(has('linux'))('on Linux', () => {
   test.each([
     ['', ''],
     ['a/b', 'a/b'],

@@ -1,10 +1,12 @@
 /** Symbolic links that a container creates in a volume can only lead to that volume. */
+
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ProgramFolders } from '../../../actors/io/programs/folders.ts';
 import { resolvedWithin } from '../../../actors/io/programs/resolved-within.ts';
+import { ContainerPath } from '../../../actors/system/container-path.ts';
 
 let folder: string;
 let volume: string;
@@ -32,13 +34,13 @@ test.each([
   ['inside/new/folder', 'a/b/new/folder'],
   ['', ''],
 ])('%j is %j', (path, expected) => {
-  expect(resolvedWithin(volume, path)).toBe(join(volume, expected));
+  expect(resolvedWithin(volume, ContainerPath.of(path))).toBe(join(volume, expected));
 });
 
 test.each(['up', 'up/volume', 'beside', 'absolute', 'nowhere', 'nowhere/x', 'a/twice', 'inside/chain/secret'])(
   '%s is refused',
   (path) => {
-    expect(resolvedWithin(volume, path)).toBeNull();
+    expect(resolvedWithin(volume, ContainerPath.of(path))).toBeNull();
   },
 );
 

@@ -2,11 +2,13 @@
  * The targets of listeners and connections on a container's thread: tables of all argument forms in Node.js, and
  * Node.js itself.
  */
+
 import { createSocket, Socket as Datagrams } from 'node:dgram';
 import { once } from 'node:events';
 import { type AddressInfo, createConnection, Server, Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { confineToPod, PodNetwork } from '../../../actors/container/pod-network.ts';
+import { has } from '../../needs.ts';
 
 const own = '127.77.0.2';
 const network = new PodNetwork(own, 'web-0');
@@ -111,7 +113,7 @@ describe('datagrams', () => {
 });
 
 // Elsewhere a machine has one address of loopback.
-describe.runIf(process.platform === 'linux')('a thread that is confined', () => {
+describe.runIf(has('loopbackNetwork'))('a thread that is confined', () => {
   const streams = { listen: Server.prototype.listen, connect: Socket.prototype.connect };
   const { bind, connect, send } = Datagrams.prototype;
   beforeEach(() => confineToPod(own, 'web-0'));

@@ -4,13 +4,12 @@
  */
 
 import { assert } from '../../../base/assert.ts';
+import { defaultPodNetwork } from '../../../base/pod-network.ts';
 import { nameOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import type { Cache } from '../controller.ts';
 import type { NodeMemory } from './memory.ts';
 
-/** The default pod network. Clusters with real programs on Linux use another one, whose addresses the machine has. */
-const defaultPodNetwork = '10.244';
 const rangesMax = 1024;
 
 /**

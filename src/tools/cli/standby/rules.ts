@@ -3,16 +3,16 @@ import type { Variables } from './fingerprint.ts';
 
 /** How Node.js was started. */
 export interface NodeStart {
-  readonly platform: string;
+  readonly hasProc: boolean;
   /** The options before the name of the program. */
   readonly options: readonly string[];
   readonly variables: Variables;
 }
 
 /** Returns why a process neither uses a waiting process nor starts one, or null. */
-export function obstacleToStandby({ platform, options, variables }: NodeStart): string | null {
+export function obstacleToStandby({ hasProc, options, variables }: NodeStart): string | null {
   // Other systems do not show the limits and the sandbox of a process, so two processes cannot be compared.
-  if (platform !== 'linux') return 'it works on Linux only';
+  if (!hasProc) return 'it works on Linux only';
   if (variables['THREEMASTER_STANDBY'] === 'off') return 'THREEMASTER_STANDBY is off';
   // A debugger or a profiler is meant for the process that the user has started.
   if (options.length > 0) return `Node.js has the option ${options[0]}`;

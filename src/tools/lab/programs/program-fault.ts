@@ -85,10 +85,10 @@ export function parseFaults(text: string): readonly ProgramFault[] {
 }
 
 /** Returns why a fault cannot happen with these numbers of replicas and masters, or null if it can. */
-export function obstacleTo(fault: ProgramFault, replicas: number, masters: number, platform: string): string | null {
+export function obstacleTo(fault: ProgramFault, replicas: number, masters: number, hasSignals: boolean): string | null {
   if (fault.type !== 'failover') return replicas === 1 ? null : `needs 1 replica, not ${replicas}`;
   if (replicas === 1) return 'needs 2 replicas, not 1';
-  if (fault.action === 'pause leader' && platform === 'win32') return 'needs the signal SIGSTOP, which Windows lacks';
+  if (fault.action === 'pause leader' && !hasSignals) return 'needs the signal SIGSTOP, which Windows lacks';
   return fault.action === 'fail over masters' && masters < 3 ? `needs at least 3 masters, not ${masters}` : null;
 }
 

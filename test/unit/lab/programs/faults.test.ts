@@ -77,13 +77,13 @@ test('two replicas get failovers, each action early', () => {
 });
 
 test.each([
-  ['kill leader before step 1', 1, 3, 'linux', 'needs 2 replicas, not 1'],
-  ['crash before create secrets default/a in step 1', 2, 3, 'linux', 'needs 1 replica, not 2'],
-  ['fail over masters before step 1', 2, 2, 'linux', 'needs at least 3 masters, not 2'],
-  ['pause leader before step 1', 2, 3, 'win32', 'needs the signal SIGSTOP, which Windows lacks'],
-  ['pause leader before step 1', 2, 1, 'linux', null],
-])('%s with %i replicas and %i masters on %s: %s', (text, replicas, masters, platform, obstacle) => {
-  expect(parseFaults(text).map((fault) => obstacleTo(fault, replicas, masters, platform))).toEqual([obstacle]);
+  ['kill leader before step 1', 1, 3, true, 'needs 2 replicas, not 1'],
+  ['crash before create secrets default/a in step 1', 2, 3, true, 'needs 1 replica, not 2'],
+  ['fail over masters before step 1', 2, 2, true, 'needs at least 3 masters, not 2'],
+  ['pause leader before step 1', 2, 3, false, 'needs the signal SIGSTOP, which Windows lacks'],
+  ['pause leader before step 1', 2, 1, true, null],
+])('%s with %i replicas and %i masters, signals %s: %s', (text, replicas, masters, hasSignals, obstacle) => {
+  expect(parseFaults(text).map((fault) => obstacleTo(fault, replicas, masters, hasSignals))).toEqual([obstacle]);
 });
 
 test.each([

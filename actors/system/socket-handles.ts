@@ -1,6 +1,9 @@
 /** The objects with which Node.js passes the calls of sockets on to the operating system. */
+
 import { createSocket } from 'node:dgram';
 import { Socket } from 'node:net';
+import { getSystemErrorMap } from 'node:util';
+import { must } from '../../src/base/assert.ts';
 
 /**
  * The request object that Node.js passes to the operating system for a connection. `oncomplete` receives 0 or a
@@ -10,32 +13,41 @@ export interface ConnectRequest {
   oncomplete(status: number, handle: TcpHandle, request: ConnectRequest, ...ends: readonly boolean[]): void;
 }
 
-export interface TcpHandle {
+export interface SocketEnd {
+  address: string;
+  port: number;
+}
+
+/** The calls that streams and datagrams have in common. Numbers that they return are 0 or those of errors. */
+export interface BoundHandle {
+  bind(host: string, port: number, flags?: number): number;
+  bind6(host: string, port: number, flags?: number): number;
+  /** Writes the address of this side to `end`. */
+  getsockname(end: Partial<SocketEnd>): number;
+  /** Writes the address of the other side to `end`. */
+  getpeername(end: Partial<SocketEnd>): number;
+  close(...args: unknown[]): void;
+}
+
+export interface TcpHandle extends BoundHandle {
   connect(request: ConnectRequest, host: string, port: number): number;
   /** Does the same for an IPv6 address. */
   connect6(request: ConnectRequest, host: string, port: number): number;
-  /** Writes the address of the other side to `end`. */
-  getpeername(end: { port?: number }): number;
 }
 
-export interface UdpHandle {
+export interface UdpHandle extends BoundHandle {
   /** Node.js sets this before it calls `recvStart`. `from` is absent for an error. */
-  onmessage(bytes: number, handle: UdpHandle, buffer: Uint8Array, from?: UdpPeer): void;
+  onmessage(bytes: number, handle: UdpHandle, buffer: Uint8Array, from?: SocketEnd): void;
   recvStart(): number;
   connect(host: string, port: number): number;
+  connect6(host: string, port: number): number;
   disconnect(): number;
-  /** Writes the address of the other side to `end`. */
-  getpeername(end: Partial<UdpPeer>): number;
   /**
    * Returns the number of sent bytes plus one; 0 if `request` completes later; a negative error number. `rest` begins
    * with the port and the host, unless the socket is connected.
    */
   send(request: SendRequest, list: readonly Uint8Array[], count: number, ...rest: readonly unknown[]): number;
-}
-
-interface UdpPeer {
-  address: string;
-  port: number;
+  send6: UdpHandle['send'];
 }
 
 export interface SendRequest {
@@ -68,6 +80,14 @@ export function udpPrototype(): UdpHandle | null {
   socket.close();
   return prototypeOf(handle);
 }
+
+/** Returns the negative number that handles use for an error. Windows has other numbers than `os.constants`. */
+export function errorNumber(code: string): number {
+  errorNumbers ??= new Map(Array.from(getSystemErrorMap(), ([number, [name]]) => [name, number]));
+  return must(errorNumbers.get(code), 'Node.js knows the error');
+}
+
+let errorNumbers: ReadonlyMap<string, number> | undefined;
 
 function prototypeOf<Handle extends object>(handle: Handle | null | undefined): Handle | null {
   const prototype = handle === null || handle === undefined ? null : (Object.getPrototypeOf(handle) as Handle);

@@ -1,0 +1,138 @@
+/**
+ * The ports of pods on a machine that does not have their addresses. Each is a free port at 127.0.0.1. All threads of
+ * a cluster share the memory of the table, so a port can be reached as soon as a program listens at it.
+ */
+
+export type Protocol = 'tcp' | 'udp';
+
+/** An IPv4 address and a port, as programs in pods see them. */
+export interface PodPort {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** The ids of the thread that has a socket, and of the thread that has started this one. */
+export interface PortOwner {
+  readonly thread: number;
+  readonly parent: number;
+}
+
+/** Ports of all pods of a cluster. Each is an open file of this process. */
+export const mappedPortsMax = 16_384;
+
+/** `machine` marks a pod whose programs use the ports of the machine. */
+const kinds = { tcp: 1, udp: 2, machine: 3 } as const;
+/** The 32-bit cells of an entry. `key` has the kind and the port of the pod, and is 0 while the entry is not valid. */
+const cells = { thread: 0, parent: 1, address: 2, machinePort: 3, key: 4 } as const;
+const entryCells = 5;
+
+export class PortTable {
+  readonly memory: SharedArrayBuffer;
+  /** The first cell has the number of entries that were ever used. An entry is free if its `thread` is 0. */
+  readonly #cells: Uint32Array;
+
+  constructor(memory = new SharedArrayBuffer(4 * (1 + mappedPortsMax * entryCells))) {
+    this.memory = memory;
+    this.#cells = new Uint32Array(memory);
+  }
+
+  /** Records the port of a socket. Returns the function that removes it, or the code of an error. */
+  add(
+    protocol: Protocol,
+    pod: PodPort,
+    machinePort: number,
+    owner: PortOwner,
+  ): (() => void) | 'EADDRINUSE' | 'ENOBUFS' {
+    const key = keyOf(protocol, pod.port);
+    const entry = this.#claim(key, pod.host, machinePort, owner);
+    if (entry === null) return 'ENOBUFS';
+    // Another thread may be doing the same. Each looks after it has written, so at least one sees the other.
+    if (this.#find(key, pod.host, entry) === null) return () => this.#free(entry);
+    this.#free(entry);
+    return 'EADDRINUSE';
+  }
+
+  /** Records that the programs of a pod listen at the ports of the machine. Returns the function that undoes it. */
+  share(host: string, owner: PortOwner): () => void {
+    const entry = this.#claim(keyOf('machine', 0), host, 0, owner);
+    if (entry === null) throw new Error(`the pods of this cluster have more than ${mappedPortsMax} ports`);
+    return () => this.#free(entry);
+  }
+
+  /** Returns the port at 127.0.0.1 for a port of a pod, or null if no program has it. */
+  machinePortOf(protocol: Protocol, { host, port }: PodPort): number | null {
+    const entry = this.#find(keyOf(protocol, port), host);
+    if (entry !== null) return this.#read(entry, 'machinePort');
+    return this.#find(keyOf('machine', 0), host) === null ? null : port;
+  }
+
+  /** Returns the pod and the port for which a port at 127.0.0.1 stands, or null. */
+  podPortOf(protocol: Protocol, machinePort: number): PodPort | null {
+    for (let entry = this.#used() - 1; entry >= 0; entry -= 1) {
+      const key = this.#read(entry, 'key');
+      if (key >>> 16 !== kinds[protocol] || this.#read(entry, 'machinePort') !== machinePort) continue;
+      const address = this.#read(entry, 'address');
+      return { host: [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join('.'), port: key & 0xffff };
+    }
+    return null;
+  }
+
+  /** Removes the entries of a thread that has ended, and those of the threads that it has started. */
+  forgetThread(thread: number): void {
+    for (let entry = this.#used() - 1; entry >= 0; entry -= 1) {
+      if (this.#read(entry, 'thread') === thread + 1 || this.#read(entry, 'parent') === thread + 1) this.#free(entry);
+    }
+  }
+
+  #claim(key: number, host: string, machinePort: number, { thread, parent }: PortOwner): number | null {
+    for (let entry = 0; entry < mappedPortsMax; entry += 1) {
+      if (Atomics.compareExchange(this.#cells, cellOf(entry, 'thread'), 0, thread + 1) !== 0) continue;
+      for (let used = this.#used(); used <= entry; used = this.#used()) {
+        Atomics.compareExchange(this.#cells, 0, used, entry + 1);
+      }
+      this.#write(entry, 'parent', parent + 1);
+      this.#write(entry, 'address', numberOf(host));
+      this.#write(entry, 'machinePort', machinePort);
+      this.#write(entry, 'key', key);
+      return entry;
+    }
+    return null;
+  }
+
+  #find(key: number, host: string, except = -1): number | null {
+    const address = numberOf(host);
+    for (let entry = this.#used() - 1; entry >= 0; entry -= 1) {
+      if (entry !== except && this.#read(entry, 'key') === key && this.#read(entry, 'address') === address)
+        return entry;
+    }
+    return null;
+  }
+
+  #free(entry: number): void {
+    for (const cell of ['key', 'parent', 'thread'] as const) this.#write(entry, cell, 0);
+  }
+
+  #used(): number {
+    return Atomics.load(this.#cells, 0);
+  }
+
+  #read(entry: number, cell: keyof typeof cells): number {
+    return Atomics.load(this.#cells, cellOf(entry, cell));
+  }
+
+  #write(entry: number, cell: keyof typeof cells, value: number): void {
+    Atomics.store(this.#cells, cellOf(entry, cell), value);
+  }
+}
+
+function cellOf(entry: number, cell: keyof typeof cells): number {
+  return 1 + entry * entryCells + cells[cell];
+}
+
+function keyOf(kind: keyof typeof kinds, port: number): number {
+  return (kinds[kind] << 16) | port;
+}
+
+function numberOf(host: string): number {
+  return host.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
+}
