@@ -42,7 +42,8 @@ import type { StoreRef } from '../protocol/store.ts';
 import { type Campaign, Candidate, type Lost, type Won } from './candidate.ts';
 import { type DeathWatchRef, death$ } from './death-watch.ts';
 import { renewUntilLost$ } from './lease-renewal.ts';
-import { electionRetryMs, standbyPollMs } from './limits.ts';
+import { electionRetryMs, lossyStepDownEveryMs, standbyPollMs, suspectRenewalMs } from './limits.ts';
+import { areLinksLossy } from './link-probe.ts';
 
 export interface Candidacy {
   /** The key in the store that represents the leadership. */
@@ -61,6 +62,8 @@ export interface Candidacy {
    * it leads, its lease is revoked. Without this field, the other candidates wait until the lease expires.
    */
   readonly pathOf?: (name: string) => DeathWatchRef;
+  /** With true, a leader steps down if its links to the other masters lose messages; see link-probe.ts. */
+  readonly needsSoundLinks?: boolean;
 }
 
 export type LeadershipEvent =
@@ -90,6 +93,8 @@ class Standing {
   /** Leases that were given up. They are revoked in the background. */
   readonly #left$ = new Subject<LeaseId>();
   #isLeading = false;
+  /** Before this time, lossy links are no reason to step down. */
+  #staysUntilMs = 0;
 
   constructor(candidacy: Candidacy, context: StreamContext) {
     const { key, name, ttlSeconds, replicas$, resign$ } = candidacy;
@@ -130,13 +135,29 @@ class Standing {
   #lead$(won: Won): Observable<LeadershipEvent> {
     this.#isLeading = true;
     const elected: LeadershipEvent = { type: 'elected', fence: won.fence };
-    const ended$ = renewUntilLost$(won, this.#candidate, this.#context);
-    const deposed$ = merge(ended$, this.#candidacy.refusals$).pipe(
+    const renewed$ = new Subject<number>();
+    const ended$ = renewUntilLost$(won, this.#candidate, this.#context, (tookMs) => renewed$.next(tookMs));
+    const deposed$ = merge(this.#lossy$(renewed$), ended$, this.#candidacy.refusals$).pipe(
       take(1),
       tap(() => this.#leave()),
       map((reason): LeadershipEvent => ({ type: 'deposed', reason })),
     );
     return concat(of(elected), deposed$, this.#pause$());
+  }
+
+  /** Emits a reason to step down. `renewed$` emits the time that each renewal took. */
+  #lossy$(renewed$: Observable<number>): Observable<string> {
+    const { run$, now, self } = this.#context;
+    if (this.#candidacy.needsSoundLinks !== true) return EMPTY;
+    return renewed$.pipe(
+      filter((tookMs) => tookMs >= suspectRenewalMs && now().monotonicMs >= this.#staysUntilMs),
+      exhaustMap(() => run$(() => areLinksLossy(self.path, this.#candidate.replicas.members))),
+      filter(Boolean),
+      map(() => {
+        this.#staysUntilMs = now().monotonicMs + lossyStepDownEveryMs;
+        return 'its links to the other masters lose messages';
+      }),
+    );
   }
 
   /** Emits when the leadership may be vacant. */

@@ -22,13 +22,19 @@ import type { Candidate, Granted, Won } from './candidate.ts';
 import { calmRenewals, renewalsPerLease, stretchedLeaseSecondsMax } from './limits.ts';
 import { leaseEnd$ } from './renewal.ts';
 
-/** Emits the reason once when the leadership cannot be relied on any more. */
-export function renewUntilLost$(won: Won, candidate: Candidate, context: StreamContext): Observable<string> {
+/** Emits the reason once when the leadership cannot be relied on any more. `onRenewed` is called with the time that each renewal took. */
+export function renewUntilLost$(
+  won: Won,
+  candidate: Candidate,
+  context: StreamContext,
+  onRenewed: (tookMs: number) => void,
+): Observable<string> {
   return defer(() => {
     const lease$ = new BehaviorSubject<Granted>(won);
     const change$ = new Subject<'lengthen' | 'shorten'>();
     let quickAnswers = 0;
     const onKept = (tookMs: number): void => {
+      onRenewed(tookMs);
       const { lifetimeMs } = lease$.value;
       const isSlow = tookMs > lifetimeMs / renewalsPerLease;
       quickAnswers = isSlow ? 0 : quickAnswers + 1;

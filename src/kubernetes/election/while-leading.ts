@@ -36,7 +36,7 @@ export function whileLeading$(
   const { task, inputs$ } = led;
   const fence$ = new BehaviorSubject<Fence | null>(null);
   const pathOf = (master: string): DeathWatchRef => actorAt(pathOnMember(context.self.path, master));
-  const led$ = leadership$({ ...candidacy, pathOf }, context).pipe(
+  const led$ = leadership$({ ...candidacy, pathOf, needsSoundLinks: true }, context).pipe(
     tap((event) => fence$.next(event.type === 'elected' ? event.fence : null)),
     switchMap((event): Observable<Effects> => {
       switch (event.type) {

@@ -47,6 +47,7 @@ const lastingFaults: ReadonlySet<FaultName> = new Set([
   'pause',
   'isolate',
   'partition',
+  'drop',
   'fullDisk',
   'failingDisk',
 ]);
