@@ -78,6 +78,7 @@ export default defineConfig({
     // Vitest leaves a core to itself, which would be half of a machine that has two.
     maxWorkers: '100%',
     reporters: ['default'],
+    coverage: { include: ['src/**/*.ts'], reporter: ['text-summary', 'html'] },
     projects: [
       // What decides is pure and has no global state, so files can share a process: nothing is imported twice, and
       // compiled code stays hot.

@@ -72,7 +72,7 @@ function tryOut(name: string, source: string): void {
 
 /** Returns the program or the manifest in the section "In a test". */
 function fileOfReadme(language: 'ts' | 'yaml'): string {
-  const [, section = ''] = readFileSync('README.md', 'utf8').split('\n## In a test\n');
+  const [, section = ''] = readFileSync('README.md', 'utf8').split('\n### In a test\n');
   const [, file] = new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\``, 'ms').exec(section) ?? [];
   if (file === undefined) throw new Error(`README.md has no ${language} under "In a test"`);
   return file;

@@ -1,34 +1,54 @@
-/**
- * Collects the limits.ts of every room into docs/limits.md. A test checks that the page is up to date. `npm run docs`.
- */
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+/** Writes docs/limits.md with the values of the sources. A test checks that the page is up to date. `npm run docs`. */
+import { writeFileSync } from 'node:fs';
+import * as forwarding from '../actors/io/forwarding/limits.ts';
+import * as programs from '../actors/io/programs/limits.ts';
+import * as api from '../src/control-plane/apiserver/objects/limits.ts';
+import { webhookAnswerBytesMax } from '../src/control-plane/apiserver/objects/webhooks/limits.ts';
+import * as images from '../src/node/images/limits.ts';
+import { podsPerNodeMax } from '../src/node/kubelet/limits.ts';
+import * as shell from '../src/programs/shell/limits.ts';
+import { journalActsMax } from '../src/runtime/sim/limits.ts';
+import { quotaBytesDefault } from '../src/store/mvcc/limits.ts';
+import * as store from '../src/store/replica/limits.ts';
+import * as faults from '../src/tools/lab/faults/limits.ts';
 import { faultPlanSchema } from '../src/tools/lab/faults/schema.ts';
+import { mastersMax, nodesMax } from '../src/tools/options/table.ts';
+import { markdownTable } from './markdown-table.ts';
 
-interface Limit {
-  readonly name: string;
-  readonly value: string;
-  readonly meaning: string;
-}
+const count = (value: number): string => value.toLocaleString('en');
+const seconds = (ms: number): string => `${ms / 1_000} s`;
+const size = (bytes: number): string => (bytes >= 2 ** 30 ? `${bytes / 2 ** 30} GiB` : `${bytes / 2 ** 20} MiB`);
 
-function limitFiles(folder: string): string[] {
-  return readdirSync(folder)
-    .sort()
-    .flatMap((name) => {
-      const path = `${folder}/${name}`;
-      if (statSync(path).isDirectory()) return limitFiles(path);
-      return name === 'limits.ts' ? [path] : [];
-    });
-}
-
-/** Returns the constants with the comment before them. A constant without a comment has that of the previous one. */
-function limitsOf(text: string): Limit[] {
-  const pattern = /(?:\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\s*)?export const (\w+)(?:: [\w<>, ]+)? = ([^;{]+);/g;
-  let meaning = '';
-  return [...text.matchAll(pattern)].map(([, comment, name = '', value = '']) => {
-    if (comment !== undefined) meaning = comment.replace(/\s*\n\s*\*\s?/g, ' ').trim();
-    return { name, value: value.trim(), meaning };
-  });
-}
+const limits = [
+  ['masters of a process', count(mastersMax), 'refused'],
+  ['nodes of a process', count(nodesMax), 'refused'],
+  ['pods of a node', count(podsPerNodeMax), 'further pods are not scheduled there'],
+  ['data of the store, with its history', size(quotaBytesDefault), 'writes are refused. `store.quotaBytes` changes it'],
+  ['an object, or a write to the store', size(store.requestBytesMax), 'refused'],
+  ['operations of a transaction', count(store.operationsPerTransactionMax), 'refused'],
+  ['body of a request', size(api.bodyBytesMax), 'status 413'],
+  ['operations of a JSON patch', count(api.jsonPatchOperationsMax), 'status 413'],
+  ['time of a request, except a watch', seconds(api.requestTimeoutMs), 'status 504'],
+  ['events that wait for a slow watcher', count(api.watchQueueEventsMax), 'its watch ends'],
+  ['age of an Event', seconds(api.eventTtlSeconds * 1_000), 'it is deleted'],
+  ['answer of a webhook', size(webhookAnswerBytesMax), 'the call fails'],
+  ['connections to an address of a Service', count(forwarding.connectionsMax), 'further ones are closed'],
+  ['time for an endpoint to accept a connection', seconds(forwarding.endpointConnectMs), 'the next one is tried'],
+  ['silence of a half-closed connection', seconds(forwarding.halfOpenSilenceMs), 'it is reset'],
+  ['UDP clients of an address of a Service', count(forwarding.associationsMax), 'a client is forgotten'],
+  ['silence of a UDP client', seconds(forwarding.associationSilenceMs), 'it can get another endpoint'],
+  ['processes of a `process` container', count(programs.processesMax), 'it is killed'],
+  ['layers of an image', count(images.layersMax), 'the pull fails'],
+  ['a layer, compressed', size(images.layerBytesMax), 'the pull fails'],
+  ['files in a simulated container or volume', size(shell.memoryBytesMax), 'its disk is full'],
+  ['number of these files', count(shell.memoryFilesMax), 'its disk is full'],
+  ['files in all simulated containers of a node', size(shell.nodeMemoryBytesMax), 'its disk is full'],
+  ['commands of a built-in shell at once', count(shell.tasksMax), "`can't fork`"],
+  ['memory of a built-in shell', size(shell.shellBytesMax), '`out of memory`'],
+  ['faults of a plan', count(faults.planFaultsMax), 'refused'],
+  ['repetitions of a step of a plan', count(faults.stepTimesMax), 'refused'],
+  ['calls to a simulated cluster', count(journalActsMax), 'it cannot be forked'],
+];
 
 /** Returns the text of the schema for fault plans in the package. */
 export function faultPlanSchemaText(): string {
@@ -37,20 +57,14 @@ export function faultPlanSchemaText(): string {
 
 /** Returns the page as text. */
 export function limitsPage(): string {
-  const rooms = [...limitFiles('src'), ...limitFiles('actors')].flatMap((file) => {
-    const limits = limitsOf(readFileSync(file, 'utf8'));
-    if (limits.length === 0) return [];
-    const rows = limits.map(
-      ({ name, value, meaning }) => `| \`${name}\` | \`${value}\` | ${meaning.replaceAll('|', '\\|')} |`,
-    );
-    return [
-      `## ${file.slice(0, -'/limits.ts'.length)}\n\n| limit | value | what it bounds |\n|---|---|---|\n${rows.join('\n')}\n`,
-    ];
-  });
-  return `# Limits\n\nCollected from each room's \`limits.ts\` by \`npm run docs\`; do not edit.\n\n${rooms.join('\n')}`;
+  return `# Limits
+
+${markdownTable(['limit', 'value', 'beyond it'], limits)}
+A forwarded connection needs two file descriptors (\`ulimit -n\`). The files \`limits.ts\` in the sources have the internal bounds.
+`;
 }
 
-if (process.argv[1] !== undefined && process.argv[1].endsWith('limits.ts')) {
+if (process.argv[1]?.endsWith('limits.ts')) {
   writeFileSync('docs/limits.md', limitsPage());
   writeFileSync('docs/fault-plan.schema.json', faultPlanSchemaText());
 }

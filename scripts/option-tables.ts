@@ -2,18 +2,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { helpText, type Row, type Rows } from '../src/tools/options/row.ts';
 import { clusterOptions, startOptions } from '../src/tools/options/table.ts';
+import { markdownTable } from './markdown-table.ts';
 
 type Line = readonly [name: string, meaning: string];
 
 function line(name: string, help: string, page?: string): Line {
   return [`\`${name}\``, page === undefined ? help : `${help}. [Details](${page})`];
-}
-
-/** Aligns the columns, as the formatter does. */
-function markdownTable(title: string, lines: readonly Line[]): string {
-  const [left = 0, right = 0] = [0, 1].map((column) => Math.max(...lines.map((each) => each[column]?.length ?? 0)));
-  const all: readonly Line[] = [[title, 'meaning'], ['-'.repeat(left), '-'.repeat(right)], ...lines];
-  return all.map(([name, meaning]) => `| ${name.padEnd(left)} | ${meaning.padEnd(right)} |\n`).join('');
 }
 
 function flagLines(rows: Rows, page?: string): readonly Line[] {
@@ -49,7 +43,7 @@ export function pagesWithOptionTables(): ReadonlyMap<string, string> {
       const text = readFileSync(page, 'utf8');
       const table = new RegExp(`^\\| ${title} +\\|.*\\n(\\|.*\\n)+`, 'm');
       if (!table.test(text)) throw new Error(`${page} has no table whose first column is "${title}"`);
-      return [page, text.replace(table, () => markdownTable(title, lines))];
+      return [page, text.replace(table, () => markdownTable([title, 'meaning'], lines))];
     }),
   );
 }

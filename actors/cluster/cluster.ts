@@ -102,6 +102,7 @@ export class Cluster implements AsyncDisposable {
   /**
    * Starts a cluster and resolves when it is ready. Rejects with ClusterOptionsError for invalid options. If the start
    * fails, everything that was started is stopped again.
+   * @example await using cluster = await Cluster.start({ masters: 3, nodes: 2 });
    */
   static async start(options: ClusterOptions = {}): Promise<Cluster> {
     return new Cluster(await startCluster(options));
@@ -110,6 +111,7 @@ export class Cluster implements AsyncDisposable {
   /**
    * Joins a cluster that runs on other machines, with masters and nodes of this one. Resolves when they are ready. See
    * docs/several-machines.md.
+   * @example await Cluster.join({ server: 'https://10.0.0.1:6443', token: await cluster.joinToken() });
    */
   static async join(options: JoinOptions): Promise<Cluster> {
     return new Cluster(await joinCluster(options));
@@ -129,19 +131,28 @@ export class Cluster implements AsyncDisposable {
     this.metrics = new MetricPublisher(this.store, this.api, this.#fabric);
   }
 
-  /** Resolves with a token with which other machines can join this cluster for a day. It needs `etcd` and `bind`. */
+  /**
+   * Resolves with a token with which other machines can join this cluster for a day. It needs `etcd` and `bind`.
+   * @example const token = await cluster.joinToken();
+   */
   joinToken(): Promise<string> {
     return makeToken(this.#running);
   }
 
   // --- The Kubernetes API --------------------------------------------------------------------------------------------
 
-  /** Creates or changes the objects of a manifest; see ApiClient.apply. */
+  /**
+   * Creates or changes the objects of a manifest; see ApiClient.apply.
+   * @example await cluster.apply('web.yaml');
+   */
   apply(manifest: Manifest, options?: ApplyOptions): Promise<Applied[]> {
     return this.api.apply(manifest, options);
   }
 
-  /** Returns a client that uses only the API server of one master. Its data can be older than that of others. */
+  /**
+   * Returns a client that uses only the API server of one master. Its data can be older than that of others.
+   * @example await cluster.apiOf('master-1').get('deployment/web');
+   */
   apiOf(master: string): ApiClient {
     return this.#running.apiOf(master, this.#client);
   }
@@ -149,6 +160,7 @@ export class Cluster implements AsyncDisposable {
   /**
    * Waits for an object, such as `deployment/web`. Resolves with the object when its condition, for example
    * `Available`, is True, or when a predicate returns true. Rejects with WaitTimeoutError.
+   * @example await cluster.waitFor('deployment/web', 'Available');
    */
   waitFor(reference: string, condition: WaitCondition, options?: WaitOptions): Promise<KubernetesObject>;
   waitFor<T>(reference: string, condition: WaitCondition<T>, options?: WaitOptions): Promise<T>;
@@ -157,7 +169,10 @@ export class Cluster implements AsyncDisposable {
     return waitForObject(this.api, this.#fabric, reference, condition, options);
   }
 
-  /** Resolves when an object, such as `pod/web`, no longer exists. Rejects with WaitTimeoutError. */
+  /**
+   * Resolves when an object, such as `pod/web`, no longer exists. Rejects with WaitTimeoutError.
+   * @example await cluster.waitForDeleted('pod/web');
+   */
   waitForDeleted(reference: string, options?: WaitOptions): Promise<void> {
     return waitUntilDeleted(this.api, this.#fabric, reference, options);
   }
@@ -165,12 +180,16 @@ export class Cluster implements AsyncDisposable {
   /**
    * Resolves when the cluster has reached its desired state: all workloads have all their pods, each pod is ready or
    * has ended, and no deletion is in progress. Rejects with WaitTimeoutError. Its message names what is missing.
+   * @example await cluster.settled({ timeoutMs: 10_000 });
    */
   settled(options?: Pick<WaitOptions, 'timeoutMs'>): Promise<void> {
     return waitUntilSettled(this.api, this.#fabric, options);
   }
 
-  /** Resolves with the cause of the present state of an object, and the steps that led to it; see docs/why.md. */
+  /**
+   * Resolves with the cause of the present state of an object, and the steps that led to it; see docs/why.md.
+   * @example console.log((await cluster.why('deployment/web')).text);
+   */
   async why(reference: string, options: WhyOptions = {}): Promise<Why> {
     return (await import('./api/why.ts')).explain(this.api, reference, options);
   }
@@ -185,12 +204,18 @@ export class Cluster implements AsyncDisposable {
     return this.access.kubeconfigPath;
   }
 
-  /** Resolves with a kubeconfig (YAML) for a user other than the administrator. Roles decide what this user can do. */
+  /**
+   * Resolves with a kubeconfig (YAML) for a user other than the administrator. Roles decide what this user can do.
+   * @example const yaml = await cluster.kubeconfigFor('jane', ['dev']);
+   */
   async kubeconfigFor(user: string, groups: readonly string[] = []): Promise<string> {
     return this.access.kubeconfigFor(user, groups);
   }
 
-  /** Returns the options for `KubeConfig.loadFromOptions` of @kubernetes/client-node. */
+  /**
+   * Returns the options for `KubeConfig.loadFromOptions` of @kubernetes/client-node.
+   * @example new KubeConfig().loadFromOptions(cluster.kubeConfig());
+   */
   kubeConfig(): KubeConfigOptions {
     return kubeConfigOptions(this.name, this.access);
   }
@@ -201,6 +226,7 @@ export class Cluster implements AsyncDisposable {
    * Ready. Rejects after 30 s with a list of what is missing. The time limit is longer for clusters with many nodes or
    * a large store.
    * `progress` is called with a description of what is missing, each time the description changes.
+   * @example await cluster.ready(console.log);
    */
   ready(progress: (text: string) => void = () => {}): Promise<void> {
     return this.#running.status.untilReady(progress);
@@ -210,6 +236,7 @@ export class Cluster implements AsyncDisposable {
    * Makes an image from files and pushes it. If `name` contains no registry, the image goes to the registry of this
    * cluster. Resolves with two names for pods: one with the tag and one with the digest. Rejects if the name is
    * invalid, or with the error of the registry.
+   * @example await cluster.pushImage('web:v1', { directory: './web', entrypoint: ['node', '/main.mjs'] });
    */
   pushImage(name: string, content: ImageContent): Promise<PushedImage> {
     return this.#running.pushImage(name, content);
@@ -219,6 +246,7 @@ export class Cluster implements AsyncDisposable {
    * Publishes a Service at a port of this machine: `await cluster.publish('web', { port: 8080 })`. The port stays open
    * until you withdraw it or the cluster stops. Connections are refused while the Service has no endpoint. Rejects with
    * ClusterOptionsError if the port is taken.
+   * @example await cluster.publish('web', { port: 8080 });
    */
   publish(service: string, options: PublishOptions = {}): Promise<Published> {
     return this.#running.publish(service, options);
@@ -227,6 +255,7 @@ export class Cluster implements AsyncDisposable {
   /**
    * Saves all data as a file for `etcdctl snapshot restore`. A cluster that is started on that etcd continues with the
    * same objects. See docs/etcd-store.md. Throws ClusterOptionsError if the data are in an etcd already.
+   * @example await cluster.saveSnapshot('backup.db');
    */
   saveSnapshot(path: string): Promise<SavedSnapshot> {
     return this.#running.saveSnapshot(path);
@@ -260,6 +289,7 @@ export class Cluster implements AsyncDisposable {
   /**
    * Serves a dashboard for this cluster on the loopback address. A second call returns the same dashboard. Rejects with
    * ClusterOptionsError.
+   * @example console.log((await cluster.dashboard()).url);
    */
   async dashboard(options: DashboardOptions = {}): Promise<Dashboard> {
     return (await import('./dashboard/dashboard.ts')).openDashboard(this.#running, options);
@@ -267,66 +297,100 @@ export class Cluster implements AsyncDisposable {
 
   // --- Members -------------------------------------------------------------------------------------------------------
 
-  /** Returns the masters that serve, without those that are joining or leaving. */
+  /**
+   * Returns the masters that serve, without those that are joining or leaving.
+   * @example for (const master of cluster.masters()) await cluster.restart(master);
+   */
   masters(): string[] {
     return this.#running.parts.roster.members();
   }
 
+  /** @example await cluster.partition(cluster.masters(), cluster.nodes()); */
   nodes(): string[] {
     return this.#running.nodes.names();
   }
 
-  /** Returns a member or a part of one. Throws ClusterOptionsError if the cluster has no member with that name. */
+  /**
+   * Returns a member or a part of one. Throws ClusterOptionsError if the cluster has no member with that name.
+   * @example await cluster.member('master-0/store').pause();
+   */
   member(name: string): Member {
     this.#faults.target(name);
     return new Member(this.#faults, name);
   }
 
-  /** Resolves with the master whose replica leads the store. If there is no leader, waits for an election. */
+  /**
+   * Resolves with the master whose replica leads the store. If there is no leader, waits for an election.
+   * @example await (await cluster.leader()).kill();
+   */
   async leader(): Promise<Member> {
     return new Member(this.#faults, await this.#running.status.untilLeader());
   }
 
-  /** Resolves with the leader when a master other than `former` leads the store. Use it when `former` fails. */
+  /**
+   * Resolves with the leader when a master other than `former` leads the store. Use it when `former` fails.
+   * @example const { name } = await cluster.waitForNewLeader('master-0');
+   */
   async waitForNewLeader(former: Member | string): Promise<Member> {
     const name = typeof former === 'string' ? former : former.name;
     this.#faults.target(name);
     return new Member(this.#faults, await this.#running.status.untilLeader(name));
   }
 
-  /** Resolves with the state of each store replica that answers. */
+  /**
+   * Resolves with the state of each store replica that answers.
+   * @example const terms = (await cluster.storeStatuses()).map(({ term }) => term);
+   */
   storeStatuses(): Promise<StoreMemberStatus[]> {
     return this.#running.status.storeStatuses();
   }
 
-  /** Resolves with the state of the cluster within about a second, even if most masters are down. */
+  /**
+   * Resolves with the state of the cluster within about a second, even if most masters are down.
+   * @example const { ready, missing } = await cluster.status();
+   */
   async status(): Promise<ClusterStatus> {
     return this.#running.statusWithAdvice();
   }
 
   // --- Faults --------------------------------------------------------------------------------------------------------
 
-  /** Kills a member, or a part of one, at once. It stays down until `restart`. */
+  /**
+   * Kills a member, or a part of one, at once. It stays down until `restart`.
+   * @example await cluster.kill('master-0/apiserver');
+   */
   kill(name: string): Promise<void> {
     return this.#faults.kill(name);
   }
 
-  /** Pauses a member, a part of one, or your `program`. With `forMs`, it resumes after that time. */
+  /**
+   * Pauses a member, a part of one, or your `program`. With `forMs`, it resumes after that time.
+   * @example await cluster.pause('master-0', { forMs: 3_000 });
+   */
   pause(name: string, options?: { readonly forMs?: number }): Promise<void> {
     return this.#faults.pause(name, options);
   }
 
-  /** Makes a member slow, but not dead: it runs for `runMs` of every `ofMs` milliseconds, until `resume`. */
+  /**
+   * Makes a member slow, but not dead: it runs for `runMs` of every `ofMs` milliseconds, until `resume`.
+   * @example await cluster.slow('master-0', { runMs: 10, ofMs: 200 });
+   */
   slow(name: string, options: SlownessOptions): Promise<void> {
     return this.#faults.slow(name, options);
   }
 
-  /** Ends the pause or the slowness of a member, or of a part of one. */
+  /**
+   * Ends the pause or the slowness of a member, or of a part of one.
+   * @example await cluster.resume('master-0');
+   */
   resume(name: string): Promise<void> {
     return this.#faults.resume(name);
   }
 
-  /** Starts a member, or a part of one, again. Parts that are running are killed first. */
+  /**
+   * Starts a member, or a part of one, again. Parts that are running are killed first.
+   * @example await cluster.restart('node-1');
+   */
   restart(name: string): Promise<void> {
     return this.#faults.restart(name);
   }
@@ -335,12 +399,16 @@ export class Cluster implements AsyncDisposable {
    * Separates groups of members in both directions, until `heal`. Members that are in no group can reach all others. A
    * single group is separated from all other members. Replaces an earlier partition; without groups, only ends it.
    * Throws ClusterOptionsError if a member is in two groups.
+   * @example await cluster.partition(['master-0'], ['master-1', 'master-2']);
    */
   partition(...groups: readonly (readonly string[])[]): Promise<void> {
     return this.#faults.partition(groups);
   }
 
-  /** Separates a member from all others, until `heal` or another partition. */
+  /**
+   * Separates a member from all others, until `heal` or another partition.
+   * @example await cluster.isolate('master-0');
+   */
   isolate(name: string): Promise<void> {
     return this.#faults.partition([[name]]);
   }
@@ -348,12 +416,16 @@ export class Cluster implements AsyncDisposable {
   /**
    * Disturbs the links between members with delay, loss, duplication, reordering or one-way cuts. The rules replace
    * earlier ones; a call without rules removes them.
+   * @example await cluster.disturb({ from: 'master-0', to: 'master-1', delayMinMs: 20, drop: 0.1 });
    */
   disturb(...rules: readonly FaultRule[]): Promise<void> {
     return this.#faults.disturb(rules);
   }
 
-  /** Ends partitions and disturbances, except for those of fault plans. */
+  /**
+   * Ends partitions and disturbances, except for those of fault plans.
+   * @example await cluster.heal();
+   */
   heal(): Promise<void> {
     return this.#faults.heal();
   }
@@ -365,6 +437,7 @@ export class Cluster implements AsyncDisposable {
    * server is ready, and its controllers and scheduler take part in leader elections. Rejects with MembershipError if
    * no majority of the masters is running, or if the master does not serve within 30 s; the master is then removed
    * again. With `learner`, the new replica has no vote until `promoteMaster`, so it does not count for the majority.
+   * @example const { name } = await cluster.addMaster({ learner: true });
    */
   async addMaster({ learner = false }: { readonly learner?: boolean } = {}): Promise<Member> {
     return new Member(this.#faults, await this.#running.masters.add({ isLearner: learner }));
@@ -374,6 +447,7 @@ export class Cluster implements AsyncDisposable {
    * Gives the replica of a learner a vote, and resolves when it has one. Does nothing if the replica has a vote
    * already. Rejects with MembershipError if no majority of the masters is running, or if the replica does not catch up
    * within 30 s.
+   * @example await cluster.promoteMaster('master-3');
    */
   async promoteMaster(name: string): Promise<void> {
     await this.#running.masters.promote(name);
@@ -383,6 +457,7 @@ export class Cluster implements AsyncDisposable {
    * Removes a master permanently, even if it is down. Its leaderships are handed over first. Resolves when its vote and
    * all its actors are removed. Rejects with MembershipError, and changes nothing, if it is the last master, or if the
    * other running masters are not a majority. Does nothing if the master was removed before.
+   * @example await cluster.removeMaster('master-0');
    */
   async removeMaster(name: string): Promise<void> {
     await this.#running.masters.remove(name);
@@ -391,6 +466,7 @@ export class Cluster implements AsyncDisposable {
   /**
    * Replaces all masters by one with the newest data of those that still run, when the majority is lost for good.
    * Rejects with RecoveryError while a majority runs. Acknowledged writes can be lost; see docs/recovery.md.
+   * @example console.log((await cluster.recover()).text);
    */
   recover(): Promise<RecoveryReport> {
     return recoverRunning(this.#running);
@@ -399,12 +475,16 @@ export class Cluster implements AsyncDisposable {
   /**
    * Adds a worker node, to `group` if it is given, and resolves with its handle. To wait until the node is Ready, use
    * `waitFor('node/NAME', 'Ready')`.
+   * @example const { name } = await cluster.addNode();
    */
   async addNode({ group = '' }: { readonly group?: string } = {}): Promise<Member> {
     return new Member(this.#faults, await this.#running.nodes.add(group));
   }
 
-  /** Removes a worker node and its Node object permanently. Controllers replace its pods on other nodes. */
+  /**
+   * Removes a worker node and its Node object permanently. Controllers replace its pods on other nodes.
+   * @example await cluster.removeNode('node-1');
+   */
   async removeNode(name: string): Promise<void> {
     await this.#running.nodes.remove(name);
   }
@@ -416,6 +496,7 @@ export class Cluster implements AsyncDisposable {
    * module, of the type CustomActor. It runs until you stop it or the cluster stops, and is restarted when it fails. In
    * a simulated cluster it is simulated, too. Rejects with ClusterOptionsError if the name is taken or the module has
    * no actor.
+   * @example const counter = await cluster.spawn('counter', './counter.mjs');
    */
   async spawn<Args = unknown>(
     name: string,
@@ -429,28 +510,41 @@ export class Cluster implements AsyncDisposable {
   /**
    * Returns the handle of an actor that was spawned before, for example in the cluster from which this one was forked.
    * Throws ClusterOptionsError if there is no actor with that name.
+   * @example cluster.actor('counter').tell('increment', 2);
    */
   actor(name: string): SpawnedActor {
     this.#running.customActors.mustKnow(name);
     return new SpawnedActor(this.#running, name);
   }
 
-  /** Waits for a fair lock in the store. The lock is held until it is released or its lease is lost. */
+  /**
+   * Waits for a fair lock in the store. The lock is held until it is released or its lease is lost.
+   * @example await using lock = await cluster.acquireLock('printer', { ttlSeconds: 5 });
+   */
   acquireLock(name: string, options?: CoordinationOptions): Promise<Held> {
     return acquireLock(this.store, this.#fabric, name, options);
   }
 
-  /** Takes the lock if no client holds it or waits for it. Otherwise resolves with null. */
+  /**
+   * Takes the lock if no client holds it or waits for it. Otherwise resolves with null.
+   * @example const isFree = (await cluster.tryLock('printer')) !== null;
+   */
   tryLock(name: string, options?: CoordinationOptions): Promise<Held | null> {
     return tryLock(this.store, this.#fabric, name, options);
   }
 
-  /** Joins the leader election `name`, and resolves when this candidate leads. Others see the name `candidate`. */
+  /**
+   * Joins the leader election `name`, and resolves when this candidate leads. Others see the name `candidate`.
+   * @example await using leadership = await cluster.winElection('report', 'ann');
+   */
   winElection(name: string, candidate: string, options?: CoordinationOptions): Promise<Held> {
     return winElection(this.store, this.#fabric, name, candidate, options);
   }
 
-  /** Emits the leader of the election `name`, or null if there is none: now, and after each change. */
+  /**
+   * Emits the leader of the election `name`, or null if there is none: now, and after each change.
+   * @example cluster.leaderOf$('report').subscribe(console.log);
+   */
   leaderOf$(name: string): Observable<string | null> {
     return leaderOf$(this.store, this.#fabric, name);
   }
@@ -460,17 +554,24 @@ export class Cluster implements AsyncDisposable {
   /**
    * Resolves with a second cluster that begins in the present state of this one. After that, the two clusters are
    * independent. Only for simulated clusters. Rejects with ForkError. See docs/lab.md.
+   * @example await using future = await cluster.fork({ seed: 7 });
    */
   async fork(options: ForkOptions = {}): Promise<Cluster> {
     return new Cluster(await forkCluster(this.#running, options));
   }
 
-  /** Resolves after `durationMs` of the cluster's time. In a simulated cluster this is virtual time. */
+  /**
+   * Resolves after `durationMs` of the cluster's time. In a simulated cluster this is virtual time.
+   * @example await cluster.sleep(60_000);
+   */
   sleep(durationMs: number): Promise<void> {
     return this.#client.sleep(durationMs);
   }
 
-  /** Returns the milliseconds of the cluster's time since an arbitrary origin. */
+  /**
+   * Returns the milliseconds of the cluster's time since an arbitrary origin.
+   * @example const startMs = cluster.nowMs();
+   */
   nowMs(): number {
     return this.#fabric.trueMs();
   }
@@ -478,6 +579,7 @@ export class Cluster implements AsyncDisposable {
   /**
    * Returns a digest of all messages between threads so far. It is equal for equal seeds and equal calls. Returns null
    * if the cluster is not simulated.
+   * @example const isEqual = cluster.traceHash() === (await cluster.fork()).traceHash();
    */
   traceHash(): string | null {
     return this.#fabric.traceHash();
@@ -487,6 +589,7 @@ export class Cluster implements AsyncDisposable {
    * Stops everything that the cluster has started: the servers for clients first, the store last. If no actor ends for
    * a second, or if some are still running after three seconds, the remaining ones are killed. Observables complete. A
    * second call waits for the first one.
+   * @example await cluster.stop();
    */
   stop(): Promise<void> {
     return this.#running.stop();

@@ -33,6 +33,7 @@ const pairsMaxUsual = 500;
  * Resolves with the report. Rejects with ClusterOptionsError for invalid options of the cluster, and with RangeError
  * for an invalid `only`. With `program`, tests a program in any language on real threads, instead of a controller in
  * simulation.
+ * @example await exploreCrashes({ program: ['./manager'], scenario: ['create.yaml', 'delete.yaml'] });
  */
 export function exploreCrashes(options: ProgramCrashOptions | ProgramModuleOptions): Promise<ProgramReport>;
 export function exploreCrashes(options: CrashModuleOptions): Promise<CrashReport>;

@@ -28,6 +28,7 @@ import { type TestModule } from './test-module.ts';
 /**
  * Runs a stress test on a running cluster. Resolves with a verdict, even if checks fail. Rejects for invalid options,
  * or if the cluster cannot be used.
+ * @example console.log((await stress({ masters: 3, workloads: ['locks'], seconds: 5 })).text);
  */
 export function stress(cluster: Cluster, options: StressOptions): Promise<StressVerdict>;
 /** Starts a cluster with any options of `Cluster.start`, runs the stress test, and stops the cluster. */

@@ -34,7 +34,10 @@ export interface ClusterTestOptions {
 const timeoutMsDefault = 60_000;
 const timeoutMsOfVitest = 5_000;
 
-/** Returns Vitest's `test` with a running cluster in its context. Throws ClusterOptionsError for invalid options. */
+/**
+ * Returns Vitest's `test` with a running cluster in its context. Throws ClusterOptionsError for invalid options.
+ * @example const test = clusterTest({ masters: 3, simulated: { seed: 1 } });
+ */
 export function clusterTest(
   options: ClusterOptions = {},
   testOptions: ClusterTestOptions = {},

@@ -1,4 +1,4 @@
-/** The example of docs/devices.md, without changes, in whole simulated clusters whose masters die. */
+/** examples/devices.yaml, without changes, in whole simulated clusters whose masters die. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { Cluster } from '../../actors/cluster/cluster.ts';
@@ -7,7 +7,7 @@ import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
 import type { ResourceClaim } from '../../src/kubernetes/kinds/resourceclaim/types.ts';
 import type { ResourceQuota } from '../../src/kubernetes/kinds/resourcequota/types.ts';
 
-const example = /```yaml\n([\s\S]*?)```/.exec(readFileSync('docs/devices.md', 'utf8'))?.[1] ?? '';
+const example = readFileSync('examples/devices.yaml', 'utf8');
 
 async function podsOf(cluster: Cluster, phase: string): Promise<readonly Pod[]> {
   const pods = (await cluster.api.list('pods')) as unknown as Pod[];

@@ -1,11 +1,10 @@
-/** The example of docs/simulated-containers.md, without changes, in whole simulated clusters whose masters die. */
+/** examples/stages.yaml, without changes, in whole simulated clusters whose masters die. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { Cluster } from '../../actors/cluster/cluster.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
 
-const page = readFileSync('docs/simulated-containers.md', 'utf8');
-const example = /```yaml\n([\s\S]*?)```/.exec(page.slice(page.indexOf('## Stages')))?.[1] ?? '';
+const example = readFileSync('examples/stages.yaml', 'utf8');
 
 const manifest = `
 apiVersion: apps/v1

@@ -11,10 +11,17 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { BugName } from '../../src/base/bugs.ts';
 
 const pages = ['docs/stress.md', 'docs/lab.md', 'docs/masters.md', 'docs/operators.md'];
-const programs = pages.flatMap((page) =>
-  [...readFileSync(page, 'utf8').matchAll(/```ts\n(.*?)```/gs)].map(
-    ([, code = ''], index) => [page, index + 1, code] as const,
-  ),
+/** What the programs of each page print, in their order. */
+const printed = [
+  [/^OK after/, /stale-api[^]*\bseen\b/i, /^OK after/, /^\[\]\n$/],
+  [/message \d+/, /VIOLATED +cluster: nobody has two seats/, /^without master-0, master-[12] leads\n/, /killed/],
+  [/\n3 voters [^]*\n3 \+ learner /, /\nkill +3 masters +\d+/, /\nkill +near [^]*\nkill +far /],
+  [/survives/, /survives/, /^node-0\n$/],
+];
+const programsOf = (page: string): string[] =>
+  [...readFileSync(page, 'utf8').matchAll(/```ts\n(.*?)```/gs)].map(([, code = '']) => code);
+const programs = pages.flatMap((page, place) =>
+  programsOf(page).map((code, index) => [page, index + 1, code, printed[place]?.[index]] as const),
 );
 let folder: string;
 
@@ -129,8 +136,15 @@ test('time stands still for a program with a subscription while it does somethin
 });
 
 // One of the programs gives its search five minutes.
-test.each(programs)('%s: program %i runs', { timeout: 360_000 }, async (page, index, code) => {
+test.each(programs)('%s: program %i runs', { timeout: 360_000 }, async (page, index, code, expected) => {
   const source = join(folder, `${page.replace(/\W/g, '-')}-${index}.ts`);
   writeFileSync(source, code);
-  expect(await run(source)).toBe('');
+  expect(await run(source)).toMatch(expected as RegExp);
+});
+
+test('the scheduler plugin of docs/library.md chooses its node', async () => {
+  writeNamedFiles('docs/library.md');
+  const source = join(folder, 'scheduled.ts');
+  writeFileSync(source, programsOf('docs/library.md').find((code) => code.includes('plugins.mjs')) ?? '');
+  expect(await run(source)).toBe('node-2\n');
 });

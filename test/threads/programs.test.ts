@@ -3,7 +3,7 @@
  * Method: each file of test/programs runs in its own process with the built package, and checks its results itself.
  */
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
@@ -21,6 +21,7 @@ beforeAll(async () => {
   folder = mkdtempSync('.run-programs-');
   const entryPoints = programs.map((name) => join('test/programs', name));
   await build({ entryPoints, outdir: folder, format: 'esm', target: 'node20.19', outExtension: { '.js': '.mjs' } });
+  await writeTypes(join(folder, 'types'));
 });
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -35,9 +36,36 @@ test.each(programs)(
   2 * timeoutMs,
 );
 
+test('the examples in the documentation of public calls pass the compiler', async () => {
+  const examples = ['actors', 'src']
+    .flatMap((top) => readdirSync(top, { recursive: true, encoding: 'utf8' }).map((name) => join(top, name)))
+    .filter((file) => file.endsWith('.ts'))
+    .flatMap((file) => [...readFileSync(file, 'utf8').matchAll(/@example(?:\s+\*)? (.*;)/g)]);
+  expect(examples.length).toBeGreaterThan(90);
+  const entries = ['cluster/index', 'lab/index', 'lab/vitest'];
+  const [library, lab] = [
+    Object.keys(await import('../../actors/cluster/index.ts')),
+    Object.keys(await import('../../actors/lab/index.ts')),
+  ];
+  const imports = [library, lab.filter((name) => !library.includes(name)), ['clusterTest']].map(
+    (names, index) => `import { ${names.join(', ')} } from './types/actors/${entries[index]}.js';`,
+  );
+  const program = [
+    "import { readFileSync } from 'node:fs';",
+    "import { KubeConfig } from '@kubernetes/client-node';",
+    ...imports,
+    'declare const cluster: Cluster;',
+    ...examples.map(([, code]) => `{ ${code} }`),
+  ];
+  writeFileSync(join(folder, 'examples.ts'), program.join('\n'));
+  const config = { extends: '../tsconfig.json', compilerOptions: { noUnusedLocals: false }, include: ['examples.ts'] };
+  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
+  const compiled = promisify(execFile)(process.execPath, ['node_modules/typescript/bin/tsc', '-p', folder]);
+  expect((await compiled.catch((error) => error)).stdout).toBe('');
+});
+
 test('every type in a signature can be imported, and none needs a package that is not installed with ours', async () => {
   const types = join(folder, 'types');
-  await writeTypes(types);
   expect(unexportedTypes(join(types, 'actors/cluster/index.d.ts'))).toEqual([]);
   // Who uses `threemaster/vitest` has Vitest.
   const { dependencies, peerDependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as {

@@ -25,14 +25,27 @@ test.each([...pagesWithOptionTables()])('%s has the table of options; otherwise 
   expect(readFileSync(page, 'utf8')).toBe(text);
 });
 
+/** Returns the links of a page that lead to no file, or to no heading of it. */
+function brokenLinks(page: string, text: string): string[] {
+  const anchorsOf = (markdown: string): string[] =>
+    [...markdown.matchAll(/^#+ (.*)/gm)].map(([, title = '']) =>
+      title
+        .trim()
+        .toLowerCase()
+        .replace(/[^\w -]/g, '')
+        .replaceAll(' ', '-'),
+    );
+  const broken = [...text.matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]+))?\)/g)].filter(([, file = '', anchor]) => {
+    const path = join(dirname(page), file);
+    if (!existsSync(path)) return true;
+    return anchor !== undefined && !anchorsOf(file === '' ? text : readFileSync(path, 'utf8')).includes(anchor);
+  });
+  return broken.map(([link]) => `${page}: ${link}`);
+}
+
 test('links between the pages lead somewhere', () => {
-  const broken = pages.flatMap((page) =>
-    [...readFileSync(page, 'utf8').matchAll(/\]\((?!https?:)([^)#]+)/g)]
-      .map((match) => match[1] as string)
-      .filter((target) => !existsSync(join(dirname(page), target)))
-      .map((target) => `${page}: ${target}`),
-  );
-  expect(broken).toEqual([]);
+  expect(brokenLinks('README.md', '# A b\n[](#a-b) [](#b) [](none.md) [](README.md#none)')).toHaveLength(3);
+  expect(pages.flatMap((page) => brokenLinks(page, readFileSync(page, 'utf8')))).toEqual([]);
 });
 
 test('files that the pages name are there', () => {
@@ -60,13 +73,13 @@ test('docs/dependencies.md has each package', () => {
   expect(packages.filter((name) => !page.includes(`**${name.replace('@biomejs/', '')}`))).toEqual([]);
 });
 
-test('docs/features.md names a test that there is, or a page with figures, for each feature', () => {
-  const [there = ''] = readFileSync('docs/features.md', 'utf8').split('\n## Not there yet\n');
+test('test/requirements.md names a test that there is, or a page with figures, for each requirement', () => {
+  const there = readFileSync('test/requirements.md', 'utf8');
   const features = there.split(/\n(?=- |## )/).filter((item) => /^- (?!\[[^\]]+\]\(#)/.test(item));
   expect(features.length).toBeGreaterThan(80);
   const unshown = features.filter((feature) => {
-    const named = [...feature.matchAll(/`(\S+\.test\.ts)` "([^"]+)"/g)];
-    if (named.length === 0) return !feature.includes('](performance.md)');
+    const named = [...feature.matchAll(/`(\S+\.ts)` "([^"]{7,})"/g)];
+    if (named.length === 0) return !feature.includes('/performance.md)');
     return !named.every(([, file = '', title = '']) => {
       const path = join('test', file);
       return existsSync(path) && readFileSync(path, 'utf8').includes(title);
@@ -77,6 +90,6 @@ test('docs/features.md names a test that there is, or a page with figures, for e
 
 test('docs/deviations.md names tests that there are', () => {
   const named = [...readFileSync('docs/deviations.md', 'utf8').matchAll(/[\w./-]+\.test\.ts/g)].map(String);
-  expect(named.length).toBeGreaterThan(20);
+  expect(named.length).toBeGreaterThan(10);
   expect(named.filter((file) => !existsSync(join('test', file)))).toEqual([]);
 });

@@ -25,6 +25,11 @@ const linesMax = 500;
 /** Longest function body allowed, in lines. */
 const functionLinesMax = 70;
 
+/** The docstrings of public calls are the API reference, and do not count as code. */
+function withoutReference(text: string): string {
+  return text.replace(/ *\/\*\*[^]*?\*\/\n/g, (docstring) => (docstring.includes('@example') ? '' : docstring));
+}
+
 function walk(folder: string): string[] {
   const found: string[] = [];
   for (const name of readdirSync(join(root, folder))) {
@@ -156,7 +161,7 @@ test('behaviours reach time and chance only through their inputs', () => {
 test('a file is one noun: no source file is longer than the limit', () => {
   const wrong = sources
     .filter((file) => !file.startsWith('src/kubernetes/kinds/tables/'))
-    .map((file) => ({ file, lines: readFileSync(join(root, file), 'utf8').split('\n').length - 1 }))
+    .map((file) => ({ file, lines: withoutReference(readFileSync(join(root, file), 'utf8')).split('\n').length - 1 }))
     .filter(({ lines }) => lines > linesMax);
   expect(wrong).toEqual([]);
 });

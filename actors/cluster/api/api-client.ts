@@ -146,7 +146,10 @@ export class ApiClient {
   // Without a type parameter, the object can have any fields. This signature comes last, because `ReturnType` uses the
   // last one.
 
-  /** Reads an object, such as `deployment/web`. Rejects with StatusError NotFound if it does not exist. */
+  /**
+   * Reads an object, such as `deployment/web`. Rejects with StatusError NotFound if it does not exist.
+   * @example const web = await cluster.api.get('deployment/web', { namespace: 'shop' });
+   */
   get(reference: string, options?: Reference & ReadOptions): Promise<KubernetesObject>;
   get<T>(reference: string, options?: Reference & ReadOptions): Promise<T>;
   get(reference: string, options?: Reference & ReadOptions): Promise<KubernetesObject>;
@@ -155,7 +158,10 @@ export class ApiClient {
     return this.request(buildRequest('get', info, options, { name, parameters: versionOf(options) }));
   }
 
-  /** Lists a resource, such as `pods`, in one namespace, or in all namespaces if `namespace` is empty. */
+  /**
+   * Lists a resource, such as `pods`, in one namespace, or in all namespaces if `namespace` is empty.
+   * @example const pods = await cluster.api.list('pods', { selector: 'app=web' });
+   */
   list(resource: string, options?: ListOptions & ReadOptions): Promise<KubernetesObject[]>;
   list<T>(resource: string, options?: ListOptions & ReadOptions): Promise<T[]>;
   list(resource: string, options?: ListOptions & ReadOptions): Promise<KubernetesObject[]>;
@@ -169,6 +175,7 @@ export class ApiClient {
 
   /**
    * Creates an object and resolves with the stored object. Rejects with StatusError AlreadyExists if the name is taken.
+   * @example await cluster.api.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } });
    */
   create(object: NewObject, options?: Reference): Promise<KubernetesObject>;
   create<T extends TypedObject>(object: T, options?: Reference): Promise<T>;
@@ -184,6 +191,7 @@ export class ApiClient {
    * Replaces an object. Rejects with StatusError Conflict if `object` has a resourceVersion and the stored object has
    * changed since.
    * Use `retryOnConflict` to read and change it again.
+   * @example await cluster.api.update(await cluster.api.get('configmap/lamp'));
    */
   update(object: NewObject, options?: UpdateOptions): Promise<KubernetesObject>;
   update<T extends TypedObject>(object: T, options?: UpdateOptions): Promise<T>;
@@ -196,7 +204,10 @@ export class ApiClient {
     return this.request(buildRequest('update', info, placeOf(object, options), { name, subresource, body: object }));
   }
 
-  /** Changes the fields in the patch and resolves with the whole object. */
+  /**
+   * Changes the fields in the patch and resolves with the whole object.
+   * @example await cluster.api.patch('configmap/lamp', { data: { is: 'bright' } });
+   */
   patch(reference: string, patch: Json | object, options?: PatchOptions): Promise<KubernetesObject>;
   patch<T>(reference: string, patch: Json | object, options?: PatchOptions): Promise<T>;
   patch(reference: string, patch: Json | object, options?: PatchOptions): Promise<KubernetesObject>;
@@ -210,6 +221,7 @@ export class ApiClient {
    * Calls `attempt` again, up to five times with growing pauses, while it fails with a Conflict. `attempt` has to read
    * the object, change it and update it. Resolves with the result of `attempt`. Rejects with the last Conflict, or at
    * once with any other error.
+   * @example await cluster.api.retryOnConflict(async () => cluster.api.update(await cluster.api.get('pod/a')));
    */
   async retryOnConflict<T>(attempt: () => Promise<T>): Promise<T> {
     for (let failed = 0; ; failed += 1) {
@@ -222,6 +234,7 @@ export class ApiClient {
     }
   }
 
+  /** @example await cluster.api.scale('deployment/web', 5); */
   scale(reference: string, replicas: number, options: Reference = {}): Promise<KubernetesObject> {
     return this.patch(reference, { spec: { replicas } }, { ...options, subresource: 'scale' });
   }
@@ -229,6 +242,7 @@ export class ApiClient {
   /**
    * Deletes an object. Rejects with StatusError NotFound if it does not exist. This can also happen if a server deleted
    * it for this request, and failed before it answered.
+   * @example await cluster.api.delete('deployment/web');
    */
   async delete(reference: string, options: DeleteOptions = {}): Promise<KubernetesObject> {
     const { info, name } = await this.#kinds.find(findReference, reference);
@@ -250,6 +264,7 @@ export class ApiClient {
    * Evicts a pod. With `uid`, only the pod with this uid is evicted, not a later pod of the same name. Rejects with
    * StatusError TooManyRequests while a PodDisruptionBudget does not allow the eviction, and with Conflict if the uid
    * differs.
+   * @example await cluster.api.evict('web-0', { namespace: 'shop' });
    */
   async evict(pod: string, { namespace = 'default', uid }: EvictionOptions = {}): Promise<KubernetesObject> {
     const metadata = { name: pod, namespace };
@@ -268,6 +283,7 @@ export class ApiClient {
    * Creates the objects of a manifest, or changes the fields that differ. Fields that an earlier manifest set and this
    * one does not have are removed. A manifest is YAML or JSON with one or more documents, given as the path of a file,
    * its text or its bytes. Resolves with a result for each object, in order. Rejects at the first error.
+   * @example const [applied] = await cluster.api.apply('web.yaml', { validate: 'strict' });
    */
   async apply(manifest: Manifest, options: ApplyOptions = {}): Promise<Applied[]> {
     const applied: Applied[] = [];
@@ -282,6 +298,7 @@ export class ApiClient {
    * Watches a resource, beginning with the objects that exist. Emits the types of Kubernetes: `ADDED`, `MODIFIED` and
    * `DELETED`, and one `BOOKMARK` without a name after the objects that exist. If an API server fails, the watch
    * continues at another one. It ends when you unsubscribe.
+   * @example cluster.api.watch('pods').subscribe(({ type, object }) => console.log(type, object.metadata.name));
    */
   watch(resource: string, options?: WatchOptions): Observable<ApiEvent>;
   watch<T>(resource: string, options?: WatchOptions): Observable<ApiEvent<T>>;
@@ -299,6 +316,7 @@ export class ApiClient {
   /**
    * Watches a resource as the `api.watch$` of actors does, so that both can use the same code. Emits the objects that
    * exist as `added`, and then each change, with the former object. The objects are frozen.
+   * @example cluster.api.watch$('pods').subscribe(({ type, object }) => console.log(type, object.metadata.name));
    */
   watch$<T = KubernetesObject>(resource: string, options: WatchOptions = {}): Observable<ObjectChange<T>> {
     return this.#events$(resource, options).pipe(

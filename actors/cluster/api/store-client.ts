@@ -70,18 +70,27 @@ export class StoreClient {
     this.#replicas.follow(former.#replicas);
   }
 
-  /** Reads one key. Resolves with undefined if it does not exist. The read is linearizable. */
+  /**
+   * Reads one key. Resolves with undefined if it does not exist. The read is linearizable.
+   * @example const found = await cluster.store.get('lamp');
+   */
   async get(key: string, options?: StoreRequestOptions): Promise<KeyValue | undefined> {
     const { keyValues } = await this.range(singleKey(key), options);
     return keyValues[0];
   }
 
-  /** Reads all keys of a range in ascending order, at one revision. The read is linearizable. */
+  /**
+   * Reads all keys of a range in ascending order, at one revision. The read is linearizable.
+   * @example await cluster.store.range({ start: 'seat/', end: 'seat0' });
+   */
   range(range: KeyRange, options?: StoreRequestOptions): Promise<StoreReplyOf<'range'>> {
     return this.request({ type: 'range', query: rangeQuery(range), serializable: false }, 'range', options);
   }
 
-  /** Writes one key and resolves with the revision of the write. */
+  /**
+   * Writes one key and resolves with the revision of the write.
+   * @example await cluster.store.put('lamp', 'bright');
+   */
   async put(
     key: string,
     value: string | Uint8Array,
@@ -93,26 +102,36 @@ export class StoreClient {
     return revision;
   }
 
-  /** Deletes one key. Resolves with false if it did not exist. */
+  /**
+   * Deletes one key. Resolves with false if it did not exist.
+   * @example const hasExisted = await cluster.store.delete('lamp');
+   */
   async delete(key: string, options?: StoreRequestOptions): Promise<boolean> {
     const operation = { type: 'deleteRange', range: singleKey(key), previous: false } as const;
     const { results } = await this.transaction({ compares: [], success: [operation], failure: [] }, options);
     return results[0]?.type === 'deleteRange' && results[0].deleted > 0;
   }
 
+  /**
+   * @example
+   * await cluster.store.transaction({ compares: [isAbsent('seat')], success: [putKey('seat', 'ann')], failure: [] });
+   */
   transaction(transaction: Transaction, options?: StoreRequestOptions): Promise<StoreReplyOf<'transaction'>> {
     return this.request({ type: 'transaction', transaction }, 'transaction', options);
   }
 
+  /** @example await cluster.store.put('alive', 'ann', { lease: await cluster.store.grantLease(5) }); */
   async grantLease(ttlSeconds: number, options?: StoreRequestOptions): Promise<LeaseId> {
     const request: StoreRequest = { type: 'leaseGrant', id: noLease, ttlSeconds };
     return (await this.request(request, 'leaseGranted', options)).id;
   }
 
+  /** @example await cluster.store.revokeLease(await cluster.store.grantLease(5)); */
   async revokeLease(id: LeaseId, options?: StoreRequestOptions): Promise<void> {
     await this.request({ type: 'leaseRevoke', id }, 'leaseRevoked', options);
   }
 
+  /** @example await cluster.store.keepLease(await cluster.store.grantLease(5)); */
   async keepLease(id: LeaseId, options?: StoreRequestOptions): Promise<void> {
     await this.request({ type: 'leaseKeepAlive', id }, 'leaseKept', options);
   }
@@ -120,6 +139,7 @@ export class StoreClient {
   /**
    * Resolves with the current revision. It is not lower than the revision of any write that was acknowledged before the
    * call.
+   * @example const revision = await cluster.store.revision();
    */
   async revision(options?: StoreRequestOptions): Promise<Revision> {
     return (await this.request({ type: 'readRevision' }, 'revision', options)).revision;
@@ -129,6 +149,7 @@ export class StoreClient {
    * Watches a range, or all keys with a prefix. Emits the events from `fromRevision` on (0: from now on), in order and
    * without gaps. Errors with StreamEndedError if the replica dies. To continue, watch again from the revision of the
    * last event + 1.
+   * @example cluster.store.watch('seat/').subscribe(console.log);
    */
   watch(range: KeyRange | string, fromRevision = 0, options?: StoreRequestOptions): Observable<Event> {
     const watched = typeof range === 'string' ? prefixRange(range) : range;

@@ -98,6 +98,7 @@ export class FaultPlans {
   /**
    * Runs a plan, given as an object or as YAML. Resolves with a report when the last fault has healed. Several plans
    * can run at once. Rejects with FaultPlanError, and injects nothing, if the plan is invalid.
+   * @example await cluster.faults.run({ steps: [{ at: '1s', kill: 'leader', for: '3s' }] });
    */
   async run(plan: FaultPlan | string, options: FaultRunOptions = {}): Promise<FaultReport> {
     const planned = parseFaultPlan(typeof plan === 'string' ? planOf(plan) : plan);

@@ -17,6 +17,7 @@ import type { RunningCluster } from './running-cluster.ts';
  * Does the same as `cluster.recover` for a cluster that does not run. The survivors are the masters whose logs are
  * whole. Rejects with RecoveryError if they are a majority or if there is none, and with ClusterOptionsError if the
  * directory has no cluster or is in use.
+ * @example console.log((await recoverDataDirectory('./data')).text);
  */
 export async function recoverDataDirectory(dataDirectory: string): Promise<RecoveryReport> {
   if (typeof dataDirectory !== 'string' || (await mastersIn(dataDirectory)) === null) {

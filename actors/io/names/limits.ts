@@ -1,4 +1,4 @@
-/** Limits of the name server's port. Collected into docs/limits.md. */
+/** Limits of the name server's port. */
 
 /**
  * The maximum size of a UDP response: for clients that ask for nothing else (RFC 1035), and for clients that ask for

@@ -28,6 +28,7 @@ interface RequestContext {
 /**
  * Returns a KubeConfig for the administrator of a cluster, simulated or not. Pass the class KubeConfig that your
  * program imports, so that the versions match. `exec`, `attach`, `cp` and port-forwarding need a socket, and reject.
+ * @example const config = kubeConfigFor(cluster, KubeConfig);
  */
 export function kubeConfigFor<Config extends ClientNodeConfig>(
   target: { readonly api: ApiClient },

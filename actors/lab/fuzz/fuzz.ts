@@ -60,6 +60,7 @@ const fuzzOptions: Check = options({
 /**
  * `module` exports the options of a test by default, as for `stress` or for a controller of `exploreCrashes`. Null:
  * the built-in workloads. Rejects with ClusterOptionsError for invalid options.
+ * @example console.log((await fuzz('seats.mjs', { minutes: 5 })).text);
  */
 export async function fuzz(module: string | URL | null, options: FuzzOptions = {}): Promise<FuzzReport> {
   checkArguments({

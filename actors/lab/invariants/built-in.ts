@@ -7,7 +7,10 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { keys$ } from './feed.ts';
 import { leaders$, objects$ } from './streams.ts';
 
-/** Returns the claims by name. Watch them alone or together with your own. */
+/**
+ * Returns the claims by name. Watch them alone or together with your own.
+ * @example const watch = watchInvariants(cluster, builtInInvariants(cluster));
+ */
 export function builtInInvariants(cluster: Cluster): Record<string, Invariant> {
   return {
     'one leader a term': each(leaders$(cluster), oneLeaderATerm()),

@@ -30,7 +30,10 @@ const reopenMs = 20;
 const progressMs = 100;
 const pollMs = 10;
 
-/** Returns the changes of all keys that begin with `prefix`. Each subscriber gets the existing keys first. */
+/**
+ * Returns the changes of all keys that begin with `prefix`. Each subscriber gets the existing keys first.
+ * @example keys$(cluster, 'seat/').subscribe(({ key, value }) => console.log(key, value));
+ */
 export function keys$(cluster: Cluster, prefix: string): Observable<KeyChange> {
   checkArguments({ cluster: [cluster, runningCluster], prefix: [prefix, text()] });
   return new Observable((subscriber) => new Feed(cluster, prefix, subscriber).subscription);

@@ -21,7 +21,10 @@ export interface ObjectsSeen<T = KubernetesObject> {
   readonly all: ReadonlyMap<string, T>;
 }
 
-/** Returns the committed changes of a resource such as `pods`, in all namespaces. */
+/**
+ * Returns the committed changes of a resource such as `pods`, in all namespaces.
+ * @example objects$(cluster, 'pods').subscribe(({ all }) => console.log(all.size));
+ */
 export function objects$<T = KubernetesObject>(cluster: Cluster, resource: string): Observable<ObjectsSeen<T>> {
   checkArguments({ cluster: [cluster, runningCluster], resource: [resource, text('a resource such as "pods"')] });
   return defer(() => cluster.api.referenceOf(`${resource}/`)).pipe(
@@ -49,6 +52,7 @@ function readObject<T>(text: string, revision: number): T {
 /**
  * Emits whenever a replica of the store reports that it leads. `cluster.leadership$` leaves out a second leader in the
  * same term, which must never happen.
+ * @example leaders$(cluster).subscribe(({ leader, term }) => console.log(leader, term));
  */
 export function leaders$(cluster: Cluster): Observable<Leadership> {
   checkArguments({ cluster: [cluster, runningCluster] });

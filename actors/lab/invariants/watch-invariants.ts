@@ -36,7 +36,10 @@ export interface InvariantWatch {
 /** The number of reported violations for one claim. */
 const violationsMax = 100;
 
-/** Starts to watch claims. Their names are the keys. */
+/**
+ * Starts to watch claims. Their names are the keys.
+ * @example const violations = await watchInvariants(cluster, builtInInvariants(cluster)).violations();
+ */
 export function watchInvariants(cluster: Cluster, invariants: Readonly<Record<string, Invariant>>): InvariantWatch {
   checkArguments({
     cluster: [cluster, runningCluster],

@@ -78,6 +78,7 @@ const validSetup: Check = exactFields(
 /**
  * Makes the leading master fail repeatedly, in clusters with different numbers of masters. Resolves with the times of
  * each phase.
+ * @example console.log((await measureFailover({ masters: [3, 5], faults: ['kill'] })).toText());
  */
 export async function measureFailover(given: FailoverOptions = {}): Promise<FailoverReport> {
   checkArguments({ options: [given, failoverOptions] });

@@ -49,6 +49,7 @@ const runChange: Check = either(
 /**
  * Replays the run of a file that `stress`, `fuzz` or `exploreCrashes` has written. Rejects with FailureFileError if
  * the file cannot be used. If the test has changed since, the run can be another one: see `isSame`.
+ * @example using run = await replay('failure.json');
  */
 export async function replay(file: string): Promise<Run> {
   checkArguments({ file: [file, text('the path of a failure file')] });

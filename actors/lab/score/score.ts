@@ -53,7 +53,10 @@ const scoreOptions: Check = options({
   onProgress: callback,
 } satisfies Fields<ScoreOptions>);
 
-/** Rejects with ClusterOptionsError for invalid options. */
+/**
+ * Rejects with ClusterOptionsError for invalid options.
+ * @example console.log((await score({ bugs: ['stale-api'], seeds: 5 })).text);
+ */
 export async function score(options: ScoreOptions = {}): Promise<ScoreReport> {
   checkArguments({ options: [options, scoreOptions] });
   prepareOutputFolder(options.folder ?? '');

@@ -1,4 +1,4 @@
-/** Bounds of controllers. Collected into docs/limits.md. */
+/** Bounds of controllers. */
 
 /** Pods that one reconcile of a ReplicaSet creates or deletes; the upstream default. */
 export const burstReplicas = 500;

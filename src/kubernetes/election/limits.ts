@@ -1,4 +1,4 @@
-/** Bounds of elections. Collected into docs/limits.md. */
+/** Bounds of elections. */
 
 /** The time limit of a request to a store replica. After this time, the next replica is used. */
 export const electionAskTimeoutMs = 1_000;

@@ -1,4 +1,4 @@
-/** Bounds of informers and work queues. Collected into docs/limits.md. */
+/** Bounds of informers and work queues. */
 
 /** The number of keys in one work queue. */
 export const workQueueKeysMax = 4 * 1024 * 1024;

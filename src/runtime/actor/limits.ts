@@ -1,4 +1,4 @@
-/** Limits of the actor kernel. Collected into docs/limits.md. */
+/** Limits of the actor kernel. */
 
 /** Messages and bytes that can be in transit on one link, in one direction between two threads. */
 export const linkWindowMessages = 8_192;

@@ -1,4 +1,4 @@
-/** Limits of the simulator. Collected into docs/limits.md. */
+/** Limits of the simulator. */
 
 /**
  * Calls from outside to a simulated cluster that are recorded, such as requests, faults and waits. With more calls, the

@@ -1,4 +1,4 @@
-/** Limits of the keyspace. Collected into docs/limits.md. */
+/** Limits of the keyspace. */
 
 /** Bytes of keys, values and their overhead, including the history. The same as etcd's default quota. */
 export const quotaBytesDefault = 2 * 1024 * 1024 * 1024;

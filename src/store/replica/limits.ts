@@ -1,4 +1,4 @@
-/** Limits of a store replica. Collected into docs/limits.md. */
+/** Limits of a store replica. */
 
 /** Bytes of keys and values in one request. The same as etcd's default. */
 export const requestBytesMax = 1536 * 1024;

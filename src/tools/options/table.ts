@@ -36,7 +36,7 @@ import {
 
 /** More than 7 masters make each write slower and the cluster no safer. */
 export const mastersMax = 7;
-const nodesMax = 5_000;
+export const nodesMax = 5_000;
 
 const seed = wholeNumber(0, Number.MAX_SAFE_INTEGER);
 const port = count(1, 65_535);
@@ -77,22 +77,22 @@ export const clusterOptions = {
   },
   threadsPerMaster: {
     check: wholeNumber(1, 3),
-    help: 'the threads of each master. The default depends on the number of processors',
+    help: 'the threads of each master. The default depends on the number of CPUs',
     page: 'adr/0022-threads-of-a-master.md',
   },
   mastersPerThread: {
     check: wholeNumber(1, mastersMax),
     default: 1,
-    help: 'the masters that share a thread. 3 halves the CPU time of three masters on few processors',
+    help: 'the masters that share a thread. 3 halves the CPU time of three masters on few CPUs',
   },
   nodesPerThread: {
     check: wholeNumber(1, nodesMax),
-    help: 'the nodes that share a thread. The default depends on the number of processors',
+    help: 'the nodes that share a thread. The default depends on the number of CPUs',
   },
   machines: {
     check: listOf(object(), 'a list of profiles'),
     default: [],
-    help: 'processors, memory, zone, kernel, runtime and static pods of the nodes',
+    help: 'CPUs, memory, zone, kernel, runtime and static pods of the nodes',
   },
   nodeGroups: {
     check: listOf(object(), 'a list of { name, min, max }'),
@@ -133,7 +133,7 @@ export const clusterOptions = {
     ...onOrOff,
     default: false,
     help: 'starts a single master whose log is damaged, with all data that can be read',
-    page: 'command.md#damaged-data-directories',
+    page: 'data.md#damaged-data-directories',
     excludes: ownStore,
     flag: { usage: '--cut-damaged-log', isTransient: true },
   },
@@ -236,7 +236,7 @@ export const clusterOptions = {
     check: (value) => (typeof value === 'boolean' ? null : registryFields(value)),
     default: false,
     help: 'serves an image registry on loopback, at the given port or any free one',
-    page: 'runtimes.md#images-of-registries',
+    page: 'images.md',
     excludes: noSockets,
     flag: { usage: '--registry [port]', negation: { value: false, help: 'stops serving the image registry' } },
   },
@@ -246,7 +246,7 @@ export const clusterOptions = {
     form: 'FROM=TO, such as docker.io=127.0.0.1:5000',
     default: {},
     help: 'pulls the images of a registry from its mirror first',
-    page: 'runtimes.md#mirrors',
+    page: 'images.md#mirrors',
     flag: {
       usage: '--registry-mirror <from=to>',
       isRepeatable: true,

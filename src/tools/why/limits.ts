@@ -1,4 +1,4 @@
-/** Bounds of `why`. Collected into docs/limits.md. */
+/** Bounds of `why`. */
 
 /** The number of steps that the text shows. The steps between the first and the last ones are only counted. */
 export const stepsMax = 40;

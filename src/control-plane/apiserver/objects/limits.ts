@@ -1,4 +1,4 @@
-/** Bounds of an API server. docs/limits.md is collected from files of this name. */
+/** Bounds of an API server. */
 
 /** The time limit of requests other than watches, as in kube-apiserver. A client may set a shorter limit. */
 export const requestTimeoutMs = 34_000;

@@ -58,19 +58,28 @@ interface Numbered<T> {
   readonly number: number;
 }
 
-/** Claims that every item satisfies the predicate. */
+/**
+ * Claims that every item satisfies the predicate.
+ * @example always(objects$(cluster, 'pods'), ({ all }) => all.size <= 10);
+ */
 export function always<T>(stream$: Observable<T>, predicate: (item: T) => boolean): Invariant {
   checkClaim(stream$, { predicate });
   return each(stream$, (item) => (predicate(item) ? null : 'it does not satisfy the predicate'));
 }
 
-/** Claims that no item satisfies the predicate. */
+/**
+ * Claims that no item satisfies the predicate.
+ * @example never(cluster.events$, ({ type }) => type === 'killed');
+ */
 export function never<T>(stream$: Observable<T>, predicate: (item: T) => boolean): Invariant {
   checkClaim(stream$, { predicate });
   return each(stream$, (item) => (predicate(item) ? 'it satisfies the predicate, which must never happen' : null));
 }
 
-/** Claims that no item has a fault. `fault` returns the fault of an item, or null. It can remember earlier items. */
+/**
+ * Claims that no item has a fault. `fault` returns the fault of an item, or null. It can remember earlier items.
+ * @example each(keys$(cluster, 'seat/'), ({ key, value }) => (value === '' ? `${key} is empty` : null));
+ */
 export function each<T>(stream$: Observable<T>, fault: (item: T) => string | null): Invariant {
   checkClaim(stream$, { fault });
   return ({ over$ }) =>
@@ -84,7 +93,10 @@ export function each<T>(stream$: Observable<T>, fault: (item: T) => string | nul
     );
 }
 
-/** Claims that an item satisfies the predicate within this time after the start of the watch. */
+/**
+ * Claims that an item satisfies the predicate within this time after the start of the watch.
+ * @example eventually(cluster.leadership$, ({ term }) => term > 2, { within: '5s' });
+ */
 export function eventually<T>(stream$: Observable<T>, predicate: (item: T) => boolean, deadline: Deadline): Invariant {
   checkClaim(stream$, { predicate });
   const withinMs = millisecondsOf(deadline);
@@ -106,6 +118,7 @@ export function eventually<T>(stream$: Observable<T>, predicate: (item: T) => bo
 /**
  * Claims that each cause is followed by an effect within this time, unless the cause is an effect itself. `effect` is
  * called with an item and the cause.
+ * @example leadsTo(cluster.events$, (e) => e.type === 'killed', (e) => e.type === 'restarted', { within: '5s' });
  */
 export function leadsTo<T>(
   stream$: Observable<T>,

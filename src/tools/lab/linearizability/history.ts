@@ -25,7 +25,10 @@ export type HistoryVerdict =
   | { readonly type: 'ILLEGAL'; readonly key: string; readonly stuck: HistoryRecord }
   | { readonly type: 'UNKNOWN'; readonly key: string };
 
-/** Checks all keys. A violation takes precedence over a key that could not be decided. */
+/**
+ * Checks all keys. A violation takes precedence over a key that could not be decided.
+ * @example console.log(checkHistory(parseHistory(readFileSync('history.jsonl', 'utf8'))));
+ */
 export function checkHistory(records: Iterable<HistoryRecord>, stepsMax?: number): HistoryVerdict {
   requireArgument('records', iterable, records);
   let verdict: HistoryVerdict = { type: 'OK' };
@@ -37,7 +40,10 @@ export function checkHistory(records: Iterable<HistoryRecord>, stepsMax?: number
   return verdict;
 }
 
-/** Parses a history file. Throws SyntaxError with the line number of the first invalid line. */
+/**
+ * Parses a history file. Throws SyntaxError with the line number of the first invalid line.
+ * @example const records = parseHistory(readFileSync('history.jsonl', 'utf8'));
+ */
 export function parseHistory(text: string): HistoryRecord[] {
   requireArgument('text', anyText('the text of a history file'), text);
   return text.split('\n').flatMap((line, index) => {

@@ -1,4 +1,4 @@
-/** Bounds of calls to webhooks. docs/limits.md is collected from files of this name. */
+/** Bounds of calls to webhooks. */
 
 /** The size of a webhook's answer. The answer to a conversion contains all objects of a list. */
 export const webhookAnswerBytesMax = 64 * 1024 * 1024;

@@ -1,4 +1,4 @@
-/** Bounds of extension API servers. docs/limits.md is collected from files of this name. */
+/** Bounds of extension API servers. */
 
 /** The maximum size of an answer of an extension API server, except for streams. */
 export const extensionAnswerBytesMax = 64 * 1024 * 1024;
