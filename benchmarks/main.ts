@@ -5,13 +5,14 @@ import { benchApiPeer } from './api-peer.ts';
 import { benchContainers } from './containers.ts';
 import { benchContention } from './contention.ts';
 import { benchCounts } from './counts.ts';
-import { benchDefinitions } from './definitions.ts';
+import { benchDefinitionCount, benchDefinitions } from './definitions.ts';
 import { benchDowntime } from './downtime.ts';
 import { benchEtcd } from './etcd.ts';
 import { benchFailover } from './failover.ts';
 import { benchHolders } from './holders.ts';
 import { benchHunt } from './hunt.ts';
 import { benchIdle } from './idle.ts';
+import { benchLongTurns } from './long-turns.ts';
 import { benchMemory } from './memory.ts';
 import { benchMessages } from './messages.ts';
 import { benchNames } from './names.ts';
@@ -45,6 +46,8 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
   services: benchServices,
   webhooks: benchWebhooks,
   definitions: benchDefinitions,
+  'definition-count': benchDefinitionCount,
+  'long-turns': benchLongTurns,
   simulation: benchSimulation,
   hunt: benchHunt,
   memory: () => benchMemory(),

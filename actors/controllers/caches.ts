@@ -3,9 +3,11 @@
  * begins only when another cache has an object. Others depend on the objects in one of the caches: the quota controller
  * and the garbage collector watch all kinds that exist.
  */
+
 import { from, map, merge, mergeMap, type Observable, Subject, takeUntil } from 'rxjs';
 import type { AnyController, Cache, Watched } from '../../src/control-plane/controllers/controller.ts';
 import type { KubeObject } from '../../src/kubernetes/api/object-meta.ts';
+import { objectKey } from '../../src/kubernetes/api/object-meta.ts';
 import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import type { Change, Informer, InformerOptions } from '../../src/kubernetes/informers/informer.ts';
 import { resourceKey } from './revision-barrier.ts';
@@ -24,6 +26,8 @@ interface Unneeded {
 interface Dynamic {
   readonly informer: Informer;
   readonly ended$: Subject<void>;
+  /** Whether `choose` decides about it, and not an object of another cache. */
+  readonly isChosen: boolean;
 }
 
 export class ControllerCaches {
@@ -31,8 +35,10 @@ export class ControllerCaches {
   readonly byName: Record<string, Cache> = {};
   readonly #controller: AnyController;
   readonly #api: ApiConnection;
-  /** The caches whose watches have begun. */
+  /** The caches whose watches begin at once. */
   readonly #informers = new Map<string, Informer>();
+  /** The caches whose watches have begun, and that may not have had a complete list yet. */
+  readonly #listing = new Set<Informer>();
   readonly #unneeded = new Map<string, Unneeded>();
   readonly #byResource = new Map<string, Informer>();
   readonly #dynamic = new Map<string, Dynamic>();
@@ -52,7 +58,10 @@ export class ControllerCaches {
 
   /** Whether every cache has received a complete list, except for those that cannot get one. */
   get haveSynced(): boolean {
-    for (const informer of this.#informers.values()) if (!informer.hasSynced) return false;
+    for (const informer of this.#listing) {
+      if (!informer.hasSynced) return false;
+      if (informer.revision > 0) this.#listing.delete(informer);
+    }
     return true;
   }
 
@@ -62,40 +71,51 @@ export class ControllerCaches {
   }
 
   /** Begins the watches that need `cache` to have an object, and adds and removes dependent caches. */
-  follow(cache: string): void {
+  follow({ cache, changes }: NamedChanges): void {
     for (const [name, { informer, neededBy }] of this.#unneeded) {
       if (neededBy !== cache || this.byName[cache]?.size === 0) continue;
       this.#unneeded.delete(name);
-      this.#informers.set(name, informer);
+      this.#listing.add(informer);
       this.#begun$.next(this.#changes$(name, informer));
     }
-    if (this.#controller.dynamic?.by.includes(cache) === true) this.choose();
+    const { dynamic, forEach } = this.#controller;
+    if (dynamic?.by.includes(cache) === true) this.choose();
+    if (forEach?.of !== cache) return;
+    for (const name of new Set(changes.map(({ object }) => objectKey(object)))) {
+      const object = this.byName[cache]?.get(name);
+      this.#watch(name, object === undefined ? undefined : forEach.watch(object), false);
+    }
   }
 
   /** Starts the watches that are needed now, and ends the others. */
   choose(): void {
     const wanted = this.#controller.dynamic?.watches(this.byName) ?? {};
-    for (const [name, { informer, ended$ }] of this.#dynamic) {
-      if (wanted[name]?.resource.version === informer.selection.resource.version) continue;
+    const chosen = [...this.#dynamic].flatMap(([name, { isChosen }]) => (isChosen ? [name] : []));
+    for (const name of new Set([...chosen, ...Object.keys(wanted)])) this.#watch(name, wanted[name], true);
+  }
+
+  /** Starts, replaces or ends the watch of a cache. */
+  #watch(name: string, watched: Watched | undefined, isChosen: boolean): void {
+    const former = this.#dynamic.get(name);
+    if (former?.isChosen === isChosen && former.informer.selection.resource.version !== watched?.resource.version) {
       this.#dynamic.delete(name);
-      this.#informers.delete(name);
-      this.#byResource.delete(resourceKey(informer.selection.resource));
+      this.#listing.delete(former.informer);
+      this.#byResource.delete(resourceKey(former.informer.selection.resource));
       delete this.byName[name];
-      ended$.next();
+      former.ended$.next();
     }
-    for (const [name, watched] of Object.entries(wanted)) {
-      if (this.byName[name] !== undefined) continue;
-      const informer = this.#add(name, watched, true);
-      const ended$ = new Subject<void>();
-      this.#dynamic.set(name, { informer, ended$ });
-      this.#begun$.next(this.#changes$(name, informer).pipe(takeUntil(ended$)));
-    }
+    if (watched === undefined || this.byName[name] !== undefined) return;
+    const informer = this.#add(name, watched, true);
+    const ended$ = new Subject<void>();
+    this.#dynamic.set(name, { informer, ended$, isChosen });
+    this.#begun$.next(this.#changes$(name, informer).pipe(takeUntil(ended$)));
   }
 
   #add(name: string, watched: Watched, isOptional: boolean): Informer {
     const informer = this.#api.informer({ ...(watched as InformerOptions), isOptional });
     const { neededBy } = watched;
-    if (neededBy === undefined) this.#informers.set(name, informer);
+    if (neededBy === undefined && !isOptional) this.#informers.set(name, informer);
+    if (neededBy === undefined) this.#listing.add(informer);
     else this.#unneeded.set(name, { informer, neededBy });
     this.#byResource.set(resourceKey(watched.resource), informer);
     this.byName[name] = new InformerCache(informer);

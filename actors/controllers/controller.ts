@@ -35,7 +35,7 @@ export const controllerActor: Actor<ControllerArgs> = (inputs$, context) => {
       for (const change of changes) {
         queue.add(controller.keys(cacheChange(cache, change), caches.byName), revisionOf(change.object));
       }
-      if (changes.length > 0) caches.follow(cache);
+      if (changes.length > 0) caches.follow({ cache, changes });
       queue.look();
     }),
   );

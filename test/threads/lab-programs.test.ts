@@ -13,10 +13,10 @@ import type { BugName } from '../../src/base/bugs.ts';
 const pages = ['docs/stress.md', 'docs/lab.md', 'docs/masters.md', 'docs/operators.md'];
 /** What the programs of each page print, in their order. */
 const printed = [
-  [/^OK after/, /stale-api[^]*\bseen\b/i, /^OK after/, /^\[\]\n$/],
+  [/^OK after/, /\nstale-api .* \d+\nnone +nobody/, /^OK after/, /^\[\]\n$/],
   [/message \d+/, /VIOLATED +cluster: nobody has two seats/, /^without master-0, master-[12] leads\n/, /killed/],
   [/\n3 voters [^]*\n3 \+ learner /, /\nkill +3 masters +\d+/, /\nkill +near [^]*\nkill +far /],
-  [/survives/, /survives/, /^node-0\n$/],
+  [/^The program survives/, /^The controller came through/, /^node-0\n$/],
 ];
 const programsOf = (page: string): string[] =>
   [...readFileSync(page, 'utf8').matchAll(/```ts\n(.*?)```/gs)].map(([, code = '']) => code);

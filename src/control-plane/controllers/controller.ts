@@ -47,6 +47,13 @@ export interface DynamicWatches {
   watches(caches: Caches<Record<string, KubeObject>>): Readonly<Record<string, Watched>>;
 }
 
+/** A cache for each object of another cache, such as one for each CRD. It has the key of that object as its name. */
+export interface WatchForEach {
+  readonly of: string;
+  /** Returns undefined if the object needs no cache. */
+  watch(object: KubeObject): Watched | undefined;
+}
+
 /** A cache as reconcilers read it; src/kubernetes/informers keeps it. Objects are shared: never change them. */
 export interface Cache<T extends KubeObject = KubeObject> {
   /** `key` is `namespace/name`, or the name at cluster scope. */
@@ -104,6 +111,7 @@ export interface Controller<K extends Kinds, Observed, Memory = null> {
   readonly watches: { readonly [Name in keyof K]: Watched };
   /** Caches that may be missing for a while. */
   readonly dynamic?: DynamicWatches;
+  readonly forEach?: WatchForEach;
   /** Returns an empty memory, for a controller that has become the leader. */
   remember(): Memory;
   /** Returns the keys that a change concerns; the runtime adds them to the queue. */

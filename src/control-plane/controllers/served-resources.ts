@@ -14,7 +14,7 @@ import {
 import type { FeatureSettings } from '../../kubernetes/kinds/features/features.ts';
 import { servedRegistry } from '../../kubernetes/kinds/features/served-registry.ts';
 import { builtInRegistry, type KindRegistry, type ResourceInfo } from '../../kubernetes/kinds/registry.ts';
-import type { Cache, Caches, DynamicWatches, Watched } from './controller.ts';
+import type { Cache, Watched, WatchForEach } from './controller.ts';
 
 /** The properties of a built-in or custom resource that these controllers need. */
 export type ServedResource = Pick<ResourceInfo, 'group' | 'version' | 'resource' | 'kind' | 'isNamespaced'> & {
@@ -84,40 +84,39 @@ export function definitionWatch(indexes: Watched['indexes']): Watched {
 
 /** Returns the custom resources that are served, each once, in its preferred version. */
 export function customResources(definitions: Cache | undefined): readonly ServedResource[] {
-  const found: ServedResource[] = [];
-  for (const object of definitions?.values() ?? []) {
-    const definition = object as CustomResourceDefinition;
-    const { spec, status } = definition;
-    const versions = spec.versions
-      .filter(({ served }) => served)
-      .map(({ name }) => name)
-      .sort(compareVersions);
-    const [preferred] = versions;
-    if (preferred === undefined || !hasCondition(definition, 'Established')) continue;
-    found.push({
-      group: spec.group,
-      version: preferred,
-      versions,
-      resource: spec.names.plural,
-      kind: status?.acceptedNames?.kind ?? spec.names.kind,
-      isNamespaced: spec.scope === 'Namespaced',
-    });
-  }
-  return found;
+  return [...(definitions?.values() ?? [])].flatMap((definition) => customResource(definition) ?? []);
+}
+
+/** Returns the resource of a CustomResourceDefinition in its preferred version; undefined if it is not served. */
+export function customResource(object: KubeObject | null | undefined): ServedResource | undefined {
+  if (object === null || object === undefined) return undefined;
+  const definition = object as CustomResourceDefinition;
+  const { spec, status } = definition;
+  const versions = spec.versions
+    .filter(({ served }) => served)
+    .map(({ name }) => name)
+    .sort(compareVersions);
+  const [preferred] = versions;
+  if (preferred === undefined || !hasCondition(definition, 'Established')) return undefined;
+  return {
+    group: spec.group,
+    version: preferred,
+    versions,
+    resource: spec.names.plural,
+    kind: status?.acceptedNames?.kind ?? spec.names.kind,
+    isNamespaced: spec.scope === 'Namespaced',
+  };
 }
 
 /** Returns a watch of metadata for each custom resource that `wants` says yes to. */
-export function customWatches(indexes: Watched['indexes'], wants: (info: ServedResource) => boolean): DynamicWatches {
+export function customWatches(indexes: Watched['indexes'], wants: (info: ServedResource) => boolean): WatchForEach {
   return {
-    by: [definitionCache],
-    watches(caches: Caches<Record<string, KubeObject>>) {
-      const wanted = customResources(caches[definitionCache]).filter(wants);
-      return Object.fromEntries(
-        wanted.map((info): [string, Watched] => [
-          cacheName(info),
-          { resource: bareResource(info), output: 'metadata', indexes },
-        ]),
-      );
+    of: definitionCache,
+    watch(definition) {
+      const info = customResource(definition);
+      return info !== undefined && wants(info)
+        ? { resource: bareResource(info), output: 'metadata', indexes }
+        : undefined;
     },
   };
 }

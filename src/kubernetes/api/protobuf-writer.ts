@@ -11,6 +11,12 @@ export class ProtobufWriter {
     return this;
   }
 
+  /** Writes bytes, such as a message that is encoded already. */
+  bytes(number: number, value: Uint8Array): this {
+    this.#tag(number, wireTypes.bytes).bytes(value);
+    return this;
+  }
+
   texts(number: number, values: readonly string[]): this {
     for (const value of values) this.text(number, value);
     return this;
@@ -42,7 +48,7 @@ export class ProtobufWriter {
 
   /** Returns everything that was written, in its own buffer. */
   finish(): Uint8Array<ArrayBuffer> {
-    return Uint8Array.from(this.#writer.finish());
+    return new Uint8Array(this.#writer.finish());
   }
 
   #tag(number: number, wireType: number): protobuf.Writer {

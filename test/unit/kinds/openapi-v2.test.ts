@@ -1,6 +1,7 @@
 /** OpenAPI v2: the document is consistent, and its protobuf form is equivalent. */
 import protobuf from 'protobufjs';
 import { describe, expect, test } from 'vitest';
+import { atOnce } from '../../../src/base/slices.ts';
 import type { JsonObject } from '../../../src/kubernetes/api/json/json.ts';
 import { customDocument } from '../../../src/kubernetes/kinds/customresource/openapi.ts';
 import { CustomVersion } from '../../../src/kubernetes/kinds/customresource/version.ts';
@@ -17,7 +18,7 @@ type Tree = ReturnType<typeof JSON.parse>;
 const registry = builtInRegistry();
 const versions = new Map(registry.resources.map(({ group, version }) => [`${group}/${version}`, { group, version }]));
 const documents = [...versions.values()].map((groupVersion) => openapiDocument(registry, builtInSchemas, groupVersion));
-const document: Tree = openapiV2(documents as JsonObject[]);
+const document: Tree = atOnce(openapiV2(documents as JsonObject[]));
 
 /** The part of the format that kubectl reads, written down a second time. */
 const { root } = protobuf.parse(`
@@ -72,7 +73,10 @@ test('operations have their body among the parameters', () => {
 });
 
 test('a reader of the protobuf finds all definitions, patch keys, kinds and parameters', () => {
-  const read = root.lookupType('Document').decode(openapiV2Bytes(document)).toJSON() as Tree;
+  const read = root
+    .lookupType('Document')
+    .decode(atOnce(openapiV2Bytes(document)))
+    .toJSON() as Tree;
   const definitions = new Map<string, Tree>(read.definitions.named.map(({ name, value }: Tree) => [name, value]));
   expect([...definitions.keys()]).toEqual(Object.keys(document.definitions));
   const container = definitions.get('io.k8s.api.core.v1.Container');
@@ -104,7 +108,9 @@ describe('a custom kind is said to old readers so that they let pass what may be
     const spec = { group: 'gateway.networking.k8s.io', scope: 'Namespaced', names, versions: [version] } as const;
     const definition = { apiVersion: 'v1', kind: 'CustomResourceDefinition', metadata: { name: 'doors' }, spec };
     const own = new CustomVersion(definition, version, () => structuredClone(definition));
-    const made = openapiV2([customDocument({ group: spec.group, version: 'v1' }, [own], builtInSchemas, descriptions)]);
+    const made = atOnce(
+      openapiV2([customDocument({ group: spec.group, version: 'v1' }, [own], builtInSchemas, descriptions)]),
+    );
     return (made as Tree).definitions;
   }
 

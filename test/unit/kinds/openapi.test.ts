@@ -1,5 +1,6 @@
 /** OpenAPI documents: they are consistent, and contain the data that kubectl needs. */
 import { expect, test } from 'vitest';
+import { atOnce } from '../../../src/base/slices.ts';
 import { builtInSchemas } from '../../../src/kubernetes/kinds/decoding/schema.ts';
 import { openapiDocument, openapiHashes, openapiIndex } from '../../../src/kubernetes/kinds/openapi/openapi.ts';
 import { builtInRegistry } from '../../../src/kubernetes/kinds/registry.ts';
@@ -92,11 +93,11 @@ test('paths name their scope, and subresources hang below objects', () => {
 });
 
 test('the index leads to each document by its hash, which is the same on every server', () => {
-  const hashes = openapiHashes(registry, builtInSchemas);
+  const hashes = atOnce(openapiHashes(registry, builtInSchemas));
   const { paths } = openapiIndex(hashes) as Tree;
   expect(paths['apis/apps/v1'].serverRelativeURL).toMatch(/^\/openapi\/v3\/apis\/apps\/v1\?hash=[0-9A-F]{16}$/);
   expect(paths['api/v1'].serverRelativeURL).toMatch(/^\/openapi\/v3\/api\/v1\?hash=[0-9A-F]{16}$/);
-  expect(openapiHashes(builtInRegistry(), builtInSchemas)).toEqual(hashes);
+  expect(atOnce(openapiHashes(builtInRegistry(), builtInSchemas))).toEqual(hashes);
   expect(new Set(hashes.values()).size).toBe(hashes.size);
 });
 
@@ -120,8 +121,8 @@ test('what is said of kinds and fields stands in the schemas; a field that refer
   });
   const replicas = schemas['io.k8s.api.apps.v1.DeploymentSpec']?.properties['replicas'];
   expect(replicas).toEqual({ description: 'How many pods.', type: 'integer', format: 'int32' });
-  expect(openapiHashes(registry, builtInSchemas, descriptions).get('apis/apps/v1')).not.toBe(
-    openapiHashes(registry, builtInSchemas).get('apis/apps/v1'),
+  expect(atOnce(openapiHashes(registry, builtInSchemas, descriptions)).get('apis/apps/v1')).not.toBe(
+    atOnce(openapiHashes(registry, builtInSchemas)).get('apis/apps/v1'),
   );
 });
 

@@ -223,7 +223,7 @@ function* handlePath(
   const forwarded = yield* handleExtensionPath(environment, request);
   if (forwarded !== null) return forwarded;
   if (request.path.startsWith('/openapi/')) yield* environment.openapiDescriptions.load();
-  return { type: 'complete', response: paths.answer(request) };
+  return { type: 'complete', response: yield* paths.answer(request) };
 }
 
 /** Returns the answer to a request that has no stream; null if the client has disconnected. */

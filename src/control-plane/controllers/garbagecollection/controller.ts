@@ -19,7 +19,7 @@ import {
 } from '../extended-resources.ts';
 import { extensionLookMs, extensionRetryMs } from '../limits.ts';
 import { plan } from '../plan.ts';
-import { definitionCache, deletableResources } from '../served-resources.ts';
+import { deletableResources } from '../served-resources.ts';
 import { type GarbageKinds, Graph } from './graph.ts';
 import { type GarbageObserved, reconcileGarbage } from './reconcile.ts';
 
@@ -41,7 +41,8 @@ export function garbageCollectionController(
   return {
     name: 'garbage-collector',
     watches: graph.watches,
-    dynamic: { by: [definitionCache], watches: (caches) => graph.dynamicWatches(caches) },
+    dynamic: { by: [], watches: () => graph.extendedWatches() },
+    forEach: graph.customWatches,
     remember: () => null,
     keys: (change, caches) => [...serverKeys(change), ...graph.keys(change, caches)],
     observe: (key, caches) =>

@@ -2,6 +2,7 @@
  * The ownership graph in the caches of all resources: the objects that a change concerns, and the owners and dependents
  * of each object.
  */
+
 import { hasBug } from '../../../base/bugs.ts';
 import { apiVersionOf, type GroupVersionKind, parseApiVersion } from '../../../kubernetes/api/group-version.ts';
 import { equalJson } from '../../../kubernetes/api/json/json.ts';
@@ -21,7 +22,7 @@ import { type Discovery, extendedVersion, registrationCache, registrationWatch }
 import {
   bareResource,
   cacheName,
-  customResources,
+  customResource,
   customWatches,
   definitionCache,
   definitionWatch,
@@ -49,11 +50,14 @@ const ownerIndexes = { [ownerIndex]: byOwnerUid, [uidIndex]: byUid };
  */
 export class Graph {
   readonly watches: Readonly<Record<string, Watched>>;
-  readonly #builtIn: readonly ServedResource[];
+  readonly customWatches = customWatches(ownerIndexes, () => true);
+  readonly #builtIn = new Map<string, ServedResource>();
+  readonly #custom = new Map<string, ServedResource>();
   readonly #extended = new ExtendedKinds();
-  #custom: readonly ServedResource[] = [];
-  #byKind = new Map<string, ServedResource>();
-  #byCache = new Map<string, ServedResource>();
+  #extendedByCache = new Map<string, ServedResource>();
+  readonly #byKind = new Map<string, ServedResource>();
+  /** The caches of custom resources with dependents, by the uid of the owner. There can be hundreds without any. */
+  readonly #customDependents = new Map<string, Set<string>>();
   /** Keys of objects with an owner whose kind is not served. */
   readonly #unjudged = new Set<string>();
   /**
@@ -72,31 +76,32 @@ export class Graph {
       [definitionCache]: definitionWatch(ownerIndexes),
       [registrationCache]: registrationWatch(ownerIndexes),
     };
-    this.#builtIn = served;
-    this.#know();
+    for (const info of served) {
+      this.#builtIn.set(cacheName(info), info);
+      for (const key of this.#kindKeys(info)) this.#byKind.set(key, info);
+    }
   }
 
-  /** Returns the watches of custom resources and of the resources of extension API servers. */
-  dynamicWatches(caches: Caches<GarbageKinds>): Readonly<Record<string, Watched>> {
-    return { ...this.#extended.watches(ownerIndexes), ...customWatches(ownerIndexes, () => true).watches(caches) };
+  /** Returns the watches of the resources of extension API servers. */
+  extendedWatches(): Readonly<Record<string, Watched>> {
+    return this.#extended.watches(ownerIndexes);
   }
 
   /** Takes the result of a discovery; see ExtendedKinds. */
   learn(name: string, discovery: Discovery | null): boolean {
     const isNews = this.#extended.learn(name, discovery);
-    if (isNews) this.#know();
+    if (isNews) this.#extendedByCache = new Map(this.#extended.collected().map((info) => [cacheName(info), info]));
     return isNews;
   }
 
-  #know(): void {
-    const all = [...this.#extended.collected(), ...this.#builtIn, ...this.#custom];
-    this.#byCache = new Map(all.map((info) => [cacheName(info), info]));
-    this.#byKind = new Map();
-    for (const info of [...this.#builtIn, ...this.#custom]) {
-      for (const version of this.#versions(info)) {
-        for (const kind of spellings(info.kind)) this.#byKind.set(kindKey({ ...info, version, kind }), info);
-      }
-    }
+  #resourceOf(cache: string): ServedResource | undefined {
+    return this.#custom.get(cache) ?? this.#builtIn.get(cache) ?? this.#extendedByCache.get(cache);
+  }
+
+  #kindKeys(info: ServedResource): readonly string[] {
+    return this.#versions(info).flatMap((version) =>
+      spellings(info.kind).map((kind) => kindKey({ ...info, version, kind })),
+    );
   }
 
   #versions(info: ServedResource): readonly string[] {
@@ -109,6 +114,7 @@ export class Graph {
     const { cache, old, object } = change;
     const keys = new Set<string>(mayServeMore(change) ? this.#unjudged : []);
     if (cache === definitionCache) this.#followDefinitions(change, caches, keys);
+    else if (!this.#builtIn.has(cache)) this.#followDependents(change, caches);
     const [present] = sidesOf({ old, object });
     // Most changes do not matter here. For example, a Lease that is renewed has an owner, but there is nothing to
     // collect.
@@ -116,7 +122,7 @@ export class Graph {
     if (object === null) this.#unjudged.delete(`${cache} ${objectKey(present)}`);
     else if (concernsItself(object)) keys.add(`${cache} ${objectKey(object)}`);
     if (object === null || (isBeingDeleted(object) && (old === null || !isBeingDeleted(old)))) {
-      this.#addDependents(uidOf(present), object === null ? this.#byCache.get(cache) : undefined, caches, keys);
+      this.#addDependents(uidOf(present), object === null ? this.#resourceOf(cache) : undefined, caches, keys);
     }
     if (old === null) return [...keys];
     for (const reference of ownerReferencesOf(old)) {
@@ -133,11 +139,30 @@ export class Graph {
     caches: Caches<GarbageKinds>,
     keys: Set<string>,
   ): void {
-    const ended = old === null || object !== null ? undefined : this.#byCache.get(objectKey(old));
-    this.#custom = customResources(caches[definitionCache] as Cache);
-    this.#know();
+    const name = objectKey(object ?? (old as KubeObject));
+    const [former, info] = [this.#custom.get(name), customResource(object)];
+    for (const key of former === undefined ? [] : this.#kindKeys(former)) {
+      if (this.#byKind.get(key) === former) this.#byKind.delete(key);
+    }
+    if (info === undefined) this.#custom.delete(name);
+    else {
+      this.#custom.set(name, info);
+      for (const key of this.#kindKeys(info)) this.#byKind.set(key, info);
+    }
+    const ended = object === null ? former : undefined;
     const owners = ended === undefined ? [] : (cacheOf(caches, ended)?.values() ?? []);
     for (const owner of owners) this.#addDependents(uidOf(owner), ended, caches, keys);
+  }
+
+  #followDependents({ cache, old, object }: CacheChange<GarbageKinds>, caches: Caches<GarbageKinds>): void {
+    for (const { uid } of sidesOf({ old, object }).flatMap(ownerReferencesOf)) {
+      const names = this.#customDependents.get(uid) ?? new Set();
+      const isPresent = object !== null && ownerReferencesOf(object).some((reference) => reference.uid === uid);
+      if (isPresent || (caches[cache]?.by(ownerIndex, uid).length ?? 0) > 0) names.add(cache);
+      else names.delete(cache);
+      if (names.size > 0) this.#customDependents.set(uid, names);
+      else this.#customDependents.delete(uid);
+    }
   }
 
   /** `deleted` is the resource of the owner if the owner is gone. */
@@ -155,7 +180,7 @@ export class Graph {
 
   observe(key: string, caches: Caches<GarbageKinds>): GarbageObserved | null {
     const space = key.indexOf(' ');
-    const info = this.#byCache.get(key.slice(0, space));
+    const info = this.#resourceOf(key.slice(0, space));
     const item = info === undefined ? undefined : cacheOf(caches, info)?.get(key.slice(space + 1));
     if (info === undefined || item === undefined) return null;
     const dependents = this.#dependents(uidOf(item), caches).map(
@@ -207,7 +232,8 @@ export class Graph {
 
   #dependents(uid: string, caches: Caches<GarbageKinds>): { info: ServedResource; object: KubeObject }[] {
     const found: { info: ServedResource; object: KubeObject }[] = [];
-    for (const info of this.#byCache.values()) {
+    const custom = [...(this.#customDependents.get(uid) ?? [])].flatMap((name) => this.#custom.get(name) ?? []);
+    for (const info of [...this.#extendedByCache.values(), ...this.#builtIn.values(), ...custom]) {
       for (const object of cacheOf(caches, info)?.by(ownerIndex, uid) ?? []) found.push({ info, object });
     }
     return found;

@@ -4,6 +4,7 @@
  * quota was not charged for a while, because the object that it was charged for may not exist yet. Models kubernetes
  * pkg/controller/resourcequota.
  */
+
 import { formatGroupResource } from '../../../kubernetes/api/group-version.ts';
 import { byNamespace } from '../../../kubernetes/api/object-index.ts';
 import { namespaceOf, objectKey } from '../../../kubernetes/api/object-meta.ts';
@@ -11,7 +12,7 @@ import { builtInRegistry } from '../../../kubernetes/kinds/registry.ts';
 import { type CacheChange, type Caches, type Controller, sidesOf, type Watched } from '../controller.ts';
 import { keepMeasured } from '../measured-pod.ts';
 import { persistentVolumeClaimResource, podResource, resourceQuotaResource, serviceResource } from '../resources.ts';
-import { bareResource, customResources, definitionWatch } from '../served-resources.ts';
+import { bareResource, customResource, definitionWatch } from '../served-resources.ts';
 import { countedResources, deviceClaims } from './counted-resources.ts';
 import { observeQuota, type QuotaKinds, QuotaMemory, type QuotaObserved, reconcileQuota } from './reconcile.ts';
 
@@ -32,11 +33,10 @@ export function resourceQuotaController(): Controller<QuotaKinds, QuotaObserved,
       by: ['quotas'],
       watches: (caches) => {
         const found: Record<string, Watched> = {};
-        const customs = customResources(caches['definitions']);
         for (const { group, resource } of countedResources(caches['quotas']?.values() ?? [])) {
           const info =
             registry.preferredResource({ group, resource }) ??
-            customs.find((each) => each.group === group && each.resource === resource);
+            customResource(caches['definitions']?.get(`${resource}.${group}`));
           if (info === undefined) continue;
           const name = formatGroupResource(info);
           // Other resources are only counted, so their metadata are enough.

@@ -3,6 +3,8 @@
  * field of their own are encoded as text in JSON, which is also valid YAML. The field numbers are those of `openapi.v2`
  * in gnostic's OpenAPIv2.proto.
  */
+import { concatBytes } from '../../../base/bytes.ts';
+import type { Sliced } from '../../../base/slices.ts';
 import { entriesOf, isJsonObject, itemsOf, type Json, type JsonObject } from '../../api/json/json.ts';
 import { jsonText } from '../../api/json/json-text.ts';
 import { ProtobufWriter } from '../../api/protobuf-writer.ts';
@@ -10,16 +12,30 @@ import { ProtobufWriter } from '../../api/protobuf-writer.ts';
 const methods: Readonly<Record<string, number>> = { get: 2, put: 3, post: 4, delete: 5, options: 6, head: 7, patch: 8 };
 
 /** Encodes the result of openapiV2 as a message `Document`. */
-export function openapiV2Bytes({ swagger, info, paths, definitions }: JsonObject): Uint8Array<ArrayBuffer> {
+export function* openapiV2Bytes({ swagger, info, paths, definitions }: JsonObject): Sliced<Uint8Array> {
   const document = new ProtobufWriter().text(1, textOf(swagger));
   document.message(2, (out) => {
     if (isJsonObject(info)) out.text(1, textOf(info['title'])).text(2, textOf(info['version']));
   });
-  document.message(8, (out) => {
-    for (const [path, item] of entriesOf(paths)) writeNamed(out, 2, path, () => writePath(out, item));
-  });
-  document.message(9, (out) => writeSchemas(out, definitions));
+  document.bytes(8, yield* mapBytes(2, paths, writePath));
+  document.bytes(9, yield* mapBytes(1, definitions, writeSchema));
   return document.finish();
+}
+
+function* mapBytes(
+  number: number,
+  map: Json | undefined,
+  write: (out: ProtobufWriter, value: Json) => void,
+): Sliced<Uint8Array> {
+  const entries: Uint8Array[] = [];
+  for (const [name, value] of entriesOf(map)) {
+    const out = new ProtobufWriter();
+    writeNamed(out, number, name, () => write(out, value));
+    const entry = out.finish();
+    entries.push(entry);
+    yield entry.length;
+  }
+  return concatBytes(entries);
 }
 
 /** Writes an entry of a map. In this format, maps are lists of names and values. */

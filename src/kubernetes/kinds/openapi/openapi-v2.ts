@@ -5,6 +5,9 @@
  * types is declared as a string, as in Kubernetes.
  * Models k8s.io/kube-openapi pkg/openapiconv and apiextensions-apiserver pkg/controller/openapi/{builder,v2}.
  */
+
+import type { Sliced } from '../../../base/slices.ts';
+import { sliceBytes } from '../../../base/slices.ts';
 import { entriesOf, fieldOf, isJsonObject, itemsOf, type Json, type JsonObject } from '../../api/json/json.ts';
 
 const referenceStart = '#/components/schemas/';
@@ -29,7 +32,7 @@ const schemaKeys: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns one document for all `documents` of version 3. If two schemas have the same name, the first is used. */
-export function openapiV2(documents: readonly JsonObject[]): JsonObject {
+export function* openapiV2(documents: Iterable<JsonObject>): Sliced<JsonObject> {
   const paths: JsonObject = {};
   const definitions: JsonObject = {};
   for (const document of documents) {
@@ -38,6 +41,7 @@ export function openapiV2(documents: readonly JsonObject[]): JsonObject {
     for (const [name, schema] of entriesOf(isJsonObject(components) ? components['schemas'] : undefined)) {
       definitions[name] ??= schemaOf(schema);
     }
+    yield sliceBytes;
   }
   return { swagger: '2.0', info: { title: 'Kubernetes', version: 'unversioned' }, paths, definitions };
 }

@@ -7,6 +7,8 @@
  */
 
 import { RunningHash } from '../../../base/hash.ts';
+import type { Sliced } from '../../../base/slices.ts';
+import { sliceBytes } from '../../../base/slices.ts';
 import { apiVersionOf, type GroupVersion } from '../../api/group-version.ts';
 import type { JsonObject } from '../../api/json/json.ts';
 import { packageOf, type Schemas } from '../decoding/schema.ts';
@@ -42,16 +44,17 @@ export function openapiOf(paths: JsonObject, schemas: JsonObject): JsonObject {
 }
 
 /** Returns the hashes of all documents by their paths below `/openapi/v3/`, in the order of discovery. */
-export function openapiHashes(
+export function* openapiHashes(
   registry: KindRegistry,
   schemas: Schemas,
   descriptions: Descriptions = noDescriptions,
-): ReadonlyMap<string, string> {
+): Sliced<ReadonlyMap<string, string>> {
   const hashes = new Map<string, string>();
   for (const groupVersion of versionsOf(registry)) {
     const hash = new RunningHash();
     hash.addText(JSON.stringify(openapiDocument(registry, schemas, groupVersion, descriptions)));
     hashes.set(rootOf(groupVersion).slice(1), hash.digest().toUpperCase());
+    yield sliceBytes;
   }
   return hashes;
 }

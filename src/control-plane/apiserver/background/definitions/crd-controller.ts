@@ -5,6 +5,8 @@
  * Any API server can do this work. The one that handled the write of a definition starts at once. The others wait, and
  * do the work only if it is still needed. So usually one API server works, and another one takes over if it dies.
  */
+import { nameOf } from '../../../../kubernetes/api/object-meta.ts';
+import { hasCondition } from '../../../../kubernetes/kinds/customresourcedefinition/types.ts';
 import type { Effect } from '../../../../runtime/actor/effect.ts';
 import type { FlowRunner } from '../../../../runtime/actor/flow-runner.ts';
 import type { CacheEvent } from '../../objects/cache/watch-cache.ts';
@@ -22,7 +24,8 @@ export class CrdController {
   readonly #hub: WatchHub;
   /** The names of the definitions for which a flow runs. */
   readonly #busy = new Set<string>();
-  #epoch = 0;
+  /** The names of the definitions that may need work. */
+  readonly #pending = new Set<string>();
   #isTimed = false;
   #isRegistering = false;
 
@@ -38,8 +41,7 @@ export class CrdController {
   observe(changes: readonly CacheEvent[]): readonly Effect[] {
     const { catalog } = this.#environment;
     if (!changes.some((change) => (change.entry ?? change.previous)?.stored === catalog.definitions)) return [];
-    const ended = catalog.epoch === this.#epoch ? [] : this.#hub.endStale();
-    this.#epoch = catalog.epoch;
+    const ended = this.#takeChanges();
     return [...ended, ...(this.#isAttentive() ? this.work() : this.#wait())];
   }
 
@@ -48,14 +50,31 @@ export class CrdController {
     const { catalog, cache } = this.#environment;
     this.#isTimed = false;
     if (!cache.isSynced) return this.#wait();
-    const effects: Effect[] = [];
-    for (const custom of catalog.customs()) {
-      const name = custom.definition.metadata.name ?? '';
-      if (this.#busy.has(name)) continue;
-      const due = dueWork(this.#environment, custom);
+    const effects = [...this.#takeChanges()];
+    const names = [...this.#pending].filter((name) => !this.#busy.has(name));
+    for (const name of names) {
+      this.#pending.delete(name);
+      const custom = catalog.custom(name);
+      const due = custom === undefined ? 'none' : dueWork(this.#environment, custom);
       if (due !== 'none') effects.push(...this.#start(name, due));
     }
     return [...effects, ...this.#register()];
+  }
+
+  /**
+   * Ends the watches of definitions that have changed, and notes which definitions may need work: these, and those of
+   * their groups that wait for a name.
+   */
+  #takeChanges(): readonly Effect[] {
+    const { catalog } = this.#environment;
+    const changed = [...catalog.takeChanged()];
+    for (const { definition } of changed) this.#pending.add(nameOf(definition));
+    for (const group of new Set(changed.map(({ definition }) => definition.spec.group))) {
+      for (const { definition } of catalog.customsOf(group)) {
+        if (!hasCondition(definition, 'NamesAccepted')) this.#pending.add(nameOf(definition));
+      }
+    }
+    return changed.flatMap(({ stored }) => this.#hub.endStale(stored));
   }
 
   /** Creates the missing APIServices of custom groups, and deletes those that are no longer served. */
@@ -74,6 +93,7 @@ export class CrdController {
     const flow = due === 'status' ? establish(this.#environment, name) : cleanUp(this.#environment, name);
     return this.#runner.start(flow, requestTimeoutMs, (end) => {
       this.#busy.delete(name);
+      this.#pending.add(name);
       if (end.type === 'returned' && end.result) return this.#isDue(name) ? this.#wait() : [];
       const message = end.type === 'threw' && end.error instanceof Error ? end.error.message : end.type;
       const log: Effect = {

@@ -161,6 +161,6 @@ function servedDefinitions({ catalog: { definitions } }: RequestEnvironment): Se
 }
 
 function statusOf({ catalog, stamp }: RequestEnvironment, definition: CustomResourceDefinition): DefinitionStatus {
-  const others = [...catalog.customs()].map((custom) => custom.definition);
+  const others = [...catalog.customsOf(definition.spec.group)].map((custom) => custom.definition);
   return decidedStatus(definition, others, timestampSeconds(stamp.wallMs));
 }

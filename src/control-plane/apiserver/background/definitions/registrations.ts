@@ -107,8 +107,7 @@ function registrationsDue({ catalog, cache }: RequestEnvironment): {
   readonly stale: readonly string[];
 } {
   const { stored } = catalog.mustServe({ ...registrationResource, version: 'v1' });
-  const infos = [...catalog.customs()].flatMap(({ served }) => served.map(({ info }) => info));
-  const wanted = new Map(infos.map(({ group, version }) => [`${version}.${group}`, { group, version }]));
+  const wanted = new Map(catalog.customGroupVersions().map((each) => [`${each.version}.${each.group}`, each]));
   const stale: string[] = [];
   cache.scanAll(stored, ({ object }) => {
     const name = nameOf(object);

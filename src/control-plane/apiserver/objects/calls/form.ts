@@ -3,11 +3,13 @@
  */
 
 import { concatBytes, utf8 } from '../../../../base/bytes.ts';
+import type { Sliced } from '../../../../base/slices.ts';
 import { apiVersionOf, type GroupVersionKind } from '../../../../kubernetes/api/group-version.ts';
 import { jsonText } from '../../../../kubernetes/api/json/json-text.ts';
 import type { AnyObject, ListMeta } from '../../../../kubernetes/api/object-meta.ts';
 import { readObject } from '../../../../kubernetes/api/object-tree.ts';
 import { type IncludeObject, isMetadataForm, type OutputForm } from '../../../../kubernetes/api/request.ts';
+import type { Table } from '../../../../kubernetes/api/table.ts';
 import { partialMetadata } from '../../../../kubernetes/api/table.ts';
 import { type WatchEventType, watchFrame } from '../../../../kubernetes/http/watch-frame.ts';
 import { onlyMetadata, withoutManagedFields, withoutType, withResourceVersion } from '../cache/splice.ts';
@@ -72,18 +74,17 @@ function wholeObject(served: ServedResource, bytes: Uint8Array): Uint8Array {
  * Returns a list of objects in a form. `isForClient`: omits kind and apiVersion in items of built-in kinds, as
  * Kubernetes does.
  */
-export function renderedList(
+export function* renderedList(
   environment: ObjectEnvironment,
   form: Form,
   items: readonly Uint8Array[],
   metadata: ListMeta,
   isForClient = false,
-): Uint8Array {
+): Sliced<Uint8Array> {
   const { served, output } = form;
-  if (output === 'table') {
-    const objects = items.map((bytes) => decodeServed(served, bytes));
-    return utf8(jsonText(tableOf(environment, form, objects, metadata)));
-  }
+  if (output === 'table') return yield* renderedTable(environment, form, items, metadata);
+  // Other forms only copy bytes.
+  const isDecoded = served.isConverted && served.custom === null;
   const kind: GroupVersionKind = isMetadataForm(output)
     ? { group: 'meta.k8s.io', version: 'v1', kind: 'PartialObjectMetadata' }
     : served.info;
@@ -93,9 +94,26 @@ export function renderedList(
     const item = rendered(environment, form, bytes);
     if (isForClient && served.custom === null && output === 'object') parts.push(opening, withoutType(item));
     else parts.push(item);
+    if (isDecoded) yield bytes.length;
   }
   parts.push(listTail);
   return concatBytes(parts);
+}
+
+function* renderedTable(
+  environment: ObjectEnvironment,
+  form: Form,
+  items: readonly Uint8Array[],
+  metadata: ListMeta,
+): Sliced<Uint8Array> {
+  // The rows are the last field of a table.
+  const parts = [utf8(jsonText(tableOf(environment, form, [], metadata)).slice(0, -']}'.length))];
+  for (const [index, bytes] of items.entries()) {
+    const [row] = tableOf(environment, form, [decodeServed(form.served, bytes)], metadata).rows;
+    parts.push(utf8(`${index > 0 ? ',' : ''}${jsonText(row)}`));
+    yield bytes.length;
+  }
+  return concatBytes([...parts, utf8(']}')]);
 }
 
 export function eventFrame(
@@ -166,7 +184,7 @@ function tableOf(
   { served, includeObject, hasColumns }: Form,
   objects: readonly AnyObject[],
   metadata: ListMeta,
-): object {
+): Pick<Table, 'rows'> & { readonly columnDefinitions: unknown } {
   const { wallMs } = environment.stamp;
   const table =
     served.custom === null

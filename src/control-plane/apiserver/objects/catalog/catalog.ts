@@ -60,6 +60,10 @@ export class Catalog {
   /** Increases when the served resources change. */
   #epoch = 0;
   readonly #customs = new Map<string, CustomResources>();
+  readonly #byGroup = new Map<string, Set<CustomResources>>();
+  /** The served versions of each group of custom kinds. */
+  readonly #customVersions = new Map<string, readonly GroupVersion[]>();
+  #changed = new Set<CustomResources>();
   /** The resource of the definitions themselves. */
   readonly definitions: StoredResource;
   readonly #served = new Map<string, ServedResource>();
@@ -101,6 +105,22 @@ export class Catalog {
     return this.#customs.values();
   }
 
+  customsOf(group: string): Iterable<CustomResources> {
+    return this.#byGroup.get(group) ?? [];
+  }
+
+  /** Returns the versions in which custom kinds are served. */
+  customGroupVersions(): readonly GroupVersion[] {
+    return [...this.#customVersions.values()].flat();
+  }
+
+  /** Returns the definitions that were created, changed or deleted since the last call. */
+  takeChanged(): ReadonlySet<CustomResources> {
+    const changed = this.#changed;
+    this.#changed = new Set();
+    return changed;
+  }
+
   custom(definition: string): CustomResources | undefined {
     return this.#customs.get(definition);
   }
@@ -122,6 +142,8 @@ export class Catalog {
     // A definition cannot replace a built-in resource.
     if (this.#stored.has(custom.stored.prefix)) return { added: null, removed };
     this.#customs.set(name, custom);
+    const { group } = definition.spec;
+    this.#byGroup.set(group, (this.#byGroup.get(group) ?? new Set()).add(custom));
     this.#stored.set(custom.stored.prefix, custom.stored);
     this.#serve(custom, definition, source);
     return { added: custom.stored, removed };
@@ -129,20 +151,33 @@ export class Catalog {
 
   #serve(custom: CustomResources, definition: CustomResourceDefinition, source: DefinitionSource): void {
     const before = custom.served;
+    this.#changed.add(custom);
     if (!custom.update(definition, source, (each) => this.#isBuiltIn(each))) return;
     for (const { info } of before) this.#served.delete(keyOf(info));
     for (const served of custom.served) this.#served.set(keyOf(served.info), served);
-    this.#registry = undefined;
-    this.#epoch += 1;
+    this.#noteServed(definition.spec.group);
   }
 
   #forget(name: string, custom: CustomResources): StoredResource {
+    const { group } = custom.definition.spec;
+    this.#changed.add(custom);
+    this.#byGroup.get(group)?.delete(custom);
+    if (this.#byGroup.get(group)?.size === 0) this.#byGroup.delete(group);
     this.#customs.delete(name);
     this.#stored.delete(custom.stored.prefix);
     for (const { info } of custom.served) this.#served.delete(keyOf(info));
+    this.#noteServed(group);
+    return custom.stored;
+  }
+
+  /** Notes that the served resources of a group have changed. */
+  #noteServed(group: string): void {
+    const names = new Set([...this.customsOf(group)].flatMap(({ served }) => served.map(({ info }) => info.version)));
+    const versions = [...names].sort(compareVersions).map((version) => ({ group, version }));
+    if (versions.length > 0) this.#customVersions.set(group, versions);
+    else this.#customVersions.delete(group);
     this.#registry = undefined;
     this.#epoch += 1;
-    return custom.stored;
   }
 
   #isBuiltIn({ group, version }: GroupVersion): boolean {

@@ -178,6 +178,10 @@ export class ServedCustom {
     return shown;
   }
 
+  hasShown(bytes: Uint8Array): boolean {
+    return this.#shown.has(bytes);
+  }
+
   /** Returns the selectable fields of this version. Throws ConversionNeeded if a webhook has to convert the object. */
   selectableFields(bytes: Uint8Array): SelectableFields {
     const known = this.#fields.get(bytes);

@@ -4,10 +4,12 @@
  */
 
 import { assert } from '../../../../base/assert.ts';
+import type { Sliced } from '../../../../base/slices.ts';
 import type { JsonObject } from '../../../../kubernetes/api/json/json.ts';
 import { isMetadataForm } from '../../../../kubernetes/api/request.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
+import { inSlices } from '../../../../runtime/actor/sliced-work.ts';
 import type { Form } from '../calls/form.ts';
 import type { ServedCustom, StoredCustom } from '../catalog/custom-resources.ts';
 import type { ObjectEnvironment } from '../environment.ts';
@@ -55,7 +57,7 @@ export function* convertAll(
   custom: ServedCustom,
   items: readonly Uint8Array[],
 ): Flow<void> {
-  const missing = items.flatMap((bytes) => custom.conversionOf(bytes) ?? []);
+  const missing = yield* inSlices(missingConversions(custom, items));
   const [first] = missing;
   if (first === undefined) return;
   const known = new Map<string, JsonObject>();
@@ -64,6 +66,17 @@ export function* convertAll(
   first.custom.withConversions(known, () => {
     for (const bytes of items) custom.conversionOf(bytes);
   });
+}
+
+function* missingConversions(custom: ServedCustom, items: readonly Uint8Array[]): Sliced<readonly ConversionNeeded[]> {
+  const missing: ConversionNeeded[] = [];
+  for (const bytes of items) {
+    if (custom.hasShown(bytes)) continue;
+    const conversion = custom.conversionOf(bytes);
+    if (conversion !== null) missing.push(conversion);
+    yield bytes.length;
+  }
+  return missing;
 }
 
 function* learn(

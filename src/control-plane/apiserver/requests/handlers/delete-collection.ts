@@ -7,6 +7,7 @@ import type { DeleteOptions } from '../../../../kubernetes/api/request.ts';
 import { isNotFound } from '../../../../kubernetes/api/status-errors.ts';
 import { listOptions } from '../../../../kubernetes/http/options.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
+import { inSlices } from '../../../../runtime/actor/sliced-work.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import { type Answer, complete } from '../../objects/calls/answer.ts';
 import { type Call, callDeleteOptions, callForm, callSelection } from '../../objects/calls/call.ts';
@@ -32,7 +33,7 @@ export function* handleDeleteCollection(environment: RequestEnvironment, call: C
     resourceVersion: String(page.revision),
     ...(call.served.custom !== null && call.request.output === 'object' ? { continue: '' } : {}),
   };
-  return complete(200, renderedList(environment, form, items, metadata, call.warnings !== undefined));
+  return complete(200, yield* inSlices(renderedList(environment, form, items, metadata, call.warnings !== undefined)));
 }
 
 /** Deletes an object of the list. Ignores objects that were deleted in the meantime. */

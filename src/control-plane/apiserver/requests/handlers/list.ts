@@ -9,6 +9,7 @@ import type { ListOptions } from '../../../../kubernetes/api/request.ts';
 import { badRequest, expiredList, isExpired } from '../../../../kubernetes/api/status-errors.ts';
 import { listOptions } from '../../../../kubernetes/http/options.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
+import { inSlices } from '../../../../runtime/actor/sliced-work.ts';
 import { type KeyRange, prefixRange } from '../../../../store/mvcc/key-range.ts';
 import type { Revision } from '../../../../store/mvcc/key-value.ts';
 import { rangeQuery } from '../../../../store/mvcc/transaction.ts';
@@ -52,7 +53,7 @@ export function* handleList(environment: RequestEnvironment, call: Call): Flow<A
   const form = callForm(call, options.includeObject);
   const items = page.entries.map((entry) => entry.bytes);
   yield* prepareToShow(environment, form, items);
-  return complete(200, renderedList(environment, form, items, metadata, call.warnings !== undefined));
+  return complete(200, yield* inSlices(renderedList(environment, form, items, metadata, call.warnings !== undefined)));
 }
 
 /** Reads one page, at the revision of the options or of the continue token. */

@@ -1,19 +1,20 @@
 /**
  * Answers requests for discovery, OpenAPI, version and health. Documents are created on first use, and kept with their
- * ETag until the served resources change. The hashes of built-in groups are computed once.
+ * ETag until the served resources change.
  */
 
 import type { WallMs } from '../../../../base/brand.ts';
 import { utf8 } from '../../../../base/bytes.ts';
 import { RunningHash } from '../../../../base/hash.ts';
+import type { Sliced } from '../../../../base/slices.ts';
+import { sliceBytes } from '../../../../base/slices.ts';
 import { httpDate } from '../../../../base/time.ts';
-import { apiVersionOf, type GroupVersion, parseApiVersion } from '../../../../kubernetes/api/group-version.ts';
+import { parseApiVersion } from '../../../../kubernetes/api/group-version.ts';
 import type { JsonObject } from '../../../../kubernetes/api/json/json.ts';
 import { jsonText } from '../../../../kubernetes/api/json/json-text.ts';
+import { slicedJson } from '../../../../kubernetes/api/json/sliced-json.ts';
 import { methodNotServed, notServed } from '../../../../kubernetes/api/status-errors.ts';
 import { type DiscoveryForm, negotiateDiscovery } from '../../../../kubernetes/http/negotiation.ts';
-import { customDocument, customHash } from '../../../../kubernetes/kinds/customresource/openapi.ts';
-import type { CustomVersion } from '../../../../kubernetes/kinds/customresource/version.ts';
 import {
   type AggregatedVersion,
   aggregatedContentType,
@@ -23,13 +24,12 @@ import {
   groupListDocument,
   resourceListDocument,
 } from '../../../../kubernetes/kinds/discovery.ts';
-import { openapiDocument, openapiHashes, openapiIndex } from '../../../../kubernetes/kinds/openapi/openapi.ts';
-import { rootOf } from '../../../../kubernetes/kinds/openapi/openapi-operations.ts';
-import { openapiV2 } from '../../../../kubernetes/kinds/openapi/openapi-v2.ts';
 import { openapiV2Bytes } from '../../../../kubernetes/kinds/openapi/openapi-v2-protobuf.ts';
 import { openapiV3Bytes } from '../../../../kubernetes/kinds/openapi/openapi-v3-protobuf.ts';
 import type { KindRegistry } from '../../../../kubernetes/kinds/registry.ts';
 import type { ApiResponse, NonResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
+import type { Flow } from '../../../../runtime/actor/flow.ts';
+import { inSlices, SlicedWork } from '../../../../runtime/actor/sliced-work.ts';
 import {
   configurationPath,
   issuerConfiguration,
@@ -39,9 +39,10 @@ import {
 } from '../../access/tokens/issuer.ts';
 import { jsonContentType } from '../../objects/calls/answer.ts';
 import type { RequestEnvironment } from '../environment.ts';
-import { withAggregatedGroups, withDocuments, withGroups, withVersions } from '../extensions/merged-discovery.ts';
+import { withAggregatedGroups, withGroups, withVersions } from '../extensions/merged-discovery.ts';
 import { metricsPage } from '../metrics/metrics-page.ts';
 import { healthMetrics, healthOf, isHealthPath, plainText } from './health.ts';
+import { OpenapiDocuments } from './openapi-documents.ts';
 import { versionDocument } from './version.ts';
 
 const healthMetricsPath = '/metrics/slis';
@@ -64,6 +65,8 @@ const protobufTypes = {
 /** The formats of documents: JSON, two versions of aggregated discovery, and protobuf. */
 type DocumentForm = DiscoveryForm | 'protobuf';
 
+/** Hashing is much faster than the work for which a slice is measured. */
+const hashedBytes = 16 * sliceBytes;
 const yearMs = 365 * 24 * 3_600_000;
 
 interface Document {
@@ -74,30 +77,27 @@ interface Document {
 
 export class NonResourcePaths {
   readonly #environment: RequestEnvironment;
-  readonly #documents = new Map<string, Document>();
-  #builtInHashes: ReadonlyMap<string, string> | undefined;
-  #openapiHashes: ReadonlyMap<string, string> | undefined;
+  readonly #documents = new Map<string, SlicedWork<Document>>();
+  readonly #openapi: OpenapiDocuments;
   /** The epochs of the catalog and the extensions for which the documents were created. */
   #epoch = '';
 
   constructor(environment: RequestEnvironment) {
     this.#environment = environment;
+    this.#openapi = new OpenapiDocuments(environment);
   }
 
   /** Answers a request. Throws StatusError NotFound for an unknown path, and NotAcceptable for an unknown format. */
-  answer(request: NonResourceRequest): ApiResponse {
+  *answer(request: NonResourceRequest): Flow<ApiResponse> {
     const path = request.path === '/' ? '/' : request.path.replace(/\/+$/, '');
     const { verb = 'get' } = request;
-    if (verb !== 'get' && verb !== 'head') this.#refuseVerb(path);
+    if (verb !== 'get' && verb !== 'head') yield* this.#refuseVerb(path);
     if (isHealthPath(path)) return healthOf(this.#environment, path, request);
     if (path === '/metrics') return plainText(200, metricsPage(this.#environment));
     if (path === healthMetricsPath) return healthMetrics(this.#environment);
-    this.#forgetOld();
-    const form = formOf(path, request.accept);
-    const key = `${path} ${form}`;
-    const document = this.#documents.get(key) ?? this.#make(path, form);
-    this.#documents.set(key, document);
-    const headers = { ETag: document.etag, Vary: 'Accept', ...this.#cacheHeaders(path, request.parameters['hash']) };
+    const document = yield* this.#document(path, formOf(path, request.accept));
+    const cacheHeaders = yield* this.#cacheHeaders(path, request.parameters['hash']);
+    const headers = { ETag: document.etag, Vary: 'Accept', ...cacheHeaders };
     const isKnown = request.ifNoneMatch === document.etag;
     return {
       status: isKnown ? 304 : 200,
@@ -109,56 +109,50 @@ export class NonResourcePaths {
   }
 
   /** Lets clients cache a document permanently if they request it with its current hash. */
-  #cacheHeaders(path: string, hash: string | undefined): Readonly<Record<string, string>> {
-    if (hash === undefined || this.#hashes().get(path.replace(/^\/openapi\/v3\//, '')) !== hash) return {};
+  *#cacheHeaders(path: string, hash: string | undefined): Flow<Readonly<Record<string, string>>> {
+    if (hash === undefined || (yield* inSlices(this.#openapi.hashAt(path))) !== hash) return {};
     const expires = httpDate((this.#environment.stamp.wallMs + yearMs) as WallMs);
     return { 'Cache-Control': 'public, immutable', Expires: expires };
   }
 
-  #forgetOld(): void {
+  *#document(path: string, form: DocumentForm): Flow<Document> {
     const { catalog, extensions } = this.#environment;
     const epoch = `${catalog.epoch}/${extensions.epoch}`;
-    if (epoch === this.#epoch) return;
+    if (epoch !== this.#epoch) this.#documents.clear();
     this.#epoch = epoch;
-    this.#documents.clear();
-    this.#openapiHashes = undefined;
+    const key = `${path} ${form}`;
+    const work = this.#documents.get(key) ?? new SlicedWork(this.#make(path, form));
+    this.#documents.set(key, work);
+    try {
+      return yield* work.result();
+    } catch (error: unknown) {
+      // Clients can ask for any number of paths that do not exist.
+      this.#documents.delete(key);
+      throw error;
+    }
   }
 
-  #hashes(): ReadonlyMap<string, string> {
-    const { catalog, schemas, openapiDescriptions } = this.#environment;
-    this.#builtInHashes ??= openapiHashes(catalog.builtInRegistry, schemas, openapiDescriptions.texts);
-    this.#openapiHashes ??= new Map([...this.#builtInHashes, ...this.#customHashes()]);
-    return this.#openapiHashes;
-  }
-
-  #customHashes(): readonly (readonly [string, string])[] {
-    const groupVersions = new Map(this.#customVersions().map(({ info }) => [apiVersionOf(info), info]));
-    return [...groupVersions.values()].map((groupVersion) => [
-      rootOf(groupVersion).slice(1),
-      customHash(this.#customVersions(groupVersion)),
-    ]);
-  }
-
-  /** Returns the served versions of custom kinds: all of them, or those of one group and version. */
-  #customVersions(of?: GroupVersion): readonly CustomVersion[] {
-    const { catalog } = this.#environment;
-    const versions = [...catalog.customs()].flatMap(({ served }) =>
-      served.flatMap(({ custom }) => (custom === null ? [] : [custom.version])),
-    );
-    // Sort the versions, because all API servers must compute the same hash.
-    versions.sort((left, right) => (left.info.resource < right.info.resource ? -1 : 1));
-    return of === undefined ? versions : versions.filter(({ info }) => apiVersionOf(info) === apiVersionOf(of));
-  }
-
-  #make(path: string, form: DocumentForm): Document {
-    const isAggregated = form === 'v2' || form === 'v2beta1';
-    const tree = isAggregated ? this.#aggregated(path as '/api', form) : this.#tree(path);
-    if (tree === undefined) throw notServed();
-    const write = path === '/openapi/v2' ? openapiV2Bytes : openapiV3Bytes;
-    const bytes = form === 'protobuf' ? write(tree as JsonObject) : utf8(textOf(path, tree));
+  *#make(path: string, form: DocumentForm): Sliced<Document> {
+    const bytes = isOpenapi(path) ? yield* this.#openapiBytes(path, form) : this.#bytes(path, form);
     const hash = new RunningHash();
-    hash.addBytes(bytes);
+    for (let start = 0; start < bytes.length; start += hashedBytes) {
+      if (start > 0) yield sliceBytes;
+      hash.addBytes(bytes.subarray(start, start + hashedBytes));
+    }
     return { bytes, contentType: contentTypeOf(path, form), etag: `"${hash.digest()}"` };
+  }
+
+  *#openapiBytes(path: string, form: DocumentForm): Sliced<Uint8Array> {
+    const tree = yield* this.#openapi.tree(path);
+    if (tree === undefined) throw notServed();
+    if (form !== 'protobuf') return yield* slicedJson(tree, 3);
+    return path === '/openapi/v2' ? yield* openapiV2Bytes(tree) : openapiV3Bytes(tree);
+  }
+
+  #bytes(path: string, form: DocumentForm): Uint8Array {
+    const tree = form === 'v2' || form === 'v2beta1' ? this.#aggregated(path as '/api', form) : this.#tree(path);
+    if (tree === undefined) throw notServed();
+    return utf8(textOf(path, tree));
   }
 
   #aggregated(path: '/api' | '/apis', form: AggregatedVersion): JsonObject {
@@ -197,9 +191,6 @@ export class NonResourcePaths {
           '/version',
         ],
       };
-    if (path === '/openapi/v2') return this.#openapiV2();
-    if (path === '/openapi/v3') return this.#openapiIndex();
-    if (path.startsWith('/openapi/v3/')) return this.#openapi(path.split('/').slice(3));
     if (path === '/api') return coreVersionsDocument(registry, this.#environment.settings.address);
     if (path === '/apis') {
       const list = groupListDocument(registry);
@@ -214,44 +205,16 @@ export class NonResourcePaths {
     return groupVersion === undefined ? undefined : resourceListDocument(registry, groupVersion);
   }
 
-  #openapiIndex(): object {
-    const { extensions } = this.#environment;
-    return withDocuments(openapiIndex(this.#hashes()), extensions.known(), (extension) => {
-      const document = extensions.schemas.documentOf(extension);
-      if (document === undefined) return '';
-      const hash = new RunningHash();
-      hash.addText(JSON.stringify(document));
-      return hash.digest().toUpperCase();
-    });
-  }
-
-  #openapiV2(): object {
-    const documents = [...this.#hashes().keys()].map((path) => this.#openapi(path.split('/')));
-    const { registered, schemas } = this.#environment.extensions;
-    return schemas.mergedInto(openapiV2(documents as JsonObject[]), registered.all());
-  }
-
-  #openapi([root, first = '', second = '', ...rest]: readonly string[]): object | undefined {
-    if (rest.length > 0) return undefined;
-    const { schemas, openapiDescriptions, extensions } = this.#environment;
-    const builtIn = (groupVersion: GroupVersion): object | undefined =>
-      openapiDocument(this.#registry, schemas, groupVersion, openapiDescriptions.texts);
-    if (root === 'api' && second === '') return builtIn({ group: '', version: first });
-    if (root !== 'apis' || second === '') return undefined;
-    const groupVersion = { group: first, version: second };
-    const extension = extensions.registered.find(groupVersion);
-    if (extension !== undefined) return extensions.schemas.documentOf(extension);
-    const custom = this.#customVersions(groupVersion);
-    if (custom.length > 0) return customDocument(groupVersion, custom, schemas, openapiDescriptions.texts);
-    return builtIn(groupVersion);
-  }
-
   /** Refuses verbs other than get and head. Throws StatusError MethodNotAllowed, or NotFound for an unknown path. */
-  #refuseVerb(path: string): never {
+  *#refuseVerb(path: string): Flow<never> {
     const isPage = isHealthPath(path) || path === '/metrics' || path === healthMetricsPath;
-    if (isPage || this.#tree(path) !== undefined) throw methodNotServed();
-    throw notServed();
+    if (!isPage) yield* this.#document(path, formOf(path, 'application/json'));
+    throw methodNotServed();
   }
+}
+
+function isOpenapi(path: string): boolean {
+  return path.startsWith('/openapi/');
 }
 
 /** Returns the text of a document. Discovery documents end with a line break, as objects do. Other documents do not. */

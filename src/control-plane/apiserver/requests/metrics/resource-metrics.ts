@@ -11,6 +11,7 @@ import { notFound } from '../../../../kubernetes/api/status-errors.ts';
 import { getOptions, listOptions } from '../../../../kubernetes/http/options.ts';
 import type { Usage } from '../../../../kubernetes/protocol/kubelet.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
+import { inSlices } from '../../../../runtime/actor/sliced-work.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import { type Answer, complete } from '../../objects/calls/answer.ts';
 import { type Call, callForm, callSelection } from '../../objects/calls/call.ts';
@@ -43,7 +44,7 @@ export function* handleMetricsList(environment: RequestEnvironment, call: Call):
     if (metrics !== null) items.push(encode(metrics));
     return true;
   });
-  return complete(200, renderedList(environment, callForm(call, options.includeObject), items, {}));
+  return complete(200, yield* inSlices(renderedList(environment, callForm(call, options.includeObject), items, {})));
 }
 
 /** Returns the resource whose objects are measured: the one with the same name in the core group. */

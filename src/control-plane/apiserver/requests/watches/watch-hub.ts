@@ -143,10 +143,11 @@ export class WatchHub {
     return [{ type: 'end', stream, reason }];
   }
 
-  /** Ends the watches of custom resources whose definition has changed. */
-  endStale(): readonly Effect[] {
+  /** Ends the watches of a custom resource if its definition has changed. */
+  endStale(stored: StoredResource): readonly Effect[] {
     const effects: Effect[] = [];
-    for (const watcher of this.#watchers.values()) {
+    const index = this.#byResource.get(stored);
+    for (const watcher of [...(index?.values() ?? [])].flatMap((sharing) => [...sharing])) {
       const { info, custom } = watcher.plan.form.served;
       if (custom === null) continue;
       const now = this.#environment.catalog.served(info)?.custom;
@@ -154,6 +155,7 @@ export class WatchHub {
       const { effects: last } = watcher.flush();
       effects.push(...last, ...this.end(watcher.stream));
     }
+    if (index?.size === 0) this.#byResource.delete(stored);
     return effects;
   }
 

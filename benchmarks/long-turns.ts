@@ -1,0 +1,103 @@
+/**
+ * Measures how long the thread of a master does nothing else while it works on something large. A probe asks the store
+ * for its status all the time, and the figure is its longest wait. The sizes are ten times the usual ones.
+ */
+import { get } from 'node:https';
+import { Cluster } from '../actors/cluster/index.ts';
+import type { Figure } from './statistics.ts';
+
+const definitions = 200;
+const objects = 10_000;
+const rules = 1_000;
+const protobuf = 'application/com.github.proto-openapi.spec.v2@v1.0+protobuf';
+const table = 'application/json;as=Table;v=v1;g=meta.k8s.io';
+
+function fields(count: number, schema: (index: number) => object): object {
+  return Object.fromEntries(Array.from({ length: count }, (_, index) => [`field${index}`, schema(index)]));
+}
+
+function definition(group: string, properties: object): never {
+  const openAPIV3Schema = { type: 'object', properties: { spec: { type: 'object', properties } } };
+  const versions = [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema } }];
+  return {
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: { name: `things.${group}` },
+    spec: { group, scope: 'Namespaced', names: { plural: 'things', kind: 'Thing' }, versions },
+  } as never;
+}
+
+async function repeat(count: number, run: (index: number) => Promise<unknown>): Promise<void> {
+  for (let done = 0; done < count; done += 10) {
+    await Promise.all(Array.from({ length: 10 }, (_, index) => run(done + index)));
+  }
+}
+
+function read({ access }: Cluster, path: string, accept = 'application/json'): Promise<void> {
+  const headers = { accept, authorization: `Bearer ${access.token}` };
+  return new Promise((resolve, reject) => {
+    get(access.url + path, { ca: access.authority, headers }, (response) => {
+      if (response.statusCode !== 200) reject(new Error(`${path} answers ${response.statusCode}`));
+      response.on('end', resolve).resume();
+    }).on('error', reject);
+  });
+}
+
+/** A wait counts at most with the CPU time that the process had in it, so that other programs do not add to it. */
+async function longestWait(cluster: Cluster, name: string, work: () => Promise<unknown>): Promise<Figure> {
+  const state = { isWorking: true };
+  const done = work().finally(() => {
+    state.isWorking = false;
+  });
+  let longestMs = 0;
+  while (state.isWorking) {
+    const [startMs, before] = [performance.now(), process.cpuUsage()];
+    await cluster.storeStatuses();
+    const { user, system } = process.cpuUsage(before);
+    longestMs = Math.max(longestMs, Math.min(performance.now() - startMs, (user + system) / 1_000));
+    await cluster.sleep(2);
+  }
+  await done;
+  return { name, value: longestMs, unit: 'ms' };
+}
+
+export async function benchLongTurns(): Promise<Figure[]> {
+  const store = { historyMs: 3_600_000, snapshotEveryBytes: 2 ** 40, snapshotEveryEntries: 2 ** 40 };
+  await using cluster = await Cluster.start({
+    nodes: 0,
+    controllers: [],
+    scheduler: false,
+    threadsPerMaster: 1,
+    store,
+  });
+  const { api } = cluster;
+  const described = fields(400, () => ({ type: 'string', description: 'What this field is for. '.repeat(6) }));
+  const ruled = fields(rules, (index) => ({
+    type: 'integer',
+    'x-kubernetes-validations': [{ rule: `self >= 0 && self <= ${index} + 100` }],
+  }));
+  const payload = 'x'.repeat(1_000);
+  await repeat(definitions, (index) => api.create(definition(`g${index}.example.com`, described)));
+  await repeat(objects, async (index) => {
+    const metadata = { name: `object-${index}` };
+    await api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { payload } });
+    await api.create({ apiVersion: 'g0.example.com/v1', kind: 'Thing', metadata, spec: { field1: payload } });
+  });
+  const works: Readonly<Record<string, () => Promise<unknown>>> = {
+    [`OpenAPI v2 of ${definitions} CRDs`]: () => read(cluster, '/openapi/v2'),
+    'the same as protobuf': () => read(cluster, '/openapi/v2', protobuf),
+    'the index of OpenAPI v3': () => read(cluster, '/openapi/v3'),
+    [`a list of ${objects} ConfigMaps`]: () => read(cluster, '/api/v1/configmaps'),
+    'the same as a table': () => read(cluster, '/api/v1/configmaps', table),
+    [`a list of ${objects} custom objects`]: () => read(cluster, '/apis/g0.example.com/v1/things'),
+    [`a CRD with ${rules} rules, and its first object`]: async () => {
+      await api.create(definition('rules.example.com', ruled));
+      await api.create({ apiVersion: 'rules.example.com/v1', kind: 'Thing', metadata: { name: 'a' }, spec: {} });
+    },
+    'a compaction of the history': () => cluster.faults.run({ steps: [{ compact: 'history' }] }),
+    'a new master gets a snapshot': () => cluster.addMaster({ learner: true }),
+  };
+  const figures: Figure[] = [];
+  for (const [name, work] of Object.entries(works)) figures.push(await longestWait(cluster, name, work));
+  return figures;
+}
