@@ -7,7 +7,8 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type ApiAddress, generateLoad, hasLoadGenerator, type LoadResult } from './api-load.ts';
+import type { ApiAddress } from './api-client.ts';
+import { measureRequests, type Throughput } from './api-load.ts';
 import { startByCommand } from './command-cluster.ts';
 import { startKubeApiserver } from './kube-apiserver.ts';
 import { type Figure, median } from './statistics.ts';
@@ -25,42 +26,38 @@ export async function benchApiPeer(): Promise<Figure[]> {
     process.stdout.write('skipped: set KUBEBUILDER_ASSETS to a folder with etcd and kube-apiserver\n');
     return [];
   }
-  if (!hasLoadGenerator()) return [];
-  const peer = { start: (folder: string) => startKubeApiserver(assets, folder), results: [] as LoadResult[] };
+  const peer = { start: (folder: string) => startKubeApiserver(assets, folder), results: [] as Throughput[] };
   const ours = [1, 3].map((masters) => ({
     name: masters === 1 ? '1 master' : `${masters} masters`,
     start: (folder: string) => startByCommand(masters, 0, ['--data-dir', folder]),
-    results: [] as LoadResult[],
+    results: [] as Throughput[],
   }));
   for (let round = 0; round < rounds; round += 1) {
     for (const { start, results } of [peer, ...ours]) results.push(...(await measure(start)));
   }
   return ours.flatMap(({ name, results }) =>
     operations.flatMap((op) =>
-      connections.flatMap((count) => {
+      connections.map((count) => {
         const [own, real] = [rateOf(results, op, count), rateOf(peer.results, op, count)];
-        // The generator deletes what it has created, and may have no objects left for the last row.
-        if (Number.isNaN(own / real)) return [];
         const note = `${Math.round(own)}/s and ${Math.round(real)}/s`;
-        return [{ name: `${name}, ${op}, ${count} connections`, value: own / real, unit: 'of kube-apiserver', note }];
+        return { name: `${name}, ${op}, ${count} connections`, value: own / real, unit: 'of kube-apiserver', note };
       }),
     ),
   );
 }
 
-async function measure(start: Start): Promise<LoadResult[]> {
+async function measure(start: Start): Promise<Throughput[]> {
   const folder = await mkdtemp(join(tmpdir(), 'threemaster-peer-'));
   try {
     await using server = await start(folder);
-    return await generateLoad(server, ['api'], seconds);
+    return await measureRequests(server, { seconds, connections });
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
 }
 
-/** Returns the median of all rounds. Throws if a request has failed, because failures can be faster than answers. */
-function rateOf(results: readonly LoadResult[], operation: string, count: number): number {
-  const meant = results.filter(({ op, conc }) => op === operation && conc === count);
-  if (meant.some(({ errors = 0 }) => errors > 0)) throw new Error(`requests failed: ${JSON.stringify(meant)}`);
-  return median(meant.map(({ rps = 0 }) => rps));
+/** Returns the median of all rounds. */
+function rateOf(results: readonly Throughput[], operation: string, count: number): number {
+  const rows = results.filter((row) => row.operation === operation && row.connections === count);
+  return median(rows.map(({ perSecond }) => perSecond));
 }

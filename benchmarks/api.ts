@@ -1,7 +1,8 @@
 /** Measures the Kubernetes API over HTTPS: requests a second, and the delay of watches. `npm run bench -- api`. */
 import { Cluster } from '../actors/cluster/index.ts';
 import { EtcdServers, hasEtcd } from '../test/threads/etcd-servers.ts';
-import { type ApiAddress, generateLoad, hasLoadGenerator, type LoadResult } from './api-load.ts';
+import type { ApiAddress } from './api-client.ts';
+import { measureRequests, measureWatches } from './api-load.ts';
 import { startByCommand } from './command-cluster.ts';
 import type { Figure } from './statistics.ts';
 
@@ -37,25 +38,17 @@ export async function benchApiOfCommand(masters: number): Promise<Figure[]> {
 }
 
 async function measure(address: ApiAddress, masters: number): Promise<Figure[]> {
-  if (!hasLoadGenerator()) return [];
-  return (await generateLoad(address, ['api', 'watch'], seconds)).flatMap((line) => figuresOf(line, masters));
-}
-
-function figuresOf(line: LoadResult, masters: number): Figure[] {
-  const { op, conc = 0, rps, p50_ms: p50 = 0, p99_ms: p99 = 0, errors = 0 } = line;
-  if (op === undefined) return [];
   const size = `${masters} master${masters > 1 ? 's' : ''}`;
-  const failures = errors > 0 ? `, ${errors} errors` : '';
-  if (op.startsWith('watch')) {
-    const note = `${size}, median; p99 ${p99} ms${failures}`;
-    return [{ name: `${op}, ${line.watchers ?? 1} watchers, create to event`, value: p50, unit: 'ms', note }];
+  const figures: Figure[] = (await measureRequests(address, { seconds })).map((row) => ({
+    name: `${row.operation}, ${row.connections} connections`,
+    value: row.perSecond,
+    unit: '/s',
+    note: `${size}, p50 ${row.medianMs.toFixed(2)} p99 ${row.p99Ms.toFixed(2)} ms`,
+  }));
+  for (const watchers of [1, 20]) {
+    const { medianMs, p99Ms } = await measureWatches(address, watchers);
+    const note = `${size}, median; p99 ${p99Ms.toFixed(2)} ms`;
+    figures.push({ name: `watch, ${watchers} watchers, create to event`, value: medianMs, unit: 'ms', note });
   }
-  return [
-    {
-      name: `${op}, ${conc} connections`,
-      value: rps ?? 0,
-      unit: '/s',
-      note: `${size}, p50 ${p50} p99 ${p99} ms${failures}`,
-    },
-  ];
+  return figures;
 }

@@ -7,7 +7,7 @@ import { get } from 'node:https';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { freePort } from '../test/free-port.ts';
-import type { ApiAddress } from './api-load.ts';
+import type { ApiAddress } from './api-client.ts';
 
 const startMs = 60_000;
 const lookEveryMs = 100;

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
+import { filter, firstValueFrom } from 'rxjs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Cluster, type ClusterOptions } from '../../actors/cluster/index.ts';
 
@@ -91,13 +92,9 @@ test('messages reach an actor, what it throws begins it anew, and a stopped one 
   expect(await actor.ask('heard')).toBe('nothing');
   actor.tell('say', 'hello');
   expect(await actor.ask('heard')).toBe('hello');
-  const failures: string[] = [];
-  cluster.events$.subscribe((event) => {
-    if (event.type === 'actorFailed') failures.push(event.fault.error.message);
-  });
+  const failure = firstValueFrom(cluster.events$.pipe(filter(({ type }) => type === 'actorFailed')));
   actor.tell('say', 'fail');
-  await cluster.sleep(1_000);
-  expect(failures).toEqual(['as told']);
+  expect(await failure).toMatchObject({ fault: { error: { message: 'as told' } } });
   expect(await actor.ask('heard')).toBe('nothing');
   await actor.stop();
   await expect(actor.ask('heard', null, { timeoutMs: 100 })).rejects.toThrow('echo did not answer');

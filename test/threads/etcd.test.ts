@@ -262,14 +262,17 @@ describe('a gRPC client', () => {
   test('keeps a lease alive, whose key goes when it no longer does', async () => {
     const { id } = await client.call('Lease/LeaseGrant', [leaseGrantRequest, { ttlSeconds: 1 }], leaseGrantResponse);
     await put('c', 'leased', id);
-    const isThere = async (): Promise<string | undefined> => {
-      const { keyValues } = await client.call('KV/Range', [rangeRequest, { key: 'c' }], rangeResponse);
+    const isThere = async (key = 'c'): Promise<string | undefined> => {
+      const { keyValues } = await client.call('KV/Range', [rangeRequest, { key }], rangeResponse);
       return keyValues[0] && utf8Text(keyValues[0].value);
     };
     const stream = client.stream('Lease/LeaseKeepAlive', leaseRequest, leaseKeepAliveResponse);
     stream.on('data', () => {});
     const beats = setInterval(() => stream.write({ id }), 200);
-    await new Promise((resolve) => setTimeout(resolve, 2_500));
+    // A younger and longer lease that nobody keeps alive shows when the first one would have ended.
+    const other = await client.call('Lease/LeaseGrant', [leaseGrantRequest, { ttlSeconds: 2 }], leaseGrantResponse);
+    await put('c-other', 'leased', other.id);
+    await expect.poll(() => isThere('c-other')).toBe(undefined);
     expect(await isThere()).toBe('leased');
     clearInterval(beats);
     stream.end();

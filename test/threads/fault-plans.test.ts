@@ -62,12 +62,11 @@ test('a leader whose threads run only for a part of the time still leads, and re
   const steps = [{ slow: 'leader', run: '10ms', of: '200ms', for: '4s' }] as const;
   const { name } = await cluster.leader();
   const running = cluster.faults.run({ steps });
-  await cluster.sleep(2_000);
-  const { leader, masters } = await cluster.status();
-  expect(leader).toBe(name);
+  const waitMs = async () => (await cluster.status()).masters.find((master) => master.name === name)?.waitMs;
   // With an etcd, masters have too few timers to show it.
-  if (noDisk === null) expect(masters.find((master) => master.name === name)?.waitMs).toBeGreaterThan(20);
+  if (noDisk === null) await expect.poll(waitMs).toBeGreaterThan(20);
   expect((await running).faults).toMatchObject([{ targets: [name], prevented: null }]);
+  expect((await cluster.status()).leader).toBe(name);
   await cluster.ready();
 });
 
@@ -75,8 +74,12 @@ test('a program that is paused for longer than its lease cannot write under its 
   await using cluster = await Cluster.start({ masters: 3, nodes: 0 });
   const lock = await cluster.acquireLock('printer', { ttlSeconds: 1 });
   await lock.put('user', 'ann');
-  const running = cluster.faults.run({ steps: [{ pause: 'program', for: '4s' }] });
-  await cluster.sleep(100);
+  let hasBegun = false;
+  const running = cluster.faults.run(
+    { steps: [{ pause: 'program', for: '4s' }] },
+    { onFault: () => (hasBegun = true) },
+  );
+  await expect.poll(() => hasBegun).toBe(true);
   await expect(lock.put('user', 'ann, late')).rejects.toMatchObject({ code: 'lockLost' });
   expect((await running).faults).toMatchObject([{ targets: ['program'], prevented: null }]);
 });
