@@ -4,7 +4,7 @@ import { isBranch, type Request, type Response, type Tree } from './request.ts';
 
 export interface Difference {
   readonly request: Request;
-  /** `code`, `contentType`, `warning`, `cause`, or a path in the body such as `.spec.ports[0].name`. */
+  /** `code`, `contentType`, `warning`, `cause`, `events`, `isChanged`, or a path in the body such as `.spec.ports[0].name`. */
   readonly place: string;
   /** Undefined if this server has nothing there. */
   readonly real: Tree;
@@ -21,14 +21,16 @@ const chosenByServer: readonly (readonly [RegExp, string])[] = [
   [/(generated-|x{58}(?!x{5}))[a-z\d]{5}/g, '$1<suffix>'],
   [/(ResourceVersion in [a-z ]+[:(] ?|ResourceVersion: |current: )\d+/g, '$1<revision>'],
   [/"(resourceVersion|continue|token)":"[^"]+"/g, '"$1":"<$1>"'],
-  [/"(\d+m)?\d+[sm]( \(x\d+ over [^)]*\))?"/g, '"<age>"'],
 ];
+
+const age = /^(\d+m)?\d+[sm]( \(x\d+ over [^)]*\))?$/;
 
 /** Returns the response with placeholders for the values that its server has chosen. */
 export function normalized(response: Response): Response {
-  const text = JSON.stringify(response, (_name, value) =>
-    typeof value === 'number' && /^(?!3000\d)3[0-2]\d{3}$/.test(String(value)) ? '<node port>' : value,
-  );
+  const text = JSON.stringify(response, (name, value) => {
+    if (name === 'cells' && Array.isArray(value)) return value.map((cell) => (age.test(cell) ? '<age>' : cell));
+    return typeof value === 'number' && /^(?!3000\d)3[0-2]\d{3}$/.test(String(value)) ? '<node port>' : value;
+  });
   return JSON.parse(chosenByServer.reduce((result, [pattern, name]) => result.replace(pattern, name), text));
 }
 
@@ -84,14 +86,27 @@ export function differences(request: Request, real: Response, ours: Response): D
     return found;
   }
   if (real.contentType !== ours.contentType) add('contentType', real.contentType, ours.contentType);
+  if (real.isChanged !== ours.isChanged) add('isChanged', real.isChanged, ours.isChanged);
   compareSets('warning', real.warnings, ours.warnings);
-  compareTrees('', withoutCauses(real), withoutCauses(ours));
+  if (request.isLast !== undefined && real.code === 200) {
+    const [realTypes, ourTypes] = [real, ours].map(({ body }) => body.map(({ type }: Tree) => type).join(' '));
+    if (realTypes !== ourTypes) add('events', realTypes, ourTypes);
+    else {
+      const event = (response: Response, index: number): Response => ({
+        ...response,
+        warnings: [],
+        body: response.body[index].object,
+      });
+      const watched = { ...request, isLast: undefined };
+      for (const index of real.body.keys()) found.push(...differences(watched, event(real, index), event(ours, index)));
+    }
+  } else compareTrees('', withoutCauses(real), withoutCauses(ours));
   return found;
 }
 
 /** Returns a text that is equal for differences that probably have the same reason. */
 export function signature({ request, place, real, ours }: Difference): string {
-  if (place.includes('.cells[')) return `${request.path} ${place}`;
+  if (place.includes('.cells[') || place === 'events' || place === 'isChanged') return `${request.path} ${place}`;
   const isText = place === 'cause' || place === 'warning' || place === 'code' || place === '.message';
   const values = [real, ours].map((value) =>
     isText || value === undefined ? String(value).replace(/^299 - "(.*)"$/, '$1') : typeof value,

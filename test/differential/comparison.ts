@@ -2,9 +2,10 @@
 
 import { type Difference, differences, normalized, signature } from './compare.ts';
 import { listedDifferences } from './listed.ts';
-import type { Exchange } from './request.ts';
-import { type Case, isBranch, type Response, type Tree } from './request.ts';
+import { type Case, type Exchange, isBranch, type Request, type Response, type Tree } from './request.ts';
 import { Server } from './server.ts';
+import { Session } from './session.ts';
+import { lastState } from './symptoms.ts';
 
 /** The release of the real programs. */
 const peerVersion = '1.34';
@@ -12,6 +13,10 @@ const peerVersion = '1.34';
 export interface Finding {
   /** The case up to the request that shows the difference. */
   readonly requests: Case;
+  /** The same without the earlier requests that have changed nothing. */
+  readonly effective: Case;
+  /** The object of the last request, as an earlier response has shown it. */
+  readonly before: Tree;
   readonly difference: Difference;
 }
 
@@ -44,24 +49,26 @@ export class Comparison implements AsyncDisposable {
   async run(requests: Case): Promise<Finding[]> {
     const findings: Finding[] = [];
     const earlier: Exchange[] = [];
+    const sessions = [new Session(this.real), new Session(this.ours)];
     for (const [index, request] of requests.entries()) {
-      const responses = await Promise.all([this.real.send(request), this.ours.send(request)]);
+      const responses = await Promise.all(sessions.map((session) => session.send(request)));
       const [real, ours] = responses.map((response) => rewritten(normalized(response))) as [Response, Response];
       for (const { adjust } of listedDifferences) adjust?.(real, ours, request);
       const found = differences(request, real, ours);
       this.compared += 1;
       for (const difference of found) {
-        if (!this.#isExcused(difference, earlier))
-          findings.push({ requests: requests.slice(0, index + 1), difference });
+        if (this.#isExcused(difference, earlier)) continue;
+        const effective = [...earlier.filter(hasEffect).map((exchange) => exchange.request), request];
+        const before = lastState(request, earlier);
+        findings.push({ requests: requests.slice(0, index + 1), effective, before, difference });
       }
       if (request.isNeeded === true && real.code >= 300) break;
       if (listedDifferences.some(({ endsCase }) => endsCase?.({ request, ours }, earlier) === true)) break;
       earlier.push({ request, ours });
-      const hasWritten =
-        request.method !== 'GET' && request.query?.dryRun !== 'All' && Math.min(real.code, ours.code) < 300;
+      const hasWritten = isWrite(request) && Math.min(real.code, ours.code) < 300;
       if (hasWritten && found.some(({ place }) => place !== 'warning')) break;
     }
-    await Promise.all([this.real.clear(), this.ours.clear()]);
+    await Promise.all(sessions.map((session) => session.clear()));
     return findings;
   }
 
@@ -82,6 +89,14 @@ export class Comparison implements AsyncDisposable {
     if (listed !== undefined) this.excused.set(listed.title, (this.excused.get(listed.title) ?? 0) + 1);
     return listed !== undefined;
   }
+}
+
+function isWrite({ method, query }: Request): boolean {
+  return method !== 'GET' && query?.dryRun !== 'All';
+}
+
+function hasEffect({ request, ours }: Exchange): boolean {
+  return request.until !== undefined || (isWrite(request) && ours.code < 300);
 }
 
 const rewrites = listedDifferences.flatMap((listed) => listed.rewrites ?? []);

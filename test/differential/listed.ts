@@ -3,20 +3,21 @@
  * which a test checks. Whatever is not listed here fails the comparison.
  */
 
+import { isInitialEnd } from './built-in/watches.ts';
 import type { Difference } from './compare.ts';
 import type { Exchange, Tree } from './request.ts';
-import { noAnswer, patchTypes, type Request, type Response } from './request.ts';
+import { edited, isBranch, noAnswer, patchTypes, type Request, type Response } from './request.ts';
 import {
   dropNulls,
-  hasEmptyListInItem,
   isAboutAppliedNull,
+  isAboutEmptyInItem,
   isAboutOptionalOld,
   isCustom,
   isOwnerOfNull,
   isPatch,
   lastState,
   sentText,
-  sortConflicts,
+  sortRandomLists,
 } from './symptoms.ts';
 
 interface ListedDifference {
@@ -41,8 +42,18 @@ export const listedDifferences: readonly ListedDifference[] = [
   {
     title: 'Faults of kube-apiserver',
     reason:
-      'It can lose the resourceVersion of a precondition in a second deletion. It answers 500 for a repeated node port and for a Service without a name, loses node ports until it repairs them, and gives IPAddresses a cell without a column. A write to the status creates a Service or a ValidatingAdmissionPolicy that does not exist.',
-    matches: ({ request, place, real, responses }) =>
+      'It can lose the resourceVersion of a precondition in a second deletion. It answers 500 for a repeated node port and for a Service without a name, loses node ports until it repairs them, and gives IPAddresses a cell without a column. A write to the status creates a Service or a ValidatingAdmissionPolicy that does not exist. It warns about the former template of a ReplicationController, gives bookmarks zero values from its internal types, and checks the options of a path with `/watch/` as those of a list.',
+    matches: ({ request, place, real, ours, responses }) =>
+      (place === 'warning' &&
+        /\/replicationcontrollers\/\w+$/.test(request.path) &&
+        responses.real.code === 200 &&
+        String(real ?? ours).startsWith('299 - "spec.template.')) ||
+      (request.query?.['allowWatchBookmarks'] === 'true' &&
+        isInitialEnd({ object: responses.real.body }) &&
+        ours === undefined &&
+        /^(0|\[\]|\{\}|false|)$/.test(isBranch(real) ? JSON.stringify(real) : real)) ||
+      (request.path.includes('/watch/') &&
+        /"(sendInitialEvents|resourceVersionMatch)"/.test(JSON.stringify(request.query))) ||
       String(responses.real.body?.message).startsWith('duplicate nodePort') ||
       (request.method === 'DELETE' && /StorageError.*ResourceVersion in precondition: ,/.test(real)) ||
       (/serviceIP: range is full/.test(responses.real.body?.message) &&
@@ -56,14 +67,6 @@ export const listedDifferences: readonly ListedDifference[] = [
     reason: 'It is dropped. Kubernetes stores `internalTrafficPolicy`, and hides it in most answers.',
     matches: ({ request, place }, earlier) =>
       place.endsWith('internalTrafficPolicy') && lastState(request, earlier)?.spec?.type === 'ExternalName',
-  },
-  {
-    title: 'Reads at a recent resourceVersion',
-    reason:
-      'They are answered at once. The cache of Kubernetes can stay behind while a resource has no changes, and answers 504.',
-    matches: ({ request, real }) =>
-      request.query?.resourceVersion === '$resourceVersion' &&
-      String(real).startsWith('504 Timeout: Too large resource'),
   },
   {
     title: 'Resizing a container with claims',
@@ -108,10 +111,11 @@ export const listedDifferences: readonly ListedDifference[] = [
   {
     title: 'Errors of dynamic resource allocation',
     reason:
-      'They are those of 1.36, which rewrote many of them and stops after the first of several related errors. Version 1.34 also keeps some fields whose gates are off, and counts a generation for others.',
+      'They are those of 1.36, which rewrote many of them and stops after the first of several related errors. Version 1.34 also keeps some fields whose gates are off, and acts on others before it drops them.',
     matches: ({ request, place, responses: { real, ours } }) =>
       request.path.startsWith('/apis/resource.k8s.io/') &&
       ((place === 'cause' && real.code === ours.code) ||
+        (/\.status\.devices|f:status\.f:devices/.test(place) && sentText(request).includes('"shareID"')) ||
         (place === '.metadata.generation' &&
           /sharedCounters|onsumesCounters|taints|bind[si]|perDevice|allowMultiple|requestPolicy|allNodes|nodeSelector/.test(
             sentText(request),
@@ -210,7 +214,14 @@ export const listedDifferences: readonly ListedDifference[] = [
       const fields = [real, ours].map(({ body }) => malformed.exec(body?.message)?.[0]);
       if (!fields.includes(undefined) && fields[0] !== fields[1]) return true;
       const options = Object.values({ ...query, ...headers }).filter((value) => value !== 'app');
-      return method === 'GET' && options.length > 1 && [real, ours].every(({ code }) => [400, 406, 422].includes(code));
+      return (
+        method === 'GET' &&
+        options.length > 1 &&
+        [real, ours].every(
+          ({ code }) =>
+            [400, 406, 422].includes(code) || (code === 500 && /^(x|-1)$/.test(query['resourceVersion'] ?? '')),
+        )
+      );
     },
   },
   {
@@ -267,11 +278,11 @@ export const listedDifferences: readonly ListedDifference[] = [
   {
     title: 'Metadata that only the server sets',
     reason:
-      'They are always dropped. Kubernetes repeats `selfLink` in the answer to a dry run, and lets an apply create an object that is being deleted.',
+      'They are always dropped. Kubernetes repeats `selfLink` in the answer to a dry run, and lets an apply or an update create an object that is being deleted.',
     matches: ({ request, place, ours, responses }) =>
       ours === undefined &&
       (place === '.metadata.selfLink' ||
-        (request.method === 'PATCH' && responses.real.code === 201 && place.startsWith('.metadata.deletion'))),
+        (request.method !== 'POST' && responses.real.code === 201 && place.startsWith('.metadata.deletion'))),
   },
   {
     title: 'The QoS class of a new pod',
@@ -280,16 +291,14 @@ export const listedDifferences: readonly ListedDifference[] = [
       place === '.status.qosClass' && responses.real.code === 201 && sentText(request).includes(`"qosClass":"${real}"`),
   },
   {
-    title: 'The order of rules in a review',
-    reason: 'In Kubernetes it depends on the order of a hash map. So does the binding that a review names.',
+    title: 'Random orders',
+    reason:
+      'In Kubernetes, hash maps decide the order of conflicts, of the rules in a review and of the finalizers of a deleted namespace, and the binding that a review names.',
     matches: ({ place, real, ours }) =>
       place === '.status.reason' && [real, ours].every((text) => String(text).startsWith('RBAC: allowed')),
     adjust(real, ours) {
-      for (const { body } of [real, ours]) {
-        if (body?.kind !== 'SelfSubjectRulesReview') continue;
-        for (const list of ['resourceRules', 'nonResourceRules'])
-          body.status[list] = body.status[list].map((rule: Tree) => JSON.stringify(rule)).sort();
-      }
+      sortRandomLists(real);
+      sortRandomLists(ours);
     },
   },
   {
@@ -309,7 +318,8 @@ export const listedDifferences: readonly ListedDifference[] = [
     title: 'Tables and metadata',
     reason:
       'Columns have short descriptions. Both forms are in meta.k8s.io/v1, and either name of the metadata form works.',
-    matches: ({ place, real, responses }) =>
+    matches: ({ request, place, real, responses }) =>
+      (place === 'events' && real === '' && request.headers?.['Accept']?.includes('MetadataList') === true) ||
       /^(\.object)?\.columnDefinitions\[\d+\]\.description$/.test(place) ||
       real === 'meta.k8s.io/v1beta1' ||
       String(responses.real.body?.message).startsWith('you requested PartialObjectMetadata'),
@@ -322,12 +332,14 @@ export const listedDifferences: readonly ListedDifference[] = [
       /^webhooks\[\d+\]\.clientConfig\.service\.name(space)?: Required/.test(String(real ?? ours)),
   },
   {
-    title: 'Empty lists',
+    title: 'Empty lists and maps',
     reason:
-      'They count as absent. Kubernetes does not store them either, but may count a new generation or owner for one, and refuses one as the claims of a whole pod, and as the enum of a whole schema.',
+      'They count as absent. Kubernetes does not store them either, but may count a new generation or owner for one, and refuses one in a few places.',
     matches: ({ request, place, real, ours }) =>
       (place === '.metadata.generation' && real === ours + 1 && request.path.includes('/admissionregistration.')) ||
-      (request.method !== 'POST' && place.includes('.managedFields') && hasEmptyListInItem(request)) ||
+      (request.method !== 'POST' && isAboutEmptyInItem({ request, place })) ||
+      (/^parameters: Forbidden/.test(real) &&
+        JSON.stringify(edited(request.body, request.edits)?.parameters) === '{}') ||
       (/resources\.claims: Forbidden/.test(real) && sentText(request).includes('"claims":[]')) ||
       (/fields are allowed at the root/.test(real) && sentText(request).includes('"enum":[]')),
   },
@@ -337,7 +349,7 @@ export const listedDifferences: readonly ListedDifference[] = [
       'Each server writes the condition Available in the background, at its own moment, and here without a manager. FlowSchemas have no effect, and never get the condition Dangling.',
     matches: ({ request, place, responses: { real, ours } }) =>
       /\/(apiservices|flowschemas)\b/.test(request.path) &&
-      ((/\.status\b|\.managedFields|\.cells\[(2|5)\]|^\.message/.test(place) &&
+      ((/\.status\b|\.managedFields|\.cells\[(2|5)\]|^\.message|^(events|isChanged)$/.test(place) &&
         !(place === '.message' && real.code !== 409)) ||
         [real, ours].some(({ body }) =>
           /(has|might have) been modified|merge key: type|conflicts? with "(kube-apiserver|api-priority)/.test(
@@ -357,9 +369,10 @@ export const listedDifferences: readonly ListedDifference[] = [
     title: 'Checks that only Kubernetes makes',
     reason:
       'A fieldRef in the status of a policy is not parsed, every kind can be selected by metadata.namespace, and ReplicaSets by status.replicas.',
-    matches: ({ request, real }) =>
-      /fieldRef: .*JSONPath|^400 field label not supported.*: metadata\.namespace/.test(String(real)) ||
-      (request.path.endsWith('/replicasets') && String(real).startsWith('400 "status.replicas" is not')),
+    matches: ({ request, real, responses }) =>
+      /fieldRef: .*JSONPath/.test(String(real)) ||
+      /^field label not supported.*: metadata\.namespace/.test(responses.real.body?.message) ||
+      (request.path.endsWith('/replicasets') && /^"status.replicas" is not/.test(responses.real.body?.message)),
   },
   {
     title: 'Keys in storage errors',
@@ -390,14 +403,6 @@ export const listedDifferences: readonly ListedDifference[] = [
     matches: isAboutOptionalOld,
   },
   {
-    title: 'The order of conflicts',
-    reason: 'Managers are sorted. In Kubernetes, their order depends on a hash map.',
-    adjust(real, ours) {
-      sortConflicts(real);
-      sortConflicts(ours);
-    },
-  },
-  {
     title: 'Errors of the CEL compiler',
     reason:
       'Only the first error of an expression is reported, and syntax errors and object types have other words. A missing overload is not named.',
@@ -411,7 +416,18 @@ export const listedDifferences: readonly ListedDifference[] = [
   },
   {
     title: 'Unknown fields',
-    reason: 'Kubernetes drops them without a warning below items and additionalProperties of a schema.',
+    reason:
+      'They are named in the order of the client. Kubernetes drops them without a warning below items and additionalProperties of a schema.',
+    adjust(real, ours, request) {
+      const sorted = (text: string): string =>
+        text
+          .split(/, (?=unknown field)|: (?=unknown field)/)
+          .sort()
+          .join(', ');
+      for (const { body } of isPatch(request, 'json') ? [real, ours] : []) {
+        for (const cause of body?.details?.causes ?? []) cause.message &&= sorted(cause.message);
+      }
+    },
     matches: ({ place, ours }) => place === 'warning' && /openAPIV3Schema.*\.(items|additionalProperties)\./.test(ours),
   },
   {

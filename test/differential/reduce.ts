@@ -22,8 +22,12 @@ export async function reduce(start: Case, shows: (smaller: Case) => Promise<bool
 function smallerCases(requests: Case): Case[] {
   const first = requests.findLastIndex(({ until }) => until !== undefined) + 1;
   const places = [...requests.keys()].slice(first);
+  const withoutRuns = (length: number): Case[] =>
+    places
+      .filter((index) => (index - first) % length === 0 && index + length < requests.length)
+      .map((index) => requests.toSpliced(index, length));
   return [
-    ...places.slice(0, -1).map((index) => requests.toSpliced(index, 1)),
+    ...[16, 4, 1].flatMap(withoutRuns),
     ...places.flatMap((index) =>
       smallerRequests(requests[index] as Request).map((smaller) => requests.with(index, smaller)),
     ),
@@ -35,7 +39,9 @@ function smallerRequests(request: Request): Request[] {
   const without = (fields: object, name: string) => edited(fields, [{ path: [name] }]);
   return [
     ...edits.map((_, index) => ({ ...request, edits: edits.toSpliced(index, 1) })),
-    ...Object.keys(query).map((name) => ({ ...request, query: without(query, name) })),
+    ...Object.keys(query)
+      .filter((name) => name !== 'timeoutSeconds')
+      .map((name) => ({ ...request, query: without(query, name) })),
     ...Object.keys(headers).map((name) => ({ ...request, headers: without(headers, name) })),
     ...allPaths(body).map((path) => ({ ...request, body: edited(body, [{ path }]) })),
     ...edits.flatMap((edit, index) =>

@@ -16,7 +16,10 @@ export interface Request {
   readonly path: string;
   readonly query?: Readonly<Record<string, string>>;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Sent as JSON. `$uid`, `$resourceVersion` and `$continue` stand for the last values that the server answered. */
+  /**
+   * Sent as JSON. Here and in the query, `$uid`, `$resourceVersion` and `$continue` stand for the last values that the
+   * server answered, and `$firstVersion` for the resourceVersion of the first object that the case created.
+   */
   readonly body?: Tree;
   /** A path. The body is what a GET of it answers, as in a client that reads, changes and writes. */
   readonly bodyFrom?: string;
@@ -24,6 +27,8 @@ export interface Request {
   readonly edits?: readonly Edit[];
   /** Repeats the request until this holds for the response, for work that a server does in the background. */
   readonly until?: (response: Response) => boolean;
+  /** For a watch: returns whether an event is the last one to wait for. */
+  readonly isLast?: ((event: Tree) => boolean) | undefined;
   /** The case ends if this request fails. */
   readonly isNeeded?: boolean;
 }
@@ -32,8 +37,10 @@ export interface Response {
   readonly code: number;
   readonly contentType: string;
   readonly warnings: readonly string[];
-  /** JSON or YAML as a tree, the first event of a watch, or else the text. */
+  /** JSON or YAML as a tree, the list of the events of a watch, or else the text. */
   readonly body: Tree;
+  /** For an update or a patch: whether the object has another resourceVersion than in the last response. */
+  readonly isChanged?: boolean;
 }
 
 /** Requests that belong together. The objects that they create are removed afterwards. */

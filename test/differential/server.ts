@@ -3,23 +3,31 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
 import { Agent, request as requestHttps } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { text as readText } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parse as parseYaml } from 'yaml';
 import { freePort } from '../free-port.ts';
-import { edited, namespace, noAnswer, patchTypes, type Request, type Response, type Tree } from './request.ts';
+import { isInitialEnd } from './built-in/watches.ts';
+import { namespace, noAnswer, type Request, type Response, type Tree } from './request.ts';
 
 export const adminToken = 'admin-token';
 const startTimeoutMs = 120_000;
-const untilTimeoutMs = 10_000;
 const requestTimeoutMs = 60_000;
+
+/** One request at a time needs one thread. Go's idle threads and its collector took half of the real server's time. */
+const goRuntime = { GOMAXPROCS: '1', GOGC: '800' };
 
 const defaultFlags = [
   // Only a label: without an address, the real server does not start on a machine that has only loopback.
   '--advertise-address=192.0.2.1',
   '--endpoint-reconciler-type=none',
+  // The cache needs a newer etcd than conda-forge has for watches with initial events, and it makes reads lag.
+  '--watch-cache=false',
   '--allow-privileged=true',
   '--authorization-mode=RBAC',
   '--bind-address=127.0.0.1',
@@ -34,9 +42,6 @@ export class Server implements AsyncDisposable {
   readonly #agent = new Agent({ keepAlive: true, rejectUnauthorized: false });
   readonly #programs: ChildProcess[] = [];
   readonly #variables: NodeJS.ProcessEnv;
-  readonly #latest = new Map<string, string>();
-  /** The paths of the objects that were created since the last `clear`. */
-  readonly #created = new Set<string>();
 
   /** Starts the programs of `assets`, or Threemaster's. Later flags replace earlier ones. */
   static async start(assets: string | null, flags: readonly string[], variables = {}): Promise<Server> {
@@ -52,7 +57,7 @@ export class Server implements AsyncDisposable {
 
   private constructor(variables: NodeJS.ProcessEnv) {
     const own = { THREEMASTER_HOME: join(this.folder, 'home'), THREEMASTER_STANDBY: 'off' };
-    this.#variables = { ...process.env, ...own, ...variables };
+    this.#variables = { ...process.env, ...goRuntime, ...own, ...variables };
   }
 
   /** Runs a program until the server is disposed. Its errors go to NAME.log in the folder. */
@@ -61,28 +66,6 @@ export class Server implements AsyncDisposable {
     const program = spawn(join(assets, name), flags, { env: this.#variables, stdio: ['ignore', 'ignore', log] });
     this.#programs.unshift(program);
     return program;
-  }
-
-  async send(request: Request): Promise<Response> {
-    const read = request.bodyFrom === undefined ? undefined : await this.#get(request.bodyFrom);
-    if (read !== undefined && read.code !== 200) return read;
-    const body = edited(read?.body ?? request.body, request.edits);
-    const endMs = performance.now() + untilTimeoutMs;
-    let response = await this.#exchange(request, body);
-    while (request.until?.(response) === false && performance.now() < endMs) {
-      await delay(10);
-      response = await this.#exchange(request, body);
-    }
-    this.#remember(request, response);
-    return response;
-  }
-
-  /** Removes the objects that requests have created, the newest first. */
-  async clear(): Promise<void> {
-    let isStuck = false;
-    for (const path of [...this.#created].reverse()) isStuck = await this.#remove(path, isStuck);
-    this.#created.clear();
-    this.#latest.clear();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -100,8 +83,8 @@ export class Server implements AsyncDisposable {
     const file = (name: string): string => join(this.folder, name);
     const options = { env: this.#variables, encoding: 'utf8' } as const;
     const assets = given ?? execFileSync(process.execPath, ['dist/command.js', 'envtest'], options).trim();
-    const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
-    writeFileSync(file('key'), privateKey.export({ type: 'pkcs1', format: 'pem' }));
+    const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+    writeFileSync(file('key'), privateKey.export({ type: 'sec1', format: 'pem' }));
     writeFileSync(file('tokens'), `${adminToken},admin,1,system:masters\n`);
     const etcdUrl = `http://127.0.0.1:${await freePort()}`;
     const etcd = this.run(assets, 'etcd', [
@@ -114,7 +97,7 @@ export class Server implements AsyncDisposable {
     await this.#started('etcd', etcd, async () => (await fetch(`${etcdUrl}/health`)).ok);
     this.port = await freePort();
     const byName = new Map([...defaultFlags, ...flags].map((flag) => [flag.split('=')[0], flag]));
-    if (given === null) byName.delete('--endpoint-reconciler-type');
+    if (given === null) for (const name of ['--endpoint-reconciler-type', '--watch-cache']) byName.delete(name);
     const server = this.run(assets, 'kube-apiserver', [
       ...byName.values(),
       `--etcd-servers=${etcdUrl}`,
@@ -124,11 +107,16 @@ export class Server implements AsyncDisposable {
       `--service-account-key-file=${file('key')}`,
       `--service-account-signing-key-file=${file('key')}`,
     ]);
-    await this.#started('kube-apiserver', server, async () => (await this.#get('/readyz')).code === 200);
-    const made = await this.#exchange(
-      { method: 'POST', path: '/api/v1/namespaces' },
-      { metadata: { name: namespace } },
+    await this.#started(
+      'kube-apiserver',
+      server,
+      async () => (await this.send({ method: 'GET', path: '/readyz' })).code === 200,
     );
+    const made = await this.send({
+      method: 'POST',
+      path: '/api/v1/namespaces',
+      body: { metadata: { name: namespace } },
+    });
     if (made.code !== 201) throw new Error(`the namespace was refused: ${JSON.stringify(made.body)}`);
   }
 
@@ -145,54 +133,17 @@ export class Server implements AsyncDisposable {
     return readFileSync(join(this.folder, `${name}.log`), 'utf8').slice(-1_000);
   }
 
-  #remember({ method, path, query }: Request, { code, body }: Response): void {
-    for (const name of ['uid', 'resourceVersion', 'continue']) {
-      if (typeof body?.metadata?.[name] === 'string') this.#latest.set(name, body.metadata[name]);
-    }
-    if (code !== 201 || query?.dryRun === 'All' || body?.metadata?.resourceVersion === undefined) return;
-    this.#created.add(
-      method === 'POST' ? `${path}/${encodeURIComponent(body.metadata.name)}` : path.replace(/\/status$/, ''),
-    );
-  }
-
-  /** Returns whether an object stays, because rules refuse the removal of its finalizers. So does its definition. */
-  async #remove(path: string, isStuck: boolean): Promise<boolean> {
-    const options = { gracePeriodSeconds: 0, propagationPolicy: 'Background' };
-    const { code, body } = await this.#exchange({ method: 'DELETE', path }, options);
-    if (code === 404 || body?.status === 'Success') return isStuck;
-    // The finalizer of a CRD stays, so that the server removes its objects.
-    const finalizers = body?.metadata?.finalizers?.filter((name: string) => name.startsWith('customresourcecleanup.'));
-    const patch = { method: 'PATCH', path, headers: { 'Content-Type': patchTypes.merge } } as const;
-    const patched = await this.#exchange(patch, { metadata: { finalizers: finalizers ?? null } });
-    if (patched.code === 422 || (isStuck && body?.kind === 'CustomResourceDefinition')) return true;
-    if (body?.kind === 'Namespace') {
-      await this.#exchange({ method: 'PUT', path: `${path}/finalize` }, { metadata: { name: body.metadata.name } });
-    }
-    await this.#exchange({ method: 'DELETE', path }, options);
-    await this.send({ method: 'GET', path, until: (response) => response.code === 404 });
-    return isStuck;
-  }
-
-  #get(path: string): Promise<Response> {
-    return this.#exchange({ method: 'GET', path }, undefined);
-  }
-
-  #filled(text: string): string {
-    return text.replace(/\$(uid|resourceVersion|continue)/g, (_, name) => this.#latest.get(name) ?? '');
-  }
-
-  #exchange({ method, path, query = {}, headers }: Request, body: Tree): Promise<Response> {
-    const text = body === undefined ? '' : this.#filled(JSON.stringify(body));
-    const search = new URLSearchParams(
-      Object.entries(query).map(([name, value]): [string, string] => [name, this.#filled(value)]),
-    );
+  /** Sends a request as it is. */
+  send({ method, path, query = {}, headers, isLast, body }: Request): Promise<Response> {
+    const text = body === undefined ? '' : JSON.stringify(body);
+    const search = new URLSearchParams(query);
     const options = {
       host: '127.0.0.1',
       port: this.port,
       method,
       path: search.size === 0 ? path : `${path}?${search}`,
       agent: this.#agent,
-      signal: AbortSignal.timeout(requestTimeoutMs),
+      timeout: requestTimeoutMs,
       headers: {
         Authorization: `Bearer ${adminToken}`,
         Accept: 'application/json',
@@ -204,21 +155,16 @@ export class Server implements AsyncDisposable {
     };
     return new Promise((resolve, reject) => {
       const sent = requestHttps(options, (incoming) => {
-        let received = '';
-        const end = (): void => {
-          const contentType = incoming.headers['content-type'] ?? '';
-          const warnings = incoming.headersDistinct.warning ?? [];
-          resolve({ code: incoming.statusCode ?? 0, contentType, warnings, body: parsed(received, contentType) });
-        };
-        incoming.setEncoding('utf8').on('end', end);
-        incoming.on('data', (part: string) => {
-          received += part;
-          if (query.watch !== 'true' || incoming.statusCode !== 200 || !received.includes('\n')) return;
-          received = received.slice(0, received.indexOf('\n'));
-          end();
-          sent.destroy();
-        });
+        const code = incoming.statusCode ?? 0;
+        const contentType = incoming.headers['content-type'] ?? '';
+        const warnings = incoming.headersDistinct.warning ?? [];
+        const isWatch = isLast !== undefined && code === 200;
+        const read = isWatch
+          ? readEvents(incoming, isLast)
+          : readText(incoming).then((all) => parsed(all, contentType));
+        read.then((answer) => resolve({ code, contentType, warnings, body: answer }), reject);
       });
+      sent.on('timeout', () => sent.destroy(new Error(`no answer within ${requestTimeoutMs} ms`)));
       sent.on('error', (cause: NodeJS.ErrnoException) => {
         if (cause.code === 'ECONNRESET')
           resolve({ code: noAnswer, contentType: '', warnings: [], body: cause.message });
@@ -227,6 +173,18 @@ export class Server implements AsyncDisposable {
       sent.end(text);
     });
   }
+}
+
+/** Reads a watch until its last event or its end, and closes it. */
+async function readEvents(incoming: IncomingMessage, isLast: (event: Tree) => boolean): Promise<Tree[]> {
+  const events: Tree[] = [];
+  for await (const line of createInterface({ input: incoming })) {
+    const event = line.startsWith('{') ? JSON.parse(line) : { type: line };
+    if (event.type !== 'BOOKMARK' || isInitialEnd(event)) events.push(event);
+    if (isLast(event)) break;
+  }
+  incoming.destroy();
+  return events;
 }
 
 function parsed(text: string, contentType: string): Tree {

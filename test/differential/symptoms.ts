@@ -79,6 +79,7 @@ export function lastState({ path }: Request, earlier: readonly Exchange[]): Tree
   const isOfObject = ({ request, ours: { body } }: Exchange): boolean =>
     request.query?.dryRun !== 'All' &&
     body?.metadata?.uid !== undefined &&
+    !/^(PartialObjectMetadata|TokenRequest)$/.test(body.kind) &&
     `${path}/`.includes(`/${body.metadata.name}/`);
   return earlier.findLast(isOfObject)?.ours.body;
 }
@@ -98,13 +99,19 @@ export function isAboutAppliedNull({ request, place, real, responses }: Differen
   };
   if (!isPatch(request, 'apply') || isCustom(request.path) || !allPaths(sent).some(hasNull)) return false;
   if (responses.real.code === 409) return wholesWithNull.test(String(responses.real.body.message));
+  if (place === 'isChanged') return real === true;
   return (
     place.includes('.managedFields') && (place.endsWith('.time') || (real === undefined && wholesWithNull.test(place)))
   );
 }
 
-/** Kubernetes lists the managers of conflicts in a random order. */
-export function sortConflicts({ body }: Response): void {
+/** Sorts the lists that Kubernetes takes from a hash map. */
+export function sortRandomLists({ body }: Response): void {
+  for (const object of Array.isArray(body) ? body.map((event) => event.object) : [body]) sortFinalizers(object);
+  if (body?.kind === 'SelfSubjectRulesReview') {
+    for (const list of ['resourceRules', 'nonResourceRules'])
+      body.status[list] = body.status[list].map((rule: Tree) => JSON.stringify(rule)).sort();
+  }
   if (body?.details?.causes?.[0]?.reason !== 'FieldManagerConflict') return;
   body.details.causes.sort((left: Tree, right: Tree) =>
     (left.message + left.field).localeCompare(right.message + right.field),
@@ -112,12 +119,25 @@ export function sortConflicts({ body }: Response): void {
   body.message = body.message.split(/\n|conflicts: /).sort();
 }
 
-/** Returns whether a request about a built-in kind has an empty list inside an item of a list. */
-export function hasEmptyListInItem({ path, body, edits = [] }: Request): boolean {
+/** Only a deletion gives a namespace the finalizers of the garbage collector. */
+function sortFinalizers(object: Tree): void {
+  for (const item of object?.items ?? object?.rows ?? []) sortFinalizers(item.object ?? item);
+  const { labels = {}, deletionTimestamp, finalizers } = object?.metadata ?? {};
+  if (deletionTimestamp !== undefined && 'kubernetes.io/metadata.name' in labels) finalizers?.sort();
+}
+
+/** Returns whether a difference is about the owner of a list in whose items the request has an empty list or map. */
+export function isAboutEmptyInItem({
+  request: { path, body, edits },
+  place,
+}: Pick<Difference, 'request' | 'place'>): boolean {
   const sent = edited(body, edits);
-  const isEmptyList = (place: TreePath): boolean => JSON.stringify(valueAt(sent, place)) === '[]';
-  const isInItem = (place: TreePath): boolean => place.some((key) => typeof key === 'number');
-  return !isCustom(path) && allPaths(sent).some((place) => isInItem(place) && isEmptyList(place));
+  const isEmpty = (inner: TreePath): boolean => /^(\[\]|\{\})$/.test(JSON.stringify(valueAt(sent, inner)));
+  const isInItem = (inner: TreePath): boolean => inner.slice(0, -1).some((key) => typeof key === 'number');
+  const isBelow = (inner: TreePath): boolean =>
+    place.endsWith('.time') || inner.some((key) => place.endsWith(`f:${key}`));
+  if (isCustom(path) || !place.includes('.managedFields')) return false;
+  return allPaths(sent).some((inner) => isInItem(inner) && isEmpty(inner) && isBelow(inner));
 }
 
 /** Returns whether only the real server breaks a rule with an optional `oldSelf` that has formats or open fields. */

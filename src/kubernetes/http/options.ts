@@ -48,8 +48,13 @@ export function listOptions(query: Query): ListOptions {
 
 /** Returns the options of a watch. Throws StatusError BadRequest or Invalid. */
 export function watchOptions(query: Query): WatchOptions {
-  const options = readListOptions(query);
-  const isInitialAsked = hasParameter(query, 'sendInitialEvents');
+  const sent = readListOptions(query);
+  const isAsked = hasParameter(query, 'sendInitialEvents');
+  // As in SetListOptionsDefaults, a watch that begins with the present state counts as one that asks for it.
+  const isImplied =
+    !isAsked && flagOf(query, 'watch') && sent.resourceVersionMatch === '' && ['', '0'].includes(sent.resourceVersion);
+  const options = isImplied ? { ...sent, resourceVersionMatch: 'NotOlderThan' } : sent;
+  const isInitialAsked = isAsked || isImplied;
   const errors: FieldError[] = [];
   const path = 'resourceVersionMatch';
   const match = options.resourceVersionMatch;
@@ -68,7 +73,7 @@ export function watchOptions(query: Query): WatchOptions {
   return {
     ...options,
     allowWatchBookmarks: flagOf(query, 'allowWatchBookmarks'),
-    sendInitialEvents: isInitialAsked ? flagOf(query, 'sendInitialEvents') : undefined,
+    sendInitialEvents: isInitialAsked ? isImplied || flagOf(query, 'sendInitialEvents') : undefined,
   };
 }
 

@@ -70,6 +70,8 @@ export interface RestStrategy<T extends KubeObject> {
   readonly checksMetadataLast?: boolean;
   /** Completes the status. It is called instead of `setDefaults` while the spec stays the same. */
   setStatusDefaults?(object: T, features: Features): void;
+  /** True if generateName becomes the name as it is, without a random suffix. */
+  readonly generatesNoSuffix?: boolean;
   /** Returns what is wrong with the name of an object. */
   checkName?(name: string, features: Features): readonly string[];
   /** Fields that field selectors can use, in addition to metadata.name and metadata.namespace. */
@@ -80,7 +82,7 @@ export interface RestStrategy<T extends KubeObject> {
    */
   readonly fieldAliases?: Readonly<Record<string, string>>;
   /** Returns the message for a field that selectors cannot use, if the kind has one of its own. */
-  complaintOfField?(label: string): string;
+  complaintOfField?(label: string, apiVersion: string): string;
   /** The names that errors of this version give to fields of the storage version. */
   readonly errorAliases?: Readonly<Record<string, string>>;
   /** True if no manager owns the spec, because it never changes. */

@@ -13,10 +13,12 @@
 import type { WallMs } from '../../base/brand.ts';
 import type { FieldError } from '../api/field-error.ts';
 import { formatFieldError } from '../api/field-error.ts';
+import { apiVersionOf } from '../api/group-version.ts';
 import { equalJson, equalSemantic, type JsonObject, type Mutable } from '../api/json/json.ts';
 import { checkPathSegment, checkSubdomain, type NameCheck } from '../api/names.ts';
 import { type AnyObject, nameOf, namespaceOf, type ObjectMeta } from '../api/object-meta.ts';
 import type { SelectableFields } from '../api/selectors/field-selector.ts';
+import { unknownLabel } from '../api/selectors/field-selector.ts';
 import { DisabledFields } from './disabled-fields.ts';
 import { defaultFeatures, type Features } from './features/features.ts';
 import { podSpecPaths } from './features/gated-fields.ts';
@@ -89,9 +91,10 @@ export class KindStrategy {
 
   /** Returns the error message for a field that field selectors cannot use. */
   complaintOfField(label: string): string {
-    if (this.#behaviour.complaintOfField !== undefined) return this.#behaviour.complaintOfField(label);
-    if (this.#behaviour.fieldLabels !== undefined) return `field label not supported: ${label}`;
-    return `${JSON.stringify(label)} is not a known field selector: only "metadata.name", "metadata.namespace"`;
+    const own = this.#behaviour.complaintOfField?.(label, apiVersionOf(this.info));
+    return (
+      own ?? (this.#behaviour.fieldLabels === undefined ? unknownLabel(label) : `field label not supported: ${label}`)
+    );
   }
 
   /** Returns the name of a selectable field in the storage version. */
@@ -114,6 +117,7 @@ export class KindStrategy {
 
   prepareForCreate(object: AnyObject, facts: CreationFacts): void {
     const metadata = object.metadata as Mutable<ObjectMeta>;
+    if (this.#behaviour.generatesNoSuffix === true) metadata.name ||= metadata.generateName ?? '';
     fillMetadata(object, facts);
     const { hasGeneration } = this.#behaviour;
     if (hasGeneration === true || hasGeneration === 'fixed') metadata.generation = 1;

@@ -173,6 +173,7 @@ export type ApiStreamItem =
       readonly status: number;
       readonly contentType: string;
       readonly headers: Readonly<Record<string, string>>;
+      readonly warnings?: readonly string[];
     }
   | { readonly type: 'chunk'; readonly bytes: Uint8Array };
 

@@ -15,6 +15,7 @@ import {
   writeQuery,
 } from './options.ts';
 import { type RealApi, type Resource, readApi } from './schemas.ts';
+import { watches } from './watches.ts';
 
 export const builtInKinds: Area = {
   name: 'built-in',
@@ -80,7 +81,8 @@ class CaseGenerator {
       ? this.#apply(this.#main)
       : create(this.#edits(this.#main), choose(random, writeQuery));
     const others = Array.from({ length: 10 }, () => this.#operation());
-    return [...trials, first, create([], {}), ...others, { method: 'GET', path: this.#main.path }];
+    const watching = random.chance(0.5) ? watches(random, this.#collection, this.#main.object) : [];
+    return [...trials, first, create([], {}), ...others, { method: 'GET', path: this.#main.path }, ...watching];
   }
 
   #operation(): Request {

@@ -5,7 +5,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { Comparison } from '../comparison.ts';
 import { isBranch, patchTypes, type Request, type Tree } from '../request.ts';
-import { adminToken, type Server } from '../server.ts';
+import { adminToken } from '../server.ts';
+import { Session } from '../session.ts';
 import { podUpdates } from './kubelet.ts';
 import { withoutListed } from './listed.ts';
 import type { Place, Scenario, Step } from './scenario.ts';
@@ -81,12 +82,12 @@ export async function startControlPlanes(assets: string): Promise<Comparison> {
 
 /** One scenario on both servers. */
 export class ScenarioRun {
-  readonly #servers: readonly Server[];
+  readonly #servers: readonly Session[];
   readonly #place: Place;
   readonly #scenario: Scenario;
 
   constructor({ real, ours }: Comparison, place: Place, scenario: Scenario) {
-    this.#servers = [real, ours];
+    this.#servers = [new Session(real), new Session(ours)];
     this.#place = place;
     this.#scenario = scenario;
   }
@@ -118,7 +119,7 @@ export class ScenarioRun {
   }
 
   /** Resolves with the codes of the responses. */
-  async #act(server: Server, { actions }: Step): Promise<readonly number[]> {
+  async #act(server: Session, { actions }: Step): Promise<readonly number[]> {
     const codes: number[] = [];
     for (const action of actions) {
       const requests = typeof action === 'function' ? action(await this.#objects(server)) : [action];
@@ -138,13 +139,13 @@ export class ScenarioRun {
     }
   }
 
-  async #observe(server: Server): Promise<Tree> {
+  async #observe(server: Session): Promise<Tree> {
     const objects = await this.#objects(server);
     for (const request of podUpdates(this.#place, objects)) await server.send(request);
     return comparableState(objects.map(withoutListed));
   }
 
-  async #objects(server: Server): Promise<Tree[]> {
+  async #objects(server: Session): Promise<Tree[]> {
     const { body: namespace } = await server.send({
       method: 'GET',
       path: `/api/v1/namespaces/${this.#place.namespace}`,

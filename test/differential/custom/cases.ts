@@ -6,6 +6,7 @@ import type { Random } from '../../../src/base/random.ts';
 import type { Area } from '../areas.ts';
 import { jsonPatch, mergePatch } from '../built-in/edits.ts';
 import { choose } from '../built-in/options.ts';
+import { watches } from '../built-in/watches.ts';
 import { allPaths, type Case, type Edit, patchTypes, type Request, type Tree, valueAt } from '../request.ts';
 import { startConversionWebhook } from './conversion-webhook.ts';
 import { Definition, definitions } from './definition.ts';
@@ -77,7 +78,8 @@ function objectCase(random: Random, definition: Definition): Case {
     ),
     ...requests(70),
   ];
-  if (!isLoose) return first;
+  const watch = (name: string): Case => watches(random, definition.collection(name), definition.object(name, 'a', 0));
+  if (!isLoose) return [...first, ...watch(random.pick(definition.versions))];
   const stricter = [{ op: 'add', path: '/spec', value: definition.manifest('Second', false).spec }];
   return [...first, { ...patch(path, 'json', stricter), isNeeded: true }, ...served('Second'), ...requests(60)];
 }

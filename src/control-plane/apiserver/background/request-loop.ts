@@ -249,8 +249,8 @@ function reply(request: RequestId, body: ApiResponse): Effect {
 }
 
 /** Answers a stream that cannot be opened: a head with the status code, and one chunk with the Status. */
-function refuse(stream: StreamId, { status, contentType, headers, bytes }: ApiResponse): readonly Effect[] {
-  const head: ApiStreamItem = { type: 'head', status, contentType, headers };
+function refuse(stream: StreamId, { status, contentType, headers, warnings, bytes }: ApiResponse): readonly Effect[] {
+  const head: ApiStreamItem = { type: 'head', status, contentType, headers, warnings };
   const chunk: ApiStreamItem = { type: 'chunk', bytes };
   return [
     { type: 'emit', stream, body: head },

@@ -14,7 +14,7 @@ import { mergeConfiguration } from './merge.ts';
 import { appliedFields } from './present-fields.ts';
 import type { Remainder } from './remove.ts';
 import { removeFields, withNamedFields } from './remove.ts';
-import { trackedPart } from './tracked-fields.ts';
+import { serverMetadata, trackedPart } from './tracked-fields.ts';
 import type { TypeShape } from './type-shape.ts';
 import { comparisonsBy, touchedBy, updateManagers, type Versions, type Writer, withoutTouched } from './update.ts';
 
@@ -60,8 +60,8 @@ export function applyConfiguration(
   const last = managers.get(id);
   const all = appliedFields(shape, configuration);
   const fields = trackedPart(all, writer.tracked);
-  // The name has no owner, but keeps the metadata from being removed.
-  const sent = unionOf(fields, intersectionOf(all, nameOnly));
+  // The name and its like have no owner, but keep the metadata from being removed.
+  const sent = unionOf(fields, intersectionOf(all, serverMetadata));
   const merged = mergeConfiguration(shape, live ?? {}, configuration) as JsonObject;
   const object =
     last === undefined
@@ -84,8 +84,6 @@ export function applyConfiguration(
   rest.set(id, { ...identity, time: isUnchanged ? last?.time : writer.time, fields });
   return { type: 'applied', object, managers: withoutIdle(rest) };
 }
-
-const nameOnly: FieldSet = { 'f:metadata': { 'f:name': {} } };
 
 /** If an object has no managers yet, adds one for all earlier writers, which owns the present fields. */
 function withFormerOwners(

@@ -4,8 +4,9 @@
  * spec.
  * Models apimachinery pkg/util/managedfields/internal/stripmeta.go and the GetResetFields of the strategies.
  */
+
 import { type FieldSet, isEmptySet } from './field-set.ts';
-import { fieldNameOf } from './path-element.ts';
+import { fieldElement, fieldNameOf, selfMark } from './path-element.ts';
 
 export interface TrackedFields {
   /** Returns whether a top-level field can have owners. */
@@ -25,6 +26,11 @@ const ofTheServer: ReadonlySet<string> = new Set([
   'managedFields',
   'resourceVersion',
 ]);
+
+/** The metadata itself, and its fields that only the server sets. */
+export const serverMetadata: FieldSet = {
+  'f:metadata': Object.fromEntries([selfMark, ...[...ofTheServer].map(fieldElement)].map((element) => [element, {}])),
+};
 
 function isTrackedMetadata(name: string): boolean {
   return !ofTheServer.has(name);

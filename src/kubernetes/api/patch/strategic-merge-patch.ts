@@ -61,9 +61,21 @@ function mergeValue(before: Json | undefined, change: Json, field: PatchField, n
   if (isJsonObject(change) && isJsonObject(before)) {
     return field.strategies.includes('replace') ? cloneJson(change) : mergeObjects(before, change, field.shape);
   }
+  if (Array.isArray(change)) checkOrder(change, field, name, orderOf(patch, name));
   if (!Array.isArray(change) || !Array.isArray(before)) return newValue(change);
   if (!field.strategies.includes('merge')) return cloneJson(change);
   return mergeLists(before, change, field, name, orderOf(patch, name));
+}
+
+/** Throws StatusError BadRequest if a list with an order has an item without its key. */
+function checkOrder(
+  change: readonly Json[],
+  { mergeKey }: PatchField,
+  name: string,
+  order: readonly Json[] = [],
+): void {
+  if (mergeKey === undefined || order.length === 0) return;
+  for (const item of [...change, ...order]) if (isJsonObject(item) && !hasDirective(item)) keyed(item, mergeKey, name);
 }
 
 /** Returns a value that has nothing to be merged with. Objects with `$patch` are dropped from it. */

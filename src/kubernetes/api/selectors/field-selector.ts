@@ -100,3 +100,8 @@ function unescapeValue(value: string, selector: string): string {
   }
   return result;
 }
+
+/** Returns the message for a field that a kind without selectable fields of its own does not know. */
+export function unknownLabel(label: string): string {
+  return `${JSON.stringify(label)} is not a known field selector: only "metadata.name", "metadata.namespace"`;
+}

@@ -21,7 +21,7 @@ interface Summary {
 export function podCells(pod: Pod, wallMs: WallMs): Readonly<Record<string, TableCell>> {
   const { spec, status } = pod;
   const summary: Summary = {
-    reason: status?.reason || status?.phase || 'Unknown',
+    reason: status?.reason || status?.phase || '',
     restarts: 0,
     lastRestart: undefined,
     readyCount: 0,

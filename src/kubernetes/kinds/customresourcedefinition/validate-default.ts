@@ -40,8 +40,8 @@ export function validateDefaults(tree: JsonObject, path: string, outer?: Default
   });
   const value = tree['default'] ?? null;
   if (value === null) return inner;
-  const { checks, ...own } = structuralSchema(tree);
-  // For a default, Kubernetes keeps a format of strings whatever the type is.
+  // For a default, Kubernetes keeps a type beside x-kubernetes-int-or-string, and a format of strings whatever the type.
+  const { checks, ...own } = structuralSchema(tree['type'] ? { ...tree, 'x-kubernetes-int-or-string': false } : tree);
   const format = isKnownFormat(String(tree['format']), 'string') ? String(tree['format']) : checks.format;
   const schema = { ...own, checks: { ...checks, format }, isEmbeddedResource: isRoot };
   return validateDefault(value, schema, child(path, 'default'), isInsideMetadata ? wrap : undefined).concat(inner);

@@ -3,6 +3,7 @@
  * canonical form.
  */
 
+import { encodeBase64 } from '../../../base/base64.ts';
 import { inSeconds, parseTimestamp, timestampMicros } from '../../../base/time.ts';
 import type { Json } from '../../api/json/json.ts';
 import { canonicalQuantity, quantityComplaint } from '../../api/quantity.ts';
@@ -45,6 +46,9 @@ export function decodeScalar(raw: Json, type: ScalarType): DecodedScalar {
 }
 
 function decodeBytes(raw: Json): DecodedScalar {
+  // Go also reads bytes from a list of numbers.
+  const isByte = (item: Json): boolean => item === null || (typeof item === 'number' && (item & 255) === item);
+  if (Array.isArray(raw) && raw.every(isByte)) return value(encodeBase64(Uint8Array.from(raw, Number)));
   if (typeof raw !== 'string') return wrongType('[]uint8');
   const text = raw.replace(/[\r\n]/g, '');
   if (/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/.test(text)) return value(text);

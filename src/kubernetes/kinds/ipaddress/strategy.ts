@@ -29,6 +29,7 @@ const rangesPath = 'spec.cidrs';
 /** The name of an IPAddress is the address itself. */
 export const ipAddressStrategy: RestStrategy<IPAddress> = {
   checkName: checkCanonicalAddress,
+  generatesNoSuffix: true,
   validate: ({ spec }) =>
     spec?.parentRef === undefined ? [required('spec.parentRef')] : validateParent(spec.parentRef, 'spec.parentRef'),
   validateUpdate: (next, old) => checkedImmutable('spec.parentRef', next.spec?.parentRef, old.spec?.parentRef),

@@ -7,7 +7,7 @@ import type { RestStrategy } from '../rest-strategy.ts';
 import { setPodDefaults, setPodStatusDefaults } from './defaults.ts';
 import { mergeLabelKeys } from './label-keys.ts';
 import { qosClassOf } from './qos.ts';
-import type { Pod } from './types.ts';
+import type { Pod, PodStatus } from './types.ts';
 import { validatePod, validatePodCreate } from './validate.ts';
 import { validatePodStatusUpdate } from './validate-status.ts';
 import { validatePodUpdate } from './validate-update.ts';
@@ -62,9 +62,22 @@ export const podStrategy: RestStrategy<Pod> = {
     if (status === undefined) return;
 
     if (old.status?.qosClass !== undefined) setDefault(status, 'qosClass', old.status.qosClass);
+    keepObservedGenerations(status, old.status ?? {});
   },
   validateStatusUpdate: (pod, old, _write, features) => validatePodStatusUpdate(pod, old, features),
   validate: validatePod,
   validateCreate: validatePodCreate,
   validateUpdate: validatePodUpdate,
 };
+
+/** Older clients do not know these fields, and must not remove them. */
+function keepObservedGenerations(status: Mutable<PodStatus>, old: PodStatus): void {
+  if (old.observedGeneration !== undefined) status.observedGeneration ??= old.observedGeneration;
+  const former = [...(old.conditions ?? [])];
+  if (status.conditions === undefined || former.every((each) => each.observedGeneration === undefined)) return;
+  status.conditions = status.conditions.map((condition) => {
+    const index = former.findIndex(({ type }) => type === condition.type);
+    const { observedGeneration } = (index === -1 ? undefined : former.splice(index, 1)[0]) ?? {};
+    return observedGeneration === undefined ? condition : { observedGeneration, ...condition };
+  });
+}

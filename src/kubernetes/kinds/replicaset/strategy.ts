@@ -2,6 +2,7 @@
 
 import { setDefault } from '../../api/json/json.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
+import { unknownLabel } from '../../api/selectors/field-selector.ts';
 import type { Condition } from '../condition.ts';
 import { checkedImmutable } from '../field-checks.ts';
 import { setPodTemplateDefaults } from '../pod/defaults.ts';
@@ -28,6 +29,7 @@ export interface ReplicaSet extends KubeObject {
 export const replicaSetStrategy: RestStrategy<ReplicaSet> = {
   hasGeneration: true,
   fieldLabels: ['status.replicas'],
+  complaintOfField: unknownLabel,
   selectableFields: ({ status }) => ({ 'status.replicas': String(status?.replicas ?? 0) }),
   setDefaults({ spec }, features) {
     if (spec === undefined) return;

@@ -136,7 +136,9 @@ function statefulSetWarnings(set: StatefulSet, old: StatefulSet | null): readonl
   const { template, volumeClaimTemplates = [], revisionHistoryLimit = 0 } = set.spec;
   return [
     ...(isChanged(set, old) ? podWarnings(template, 'spec.template') : []),
-    ...volumeClaimTemplates.flatMap(({ spec }, index) => claimWarnings(spec, `spec.volumeClaimTemplates[${index}]`)),
+    ...volumeClaimTemplates.flatMap(({ spec }, index) =>
+      claimWarnings(spec, `spec.volumeClaimTemplates[${index}]${old === null ? '' : '.Spec'}`),
+    ),
     ...(revisionHistoryLimit < 0
       ? ['spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is recommended']
       : []),

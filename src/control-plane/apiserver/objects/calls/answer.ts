@@ -24,6 +24,9 @@ export interface WatchPlan {
   /** The changes up to this revision are in `frames`, or the client did not ask for them. */
   readonly revision: number;
   readonly wantsBookmarks: boolean;
+  /** The fields of a bookmark: those that every object of the kind has, with their zero values. */
+  readonly blank: JsonObject;
+  readonly warnings: readonly string[];
   /** Undefined if the watch has no time limit. */
   readonly timeoutSeconds: number | undefined;
   /** The stream ends after `frames`, which contain an error. */

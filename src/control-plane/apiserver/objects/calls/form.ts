@@ -5,6 +5,7 @@
 import { concatBytes, utf8 } from '../../../../base/bytes.ts';
 import type { Sliced } from '../../../../base/slices.ts';
 import { apiVersionOf, type GroupVersionKind } from '../../../../kubernetes/api/group-version.ts';
+import type { JsonObject } from '../../../../kubernetes/api/json/json.ts';
 import { jsonText } from '../../../../kubernetes/api/json/json-text.ts';
 import type { AnyObject, ListMeta } from '../../../../kubernetes/api/object-meta.ts';
 import { readObject } from '../../../../kubernetes/api/object-tree.ts';
@@ -137,14 +138,18 @@ function renderedEvent(
   return summary(environment, form, event.entry.object);
 }
 
-/** Returns a bookmark: an object of the watched kind with only a resourceVersion. */
-export function bookmarkFrame(form: Form, revision: number, endsInitialEvents: boolean): Uint8Array {
+/** Returns a bookmark: a blank object of the watched kind with a resourceVersion. */
+export function bookmarkFrame(
+  { form, blank }: { readonly form: Form; readonly blank: JsonObject },
+  revision: number,
+  endsInitialEvents: boolean,
+): Uint8Array {
   const annotations = endsInitialEvents ? { annotations: { 'k8s.io/initial-events-end': 'true' } } : {};
-  const metadata = { resourceVersion: String(revision), creationTimestamp: null, ...annotations };
+  const metadata = { resourceVersion: String(revision), ...annotations };
   const { info } = form.served;
   const object =
     form.output === 'object' || form.output === 'lean'
-      ? { kind: info.kind, apiVersion: apiVersionOf(info), metadata }
+      ? { kind: info.kind, apiVersion: apiVersionOf(info), ...blank, metadata }
       : { kind: 'PartialObjectMetadata', apiVersion: 'meta.k8s.io/v1', metadata };
   if (form.output !== 'table') return watchFrame('BOOKMARK', utf8(jsonText(object)));
   const row = { cells: [], object };

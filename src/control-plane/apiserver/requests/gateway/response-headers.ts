@@ -8,7 +8,7 @@ import type { HttpHeaders } from '../../../../runtime/ports/listener-port.ts';
 const warningsLengthMax = 4_096;
 const warningLengthMax = 256;
 
-/** Returns the headers of an answer, or of the head of a stream, which has no warnings. */
+/** Returns the headers of an answer, or of the head of a stream. */
 export function responseHeaders(
   response: Pick<ApiResponse, 'contentType' | 'headers'> & { readonly warnings?: readonly string[] },
 ): HttpHeaders {

@@ -119,7 +119,8 @@ function translate(http: HttpRequest): Exclude<Translation, Refused> {
   // The answer of a node's proxy is a page, so the Accept header does not concern the API server.
   const isProxied = info.subresource === 'proxy';
   const context = isReview(info.group, info.resource) ? 'review' : 'resource';
-  const answer = tolerant(() => negotiate(isProxied ? undefined : acceptOf(http), context), plainObject);
+  const encodings = info.verb === 'watch' ? (['json'] as const) : undefined;
+  const answer = tolerant(() => negotiate(isProxied ? undefined : acceptOf(http), context, encodings), plainObject);
   const opaque: RequestBody = { encoding: 'json', patch: null, bytes: http.body };
   const body = isProxied ? null : tolerant(() => bodyOf(http), opaque);
   const [objection] = objections;

@@ -101,6 +101,8 @@ export function* createObject(environment: RequestEnvironment, creation: Creatio
   const { name = '', generateName = '' } = base.metadata;
   const isGenerated = name === '' && generateName !== '';
   yield* admitContent(environment, served, namespace, name);
+  // Before the copy for a generated name, as in Kubernetes. So such a Job does not share the labels of its template.
+  strategyOf(served).setDefaults(base);
   let tried = '';
   for (let attempt = 0; attempt < (isGenerated ? generateNameAttemptsMax : 1); attempt += 1) {
     const { object, chosen } = yield* prepared(environment, creation, isGenerated ? cloneJson(base) : base);
@@ -141,7 +143,7 @@ interface Prepared {
   readonly chosen: readonly string[];
 }
 
-/** Sets defaults, then admits and validates the object. */
+/** Admits and validates an object that has its defaults. */
 function* prepared(
   environment: RequestEnvironment,
   { served, namespace, ownership, call, isDryRun }: Creation,
@@ -150,7 +152,6 @@ function* prepared(
   const { info } = served.stored;
   const strategy = strategyOf(served);
   const { random, stamp } = environment;
-  strategy.setDefaults(sent);
   const entries = yield* converting(environment, () => entriesOfNew(environment, served, sent, ownership));
   yield* admitNew(environment, served, sent, call);
   const object = yield* mutated(environment, call, { operation: 'CREATE', object: sent, oldObject: null });

@@ -16,6 +16,7 @@ import { conflict, forbidden } from '../../../../kubernetes/api/status-errors.ts
 import type { Pod } from '../../../../kubernetes/kinds/pod/types.ts';
 import { isSystemPriorityClass } from '../../../../kubernetes/kinds/priorityclass/strategy.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
+import { isInternal } from '../../access/internal.ts';
 import { admitDeletion } from '../../admission/dynamic-admission.ts';
 import { admitNamespaceDeletion } from '../../admission/namespace-lifecycle.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
@@ -23,7 +24,13 @@ import { type Answer, complete, completeJson } from '../../objects/calls/answer.
 import { type Call, callDeleteOptions, callForm } from '../../objects/calls/call.ts';
 import { rendered } from '../../objects/calls/form.ts';
 import { holdDefinition } from '../../objects/catalog/definition-termination.ts';
-import { type Changed, type ChangeTarget, change, type Decision } from '../../objects/changes/change.ts';
+import {
+  type Changed,
+  type ChangeTarget,
+  change,
+  changeIfPresent,
+  type Decision,
+} from '../../objects/changes/change.ts';
 import type { ServedResource } from '../../objects/storage/stored-resource.ts';
 import { converting } from '../../objects/webhooks/converting.ts';
 import type { RequestEnvironment } from '../environment.ts';
@@ -80,7 +87,39 @@ export function* deleteObject(
 ): Flow<Changed> {
   admitNamespaceDeletion(target.served, target.name);
   keepSystemPriority(target.served, target.name);
-  return yield* change(environment, target, (current) => decideDeletion(environment, target, current, options));
+  const { request } = target.call ?? target.origin ?? {};
+  // The parts of the cluster need neither of the further writes below.
+  const isForClient = request !== undefined && !isInternal(request) && !target.isDryRun;
+  let isMarkedOnly = false;
+  const changed = yield* change(environment, target, function* (current) {
+    const decision = yield* decideDeletion(environment, target, current, options);
+    isMarkedOnly = decision.type === 'finish' && isForClient;
+    return decision.type === 'finish' && isForClient ? { type: 'write', object: decision.object } : decision;
+  });
+  if (isForClient && changed.type === 'removed') yield* deleteEndpoints(environment, target);
+  return isMarkedOnly ? yield* removeMarked(environment, target, changed) : changed;
+}
+
+/** Deletes the Endpoints with the name of a Service that was removed, also where no controller runs. */
+function* deleteEndpoints(
+  environment: RequestEnvironment,
+  { served, namespace, name, fence }: ChangeTarget,
+): Flow<void> {
+  if (served.info.group !== '' || served.info.resource !== 'services') return;
+  const endpoints = must(environment.catalog.known({ ...served.info, resource: 'endpoints' }), 'Endpoints');
+  const target = { served: endpoints, namespace, name, fence, isDryRun: false };
+  const options = { isDryRun: false, gracePeriodSeconds: undefined, propagationPolicy: undefined, preconditions: {} };
+  yield* changeIfPresent(environment, target, (current) => decideDeletion(environment, target, current, options));
+}
+
+/** Removes a pod whose grace period was just set to zero. So watchers see its deletionTimestamp before it is gone. */
+function* removeMarked(environment: RequestEnvironment, target: ChangeTarget, marked: Changed): Flow<Changed> {
+  const removed = yield* changeIfPresent(environment, target, ({ object }) =>
+    object.metadata.deletionGracePeriodSeconds === 0 && finalizersOf(object).length === 0
+      ? { type: 'remove' }
+      : { type: 'keep' },
+  );
+  return removed.type === 'removed' ? removed : marked;
 }
 
 function* answerDeleted(environment: RequestEnvironment, call: Call, changed: Changed, code: number): Flow<Answer> {
@@ -207,7 +246,7 @@ function msOf(seconds: number): number {
 function mark(object: AnyObject, graceSeconds: number, wallMs: WallMs): void {
   const metadata = object.metadata as Mutable<ObjectMeta>;
   const { deletionTimestamp, deletionGracePeriodSeconds = 0, generation } = metadata;
-  if (deletionTimestamp !== undefined && deletionGracePeriodSeconds === graceSeconds) return;
+  if (deletionTimestamp !== undefined && metadata.deletionGracePeriodSeconds === graceSeconds) return;
   const endMs = deletionTimestamp === undefined ? undefined : parseTimestamp(deletionTimestamp);
   const beganMs = endMs === undefined || endMs >= lastMs ? wallMs : endMs - msOf(deletionGracePeriodSeconds);
   metadata.deletionTimestamp = timestampSeconds(Math.min(beganMs + msOf(graceSeconds), lastMs) as WallMs);

@@ -7,8 +7,9 @@
 import { hasBug } from '../../../../base/bugs.ts';
 import { utf8 } from '../../../../base/bytes.ts';
 import type { WatchOptions } from '../../../../kubernetes/api/request.ts';
+import { pinnedField } from '../../../../kubernetes/api/selectors/field-selector.ts';
 import type { StatusError } from '../../../../kubernetes/api/status.ts';
-import { expired, serviceUnavailable } from '../../../../kubernetes/api/status-errors.ts';
+import { badRequest, expired, serviceUnavailable } from '../../../../kubernetes/api/status-errors.ts';
 import { watchOptions } from '../../../../kubernetes/http/options.ts';
 import { type WatchEventType, watchFrame } from '../../../../kubernetes/http/watch-frame.ts';
 import { type Flow, sleep } from '../../../../runtime/actor/flow.ts';
@@ -30,6 +31,7 @@ export function* handleWatch(environment: RequestEnvironment, call: Call): Flow<
   if (isInternal(call.request)) yield* findStore(environment);
   const options = watchOptions(call.request);
   const selection = callSelection(call, options);
+  checkSelectedName(call, options);
   const revision = parseResourceVersion(options.resourceVersion);
   const startsWithState = options.sendInitialEvents ?? revision === 0;
   if (startsWithState || revision === 0) yield* freshen(environment, options.resourceVersion);
@@ -39,6 +41,12 @@ export function* handleWatch(environment: RequestEnvironment, call: Call): Flow<
   yield* prepareFrames(environment, call, selection, since);
   const plan = yield* converting(environment, () => planOf(environment, call, options, selection, since));
   return { type: 'watch', plan };
+}
+
+/** Throws StatusError BadRequest if the path names an object, and a field selector does not name the same one. */
+function checkSelectedName({ request: { name } }: Call, { fieldSelector: { requirements } }: WatchOptions): void {
+  if (name === '' || requirements.length === 0 || pinnedField({ requirements }, 'metadata.name') === name) return;
+  throw badRequest("fieldSelector metadata.name doesn't match requested name");
 }
 
 /**
@@ -96,6 +104,8 @@ function planOf(
     selection,
     revision: Math.max(cache.revision, since ?? 0),
     wantsBookmarks: options.allowWatchBookmarks,
+    blank: isInternal(call.request) ? {} : environment.shapes.empty(call.served.info),
+    warnings: [...(call.warnings ?? [])],
     timeoutSeconds: options.timeoutSeconds,
     isRefused: false,
     isInternal: isInternal(call.request),
@@ -147,7 +157,7 @@ export function errorFrame(error: StatusError): Uint8Array {
 
 function stateFrames(
   environment: RequestEnvironment,
-  { form, selection, revision }: Pick<WatchPlan, 'form' | 'selection' | 'revision'>,
+  { form, blank, selection, revision }: Pick<WatchPlan, 'form' | 'blank' | 'selection' | 'revision'>,
   endsWithBookmark: boolean,
 ): readonly Uint8Array[] {
   const frames: Uint8Array[] = [];
@@ -156,6 +166,6 @@ function stateFrames(
     frames.push(watchFrame('ADDED', rendered(environment, frames.length === 0 ? form : later, entry.bytes)));
     return true;
   });
-  if (endsWithBookmark) frames.push(bookmarkFrame(form, revision, true));
+  if (endsWithBookmark) frames.push(bookmarkFrame({ form, blank }, revision, true));
   return frames;
 }

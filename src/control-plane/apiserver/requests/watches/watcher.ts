@@ -107,7 +107,7 @@ export class Watcher {
   bookmark(revision: number): boolean {
     if (!this.plan.wantsBookmarks || revision <= this.#revision) return false;
     if (this.#sent < this.#queue.length || this.#held.length > 0) return false;
-    this.#add(bookmarkFrame(this.plan.form, revision, false), revision);
+    this.#add(bookmarkFrame(this.plan, revision, false), revision);
     return true;
   }
 
@@ -120,7 +120,8 @@ export class Watcher {
     }
     if (!this.#isHeadSent && this.#credit > 0) {
       this.#isHeadSent = true;
-      this.#emit(effects, { type: 'head', status: 200, contentType: jsonContentType, headers: {} });
+      const { warnings } = this.plan;
+      this.#emit(effects, { type: 'head', status: 200, contentType: jsonContentType, headers: {}, warnings });
     }
     while (this.#credit > 0 && this.#sent < this.#queue.length) {
       this.#emit(effects, chunks.of(this.#nextFrames()));

@@ -1,0 +1,99 @@
+/** Rare requests with the answers that kube-apiserver gives. */
+import { beforeEach, expect, test } from 'vitest';
+import { type Answer, Harness, pod, type Tree } from './harness.ts';
+
+const maps = 'core/v1/default/configmaps';
+const pods = 'core/v1/default/pods';
+const containers = [{ name: 'main', image: 'web:1' }];
+const template = { metadata: { labels: { app: 'web' } }, spec: { containers } };
+const workload = { selector: { matchLabels: { app: 'web' } }, template };
+const named = { metadata: { name: 'a' } };
+const warned = { parameters: { fieldValidation: 'Warn' } };
+
+let harness: Harness;
+
+beforeEach(() => {
+  harness = new Harness();
+});
+
+const apply = (path: string, body: Tree, fieldManager = 'me'): Answer =>
+  harness.patch(path, 'apply', body, { parameters: { fieldManager } });
+
+test.each([{}, { generation: 1 }])('an apply with the metadata %j keeps the name', (metadata) => {
+  const map = { apiVersion: 'v1', kind: 'ConfigMap' };
+  apply(`${maps}/a`, { ...map, metadata: { name: 'a', labels: { app: 'web' } } });
+  const { status, body } = apply(`${maps}/a`, { ...map, metadata });
+  expect([status, body.metadata.name, body.metadata.labels]).toEqual([200, 'a', undefined]);
+});
+
+test('a new list with an order needs the keys of its items', () => {
+  harness.create(pods, pod('a'));
+  const patch = { spec: { tolerations: [], volumes: [{}], '$setElementOrder/volumes': [{}] } };
+  expect(harness.patch(`${pods}/a`, 'strategic', patch).body.message).toContain('declared merge key: name');
+});
+
+test('a status of a pod without observed generations keeps the former ones', () => {
+  harness.create(pods, pod('a'));
+  const ready = { type: 'Ready', status: 'True' };
+  const status = { observedGeneration: 3, conditions: [{ ...ready, observedGeneration: 2 }] };
+  harness.patch(`${pods}/a/status`, 'merge', { status });
+  const without = { status: { observedGeneration: null, conditions: [ready] } };
+  expect(harness.patch(`${pods}/a/status`, 'merge', without).body.status).toMatchObject(status);
+});
+
+test('a Job with a generated name gets only the labels that its template had', () => {
+  const spec = { template: { ...template, spec: { containers, restartPolicy: 'Never' } } };
+  const labels = (metadata: Tree): string[] =>
+    Object.keys(harness.create('batch/v1/default/jobs', { metadata, spec }).body.metadata.labels);
+  expect(labels({ generateName: 'a-' })).toEqual(['app']);
+  expect(labels({ name: 'a' })).toContain('job-name');
+});
+
+test('the generateName of an IPAddress gets no suffix', () => {
+  const address = { metadata: { generateName: '192.0.2.7' }, spec: { parentRef: { resource: 'pods', name: 'a' } } };
+  expect(harness.create('networking.k8s.io/v1/-/ipaddresses', address).body.metadata.name).toBe('192.0.2.7');
+});
+
+test('bytes can be a list of numbers', () => {
+  const create = (a: Tree): Answer => harness.create('core/v1/default/secrets', { ...named, data: { a } });
+  expect(create([256]).status).toBe(400);
+  expect(create([104, 105]).body.data).toEqual({ a: 'aGk=' });
+});
+
+test('a second deletion of a namespace that only waits for finalizers gives it a grace period of zero', () => {
+  const path = 'core/v1/-/namespaces';
+  harness.create(path, { metadata: { name: 'a', finalizers: ['example.com/keep'] } });
+  harness.delete(`${path}/a`);
+  harness.update(`${path}/a/finalize`, { ...harness.get(`${path}/a`).body, spec: {} });
+  expect(harness.delete(`${path}/a`).body.metadata.deletionGracePeriodSeconds).toBe(0);
+});
+
+test.each([
+  ['resource.k8s.io/v1/-/resourceslices', 'field label not supported for resource.k8s.io/v1, Kind=ResourceSlice: a'],
+  ['apps/v1/default/replicasets', '"a" is not a known field selector: only "metadata.name", "metadata.namespace"'],
+])('%s has its own words for an unknown field', (path, message) => {
+  expect(harness.list(path, { parameters: { fieldSelector: 'a=b' } }).body.message).toBe(message);
+});
+
+test('the warning about a claim template has another path in an update', () => {
+  const claim = { ...named, spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '100m' } } } };
+  const path = 'apps/v1/default/statefulsets';
+  const set = { ...named, spec: { ...workload, volumeClaimTemplates: [claim] } };
+  expect(harness.create(path, set, warned).warnings[0]).toMatch(/^spec.volumeClaimTemplates\[0\].resources/);
+  expect(harness.patch(`${path}/a`, 'merge', {}, warned).warnings[0]).toMatch(/\[0\].Spec.resources/);
+});
+
+test('the default of an integer or string must have the type beside it', () => {
+  const size = { type: 'object', 'x-kubernetes-int-or-string': true, default: 1 };
+  const schema = { openAPIV3Schema: { type: 'object', properties: { size } } };
+  const { body } = harness.create('apiextensions.k8s.io/v1/-/customresourcedefinitions', {
+    metadata: { name: 'kites.example.com' },
+    spec: {
+      group: 'example.com',
+      scope: 'Cluster',
+      names: { plural: 'kites', kind: 'Kite' },
+      versions: [{ name: 'v1', served: true, storage: true, schema }],
+    },
+  });
+  expect(body.message).toContain('must be of type object: "integer"');
+});
