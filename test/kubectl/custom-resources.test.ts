@@ -1,17 +1,14 @@
 /**
- * Goal: unmodified kubectl works with the CustomResourceDefinitions of a real operator. Method: they are established,
+ * Goal: unmodified kubectl works with CustomResourceDefinitions. Method: they are established,
  * explained, filled with objects and deleted.
  */
-import { existsSync, readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Cluster } from '../../actors/cluster/index.ts';
 import { type Binary, kubectlBinaries } from './binaries.ts';
 import { Kubectl } from './kubectl.ts';
 
 const newest: Binary | undefined = kubectlBinaries().at(-1);
-/** Definitions of cert-manager, where this machine has them. */
-const certManager = resolve('../shared/inputs/cert-manager-crds.yaml');
 const example = readFileSync(new URL('../../examples/crontab.yaml', import.meta.url), 'utf8');
 
 let cluster: Cluster;
@@ -50,24 +47,5 @@ describe.skipIf(newest === undefined)('kubectl', () => {
     expect((await kubectl.run('get --raw /apis/stable.example.com')).stderr).toContain(
       'could not find the requested resource',
     );
-  });
-
-  test.skipIf(!existsSync(certManager))('the definitions of cert-manager, twice', async () => {
-    const manifests = readFileSync(certManager, 'utf8');
-    await kubectl.ok('apply -f -', manifests);
-    await kubectl.ok('wait --for=condition=Established crd --all');
-    const again = (await kubectl.ok('apply -f -', manifests)).trim().split('\n');
-    expect(again.every((line) => line.endsWith(' unchanged'))).toBe(true);
-    expect(await kubectl.ok('explain certificate.spec --api-version=cert-manager.io/v1')).toContain(
-      'Specification of the desired state of the Certificate resource.',
-    );
-    const certificate = {
-      apiVersion: 'cert-manager.io/v1',
-      kind: 'Certificate',
-      metadata: { name: 'web' },
-      spec: { secretName: 'web-tls', dnsNames: ['example.com'], issuerRef: { name: 'ca' } },
-    };
-    await kubectl.ok('create -f -', JSON.stringify(certificate));
-    expect(await kubectl.ok('get certificates')).toMatch(/^NAME +READY +SECRET +AGE\nweb +web-tls +\d+s\n$/);
   });
 });

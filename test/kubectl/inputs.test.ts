@@ -1,20 +1,28 @@
 /**
- * Goal: published manifests of other projects run without changes. Method: each is applied twice, in its own namespace.
- * The second time nothing changes, and all pods run. The manifests are not a part of this repository. Without them or
- * without kubectl, the tests are reported as skipped.
+ * Goal: manifests as other projects publish them run without changes. Method: each is applied twice, in its own
+ * namespace. The second time nothing changes, all pods run, and all CRDs can be explained.
+ *
+ * test/fixtures/manifests has the forms that such manifests use. The variable MANIFESTS can name a folder with more.
  */
-import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { readdirSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { parseAllDocuments } from 'yaml';
 import { Cluster } from '../../actors/cluster/index.ts';
 import { kubectlBinaries } from './binaries.ts';
 import { Kubectl } from './kubectl.ts';
 
-const folder = resolve('../shared/inputs');
+const fixtures = 'test/fixtures/manifests';
+const { MANIFESTS: published } = process.env;
 const binary = kubectlBinaries().at(-1);
-const title = existsSync(folder) ? 'real manifests' : 'real manifests (skipped: there is no ../shared/inputs)';
 
-describe.skipIf(binary === undefined || !existsSync(folder))(title, () => {
+function manifestsIn(folder: string): string[] {
+  const names = readdirSync(folder).filter((name) => name.endsWith('.yaml'));
+  if (names.length === 0) throw new Error(`expected files with the ending .yaml in ${folder}`);
+  return names.map((name) => join(folder, name));
+}
+
+describe.skipIf(binary === undefined)('published manifests', () => {
   let cluster: Cluster;
   let kubectl: Kubectl;
 
@@ -28,44 +36,40 @@ describe.skipIf(binary === undefined || !existsSync(folder))(title, () => {
     await cluster?.stop();
   });
 
-  test.each([
-    ['guestbook-all-in-one.yaml', 'guestbook', 3, 6],
-    ['online-boutique.yaml', 'boutique', 12, 12],
-  ])('%s', async (file, namespace, deployments, pods) => {
-    await kubectl.ok(`create namespace ${namespace}`);
-    const apply = `-n ${namespace} apply -f ${folder}/${file}`;
-    expect(await kubectl.ok(apply)).not.toMatch(/unchanged|configured/);
-    expect(await kubectl.ok(apply)).not.toMatch(/created|configured/);
-    await kubectl.ok(`-n ${namespace} wait deployment --all --for=condition=Available --timeout=60s`);
-    const found = JSON.parse(await kubectl.ok(`-n ${namespace} get deployments,pods -o json`)) as {
-      items: { kind: string; status: { phase?: string } }[];
-    };
-    expect(found.items.filter(({ kind }) => kind === 'Deployment')).toHaveLength(deployments);
-    const phases = found.items.filter(({ kind }) => kind === 'Pod').map(({ status }) => status.phase);
-    expect(phases).toEqual(Array(pods).fill('Running'));
+  test.each([fixtures, ...(published === undefined ? [] : [published])].flatMap(manifestsIn))('%s', async (file) => {
+    const [text, namespace] = [readFileSync(file, 'utf8'), basename(file, '.yaml')];
+    const objects = parseAllDocuments(text).flatMap((document) => document.toJS() ?? []);
+    const run = (line: string, input?: string): Promise<string> => kubectl.ok(`-n ${namespace} ${line}`, input);
+    await run(`create namespace ${namespace}`);
+    expect((await run('apply -f -', text)).match(/ created$/gm)).toHaveLength(objects.length);
+    const again = (await run('apply -f -', text)).trim().split('\n');
+    // Claim templates are atomic and have defaults, so kubectl sends them each time, as to any cluster.
+    expect(again.filter((line) => !line.endsWith(' unchanged') && !line.startsWith('statefulset'))).toEqual([]);
+    let [pods, claims] = [0, 0];
+    for (const { kind, metadata, spec } of objects) {
+      if (kind === 'Deployment' || kind === 'StatefulSet') {
+        await run(`rollout status ${kind}/${metadata.name} --timeout=90s`);
+        pods += spec.replicas ?? 1;
+        claims += (spec.replicas ?? 1) * (spec.volumeClaimTemplates?.length ?? 0);
+      } else if (kind === 'CustomResourceDefinition') {
+        await run(`wait crd/${metadata.name} --for=condition=Established --timeout=30s`);
+        const explained = await run(
+          `explain ${spec.names.plural}.spec --api-version=${spec.group}/${spec.versions[0].name}`,
+        );
+        const { properties } = spec.versions[0].schema.openAPIV3Schema.properties.spec;
+        for (const field of Object.keys(properties)) expect(explained).toMatch(new RegExp(`^ +${field}\\t`, 'm'));
+      }
+    }
+    const phases = await run('get pvc,pods -o jsonpath={.items[*].status.phase}');
+    expect(phases).toBe([...Array(claims).fill('Bound'), ...Array(pods).fill('Running')].join(' '));
   });
 
-  test('cassandra-statefulset.yaml', async () => {
-    await kubectl.ok('create namespace cassandra');
-    const apply = `-n cassandra apply -f ${folder}/cassandra-statefulset.yaml`;
-    expect(await kubectl.ok(apply)).not.toMatch(/unchanged|configured/);
-    // The claim templates are atomic and have defaults, so kubectl sends them each time, as to any cluster.
-    expect(await kubectl.ok(apply)).toContain('service/cassandra unchanged');
-    await kubectl.ok('-n cassandra wait pod/cassandra-0 --for=create --timeout=30s');
-    await kubectl.ok('-n cassandra wait pod/cassandra-0 --for=jsonpath={.status.phase}=Running --timeout=30s');
-    const phases = '-n cassandra get pvc,pods -o jsonpath={.items[*].status.phase}';
-    expect(await kubectl.ok(phases)).toBe('Bound Running');
-    // Each pod is asked whether it is ready only 15 s after its start, and the next waits for that.
-    if (process.env['KUBECTL_VERSIONS'] === undefined) return;
-    await kubectl.ok('-n cassandra rollout status statefulset/cassandra --timeout=90s');
-    expect(await kubectl.ok(phases)).toBe('Bound Bound Bound Running Running Running');
-  });
-
-  test('cert-manager-crds.yaml', async () => {
-    const apply = `apply -f ${folder}/cert-manager-crds.yaml`;
-    expect(await kubectl.ok(apply)).not.toMatch(/unchanged|configured/);
-    expect(await kubectl.ok(apply)).not.toMatch(/created|configured/);
-    await kubectl.ok('wait crd --all --for=condition=Established --timeout=30s');
-    expect(await kubectl.ok('explain certificate.spec.secretName')).toContain('Name of the Secret resource');
+  test('the CRD of the fixtures has its descriptions and columns', async () => {
+    await kubectl.ok('apply -f -', readFileSync(join(fixtures, 'loan-crds.yaml'), 'utf8'));
+    await kubectl.ok('wait crd/loans.library.example.com --for=condition=Established --timeout=30s');
+    expect(await kubectl.ok('explain loan.spec.book')).toContain('The number of the book on its shelf.');
+    const loan = { apiVersion: 'library.example.com/v1', kind: 'Loan', metadata: { name: 'a' }, spec: { book: 'b-7' } };
+    await kubectl.ok('create -f -', JSON.stringify(loan));
+    expect(await kubectl.ok('get loans')).toMatch(/^NAME +READY +BOOK +AGE\na +b-7 +\d+s\n$/);
   });
 });

@@ -1,95 +1,93 @@
-/** Checks the documentation: the limits equal those in the sources, and all links work. */
-
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+/** Checks the documentation: its tables equal those in the sources, and what it names is there. */
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { expect, test } from 'vitest';
 import { limitsPage } from '../../scripts/limits.ts';
 import { pagesWithOptionTables } from '../../scripts/option-tables.ts';
+import { fileRule, generatedRule, matches, rule, type TextFile } from './rule.ts';
 
-const pages = [
-  'README.md',
-  'CONTRIBUTING.md',
-  'CHANGELOG.md',
-  ...['docs', 'scripts', 'src', 'test'].flatMap((folder) =>
-    readdirSync(folder, { recursive: true, encoding: 'utf8' })
-      .filter((name) => name.endsWith('.md'))
-      .map((name) => join(folder, name)),
-  ),
-];
+const pages = /^((docs|scripts|src|test)\/.*|[A-Z]+)\.md$/;
 
-test('docs/limits.md is what the sources say; otherwise run npm run docs', () => {
-  expect(readFileSync('docs/limits.md', 'utf8')).toBe(limitsPage());
-});
+generatedRule('docs/limits.md is what the sources say; otherwise run npm run docs', () => [
+  ['docs/limits.md', limitsPage()],
+]);
 
-test.each([...pagesWithOptionTables()])('%s has the table of options; otherwise run npm run docs', (page, text) => {
-  expect(readFileSync(page, 'utf8')).toBe(text);
-});
+generatedRule('the pages have the table of options; otherwise run npm run docs', () => [...pagesWithOptionTables()]);
+
+function anchorsOf(markdown: string): string[] {
+  return matches(markdown, /^#+ (.*)/gm).map((title) =>
+    title
+      .trim()
+      .toLowerCase()
+      .replace(/[^\w -]/g, '')
+      .replaceAll(' ', '-'),
+  );
+}
 
 /** Returns the links of a page that lead to no file, or to no heading of it. */
-function brokenLinks(page: string, text: string): string[] {
-  const anchorsOf = (markdown: string): string[] =>
-    [...markdown.matchAll(/^#+ (.*)/gm)].map(([, title = '']) =>
-      title
-        .trim()
-        .toLowerCase()
-        .replace(/[^\w -]/g, '')
-        .replaceAll(' ', '-'),
-    );
+function brokenLinks({ path: page, text }: TextFile): string[] {
   const broken = [...text.matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]+))?\)/g)].filter(([, file = '', anchor]) => {
     const path = join(dirname(page), file);
     if (!existsSync(path)) return true;
     return anchor !== undefined && !anchorsOf(file === '' ? text : readFileSync(path, 'utf8')).includes(anchor);
   });
-  return broken.map(([link]) => `${page}: ${link}`);
+  return broken.map(([link]) => link);
 }
 
-test('links between the pages lead somewhere', () => {
-  expect(brokenLinks('README.md', '# A b\n[](#a-b) [](#b) [](none.md) [](README.md#none)')).toHaveLength(3);
-  expect(pages.flatMap((page) => brokenLinks(page, readFileSync(page, 'utf8')))).toEqual([]);
+fileRule('links between the pages lead somewhere', {
+  files: pages,
+  faults: brokenLinks,
+  bad: ['README.md', '# A b\n[](#b)', '[](none.md)', '[](README.md#none)'],
 });
 
-test('files that the pages name are there', () => {
-  const missing = pages.flatMap((page) =>
-    [...readFileSync(page, 'utf8').matchAll(/`((?:src|actors|test|scripts|benchmarks|examples)\/[\w./-]+)`/g)]
-      .map((match) => match[1] as string)
-      .filter((path) => !path.includes('NAME') && !existsSync(path))
-      .map((path) => `${page}: ${path}`),
-  );
-  expect(missing).toEqual([]);
+fileRule('files that the pages name are there', {
+  files: pages,
+  faults: ({ text }) =>
+    matches(text, /`((?:src|actors|test|scripts|benchmarks|examples)\/[\w./-]+)`/g).filter(
+      (path) => !path.includes('NAME') && !existsSync(path),
+    ),
+  bad: ['docs/new.md', 'See `src/none.ts`.'],
 });
 
-test('docs/architecture.md has each room that there is, at its layer', () => {
-  const rooms = JSON.parse(readFileSync('rooms.json', 'utf8')) as Record<string, { readonly layer: number }>;
-  const there = Object.entries(rooms).map(([room, { layer }]) => `${layer} ${room}`);
-  expect(Object.keys(rooms).filter((room) => !existsSync(room))).toEqual([]);
-  const named = [...readFileSync('docs/architecture.md', 'utf8').matchAll(/^\| (\d+) +\| `([^`]+)`/gm)];
-  expect(named.map(([, layer, room]) => `${layer} ${room}`).toSorted()).toEqual(there.toSorted());
+fileRule('docs/architecture.md has each room that there is, at its layer', {
+  files: /^docs\/architecture\.md$/,
+  faults({ text }) {
+    const rooms = JSON.parse(readFileSync('rooms.json', 'utf8')) as Record<string, { readonly layer: number }>;
+    const there = Object.entries(rooms).map(([room, { layer }]) => `${layer} ${room}`);
+    const named = [...text.matchAll(/^\| (\d+) +\| `([^`]+)`/gm)].map(([, layer, room]) => `${layer} ${room}`);
+    return [...there, ...named].filter((row) => !there.includes(row) || !named.includes(row));
+  },
+  bad: ['docs/architecture.md', '', `${readFileSync('docs/architecture.md', 'utf8')}\n| 1 | \`src/none\` |`],
 });
 
-test('docs/dependencies.md has each package', () => {
-  const { dependencies, devDependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as Record<string, object>;
-  const page = readFileSync('docs/dependencies.md', 'utf8');
-  const packages = Object.keys({ ...dependencies, ...devDependencies }).filter((name) => !name.startsWith('@types/'));
-  expect(packages.filter((name) => !page.includes(`**${name.replace('@biomejs/', '')}`))).toEqual([]);
+rule('docs/dependencies.md has each package', {
+  inputs() {
+    const { dependencies, devDependencies } = JSON.parse(readFileSync('package.json', 'utf8'));
+    return Object.keys({ ...dependencies, ...devDependencies }).filter((name) => !name.startsWith('@types/'));
+  },
+  faults: (name) =>
+    readFileSync('docs/dependencies.md', 'utf8').includes(`**${name.replace('@biomejs/', '')}`) ? [] : [name],
+  bad: ['left-pad'],
 });
 
-test('test/requirements.md names a test that there is, or a page with figures, for each requirement', () => {
-  const there = readFileSync('test/requirements.md', 'utf8');
-  const features = there.split(/\n(?=- |## )/).filter((item) => /^- (?!\[[^\]]+\]\(#)/.test(item));
-  expect(features.length).toBeGreaterThan(80);
-  const unshown = features.filter((feature) => {
-    const named = [...feature.matchAll(/`(\S+\.ts)` "([^"]{7,})"/g)];
-    if (named.length === 0) return !feature.includes('/performance.md)');
-    return !named.every(([, file = '', title = '']) => {
-      const path = join('test', file);
-      return existsSync(path) && readFileSync(path, 'utf8').includes(title);
-    });
-  });
-  expect(unshown).toEqual([]);
+function hasTest(file: string, title: string): boolean {
+  return existsSync(join('test', file)) && readFileSync(join('test', file), 'utf8').includes(title);
+}
+
+rule('test/requirements.md names a test that there is, or a page with figures, for each requirement', {
+  inputs: () =>
+    readFileSync('test/requirements.md', 'utf8')
+      .split(/\n(?=- |## )/)
+      .filter((item) => /^- (?!\[[^\]]+\]\(#)/.test(item)),
+  faults(requirement) {
+    const named = [...requirement.matchAll(/`(\S+\.ts)` "([^"]{7,})"/g)];
+    const isShown = named.every(([, file = '', title = '']) => hasTest(file, title));
+    return (named.length === 0 ? requirement.includes('/performance.md)') : isShown) ? [] : [requirement];
+  },
+  bad: ['- It works.', '- It works. `none.test.ts` "it works"', '- It works. `tidy/rule.ts` "no such title"'],
 });
 
-test('docs/deviations.md names tests that there are', () => {
-  const named = [...readFileSync('docs/deviations.md', 'utf8').matchAll(/[\w./-]+\.test\.ts/g)].map(String);
-  expect(named.length).toBeGreaterThan(10);
-  expect(named.filter((file) => !existsSync(join('test', file)))).toEqual([]);
+rule('docs/deviations.md names tests that there are', {
+  inputs: () => matches(readFileSync('docs/deviations.md', 'utf8'), /[\w./-]+\.test\.ts/g),
+  faults: (file) => (hasTest(file, '') ? [] : [file]),
+  bad: ['unit/none.test.ts'],
 });

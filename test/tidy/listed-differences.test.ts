@@ -1,11 +1,18 @@
 /** The manual names each difference that the comparison with kube-apiserver accepts, with the same reason. */
-import { readFileSync } from 'node:fs';
-import { expect, test } from 'vitest';
 import { listedDifferences } from '../differential/listed.ts';
+import { fileRule } from './rule.ts';
 
-test('docs/deviations.md agrees with the listed differences', () => {
-  const page = readFileSync('docs/deviations.md', 'utf8');
-  const section = page.slice(page.lastIndexOf('_Different_')).replace(/\s+/g, ' ').trim();
-  const bullets = listedDifferences.map(({ title, reason }) => `**${title}.** ${reason}`);
-  expect(section.split(' - ').slice(1).sort()).toEqual(bullets.sort());
+const listed = listedDifferences.map(({ title, reason }) => `**${title}.** ${reason}`);
+
+fileRule('docs/deviations.md agrees with the listed differences', {
+  files: /^docs\/deviations\.md$/,
+  faults({ text }) {
+    const named = text.slice(text.lastIndexOf('_Different_')).replace(/\s+/g, ' ').trim().split(' - ').slice(1);
+    return [...listed, ...named].filter((bullet) => !listed.includes(bullet) || !named.includes(bullet));
+  },
+  bad: [
+    'docs/deviations.md',
+    ['_Different_', ...listed.slice(1)].join('\n- '),
+    ['_Different_', ...listed, '**Another one.** It is not listed.'].join('\n- '),
+  ],
 });

@@ -1,10 +1,14 @@
 /** Programs that were written against a release keep working. */
-import { expect, test } from 'vitest';
 import { publicSurface, recordedSurface } from '../../scripts/public-surface.ts';
+import { rule } from './rule.ts';
 
-test('no export, member, command, flag or variable has disappeared', () => {
-  const present = new Set(publicSurface('reachable'));
-  const recorded = recordedSurface();
-  expect(recorded).toContain('type threemaster FaultPlans.isRunning');
-  expect(recorded.filter((line) => !present.has(line))).toEqual([]);
+let present: ReadonlySet<string> | undefined;
+
+rule('no export, member, command, flag or variable has disappeared', {
+  inputs: recordedSurface,
+  faults(line) {
+    present ??= new Set(publicSurface('reachable'));
+    return present.has(line) ? [] : [line];
+  },
+  bad: ['type threemaster FaultPlans.isGone'],
 });

@@ -1,10 +1,7 @@
-/**
- * Checks the rules of the repository: imports follow rooms.json, cores use no clock, randomness or Promise, files and
- * functions are small, and the top level only has the files of the design.
- */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
-import { expect, test } from 'vitest';
+/** Checks the layers of the repository: imports follow rooms.json, and cores use no clock, randomness or global state. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { posix } from 'node:path';
+import { code, fileRule, matches, rule, type TextFile } from './rule.ts';
 
 interface Room {
   readonly layer: number;
@@ -17,28 +14,8 @@ interface Room {
   readonly floors?: readonly string[];
 }
 
-const root = resolve(import.meta.dirname, '../..');
-const rooms = JSON.parse(readFileSync(join(root, 'rooms.json'), 'utf8')) as Record<string, Room>;
-const sources = [...walk('src'), ...walk('actors')].filter((file) => file.endsWith('.ts') && !file.endsWith('.d.ts'));
-
-const linesMax = 500;
-/** Longest function body allowed, in lines. */
-const functionLinesMax = 70;
-
-/** The docstrings of public calls are the API reference, and do not count as code. */
-function withoutReference(text: string): string {
-  return text.replace(/ *\/\*\*[^]*?\*\/\n/g, (docstring) => (docstring.includes('@example') ? '' : docstring));
-}
-
-function walk(folder: string): string[] {
-  const found: string[] = [];
-  for (const name of readdirSync(join(root, folder))) {
-    const path = `${folder}/${name}`;
-    if (statSync(join(root, path)).isDirectory()) found.push(...walk(path));
-    else found.push(path);
-  }
-  return found.sort();
-}
+const rooms = JSON.parse(readFileSync('rooms.json', 'utf8')) as Record<string, Room>;
+const sources = /^(src|actors)\/.*(?<!\.d)\.ts$/;
 
 function roomOf(file: string): string | undefined {
   const holding = Object.keys(rooms).filter((room) => file === room || file.startsWith(`${room}/`));
@@ -51,10 +28,6 @@ function importsOf(text: string): string[] {
   return [...text.matchAll(pattern)].map((match) => (match[1] ?? match[2]) as string);
 }
 
-function code(text: string): string {
-  return text.replace(/\/\*[\s\S]*?\*\//g, '').replace(/(^|\s)\/\/.*$/gm, '$1');
-}
-
 function packageName(specifier: string): string {
   const parts = specifier.split('/');
   return specifier.startsWith('@') ? parts.slice(0, 2).join('/') : (parts[0] as string);
@@ -62,67 +35,81 @@ function packageName(specifier: string): string {
 
 function judgeImport(file: string, room: string, specifier: string): string | undefined {
   const rules = rooms[room] as Room;
-  if (specifier.startsWith('node:')) return rules.node ? undefined : `${file}: ${room} may not import ${specifier}`;
-  if (specifier.startsWith('#workers/'))
-    return rules.node ? undefined : `${file}: only a room with node may name workers`;
+  if (specifier.startsWith('node:')) return rules.node ? undefined : `${room} may not import ${specifier}`;
+  if (specifier.startsWith('#workers/')) return rules.node ? undefined : `only a room with node may name workers`;
   if (!specifier.startsWith('.')) {
-    return rules.npm?.includes(packageName(specifier))
-      ? undefined
-      : `${file}: ${room} may not import package ${specifier}`;
+    return rules.npm?.includes(packageName(specifier)) ? undefined : `${room} may not import package ${specifier}`;
   }
-  const target = relative(root, resolve(root, dirname(file), specifier));
+  const target = posix.join(posix.dirname(file), specifier);
   const targetRoom = roomOf(target);
-  if (targetRoom === undefined) return `${file}: ${target} is in no room`;
+  if (targetRoom === undefined) return `${target} is in no room`;
   if (targetRoom === room) return undefined;
-  if (!rules.may.includes(targetRoom)) return `${file}: ${room} may not import ${targetRoom}`;
+  if (!rules.may.includes(targetRoom)) return `${room} may not import ${targetRoom}`;
   const gate = Object.entries(rules.onlyIn ?? {}).find(([, targets]) => targets.includes(targetRoom));
-  if (gate !== undefined && file !== `${room}/${gate[0]}`)
-    return `${file}: ${targetRoom} may be imported in ${gate[0]} only`;
+  if (gate !== undefined && file !== `${room}/${gate[0]}`) return `${targetRoom} may be imported in ${gate[0]} only`;
   return undefined;
 }
-
-test('every arrow of rooms.json points to a lower layer', () => {
-  const wrong = Object.entries(rooms).flatMap(([room, rules]) =>
-    rules.may
-      .filter((other) => (rooms[other]?.layer ?? Number.POSITIVE_INFINITY) >= rules.layer)
-      .map((other) => `${room} -> ${other}`),
-  );
-  expect(wrong).toEqual([]);
-});
-
-test('files import only what their room may', () => {
-  const wrong = sources.flatMap((file) => {
-    const room = roomOf(file);
-    if (room === undefined) return [`${file} is in no room`];
-    const text = readFileSync(join(root, file), 'utf8');
-    return importsOf(text).flatMap((specifier) => judgeImport(file, room, specifier) ?? []);
-  });
-  expect(wrong).toEqual([]);
-});
 
 function judgeFloors(file: string, specifier: string): string | undefined {
   const room = roomOf(file) ?? '';
   const { floors } = rooms[room] ?? {};
-  const target = relative(root, resolve(root, dirname(file), specifier));
+  const target = posix.join(posix.dirname(file), specifier);
   if (floors === undefined || !specifier.startsWith('.') || roomOf(target) !== room) return undefined;
   const placeOf = (path: string): string => path.slice(room.length + 1).split('/')[0] as string;
   const [own, other] = [placeOf(file), placeOf(target)];
   const isDown = floors.indexOf(other) < floors.indexOf(own) && floors.includes(other);
-  return own === other || isDown || !floors.includes(own) ? undefined : `${file}: ${own} is below ${other}`;
+  return own === other || isDown || !floors.includes(own) ? undefined : `${own} is below ${other}`;
 }
 
-test('imports inside of a room lead down its floors', () => {
-  const all = sources.flatMap((file) =>
-    importsOf(readFileSync(join(root, file), 'utf8')).map((specifier) => ({ file, specifier })),
-  );
-  expect(all.flatMap(({ file, specifier }) => judgeFloors(file, specifier) ?? [])).toEqual([]);
-  const missing = Object.entries(rooms).flatMap(([room, { floors = [] }]) =>
-    floors.map((floor) => `${room}/${floor}`).filter((path) => !existsSync(join(root, path))),
-  );
-  expect(missing).toEqual([]);
+rule('every arrow of rooms.json points to a lower layer', {
+  inputs: () => Object.entries(rooms),
+  faults: ([room, { layer, may }]) =>
+    may.filter((other) => (rooms[other]?.layer ?? layer) >= layer).map((other) => `${room} -> ${other}`),
+  bad: [
+    ['src/new', { layer: 1, may: ['actors/cluster'] }],
+    ['src/new', { layer: 99, may: ['src/none'] }],
+  ],
 });
 
-const bans: readonly { pattern: RegExp; instead: string; allowed?: RegExp }[] = [
+rule('the rooms and floors of rooms.json are there', {
+  inputs: () => Object.entries(rooms),
+  faults: ([room, { floors = [] }]) =>
+    [room, ...floors.map((floor) => `${room}/${floor}`)].filter((path) => !existsSync(path)),
+  bad: [
+    ['src/none', { layer: 1, may: [] }],
+    ['src/base', { layer: 1, may: [], floors: ['none.ts'] }],
+  ],
+});
+
+fileRule('files import only what their room may', {
+  files: sources,
+  faults({ path, text }) {
+    const room = roomOf(path);
+    if (room === undefined) return ['it is in no room'];
+    return importsOf(text).flatMap((specifier) => judgeImport(path, room, specifier) ?? []);
+  },
+  bad: [
+    'src/base/new.ts',
+    "import { readFileSync } from 'node:fs';",
+    "import { of } from 'rxjs';",
+    "export * from '../../actors/cluster/index.ts';",
+    "const cluster = await import('../../actors/cluster/index.ts');",
+  ],
+});
+
+fileRule('imports inside of a room lead down its floors', {
+  files: sources,
+  faults: ({ path, text }) => importsOf(text).flatMap((specifier) => judgeFloors(path, specifier) ?? []),
+  bad: ['actors/io/http/new.ts', "import { a } from '../linux/new.ts';"],
+});
+
+interface Ban {
+  readonly pattern: RegExp;
+  readonly instead: string;
+  readonly allowed?: RegExp;
+}
+
+const timeAndChance: readonly Ban[] = [
   { pattern: /\bDate\.now\b/, instead: 'the wallMs of the input' },
   { pattern: /\bperformance\.now\b/, instead: 'the monotonicMs of the input' },
   { pattern: /\bnew Date\(|\bDate\.UTC\b/, instead: 'src/base/time.ts', allowed: /^src\/base\/time\.ts$/ },
@@ -130,111 +117,91 @@ const bans: readonly { pattern: RegExp; instead: string; allowed?: RegExp }[] = 
   { pattern: /\brandomUUID\b/, instead: 'src/base/random.ts, or the Entropy port for keys' },
   { pattern: /\bset(Timeout|Interval|Immediate)\b/, instead: 'a timer effect' },
   { pattern: /\bqueueMicrotask\b/, instead: 'an effect' },
+];
+
+const inputAndOutput: readonly Ban[] = [
   { pattern: /\basync\b(?!Scheduler)|\bawait\b|\bPromise\b/, instead: 'a step or a flow' },
   { pattern: /\bconsole\./, instead: 'a log effect' },
   { pattern: /\bglobalThis\b|\bprocess\./, instead: 'a port' },
 ];
 
-test('cores reach the world only through ports', () => {
-  const wrong = sources
-    .filter((file) => file.startsWith('src/') && rooms[roomOf(file) ?? '']?.exempt === undefined)
-    .flatMap((file) => {
-      const text = code(readFileSync(join(root, file), 'utf8')).replace(/'(?:[^'\\\n]|\\.)*'/g, "''");
-      return bans
-        .filter((ban) => !(ban.allowed?.test(file) ?? false) && ban.pattern.test(text))
-        .map((ban) => `${file}: ${ban.pattern.source} is banned; use ${ban.instead}`);
-    });
-  expect(wrong).toEqual([]);
-});
-
-test('behaviours reach time and chance only through their inputs', () => {
-  const wrong = sources
-    .filter((file) => file.startsWith('actors/') && file.endsWith('/rest-strategy.ts'))
-    .filter((file) =>
-      /\bDate\.now\b|\bperformance\.now\b|\bMath\.random\b|\bset(Timeout|Interval)\b/.test(
-        code(readFileSync(join(root, file), 'utf8')),
-      ),
-    );
-  expect(wrong).toEqual([]);
-});
-
-test('a file is one noun: no source file is longer than the limit', () => {
-  const wrong = sources
-    .filter((file) => !file.startsWith('src/kubernetes/kinds/tables/'))
-    .map((file) => ({ file, lines: withoutReference(readFileSync(join(root, file), 'utf8')).split('\n').length - 1 }))
-    .filter(({ lines }) => lines > linesMax);
-  expect(wrong).toEqual([]);
-});
-
-test('comments end where code does', () => {
-  const written = sources.filter((file) => !file.startsWith('src/kubernetes/kinds/tables/'));
-  const wrong = written.flatMap((file) =>
-    readFileSync(join(root, file), 'utf8')
-      .split('\n')
-      .flatMap((line, index) => (line.length > 120 && /^\s*(\/\/|\/?\*)/.test(line) ? [`${file}:${index + 1}`] : [])),
-  );
-  expect(wrong).toEqual([]);
-});
-
-test('no function is longer than the limit', () => {
-  const wrong = sources
-    .filter((file) => !file.startsWith('src/kubernetes/kinds/tables/'))
-    .flatMap((file) => longFunctions(file, readFileSync(join(root, file), 'utf8')));
-  expect(wrong).toEqual([]);
-});
-
-/**
- * Functions and methods by indentation, which the formatter makes reliable: from a header line to its closing brace.
- */
-function longFunctions(file: string, text: string): string[] {
-  const lines = text.split('\n');
-  const header =
-    /^(\s*)(?:export )?(?:default )?(?:(?:static |override |private |get |set |async )*(?:function\*? |[#\w*]+(?:<.*>)?\()|const \w+ = .*=> \{$).*$/;
-  const found: string[] = [];
-  for (let index = 0; index < lines.length; index += 1) {
-    const match = header.exec(lines[index] as string);
-    if (
-      match === null ||
-      /^\s*(if|for|while|switch|return|else|expect|describe|test|it)\b/.test(lines[index] as string)
-    )
-      continue;
-    const indent = match[1] as string;
-    const end = lines.findIndex((line, at) => at > index && (line === `${indent}}` || line === `${indent}};`));
-    if (end === -1) continue;
-    const nested = lines
-      .slice(index + 1, end)
-      .some((line) => line !== '' && !line.startsWith(`${indent} `) && !/^\s*[})]/.test(line));
-    if (!nested && end - index > functionLinesMax) found.push(`${file}:${index + 1} has ${end - index} lines`);
-  }
-  return found;
+function banned({ path, text }: TextFile, bans: readonly Ban[]): string[] {
+  const words = code(text).replace(/'(?:[^'\\\n]|\\.)*'/g, "''");
+  return bans
+    .filter(({ pattern, allowed }) => allowed?.test(path) !== true && pattern.test(words))
+    .map(({ pattern, instead }) => `${pattern.source} is banned; use ${instead}`);
 }
 
-test('the thread entry of a role is thin', () => {
-  const wrong = sources
-    .filter((file) => /^actors\/\w+\/main\.ts$/.test(file))
-    .filter(
-      (file) =>
-        code(readFileSync(join(root, file), 'utf8'))
-          .split('\n')
-          .filter((line) => line.trim() !== '').length > 20,
-    );
-  expect(wrong).toEqual([]);
+const cores = {
+  test: (path: string) => path.startsWith('src/') && sources.test(path) && !rooms[roomOf(path) ?? '']?.exempt,
+};
+const clocks = ['Date.now()', 'performance.now()', 'new Date()', 'Math.random()', 'setTimeout(go, 1)'] as const;
+
+fileRule('cores reach the world only through ports', {
+  files: cores,
+  faults: (file) => banned(file, [...timeAndChance, ...inputAndOutput]),
+  bad: ['src/base/new.ts', ...clocks, 'await go();', 'console.log(1);', 'process.exit();'],
 });
 
-test('the asap, async and animationFrame schedulers of RxJS are used nowhere', () => {
-  const wrong = sources.filter((file) =>
-    /\b(asap|async|animationFrame)Scheduler\b/.test(code(readFileSync(join(root, file), 'utf8'))),
-  );
-  expect(wrong).toEqual([]);
+fileRule('actors that the simulation runs reach time and chance only through their inputs', {
+  files: { test: (path) => path.startsWith('actors/') && sources.test(path) && !rooms[roomOf(path) ?? '']?.node },
+  faults: (file) => banned(file, timeAndChance),
+  bad: ['actors/etcd-store/new.ts', ...clocks],
 });
 
-test('nothing unfinished is marked in the sources', () => {
-  const wrong = sources.filter((file) => /\b(TODO|FIXME|XXX|HACK)\b/.test(readFileSync(join(root, file), 'utf8')));
-  expect(wrong).toEqual([]);
+/** The global variables that there are. They are caches of pure functions, or are filled once at the start. */
+const knownGlobals = new Set([
+  'src/base/bugs.ts present',
+  'src/control-plane/apiserver/background/bootstrap/bootstrap.ts flows',
+  'src/control-plane/apiserver/background/bootstrap/bootstrap.ts rights',
+  'src/control-plane/apiserver/objects/storage/ensure.ts entriesByObject',
+  'src/kubernetes/api/cel/check.ts foundTypes',
+  'src/kubernetes/api/cel/functions.ts known',
+  'src/kubernetes/api/cel/standard.ts patterns',
+  'src/kubernetes/api/cel/values.ts sizes',
+  'src/kubernetes/kinds/decoding/decode-protobuf.ts slotsByStruct',
+  'src/kubernetes/kinds/registry.ts complete',
+  'src/kubernetes/kinds/registry.ts stable',
+  'src/tools/lab/faults/forms.ts definitions',
+]);
+
+/** Returns the variables of a module or class that can be assigned, and the constants that its code changes. */
+function globalVariables(text: string): string[] {
+  const isChanged = (name: string): boolean => {
+    const change = String.raw`(\.(set|add|push|unshift|delete|clear)\(|(\.(?!lastIndex)\w+|\[[^\]]+\]) ([-+]|\?\?)?= )`;
+    const isHidden = new RegExp(String.raw`^ +(const|let) ${name}\b|[(,] ?${name}: |^ +${name}: `, 'm').test(text);
+    return !isHidden && new RegExp(String.raw`(?<![\w.#])${name}${change}`).test(text);
+  };
+  return [
+    ...matches(text, /^(?:export )?(?:let|var) (\w+)/gm),
+    ...matches(text, /^ {2}static (?!readonly )(#?\w+)(?=:| =)/gm),
+    ...matches(text, /^(?:export )?const (\w+)/gm).filter(isChanged),
+  ];
+}
+
+fileRule('cores have no global variables besides the known caches', {
+  files: cores,
+  faults: ({ path, text }) => globalVariables(code(text)).filter((name) => !knownGlobals.has(`${path} ${name}`)),
+  bad: [
+    'src/base/new.ts',
+    'let count = 0;',
+    'class A {\n  static count = 0;\n}',
+    'const seen = new Set();\nexport const see = (name) => seen.add(name);',
+    'const state = { count: 0 };\nexport function count() {\n  state.count += 1;\n}',
+  ],
 });
 
-test('the top level holds only what the design names', () => {
-  const allowed =
-    /^(package(-lock)?\.json|tsconfig(\.[a-z]+)?\.json|rooms\.json|biome\.json|vitest\.config\.ts|README\.md|CHANGELOG\.md|CONTRIBUTING\.md|LICENSE|src|actors|test|benchmarks|docs|examples|scripts|\..*|node_modules|dist)$/;
-  expect(readdirSync(root).filter((name) => !allowed.test(name))).toEqual([]);
+fileRule('the asap, async and animationFrame schedulers of RxJS are used nowhere', {
+  files: sources,
+  faults: ({ text }) => matches(code(text), /\b(?:asap|async|animationFrame)Scheduler\b/g),
+  bad: ['actors/store/new.ts', 'timer(1, asyncScheduler)'],
+});
+
+const topLevel =
+  /^(package(-lock)?\.json|tsconfig(\.[a-z]+)?\.json|rooms\.json|biome\.json|vitest\.config\.ts|README\.md|CHANGELOG\.md|CONTRIBUTING\.md|LICENSE|src|actors|test|benchmarks|docs|examples|scripts|\..*|node_modules|dist)$/;
+
+rule('the top level holds only what the design names', {
+  inputs: () => readdirSync('.'),
+  faults: (name) => (topLevel.test(name) ? [] : [name]),
+  bad: ['notes.md'],
 });

@@ -35,7 +35,9 @@ export function masterName(index: number): string {
   return `master-${index}`;
 }
 
-/** Returns the roster of a new cluster. `first` is the number of its first master. The last masters are the learners. */
+/**
+ * Returns the roster of a new cluster. `first` is the number of its first master. The last masters are the learners.
+ */
 export function firstMemberList(masters: number, first = 0, learners = 0): MemberListRecord {
   const entries = Array.from(
     { length: masters },

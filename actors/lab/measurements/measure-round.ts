@@ -26,7 +26,10 @@ const attemptMs = 1_000;
 /** A picture begins this long before the fault, so that it shows who led. */
 const leadInMs = 100;
 
-/** Resolves when all phases have ended or the limit has passed, and the cluster is ready again. The first round is recorded. */
+/**
+ * Resolves when all phases have ended or the limit has passed, and the cluster is ready again. The first round is
+ * recorded.
+ */
 export async function measureRound(
   cluster: Cluster,
   fault: FailoverFault,

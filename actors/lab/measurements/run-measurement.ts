@@ -11,7 +11,9 @@ import { nodeName } from '../../cluster/topology/names.ts';
 import { runTrial } from '../engine/run-trial.ts';
 import type { MeasurementSetup } from '../subject.ts';
 
-/** Resolves with the result of `measure`, and rejects like it. A cluster that floods itself with messages is an error. */
+/**
+ * Resolves with the result of `measure`, and rejects like it. A cluster that floods itself with messages is an error.
+ */
 export async function runMeasurement<Result>(
   options: ClusterOptions,
   measure: (cluster: Cluster) => Promise<Result>,

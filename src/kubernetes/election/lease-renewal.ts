@@ -22,7 +22,10 @@ import type { Candidate, Granted, Won } from './candidate.ts';
 import { calmRenewals, renewalsPerLease, stretchedLeaseSecondsMax } from './limits.ts';
 import { leaseEnd$ } from './renewal.ts';
 
-/** Emits the reason once when the leadership cannot be relied on any more. `onRenewed` is called with the time that each renewal took. */
+/**
+ * Emits the reason once when the leadership cannot be relied on any more. `onRenewed` is called with the time that each
+ * renewal took.
+ */
 export function renewUntilLost$(
   won: Won,
   candidate: Candidate,

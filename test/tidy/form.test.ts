@@ -1,0 +1,125 @@
+/** Checks the form of the sources: files, functions and lines are short, and nothing is left unfinished. */
+import { code, fileRule, matches } from './rule.ts';
+
+/** The tables of kinds are generated. */
+const written = /^(src|actors)\/(?!kubernetes\/kinds\/tables\/).*(?<!\.d)\.ts$/;
+const example = 'src/base/new.ts';
+
+const linesMax = 500;
+const functionLinesMax = 70;
+const entryLinesMax = 20;
+const columnsMax = 120;
+
+/** The docstrings of public calls are the API reference, and do not count as code. */
+function withoutReference(text: string): string {
+  return text.replace(/ *\/\*\*[^]*?\*\/\n/g, (docstring) => (docstring.includes('@example') ? '' : docstring));
+}
+
+fileRule('a file is one noun: no source file is longer than the limit', {
+  files: written,
+  faults({ text }) {
+    const lines = withoutReference(text).split('\n').length - 1;
+    return lines > linesMax ? [`${lines} lines`] : [];
+  },
+  bad: [example, 'go();\n'.repeat(linesMax + 1)],
+});
+
+const literal =
+  /(['"`])(?:\\.|(?!\1)[^\\])*\1|`.*$|(?<=^\s*|[=(:,] ?)\/(?![/*])(?:\\.|\[(?:\\.|[^\]\\])*\]|[^/\\[])+\//g;
+
+/** Returns the lines that are too long even without their strings, templates and regular expressions. */
+function longLines(text: string): string[] {
+  let isInTemplate = false;
+  const emptied = (found: string, quote: string | undefined): string => {
+    isInTemplate = quote === undefined && found.startsWith('`');
+    return "''";
+  };
+  return text.split('\n').flatMap((line, index) => {
+    const isComment = !isInTemplate && /^\s*(\/\/|\/?\*)/.test(line);
+    const rest = isComment ? line : `${isInTemplate ? '`' : ''}${line}`.replace(literal, emptied);
+    return rest.length > columnsMax ? [`line ${index + 1}`] : [];
+  });
+}
+
+fileRule('lines end at column 120, unless a string or a regular expression makes them longer', {
+  files: written,
+  faults: ({ text }) => longLines(text),
+  bad: [
+    example,
+    `// ${"it's ".repeat(24)}`,
+    ` * ${'a'.repeat(118)}`,
+    `go(${'a, '.repeat(40)}'b');`,
+    `go(\`a\nb\`);\n${'a + '.repeat(40)}`,
+  ],
+});
+
+/**
+ * Functions and methods by indentation, which the formatter makes reliable: from a header line to its closing brace.
+ */
+function longFunctions(text: string): string[] {
+  const lines = text.split('\n');
+  const header =
+    /^(\s*)(?:export )?(?:default )?(?:(?:static |override |private |get |set |async )*(?:function\*? |[#\w*]+(?:<.*>)?\()|const \w+ = .*=> \{$).*$/;
+  const found: string[] = [];
+  for (let index = 0; index < lines.length; index += 1) {
+    const match = header.exec(lines[index] as string);
+    if (
+      match === null ||
+      /^\s*(if|for|while|switch|return|else|expect|describe|test|it)\b/.test(lines[index] as string)
+    )
+      continue;
+    const indent = match[1] as string;
+    const end = lines.findIndex((line, at) => at > index && (line === `${indent}}` || line === `${indent}};`));
+    if (end === -1) continue;
+    const nested = lines
+      .slice(index + 1, end)
+      .some((line) => line !== '' && !line.startsWith(`${indent} `) && !/^\s*[})]/.test(line));
+    if (!nested && end - index > functionLinesMax)
+      found.push(`the function at line ${index + 1} has ${end - index} lines`);
+  }
+  return found;
+}
+
+const longBody = (indent: string): string => `${indent}  go();\n`.repeat(functionLinesMax);
+
+fileRule('no function is longer than the limit', {
+  files: written,
+  faults: ({ text }) => longFunctions(text),
+  bad: [
+    example,
+    `export function* go(): void {\n${longBody('')}}`,
+    `const go = (): void => {\n${longBody('')}};`,
+    `class A {\n  async #go(): Promise<void> {\n${longBody('  ')}  }\n}`,
+  ],
+});
+
+fileRule('the thread entry of a role is thin', {
+  files: /^actors\/[\w-]+\/main\.ts$/,
+  faults({ text }) {
+    const lines = matches(code(text), /\S.*/g).length;
+    return lines > entryLinesMax ? [`${lines} lines`] : [];
+  },
+  bad: ['actors/etcd-store/main.ts', 'go();\n'.repeat(entryLinesMax + 1)],
+});
+
+fileRule('nothing unfinished is marked in the sources', {
+  files: written,
+  faults: ({ text }) => matches(text, /\b(?:TODO|FIXME|XXX|HACK)\b/g),
+  bad: [example, '// TODO: go on', '/** FIXME */'],
+});
+
+/** A comment that is a whole statement, or opens or closes a block. Docstrings may have examples. */
+const statement =
+  /^ *(?:\/\/|\/\*(?!\*)) *((?:(?:const|let|return|throw|import|export|yield\*?|await)\b.*;|[\w.#?]+(?:\(.*\)| [-+]?= .*);|.*[)=>] \{|\}\)?;?))(?: \*\/)?$/gm;
+
+fileRule('no code is commented out', {
+  files: /^(src|actors|test|scripts|benchmarks)\/.*\.ts$/,
+  faults: ({ text }) => matches(text, statement),
+  bad: [example, '  // go(1);', '// const a = 1;', '// if (a) {', '// this.#count += 1;', '/* return a; */'],
+});
+
+fileRule('tests and benchmarks read nothing from outside of the repository', {
+  files: /^(test|benchmarks)\/.*\.ts$/,
+  faults: ({ text }) => matches(text, /\b(?:resolve|existsSync|readFileSync|readdirSync)\(['`]\.\.\/.*/g),
+  bad: ['test/new.test.ts', `const folder = resolve(${"'../inputs'"});`],
+});

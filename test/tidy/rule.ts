@@ -1,0 +1,76 @@
+/** Makes tests of rules. Such a test cannot pass by doing nothing: it needs inputs, and must refuse its bad examples. */
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { expect, test } from 'vitest';
+
+export interface TextFile {
+  /** From the root of the repository, with slashes. */
+  readonly path: string;
+  readonly text: string;
+}
+
+interface Rule<Input> {
+  readonly inputs: () => readonly Input[];
+  /** Returns how an input breaks the rule. */
+  readonly faults: (input: Input) => readonly string[];
+  readonly bad: readonly [Input, ...Input[]];
+}
+
+export function rule<Input>(title: string, { inputs, faults, bad }: Rule<Input>): void {
+  test(title, () => {
+    for (const example of bad) expect(faults(example), `accepted: ${JSON.stringify(example)}`).not.toEqual([]);
+    const all = inputs();
+    expect(all.length, 'the number of inputs').toBeGreaterThan(0);
+    expect(all.flatMap((input) => faults(input))).toEqual([]);
+  });
+}
+
+interface FileRule {
+  /** Matches the paths of the files that the rule is for. */
+  readonly files: Pick<RegExp, 'test'>;
+  readonly faults: (file: TextFile) => readonly string[];
+  /** A path, and texts that such a file must not have. */
+  readonly bad: readonly [string, string, ...string[]];
+}
+
+export function fileRule(title: string, { files, faults, bad: [path, first, ...others] }: FileRule): void {
+  const checked = (file: TextFile) =>
+    files.test(file.path) ? faults(file).map((text) => `${file.path}: ${text}`) : [];
+  const bad = [{ path, text: first }, ...others.map((text) => ({ path, text }))] as const;
+  rule(title, { inputs: () => readFiles(files), faults: checked, bad });
+}
+
+/** `made` returns the paths of files with the texts that a script makes for them. */
+export function generatedRule(title: string, made: () => readonly (readonly [string, string])[]): void {
+  rule(title, {
+    inputs: made,
+    faults: ([path, text]) => (readFileSync(path, 'utf8') === text ? [] : [path]),
+    bad: [['README.md', 'another text']],
+  });
+}
+
+const folders = ['actors', 'benchmarks', 'docs', 'examples', 'scripts', 'src', 'test'];
+let paths: readonly string[] | undefined;
+
+/** Reads the files of the repository whose paths match. */
+export function readFiles(files: Pick<RegExp, 'test'>): TextFile[] {
+  paths ??= [
+    ...readdirSync('.'),
+    ...folders.flatMap((folder) =>
+      readdirSync(folder, { recursive: true, encoding: 'utf8' }).map(
+        (name) => `${folder}/${name.replaceAll('\\', '/')}`,
+      ),
+    ),
+  ];
+  const chosen = paths.filter((path) => files.test(path) && statSync(path).isFile());
+  return chosen.sort().map((path) => ({ path, text: readFileSync(path, 'utf8') }));
+}
+
+/** Returns the first group of each match, or the match if it has none. */
+export function matches(text: string, pattern: RegExp): string[] {
+  return [...text.matchAll(pattern)].map((match) => match[1] ?? match[0]);
+}
+
+/** Returns the text without comments. */
+export function code(text: string): string {
+  return text.replace(/\/\*[\s\S]*?\*\//g, '').replace(/(^|\s)\/\/.*$/gm, '$1');
+}
