@@ -13,6 +13,7 @@ import {
   isAboutEmptyInItem,
   isAboutOptionalOld,
   isCustom,
+  isIdleScale,
   isOwnerOfNull,
   isPatch,
   lastState,
@@ -42,8 +43,12 @@ export const listedDifferences: readonly ListedDifference[] = [
   {
     title: 'Faults of kube-apiserver',
     reason:
-      'It can lose the resourceVersion of a precondition in a second deletion. It answers 500 for a repeated node port and for a Service without a name, loses node ports until it repairs them, and gives IPAddresses a cell without a column. A write to the status creates a Service or a ValidatingAdmissionPolicy that does not exist. It warns about the former template of a ReplicationController, gives bookmarks zero values from its internal types, and checks the options of a path with `/watch/` as those of a list.',
-    matches: ({ request, place, real, ours, responses }) =>
+      'It can lose the resourceVersion of a precondition in a second deletion. It answers 500 for a repeated node port and for a Service without a valid name, loses node ports until it repairs them, and gives IPAddresses a cell without a column. A write to the status creates a Service or a ValidatingAdmissionPolicy that does not exist. It always stores the first update of a claim, warns about the former template of a ReplicationController, gives bookmarks zero values from its internal types, and checks the options of a path with `/watch/` as those of a list.',
+    matches: ({ request, place, real, ours, responses }, earlier) =>
+      (place === 'isChanged' &&
+        real === true &&
+        request.path.includes('/persistentvolumeclaims/') &&
+        earlier.findLast((exchange) => exchange.ours.code === 201 || exchange.ours.isChanged)?.ours.code === 201) ||
       (place === 'warning' &&
         /\/replicationcontrollers\/\w+$/.test(request.path) &&
         responses.real.code === 200 &&
@@ -57,7 +62,7 @@ export const listedDifferences: readonly ListedDifference[] = [
       String(responses.real.body?.message).startsWith('duplicate nodePort') ||
       (request.method === 'DELETE' && /StorageError.*ResourceVersion in precondition: ,/.test(real)) ||
       (/serviceIP: range is full/.test(responses.real.body?.message) &&
-        /metadata\.name: Required/.test(responses.ours.body?.message)) ||
+        /metadata\.name: (Required|Invalid)/.test(responses.ours.body?.message)) ||
       /^spec\.\S*[nN]odePort: .*provided port is already allocated/.test(String(real)) ||
       (/\/(services|validatingadmissionpolicies)\/.*\/status$/.test(request.path) && responses.ours.code === 404) ||
       (request.path.includes('/ipaddresses') && place.endsWith('.cells[2]')),
@@ -227,10 +232,9 @@ export const listedDifferences: readonly ListedDifference[] = [
   {
     title: 'A scale that changes nothing',
     reason: 'It leaves the owners alone. Kubernetes splits the entry that owns `replicas`, and then loses one half.',
-    endsCase({ request, ours }, earlier) {
-      if (request.method === 'GET' || ours.body?.kind !== 'Scale') return false;
-      return (lastState(request, earlier)?.spec?.replicas ?? 0) === (ours.body.spec.replicas ?? 0);
-    },
+    matches: ({ request, place, responses: { ours } }, earlier) =>
+      place === 'isChanged' && isIdleScale({ request, ours }, earlier),
+    endsCase: isIdleScale,
   },
   {
     title: 'Keys in TLS Secrets',
@@ -372,7 +376,8 @@ export const listedDifferences: readonly ListedDifference[] = [
     matches: ({ request, real, responses }) =>
       /fieldRef: .*JSONPath/.test(String(real)) ||
       /^field label not supported.*: metadata\.namespace/.test(responses.real.body?.message) ||
-      (request.path.endsWith('/replicasets') && /^"status.replicas" is not/.test(responses.real.body?.message)),
+      (request.path.endsWith('/replicasets') &&
+        String(responses.real.body?.message).startsWith('"status.replicas" is not')),
   },
   {
     title: 'Keys in storage errors',
@@ -393,8 +398,11 @@ export const listedDifferences: readonly ListedDifference[] = [
     title: 'Owners in a mistyped custom resource',
     reason:
       'They stay. Kubernetes drops all managedFields if a write has a value of a wrong type that is not refused, for example in a status that is ignored.',
-    matches: ({ request, place, real }) =>
-      place === '.metadata.managedFields' && real === undefined && isCustom(request.path) && !isPatch(request, 'apply'),
+    matches: ({ request, place, responses: { real } }) =>
+      /^(\.metadata\.managedFields|isChanged)$/.test(place) &&
+      real.body.metadata.managedFields === undefined &&
+      isCustom(request.path) &&
+      !isPatch(request, 'apply'),
   },
   {
     title: 'An optional oldSelf',

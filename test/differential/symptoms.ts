@@ -84,6 +84,11 @@ export function lastState({ path }: Request, earlier: readonly Exchange[]): Tree
   return earlier.findLast(isOfObject)?.ours.body;
 }
 
+export function isIdleScale({ request, ours }: Exchange, earlier: readonly Exchange[]): boolean {
+  if (request.method === 'GET' || ours.body?.kind !== 'Scale') return false;
+  return (lastState(request, earlier)?.spec?.replicas ?? 0) === (ours.body.spec.replicas ?? 0);
+}
+
 /** Values with one owner as a whole, which Go writes with a null inside. */
 const wholesWithNull =
   /(dataSource(Ref)?|defaultBackend\.(f:)?resource|spec\.(f:)?(parameters|rules)|status\.(f:)?conditions)/;

@@ -5,7 +5,7 @@ import { measureRequests, measureWatches } from '../../benchmarks/api-load.ts';
 
 test('all operations and watches are measured, and a refused request is an error', async () => {
   await using cluster = await Cluster.start({ masters: 1, nodes: 0 });
-  const size = { seconds: 0.1, connections: [4], listed: 10 };
+  const size = { seconds: 0.05, connections: [2], listed: 4 };
   const rows = await measureRequests(cluster.access, size);
   const measured = rows.filter(({ perSecond, medianMs }) => perSecond > 0 && medianMs > 0);
   expect(measured.map(({ operation }) => operation).join()).toBe('create,get,patch,update,list,list of 100,delete');

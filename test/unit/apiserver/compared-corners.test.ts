@@ -97,3 +97,10 @@ test('the default of an integer or string must have the type beside it', () => {
   });
   expect(body.message).toContain('must be of type object: "integer"');
 });
+
+test('an idle write to the status of an autoscaler stores nothing', () => {
+  const path = 'autoscaling/v2/default/horizontalpodautoscalers';
+  const spec = { maxReplicas: 2, scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'a' } };
+  const { resourceVersion } = harness.create(path, { ...named, spec }).body.metadata;
+  expect(harness.patch(`${path}/a/status`, 'merge', {}).body.metadata.resourceVersion).toBe(resourceVersion);
+});

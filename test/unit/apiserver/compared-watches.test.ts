@@ -51,6 +51,13 @@ test('a pod that is deleted at once is marked first, but not by a dry run', () =
   ]);
 });
 
+test('the answer to the removal of the last finalizer has the former version', () => {
+  harness.create(maps, { metadata: { name: 'a', finalizers: ['example.com/keep'] } });
+  const { resourceVersion } = harness.delete(`${maps}/a`).body.metadata;
+  const { body } = harness.patch(`${maps}/a`, 'merge', { metadata: { finalizers: null } }, outside);
+  expect([body.metadata.resourceVersion, harness.get(`${maps}/a`).status]).toEqual([resourceVersion, 404]);
+});
+
 test('the deletion of a Service deletes its Endpoints', () => {
   const [service, endpoints] = ['core/v1/default/services', 'core/v1/default/endpoints'];
   harness.create(service, { metadata: { name: 'a' }, spec: { ports: [{ port: 80 }] } });

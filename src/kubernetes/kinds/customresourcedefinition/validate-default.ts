@@ -40,7 +40,7 @@ export function validateDefaults(tree: JsonObject, path: string, outer?: Default
   });
   const value = tree['default'] ?? null;
   if (value === null) return inner;
-  // For a default, Kubernetes keeps a type beside x-kubernetes-int-or-string, and a format of strings whatever the type.
+  // For a default, Kubernetes keeps a type beside x-kubernetes-int-or-string, and a format of strings for any type.
   const { checks, ...own } = structuralSchema(tree['type'] ? { ...tree, 'x-kubernetes-int-or-string': false } : tree);
   const format = isKnownFormat(String(tree['format']), 'string') ? String(tree['format']) : checks.format;
   const schema = { ...own, checks: { ...checks, format }, isEmbeddedResource: isRoot };

@@ -39,6 +39,11 @@ export const horizontalPodAutoscalerStrategy: RestStrategy<HorizontalPodAutoscal
   prepareForCreate(autoscaler) {
     (autoscaler as Mutable<HorizontalPodAutoscaler>).status = { desiredReplicas: 0, currentMetrics: null };
   },
+  prepareForStatusUpdate({ status }, old) {
+    // Decoding drops the null. That alone must not count as a change.
+    if (status !== undefined && old.status?.currentMetrics === null)
+      Object.assign(status, { currentMetrics: null, ...status });
+  },
   validate: ({ spec }, features) => validateAutoscaler(spec ?? {}, features.isEnabled('HPAScaleToZero') ? 0 : 1),
   validateStatusUpdate: ({ status }) => checkedCounts('status', status, ['currentReplicas', 'desiredReplicas']),
 };

@@ -145,7 +145,7 @@ function* changeInTurn(
       ...(origin === undefined ? {} : { origin }),
     });
     if (written.type === 'committed') {
-      if (conclusion.type === 'finish') return finished(conclusion.object, written.revision);
+      if (conclusion.type === 'finish') return finished(conclusion.object, origin, current.revision, written.revision);
       turn.written(() => (next === null ? null : writtenEntry(current, next, written.revision)));
       return { type: next === null ? 'removed' : 'written', bytes: written.bytes };
     }
@@ -161,8 +161,12 @@ function* changeInTurn(
   }
 }
 
-/** The client receives the last state of an object that was removed, with the revision of the removal. */
-function finished(object: AnyObject, revision: number): Changed {
+/**
+ * The client receives the last state of an object that was removed. As in Kubernetes, it has the former revision. The
+ * parts of the cluster get that of the removal, for which their caches can wait.
+ */
+function finished(object: AnyObject, origin: Call | undefined, former: number, removal: number): Changed {
+  const revision = (origin?.request.credentials.type ?? 'component') === 'component' ? removal : former;
   return { type: 'removed', bytes: withResourceVersion(encoded(object).bytes, revision) };
 }
 
