@@ -138,7 +138,8 @@ export const listedDifferences: readonly ListedDifference[] = [
     title: 'The status of ServiceCIDRs',
     reason: 'As in 1.36, only the subresource changes it, and changes nothing else, whichever version is emulated.',
     matches: ({ request, place, responses: { real } }) =>
-      request.path.includes('/servicecidrs') && (/\.managedFields|\.status\b/.test(place) || real.code === 409),
+      request.path.includes('/servicecidrs') &&
+      (/\.managedFields|\.status\b|^isChanged$/.test(place) || real.code === 409),
   },
   {
     title: 'Discovery',
