@@ -1,0 +1,41 @@
+/** Printed commands work as typed. */
+import { execFileSync } from 'node:child_process';
+import { expect, test } from 'vitest';
+import { asTyped } from '../../../actors/command/typed-command.ts';
+import { userShell } from '../../../actors/system/user-shell.ts';
+import { exportLine, inSequence, quoted } from '../../../src/base/shell-word.ts';
+import { replayAdvice } from '../../../src/tools/lab/engine/failure.ts';
+import { has } from '../../needs.ts';
+
+test('the shell is the one that SHELL names, or that of the system', () => {
+  const named = ['/bin/zsh', 'C:\\Git\\usr\\bin\\bash.exe', '/usr/local/bin/pwsh'];
+  expect(named.map((SHELL) => userShell({ SHELL }))).toEqual(['sh', 'sh', 'powershell']);
+  expect(userShell({})).toBe(has('shell') ? 'sh' : 'powershell');
+});
+
+test.runIf(has('shell'))('sh reads a value as it is', () => {
+  const value = "/Ana María/it's $HOME `id` \\";
+  expect(String(execFileSync('sh', ['-c', `${exportLine({ A: value }, 'sh')}; printf %s "$A"`]))).toBe(value);
+});
+
+test.each([
+  ['dist\\command.js', 'dist\\command.js'],
+  ['--data-dir', '--data-dir'],
+  ['C:\\Ana María\\$x', "'C:\\Ana María\\$x'"],
+  ["it's Ana’s", "'it''s Ana’’s'"],
+  ['a,b', "'a,b'"],
+  ['1e3', "'1e3'"],
+  ['@all', "'@all'"],
+  ['--', "'--'"],
+])('PowerShell gets %s as %s', (word, typed) => {
+  expect(quoted(word, 'powershell')).toBe(typed);
+});
+
+test('lines for PowerShell', () => {
+  expect(exportLine({ A: 'C:\\a b', B: '3' }, 'powershell')).toBe("$env:A = 'C:\\a b'; $env:B = '3'");
+  const typed = (text: string): string => asTyped(text, () => 'node c.js', 'powershell');
+  expect(typed(replayAdvice("Ann's run.json"))).toBe("again: node c.js lab again 'Ann''s run.json'");
+  expect(typed(`try: ${inSequence('threemaster stop', 'threemaster start', 'powershell')}`)).toBe(
+    'try: node c.js stop; if ($?) { node c.js start }',
+  );
+});
