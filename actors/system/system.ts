@@ -26,6 +26,8 @@ export interface System {
   readonly hasPosixFileNames: boolean;
   /** `fsync` works for a folder. */
   readonly canSyncFolders: boolean;
+  /** The file with the addresses of host names. */
+  readonly hostsFile: string;
   /** The flags with which `open` locks a file, or fails if it is locked. Null if there are none. */
   readonly lockFlags: number | null;
 }
@@ -53,6 +55,7 @@ function systemNamed(name: NodeJS.Platform): System {
     hasFileModes: isPosix,
     hasPosixFileNames: isPosix,
     canSyncFolders: isPosix,
+    hostsFile: isPosix ? '/etc/hosts' : 'C:\\Windows\\System32\\drivers\\etc\\hosts',
     lockFlags: lockFlags[name] ?? null,
   };
 }

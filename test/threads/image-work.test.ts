@@ -67,10 +67,11 @@ type Told = Partial<HeaderData> & { readonly body?: string };
 function archive(...entries: readonly Told[]): Buffer {
   const blocks = entries.flatMap(({ body = '', ...data }) => {
     const block = Buffer.alloc(512);
-    new Header({ mode: 0o644, uid: 0, gid: 0, mtime: new Date(0), type: 'File', ...data, size: body.length }).encode(
-      block,
-    );
-    return [block, Buffer.from(body.padEnd(Math.ceil(body.length / 512) * 512, '\0'))];
+    const header = new Header({ mode: 0o644, uid: 0, gid: 0, mtime: new Date(0), type: 'File', ...data, size: body.length });
+    header.encode(block);
+    // The temporary folder can have a longer path than a header holds.
+    const extended = (data.linkpath ?? '').length > 99 ? [new Pax({ linkpath: data.linkpath ?? '' }).encode()] : [];
+    return [...extended, block, Buffer.from(body.padEnd(Math.ceil(body.length / 512) * 512, '\0'))];
   });
   return Buffer.concat([...blocks, Buffer.alloc(1_024)]);
 }

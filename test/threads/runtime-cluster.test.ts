@@ -4,7 +4,7 @@
  */
 
 import { spawn } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -13,8 +13,10 @@ import { pathToFileURL } from 'node:url';
 import { filter, firstValueFrom, timeout } from 'rxjs';
 import { afterEach, expect, test } from 'vitest';
 import { Cluster } from '../../actors/cluster/index.ts';
+import { directFetch } from '../../actors/system/direct-fetch.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
 import { has } from '../needs.ts';
+import { isAlive } from './processes.ts';
 
 let cluster: Cluster | undefined;
 
@@ -44,15 +46,6 @@ async function eventsOf(name: string): Promise<string> {
   return own.map(({ reason, message }) => `${reason}: ${message}`).join('\n');
 }
 
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return !has('linux') || !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
-  } catch {
-    return false;
-  }
-}
-
 function speaks(address: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(port, address, () => {
@@ -72,8 +65,8 @@ test('a RuntimeClass chooses the runtime; a pod whose class is not there is refu
     'simulated',
     'worker',
   ]);
-  const command = ['sh', '-c', 'exit 5'];
-  for (const name of ['worker', 'process']) {
+  const commands = { worker: ['sh', '-c', 'exit 5'], process: ['node', '-e', 'process.exit(5)'] };
+  for (const [name, command] of Object.entries(commands)) {
     await cluster.apply(pod(name, { command }, { runtimeClassName: name, restartPolicy: 'Never' }));
     await cluster.waitFor(`pod/${name}`, (object) => (object as unknown as Pod).status?.phase === 'Failed');
     expect((await podNamed(name)).status?.containerStatuses?.[0]?.state?.terminated?.exitCode).toBe(5);
@@ -136,14 +129,32 @@ test.runIf(has('loopbackNetwork'))(
   },
 );
 
+test('replicas of a server have the same port, also after their node was killed', async () => {
+  cluster = await Cluster.start({ masters: 1, nodes: 1, runtime: 'worker' });
+  for (const name of ['one', 'two']) {
+    const manifest = JSON.parse(pod(name, { image: 'threemaster/web', args: ['--port=8080'] })) as object;
+    await cluster.apply(JSON.stringify({ ...manifest, metadata: { name, labels: { app: 'web' } } }));
+  }
+  const spec = { selector: { app: 'web' }, ports: [{ port: 8080 }] };
+  await cluster.apply(JSON.stringify({ apiVersion: 'v1', kind: 'Service', metadata: { name: 'web' }, spec }));
+  const { port } = await cluster.publish('web');
+  const ask = async (): Promise<string | undefined> =>
+    /\b(one|two)\b/.exec(await (await directFetch(`http://127.0.0.1:${port}/`)).text())?.[1];
+  const answering = async () => [await ask(), await ask()].sort();
+  await expect.poll(answering, { timeout: 60_000 }).toEqual(['one', 'two']);
+  await cluster.kill('node-0');
+  await cluster.restart('node-0');
+  await expect.poll(answering, { timeout: 60_000 }).toEqual(['one', 'two']);
+});
+
 test('a program that dies is started again, and the kubelet that takes over finds those that run', async () => {
   cluster = await Cluster.start({ masters: 1, nodes: 1, runtime: 'process' });
-  await cluster.apply(pod('dies', { command: ['sh', '-c', 'sleep 0.1; exit 1'] }));
+  await cluster.apply(pod('dies', { command: ['node', '-e', 'process.exit(1)'] }));
   await cluster.waitFor(
     'pod/dies',
     (object) => ((object as unknown as Pod).status?.containerStatuses?.[0]?.restartCount ?? 0) >= 2,
   );
-  await cluster.apply(pod('stays', { command: ['sleep', '1000'] }));
+  await cluster.apply(pod('stays', { command: ['node', '-e', 'setTimeout(() => {}, 999999)'] }));
   await cluster.waitFor('pod/stays', 'Ready');
   const before = (await podNamed('stays')).status?.containerStatuses?.[0]?.containerID;
   await cluster.kill('node-0/kubelet');
@@ -159,11 +170,15 @@ test('with a killed node, and with the cluster, end all processes and files', as
   cluster = await Cluster.start({ masters: 1, nodes: 2 });
   const folder = dirname(cluster.kubeconfigPath);
   const started = async (name: string, node: string): Promise<number> => {
-    const command = ['sh', '-c', 'echo -n $$$$ > dev/termination-log; cp dev/termination-log $KEPT; sleep 1000'];
+    const command = [
+      'node',
+      '-e',
+      'fs.writeFileSync(process.env.KEPT, String(process.pid)); setTimeout(() => {}, 999999)',
+    ];
     const env = [{ name: 'KEPT', value: join(folder, name) }];
     await cluster?.apply(pod(name, { command, env }, { nodeName: node, runtimeClassName: 'process' }));
     await expect
-      .poll(() => existsSync(join(folder, name)) && readFileSync(join(folder, name), 'utf8'), { timeout: 5_000 })
+      .poll(() => existsSync(join(folder, name)) && readFileSync(join(folder, name), 'utf8'))
       .toMatch(/^\d+$/);
     return Number(readFileSync(join(folder, name), 'utf8'));
   };
@@ -177,7 +192,7 @@ test('with a killed node, and with the cluster, end all processes and files', as
   );
   await cluster.kill('node-0');
   await gone;
-  await expect.poll(() => isAlive(first), { timeout: 5_000 }).toBe(false);
+  await expect.poll(() => isAlive(first)).toBe(false);
   expect(isAlive(second)).toBe(true);
   await cluster.stop();
   await expect.poll(() => isAlive(second), { timeout: 5_000 }).toBe(false);
@@ -185,14 +200,16 @@ test('with a killed node, and with the cluster, end all processes and files', as
 });
 
 test('with a process that is killed end its programs and their files', async () => {
+  const scripts = await mkdtemp(join(tmpdir(), 'threemaster-script-'));
+  const pidFile = join(scripts, 'pid');
+  const program = `fs.writeFileSync(${JSON.stringify(pidFile)}, String(process.pid)); setTimeout(() => {}, 999999)`;
   const script = `
     import { Cluster } from '#threemaster';
     const cluster = await Cluster.start({ masters: 1, nodes: 1, runtime: 'process' });
-    await cluster.apply(${JSON.stringify(pod('left', { command: ['sh', '-c', 'echo -n $$$$ > $HOME/dev/termination-log; sleep 1000'] }))});
+    await cluster.apply(${JSON.stringify(pod('left', { command: ['node', '-e', program] }))});
     await cluster.waitFor('pod/left', 'Ready');
     console.log(cluster.kubeconfigPath);
   `.replace('#threemaster', pathToFileURL(resolve('dist/index.js')).href);
-  const scripts = await mkdtemp(join(tmpdir(), 'threemaster-script-'));
   const path = join(scripts, 'cluster.mjs');
   await writeFile(path, script);
   const child = spawn(process.execPath, [path], { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -200,29 +217,15 @@ test('with a process that is killed end its programs and their files', async () 
   child.stdout.on('data', (bytes: Buffer) => parts.push(bytes));
   const nodes = (): string => join(dirname(Buffer.concat(parts).toString('utf8').trim()), 'nodes');
   await expect.poll(() => parts.length, { timeout: 20_000 }).toBeGreaterThan(0);
-  const message = globSync(join(nodes(), '*/containers/*/dev/termination-log'))[0] ?? '';
-  const pid = Number(readFileSync(message, 'utf8'));
+  await expect.poll(() => existsSync(pidFile) && readFileSync(pidFile, 'utf8')).toMatch(/^\d+$/);
+  const pid = Number(readFileSync(pidFile, 'utf8'));
   expect(isAlive(pid)).toBe(true);
   child.kill('SIGKILL');
   await expect.poll(() => isAlive(pid), { timeout: 10_000 }).toBe(false);
-  await expect.poll(() => existsSync(nodes()), { timeout: 10_000 }).toBe(false);
+  // On Windows, the next cluster removes the files.
+  if (has('shell')) await expect.poll(() => existsSync(nodes()), { timeout: 10_000 }).toBe(false);
   for (const folder of [dirname(nodes()), scripts]) await rm(folder, { recursive: true, force: true });
 });
-
-/** The files that a path with one wildcard per folder means. */
-function globSync(pattern: string): string[] {
-  return pattern
-    .split('/')
-    .reduce<string[]>(
-      (found, part) =>
-        found.flatMap((folder) => {
-          if (part !== '*') return [`${folder}${part}/`];
-          return existsSync(folder) ? readdirSync(folder).map((name) => `${folder}${name}/`) : [];
-        }),
-      [''],
-    )
-    .map((path) => path.slice(0, -1));
-}
 
 test('what a real program uses is seen by top and by an autoscaler', async () => {
   cluster = await Cluster.start({ masters: 1, nodes: 1, runtime: 'worker' });

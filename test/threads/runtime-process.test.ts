@@ -3,11 +3,12 @@
  * a program.
  */
 
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { has } from '../needs.ts';
 import { otherAddresses, portFreeEverywhere, reach } from './addresses.ts';
+import { isAlive } from './processes.ts';
 import { containerConfig, RuntimeHarness } from './runtime-harness.ts';
 
 /** A machine that is busy gives a program little time. */
@@ -19,16 +20,6 @@ beforeEach(async () => {
   node = await new RuntimeHarness('process').start();
 });
 afterEach(() => node[Symbol.asyncDispose]());
-
-/** One that was killed and that nobody has asked after is dead too. */
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return !has('linux') || !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
-  } catch {
-    return false;
-  }
-}
 
 /** The numbers that a program has written, one a line. */
 async function numbersOf(containerId: string, count: number): Promise<number[]> {
@@ -49,20 +40,27 @@ test('a process is not told of Services at addresses that this machine does not 
   };
   const env = Object.entries(variables).map(([name, value]) => ({ name, value }));
   const { containerId } = await node.run({
-    command: ['sh', '-c', 'env | grep -E "SERVICE_HOST|PORT|ADDR" | sort'],
+    command: [
+      'node',
+      '-p',
+      'Object.entries(process.env).map((each) => each.join("=")).filter((each) => /^\\w*(SERVICE_HOST|PORT|ADDR)/.test(each)).sort().join("\\n")',
+    ],
     env,
   });
   await node.exited(containerId);
   expect(await node.logs(containerId)).toBe('GREETING_ADDR=hi\nWEB_SERVICE_HOST=127.200.0.9\n');
 });
 
-test('a process that a signal ends leaves 128 and the number of the signal', async () => {
+test.runIf(has('signals'))('a process that a signal ends leaves 128 and the number of the signal', async () => {
   const { containerId } = await node.run({ command: ['sh', '-c', 'kill -SEGV $$'] });
   expect(await node.exited(containerId)).toMatchObject({ exitCode: 139, reason: 'Error' });
 });
 
-test('what a program leaves behind ends with it, even in another session', async () => {
-  const script = 'sleep 1000 & echo $!; setsid sleep 1000 & echo $!; sleep 0.2';
+/** Only Linux finds a process that has left its group. */
+const leaving = has('linux') ? 'setsid' : '';
+
+test.runIf(has('shell'))('what a program leaves behind ends with it, even in another session', async () => {
+  const script = `sleep 1000 & echo $!; ${leaving} sleep 1000 & echo $!; sleep 0.2`;
   const { containerId } = await node.run({ command: ['sh', '-c', script] });
   const pids = await numbersOf(containerId, 2);
   await node.exited(containerId);
@@ -83,7 +81,10 @@ test.runIf(has('linux'))('one that has too many processes is killed', async () =
 });
 
 test('with the runtime end all processes and all folders but persistent volumes', async () => {
-  const { containerId } = await node.run({ command: ['sh', '-c', 'echo $$; setsid sleep 1000 & echo $!; wait'] });
+  const script = `const options = { detached: ${has('linux')} };
+    const child = child_process.spawn(process.execPath, ['-e', 'setTimeout(() => {}, 999999)'], options);
+    console.log(process.pid + '\\n' + child.pid)`;
+  const { containerId } = await node.run({ command: ['node', '-e', script] });
   const pids = await numbersOf(containerId, 2);
   const nodes = join(node.folder, 'nodes');
   expect(readdirSync(nodes)).toHaveLength(1);

@@ -2,18 +2,22 @@
  * The runtimes `worker` and `process` with real programs: volumes, sessions, limits, and their ends. The commands work
  * in both.
  */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { utf8, utf8Text } from '../../src/base/bytes.ts';
 import type { VolumeContent } from '../../src/kubernetes/protocol/runtime.ts';
 import { logLinesMax } from '../../src/node/kubelet/log-ring.ts';
+import { has } from '../needs.ts';
+import { portFreeEverywhere } from './addresses.ts';
 import { containerConfig, RuntimeHarness, written } from './runtime-harness.ts';
 
 const file = (path: string, text: string) => ({ path, bytes: utf8(text), mode: 0o644 });
 const streams = { stdin: false, stdout: true, stderr: true, tty: false };
 
-describe.each(['worker', 'process'] as const)('the runtime %s', (handler) => {
+// These processes are scripts for the shell of the machine. portable-pods.test.ts has others.
+describe.each(has('shell') ? (['worker', 'process'] as const) : (['worker'] as const))('the runtime %s', (handler) => {
   let node: RuntimeHarness;
 
   beforeEach(async () => {
@@ -201,28 +205,29 @@ describe.each(['worker', 'process'] as const)('the runtime %s', (handler) => {
 
   test('a container’s port answers probes and connections from outside, and no other pod’s', async () => {
     const { sandboxId, config } = await node.sandbox();
+    const port = await portFreeEverywhere();
     const containerId = await node.create(
       sandboxId,
       containerConfig(
         handler === 'worker'
-          ? { image: 'threemaster/web', args: ['--port=8080'] }
+          ? { image: 'threemaster/web', args: [`--port=${port}`] }
           : {
               command: [
                 'node',
                 '-e',
-                'require("http").createServer((q, s) => s.end("real")).listen(8080, process.env.POD_IP)',
+                `require("http").createServer((q, s) => s.end("real")).listen(${port}, process.env.POD_IP)`,
               ],
-              env: [{ name: 'POD_IP', value: config.podIp ?? '' }],
+              env: [{ name: 'POD_IP', value: has('loopbackNetwork') ? (config.podIp ?? '') : '127.0.0.1' }],
             },
       ),
     );
     await node.ask('startContainer', { containerId });
-    const http = { type: 'http', host: '', port: 8_080, path: '/', isTls: false, headers: [] } as const;
+    const http = { type: 'http', host: '', port, path: '/', isTls: false, headers: [] } as const;
     const probe = (action: Parameters<typeof node.ask<'probe'>>[1]['action']) =>
       node.ask('probe', { containerId, action, timeoutMs: 2_000 });
     await expect.poll(() => probe(http)).toMatchObject({ isSuccessful: true });
-    expect(await probe({ type: 'tcp', host: '', port: 8_080 })).toMatchObject({ isSuccessful: true });
-    expect(await probe({ type: 'tcp', host: '', port: 8_081 })).toMatchObject({
+    expect(await probe({ type: 'tcp', host: '', port })).toMatchObject({ isSuccessful: true });
+    expect(await probe({ type: 'tcp', host: '', port: 9 })).toMatchObject({
       isSuccessful: false,
       message: expect.stringContaining('refused'),
     });
@@ -230,7 +235,7 @@ describe.each(['worker', 'process'] as const)('the runtime %s', (handler) => {
       expect(await probe({ ...http, path: '/none' })).toMatchObject({
         message: 'HTTP probe failed with statuscode: 404',
       });
-    const connection = node.subscribe('connect', { sessionId: 'c', sandboxId, port: 8_080 });
+    const connection = node.subscribe('connect', { sessionId: 'c', sandboxId, port });
     await node.ask('sendInput', {
       sessionId: 'c',
       bytes: utf8('GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n'),
@@ -238,7 +243,7 @@ describe.each(['worker', 'process'] as const)('the runtime %s', (handler) => {
     });
     expect(await connection.ended()).toBe('completed');
     expect(written(connection.items(), 'stdout')).toContain('HTTP/1.1 200 OK');
-    const refused = node.subscribe('connect', { sessionId: 'd', sandboxId, port: 8_081 });
+    const refused = node.subscribe('connect', { sessionId: 'd', sandboxId, port: 9 });
     await refused.ended();
     expect(refused.items()).toMatchObject([{ type: 'failed', message: expect.stringContaining('ECONNREFUSED') }]);
   });

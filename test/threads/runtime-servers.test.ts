@@ -55,7 +55,7 @@ test('nginx has a first page, which the container can change, and says what is m
     'changed\nContent-Length: 8\r\nang\n<head><title>404 Not Found</title></head>\r\n 301 403',
   );
   const log = await node.logs(containerId);
-  expect(log).toMatch(/^127\.\S+ - - \[.*\] "GET \/ HTTP\/1.1" 200 \d+ "-" "curl\/8" "-"$/m);
+  expect(log).toMatch(/^(127|10)\.\S+ - - \[.*\] "GET \/ HTTP\/1.1" 200 \d+ "-" "curl\/8" "-"$/m);
   expect(log).toMatch(/\[error\] .*open\(\) "\/usr\/share\/nginx\/html\/none" failed \(2: No such file or directory\)/);
   await node.ask('stopContainer', { containerId, graceMs: 10_000 });
   expect(await node.container(containerId)).toMatchObject({ exitCode: 0 });
@@ -97,7 +97,7 @@ test('nginx reads the usual configuration, and tells what it does not know', asy
     curl -s http://${address}:8081/app/deep; curl -sI ${url}/health | grep -i x-app; curl -sI ${url}/x.php | grep -i ^x-`;
   expect(await sh(asked)).toMatch(
     new RegExp(
-      `^you are 127\\.\\S+ at ${address}/a\\?b=c\\n\\{"ok":true\\} 200\\nLocation: /new/x\\r\\nhome\\nhome\\n403\\n502\\nLocation: https://elsewhere.example/y\\r\\nhome\\nX-App: yes\\r\\nX-Always: yes\\r\\n$`,
+      `^you are (127|10)\\.\\S+ at ${address}/a\\?b=c\\n\\{"ok":true\\} 200\\nLocation: /new/x\\r\\nhome\\nhome\\n403\\n502\\nLocation: https://elsewhere.example/y\\r\\nhome\\nX-App: yes\\r\\nX-Always: yes\\r\\n$`,
     ),
   );
   const log = await node.logs(containerId);

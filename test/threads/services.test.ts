@@ -125,7 +125,7 @@ test('a program in a pod reaches Services by every form of connect and send, and
   const { clusterIP = '' } = (await expose('web', {})).spec;
   const sticky = (await expose('sticky', { sessionAffinity: 'ClientIP' })).spec.clusterIP;
   const empty = (await expose('empty', {}, 'nobody')).spec.clusterIP;
-  const limited = await balance('limited', ['10.0.0.0/8', '127.0.0.1/32']);
+  const limited = await balance('limited', ['192.168.0.0/16', '127.0.0.1/32']);
   const admitted = await balance('admitted', ['127.0.0.0/8', '10.0.0.0/8']);
   const guarded = (await expose('guarded', {}, 'guarded')).spec.clusterIP;
   const policy = { podSelector: { matchLabels: { app: 'guarded' } }, policyTypes: ['Ingress'] };

@@ -1,4 +1,5 @@
 /** The NameServer port on sockets of this machine. */
+
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
@@ -9,6 +10,7 @@ import {
   type NameServerEvent,
   serverFailure,
 } from '../../../src/runtime/ports/name-server-port.ts';
+import { system } from '../../system/system.ts';
 import { messageBytesMax, questionsMax } from './limits.ts';
 import { MachineNames, type MachineNamesOptions } from './machine-names.ts';
 import { type Query, readQuery, writeAnswer } from './packets.ts';
@@ -17,7 +19,7 @@ import { QuestionConnections, type Reply } from './question-connections.ts';
 type Emit = (event: NameServerEvent) => void;
 
 export function openNameServer(emit: Emit): Port<NameServerCommand> {
-  return nameServerWith({ hostsFile: '/etc/hosts' }, emit);
+  return nameServerWith({ hostsFile: system.hostsFile }, emit);
 }
 
 /** Opens the port with other options for the names of the machine. */

@@ -22,8 +22,8 @@ const note = 'The runtime "process" runs programs of the machine: the image is a
 export class ProcessRuntime implements ProgramRuntime {
   readonly #node: NodeParts;
   readonly #table = new ProcessTable();
-  /** By sandbox: ends the translation of the pod's address to 127.0.0.1. */
-  readonly #unshare = new Map<string, () => void>();
+  /** The addresses of pods that lead to the ports of the machine, by container, with the function that ends this. */
+  readonly #shared = new Map<string, () => void>();
 
   constructor(node: NodeParts) {
     this.#node = node;
@@ -35,16 +35,11 @@ export class ProcessRuntime implements ProgramRuntime {
 
   async makeSandbox(sandbox: string, spec: SandboxSpec): Promise<null> {
     await this.#node.ports.open(sandbox, spec);
-    const ports = spec.address !== null && isMapped(spec.address) ? portTable() : null;
-    if (ports !== null)
-      this.#unshare.set(sandbox, ports.share(spec.address ?? '', { thread: threadId, parent: threadId }));
     return null;
   }
 
   async removeSandbox(sandbox: string): Promise<void> {
     this.#node.ports.close(sandbox);
-    this.#unshare.get(sandbox)?.();
-    this.#unshare.delete(sandbox);
   }
 
   async makeFolder({ container, podUid, mounts, files }: MakeFolder): Promise<void> {
@@ -63,6 +58,8 @@ export class ProcessRuntime implements ProgramRuntime {
   }
 
   removeFolder(container: string): Promise<void> {
+    this.#shared.get(container)?.();
+    this.#shared.delete(container);
     return this.#node.folders.removeRoot(container);
   }
 
@@ -78,6 +75,7 @@ export class ProcessRuntime implements ProgramRuntime {
     if (!existsSync(workingDirectory))
       throw new Error(`chdir to cwd ("${spec.workingDirectory}") set in config failed`);
     const [name = '', ...rest] = argv;
+    this.#sharePorts(spec);
     return new ProcessProgram({
       argv: [inRoot(name, root, env['PATH'] ?? ''), ...rest],
       env,
@@ -97,8 +95,15 @@ export class ProcessRuntime implements ProgramRuntime {
 
   close(): void {
     this.#table.close();
-    for (const unshare of this.#unshare.values()) unshare();
-    this.#unshare.clear();
+    for (const unshare of this.#shared.values()) unshare();
+    this.#shared.clear();
+  }
+
+  /** The sockets of a process cannot be mapped, so the address of its pod has to stand for 127.0.0.1. */
+  #sharePorts({ container, address }: ProgramSpec): void {
+    const ports = portTable();
+    if (ports === null || address === null || !isMapped(address) || this.#shared.has(container)) return;
+    this.#shared.set(container, ports.share(address, { thread: threadId, parent: threadId }));
   }
 
   /**

@@ -127,7 +127,7 @@ function parseFields(fields: Record<string, unknown>): ParsedControlCommand {
         ? { type: 'command', command: { type, rules } }
         : malformed('each rule must have the names from and to, and numbers for its faults');
     case 'saveSnapshot':
-      return isText(path) && path.startsWith('/')
+      return isText(path) && /^(?:\/|\\\\|[a-z]:[\\/])/i.test(path)
         ? { type: 'command', command: { type, path } }
         : malformed('path must be an absolute path');
     case 'runFaults':
