@@ -2,9 +2,11 @@
  * `kubectl patch` and `kubectl edit --subresource resize` with an unmodified kubectl (1.32 or newer), for simulated and
  * for real programs.
  */
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Cluster } from '../../actors/cluster/index.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
+import { has } from '../needs.ts';
 import { type Binary, kubectlBinaries } from './binaries.ts';
 import { Kubectl } from './kubectl.ts';
 
@@ -66,7 +68,7 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     expect(given(await cluster.api.get(`pod/${name}`)).restarts).toBe(0);
   });
 
-  test('a process that holds more than its new limit is killed', async () => {
+  test.runIf(has('linux'))('a process that holds more than its new limit is killed', async () => {
     await resize('process', { requests: { memory: '64Ki' }, limits: { memory: '64Ki' } });
     await cluster.waitFor('pod/process', (pod) => {
       const [status] = (pod as unknown as Pod).status?.containerStatuses ?? [];

@@ -1,4 +1,5 @@
 /** The BlobServer port alone, with all types of clients and commands. */
+
 import { pbkdf2 } from 'node:crypto';
 import { mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
 import { request as httpRequest } from 'node:http';
@@ -10,6 +11,7 @@ import { utf8 } from '../../src/base/bytes.ts';
 import type { Address } from '../../src/runtime/actor/address.ts';
 import type { Port } from '../../src/runtime/actor/port.ts';
 import type { BlobServerCommand, BlobServerEvent } from '../../src/runtime/ports/blob-server-port.ts';
+import { has } from '../needs.ts';
 
 const hex = 'a'.repeat(64);
 
@@ -69,7 +71,7 @@ test('a head that cannot be written ends its exchange, and nothing else', async 
     expect(await answered).toBe('cut');
     expect((await next('closed')).exchange).toBe(exchange);
   }
-  await expect.poll(openFiles).toBe(0);
+  if (has('linux')) await expect.poll(openFiles).toBe(0);
 });
 
 test.each([

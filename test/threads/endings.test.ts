@@ -2,6 +2,7 @@
  * Goal: a program that is ended by a signal leaves no folder, and can still handle signals itself. Method: programs in
  * separate processes, which are ended in the usual ways, with a temporary folder only for the test.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
@@ -10,6 +11,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Cluster } from '../../actors/cluster/index.ts';
+import { has } from '../needs.ts';
 
 const start = `import { Cluster } from 'threemaster'; const cluster = await Cluster.start({ nodes: 0 });`;
 let folder: string;
@@ -23,11 +25,16 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 /** Runs a program until it says that it is ready; then its cluster has its folder. */
 async function run(program: string): Promise<ChildProcess> {
   const child = spawn(process.execPath, ['--input-type=module', '-e', `${program} console.log('ready');`], {
-    env: { ...process.env, TMPDIR: folder },
+    env: { ...process.env, TMPDIR: folder, TEMP: folder },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   await once(createInterface({ input: child.stdout as NonNullable<typeof child.stdout> }), 'line');
   return child;
+}
+
+/** Leaves out the files with which processes on Windows prove who they are. */
+function clusterFolders(): string[] {
+  return readdirSync(folder).filter((name) => !name.startsWith('threemaster-process-'));
 }
 
 async function endOf(child: ChildProcess, signal: NodeJS.Signals): Promise<readonly [number | null, string | null]> {
@@ -36,24 +43,27 @@ async function endOf(child: ChildProcess, signal: NodeJS.Signals): Promise<reado
   return ended;
 }
 
-test.each<NodeJS.Signals>(['SIGINT', 'SIGTERM', 'SIGHUP'])(
+test.runIf(has('signals')).each<NodeJS.Signals>(['SIGINT', 'SIGTERM', 'SIGHUP'])(
   '%s ends a program as ever, and its folder',
   async (signal) => {
     const child = await run(start);
-    expect(readdirSync(folder)).toHaveLength(1);
+    expect(clusterFolders()).toHaveLength(1);
     expect(await endOf(child, signal)).toEqual([null, signal]);
-    expect(readdirSync(folder)).toEqual([]);
+    expect(clusterFolders()).toEqual([]);
   },
 );
 
-test('a program that handles a signal, before or after the start, is left to end as it likes', async () => {
-  const handler = (code: number): string =>
-    `process.once('SIGTERM', () => setTimeout(() => cluster.stop().then(() => process.exit(${code})), 50));`;
-  expect(await endOf(await run(`${start} ${handler(3)}`), 'SIGTERM')).toEqual([3, null]);
-  const [imported, started] = start.split('; ') as [string, string];
-  expect(await endOf(await run(`${imported}; ${handler(4)} ${started}`), 'SIGTERM')).toEqual([4, null]);
-  expect(readdirSync(folder)).toEqual([]);
-});
+test.runIf(has('signals'))(
+  'a program that handles a signal, before or after the start, is left to end as it likes',
+  async () => {
+    const handler = (code: number): string =>
+      `process.once('SIGTERM', () => setTimeout(() => cluster.stop().then(() => process.exit(${code})), 50));`;
+    expect(await endOf(await run(`${start} ${handler(3)}`), 'SIGTERM')).toEqual([3, null]);
+    const [imported, started] = start.split('; ') as [string, string];
+    expect(await endOf(await run(`${imported}; ${handler(4)} ${started}`), 'SIGTERM')).toEqual([4, null]);
+    expect(clusterFolders()).toEqual([]);
+  },
+);
 
 test('a program ends with its cluster, though it still watches', async () => {
   const child = await run(`${start} cluster.api.watch('pods').subscribe(); await cluster.stop();`);
@@ -63,15 +73,15 @@ test('a program ends with its cluster, though it still watches', async () => {
 
 test('what a killed program left is removed by the next start, and nothing else', async () => {
   const alive = await run(start);
-  const [kept] = readdirSync(folder);
+  const [kept] = clusterFolders();
   expect(await endOf(await run(start), 'SIGKILL')).toEqual([null, 'SIGKILL']);
-  expect(readdirSync(folder)).toHaveLength(2);
+  expect(clusterFolders()).toHaveLength(2);
   const next = await run(start);
-  expect(readdirSync(folder)).toHaveLength(2);
-  expect(readdirSync(folder)).toContain(kept);
+  expect(clusterFolders()).toHaveLength(2);
+  expect(clusterFolders()).toContain(kept);
   await endOf(next, 'SIGTERM');
   await endOf(alive, 'SIGTERM');
-  expect(readdirSync(folder)).toEqual([]);
+  if (has('signals')) expect(clusterFolders()).toEqual([]);
 });
 
 test('clusters that start and stop at the same time leave no handler of signals', async () => {

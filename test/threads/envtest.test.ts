@@ -2,6 +2,7 @@
  * The programs that envtest starts: from the view of a test that starts them, and of its author, who looks at the
  * cluster with `threemaster`.
  */
+
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -10,6 +11,8 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { isProcessRunning } from '../../actors/cluster/folder/process-identity.ts';
 import type { StandbySummary } from '../../src/tools/cli/standby/standby-command.ts';
+import { has } from '../needs.ts';
+import { CommandLine } from './command.ts';
 import { ask, TestEnvironment, TestPrograms } from './envtest-programs.ts';
 
 const pod = { metadata: { name: 'web' }, spec: { containers: [{ name: 'web', image: 'nginx' }] } };
@@ -23,39 +26,42 @@ const deployment = {
   },
 };
 
-test('kube-apiserver serves alone, with the certificates and plugins that its flags name', async () => {
-  await using programs = new TestPrograms();
-  expect((await programs.run('etcd', '--help')).stdout).toMatch(/^\s*--unsafe-no-fsync\b/m);
-  expect((await programs.run('kube-apiserver', '--help')).stdout).not.toMatch(/^\s*--insecure-port\b/m);
-  await using environment = await TestEnvironment.start(programs, { 'event-ttl': '1h' });
-  expect(environment.stderr).toBe('kube-apiserver: warning: without effect in threemaster: --event-ttl\n');
-  const client = connect(environment.etcdUrl);
-  const [answer] = (await once(
-    client.request({ ':method': 'POST', ':path': '/etcdserverpb.KV/Range' }),
-    'response',
-  )) as [Record<string, string>];
-  client.close();
-  expect(decodeURI(answer['grpc-message'] ?? '')).toContain('this etcd of threemaster has no data');
-  expect(await environment.names('/api/v1/services')).toEqual(['kubernetes']);
-  expect(await environment.names('/api/v1/serviceaccounts')).toEqual([]);
-  expect(await environment.names('/api/v1/nodes')).toEqual([]);
-  expect(await environment.names('/apis/storage.k8s.io/v1/storageclasses')).toEqual([]);
-  const { body } = await environment.request('GET', '/api/v1/namespaces/default/services/kubernetes');
-  expect(JSON.parse(body).spec.clusterIP).toBe('10.0.0.1');
-  expect((await ask(`https://127.0.0.1:${environment.port}/api/v1/nodes`)).status).toBe(403);
-  // There is no service account, and the plugin that would need one is off.
-  const created = await environment.request('POST', pods, pod);
-  expect(JSON.parse(created.body).spec).not.toHaveProperty('serviceAccountName');
-  const token = await environment.request('POST', '/api/v1/namespaces/default/serviceaccounts', {
-    metadata: { name: 'robot' },
-  });
-  expect(token.status).toBe(201);
-  const issued = await environment.request('POST', '/api/v1/namespaces/default/serviceaccounts/robot/token', {});
-  const [, claims = ''] = (JSON.parse(issued.body).status.token as string).split('.');
-  expect(JSON.parse(Buffer.from(claims, 'base64url').toString()).iss).toBe(`https://127.0.0.1:${environment.port}/`);
-});
+test.runIf(has('shell'))(
+  'kube-apiserver serves alone, with the certificates and plugins that its flags name',
+  async () => {
+    await using programs = new TestPrograms();
+    expect((await programs.run('etcd', '--help')).stdout).toMatch(/^\s*--unsafe-no-fsync\b/m);
+    expect((await programs.run('kube-apiserver', '--help')).stdout).not.toMatch(/^\s*--insecure-port\b/m);
+    await using environment = await TestEnvironment.start(programs, { 'event-ttl': '1h' });
+    expect(environment.stderr).toBe('kube-apiserver: warning: without effect in threemaster: --event-ttl\n');
+    const client = connect(environment.etcdUrl);
+    const [answer] = (await once(
+      client.request({ ':method': 'POST', ':path': '/etcdserverpb.KV/Range' }),
+      'response',
+    )) as [Record<string, string>];
+    client.close();
+    expect(decodeURI(answer['grpc-message'] ?? '')).toContain('this etcd of threemaster has no data');
+    expect(await environment.names('/api/v1/services')).toEqual(['kubernetes']);
+    expect(await environment.names('/api/v1/serviceaccounts')).toEqual([]);
+    expect(await environment.names('/api/v1/nodes')).toEqual([]);
+    expect(await environment.names('/apis/storage.k8s.io/v1/storageclasses')).toEqual([]);
+    const { body } = await environment.request('GET', '/api/v1/namespaces/default/services/kubernetes');
+    expect(JSON.parse(body).spec.clusterIP).toBe('10.0.0.1');
+    expect((await ask(`https://127.0.0.1:${environment.port}/api/v1/nodes`)).status).toBe(403);
+    // There is no service account, and the plugin that would need one is off.
+    const created = await environment.request('POST', pods, pod);
+    expect(JSON.parse(created.body).spec).not.toHaveProperty('serviceAccountName');
+    const token = await environment.request('POST', '/api/v1/namespaces/default/serviceaccounts', {
+      metadata: { name: 'robot' },
+    });
+    expect(token.status).toBe(201);
+    const issued = await environment.request('POST', '/api/v1/namespaces/default/serviceaccounts/robot/token', {});
+    const [, claims = ''] = (JSON.parse(issued.body).status.token as string).split('.');
+    expect(JSON.parse(Buffer.from(claims, 'base64url').toString()).iss).toBe(`https://127.0.0.1:${environment.port}/`);
+  },
+);
 
-test('a cluster ends with its etcd, and the next one begins empty', async () => {
+test.runIf(has('shell'))('a cluster ends with its etcd, and the next one begins empty', async () => {
   await using programs = new TestPrograms();
   {
     await using environment = await TestEnvironment.start(programs);
@@ -86,7 +92,7 @@ async function waitingPid(programs: TestPrograms, former = 0): Promise<number> {
   return vi.waitUntil(look, { timeout: 20_000 });
 }
 
-test('a process waits for a test, is passed over if stopped, and ends with its home', async () => {
+test.runIf(has('shell'))('a process waits for a test, is passed over if stopped, and ends with its home', async () => {
   let last = 0;
   {
     await using programs = new TestPrograms();
@@ -104,22 +110,25 @@ test('a process waits for a test, is passed over if stopped, and ends with its h
   await expect.poll(() => isProcessRunning({ pid: last, started: null })).toBe(false);
 });
 
-test('without a process that waits, everything works, and variables add what envtest cannot do', async () => {
-  await using programs = new TestPrograms({
-    THREEMASTER_STANDBY: 'off',
-    THREEMASTER_MASTERS: '3',
-    THREEMASTER_NODES: '1',
-    THREEMASTER_CONTROLLERS: 'all',
-  });
-  await using environment = await TestEnvironment.start(programs);
-  expect((await environment.request('POST', deployments, deployment)).status).toBe(201);
-  const isReady = async (): Promise<number> =>
-    JSON.parse((await environment.request('GET', `${deployments}/web`)).body).status?.readyReplicas ?? 0;
-  await expect.poll(isReady).toBe(1);
-  expect(programs.command('list')).toMatch(/envtest +running +3 +1/);
-});
+test.runIf(has('shell'))(
+  'without a process that waits, everything works, and variables add what envtest cannot do',
+  async () => {
+    await using programs = new TestPrograms({
+      THREEMASTER_STANDBY: 'off',
+      THREEMASTER_MASTERS: '3',
+      THREEMASTER_NODES: '1',
+      THREEMASTER_CONTROLLERS: 'all',
+    });
+    await using environment = await TestEnvironment.start(programs);
+    expect((await environment.request('POST', deployments, deployment)).status).toBe(201);
+    const isReady = async (): Promise<number> =>
+      JSON.parse((await environment.request('GET', `${deployments}/web`)).body).status?.readyReplicas ?? 0;
+    await expect.poll(isReady).toBe(1);
+    expect(programs.command('list')).toMatch(/envtest +running +3 +1/);
+  },
+);
 
-test('typing errors and files that are missing are refused as by the real programs', async () => {
+test.runIf(has('shell'))('typing errors and files that are missing are refused as by the real programs', async () => {
   await using programs = new TestPrograms({ THREEMASTER_STANDBY: 'off' });
   const unknown = await programs.run('kube-apiserver', '--secure-prot=6443');
   expect([unknown.code, unknown.stderr]).toEqual([1, expect.stringContaining('Error: unknown flag: --secure-prot')]);
@@ -129,4 +138,9 @@ test('typing errors and files that are missing are refused as by the real progra
   const missing = ['--etcd-servers=http://127.0.0.1:1', '--client-ca-file=/missing.crt'];
   const refused = await programs.run('kube-apiserver', ...missing);
   expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('/missing.crt: there is no such file')]);
+});
+
+test.runIf(!has('shell'))('without a shell, the command refuses and says what to do', async () => {
+  await using command = new CommandLine();
+  expect(await command.run('envtest')).toMatchObject({ code: 1, stdout: '', stderr: expect.stringContaining('WSL') });
 });

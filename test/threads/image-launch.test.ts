@@ -7,6 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { startOfImage, withImageVolumes } from '../../actors/io/programs/image-launch.ts';
 import { ContainerPath } from '../../actors/system/container-path.ts';
+import { has } from '../needs.ts';
 
 test('a working directory that is relative begins at the image', () => {
   const root = mkdtempSync(join(tmpdir(), 'threemaster-launch-'));
@@ -21,23 +22,33 @@ test('a working directory that is relative begins at the image', () => {
   rmSync(root, { recursive: true });
 });
 
-test('the volumes of an image are folders of the root that can be written, except where the pod mounts something', () => {
-  const root = mkdtempSync(join(tmpdir(), 'threemaster-volumes-'));
-  onTestFinished(() => rmSync(root, { recursive: true }));
-  mkdirSync(join(root, 'run'));
-  mkdirSync(join(root, 'var'));
-  symlinkSync('../run', join(root, 'var/run'));
-  const Volumes = { '/data': {}, '/var/run/app': {}, '/own/deep': {} };
-  const config = { entrypoint: [], command: [], env: [], workingDirectory: '', diffIds: [], description: { Volumes } };
-  const own = { containerPath: ContainerPath.of('/own'), source: '/elsewhere', isReadOnly: true, isInMemory: false };
-  const paths = withImageVolumes(root, config, [own]).map(({ containerPath, isReadOnly }) => [
-    containerPath.text,
-    isReadOnly,
-  ]);
-  expect(paths).toEqual([
-    ['/own', true],
-    ['/data', false],
-    ['/run/app', false],
-  ]);
-  expect(existsSync(join(root, 'run/app'))).toBe(true);
-});
+test.runIf(has('symbolicLinks'))(
+  'the volumes of an image are folders of the root that can be written, except where the pod mounts something',
+  () => {
+    const root = mkdtempSync(join(tmpdir(), 'threemaster-volumes-'));
+    onTestFinished(() => rmSync(root, { recursive: true }));
+    mkdirSync(join(root, 'run'));
+    mkdirSync(join(root, 'var'));
+    symlinkSync('../run', join(root, 'var/run'));
+    const Volumes = { '/data': {}, '/var/run/app': {}, '/own/deep': {} };
+    const config = {
+      entrypoint: [],
+      command: [],
+      env: [],
+      workingDirectory: '',
+      diffIds: [],
+      description: { Volumes },
+    };
+    const own = { containerPath: ContainerPath.of('/own'), source: '/elsewhere', isReadOnly: true, isInMemory: false };
+    const paths = withImageVolumes(root, config, [own]).map(({ containerPath, isReadOnly }) => [
+      containerPath.text,
+      isReadOnly,
+    ]);
+    expect(paths).toEqual([
+      ['/own', true],
+      ['/data', false],
+      ['/run/app', false],
+    ]);
+    expect(existsSync(join(root, 'run/app'))).toBe(true);
+  },
+);

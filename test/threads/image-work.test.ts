@@ -1,4 +1,5 @@
 /** Processing layers with real files: valid and invalid archives, and the protection of the machine's own files. */
+
 import {
   existsSync,
   linkSync,
@@ -24,6 +25,7 @@ import { digestOf, type ImageLayer, packLayer } from '../../actors/io/images/ima
 import { layOut, merge, unpack } from '../../actors/io/images/image-work.ts';
 import { makeNativeRoot } from '../../actors/io/images/native-root.ts';
 import { layerNamesMax, layerUnpackedBytesMax } from '../../src/node/images/limits.ts';
+import { has } from '../needs.ts';
 
 let folder: string;
 
@@ -67,7 +69,15 @@ type Told = Partial<HeaderData> & { readonly body?: string };
 function archive(...entries: readonly Told[]): Buffer {
   const blocks = entries.flatMap(({ body = '', ...data }) => {
     const block = Buffer.alloc(512);
-    const header = new Header({ mode: 0o644, uid: 0, gid: 0, mtime: new Date(0), type: 'File', ...data, size: body.length });
+    const header = new Header({
+      mode: 0o644,
+      uid: 0,
+      gid: 0,
+      mtime: new Date(0),
+      type: 'File',
+      ...data,
+      size: body.length,
+    });
     header.encode(block);
     // The temporary folder can have a longer path than a header holds.
     const extended = (data.linkpath ?? '').length > 99 ? [new Pax({ linkpath: data.linkpath ?? '' }).encode()] : [];
@@ -76,24 +86,27 @@ function archive(...entries: readonly Told[]): Buffer {
   return Buffer.concat([...blocks, Buffer.alloc(1_024)]);
 }
 
-test('a folder of the machine comes out as it went in: contents, modes, links, long names', async () => {
-  const source = join(folder, 'source');
-  const long = `${'long-name/'.repeat(20)}end`;
-  mkdirSync(join(source, 'bin'), { recursive: true });
-  mkdirSync(join(source, long, '..'), { recursive: true });
-  writeFileSync(join(source, 'bin/run'), '#!/bin/sh\n', { mode: 0o755 });
-  writeFileSync(join(source, long), 'x'.repeat(100_000));
-  writeFileSync(join(source, 'empty'), '');
-  symlinkSync('/bin/run', join(source, 'run'));
-  const root = await laidOut({ directory: source, files: { 'more/ünïcode.txt': 'ü' } });
-  expect(readFileSync(join(root, long), 'utf8')).toBe('x'.repeat(100_000));
-  expect(readFileSync(join(root, 'more/ünïcode.txt'), 'utf8')).toBe('ü');
-  expect(lstatSync(join(root, 'bin/run')).mode & 0o777).toBe(0o755);
-  expect(lstatSync(join(root, 'empty')).size).toBe(0);
-  // The image's root is this folder, for whoever knows nothing of it.
-  expect(readlinkSync(join(root, 'run'))).toBe('bin/run');
-  expect(readFileSync(join(root, 'run'), 'utf8')).toBe('#!/bin/sh\n');
-});
+test.runIf(has('symbolicLinks', 'fileModes'))(
+  'a folder of the machine comes out as it went in: contents, modes, links, long names',
+  async () => {
+    const source = join(folder, 'source');
+    const long = `${'long-name/'.repeat(20)}end`;
+    mkdirSync(join(source, 'bin'), { recursive: true });
+    mkdirSync(join(source, long, '..'), { recursive: true });
+    writeFileSync(join(source, 'bin/run'), '#!/bin/sh\n', { mode: 0o755 });
+    writeFileSync(join(source, long), 'x'.repeat(100_000));
+    writeFileSync(join(source, 'empty'), '');
+    symlinkSync('/bin/run', join(source, 'run'));
+    const root = await laidOut({ directory: source, files: { 'more/ünïcode.txt': 'ü' } });
+    expect(readFileSync(join(root, long), 'utf8')).toBe('x'.repeat(100_000));
+    expect(readFileSync(join(root, 'more/ünïcode.txt'), 'utf8')).toBe('ü');
+    expect(lstatSync(join(root, 'bin/run')).mode & 0o777).toBe(0o755);
+    expect(lstatSync(join(root, 'empty')).size).toBe(0);
+    // The image's root is this folder, for whoever knows nothing of it.
+    expect(readlinkSync(join(root, 'run'))).toBe('bin/run');
+    expect(readFileSync(join(root, 'run'), 'utf8')).toBe('#!/bin/sh\n');
+  },
+);
 
 test('the same files make the same layer, whenever they are packed', async () => {
   const one = await packLayer({ files: { a: '1' }, removed: ['b'] });
@@ -128,16 +141,19 @@ describe('what would lead out is refused, and leaves nothing', () => {
     expect(existsSync(join(folder, 'escaped'))).toBe(false);
   });
 
-  test('a file through a link is written into the image, wherever the link points on the machine', async () => {
-    const outside = join(folder, 'outside');
-    mkdirSync(outside);
-    const bytes = archive({ path: 'l', type: 'SymbolicLink', linkpath: outside }, { path: 'l/file', body: 'x' });
-    const layer = await unpackBytes('link', bytes);
-    merge({ layers: [layer], file: join(folder, 'tree.json') });
-    layOut({ tree: join(folder, 'tree.json'), root: join(folder, 'root') });
-    expect(readdirSync(outside)).toEqual([]);
-    expect(readFileSync(join(folder, 'root', outside, 'file'), 'utf8')).toBe('x');
-  });
+  test.runIf(has('posixFileNames'))(
+    'a file through a link is written into the image, wherever the link points on the machine',
+    async () => {
+      const outside = join(folder, 'outside');
+      mkdirSync(outside);
+      const bytes = archive({ path: 'l', type: 'SymbolicLink', linkpath: outside }, { path: 'l/file', body: 'x' });
+      const layer = await unpackBytes('link', bytes);
+      merge({ layers: [layer], file: join(folder, 'tree.json') });
+      layOut({ tree: join(folder, 'tree.json'), root: join(folder, 'root') });
+      expect(readdirSync(outside)).toEqual([]);
+      expect(readFileSync(join(folder, 'root', outside, 'file'), 'utf8')).toBe('x');
+    },
+  );
 
   test('an absolute path begins at the image', async () => {
     const layer = await unpackBytes('absolute', archive({ path: '/etc/passwd', body: 'ours' }));

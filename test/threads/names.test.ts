@@ -144,8 +144,9 @@ test('tools print what they do in a real cluster, and a container keeps the file
 });
 
 test('a process is told where to ask, and has the same files below its folder', async () => {
-  const script = 'echo $THREEMASTER_DNS > dev/termination-log; cat etc/resolv.conf >> dev/termination-log';
-  const message = await messageOf('process', { command: ['sh', '-c', script] }, { runtimeClassName: 'process' });
+  const script = `const told = process.env.THREEMASTER_DNS + '\\n' + fs.readFileSync('etc/resolv.conf');
+    fs.writeFileSync('dev/termination-log', told)`;
+  const message = await messageOf('process', { command: ['node', '-e', script] }, { runtimeClassName: 'process' });
   const [place, search, server, options] = message.split('\n');
   expect(place).toBe(`${has('loopbackNetwork') ? serverAddress : '127.0.0.1'}:${cluster.access.ports['machine/dns']}`);
   expect(search).toMatch(/^search default\.svc\.cluster\.local svc\.cluster\.local cluster\.local/);

@@ -20,6 +20,7 @@ import type { ForwardEvent } from '../../src/runtime/ports/forward-port.ts';
 import type { PassageCommand, PassageEvent } from '../../src/runtime/ports/passage-port.ts';
 import type { SocketAddress } from '../../src/runtime/ports/routes.ts';
 import { freePort } from '../free-port.ts';
+import { has } from '../needs.ts';
 
 const host = '127.0.0.1';
 const group = 'system:masters';
@@ -124,7 +125,9 @@ test('a client that may end first gets everything', async () => {
 
 test.each([
   ['a certificate of another group', ['users'], host],
-  ['a server of the other machine that is neither pod nor node', [group], '127.0.1.1'],
+  ...(has('loopbackNetwork')
+    ? [['a server of the other machine that is neither pod nor node', [group], '127.0.1.1'] as const]
+    : []),
 ])('%s is refused', async (_what, groups, podHost) => {
   const client = await reach((socket) => socket.end('reached'), groups, podHost);
   await expect(text(client)).rejects.toThrow('ECONNRESET');
@@ -163,27 +166,30 @@ test('datagrams reach a pod of another machine, and its answers come back', asyn
   }
 });
 
-test('a relay passes datagrams on to the pods that they name, and the answers back', async () => {
-  const own = await makeClientCertificate(certificates, 'machine', [group]);
-  const credentials = { ...own, authority: certificates.authority };
-  const relay = await new Promise<SocketAddress>((resolve, reject) => {
-    const passageTo = (pod: string): SocketAddress | undefined => (pod === '127.0.0.9' ? undefined : passage);
-    const opened = new DatagramRelay({ credentials, passageTo, listening: resolve, failed: reject });
-    open.push({ handle: () => {}, close: () => opened.close() });
-  });
-  const client = createSocket('udp4');
-  open.push({ handle: () => {}, close: () => client.close() });
-  const pods = await Promise.all(['127.0.0.9', '127.0.0.2', '127.0.0.3'].map(echoAt));
-  const answers = new Set<string>();
-  const areThere = new Promise<void>((resolve) =>
-    client.on('message', (bytes) => {
-      const { pod, bytes: answer } = readRelayedDatagram(bytes) ?? { pod: null, bytes: [] };
-      answers.add(`${pod?.host}:${pod?.port} ${answer}`);
-      if (answers.size === 2) resolve();
-    }),
-  );
-  for (const pod of pods) client.send([relayHeader(pod), Buffer.from(pod.host)], relay.port, relay.host);
-  await areThere;
-  // The first one is a pod of this machine.
-  expect([...answers].sort()).toEqual(pods.slice(1).map((pod) => `${pod.host}:${pod.port} ${pod.host}`));
-});
+test.runIf(has('loopbackNetwork'))(
+  'a relay passes datagrams on to the pods that they name, and the answers back',
+  async () => {
+    const own = await makeClientCertificate(certificates, 'machine', [group]);
+    const credentials = { ...own, authority: certificates.authority };
+    const relay = await new Promise<SocketAddress>((resolve, reject) => {
+      const passageTo = (pod: string): SocketAddress | undefined => (pod === '127.0.0.9' ? undefined : passage);
+      const opened = new DatagramRelay({ credentials, passageTo, listening: resolve, failed: reject });
+      open.push({ handle: () => {}, close: () => opened.close() });
+    });
+    const client = createSocket('udp4');
+    open.push({ handle: () => {}, close: () => client.close() });
+    const pods = await Promise.all(['127.0.0.9', '127.0.0.2', '127.0.0.3'].map(echoAt));
+    const answers = new Set<string>();
+    const areThere = new Promise<void>((resolve) =>
+      client.on('message', (bytes) => {
+        const { pod, bytes: answer } = readRelayedDatagram(bytes) ?? { pod: null, bytes: [] };
+        answers.add(`${pod?.host}:${pod?.port} ${answer}`);
+        if (answers.size === 2) resolve();
+      }),
+    );
+    for (const pod of pods) client.send([relayHeader(pod), Buffer.from(pod.host)], relay.port, relay.host);
+    await areThere;
+    // The first one is a pod of this machine.
+    expect([...answers].sort()).toEqual(pods.slice(1).map((pod) => `${pod.host}:${pod.port} ${pod.host}`));
+  },
+);

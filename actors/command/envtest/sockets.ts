@@ -7,10 +7,13 @@
  *
  * The programs work in this folder, because the path of a socket can have about 100 characters only.
  */
+
+import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fnv1a } from '../../../src/base/hash.ts';
 import type { EnvtestOptions } from '../../../src/tools/cli/envtest/envtest-options.ts';
+import { system } from '../../system/system.ts';
 import { CommandError } from '../command-error.ts';
 import { homePath } from '../home-path.ts';
 import { ownFingerprint } from '../standby/own-fingerprint.ts';
@@ -56,9 +59,10 @@ export function waitingSockets(key: string): readonly string[] {
   });
 }
 
-/** Returns whether a process would not answer, because a signal has stopped it. Only Linux tells that. */
+/** Returns whether a process would not answer, because a signal has stopped it. */
 function isStopped(pid: number): boolean {
   try {
+    if (!system.hasProc) return /[TZ]/.test(String(execFileSync('ps', ['-o', 'stat=', '-p', String(pid)])));
     return /\) [TtZ] /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
   } catch {
     return false;

@@ -2,6 +2,7 @@
  * Files in memory behave like those of the machine, step by step: with the same results and the same tree. No memory is
  * lost.
  */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,6 +14,7 @@ import { utf8, utf8Text } from '../../../src/base/bytes.ts';
 import { FileError, type Files } from '../../../src/programs/shell/files.ts';
 import { MemoryFiles } from '../../../src/programs/shell/memory-files.ts';
 import { MemoryStore, memoryFolder } from '../../../src/programs/shell/memory-tree.ts';
+import { has } from '../../needs.ts';
 
 let folder: string;
 beforeAll(() => {
@@ -102,7 +104,7 @@ function treeOf(files: Files, at = '/'): readonly string[] {
     });
 }
 
-test('each step has the same outcome on both', () => {
+test.runIf(has('symbolicLinks'))('each step has the same outcome on both', () => {
   let count = 0;
   fc.assert(
     fc.property(fc.array(step, { maxLength: 25 }), (steps) => {

@@ -2,6 +2,7 @@
  * Archives can be written and read again. A real `tar` reads our archives, and we read its archives. Invalid archives
  * cause an error.
  */
+
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,6 +16,7 @@ import { MemoryStore, memoryFolder } from '../../../src/programs/shell/memory-tr
 import { ShellState } from '../../../src/programs/shell/shell-state.ts';
 import { readerOf, writerTo } from '../../../src/programs/shell/streams.ts';
 import { Tasks } from '../../../src/programs/shell/tasks.ts';
+import { has } from '../../needs.ts';
 import { bareMachine } from '../../unit/shell/bare-machine.ts';
 
 interface Outcome {
@@ -106,7 +108,7 @@ test('an archive that is cut off or that was changed is an error, or unpacks, an
   expect(run(emptyFiles(), ['tar', 'xzf', '-'], bomb).code).toBe(1);
 });
 
-const hasTar = spawnSync('tar', ['--version']).status === 0;
+const hasTar = has('symbolicLinks') && spawnSync('tar', ['--version']).status === 0;
 
 test.runIf(hasTar)('the tar of the machine and ours read each other', () => {
   const folder = mkdtempSync(join(tmpdir(), 'threemaster-tar-'));

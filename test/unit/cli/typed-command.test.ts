@@ -1,9 +1,11 @@
 /** Commands that messages suggest work as typed. */
+
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { typedCommand } from '../../../actors/command/typed-command.ts';
+import { has } from '../../needs.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'typed-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -19,12 +21,19 @@ for (const folder of [join(checkout, 'dist'), join(project, 'src'), join(project
 writeFileSync(file, '#!/usr/bin/env node\n');
 chmodSync(file, 0o755);
 for (const folder of [checkout, project]) writeFileSync(join(folder, 'package.json'), '{}');
-symlinkSync(file, join(project, 'node_modules', '.bin', 'threemaster'));
-symlinkSync(file, join(commands, 'threemaster'));
+if (has('symbolicLinks')) {
+  symlinkSync(file, join(project, 'node_modules', '.bin', 'threemaster'));
+  symlinkSync(file, join(commands, 'threemaster'));
+}
 
 test.each([
-  ['from a checkout', checkout, '/usr/bin', 'node dist/command.js'],
+  ['from a checkout', checkout, '/usr/bin', `node ${join('dist', 'command.js')}`],
   ['from elsewhere', commands, '/usr/bin', `node '${file}'`],
+])('%s', (_where, folder, searchPath, command) => {
+  expect(typedCommand({ searchPath, folder, file })).toBe(command);
+});
+
+test.runIf(has('symbolicLinks')).each([
   ['in a project', project, '/usr/bin', 'npx threemaster'],
   ['in a folder of a project', join(project, 'src'), '/usr/bin', 'npx threemaster'],
   ['in a project, started by npm', project, `${join(project, 'node_modules', '.bin')}:/usr/bin`, 'npx threemaster'],

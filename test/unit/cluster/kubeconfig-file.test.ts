@@ -1,4 +1,5 @@
 /** Changes to the user's kubeconfig file: its mode, its encoding, and links to it. */
+
 import {
   chmodSync,
   lstatSync,
@@ -16,6 +17,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { entryNames } from '../../../actors/cluster/folder/access.ts';
 import { addToFile, checkFile, removeFromFile } from '../../../actors/cluster/folder/kubeconfig-file.ts';
 import { kubeconfig } from '../../../src/kubernetes/http/kubeconfig.ts';
+import { has } from '../../needs.ts';
 
 const config = kubeconfig({ name: 'threemaster-a', server: 'https://one', userName: 'admin', token: 't' });
 const text = 'kind: Config\nclusters: []\ncontexts: []\ncurrent-context: "\u00e9"\nusers: []\n';
@@ -34,13 +36,13 @@ test('the file keeps its mode, and nothing else is left in the folder', async ()
   chmodSync(path, 0o640);
   await addToFile(path, config);
   expect(readFileSync(path, 'utf8')).toContain('https://one');
-  expect(statSync(path).mode & 0o777).toBe(0o640);
+  if (has('fileModes')) expect(statSync(path).mode & 0o777).toBe(0o640);
   await removeFromFile(path, entryNames('a'));
   expect(readFileSync(path, 'utf8')).toBe(text.replace('\u00e9', ''));
   expect(readdirSync(folder)).toEqual(['config']);
 });
 
-test('links stay links, also if they lead to a file that does not exist yet', async () => {
+test.runIf(has('symbolicLinks'))('links stay links, also if they lead to a file that does not exist yet', async () => {
   const target = join(folder, 'target');
   symlinkSync('target', path);
   await checkFile(path);

@@ -39,7 +39,7 @@ test('a lock holds although its process cannot be seen', async () => {
   const first = await lockFolder(folder);
   // A container sees its own processes only, and this one has a number that none of them has.
   writeLock({ pid: 4_000_000, namespace: 'pid:[1]' });
-  expect(await outcome()).toBe('process 4000000 of another container; stop that one first');
+  expect(await outcome()).toBe(`process 4000000${has('linux') ? ' of another container' : ''}; stop that one first`);
   rmSync(join(folder, 'lock'));
   expect(await outcome()).toBe('another process; stop that one first');
   if (first.type === 'locked') await first.lock.release();

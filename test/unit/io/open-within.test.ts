@@ -43,6 +43,7 @@ beforeAll(() => {
     'a/root': '/a/b/file',
     loop: 'loop',
   };
+  if (!has('symbolicLinks')) return;
   for (const [name, target] of Object.entries(links)) symlinkSync(target, join(volume, name));
 });
 

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ProgramFolders } from '../../../actors/io/programs/folders.ts';
 import { resolvedWithin } from '../../../actors/io/programs/resolved-within.ts';
 import { ContainerPath } from '../../../actors/system/container-path.ts';
+import { has } from '../../needs.ts';
 
 let folder: string;
 let volume: string;
@@ -17,6 +18,7 @@ beforeAll(() => {
   mkdirSync(join(volume, 'a/b'), { recursive: true });
   mkdirSync(join(folder, 'volume-other'));
   writeFileSync(join(folder, 'secret'), 'of the machine');
+  if (!has('symbolicLinks')) return;
   symlinkSync('a/b', join(volume, 'inside'));
   symlinkSync('..', join(volume, 'up'));
   symlinkSync('../volume-other', join(volume, 'beside'));
@@ -28,7 +30,7 @@ beforeAll(() => {
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test.each([
+test.runIf(has('symbolicLinks')).each([
   ['a/b', 'a/b'],
   ['inside', 'a/b'],
   ['inside/new/folder', 'a/b/new/folder'],
@@ -37,21 +39,26 @@ test.each([
   expect(resolvedWithin(volume, ContainerPath.of(path))).toBe(join(volume, expected));
 });
 
-test.each(['up', 'up/volume', 'beside', 'absolute', 'nowhere', 'nowhere/x', 'a/twice', 'inside/chain/secret'])(
+test
+  .runIf(has('symbolicLinks'))
+  .each(['up', 'up/volume', 'beside', 'absolute', 'nowhere', 'nowhere/x', 'a/twice', 'inside/chain/secret'])(
   '%s is refused',
   (path) => {
     expect(resolvedWithin(volume, ContainerPath.of(path))).toBeNull();
   },
 );
 
-test('a container gets no file of the machine by its subPath, nor by the file of its last words', async () => {
-  const folders = new ProgramFolders(join(folder, 'nodes', 'node-0'), join(folder, 'volumes'));
-  await folders.setVolume('pod', 'v', { type: 'host', path: volume, hostPathType: '' });
-  const mount = (subPath: string) => [{ volume: 'v', containerPath: '/w', subPath, isReadOnly: false }];
-  await expect(folders.makeRoot('one', 'pod', mount('up'))).rejects.toThrow('subPath "up" leads out of its volume');
-  await folders.makeRoot('two', 'pod', mount(''));
-  expect(await folders.read('two', '/w/up/secret', 100)).toBe('');
-  symlinkSync(join(folder, 'secret'), join(folders.root('two'), 'dev/termination-log'));
-  expect(await folders.read('two', '/dev/termination-log', 100)).toBe('');
-  folders.close();
-});
+test.runIf(has('symbolicLinks'))(
+  'a container gets no file of the machine by its subPath, nor by the file of its last words',
+  async () => {
+    const folders = new ProgramFolders(join(folder, 'nodes', 'node-0'), join(folder, 'volumes'));
+    await folders.setVolume('pod', 'v', { type: 'host', path: volume, hostPathType: '' });
+    const mount = (subPath: string) => [{ volume: 'v', containerPath: '/w', subPath, isReadOnly: false }];
+    await expect(folders.makeRoot('one', 'pod', mount('up'))).rejects.toThrow('subPath "up" leads out of its volume');
+    await folders.makeRoot('two', 'pod', mount(''));
+    expect(await folders.read('two', '/w/up/secret', 100)).toBe('');
+    symlinkSync(join(folder, 'secret'), join(folders.root('two'), 'dev/termination-log'));
+    expect(await folders.read('two', '/dev/termination-log', 100)).toBe('');
+    folders.close();
+  },
+);

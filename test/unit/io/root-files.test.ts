@@ -1,9 +1,11 @@
 /** The files that the cluster adds to a container stay in its root, whatever path its pod chooses. */
+
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { writeRootFiles } from '../../../actors/io/programs/root-files.ts';
+import { has } from '../../needs.ts';
 
 let containers: string;
 let root: string;
@@ -26,7 +28,7 @@ test.each(['/..', '..', '/a/..', '/', '/./', '/etc/../..', ''])('%j is no file',
   expect(readdirSync(root)).toEqual(['etc']);
 });
 
-test.each([
+test.runIf(has('symbolicLinks')).each([
   ['/etc/..//log/', 'log'],
   ['../../log', 'log'],
   ['/var/log', 'etc/log'],

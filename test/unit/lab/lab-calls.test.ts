@@ -57,7 +57,7 @@ test('a failure is written to a new folder, or to a temporary one if its own can
 });
 
 test('the command that replays a failure works as it is typed', () => {
-  expect(asTyped(replayAdvice("-Ann's run.json"), () => 'npx threemaster')).toBe(
+  expect(asTyped(replayAdvice("-Ann's run.json"), () => 'npx threemaster', 'sh')).toBe(
     "again: npx threemaster lab again './-Ann'\\''s run.json'",
   );
 });

@@ -68,7 +68,12 @@ is_asked=
 # Is process $1 running and not stopped, and are its ports and files those of this process?
 is_near() {
   [ -p "$sockets/pipe-$1-${name}-in" ] && kill -0 "$1" 2>/dev/null || return 1
-  [ -e /proc/self/ns/net ] || return 0
+  if [ ! -e /proc/self/ns/net ]; then
+    case $(ps -o stat= -p "$1" 2>/dev/null) in
+      *[TZ]*) return 1 ;;
+    esac
+    return 0
+  fi
   for space in net mnt pid; do
     [ "/proc/$1/ns/$space" -ef "/proc/self/ns/$space" ] || return 1
   done
