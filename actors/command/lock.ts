@@ -66,7 +66,7 @@ export async function runWithLock(
       return 1;
     }
     if (first?.type !== 'held') throw new CommandError(first?.type === 'failed' ? first.message : goneText(name));
-    const child = startProgram(command, { stdio: 'inherit' });
+    const child = start(command);
     const ended = exitCodeOf(child);
     const lost = news.next().then(
       () => 'lost' as const,
@@ -80,6 +80,14 @@ export async function runWithLock(
     return 1;
   } finally {
     leaving.abort();
+  }
+}
+
+function start(command: readonly string[]): ChildProcess {
+  try {
+    return startProgram(command, { stdio: 'inherit' });
+  } catch (error) {
+    throw new CommandError(`the command cannot be run: ${(error as Error).message}`);
   }
 }
 

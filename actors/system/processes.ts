@@ -6,7 +6,7 @@ import { system } from './system.ts';
 
 /**
  * Starts a program as `spawn` does. On Windows it also finds batch files such as `npm.cmd`, and scripts with `#!`. No
- * shell interprets the arguments.
+ * shell interprets the arguments. Throws if a batch file would get a line break, which cannot be passed to it.
  */
 export function startProgram([name = '', ...args]: readonly string[], options: SpawnOptions): ChildProcess {
   // For a missing program, cross-spawn would start cmd.exe, and report the error only after the event `spawn`.

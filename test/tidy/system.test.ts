@@ -1,18 +1,18 @@
 /** Only actors/system/system.ts asks which operating system this is. All other files ask for a capability. */
-import { fileRule } from './rule.ts';
+import { fileRule, matches } from './rule.ts';
 
 const questions = [
-  /\bprocess(?:\.platform\b|\[['"]platform['"]\])/,
-  /\{[^{}]*\bplatform\b[^{}]*\} (?:= process\b|from 'node:process')/,
-  /\{[^{}]*\b(?:platform|type(?! \w))\b[^{}]*\} from 'node:os'/,
-  /\bos\.(?:platform|type)\(/,
-  /\bsystem\.name [!=]==|[!=]== system\.name\b/,
+  /\bprocess(?:\.platform\b|\[['"]platform['"]\])/g,
+  /\{[^{}]*\bplatform\b[^{}]*\} (?:= process\b|from 'node:process')/g,
+  /\{[^{}]*\b(?:platform|type(?! \w))\b[^{}]*\} from 'node:os'/g,
+  /\bos\.(?:platform|type)\(/g,
+  /\bsystem\.name [!=]==|[!=]== system\.name\b/g,
 ];
 
 fileRule('only one file asks which system this is', {
   files:
-    /^(?!actors\/system\/system\.ts|test\/tidy\/system\.test\.ts)(actors|benchmarks|scripts|src|test)\/.*\.(ts|mjs)$/,
-  faults: ({ text }) => questions.flatMap((question) => question.exec(text)?.[0] ?? []),
+    /^(?!actors\/system\/system\.ts$|test\/tidy\/system\.test\.ts$)(actors|benchmarks|scripts|src|test)\/.*\.(ts|mjs)$/,
+  faults: ({ text }) => questions.flatMap((question) => matches(text, question)),
   bad: [
     'actors/io/new.ts',
     "if (process.platform === 'win32') return;",
