@@ -2,6 +2,7 @@
 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { system } from '../system/system.ts';
 
 /** By name, so that a command need not load the parts that throw them. */
 const plainErrors: ReadonlySet<string> = new Set([
@@ -30,7 +31,7 @@ export function plainMessageOf(error: unknown, homePath: string): string | null 
       return `${homePath} cannot be written (${code}): set THREEMASTER_HOME to another folder`;
     }
     if (path.startsWith(join(tmpdir(), 'threemaster-')))
-      return `${tmpdir()} cannot be written (${code}): set TMPDIR to another folder`;
+      return `${tmpdir()} cannot be written (${code}): set ${system.hasPosixShell ? 'TMPDIR' : 'TEMP'} to another folder`;
     return message;
   }
   const [, listener, address] = /(\S+) cannot listen: .*?(?:EADDRINUSE|EACCES)\b.*?([\d.]+:\d+)/.exec(message) ?? [];

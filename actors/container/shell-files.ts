@@ -32,7 +32,7 @@ import {
   type OpenFile,
 } from '../../src/programs/shell/files.ts';
 import { nameInContainer } from '../system/file-names.ts';
-import { system } from '../system/system.ts';
+import { permissionsOf } from '../system/files.ts';
 import type { ContainerPaths, Place } from './container-paths.ts';
 import { mustHaveLinks } from './container-paths.ts';
 
@@ -153,9 +153,7 @@ export class ShellFiles implements Files {
 
 function statsOf(stats: Stats): FileStats {
   const type = stats.isDirectory() ? 'folder' : stats.isSymbolicLink() ? 'link' : 'file';
-  // Windows only knows whether a file is read-only. Every file can be executed there.
-  const mode = system.hasFileModes ? stats.mode & 0o7777 : (stats.mode & 0o200) | 0o555;
-  return { type, size: stats.size, mode, modifiedAtMs: stats.mtimeMs, links: stats.nlink };
+  return { type, size: stats.size, mode: permissionsOf(stats), modifiedAtMs: stats.mtimeMs, links: stats.nlink };
 }
 
 /** Replaces the machine's paths in errors with those of the container. */

@@ -1,18 +1,8 @@
 /** The BlobServer port, with node:http and a folder. */
+
 import { createHash, randomBytes } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';
-import {
-  type FileHandle,
-  mkdir,
-  open,
-  readdir,
-  readFile,
-  rename,
-  rm,
-  stat,
-  truncate,
-  writeFile,
-} from 'node:fs/promises';
+import { type FileHandle, mkdir, open, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { Transform } from 'node:stream';
@@ -21,6 +11,7 @@ import { unreachable } from '../../src/base/assert.ts';
 import type { Address } from '../../src/runtime/actor/address.ts';
 import type { Port } from '../../src/runtime/actor/port.ts';
 import type { BlobServerArgs, BlobServerCommand, BlobServerEvent } from '../../src/runtime/ports/blob-server-port.ts';
+import { replaceFile } from '../system/files.ts';
 import { collectBody, headersOf } from './http/incoming-request.ts';
 import { listenAt, OpenSockets } from './listening.ts';
 
@@ -142,7 +133,7 @@ class BlobServer {
   async #settle(draft: string, place: string): Promise<void> {
     const file = await open(draft, 'r+');
     await file.sync().finally(() => file.close());
-    await rename(draft, place);
+    await replaceFile(draft, place);
   }
 
   #remove(part: 'uploads' | 'blobs', name: string): void {

@@ -24,6 +24,8 @@ export interface System {
   readonly hasFileModes: boolean;
   /** The name of a file can contain every character except for `/`. */
   readonly hasPosixFileNames: boolean;
+  /** A file can be renamed or replaced while it is open. */
+  readonly canReplaceOpenFiles: boolean;
   /** `fsync` works for a folder. */
   readonly canSyncFolders: boolean;
   /** The file with the addresses of host names. */
@@ -54,6 +56,7 @@ function systemNamed(name: NodeJS.Platform): System {
     hasSymbolicLinks: isPosix,
     hasFileModes: isPosix,
     hasPosixFileNames: isPosix,
+    canReplaceOpenFiles: isPosix,
     canSyncFolders: isPosix,
     hostsFile: isPosix ? '/etc/hosts' : 'C:\\Windows\\System32\\drivers\\etc\\hosts',
     lockFlags: lockFlags[name] ?? null,

@@ -2,10 +2,10 @@
 import { quoted, type Shell } from '../../src/base/shell-word.ts';
 import { system } from './system.ts';
 
-/** Returns the shell that SHELL names, as in Git Bash. Without it, returns the usual shell of the system. */
-export function userShell({ SHELL = '' }: NodeJS.ProcessEnv = process.env): Shell {
-  if (SHELL === '') return system.hasPosixShell ? 'sh' : 'powershell';
-  return /(?:pwsh|powershell)(?:\.exe)?$/i.test(SHELL) ? 'powershell' : 'sh';
+/** Returns PowerShell on Windows, except in Git Bash, which sets MSYSTEM. Elsewhere, SHELL names the shell. */
+export function userShell({ SHELL = '', MSYSTEM }: NodeJS.ProcessEnv = process.env): Shell {
+  if (!system.hasPosixShell) return MSYSTEM === undefined ? 'powershell' : 'sh';
+  return SHELL.endsWith('/pwsh') ? 'powershell' : 'sh';
 }
 
 /** Returns a word as people have to type it. */

@@ -4,7 +4,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import { rename, rm, writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { kubernetesKeys } from '../../../src/control-plane/apiserver/objects/storage/kubernetes-keys.ts';
 import { defaultEtcdPrefix, KeySpace } from '../../../src/store/etcd/client/key-space.ts';
 import { ownerBytes, ownerKey } from '../../../src/store/etcd/client/suitability.ts';
@@ -14,6 +14,7 @@ import { rangeQuery } from '../../../src/store/mvcc/transaction.ts';
 import { furthestAmong } from '../../../src/store/replica/member-plan.ts';
 import type { StoreStatus } from '../../../src/store/replica/store-request.ts';
 import { prepareOutputFile } from '../../io/output-file.ts';
+import { replaceFile } from '../../system/files.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { storePath } from '../topology/names.ts';
 import type { StoreClient } from './store-client.ts';
@@ -69,7 +70,7 @@ export async function saveSnapshot(sources: SnapshotSources, clusterId: string, 
   try {
     prepareOutputFile(path);
     await writeFile(draft, Buffer.concat([...pages, digest.digest()]), { mode: 0o600 });
-    await rename(draft, path);
+    await replaceFile(draft, path);
   } catch (error) {
     await rm(draft, { force: true }).catch(() => {});
     throw new ClusterOptionsError(`${path} cannot be written: ${(error as Error).message}`);

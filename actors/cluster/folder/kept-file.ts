@@ -3,10 +3,12 @@
  * never used or overwritten: the error names the file and says what the user can do. Files of earlier versions have no
  * checksum.
  */
+
 import { createHash } from 'node:crypto';
-import { open, readFile, rename, rm } from 'node:fs/promises';
+import { open, readFile, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { syncFolder } from '../../io/disk/sync-folder.ts';
+import { replaceFile } from '../../system/files.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 
 export interface KeptFile {
@@ -51,7 +53,7 @@ export async function writeKept(path: string, content: object): Promise<void> {
   } finally {
     await file.close();
   }
-  await rename(draft, path);
+  await replaceFile(draft, path);
   await syncFolder(dirname(path));
 }
 

@@ -1,17 +1,6 @@
 /** Adds a cluster to the user's own kubeconfig file, which may contain other clusters, and removes it again. */
-import {
-  access,
-  chmod,
-  chown,
-  constants,
-  mkdir,
-  readFile,
-  readlink,
-  rename,
-  rm,
-  stat,
-  writeFile,
-} from 'node:fs/promises';
+
+import { access, chmod, chown, constants, mkdir, readFile, readlink, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { decodeText } from '../../../src/base/text-file.ts';
 import { YamlError } from '../../../src/kubernetes/api/yaml/read-document.ts';
@@ -23,6 +12,7 @@ import {
   removeFromKubeconfig,
 } from '../../../src/kubernetes/http/kubeconfig.ts';
 import { readTextFile } from '../../io/text-file.ts';
+import { replaceFile } from '../../system/files.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { yamlErrorText } from '../options/yaml-error-text.ts';
 
@@ -124,7 +114,7 @@ async function replace(path: string, content: Uint8Array): Promise<void> {
       await chown(draft, before.uid, before.gid);
       await chmod(draft, before.mode & 0o7777);
     }
-    await rename(draft, target);
+    await replaceFile(draft, target);
   } catch (error) {
     if (before === null || !unreplaceable.has((error as NodeJS.ErrnoException).code ?? '')) throw error;
     await writeFile(target, content);

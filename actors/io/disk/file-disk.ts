@@ -6,14 +6,16 @@
  *
  * On a full disk, writes first use the reserve (disk-reserve.ts), and then wait.
  */
+
 import { closeSync, fdatasync, mkdirSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs';
-import { open, rename, rm } from 'node:fs/promises';
+import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { unreachable } from '../../../src/base/assert.ts';
 import type { Port } from '../../../src/runtime/actor/port.ts';
 import type { DiskCommand, DiskEvent } from '../../../src/runtime/ports/disk-port.ts';
+import { replaceFile } from '../../system/files.ts';
 import { DiskReserve, reserveFile } from './disk-reserve.ts';
 import { isNoSpace } from './no-space.ts';
 import { syncFolder } from './sync-folder.ts';
@@ -257,7 +259,7 @@ class FileDisk {
       } finally {
         await handle.close();
       }
-      await rename(draft, join(this.#folder, file));
+      await replaceFile(draft, join(this.#folder, file));
     } catch (error) {
       // The incomplete file may occupy all remaining space.
       await rm(draft, { force: true }).catch(() => {});

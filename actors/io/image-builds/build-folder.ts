@@ -1,12 +1,13 @@
 /** The files of the build folder, without those that `.dockerignore` leaves out. They belong to root in the image. */
+
 import { lstat, readdir, readFile, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type IgnoreRules, ignoreRules } from '../../../src/node/images/build-files.ts';
 import { FileTree } from '../../../src/node/images/file-tree.ts';
+import { permissionsOf } from '../../system/files.ts';
 import { millisecondsPerSecond } from '../images/image-archive.ts';
 import type { NewEntry } from './layer-writer.ts';
 
-const modeBits = 0o7777;
 const nothing = new Uint8Array(0);
 
 /** As in Docker, the rules can also be in a file beside the Dockerfile, which then takes precedence. */
@@ -25,7 +26,7 @@ async function filesIn(folder: string, at: string, rules: IgnoreRules): Promise<
     const file = join(folder, name);
     const stats = await lstat(file);
     const modifiedAt = Math.floor(stats.mtimeMs / millisecondsPerSecond);
-    const shared = { path, mode: stats.mode & modeBits, uid: 0, gid: 0, modifiedAt, target: '', content: nothing };
+    const shared = { path, mode: permissionsOf(stats), uid: 0, gid: 0, modifiedAt, target: '', content: nothing };
     if (stats.isDirectory()) {
       const inside = await filesIn(file, `${path}/`, rules);
       if (!isIgnored || inside.length > 0) files.push({ ...shared, type: 'directory' }, ...inside);

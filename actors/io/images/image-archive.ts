@@ -1,9 +1,11 @@
 /** Packs files into the layers of an image. Equal files give equal bytes, independent of the machine and the time. */
+
 import { lstat, readdir, readFile, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { Header, Pax } from 'tar';
+import { permissionsOf } from '../../system/files.ts';
 import { hashOf } from './content-hash.ts';
 
 /** The content of one layer. */
@@ -77,7 +79,7 @@ async function readFolder(folder: string, at: string): Promise<Entry[]> {
     const host = join(folder, name);
     const path = `${at}${name}`;
     const stats = await lstat(host);
-    const mode = stats.mode & 0o7777;
+    const mode = permissionsOf(stats);
     if (stats.isDirectory()) {
       entries.push({ path: `${path}/`, type: 'Directory', mode, linkPath: '', bytes: nothing });
       entries.push(...(await readFolder(host, `${path}/`)));

@@ -4,9 +4,9 @@ import { randomBytes } from 'node:crypto';
 import { lstatSync, readdirSync, readlinkSync } from 'node:fs';
 import { mkdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { ContainerPath } from '../../system/container-path.ts';
 import { nameInContainer } from '../../system/file-names.ts';
+import { replaceFile } from '../../system/files.ts';
 import { system } from '../../system/system.ts';
 
 interface VolumeFile {
@@ -14,11 +14,6 @@ interface VolumeFile {
   readonly bytes: Uint8Array;
   readonly mode: number;
 }
-
-/** Windows refuses to replace a file while a program or a virus scanner has it open. */
-const busyCodes: ReadonlySet<string> = new Set(['EACCES', 'EBUSY', 'EPERM']);
-const attemptsMax = 20;
-const retryMs = 25;
 
 /** Replaces the files of a folder. No reader sees a part of a file. */
 export async function replaceFiles(folder: string, files: readonly VolumeFile[]): Promise<void> {
@@ -62,7 +57,7 @@ async function replaceOneByOne(folder: string, files: readonly VolumeFile[]): Pr
     const draft = join(folder, freshName());
     await mkdir(target.parent.below(folder), { recursive: true });
     await writeFile(draft, bytes);
-    await renameWhenFree(draft, target.below(folder));
+    await replaceFile(draft, target.below(folder));
   }
 }
 
@@ -73,17 +68,6 @@ async function removeOthers(folder: string, at: ContainerPath, kept: readonly Co
     const isKept = kept.some((each) => each.isWithin(path) && each.equals(path) !== entry.isDirectory());
     if (!isKept) await rm(path.below(folder), { recursive: true, force: true, maxRetries: 3 });
     else if (entry.isDirectory()) await removeOthers(folder, path, kept);
-  }
-}
-
-async function renameWhenFree(from: string, to: string): Promise<void> {
-  for (let attempt = 1; ; attempt += 1) {
-    try {
-      return await rename(from, to);
-    } catch (error) {
-      if (attempt === attemptsMax || !busyCodes.has((error as NodeJS.ErrnoException).code ?? '')) throw error;
-    }
-    await delay(retryMs);
   }
 }
 

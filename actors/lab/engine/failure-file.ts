@@ -3,7 +3,7 @@
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { type Failure, FailureFileError, failureText, parseFailure } from '../../../src/tools/lab/engine/failure.ts';
 import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
@@ -54,7 +54,7 @@ export function writeFailure(file: string, { trial, trace, violation }: FailedTr
 
 /** The path of the module is written relative to the file, so that both can be moved together. */
 function writeAt(file: string, failure: Failure): string {
-  const module = failure.module === null ? null : relative(dirname(resolve(file)), failure.module);
+  const module = failure.module === null ? null : relative(dirname(resolve(file)), failure.module).replaceAll(sep, '/');
   prepareOutputFile(file);
   writeFileSync(file, failureText({ ...failure, module }));
   return file;
@@ -67,7 +67,7 @@ export async function readFailure(file: string): Promise<Failure> {
     throw new FailureFileError(`${reason}; a violated simulated run of \`threemaster lab stress\` writes such a file`);
   });
   const failure = parseFailure(text, file, packageVersion());
-  return failure.module === null ? failure : { ...failure, module: join(dirname(resolve(file)), failure.module) };
+  return failure.module === null ? failure : { ...failure, module: resolve(dirname(file), failure.module) };
 }
 
 /** Returns the version of this package. */

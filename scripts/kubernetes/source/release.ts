@@ -125,6 +125,7 @@ function markerRules(name: string, files: readonly SourceFile[]): readonly Row[]
 /** Returns the Go files below a folder that people wrote, without tests, in the order of their paths. */
 function goFiles(folder: string, path: string): readonly SourceFile[] {
   return readdirSync(join(folder, path), { recursive: true, encoding: 'utf8' })
+    .map((name) => name.replaceAll('\\', '/'))
     .filter((name) => name.endsWith('.go') && !/_test\.go$|(?:^|\/)(?:zz_)?generated\./.test(name))
     .sort()
     .map((name) => ({ path: `${path}/${name}`, text: readFileSync(join(folder, path, name), 'utf8') }));

@@ -1,16 +1,19 @@
 /** The messages of the command about errors that its user can correct. */
+
 import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { CommandError } from '../../../actors/command/command-error.ts';
 import { versionProblem } from '../../../actors/command/node-version.ts';
 import { plainMessageOf } from '../../../actors/command/plain-errors.ts';
+import { has } from '../../needs.ts';
 
 const fileError = (code: string, path: string) =>
   Object.assign(new Error(`${code}: no`), { code, path, syscall: 'mkdir' });
 
 test.each([
   [fileError('EACCES', '/home/me/.threemaster/a'), 'THREEMASTER_HOME'],
-  [fileError('EROFS', `${tmpdir()}/threemaster-a`), 'TMPDIR'],
+  [fileError('EROFS', join(tmpdir(), 'threemaster-a')), has('shell') ? 'set TMPDIR' : 'set TEMP'],
   [fileError('EACCES', '/data'), 'EACCES: no'],
   [new Error('balancer cannot listen: listen EADDRINUSE: address already in use 127.0.0.1:6443'), '--port'],
   [new Error('balancer cannot listen: listen EACCES: permission denied 127.0.0.1:443'), 'not allowed for this user'],

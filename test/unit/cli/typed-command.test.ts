@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { typedCommand } from '../../../actors/command/typed-command.ts';
+import { typedWord } from '../../../actors/system/user-shell.ts';
 import { has } from '../../needs.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'typed-'));
@@ -27,7 +28,7 @@ if (has('symbolicLinks')) {
 }
 
 test.each([
-  ['from a checkout', checkout, '/usr/bin', `node ${join('dist', 'command.js')}`],
+  ['from a checkout', checkout, '/usr/bin', `node ${typedWord(join('dist', 'command.js'))}`],
   ['from elsewhere', commands, '/usr/bin', `node '${file}'`],
 ])('%s', (_where, folder, searchPath, command) => {
   expect(typedCommand({ searchPath, folder, file })).toBe(command);

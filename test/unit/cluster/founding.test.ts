@@ -39,7 +39,7 @@ function takeBackFounding(path: string): void {
 
 function logsOf(path: string): Map<string, Buffer> {
   const names = readdirSync(path, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.log'));
-  return new Map(names.toSorted().map((name) => [name, readFileSync(join(path, name))]));
+  return new Map(names.toSorted().map((name) => [name.replaceAll('\\', '/'), readFileSync(join(path, name))]));
 }
 
 test('a cluster that can serve is founded, and each of its masters has a log', async () => {

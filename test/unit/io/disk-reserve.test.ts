@@ -1,5 +1,6 @@
 /** The free space that a file system reports. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -25,5 +26,6 @@ test('a reserve that is spent while it is written is written again', async () =>
   while (!existsSync(file) && performance.now() < endMs) await sleep(50);
   expect(existsSync(file)).toBe(true);
   reserve.close();
-  rmSync(folder, { recursive: true });
+  // The file can still be open.
+  await rm(folder, { recursive: true, maxRetries: 20 });
 });

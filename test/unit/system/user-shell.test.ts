@@ -7,10 +7,9 @@ import { exportLine, inSequence, quoted } from '../../../src/base/shell-word.ts'
 import { replayAdvice } from '../../../src/tools/lab/engine/failure.ts';
 import { has } from '../../needs.ts';
 
-test('the shell is the one that SHELL names, or that of the system', () => {
-  const named = ['/bin/zsh', 'C:\\Git\\usr\\bin\\bash.exe', '/usr/local/bin/pwsh'];
-  expect(named.map((SHELL) => userShell({ SHELL }))).toEqual(['sh', 'sh', 'powershell']);
-  expect(userShell({})).toBe(has('shell') ? 'sh' : 'powershell');
+test('the shell is the usual one of the system, unless a variable names another', () => {
+  const found = [{}, { SHELL: '/usr/local/bin/pwsh' }, { MSYSTEM: 'MINGW64' }].map((each) => userShell(each));
+  expect(found).toEqual([has('shell') ? 'sh' : 'powershell', 'powershell', 'sh']);
 });
 
 test.runIf(has('shell'))('sh reads a value as it is', () => {
