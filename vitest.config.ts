@@ -87,6 +87,7 @@ export default defineConfig({
         test: {
           name: 'fast',
           include: fast.map((folder) => `test/${folder}/**/*.test.ts`),
+          globalSetup: ['test/build-workers.ts'],
           testTimeout: 120_000,
           isolate: false,
         },

@@ -8,12 +8,11 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { basename, join, resolve } from 'node:path';
 import { type BuildOptions, build } from 'esbuild';
+import { writeBundles } from './bundle-parts.ts';
 import { compressedDescriptions } from './descriptions.ts';
+import { requiredBuiltins } from './required-builtins.ts';
 import { sharedRxjs } from './shared-rxjs.ts';
 import { writeTypes } from './types.ts';
-
-/** The parameters of a bundle for threads. actors/threads/worker-entry.ts passes the arguments. */
-const bundleParameters = ['exports', 'require', 'module', '__filename', '__dirname', 'importModule'];
 
 /** Node.js prints the line of an uncaught error before its message. Without a limit, a file can be a single line. */
 const lineMax = 200;
@@ -29,8 +28,6 @@ const common: BuildOptions = {
   target: 'node20.19',
   sourcemap: true,
   logLevel: 'warning',
-  // Bugs that only the laboratory switches on; see src/base/bugs.ts.
-  dropLabels: ['BUG'],
   // The ES module build of RxJS supports tree shaking. By default, the CommonJS build would be used for Node.js.
   alias: { rxjs: join(rxjsFolder, 'dist/esm/index.js'), msgpackr: msgpackrFiles },
   // Piscina finds its own worker in its folder, so it is not bundled. It is loaded only when it is needed. No service of
@@ -41,6 +38,7 @@ const common: BuildOptions = {
 const asModule: BuildOptions = {
   ...common,
   format: 'esm',
+  plugins: [requiredBuiltins],
   // CommonJS packages expect `require`, which ES modules do not have.
   banner: {
     js: "import { createRequire as makeRequire } from 'node:module'; const require = makeRequire(import.meta.url);",
@@ -56,36 +54,21 @@ const asScript: BuildOptions = {
   banner: { js: bundleUrl },
 };
 
-/**
- * The options for the scripts that actors/threads/worker-entry.ts runs. V8 can cache the compiled code of scripts, but
- * not of modules. Each script is a function, in strict mode as the original modules: writes to frozen objects must
- * throw.
- */
-const asBundle: BuildOptions = {
-  ...asScript,
-  banner: { js: `(function (${bundleParameters.join()}) { 'use strict'; ${bundleUrl}` },
-  footer: { js: '})' },
-};
-
-/** This is also a script. A thread that begins with a module has to start the module loader of Node.js first. */
+/** This is a script. A thread that begins with a module has to start the module loader of Node.js first. */
 const workerEntry = 'actors/threads/worker-entry.ts';
 const containerEntry = 'actors/cluster/threads/container.ts';
-/** Only these threads have the statements with the label BUG. */
-const scoreEntry = 'actors/lab/threads/score.ts';
-const masterEntry = 'actors/cluster/threads/masters.ts';
 /** Marks a complete dist/. */
 const completeMark = 'dist/complete';
-/** Threads without actors. They are started directly as modules. */
-const moduleWorkers: ReadonlySet<string> = new Set([
-  'certificates',
-  'container',
-  'history',
-  'image',
-  'run-seed',
-  'slow-task',
-  'score',
-  'bare-echo',
-]);
+/** Threads of pools. They share their code with the entry points of the package. */
+const poolEntries = {
+  'workers/certificates': 'actors/cluster/threads/certificates.ts',
+  'workers/image': 'actors/cluster/threads/image.ts',
+  'workers/history': 'actors/lab/threads/history.ts',
+  // A test imports the laboratory, and must get the classes with which this thread runs it.
+  'workers/lab': 'actors/lab/thread.ts',
+};
+/** Threads of tests and benchmarks without actors. They are started directly as modules. */
+const moduleWorkers: ReadonlySet<string> = new Set(['run-seed', 'slow-task', 'bare-echo']);
 
 const [first, ...others] = process.argv.slice(2);
 // npm prepares a package from a git URL twice.
@@ -95,8 +78,8 @@ await rm('dist', { recursive: true, force: true });
 await mkdir('dist');
 // A build with additional threads is for local use and needs no type declarations.
 const types = folders.length > 0 ? Promise.resolve() : writeTypes('dist/types');
-const workers = ['actors/cluster/threads', 'actors/lab/threads', ...folders].flatMap(filesIn);
-const separate: ReadonlySet<string> = new Set([containerEntry, scoreEntry]);
+const separate: ReadonlySet<string> = new Set([containerEntry, ...Object.values(poolEntries)]);
+const workers = ['actors/cluster/threads', ...folders].flatMap(filesIn).filter((file) => !separate.has(file));
 const isModule = (file: string): boolean => moduleWorkers.has(basename(file, '.ts'));
 // A thread compiles its bundle when it starts, and this takes a third less time without white space. Names are kept for
 // stack traces.
@@ -109,10 +92,13 @@ const small = {
 };
 await Promise.all([
   build({ ...asScript, ...small, entryPoints: [workerEntry] }),
-  build({ ...asBundle, ...small, entryPoints: workers.filter((file) => !isModule(file)) }),
-  build({ ...asModule, ...small, entryPoints: workers.filter((file) => isModule(file) && !separate.has(file)) }),
-  build({ ...asModule, ...small, dropLabels: [], entryPoints: [scoreEntry] }),
-  build({ ...asBundle, ...small, dropLabels: [], entryPoints: { 'master-with-bugs': masterEntry } }),
+  writeBundles(
+    common,
+    workers.filter((file) => !isModule(file)),
+    'dist/workers',
+    lineMax,
+  ),
+  build({ ...asModule, ...small, entryPoints: workers.filter(isModule) }),
   // Rarely used programs of containers are loaded when they are needed.
   build({
     ...asModule,
@@ -134,13 +120,13 @@ await writeFile('dist/descriptions.json.br', compressedDescriptions());
 // are instances of the class that the program imports.
 await build({
   ...asModule,
+  minifyWhitespace: true,
   minifySyntax: true,
   lineLimit: lineMax,
   entryPoints: {
+    ...poolEntries,
     index: 'actors/cluster/index.ts',
     lab: 'actors/lab/index.ts',
-    // A test imports the laboratory, and must get the classes with which this thread runs it.
-    'workers/lab': 'actors/lab/thread.ts',
     vitest: 'actors/lab/vitest.ts',
     command: 'actors/command/command.ts',
     standby: 'actors/command/standby/waiting-process.ts',
@@ -149,7 +135,7 @@ await build({
   outdir: 'dist',
   splitting: true,
   alias: { msgpackr: msgpackrFiles },
-  plugins: [sharedRxjs(rxjsFolder)],
+  plugins: [requiredBuiltins, sharedRxjs(rxjsFolder)],
   external: [...(common.external ?? []), 'rxjs/*', 'vitest'],
 });
 

@@ -1,6 +1,6 @@
 /**
  * Known bugs of control planes, which the laboratory switches on to see whether its checks notice them. In the code, a
- * bug is a statement with the label BUG. The build removes these statements, except from the bundle of the laboratory.
+ * bug is a statement with the label BUG.
  */
 
 export const bugNames = [
@@ -29,5 +29,5 @@ export function switchBugs(bugs: readonly BugName[]): void {
 }
 
 export function hasBug(bug: BugName): boolean {
-  return present.has(bug);
+  return present.size > 0 && present.has(bug);
 }

@@ -14,7 +14,6 @@ import type { Universe } from '../../../src/runtime/sim/universe.ts';
 import { apiServerMachine } from '../../apiserver/step-machine.ts';
 import { controllerActor } from '../../controllers/controller.ts';
 import { controllersActor } from '../../controllers/controllers.ts';
-import { hostActor } from '../../custom/host-actor.ts';
 import { kubeletActor } from '../../kubelet/kubelet.ts';
 import { nodeRuntimeMachine } from '../../kubelet/node-runtime.ts';
 import { proxyActor } from '../../proxy/proxy.ts';
@@ -76,8 +75,6 @@ export function simulatedRoles(entry: string, universe: Universe, code: Simulate
         defineRole({ name: 'kubelet', actor: kubeletActor }),
         defineRole({ name: 'proxy', actor: proxyActor }),
       ];
-    case 'custom':
-      return [defineRole({ name: 'custom', actor: hostActor, ports: { modules: openImportedModules(modules) } })];
     case 'master':
       return ['store', 'api', 'control'].flatMap((part) => simulatedRoles(part, universe, code));
     default:

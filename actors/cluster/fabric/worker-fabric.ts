@@ -47,9 +47,6 @@ const youngGenerationMb = 24;
 const fewNodesYoungGenerationMb = 6;
 const fewNodes = 4;
 
-/** The threads of masters. The bundle with the known bugs has the roles of all of them. */
-const masterEntries: ReadonlySet<string> = new Set(['api', 'control', 'master', 'masters', 'store']);
-
 export class WorkerFabric implements Fabric {
   readonly #options: WorkerFabricOptions;
   readonly #world: ThreadWorld;
@@ -83,7 +80,7 @@ export class WorkerFabric implements Fabric {
     const clock = this.#clocks.take();
     const worker = new WorkerThread({
       name,
-      entry: bugs.length > 0 && masterEntries.has(entry) ? 'master-with-bugs' : entry,
+      entry,
       clusterSeed: this.#options.clusterSeed,
       bugs,
       clock,

@@ -10,7 +10,6 @@ import type { ModulesEvent } from '../../../src/runtime/ports/modules-port.ts';
 import { isNoSpace } from '../../io/disk/no-space.ts';
 import { Bridge } from '../fabric/bridge.ts';
 import type { Fabric, FabricEvents } from '../fabric/fabric.ts';
-import { simulatedRolesWith } from '../fabric/roles-with-bugs.ts';
 import { WorkerFabric } from '../fabric/worker-fabric.ts';
 import {
   type DataFolder,
@@ -169,9 +168,8 @@ async function openFabric(
 ): Promise<Fabric> {
   if (options.simulatedSeed !== null) {
     // The code of all actors. Otherwise only worker threads need it.
-    const { simulatedRoles } = await import('../fabric/simulated-roles.ts');
-    const roles = options.bugs.length === 0 ? simulatedRoles : await simulatedRolesWith(options.bugs);
-    return simulatedFabric(roles, seed, bridge, events, modules, inspector);
+    const { loadSimulatedRoles } = await import('../fabric/load-simulated-roles.ts');
+    return simulatedFabric(loadSimulatedRoles(options.bugs), seed, bridge, events, modules, inspector);
   }
   return new WorkerFabric({ clusterSeed: seed, bugs: options.bugs, ownThread, ownRoles: [bridge.role()], ...events });
 }

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 
 export const reserveFile = 'reserve';
 const reserveBytes = 4 * 1024 * 1024;
+const pieceBytes = 256 * 1024;
 /** What must remain free when the reserve is written, so that it does not itself fill the disk. */
 const besideReserveBytes = 4 * 1024 * 1024;
 /** What must remain free for the log while a snapshot is written. */
@@ -113,7 +114,9 @@ export class DiskReserve {
     try {
       const file = await open(this.#path, 'w');
       try {
-        await file.writeFile(randomFillSync(Buffer.allocUnsafe(reserveBytes)));
+        const piece = Buffer.allocUnsafe(pieceBytes);
+        for (let written = 0; written < reserveBytes; written += pieceBytes)
+          await file.writeFile(randomFillSync(piece));
       } finally {
         await file.close();
       }

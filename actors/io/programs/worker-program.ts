@@ -28,6 +28,8 @@ export interface WorkerProgramOptions {
 const bytesPerMb = 1024 * 1024;
 const nanosecondsPerMs = 1_000_000;
 const entry = '#workers/container';
+/** By default, V8 lets the young generation of each thread grow to 48 MB. A limit of memory allows more. */
+const youngGenerationMb = 4;
 
 export class WorkerProgram implements Program {
   readonly #worker: Worker;
@@ -206,7 +208,10 @@ export class WorkerProgram implements Program {
 }
 
 function limitsOf(memoryLimitBytes: number): ResourceLimits {
-  if (memoryLimitBytes === 0) return {};
+  if (memoryLimitBytes === 0) return { maxYoungGenerationSizeMb: youngGenerationMb };
   const heapMb = Math.max(workerHeapMbMin, Math.floor(memoryLimitBytes / bytesPerMb));
-  return { maxOldGenerationSizeMb: heapMb, maxYoungGenerationSizeMb: Math.max(4, Math.floor(heapMb / 8)) };
+  return {
+    maxOldGenerationSizeMb: heapMb,
+    maxYoungGenerationSizeMb: Math.max(youngGenerationMb, Math.floor(heapMb / 8)),
+  };
 }

@@ -2,8 +2,10 @@
  * Tests the general checks of `stress`. They find a part of the cluster that a test has broken, whatever the workload
  * is, and they do not blame the cluster for what a user has asked for.
  */
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { buildRequest } from '../../../actors/cluster/api/build-request.ts';
+import { rolesByBugs } from '../../../actors/cluster/fabric/load-simulated-roles.ts';
+import { simulatedRoles } from '../../../actors/cluster/fabric/simulated-roles.ts';
 import { Cluster } from '../../../actors/cluster/index.ts';
 import { KeyQueue } from '../../../actors/controllers/key-queue.ts';
 import { type StressOptions, stress } from '../../../actors/lab/index.ts';
@@ -12,6 +14,12 @@ import { SchedulingQueue } from '../../../src/control-plane/scheduler/queue.ts';
 import { Informer } from '../../../src/kubernetes/informers/informer.ts';
 import { Replica } from '../../../src/store/replica/replica.ts';
 import { convergenceClaims } from '../../../src/tools/lab/checks/convergence.ts';
+
+// The tests change the sources of actors, which simulated clusters otherwise take from their bundle.
+beforeAll(() => {
+  rolesByBugs.set('', simulatedRoles);
+  return () => rolesByBugs.clear();
+});
 
 afterEach(() => vi.restoreAllMocks());
 

@@ -130,3 +130,14 @@ test('health is told in a word, by its checks, or one check at a time', () => {
   expect(ask('/readyz/mood').status).toBe(404);
   expect(ask('/version', {}, 'post').body).toMatchObject({ code: 405, reason: 'MethodNotAllowed' });
 });
+
+test('other requests are answered while the OpenAPI document is made', () => {
+  const fresh = new Harness();
+  const ask = (path: string) =>
+    fresh.begin({ type: 'nonResource', path, parameters: {}, accept: '', credentials: component });
+  const [document, version] = [ask('/openapi/v2'), ask('/version')];
+  expect(fresh.finish(version).status).toBe(200);
+  const answeredMs = fresh.universe.nowMs;
+  expect(fresh.finish(document).body.definitions).toHaveProperty(['io.k8s.api.core.v1.Pod']);
+  expect(fresh.universe.nowMs - answeredMs).toBeGreaterThan(10);
+});

@@ -1,8 +1,10 @@
 /** The watches of one controller: which of them begin at once, and which when they are needed. */
 import { NEVER } from 'rxjs';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { ControllerCaches } from '../../../actors/controllers/caches.ts';
 import type { AnyController } from '../../../src/control-plane/controllers/controller.ts';
+import { namespaceController } from '../../../src/control-plane/controllers/namespace/controller.ts';
+import { definitionCache } from '../../../src/control-plane/controllers/served-resources.ts';
 import { statefulSetController } from '../../../src/control-plane/controllers/statefulset/controller.ts';
 import type { ApiConnection } from '../../../src/kubernetes/informers/api-connection.ts';
 import { Informer, type InformerOptions } from '../../../src/kubernetes/informers/informer.ts';
@@ -26,11 +28,40 @@ test('pods are watched when there is an object that needs them', () => {
   caches.changes$.subscribe();
   expect(watched).toEqual(['statefulsets', 'controllerrevisions', 'persistentvolumeclaims']);
   expect(caches.byName['pods']?.size).toBe(0);
-  caches.follow('statefulSets');
+  caches.follow({ cache: 'statefulSets', changes: [] });
   expect(watched).toHaveLength(3);
   const metadata = { name: 'web', namespace: 'default', uid: '1' };
   informers.get('statefulsets')?.indexer.set({ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata });
-  caches.follow('statefulSets');
-  caches.follow('statefulSets');
+  caches.follow({ cache: 'statefulSets', changes: [] });
+  caches.follow({ cache: 'statefulSets', changes: [] });
   expect(watched.slice(3)).toEqual(['pods']);
+});
+
+test('the cache of a custom kind comes and goes with its CRD, and no other CRD is looked at', () => {
+  const informers = new Map<string, Informer>();
+  const api = {
+    informer: (options: InformerOptions) => {
+      const informer = new Informer(options, new Memo());
+      informers.set(options.resource.resource, informer);
+      return informer;
+    },
+    changes$: () => NEVER,
+  } as unknown as ApiConnection;
+  const controller = namespaceController([], []);
+  const watch = vi.spyOn(controller.forEach, 'watch');
+  const caches = new ControllerCaches(controller as unknown as AnyController, api);
+  const { indexer } = informers.get('customresourcedefinitions');
+  const define = (plural: string, isServed: boolean) => {
+    const versions = [{ name: 'v1', served: isServed }];
+    const spec = { group: 'a.io', scope: 'Namespaced', names: { plural }, versions };
+    const status = { conditions: [{ type: 'Established', status: 'True' }] };
+    const object = { metadata: { name: `${plural}.a.io` }, spec, status };
+    indexer.set(object);
+    caches.follow({ cache: definitionCache, changes: [{ type: 'added', object }] });
+    return Object.keys(caches.byName).filter((name) => name.endsWith('.a.io'));
+  };
+  expect(define('cats', true)).toEqual(['cats.a.io']);
+  expect(define('dogs', true)).toEqual(['cats.a.io', 'dogs.a.io']);
+  expect(define('cats', false)).toEqual(['dogs.a.io']);
+  expect(watch).toHaveBeenCalledTimes(3);
 });

@@ -33,7 +33,7 @@ test('bugs are off until they are switched on', () => {
   expect(bugNames.filter(hasBug)).toEqual(['no-fence']);
 });
 
-test('each known bug has a place in the code, in a statement that the build removes', () => {
+test('each known bug has a place in the code, in a statement with the label BUG', () => {
   const sources = ['src', 'actors'].flatMap((folder) =>
     readdirSync(folder, { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.ts'))

@@ -1,0 +1,33 @@
+/** Loads the code of simulated actors, from the same files that worker threads run. */
+
+import type { BugName, switchBugs } from '../../../src/base/bugs.ts';
+import { defineRole } from '../../../src/runtime/actor/role.ts';
+import { openImportedModules } from '../../../src/runtime/sim/simulated-modules.ts';
+import { hostActor } from '../../custom/host-actor.ts';
+import { runBundle } from '../../threads/bundle.ts';
+import type { SimulatedRoles } from './simulated-roles.ts';
+
+interface SimulationBundle {
+  readonly simulatedRoles: SimulatedRoles;
+  readonly switchBugs: typeof switchBugs;
+}
+
+/** Each set of bugs has a copy of the code, so that clusters with different bugs can exist at the same time. */
+export const rolesByBugs = new Map<string, SimulatedRoles>();
+
+export function loadSimulatedRoles(bugs: readonly BugName[]): SimulatedRoles {
+  const key = bugs.toSorted().join();
+  const roles = rolesByBugs.get(key) ?? rolesWith(bugs);
+  rolesByBugs.set(key, roles);
+  // The actors of users are not in the bundle, so that their errors and Observables have the classes that users import.
+  return (entry, universe, code) =>
+    entry === 'custom'
+      ? [defineRole({ name: 'custom', actor: hostActor, ports: { modules: openImportedModules(code.modules) } })]
+      : roles(entry, universe, code);
+}
+
+function rolesWith(bugs: readonly BugName[]): SimulatedRoles {
+  const bundle = runBundle('simulation', { isCached: false }) as SimulationBundle;
+  bundle.switchBugs(bugs);
+  return bundle.simulatedRoles;
+}
