@@ -1,6 +1,8 @@
 /** Base64url (RFC 4648, section 5) without padding. Continue tokens and JSON Web Tokens use it. */
+
 import { encodeBase64 } from './base64.ts';
 import { utf8TextStrict } from './bytes.ts';
+import { trimRight } from './trim-right.ts';
 
 const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
 
@@ -10,7 +12,7 @@ export function encodeBase64Url(bytes: Uint8Array): string {
 
 /** Decodes `text`. Returns undefined if it is invalid. Padding is optional. */
 export function decodeBase64UrlBytes(text: string): Uint8Array | undefined {
-  const digits = text.replace(/=+$/, '');
+  const digits = trimRight(text, '=');
   if (digits.length % 4 === 1) return undefined;
   const bytes = new Uint8Array((digits.length * 3) >> 2);
   let buffer = 0;

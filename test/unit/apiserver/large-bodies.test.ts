@@ -36,6 +36,16 @@ test.each<readonly [string, (index: number) => string]>([
   expectLinear(2_500, (count) => parseBody(utf8(numbers(count).map(line).join('\n')), 'yaml'));
 });
 
+test('YAML with a long line that is not the last one', { timeout }, () => {
+  expectLinear(10_000, (count) => parseBody(utf8(`a: ${'x'.repeat(count)}\nb: c\n`), 'yaml'));
+});
+
+test('a path and a token with many of the characters that are cut from their ends', { timeout }, () => {
+  const harness = new Harness();
+  expectLinear(10_000, (count) => harness.path(`${'/'.repeat(count)}x`));
+  expectLinear(10_000, (count) => harness.path('/api', '', { type: 'bearer', token: `${'='.repeat(count)}x.a.b` }));
+});
+
 test('an alias may stand for a long list, but not for more than a body could hold', () => {
   const list = `a: &x [${numbers(20_000).join(', ')}]`;
   const uses = (count: number): Uint8Array =>

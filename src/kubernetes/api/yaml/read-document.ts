@@ -61,7 +61,7 @@ export function parsedDocument(text: string, lines: LineCounter = new LineCounte
   const { explicit, version } = document.directives.yaml;
   if (explicit === true && version !== '1.1')
     throw new YamlError(`%YAML ${version} is not supported, only 1.1`, { line: 1, column: 1 });
-  if (/[^\s][^\n]*$/.test(text)) endLastText(document.contents, text.length);
+  if (text.slice(text.lastIndexOf('\n') + 1).trim() !== '') endLastText(document.contents, text.length);
   return document;
 }
 

@@ -1,4 +1,5 @@
 /** Warnings about the volumes of a pod. Models kubernetes pkg/api/pod/warnings.go. */
+import { trimRight } from '../../../base/trim-right.ts';
 import { at, child } from '../../api/field-error.ts';
 import type { KeyToPath, Volume, VolumeProjection } from '../pod/volume-types.ts';
 import { claimWarnings } from './claims.ts';
@@ -87,7 +88,7 @@ function overlaps(volume: string, kind: string, entries: readonly Entry[]): read
   for (const entry of entries) {
     let place = root;
     const earlier: Entry[] = [];
-    for (const part of entry.path.replace(/\/+$/, '').split('/')) {
+    for (const part of trimRight(entry.path, '/').split('/')) {
       const next = place.inside.get(part) ?? { inside: new Map(), own: [], all: [] };
       place.inside.set(part, next);
       earlier.push(...place.own);

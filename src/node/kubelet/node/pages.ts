@@ -6,6 +6,7 @@
  */
 
 import { utf8 } from '../../../base/bytes.ts';
+import { trimRight } from '../../../base/trim-right.ts';
 import { type KubeletPage, type KubeletPageRequest, usagePath } from '../../../kubernetes/protocol/kubelet.ts';
 import type { Flow } from '../../../runtime/actor/flow.ts';
 import { kubeletMetrics, resourceMetrics } from './page-metrics.ts';
@@ -17,7 +18,7 @@ const healthy = new Set(['/healthz', '/healthz/ping', '/healthz/log', '/healthz/
 const metricsType = 'text/plain; version=0.0.4; charset=utf-8';
 
 export function* pageOf({ verb, path }: KubeletPageRequest, source: PageSource): Flow<KubeletPage> {
-  const page = path.length > 1 ? path.replace(/\/+$/, '') : path;
+  const page = path.length > 1 ? trimRight(path, '/') : path;
   const answer = healthy.has(page) ? plain(200, 'ok') : yield* find(page, source);
   if (answer === null) return plain(404, '404 page not found\n');
   return verb === 'get' ? answer : plain(405, '405: Method Not Allowed');

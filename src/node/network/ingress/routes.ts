@@ -4,6 +4,7 @@
  * default backend is used. If Ingresses contradict each other, the oldest counts.
  * Models the rules of networking.k8s.io/v1 Ingress.
  */
+import { trimRight } from '../../../base/trim-right.ts';
 import { nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Ingress, IngressBackend, IngressPath } from '../../../kubernetes/kinds/ingress/types.ts';
 
@@ -69,7 +70,7 @@ function routeOf(ingress: Ingress, { path = '/', pathType, backend }: IngressPat
   const target = targetOf(ingress, backend);
   if (target === null) return [];
   const isExact = pathType === 'Exact';
-  return [{ path: isExact ? path : path.replace(/\/+$/, ''), isExact, target }];
+  return [{ path: isExact ? path : trimRight(path, '/'), isExact, target }];
 }
 
 function targetOf(ingress: Ingress, { service }: IngressBackend): ServicePortName | null {

@@ -1,4 +1,5 @@
 /** Compares one rule with a request. Models kubernetes pkg/apis/rbac/v1/evaluation_helpers.go. */
+import { trimRight } from '../../../../base/trim-right.ts';
 import type { PolicyRule } from '../../../../kubernetes/kinds/role/strategy.ts';
 
 /** The attributes of a request that are compared with rules. */
@@ -46,7 +47,7 @@ export function ruleAllows(rule: PolicyRule, attributes: Attributes): boolean {
 /** Returns whether a path of a rule, which may end with a star, matches `path`. */
 export function coversPath(granted: string, path: string): boolean {
   if (granted === all || granted === path) return true;
-  return granted.endsWith(all) && path.startsWith(granted.replace(/\*+$/, ''));
+  return granted.endsWith(all) && path.startsWith(trimRight(granted, '*'));
 }
 
 /** Returns whether a resource of a rule matches `resource`, or its subresource if `subresource` is not empty. */

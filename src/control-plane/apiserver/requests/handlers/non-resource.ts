@@ -9,6 +9,7 @@ import { RunningHash } from '../../../../base/hash.ts';
 import type { Sliced } from '../../../../base/slices.ts';
 import { sliceBytes } from '../../../../base/slices.ts';
 import { httpDate } from '../../../../base/time.ts';
+import { trimRight } from '../../../../base/trim-right.ts';
 import { parseApiVersion } from '../../../../kubernetes/api/group-version.ts';
 import type { JsonObject } from '../../../../kubernetes/api/json/json.ts';
 import { jsonText } from '../../../../kubernetes/api/json/json-text.ts';
@@ -89,7 +90,7 @@ export class NonResourcePaths {
 
   /** Answers a request. Throws StatusError NotFound for an unknown path, and NotAcceptable for an unknown format. */
   *answer(request: NonResourceRequest): Flow<ApiResponse> {
-    const path = request.path === '/' ? '/' : request.path.replace(/\/+$/, '');
+    const path = request.path === '/' ? '/' : trimRight(request.path, '/');
     const { verb = 'get' } = request;
     if (verb !== 'get' && verb !== 'head') yield* this.#refuseVerb(path);
     if (isHealthPath(path)) return healthOf(this.#environment, path, request);
