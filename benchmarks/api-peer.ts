@@ -1,7 +1,7 @@
 /**
- * Compares the API with kube-apiserver and etcd, in turns and with the same load generator. All servers sync their
- * disks. Clusters are started by the command and asked through their balancer. KUBEBUILDER_ASSETS names the folder with
- * the programs `etcd` and `kube-apiserver`. `npm run bench -- api-peer`.
+ * Compares 1 and 3 masters with as many kube-apiservers and members of etcd, in turns and with the same load generator.
+ * All servers sync their disks. Clusters are started by the command and asked through their balancer.
+ * KUBEBUILDER_ASSETS names the folder with the programs `etcd` and `kube-apiserver`. `npm run bench -- api-peer`.
  */
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -10,13 +10,13 @@ import { join } from 'node:path';
 import type { ApiAddress } from './api-client.ts';
 import { measureRequests, type Throughput } from './api-load.ts';
 import { startByCommand } from './command-cluster.ts';
-import { startKubeApiserver } from './kube-apiserver.ts';
+import { startKubeApiservers } from './kube-apiserver.ts';
 import { type Figure, median } from './statistics.ts';
 
 type Start = (folder: string) => Promise<ApiAddress & AsyncDisposable>;
 
 const rounds = 3;
-const seconds = 2;
+const seconds = 1;
 const operations = ['create', 'get', 'patch', 'update', 'list', 'delete'];
 const connections = [1, 16, 64];
 
@@ -26,21 +26,24 @@ export async function benchApiPeer(): Promise<Figure[]> {
     process.stdout.write('skipped: set KUBEBUILDER_ASSETS to a folder with etcd and kube-apiserver\n');
     return [];
   }
-  const peer = { start: (folder: string) => startKubeApiserver(assets, folder), results: [] as Throughput[] };
-  const ours = [1, 3].map((masters) => ({
-    name: masters === 1 ? '1 master' : `${masters} masters`,
-    start: (folder: string) => startByCommand(masters, 0, ['--data-dir', folder]),
-    results: [] as Throughput[],
-  }));
+  const pairs = [1, 3].map((masters) => ({ masters, results: [] as Throughput[], peerResults: [] as Throughput[] }));
   for (let round = 0; round < rounds; round += 1) {
-    for (const { start, results } of [peer, ...ours]) results.push(...(await measure(start)));
+    for (const { masters, results, peerResults } of pairs) {
+      peerResults.push(...(await measure((folder) => startKubeApiservers(assets, folder, masters))));
+      results.push(...(await measure((folder) => startByCommand(masters, 0, ['--data-dir', folder]))));
+    }
   }
-  return ours.flatMap(({ name, results }) =>
+  return pairs.flatMap(({ masters, results, peerResults }) =>
     operations.flatMap((op) =>
       connections.map((count) => {
-        const [own, real] = [rateOf(results, op, count), rateOf(peer.results, op, count)];
+        const [own, real] = [rateOf(results, op, count), rateOf(peerResults, op, count)];
         const note = `${Math.round(own)}/s and ${Math.round(real)}/s`;
-        return { name: `${name}, ${op}, ${count} connections`, value: own / real, unit: 'of kube-apiserver', note };
+        return {
+          name: `${masters} of each, ${op}, ${count} connections`,
+          value: own / real,
+          unit: 'of kube-apiserver',
+          note,
+        };
       }),
     ),
   );

@@ -12,45 +12,63 @@ import type { ApiAddress } from './api-client.ts';
 const startMs = 60_000;
 const lookEveryMs = 100;
 
-/** Starts the programs `etcd` and `kube-apiserver` of the folder `assets`. Their files are written to `folder`. */
-export async function startKubeApiserver(assets: string, folder: string): Promise<ApiAddress & AsyncDisposable> {
-  const [client, peer] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
-  const [port, token] = [await freePort(), randomUUID()];
+/**
+ * Starts `count` of each of the programs `etcd` and `kube-apiserver` of the folder `assets`. Their files are written to
+ * `folder`. Resolves with the address of the first API server, because our balancer also sends all clients to one.
+ */
+export async function startKubeApiservers(
+  assets: string,
+  folder: string,
+  count: number,
+): Promise<ApiAddress & AsyncDisposable> {
+  const members: { name: string; client: string; peer: string; port: number }[] = [];
+  for (let index = 0; index < count; index += 1) {
+    const [client, peer] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
+    members.push({ name: `member-${index}`, client, peer, port: await freePort() });
+  }
+  const token = randomUUID();
   const [tokens, key] = [join(folder, 'tokens.csv'), join(folder, 'accounts.key')];
   await writeFile(tokens, `${token},admin,admin,system:masters\n`, { mode: 0o600 });
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   await writeFile(key, privateKey.export({ type: 'sec1', format: 'pem' }), { mode: 0o600 });
-  const etcd = run(join(assets, 'etcd'), {
-    'data-dir': join(folder, 'etcd'),
-    'listen-client-urls': client,
-    'advertise-client-urls': client,
-    'listen-peer-urls': peer,
-  });
-  const server = run(join(assets, 'kube-apiserver'), {
-    'etcd-servers': client,
-    'cert-dir': folder,
-    'bind-address': '127.0.0.1',
-    'secure-port': String(port),
-    // It refuses to advertise a loopback address. This one is reserved for documentation, and is never used.
-    'advertise-address': '192.0.2.1',
-    'endpoint-reconciler-type': 'none',
-    'token-auth-file': tokens,
-    'authorization-mode': 'RBAC',
-    'service-account-issuer': 'https://kubernetes.default.svc',
-    'service-account-key-file': key,
-    'service-account-signing-key-file': key,
-    'service-cluster-ip-range': '10.96.0.0/16',
-  });
-  const stop = async (): Promise<void> => void (await Promise.all([server, etcd].map(kill)));
-  const address = { url: `https://127.0.0.1:${port}`, token };
-  for (let waitedMs = 0; !(await isReady(address)); waitedMs += lookEveryMs) {
-    if (waitedMs > startMs || server.exitCode !== null) {
+  const etcds = members.map(({ name, client, peer }) =>
+    run(join(assets, 'etcd'), {
+      name,
+      'data-dir': join(folder, `${name}-etcd`),
+      'listen-client-urls': client,
+      'advertise-client-urls': client,
+      'listen-peer-urls': peer,
+      'initial-advertise-peer-urls': peer,
+      'initial-cluster': members.map((member) => `${member.name}=${member.peer}`).join(),
+    }),
+  );
+  const servers = members.map(({ name, client, port }) =>
+    run(join(assets, 'kube-apiserver'), {
+      'etcd-servers': client,
+      'cert-dir': join(folder, name),
+      'bind-address': '127.0.0.1',
+      'secure-port': String(port),
+      // It refuses to advertise a loopback address. This one is reserved for documentation, and is never used.
+      'advertise-address': '192.0.2.1',
+      'endpoint-reconciler-type': 'none',
+      'token-auth-file': tokens,
+      'authorization-mode': 'RBAC',
+      'service-account-issuer': 'https://kubernetes.default.svc',
+      'service-account-key-file': key,
+      'service-account-signing-key-file': key,
+      'service-cluster-ip-range': '10.96.0.0/16',
+    }),
+  );
+  const stop = async (): Promise<void> => void (await Promise.all([...servers, ...etcds].map(kill)));
+  const addresses = members.map(({ port }) => ({ url: `https://127.0.0.1:${port}`, token }));
+  for (let waitedMs = 0; (await Promise.all(addresses.map(isReady))).includes(false); waitedMs += lookEveryMs) {
+    if (waitedMs > startMs || servers.some(({ exitCode }) => exitCode !== null)) {
       await stop();
       throw new Error(`the kube-apiserver in ${assets} did not become ready`);
     }
     await delay(lookEveryMs);
   }
-  return { ...address, [Symbol.asyncDispose]: stop };
+  return { ...(addresses[0] as ApiAddress), [Symbol.asyncDispose]: stop };
 }
 
 function run(program: string, flags: Readonly<Record<string, string>>): ChildProcess {
