@@ -17,6 +17,7 @@ import {
   isOwnerOfNull,
   isPatch,
   lastState,
+  movesNull,
   sentText,
   sortRandomLists,
 } from './symptoms.ts';
@@ -178,11 +179,12 @@ export const listedDifferences: readonly ListedDifference[] = [
   {
     title: 'Null for unset fields',
     reason:
-      'Go writes null for some unset times, lists and pointers. Clients read null and absence in the same way. In Kubernetes, such a null has an owner, and an apply without it changes a reference or the conditions of a Job.',
+      'Go writes null for some unset times, lists and pointers. Clients read null and absence in the same way. In Kubernetes, such a null has an owner, a patch can move it, and an apply without it changes a reference or the conditions of a Job.',
     adjust(real, ours, { path }) {
       if (!isCustom(path)) dropNulls(real.body, ours.body);
     },
-    matches: (difference, earlier) => isAboutAppliedNull(difference) || isOwnerOfNull(difference, earlier),
+    matches: (difference, earlier) =>
+      isAboutAppliedNull(difference) || isOwnerOfNull(difference, earlier) || movesNull(difference.request, earlier),
   },
   {
     title: "Go's types in messages",
@@ -426,7 +428,7 @@ export const listedDifferences: readonly ListedDifference[] = [
   {
     title: 'Unknown fields',
     reason:
-      'They are named in the order of the client. Kubernetes drops them without a warning below items and additionalProperties of a schema.',
+      'They are named in the order of the client. Kubernetes drops them without a warning below items and additionalProperties of a schema, and repeats them in the answer to an apply that removes the object.',
     adjust(real, ours, request) {
       const sorted = (text: string): string =>
         text
@@ -437,7 +439,13 @@ export const listedDifferences: readonly ListedDifference[] = [
         for (const cause of body?.details?.causes ?? []) cause.message &&= sorted(cause.message);
       }
     },
-    matches: ({ place, ours }) => place === 'warning' && /openAPIV3Schema.*\.(items|additionalProperties)\./.test(ours),
+    matches: ({ request, place, ours, responses: { real } }) =>
+      (place === 'warning' && /openAPIV3Schema.*\.(items|additionalProperties)\./.test(ours)) ||
+      (isPatch(request, 'apply') &&
+        isCustom(request.path) &&
+        /^\.spec\..*\.(x|other)$/.test(place) &&
+        real.body.metadata.deletionTimestamp !== undefined &&
+        real.body.metadata.finalizers === undefined),
   },
   {
     title: 'Misleading errors about definitions',

@@ -33,6 +33,16 @@ export function isOwnerOfNull(difference: Difference, earlier: readonly Exchange
   );
 }
 
+/** Returns whether a JSON patch moves or copies a field that the real server has as null. */
+export function movesNull(request: Request, earlier: readonly Exchange[]): boolean {
+  const isNull = ({ op, from }: Tree): boolean => {
+    const path = String(from).split('/').slice(1);
+    const isAbsent = valueAt(lastState(request, earlier), path) === undefined;
+    return /^(move|copy)$/.test(op) && nullNames.has(path.at(-1) ?? '') && isAbsent;
+  };
+  return isPatch(request, 'json') && !isCustom(request.path) && request.body.some(isNull);
+}
+
 /** Removes the fields that are null in `real` from both trees, and from their managedFields. */
 export function dropNulls(real: Tree, ours: Tree): void {
   if (!isBranch(real)) return;

@@ -104,3 +104,9 @@ test('an idle write to the status of an autoscaler stores nothing', () => {
   const { resourceVersion } = harness.create(path, { ...named, spec }).body.metadata;
   expect(harness.patch(`${path}/a/status`, 'merge', {}).body.metadata.resourceVersion).toBe(resourceVersion);
 });
+
+test('a Job without labels gets no error about labels of its own for a wrong name', () => {
+  const spec = { template: { spec: { containers, restartPolicy: 'Never' } } };
+  const { causes } = harness.create('batch/v1/default/jobs', { metadata: { name: 'a b' }, spec }).body.details;
+  expect(new Set(causes.map(({ field }: Tree) => field))).toEqual(new Set(['metadata.name', 'spec.template.labels']));
+});

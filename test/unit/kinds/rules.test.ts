@@ -148,3 +148,12 @@ test.each(['atomic', 'set'])('a rule for the items of an unchanged list of the t
   expect([...warnings]).toEqual(['list[0]: Invalid value: "wolf": no wolves']);
   expect(check({ list: ['wolf', 'cow'] }).map(formatFieldError)).toEqual([...warnings]);
 });
+
+test('a field that is null is absent, but makes its object differ from one without it', () => {
+  const properties = { a: { type: 'string', nullable: true }, if: { type: 'string', nullable: true } };
+  const rules = [{ rule: 'self == oldSelf' }];
+  const schema = structuralSchema({ type: 'object', properties, 'x-kubernetes-validations': rules });
+  const isEqual = (value: Json, old: Json): boolean => new RuleChecker().check(value, schema, old).length === 0;
+  expect([isEqual({ a: null }, {}), isEqual({}, { a: null }), isEqual({ if: null }, { if: 'b' })]).not.toContain(true);
+  expect(isEqual({ a: 'b', if: null }, { a: 'b', if: null })).toBe(true);
+});

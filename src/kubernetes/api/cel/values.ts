@@ -116,9 +116,13 @@ export class KeyedList {
   }
 }
 
-/** An object of a custom resource. Kubernetes compares a field without a schema only if both objects have it. */
+/** An object of a custom resource. */
 export class SchemaObject extends Map<CelValue, CelValue> {
-  readonly unknownNames = new Set<CelValue>();
+  /** The number of fields in JSON. Comparisons also count those that are null, which are otherwise absent. */
+  fieldCount = 0;
+  nullNames: readonly CelValue[] = [];
+  /** Kubernetes compares a field without a schema only if both objects have it. */
+  unknownNames: ReadonlySet<CelValue> | undefined;
 }
 
 /** Values of types that Kubernetes adds, such as addresses and quantities. */
@@ -226,10 +230,13 @@ function equalLists(left: CelValue, items: readonly CelValue[], right: CelValue)
 }
 
 function equalMaps(left: ReadonlyMap<CelValue, CelValue>, right: ReadonlyMap<CelValue, CelValue>): boolean {
-  if (left.size !== right.size) return false;
+  const own = left instanceof SchemaObject ? left : undefined;
+  const isSameSize =
+    own && right instanceof SchemaObject ? own.fieldCount === right.fieldCount : left.size === right.size;
+  if (!isSameSize || own?.nullNames.some((name) => right.has(name)) === true) return false;
   return [...left].every(([key, value]) => {
     const other = right.get(key);
-    return other === undefined ? left instanceof SchemaObject && left.unknownNames.has(key) : equalValues(value, other);
+    return other === undefined ? own?.unknownNames?.has(key) === true : equalValues(value, other);
   });
 }
 

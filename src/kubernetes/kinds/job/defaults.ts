@@ -5,6 +5,7 @@
  */
 
 import { type Mutable, setDefault } from '../../api/json/json.ts';
+import { checkLabelValue } from '../../api/names.ts';
 import { nameOf, type ObjectMeta, type StringMap, uidOf } from '../../api/object-meta.ts';
 import { Features } from '../features/features.ts';
 import { setPodTemplateDefaults } from '../pod/defaults.ts';
@@ -50,8 +51,10 @@ export function generateSelector(job: Job): void {
   const spec = job.spec as Mutable<JobSpec>;
   const metadata = { ...spec.template.metadata } as Mutable<ObjectMeta>;
   const hasOwnLabels = job.metadata.labels !== undefined && job.metadata.labels !== metadata.labels;
+  // Kubernetes adds labels that are not shared only after the validation, which refuses a name that is no label.
+  const isReported = metadata.labels !== undefined || checkLabelValue(nameOf(job)).length === 0;
   metadata.labels = { ...generatedLabels(job), ...metadata.labels };
-  if (!hasOwnLabels) (job.metadata as Mutable<ObjectMeta>).labels = { ...metadata.labels };
+  if (!hasOwnLabels && isReported) (job.metadata as Mutable<ObjectMeta>).labels = { ...metadata.labels };
   spec.template = { ...spec.template, metadata };
   spec.selector = { ...spec.selector, matchLabels: { [uidLabel]: uidOf(job), ...spec.selector?.matchLabels } };
 }

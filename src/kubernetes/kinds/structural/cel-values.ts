@@ -3,7 +3,6 @@
  * Models apiserver pkg/cel/{escaping,common/valuesunstructured}.go.
  */
 
-import { must } from '../../../base/assert.ts';
 import { decodeBase64 } from '../../../base/base64.ts';
 import { parseLooseDuration, parseTime } from '../../api/cel/times.ts';
 import {
@@ -78,15 +77,20 @@ function listValue(list: readonly Json[], schema: StructuralSchema | undefined):
 
 function objectValue(object: JsonObject, schema: StructuralSchema | undefined): CelValue {
   const isOpen = schema?.type === 'object' && (schema.preservesUnknownFields || schema.additionalProperties === true);
-  const fields = isOpen && !schema.isEmbeddedResource ? new SchemaObject() : new Map<CelValue, CelValue>();
+  const fields = new SchemaObject();
+  const unknownNames = isOpen && !schema.isEmbeddedResource ? new Set<CelValue>() : undefined;
+  fields.unknownNames = unknownNames;
   for (const [name, inner] of Object.entries(object)) {
     const own = schema?.properties.get(name);
+    const ownSchema = schema === undefined ? undefined : fieldSchema(schema, name);
+    fields.fieldCount += 1;
     // A field that is null counts as absent. In a map, null is a value.
-    if (inner === null && (own !== undefined || !isOfMap(schema))) continue;
-    const value = celValueOf(inner, schema === undefined ? undefined : fieldSchema(schema, name));
-    if (fields instanceof SchemaObject && fieldSchema(must(schema, 'a schema'), name) === undefined) {
-      fields.unknownNames.add(name);
+    if (inner === null && (own !== undefined || !isOfMap(schema))) {
+      if (own !== undefined) fields.nullNames = [...fields.nullNames, escapedName(name)];
+      continue;
     }
+    const value = celValueOf(inner, ownSchema);
+    if (ownSchema === undefined) unknownNames?.add(name);
     const names = own === undefined ? [] : namesOf(name);
     // Fields whose names cannot be escaped are kept, too, because they matter in comparisons.
     for (const each of names.length === 0 ? [name] : names) fields.set(each, value);
