@@ -16,6 +16,7 @@ import {
   isIdleScale,
   isOwnerOfNull,
   isPatch,
+  isPrunedApply,
   lastState,
   movesNull,
   sentText,
@@ -269,7 +270,9 @@ export const listedDifferences: readonly ListedDifference[] = [
       place.endsWith('.managedFields') &&
       real === undefined &&
       (JSON.stringify(ours).includes('"k:{}"') ||
-        request.body?.status?.conditions?.some?.((condition: Tree) => condition?.type === undefined) === true),
+        edited(request.body, request.edits)?.status?.conditions?.some?.(
+          (condition: Tree) => condition?.type === undefined,
+        ) === true),
   },
   {
     title: 'Extended resources of nodes',
@@ -370,7 +373,7 @@ export const listedDifferences: readonly ListedDifference[] = [
     matches: ({ request, place }) =>
       request.path.includes('/certificatesigningrequests') &&
       /\/(status|approval)$/.test(request.path) &&
-      place.includes('.managedFields'),
+      /\.managedFields|^isChanged$/.test(place),
   },
   {
     title: 'Checks that only Kubernetes makes',
@@ -408,6 +411,28 @@ export const listedDifferences: readonly ListedDifference[] = [
       !isPatch(request, 'apply'),
   },
   {
+    title: 'Pruning after an apply',
+    reason:
+      'A custom resource is pruned before it is stored. Kubernetes prunes it when it reads it, and so counts changes that no client sees.',
+    matches({ request, place, real, ours, responses }, earlier) {
+      const { deletionTimestamp, finalizers } = responses.real.body?.metadata ?? {};
+      const isRemoved = deletionTimestamp !== undefined && finalizers === undefined;
+      const isCounted = place === 'isChanged' ? real === true : place === '.metadata.generation' && real === ours + 1;
+      if (isPrunedApply({ request, ours: responses.ours })) {
+        return isCounted || (isRemoved && ours === undefined && place.startsWith('.spec.'));
+      }
+      const name = `/kites/${responses.real.body?.metadata?.name}`;
+      const last = earlier.findLast(
+        (each) =>
+          each.ours.code < 300 &&
+          each.ours.isChanged !== false &&
+          each.request.method !== 'GET' &&
+          each.request.path.includes(name),
+      );
+      return place === 'isChanged' && real === true && last !== undefined && isPrunedApply(last);
+    },
+  },
+  {
     title: 'An optional oldSelf',
     reason:
       'It has the types of its schema. In 1.34, an object or list loses them, so its times and bytes differ from those of `self`.',
@@ -428,7 +453,7 @@ export const listedDifferences: readonly ListedDifference[] = [
   {
     title: 'Unknown fields',
     reason:
-      'They are named in the order of the client. Kubernetes drops them without a warning below items and additionalProperties of a schema, and repeats them in the answer to an apply that removes the object.',
+      'They are named in the order of the client. Kubernetes drops them without a warning below items and additionalProperties of a schema.',
     adjust(real, ours, request) {
       const sorted = (text: string): string =>
         text
@@ -439,13 +464,7 @@ export const listedDifferences: readonly ListedDifference[] = [
         for (const cause of body?.details?.causes ?? []) cause.message &&= sorted(cause.message);
       }
     },
-    matches: ({ request, place, ours, responses: { real } }) =>
-      (place === 'warning' && /openAPIV3Schema.*\.(items|additionalProperties)\./.test(ours)) ||
-      (isPatch(request, 'apply') &&
-        isCustom(request.path) &&
-        /^\.spec\..*\.(x|other)$/.test(place) &&
-        real.body.metadata.deletionTimestamp !== undefined &&
-        real.body.metadata.finalizers === undefined),
+    matches: ({ place, ours }) => place === 'warning' && /openAPIV3Schema.*\.(items|additionalProperties)\./.test(ours),
   },
   {
     title: 'Misleading errors about definitions',

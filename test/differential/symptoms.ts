@@ -15,19 +15,20 @@ const nullNames = new Set<string>();
 export function isOwnerOfNull(difference: Difference, earlier: readonly Exchange[]): boolean {
   const { request, place, ours, responses } = difference;
   const { real } = responses;
+  const state = lastState(request, earlier);
   const nameIn = (field: string): string => field.replace(/.*[.:]/, '');
   const isNullTime = (field: string): boolean => /time$/i.test(field) && nullNames.has(nameIn(field));
   const wasNull = (field: string): boolean =>
-    nullNames.has(nameIn(field)) &&
-    JSON.stringify(lastState(request, earlier)?.spec)?.includes(`"${nameIn(field)}"`) === false;
+    nullNames.has(nameIn(field)) && JSON.stringify(state?.spec ?? state)?.includes(`"${nameIn(field)}"`) === false;
   if (real.code === 409) {
     const isAboutNull = ({ field = '' }: Tree): boolean =>
-      isNullTime(field) || (field.startsWith('.spec.') && wasNull(field));
+      isNullTime(field) || (/^\.(spec\.|\w+$)/.test(field) && wasNull(field));
     return real.body.details?.causes?.some(isAboutNull) === true;
   }
   const name = /\.managedFields\[.*\.f:(\w+)$/.exec(place)?.[1] ?? '';
   // A list that replaces a null is not new there, so only its items get an owner.
-  if (ours === true && wasNull(name) && Array.isArray(responses.ours.body.spec?.[name])) return true;
+  if (ours === true && wasNull(name) && Array.isArray((responses.ours.body.spec ?? responses.ours.body)[name]))
+    return true;
   return (
     ours === undefined && nullNames.has(name) && (isNullTime(name) || /^(PartialObject|Table)/.test(real.body.kind))
   );
@@ -48,6 +49,9 @@ export function dropNulls(real: Tree, ours: Tree): void {
   if (!isBranch(real)) return;
   for (const tree of [real, ours]) {
     for (const { fieldsV1 } of tree?.metadata?.managedFields ?? []) dropOwnedNulls(fieldsV1, real);
+    if (tree?.metadata?.managedFields?.every(({ fieldsV1 }: Tree) => Object.keys(fieldsV1).length === 0) === true) {
+      delete tree.metadata.managedFields;
+    }
   }
   for (const [name, value] of Object.entries(real)) {
     if (value !== null || Array.isArray(real)) dropNulls(value, ours?.[name]);
@@ -92,6 +96,13 @@ export function lastState({ path }: Request, earlier: readonly Exchange[]): Tree
     !/^(PartialObjectMetadata|TokenRequest)$/.test(body.kind) &&
     `${path}/`.includes(`/${body.metadata.name}/`);
   return earlier.findLast(isOfObject)?.ours.body;
+}
+
+/** Returns whether a request has applied a part of a custom resource's spec that the response does not show. */
+export function isPrunedApply({ request, ours }: Exchange): boolean {
+  const isOfSpec = isCustom(request.path) && !request.path.endsWith('/status');
+  if (!isPatch(request, 'apply') || !isOfSpec || ours.code >= 300) return false;
+  return allPaths(request.body.spec).some((path) => valueAt(ours.body.spec, path) === undefined);
 }
 
 export function isIdleScale({ request, ours }: Exchange, earlier: readonly Exchange[]): boolean {

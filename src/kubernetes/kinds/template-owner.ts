@@ -13,7 +13,7 @@ import {
 } from '../api/selectors/label-selector.ts';
 import { checkedCounts, checkedNonNegative } from './field-checks.ts';
 import type { PodTemplateOwnerSpec, PodTemplateSpec } from './pod/types.ts';
-import { validateLastingTemplate } from './pod/validate.ts';
+import { validateLasting, validateLastingTemplate } from './pod/validate.ts';
 
 /** The names of the kinds in messages about templates. */
 const templateKinds = {
@@ -34,9 +34,13 @@ export function validateTemplateOwner(spec: PodTemplateOwnerSpec, kind: OwnerKin
   ];
   const isCompilable = selector === undefined || validateLabelSelector(selector, '').length === 0;
   if (isCompilable) errors.push(...validateMatch(compileLabelSelector(selector), template));
-  else if (kind !== 'daemonset') {
-    return [...errors, invalid('spec.selector', selector, kind === 'statefulset' ? '' : 'invalid label selector')];
-  }
+  else if (kind === 'statefulset') {
+    return [
+      ...errors,
+      invalid('spec.selector', selector, ''),
+      ...validateLasting(template, 'spec.template', 'StatefulSet'),
+    ];
+  } else if (kind !== 'daemonset') return [...errors, invalid('spec.selector', selector, 'invalid label selector')];
   return errors.concat(validateLastingTemplate(template, 'spec.template', templateKinds[kind]));
 }
 

@@ -110,3 +110,11 @@ test('a Job without labels gets no error about labels of its own for a wrong nam
   const { causes } = harness.create('batch/v1/default/jobs', { metadata: { name: 'a b' }, spec }).body.details;
   expect(new Set(causes.map(({ field }: Tree) => field))).toEqual(new Set(['metadata.name', 'spec.template.labels']));
 });
+
+test('the deadline of a StatefulSet is refused also beside a broken selector', () => {
+  const selector = { matchExpressions: [{ key: 'a', operator: 'NotIn' }] };
+  const spec = { selector, template: { spec: { containers, activeDeadlineSeconds: 1 } } };
+  expect(harness.create('apps/v1/default/statefulsets', { ...named, spec }).body.message).toContain(
+    'activeDeadlineSeconds in StatefulSet is not Supported',
+  );
+});

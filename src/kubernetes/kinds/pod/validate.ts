@@ -56,8 +56,12 @@ export function validatePodCreate({ spec }: Pod): FieldError[] {
 
 /** Validates the template of a controller whose pods run until they are deleted. `kind` is its name in messages. */
 export function validateLastingTemplate(template: PodTemplateSpec, path: string, kind: string): FieldError[] {
-  const errors = validatePodTemplate(template, path);
-  errors.push(...checkedChoice(child(path, 'spec.restartPolicy'), template.spec.restartPolicy, ['Always']));
+  return [...validatePodTemplate(template, path), ...validateLasting(template, path, kind)];
+}
+
+/** Checks only that the pods of a template do not end by themselves. */
+export function validateLasting(template: PodTemplateSpec, path: string, kind: string): FieldError[] {
+  const errors = checkedChoice(child(path, 'spec.restartPolicy'), template.spec.restartPolicy, ['Always']);
   if (template.spec.activeDeadlineSeconds === undefined) return errors;
   const detail = `activeDeadlineSeconds in ${kind} is not Supported`;
   return [...errors, forbiddenField(child(path, 'spec.activeDeadlineSeconds'), detail)];
