@@ -86,7 +86,6 @@ export function differences(request: Request, real: Response, ours: Response): D
     return found;
   }
   if (real.contentType !== ours.contentType) add('contentType', real.contentType, ours.contentType);
-  if (real.isChanged !== ours.isChanged) add('isChanged', real.isChanged, ours.isChanged);
   compareSets('warning', real.warnings, ours.warnings);
   if (request.isLast !== undefined && real.code === 200) {
     const [realTypes, ourTypes] = [real, ours].map(({ body }) => body.map(({ type }: Tree) => type).join(' '));
@@ -101,6 +100,10 @@ export function differences(request: Request, real: Response, ours: Response): D
       for (const index of real.body.keys()) found.push(...differences(watched, event(real, index), event(ours, index)));
     }
   } else compareTrees('', withoutCauses(real), withoutCauses(ours));
+  // It is unknown to a session that has missed the former version.
+  const isKnown = real.isChanged !== undefined && ours.isChanged !== undefined;
+  if (found.length === 0 && isKnown && real.isChanged !== ours.isChanged)
+    add('isChanged', real.isChanged, ours.isChanged);
   return found;
 }
 

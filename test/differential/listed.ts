@@ -45,12 +45,8 @@ export const listedDifferences: readonly ListedDifference[] = [
   {
     title: 'Faults of kube-apiserver',
     reason:
-      'It can lose the resourceVersion of a precondition in a second deletion. It answers 500 for a repeated node port and for a Service without a valid name, loses node ports until it repairs them, and gives IPAddresses a cell without a column. A write to the status creates a Service or a ValidatingAdmissionPolicy that does not exist. It always stores the first update of a claim, warns about the former template of a ReplicationController, gives bookmarks zero values from its internal types, and checks the options of a path with `/watch/` as those of a list.',
-    matches: ({ request, place, real, ours, responses }, earlier) =>
-      (place === 'isChanged' &&
-        real === true &&
-        request.path.includes('/persistentvolumeclaims/') &&
-        earlier.findLast((exchange) => exchange.ours.code === 201 || exchange.ours.isChanged)?.ours.code === 201) ||
+      'It can lose the resourceVersion of a precondition in a second deletion. It answers 500 for a repeated node port and for a Service without a valid name, loses node ports until it repairs them, and gives IPAddresses a cell without a column. A write to the status creates a Service or a ValidatingAdmissionPolicy that does not exist. It answers a dry run of the last deletion with an empty object, warns about the former template of a ReplicationController, gives bookmarks zero values from its internal types, and checks the options of a path with `/watch/` as those of a list.',
+    matches: ({ request, place, real, ours, responses }) =>
       (place === 'warning' &&
         /\/replicationcontrollers\/\w+$/.test(request.path) &&
         responses.real.code === 200 &&
@@ -59,6 +55,11 @@ export const listedDifferences: readonly ListedDifference[] = [
         isInitialEnd({ object: responses.real.body }) &&
         ours === undefined &&
         /^(0|\[\]|\{\}|false|)$/.test(isBranch(real) ? JSON.stringify(real) : real)) ||
+      (request.method === 'DELETE' &&
+        /"dryRun":\[?"All"/.test(JSON.stringify([request.query, request.body])) &&
+        responses.real.code < 300 &&
+        JSON.stringify(responses.real.body.metadata) === '{}' &&
+        responses.real.body.kind !== 'Status') ||
       (request.path.includes('/watch/') &&
         /"(sendInitialEvents|resourceVersionMatch)"/.test(JSON.stringify(request.query))) ||
       String(responses.real.body?.message).startsWith('duplicate nodePort') ||
@@ -76,11 +77,17 @@ export const listedDifferences: readonly ListedDifference[] = [
       place.endsWith('internalTrafficPolicy') && lastState(request, earlier)?.spec?.type === 'ExternalName',
   },
   {
-    title: 'Resizing a container with claims',
-    reason: 'It works. Version 1.34 loses the claims while it compares the containers, and refuses every such resize.',
-    matches: ({ request, real }, earlier) =>
-      /only cpu and memory resources/.test(real) &&
-      /"claims":\[\{/.test(JSON.stringify(lastState(request, earlier)?.spec)),
+    title: 'Resizing',
+    reason:
+      'Version 1.34 refuses it for every container with claims, and lets it add any resource to one without requests or limits.',
+    matches({ request, real, ours }, earlier) {
+      const { containers = [], initContainers = [] } = lastState(request, earlier)?.spec ?? {};
+      const all: Tree[] = [...containers, ...initContainers].map(({ resources }) => resources ?? {});
+      return (
+        (/only cpu and memory resources/.test(real) && all.some(({ claims }) => claims !== undefined)) ||
+        (/only cpu and memory resources/.test(ours) && all.some(({ requests, limits }) => !requests || !limits))
+      );
+    },
   },
   {
     title: 'Repeated finalizers',
@@ -113,6 +120,10 @@ export const listedDifferences: readonly ListedDifference[] = [
     matches: ({ request, place, responses: { real } }) =>
       /\/(kites|resourceclaims|volumeattachments)\/.*\/status$/.test(request.path) &&
       (/\.managedFields\[.*\]\.f:metadata/.test(place) ||
+        (place === '.metadata.managedFields' &&
+          real.body.metadata.managedFields?.every(
+            ({ fieldsV1 }: Tree) => Object.keys(fieldsV1).join() === 'f:metadata',
+          )) ||
         (real.code === 409 && / \.metadata\./.test(real.body.message))),
   },
   {
@@ -216,8 +227,10 @@ export const listedDifferences: readonly ListedDifference[] = [
   {
     title: 'Several faults',
     reason:
-      'The error may name another fault if a read has several wrong options, if a wrong Service asks for a node port that is taken, or if several embedded objects are malformed. Kubernetes picks one of the last at random.',
-    matches({ request: { method, query = {}, headers = {} }, responses: { real, ours } }) {
+      'The error may name another fault if a read has several wrong options, if a body has several values of wrong types, if a wrong Service asks for a node port that is taken, or if several embedded objects are malformed. Kubernetes picks one of the last at random.',
+    matches({ request: { method, query = {}, headers = {}, edits = [] }, responses: { real, ours } }) {
+      const isMistyped = [real, ours].every(({ body }) => String(body?.message).includes(': json: cannot unmarshal'));
+      if (isMistyped && edits.length > 1 && real.code === ours.code) return true;
       if (ours.code === 422 && String(real.body?.message).endsWith('provided port is already allocated')) return true;
       const malformed = /cannot be handled as a Kite: \S+\.(apiVersion|kind|metadata): Invalid value/;
       const fields = [real, ours].map(({ body }) => malformed.exec(body?.message)?.[0]);
@@ -346,7 +359,10 @@ export const listedDifferences: readonly ListedDifference[] = [
     reason:
       'They count as absent. Kubernetes does not store them either, but may count a new generation or owner for one, and refuses one in a few places.',
     matches: ({ request, place, real, ours }) =>
-      (place === '.metadata.generation' && real === ours + 1 && request.path.includes('/admissionregistration.')) ||
+      (place === '.metadata.generation' &&
+        real === ours + 1 &&
+        (request.path.includes('/admissionregistration.') ||
+          (!isCustom(request.path) && sentText(request).includes(':[]')))) ||
       (request.method !== 'POST' && isAboutEmptyInItem({ request, place })) ||
       (/^parameters: Forbidden/.test(real) &&
         JSON.stringify(edited(request.body, request.edits)?.parameters) === '{}') ||
@@ -405,31 +421,23 @@ export const listedDifferences: readonly ListedDifference[] = [
     reason:
       'They stay. Kubernetes drops all managedFields if a write has a value of a wrong type that is not refused, for example in a status that is ignored.',
     matches: ({ request, place, responses: { real } }) =>
-      /^(\.metadata\.managedFields|isChanged)$/.test(place) &&
+      place === '.metadata.managedFields' &&
       real.body.metadata.managedFields === undefined &&
       isCustom(request.path) &&
       !isPatch(request, 'apply'),
   },
   {
-    title: 'Pruning after an apply',
+    title: 'Changes that nobody sees',
     reason:
-      'A custom resource is pruned before it is stored. Kubernetes prunes it when it reads it, and so counts changes that no client sees.',
-    matches({ request, place, real, ours, responses }, earlier) {
+      'They are not stored or counted. Kubernetes does both if it has stored something else than it shows, such as an applied custom resource that it prunes only for reading.',
+    matches({ request, place, real, ours, responses }) {
+      if (place === 'isChanged') return real === true && responses.real.hasNewOwners === false;
       const { deletionTimestamp, finalizers } = responses.real.body?.metadata ?? {};
-      const isRemoved = deletionTimestamp !== undefined && finalizers === undefined;
-      const isCounted = place === 'isChanged' ? real === true : place === '.metadata.generation' && real === ours + 1;
-      if (isPrunedApply({ request, ours: responses.ours })) {
-        return isCounted || (isRemoved && ours === undefined && place.startsWith('.spec.'));
-      }
-      const name = `/kites/${responses.real.body?.metadata?.name}`;
-      const last = earlier.findLast(
-        (each) =>
-          each.ours.code < 300 &&
-          each.ours.isChanged !== false &&
-          each.request.method !== 'GET' &&
-          each.request.path.includes(name),
+      const isUnread = deletionTimestamp !== undefined && finalizers === undefined && ours === undefined;
+      const isCounted = place === '.metadata.generation' && real === ours + 1;
+      return (
+        (isCounted || (isUnread && place.startsWith('.spec.'))) && isPrunedApply({ request, ours: responses.ours })
       );
-      return place === 'isChanged' && real === true && last !== undefined && isPrunedApply(last);
     },
   },
   {

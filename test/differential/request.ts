@@ -41,6 +41,8 @@ export interface Response {
   readonly body: Tree;
   /** For an update or a patch: whether the object has another resourceVersion than in the last response. */
   readonly isChanged?: boolean;
+  /** The same for its managedFields, with their times. */
+  readonly hasNewOwners?: boolean;
 }
 
 /** Requests that belong together. The objects that they create are removed afterwards. */

@@ -1,5 +1,6 @@
 /** The requests of one case to one server. Fills in what the server has chosen, and removes the objects afterwards. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { edited, patchTypes, type Request, type Response, type Tree } from './request.ts';
 import type { Server } from './server.ts';
 
@@ -11,8 +12,8 @@ export class Session {
   /** The paths of the objects that were created. */
   readonly #created = new Set<string>();
 
-  /** The last resourceVersion of each object, by its uid. */
-  readonly #versions = new Map<string, string>();
+  /** The last metadata of each object, by its uid. */
+  readonly #versions = new Map<string, Tree>();
 
   constructor(server: Server) {
     this.#server = server;
@@ -28,9 +29,9 @@ export class Session {
       await delay(25);
       response = await this.#exchange(request, body);
     }
-    const isChanged = this.#isChanged(request, response);
+    const changes = this.#changes(request, response);
     this.#remember(request, response);
-    return isChanged === undefined ? response : { ...response, isChanged };
+    return { ...response, ...changes };
   }
 
   /** Removes the objects that requests have created, the newest first. */
@@ -39,14 +40,16 @@ export class Session {
     for (const path of [...this.#created].reverse()) isStuck = await this.#remove(path, isStuck);
   }
 
-  #isChanged({ method, query }: Request, { body }: Response): boolean | undefined {
+  #changes({ method, query }: Request, { body }: Response): Pick<Response, 'isChanged' | 'hasNewOwners'> {
     // A Status does not show what a binding, an eviction or a deletion has changed.
     if (body?.status === 'Success' || (method === 'DELETE' && body?.items !== undefined)) this.#versions.clear();
-    const { uid, resourceVersion } = body?.metadata ?? {};
-    if (uid === undefined || query?.dryRun === 'All') return undefined;
+    const { uid, resourceVersion, managedFields } = body?.metadata ?? {};
+    if (uid === undefined || query?.dryRun === 'All') return {};
     const former = this.#versions.get(uid);
-    this.#versions.set(uid, resourceVersion);
-    return former === undefined || method === 'GET' ? undefined : former !== resourceVersion;
+    this.#versions.set(uid, body.kind === 'Scale' ? { resourceVersion } : body.metadata);
+    if (former === undefined || method === 'GET') return {};
+    const hasNewOwners = former.uid !== undefined && !isDeepStrictEqual(former.managedFields, managedFields);
+    return { isChanged: former.resourceVersion !== resourceVersion, hasNewOwners };
   }
 
   #remember({ method, path, query }: Request, { code, body }: Response): void {

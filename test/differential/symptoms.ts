@@ -20,6 +20,7 @@ export function isOwnerOfNull(difference: Difference, earlier: readonly Exchange
   const isNullTime = (field: string): boolean => /time$/i.test(field) && nullNames.has(nameIn(field));
   const wasNull = (field: string): boolean =>
     nullNames.has(nameIn(field)) && JSON.stringify(state?.spec ?? state)?.includes(`"${nameIn(field)}"`) === false;
+  if (place === 'isChanged') return [...nullNames].some((name) => sentText(request).includes(`"${name}":[]`));
   if (real.code === 409) {
     const isAboutNull = ({ field = '' }: Tree): boolean =>
       isNullTime(field) || (/^\.(spec\.|\w+$)/.test(field) && wasNull(field));

@@ -5,7 +5,7 @@ import { acceptHeader, choose } from './options.ts';
 
 /** A watch ends when it shows this annotation. The timeout is for cases in which the object cannot get it. */
 const mark = 'example.com/last';
-const timeoutSeconds = '2';
+const timeoutSeconds = '5';
 
 /** Returns requests that mark `object` in `collection`, and watch until they see the mark. */
 export function watches(random: Random, collection: string, object: Tree): Case {

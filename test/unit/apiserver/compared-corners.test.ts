@@ -19,6 +19,14 @@ beforeEach(() => {
 const apply = (path: string, body: Tree, fieldManager = 'me'): Answer =>
   harness.patch(path, 'apply', body, { parameters: { fieldManager } });
 
+function createDefinition(version: Tree): Answer {
+  const versions = [{ name: 'v1', served: true, storage: true, ...version }];
+  return harness.create('apiextensions.k8s.io/v1/-/customresourcedefinitions', {
+    metadata: { name: 'kites.example.com' },
+    spec: { group: 'example.com', scope: 'Cluster', names: { plural: 'kites', kind: 'Kite' }, versions },
+  });
+}
+
 test.each([{}, { generation: 1 }])('an apply with the metadata %j keeps the name', (metadata) => {
   const map = { apiVersion: 'v1', kind: 'ConfigMap' };
   apply(`${maps}/a`, { ...map, metadata: { name: 'a', labels: { app: 'web' } } });
@@ -86,20 +94,11 @@ test('the warning about a claim template has another path in an update', () => {
 test('the default of an integer or string must have the type beside it', () => {
   const size = { type: 'object', 'x-kubernetes-int-or-string': true, default: 1 };
   const schema = { openAPIV3Schema: { type: 'object', properties: { size } } };
-  const { body } = harness.create('apiextensions.k8s.io/v1/-/customresourcedefinitions', {
-    metadata: { name: 'kites.example.com' },
-    spec: {
-      group: 'example.com',
-      scope: 'Cluster',
-      names: { plural: 'kites', kind: 'Kite' },
-      versions: [{ name: 'v1', served: true, storage: true, schema }],
-    },
-  });
-  expect(body.message).toContain('must be of type object: "integer"');
+  expect(createDefinition({ schema }).body.message).toContain('must be of type object: "integer"');
 });
 
-test('an idle write to the status of an autoscaler stores nothing', () => {
-  const path = 'autoscaling/v2/default/horizontalpodautoscalers';
+test.each(['v1', 'v2'])('an idle write to the status of an autoscaler in %s stores nothing', (version) => {
+  const path = `autoscaling/${version}/default/horizontalpodautoscalers`;
   const spec = { maxReplicas: 2, scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'a' } };
   const { resourceVersion } = harness.create(path, { ...named, spec }).body.metadata;
   expect(harness.patch(`${path}/a/status`, 'merge', {}).body.metadata.resourceVersion).toBe(resourceVersion);
@@ -117,4 +116,31 @@ test('the deadline of a StatefulSet is refused also beside a broken selector', (
   expect(harness.create('apps/v1/default/statefulsets', { ...named, spec }).body.message).toContain(
     'activeDeadlineSeconds in StatefulSet is not Supported',
   );
+});
+
+test('a StatefulSet can have any hostname, because its pods get their own', () => {
+  const spec = { ...workload, template: { ...template, spec: { containers, hostname: 'a.b', subdomain: 'A' } } };
+  expect(harness.create('apps/v1/default/statefulsets', { ...named, spec }).status).toBe(201);
+});
+
+test('a write to the status of an APIService cannot begin its deletion', () => {
+  const path = 'apiregistration.k8s.io/v1/-/apiservices';
+  const spec = { group: 'example.com', version: 'v1', groupPriorityMinimum: 1, versionPriority: 1 };
+  harness.create(path, { metadata: { name: 'v1.example.com' }, spec });
+  const metadata = { deletionTimestamp: '2020-01-01T00:00:00Z' };
+  expect(harness.patch(`${path}/v1.example.com/status`, 'merge', { metadata }).status).toBe(422);
+});
+
+test('discovery has the status of a custom kind before its scale', () => {
+  const scale = { specReplicasPath: '.spec.replicas', statusReplicasPath: '.status.replicas' };
+  createDefinition({ schema: { openAPIV3Schema: { type: 'object' } }, subresources: { scale, status: {} } });
+  harness.settle(1_000);
+  const { resources } = harness.path('/apis/example.com/v1').body;
+  expect(resources.map(({ name }: Tree) => name)).toEqual(['kites', 'kites/status', 'kites/scale']);
+});
+
+test('a longer deadline of a pod hides its other forbidden changes', () => {
+  harness.create(pods, { ...named, spec: { containers, activeDeadlineSeconds: 5 } });
+  const { body } = harness.patch(`${pods}/a`, 'merge', { spec: { activeDeadlineSeconds: 6, hostname: 'b' } });
+  expect(body.details.causes.map(({ field }: Tree) => field)).toEqual(['spec.activeDeadlineSeconds']);
 });

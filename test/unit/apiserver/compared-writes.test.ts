@@ -41,6 +41,8 @@ describe('the owners of a scale', () => {
   test('an applier owns the replicas in the version of the object, until it leaves them out', () => {
     apply(`${web}/scale`, { ...scale, spec: { replicas: 3 } }, 'true');
     expect(owners()).toEqual(['Apply,apps/v1,scale,']);
+    apply(`${web}/scale`, { ...scale, spec: {} });
+    expect(owners()).toEqual(['Apply,apps/v1,scale,']);
     apply(`${web}/scale`, scale);
     expect([owners(), harness.get(web).body.spec.replicas]).toEqual([[], 0]);
   });

@@ -10,7 +10,7 @@ import { checkDns1035Label, checkPathSegment, checkPortNumber, checkSubdomain } 
 import type { KubeObject } from '../../api/object-meta.ts';
 import type { Condition } from '../condition.ts';
 import { checkedName } from '../field-checks.ts';
-import { clientMetadata, type RestStrategy } from '../rest-strategy.ts';
+import { type RestStrategy } from '../rest-strategy.ts';
 
 /** APIService of apiregistration.k8s.io/v1: names the server for one version of an API group. */
 export interface ApiService extends KubeObject {
@@ -37,7 +37,7 @@ const conditionStatuses: readonly string[] = ['True', 'False', 'Unknown'];
 export const apiServiceStrategy: RestStrategy<ApiService> = {
   needsVersion: true,
   allowsAnyFinalizer: true,
-  keptByStatus: clientMetadata,
+  keptByStatus: ['labels', 'annotations', 'finalizers', 'ownerReferences'],
   checkName: checkPathSegment,
   setDefaults({ spec }) {
     if (spec?.service !== undefined) setDefault(spec.service, 'port', 443);

@@ -144,11 +144,11 @@ function subresourcesOf(
   kind: SubresourceInfo['kind'],
 ): readonly SubresourceInfo[] {
   const found: SubresourceInfo[] = [];
+  if (subresources?.status !== undefined) found.push({ name: 'status', kind, verbs: partVerbs });
   if (subresources?.scale !== undefined) {
     const scaleKind = { group: 'autoscaling', version: 'v1', kind: 'Scale' };
     found.push({ name: 'scale', kind: scaleKind, verbs: partVerbs });
   }
-  if (subresources?.status !== undefined) found.push({ name: 'status', kind, verbs: partVerbs });
   return found;
 }
 

@@ -26,7 +26,9 @@ export function validatePodUpdate(pod: Pod, old: Pod): FieldError[] {
   }
   const deadline = checkedBetween('spec.activeDeadlineSeconds', pod.spec.activeDeadlineSeconds, 0, 2 ** 31 - 1);
   if (deadline.length > 0) return errors.concat(deadline);
-  errors.push(...validateDeadline(pod.spec.activeDeadlineSeconds, old.spec.activeDeadlineSeconds));
+  const prolonged = validateDeadline(pod.spec.activeDeadlineSeconds, old.spec.activeDeadlineSeconds);
+  errors.push(...prolonged);
+  if (prolonged.length > 0 && pod.spec.activeDeadlineSeconds !== undefined) return errors;
   errors.push(...validateTolerations(pod.spec.tolerations ?? [], old.spec.tolerations ?? []));
   const gates = new Set((old.spec.schedulingGates ?? []).map(({ name }) => name));
   for (const [name, index] of new Map(pod.spec.schedulingGates?.map((gate, place) => [gate.name, place]))) {

@@ -82,7 +82,7 @@ function validateStatefulSet({ spec }: StatefulSet): FieldError[] {
   }
   errors.push(...checkedNonNegative('spec.ordinals.start', spec.ordinals?.start));
   errors.push(...optionalName('spec.serviceName', spec.serviceName, checkLabel));
-  return errors.concat(validateTemplateOwner({ ...spec, template: withClaims(spec) }, 'statefulset'));
+  return errors.concat(validateTemplateOwner({ ...spec, template: withoutHostname(withClaims(spec)) }, 'statefulset'));
 }
 
 /**
@@ -101,6 +101,12 @@ function withClaims({ template, volumeClaimTemplates }: StatefulSetSpec): PodTem
   const claims = [...claimed].map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
   const others = (template?.spec?.volumes ?? []).filter(({ name }) => !claimed.has(name));
   return { ...template, spec: { ...template.spec, volumes: [...claims, ...others] } };
+}
+
+/** The controller replaces these fields, so they are not validated. */
+function withoutHostname(template: PodTemplateSpec): PodTemplateSpec {
+  const { hostname: _hostname, subdomain: _subdomain, ...spec } = template.spec;
+  return { ...template, spec };
 }
 
 function validateStrategy(strategy: NonNullable<StatefulSetSpec['updateStrategy']>): FieldError[] {

@@ -98,6 +98,7 @@ export function autoscalerToV2(tree: JsonObject): void {
   const conditions = itemsOf(notes.get(conditionsAnnotation));
   if (metrics.length > 0) status['currentMetrics'] = metrics;
   if (conditions.length > 0) status['conditions'] = [...conditions];
+  if (status['currentReplicas'] === 0) delete status['currentReplicas'];
   delete status['currentCPUUtilizationPercentage'];
 }
 

@@ -78,7 +78,9 @@ export class ScaleOwners {
     const managers = new Map(this.#ofObject);
     for (const id of this.#ofScale.keys()) {
       const former = must(managers.get(id), 'an owner of the replicas');
-      if (owners.delete(id)) continue;
+      owners.delete(id);
+      // As in Kubernetes, an applier keeps the replicas as long as it sends any field of the Scale.
+      if (ofScale.has(id)) continue;
       managers.set(id, { ...former, fields: differenceOf(former.fields, this.#replicasIn(former.apiVersion)) });
     }
     const apiVersion = apiVersionOf(this.#served.info);
