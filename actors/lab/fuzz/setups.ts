@@ -42,7 +42,12 @@ const builtIn: readonly TestOptions[] = [
   },
   { ...wholeCluster, store: forgetful, seconds: 6, workloads: paced(['apps']) },
   // With little load, the same processor time is enough for many more elections.
-  { ...bareCluster, threadsPerMaster: 1, seconds: 12, workloads: [{ run: 'registers', clients: 4, rate: 20 }] },
+  {
+    ...bareCluster,
+    threadsPerMaster: 1,
+    seconds: 12,
+    workloads: [{ run: 'registers', clients: 4, rate: 20 }, ...paced(['handovers'])],
+  },
 ];
 
 const huntModule: ModuleForm = {

@@ -14,6 +14,7 @@ import { runningOf } from '../../cluster/cluster.ts';
 import { RunRecorder } from '../../cluster/recording/run-recorder.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { attempt } from '../attempt.ts';
+import { handOver } from '../hand-over.ts';
 import type { OwnWorkload } from '../stress/workloads/own.ts';
 import { RegionClients } from './region-clients.ts';
 import { placeMembers } from './run-measurement.ts';
@@ -85,15 +86,8 @@ export async function measureDesign(
 /** Waits until a given master leads the store. The place of the leader decides how long writes take. */
 async function leadBy(cluster: Cluster, master: string): Promise<void> {
   const endMs = cluster.nowMs() + leadMs;
-  for (;;) {
-    const { name } = await cluster.leader();
-    if (name === master) return;
+  while (!(await handOver(cluster, master))) {
     if (cluster.nowMs() > endMs) throw new Error(`${master} did not become the leader within ${leadMs / 1_000} s`);
-    const { id } = (await cluster.storeStatuses()).find((status) => status.name === master) ?? {};
-    if (id !== undefined) {
-      const request = { type: 'transferLeadership', to: id } as const;
-      await attempt(() => cluster.store.request(request, 'transferRequested', { replica: storePath(name) }));
-    }
     await cluster.sleep(pollMs * 10);
   }
 }

@@ -1,5 +1,6 @@
 /** The context of a workload: the cluster, a prefix for names, random numbers, and methods that count operations. */
-import { concat, defer, filter, from, map, type Observable } from 'rxjs';
+
+import { filter, map, Subscription } from 'rxjs';
 import { Random } from '../../../src/base/random.ts';
 import type { KubernetesObject } from '../../../src/kubernetes/api/kubernetes-object.ts';
 import { isNotFound } from '../../../src/kubernetes/api/status-errors.ts';
@@ -8,6 +9,7 @@ import type { FaultReport } from '../../../src/tools/lab/faults/report.ts';
 import type { LongestGap } from '../../../src/tools/lab/stress/longest-gap.ts';
 import type { Meter, OutcomeKind } from '../../../src/tools/lab/stress/meter.ts';
 import type { Finding } from '../../../src/tools/lab/stress/verdict.ts';
+import { findingOf, unknownFinding } from '../../../src/tools/lab/stress/verdict.ts';
 import { WorkloadInvariant } from '../../../src/tools/lab/stress/workload-invariant.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { StatusError } from '../../cluster/api/api-client.ts';
@@ -60,6 +62,9 @@ export class WorkloadContext {
   faults: FaultReport['faults'] | null = null;
   readonly #model: ModelCheck | null;
   readonly #servers = new Map<string, ApiClient>();
+  readonly #feeds = new Subscription();
+  /** The error that has ended a feed, or null. */
+  #lostFeed: string | null = null;
   #isClosed = false;
   readonly #random: readonly Random[];
   readonly #clients = new Map<number, { readonly cluster: Cluster; readonly close: () => void }>();
@@ -103,20 +108,23 @@ export class WorkloadContext {
     return this.#model !== null;
   }
 
-  /** Returns the existing keys with a prefix, and then their changes. In simulation, no fault can keep them back. */
-  keys$(prefix: string): Observable<KeyChange> {
+  /** Passes on the existing keys with a prefix, and then their changes. In simulation, no fault can keep them back. */
+  follow(prefix: string, next: (change: KeyChange) => void): void {
+    const error = (cause: unknown): void => {
+      this.#lostFeed = String(cause);
+    };
     const model = this.#model;
-    if (model === null) return keys$(this.cluster, prefix);
-    const existing = () => model.log.range(prefixRange(prefix), model.log.revision);
-    return concat(
-      defer(() => from(existing().map((keyValue) => ({ type: 'put', keyValue, previous: null }) as const))),
-      model.changes$.pipe(filter(({ keyValue }) => keyValue.key.startsWith(prefix))),
-    ).pipe(map(keyChangeOf));
+    if (model === null) return this.#feeds.add(keys$(this.cluster, prefix).subscribe({ next, error }));
+    for (const keyValue of model.log.range(prefixRange(prefix), model.log.revision))
+      next(keyChangeOf({ type: 'put', keyValue, previous: null }));
+    const changes$ = model.changes$.pipe(filter(({ keyValue }) => keyValue.key.startsWith(prefix)));
+    this.#feeds.add(changes$.pipe(map(keyChangeOf)).subscribe(next));
   }
 
-  /** Resolves when `keys$` has delivered all that was committed. Rejects if the store does not answer. */
-  async feedsCaughtUp(): Promise<void> {
-    if (this.#model === null) await feedsCaughtUp(this.cluster);
+  /** Waits until `follow` has passed on all that was committed. Resolves with the reason why it has not, or null. */
+  async feedsDoubt(): Promise<string | null> {
+    const reached = this.#model !== null || (await this.read(() => feedsCaughtUp(this.cluster))) !== null;
+    return this.#lostFeed ?? (reached ? null : 'the store does not answer');
   }
 
   /** Like `measure`. An error that no fault explains violates the invariant. */
@@ -149,6 +157,7 @@ export class WorkloadContext {
   /** Must be called when the run is over. Ends all waits. */
   close(): void {
     this.#isClosed = true;
+    this.#feeds.unsubscribe();
     for (const { close } of this.#clients.values()) close();
   }
 
@@ -207,6 +216,18 @@ export class WorkloadContext {
       const fault = await faultOf();
       if (fault === null || !(await this.#pause(startMs, withinMs))) return fault;
     }
+  }
+
+  /** Judges a claim about the final state, like `settle`. It is undecided if `faultOf` gets no answer for a minute. */
+  async eventually(claim: string, faultOf: () => Promise<string | null>, withinMs = patienceMs): Promise<Finding> {
+    let isRead = true;
+    const fault = await this.settle(async () => {
+      const found = await this.read(faultOf);
+      isRead = found !== null;
+      return found?.value ?? null;
+    }, withinMs);
+    if (!isRead) return unknownFinding(this.name, claim, 'the cluster does not answer');
+    return findingOf(this.name, claim, fault === null ? [] : [fault]);
   }
 
   /** One operation of a workload can last for the whole run, as that of a leader does. */

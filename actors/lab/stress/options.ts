@@ -13,13 +13,13 @@ import { Apps } from './workloads/apps.ts';
 import { Counters } from './workloads/counters.ts';
 import { Evictions } from './workloads/evictions.ts';
 import { Finalizers } from './workloads/finalizers.ts';
+import { Handovers } from './workloads/handovers.ts';
 import { Holders } from './workloads/holders.ts';
-import { Jobs } from './workloads/jobs.ts';
 import { Leases } from './workloads/leases.ts';
+import { jobs, Lifecycles, ordinals } from './workloads/lifecycles.ts';
 import { LinearizableKeys } from './workloads/linearizable-keys.ts';
 import { Masters } from './workloads/masters.ts';
 import { ObjectAccess } from './workloads/objects.ts';
-import { Ordinals } from './workloads/ordinals.ts';
 import { Own, type OwnWorkload } from './workloads/own.ts';
 import { Owners } from './workloads/owners.ts';
 import { Pages } from './workloads/pages.ts';
@@ -59,14 +59,15 @@ const known = {
   finalizers: { clients: 3, rate: null, make: (context) => new Finalizers(context) },
   quotas: { clients: 1, rate: 10, make: (context) => new Quotas(context) },
   races: { clients: 1, rate: 10, make: (context) => new Races(context) },
-  jobs: { clients: 2, rate: null, make: (context) => new Jobs(context) },
-  ordinals: { clients: 2, rate: null, make: (context) => new Ordinals(context) },
+  jobs: { clients: 2, rate: null, make: (context) => new Lifecycles(context, jobs) },
+  ordinals: { clients: 2, rate: null, make: (context) => new Lifecycles(context, ordinals) },
   placements: { clients: 2, rate: null, make: (context) => new Placements(context) },
   evictions: { clients: 1, rate: 1, make: (context) => new Evictions(context) },
   apps: { clients: 2, rate: 4, make: (context) => new Apps(context) },
   service: { clients: 1, rate: 25, make: (context) => new Service(context) },
   reads: { clients: 2, rate: 10, make: (context) => new Reads(context) },
   masters: { clients: 3, rate: 2, make: (context) => new Masters(context) },
+  handovers: { clients: 1, rate: 1, make: (context) => new Handovers(context) },
 } as const satisfies Readonly<Record<string, KnownWorkload>>;
 
 export type WorkloadName = keyof typeof known;
@@ -78,7 +79,7 @@ export interface WorkloadOptions {
   readonly clients?: number;
   /**
    * Operations a second of all clients together. Default: no limit, but 50 for `watchers`, 25 for `service`, 10 for
-   * `quotas`, `races` and `reads`, 4 for `apps`, 2 for `masters`, and 1 for `replicas` and `evictions`.
+   * `quotas`, `races` and `reads`, 4 for `apps`, 2 for `masters`, and 1 for `replicas`, `evictions` and `handovers`.
    */
   readonly rate?: number;
 }

@@ -27,10 +27,11 @@ const paces: Readonly<Record<WorkloadName, Omit<WorkloadOptions, 'run'>>> = {
   apps: { rate: 3 },
   service: { rate: 20 },
   masters: { rate: 2 },
+  handovers: { rate: 0.7 },
 };
 
 /** These change the nodes or the masters under the other workloads, or need a node without faults. */
-const apart: ReadonlySet<string> = new Set(['apps', 'service', 'masters']);
+const apart: ReadonlySet<string> = new Set(['apps', 'service', 'masters', 'handovers']);
 const together = Object.keys(paces).filter((name) => !apart.has(name)) as readonly WorkloadName[];
 
 /** With the defaults, a short run would never make a snapshot or send one. */

@@ -172,12 +172,7 @@ export class StressRun {
   }
 
   #judgeAgreement(): void {
-    if (this.#model === null) return;
-    const { failure } = this.#model;
-    const finding = this.#agreement.finding();
-    this.#add(
-      failure === null || finding.outcome === 'violated' ? finding : unknownFinding('cluster', finding.claim, failure),
-    );
+    if (this.#model !== null) this.#add(this.#agreement.finding(this.#model.failure));
   }
 
   async #runClients(station: Station, startMs: number): Promise<void> {
@@ -242,7 +237,11 @@ export class StressRun {
       );
       return { checked, context, workload: checked.make(context), workedMs: this.#durationMs };
     });
-    for (const { workload } of stations) await workload.begin?.();
+    for (const { workload, context } of stations) {
+      // A feed that began late could miss a deleted object.
+      await context.feedsDoubt();
+      await workload.begin?.();
+    }
     return stations;
   }
 

@@ -1,7 +1,10 @@
 /** Shows an informer to the checks of a simulation, which compare it with the store. */
+
 import { type MonoTypeOperatorFunction, tap } from 'rxjs';
+import { assert } from '../../base/assert.ts';
 import { type KubeObject, objectKey } from '../api/object-meta.ts';
 import type { Change, Informer } from './informer.ts';
+import { revisionOf } from './watch-event.ts';
 
 export interface ExposedInformer {
   readonly informer: Pick<Informer, 'selection' | 'revision'> & {
@@ -23,8 +26,12 @@ export function exposeInformer<T extends KubeObject>(
     finalize: () => exposed.delete(shown),
     next: (changes) => {
       for (const { type, object } of changes) {
-        if (type === 'deleted') told.delete(objectKey(object));
-        else told.set(objectKey(object), object);
+        const [key, revision] = [objectKey(object), revisionOf(object)];
+        const known = told.get(key);
+        const isNews = type === 'deleted' || known === undefined || revision === 0 || revision > revisionOf(known);
+        assert(isNews, 'an informer tells of each version once, and in order', { key, revision });
+        if (type === 'deleted') told.delete(key);
+        else told.set(key, object);
       }
     },
   });

@@ -11,7 +11,7 @@ import { KeyQueue } from '../../../actors/controllers/key-queue.ts';
 import { type StressOptions, stress } from '../../../actors/lab/index.ts';
 import { WatchCache } from '../../../src/control-plane/apiserver/objects/cache/watch-cache.ts';
 import { SchedulingQueue } from '../../../src/control-plane/scheduler/queue.ts';
-import { Informer } from '../../../src/kubernetes/informers/informer.ts';
+import { type Change, Informer } from '../../../src/kubernetes/informers/informer.ts';
 import { Replica } from '../../../src/store/replica/replica.ts';
 import { convergenceClaims } from '../../../src/tools/lab/checks/convergence.ts';
 
@@ -94,6 +94,65 @@ test('an informer that does not tell of deletions is found', async () => {
   expect(found[convergenceClaims.caches]).toMatch(
     /the subscriber of an informer of master-0\/controllers.* should not have/,
   );
+});
+
+test('an informer that tells of a change twice is found', async () => {
+  const { read } = Informer.prototype;
+  const found = await violations(
+    { ...bare, controllers: ['namespace-controller'], workloads: ['reads'], seconds: 0.3 },
+    () =>
+      vi.spyOn(Informer.prototype, 'read').mockImplementationOnce(function (this: Informer, chunk, changes) {
+        const outcome = read.call(this, chunk, changes);
+        changes.push(...changes);
+        return outcome;
+      }),
+  );
+  expect(found['nothing crashes by itself']).toContain('an informer tells of each version once');
+});
+
+test('the metadata of a DaemonSet may lack the annotation that stands for an old field', async () => {
+  const workloads = once(async ({ api }) => {
+    await api.create({ ...deployment('agent'), kind: 'DaemonSet' } as never);
+    const { info } = await api.referenceOf('daemonsets/');
+    await api.request(buildRequest('get', info, {}, { name: 'agent', output: 'metadata' }));
+  });
+  expect(await violations({ ...bare, workloads }, () => {})).toEqual({});
+});
+
+test('an autoscaler that does not scale, and a kubelet that does not resize, are found', async () => {
+  const small = (cpu: string): object => ({ resources: { requests: { cpu } } });
+  const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' };
+  const spec = { scaleTargetRef, maxReplicas: 2, behavior: { scaleDown: { stabilizationWindowSeconds: 0 } } };
+  const workloads = once(async (cluster) => {
+    const { api } = cluster;
+    await api.create(deployment('web', {}, small('10m'), { 'threemaster.dev/cpu-millis': '80' }) as never);
+    await api.create({
+      apiVersion: 'autoscaling/v2',
+      kind: 'HorizontalPodAutoscaler',
+      metadata: { name: 'web' },
+      spec,
+    });
+    await cluster.sleep(500);
+    const [pod] = await api.list('pods');
+    const resize = { spec: { containers: [{ name: 'main', ...small('20m') }] } };
+    await api.patch(`pod/${pod?.metadata.name}`, resize, { type: 'strategic', subresource: 'resize' });
+  });
+  expect(await violations({ workloads }, () => {})).toEqual({});
+  const { read } = Informer.prototype;
+  const isOverlooked = ({ type, object }: Change): boolean =>
+    object.kind === 'HorizontalPodAutoscaler' ||
+    (type === 'updated' && object.kind === 'Pod' && object.metadata.generation === 2);
+  const found = await violations({ workloads }, () =>
+    vi.spyOn(Informer.prototype, 'read').mockImplementation(function (this: Informer, chunk, changes) {
+      const outcome = read.call(this, chunk, changes);
+      changes.splice(0, changes.length, ...changes.filter((change) => !isOverlooked(change)));
+      return outcome;
+    }),
+  );
+  expect(found).toEqual({
+    [convergenceClaims.workloads]: expect.stringMatching(/default\/web keeps 1 pods that use \S+ times their target/),
+    [convergenceClaims.pods]: expect.stringContaining('is not resized'),
+  });
 });
 
 test('a scheduler that never tries a pod again is found', async () => {

@@ -4,6 +4,7 @@
  */
 import { filter, startWith } from 'rxjs';
 import { afterEach, expect, test, vi } from 'vitest';
+import { ApiClient } from '../../../actors/cluster/api/api-client.ts';
 import { Cluster } from '../../../actors/cluster/index.ts';
 import { stress, type WorkloadName } from '../../../actors/lab/index.ts';
 import { paced } from '../../../actors/lab/stress/paced.ts';
@@ -209,10 +210,20 @@ const earlyBookmark = atEachServer((api) =>
   }),
 );
 
-const podCountedTwice: Lie = (cluster) =>
-  replace(cluster, 'waitFor', (waitFor) => async (...given: Parameters<typeof waitFor>) => {
-    return { ...(await waitFor(...given)), status: { succeeded: 4 } } as never;
+const lostTransfer: Lie = ({ store }) =>
+  replace(
+    store,
+    'request',
+    (request) => (sent, expected, options) =>
+      request(sent.type === 'transferLeadership' ? { ...sent, to: 99 as never } : sent, expected, options),
+  );
+
+const droppedFence: Lie = () => {
+  const { request } = ApiClient.prototype;
+  vi.spyOn(ApiClient.prototype, 'request').mockImplementation(function lie(this: ApiClient, sent) {
+    return request.call(this, { ...sent, fence: null });
   });
+};
 
 const collectedEarly: Lie = ({ api }) =>
   replace(api, 'delete', (remove) => async (reference) => {
@@ -220,8 +231,6 @@ const collectedEarly: Lie = ({ api }) =>
     return remove(reference);
   });
 
-const smallPods = withSpec('Pod', { containers: [{ name: 'main', image: 'web' }] });
-const podsAtOnce = withSpec('StatefulSet', { podManagementPolicy: 'Parallel' });
 const patientPods = withSpec('Pod', { tolerations: [{ operator: 'Exists' }] });
 
 const brokenPromises: readonly (readonly [string, WorkloadName, Lie, string])[] = [
@@ -232,16 +241,14 @@ const brokenPromises: readonly (readonly [string, WorkloadName, Lie, string])[] 
   ['a repeated event', 'watchers', repeatedEvent, 'each watcher sees every change once, in order'],
   ['an early bookmark', 'watchers', earlyBookmark, 'each watcher sees every change once, in order'],
   ['an object that goes first', 'owners', collectedEarly, 'an object exists as long as its owner'],
-  ['a pod that counts twice', 'jobs', podCountedTwice, 'a Job counts each succeeded pod once'],
+  ['a leader that does not hand over', 'handovers', lostTransfer, 'the leader hands over to any voter'],
+  ['an API server that drops a fence', 'locks', droppedFence, 'nobody writes without the lock'],
   ['a page with newer objects', 'pages', newerPage, 'all pages of a list show one state'],
-  ['a pod before its turn', 'ordinals', podsAtOnce, 'the pods of a StatefulSet start in order'],
   ['an ignored finalizer', 'finalizers', ignoredFinalizer, 'an object exists as long as it has a finalizer'],
   ['an exceeded quota', 'quotas', ignoredRefusal, 'a quota is not exceeded'],
   ['a second creation', 'races', ignoredRefusal, 'only one creation of a name succeeds'],
   ['a server that misses a new object', 'races', notFoundYet, 'an object can be changed as soon as it is created'],
   ['an ignored precondition', 'races', ignoredPrecondition, 'only one write of a version succeeds'],
-  ['a pod too many', 'jobs', withSpec('Job', { completions: 4 }), 'no Job starts more pods than it needs'],
-  ['a node with too many pods', 'placements', smallPods, 'no node gets more pods than it has room for'],
   ['a pod that stays on a dead node', 'evictions', patientPods, 'the pods of a dead node are evicted'],
 ];
 

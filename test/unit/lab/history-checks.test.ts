@@ -1,23 +1,30 @@
 /** Tests the checks of histories: they find each falsified history, and accept the correct one. */
 import { expect, test } from 'vitest';
-import { History, untouchedNodes } from '../../../src/tools/lab/checks/history.ts';
+import { History as Objects, untouchedNodes } from '../../../src/tools/lab/checks/history.ts';
 import { historyChecks } from '../../../src/tools/lab/checks/history-checks.ts';
 
 type Change = readonly [key: string, object: object | null];
 
-function historyOf(...changes: readonly Change[]): History {
-  const history = new History('default');
-  for (const [index, [key, object]] of changes.entries())
-    history.add({ key, value: object === null ? null : JSON.stringify(object), revision: index + 2 }, index * 10);
-  return history;
+type History = readonly Change[];
+
+function historyOf(...changes: History): History {
+  return changes;
 }
 
 function checkOf(claim: keyof typeof historyChecks) {
-  return (history: History, untouched = new Set<string>(), forced = new Set<string>()): readonly string[] =>
-    historyChecks[claim](history, { untouched, unbroken: untouched, forced });
+  return (changes: History, spared = new Set<string>(), forced = new Set<string>()): readonly string[] => {
+    const [history, check] = [new Objects('default/'), historyChecks[claim](forced)];
+    return changes.flatMap(([key, object], index) => {
+      const entry = history.add({ key, value: object === null ? null : JSON.stringify(object) }, index * 10);
+      const violation = entry === null ? null : check(entry);
+      if (violation === null || typeof violation === 'string') return violation ?? [];
+      return spared.has(violation.node) ? violation.text : [];
+    });
+  };
 }
 
-const checkBindings = checkOf('a pod is bound once, to a node that has room for it');
+const checkBindings = checkOf('no pod is bound twice');
+const checkRoom = checkOf('no node gets more pods than it has room for');
 const checkAtMostOne = checkOf('a pod is removed only when its containers have ended');
 const checkUntouched = (history: History, nodes: Set<string>): readonly string[] => [
   ...checkOf('pods on nodes without faults are not evicted')(history, nodes),
@@ -31,7 +38,7 @@ const checkBudgets = checkOf('evictions keep to the disruption budgets');
 const checkDisks = checkOf('a disk has one node and one claim');
 
 function pod(name: string, nodeName: string, status: object = {}): Change {
-  const metadata = { name, uid: name, ownerReferences: [{ uid: 'set', controller: true }] };
+  const metadata = { name, uid: name, ownerReferences: [{ name: 'work', uid: 'set', controller: true }] };
   return [`/registry/pods/default/${name}`, { metadata, spec: { nodeName, containers: [] }, status }];
 }
 
@@ -96,8 +103,8 @@ test('a pod too many for a node is found, unless another one has ended', () => {
     { metadata: { name: 'node-1' }, status: { allocatable: { pods: '1' } } },
   ];
   const first = [node, pod('a', 'node-1')];
-  expect(checkBindings(historyOf(...first, pod('b', 'node-1')))).toEqual(['b does not fit on node-1 at revision 4']);
-  expect(checkBindings(historyOf(...first, pod('a', 'node-1', { phase: 'Failed' }), pod('b', 'node-1')))).toEqual([]);
+  expect(checkRoom(historyOf(...first, pod('b', 'node-1')))).toEqual(['b does not fit on node-1']);
+  expect(checkRoom(historyOf(...first, pod('a', 'node-1', { phase: 'Failed' }), pod('b', 'node-1')))).toEqual([]);
 });
 
 test('a node is untouched if no fault names it, and none can keep its reports from the controllers', () => {
@@ -184,4 +191,31 @@ test('a disk that is attached to two nodes, or goes from one claim to another, i
   expect(checkDisks(historyOf(first, attachment('b', 'node-1', true)))).toHaveLength(1);
   expect(checkDisks(historyOf(volume('one'), volume('one')))).toEqual([]);
   expect(checkDisks(historyOf(volume('one'), volume('two')))).toHaveLength(1);
+});
+
+test('a Job may replace a pod that has failed, but not run more than it needs or than its parallelism', () => {
+  const spec = { completions: 2, parallelism: 1 };
+  const job: Change = ['/registry/batch/jobs/default/work', { metadata: { name: 'work', uid: 'set' }, spec }];
+  const ended = (name: string, phase: string): History => [pod(name, ''), pod(name, '', { phase })];
+  const good = [job, ...ended('a', 'Failed'), ...ended('b', 'Succeeded'), pod('c', '')];
+  const checks = [
+    checkOf('no Job starts more pods than it needs'),
+    checkOf('no Job runs more pods at a time than its parallelism'),
+  ];
+  const countsOf = (changes: History): number[] => checks.map((check) => check(changes).length);
+  expect(countsOf(good)).toEqual([0, 0]);
+  expect(countsOf([...good, pod('c', '', { phase: 'Succeeded' }), pod('d', '')])).toEqual([1, 0]);
+  expect(countsOf([job, pod('a', ''), pod('b', '')])).toEqual([0, 1]);
+});
+
+test('a pod of a StatefulSet before its turn is found, unless the set starts them in parallel', () => {
+  const check = checkOf('the pods of a StatefulSet start in order');
+  const setWith = (podManagementPolicy: string): Change => [
+    '/registry/apps/statefulsets/default/work',
+    { metadata: { name: 'work', uid: 'set' }, spec: { podManagementPolicy } },
+  ];
+  const ready = pod('work-0', '', { conditions: [{ type: 'Ready', status: 'True' }] });
+  expect(check([setWith('OrderedReady'), ready, pod('work-1', '')])).toEqual([]);
+  expect(check([setWith('OrderedReady'), pod('work-0', ''), pod('work-1', '')])).toHaveLength(1);
+  expect(check([setWith('Parallel'), pod('work-0', ''), pod('work-1', '')])).toEqual([]);
 });

@@ -1,23 +1,30 @@
 /**
  * Uses a cluster as people do, in a namespace of its own: creates, scales, updates and deletes Deployments,
- * StatefulSets, DaemonSets and Jobs, deletes their pods, and labels and drains nodes. It does not wait for results. The
+ * StatefulSets, DaemonSets and Jobs, resizes and deletes their pods, and labels and drains nodes. It does not wait for results. The
  * general checks judge the final state, and the workload judges the history.
  */
-import type { Subscription } from 'rxjs';
+
 import type { Random } from '../../../../src/base/random.ts';
 import { controllerOf, isBeingDeleted, nameOf, uidOf } from '../../../../src/kubernetes/api/object-meta.ts';
 import { milliValueOf, parseQuantity } from '../../../../src/kubernetes/api/quantity.ts';
 import type { Node } from '../../../../src/kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../../../src/kubernetes/kinds/pod/types.ts';
 import { isReady } from '../../../../src/tools/lab/checks/cluster-state.ts';
-import { History, unbrokenNodes, untouchedNodes } from '../../../../src/tools/lab/checks/history.ts';
+import type { HistoryClaim } from '../../../../src/tools/lab/checks/history-checks.ts';
 import { historyChecks } from '../../../../src/tools/lab/checks/history-checks.ts';
-import { type AppKind, appKinds, drawApp, modestLabel } from '../../../../src/tools/lab/stress/app-manifests.ts';
+import {
+  type AppKind,
+  appKinds,
+  drawApp,
+  modestLabel,
+  smallCpus,
+} from '../../../../src/tools/lab/stress/app-manifests.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import { type Finding, findingOf, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
+import { type Finding, findingOf } from '../../../../src/tools/lab/stress/verdict.ts';
 import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import { attempt } from '../../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
+import { HistoryInvariants } from '../history-invariants.ts';
 
 interface App {
   readonly kind: AppKind;
@@ -32,14 +39,10 @@ const evictAttemptsMax = 8;
 export class Apps implements Workload {
   readonly #context: WorkloadContext;
   readonly #place: { readonly namespace: string };
-  readonly #history: History;
-  readonly #feed: Subscription;
+  readonly #invariants: HistoryInvariants;
   readonly #answers: WorkloadInvariant;
   readonly #apps: App[] = [];
-  /** The uids of the pods that were deleted without a grace period. */
-  readonly #forced = new Set<string>();
   readonly #changedNodes = new Set<string>();
-  #lostFeed: string | null = null;
   #nodeCpuMillis = 0;
   #made = 0;
 
@@ -47,13 +50,11 @@ export class Apps implements Workload {
     this.#context = context;
     this.#place = { namespace: context.prefix };
     this.#answers = context.invariant('requests fail only for lack of service or by a conflict');
-    this.#history = new History(context.prefix);
-    this.#feed = context.keys$('/registry/').subscribe({
-      next: (change) => this.#history.add(change, context.cluster.nowMs()),
-      error: (error: unknown) => {
-        this.#lostFeed = String(error);
-      },
-    });
+    this.#invariants = new HistoryInvariants(
+      context,
+      Object.keys(historyChecks) as HistoryClaim[],
+      `${context.prefix}/`,
+    );
   }
 
   async begin(): Promise<void> {
@@ -80,9 +81,10 @@ export class Apps implements Workload {
     const draw = random.fraction();
     return this.#context.request(this.#answers, () => {
       if (app === undefined) return this.#create(random);
+      if (draw < 0.02) return this.#passNamespace();
       if (draw < 0.15) return this.#changeNode(random);
-      if (draw < 0.3) return this.#deletePod(app, random);
-      return draw < 0.45 || app.kind === 'Job' ? this.#delete(app, random) : this.#change(app, random);
+      if (draw < 0.35) return this.#changePod(app, random);
+      return draw < 0.5 || app.kind === 'Job' ? this.#delete(app, random) : this.#change(app, random);
     });
   }
 
@@ -96,25 +98,8 @@ export class Apps implements Workload {
       const pod = pods.type === 'done' ? pods.value.find((each) => !isReady(each) && !isBeingDeleted(each)) : undefined;
       return pod === undefined ? null : `${nameOf(pod)} is not Ready`;
     });
-    const doubt =
-      (await context.read(() => context.feedsCaughtUp())) === null ? 'the store does not answer' : this.#lostFeed;
-    const [nodes, { faults }] = [context.cluster.nodes(), context];
-    const facts = {
-      forced: this.#forced,
-      untouched: untouchedNodes(nodes, faults),
-      unbroken: unbrokenNodes(nodes, faults),
-    };
-    const ofHistory = Object.entries(historyChecks).map(([claim, check]) =>
-      doubt === null
-        ? findingOf(context.name, claim, check(this.#history, facts))
-        : unknownFinding(context.name, claim, doubt),
-    );
     const ready = findingOf(context.name, 'pods that any node can run get ready', waiting === null ? [] : [waiting]);
-    return [this.#answers.finding(), ready, ...ofHistory];
-  }
-
-  close(): void {
-    this.#feed.unsubscribe();
+    return [this.#answers.finding(), ready, ...(await this.#invariants.findings())];
   }
 
   async clear(): Promise<void> {
@@ -154,15 +139,31 @@ export class Apps implements Workload {
     );
   }
 
-  async #deletePod({ name }: App, random: Random): Promise<void> {
+  /** Creates a namespace with an object, and deletes it. */
+  async #passNamespace(): Promise<void> {
+    const { cluster, prefix } = this.#context;
+    this.#made += 1;
+    const name = `${prefix}-${this.#made}`;
+    await cluster.api.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
+    await attempt(() => cluster.api.create({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace: name } }));
+    await cluster.api.delete(`namespace/${name}`);
+  }
+
+  /** Deletes a pod, or resizes it if it is a small one. */
+  async #changePod({ name }: App, random: Random): Promise<unknown> {
     const { api } = this.#context.cluster;
     const pods = await api.list<Pod>('pods', { ...this.#place, selector: `app=${name}` });
     if (pods.length === 0) return;
     const pod = random.pick(pods);
+    if (smallCpus.includes(pod.spec.containers[0]?.resources?.requests?.['cpu'] ?? '') && random.chance(0.6)) {
+      const containers = [{ name: 'main', resources: { requests: { cpu: random.pick(smallCpus) } } }];
+      const resize = { metadata: { resourceVersion: pod.metadata.resourceVersion }, spec: { containers } };
+      return api.patch(`pod/${nameOf(pod)}`, resize, { ...this.#place, type: 'strategic', subresource: 'resize' });
+    }
     const isForced = random.chance(0.4);
-    if (isForced) this.#forced.add(uidOf(pod));
+    if (isForced) this.#invariants.forced.add(uidOf(pod));
     const body = { preconditions: { uid: uidOf(pod) }, ...(isForced ? { gracePeriodSeconds: 0 } : {}) };
-    await api.delete(`pod/${nameOf(pod)}`, { ...this.#place, body });
+    return api.delete(`pod/${nameOf(pod)}`, { ...this.#place, body });
   }
 
   /** Gives a node a label or takes it away, or drains the node. The last node stays in service. */

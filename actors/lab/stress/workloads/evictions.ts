@@ -4,7 +4,7 @@
  */
 import type { NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import { type Finding, findingOf, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
+import { type Finding, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
 import { partsOf } from '../../../cluster/cluster.ts';
 import { attempt } from '../../attempt.ts';
 import { patienceMs, type Workload, type WorkloadContext } from '../context.ts';
@@ -16,13 +16,11 @@ const atOnce = { body: { gracePeriodSeconds: 0 } };
 export class Evictions implements Workload {
   readonly #context: WorkloadContext;
   readonly #node: string;
-  readonly #selector: string;
   #made = 0;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
     this.#node = `${context.prefix}-dead`;
-    this.#selector = `stress=${context.prefix}`;
   }
 
   async begin(): Promise<void> {
@@ -35,7 +33,7 @@ export class Evictions implements Workload {
   async operate(): Promise<OutcomeKind> {
     const { api } = this.#context.cluster;
     const { type } = await this.#context.measure(async () => {
-      const pods = await api.list('pods', { selector: this.#selector });
+      const pods = await this.#context.listOwn('pods');
       const evicted = pods.filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
       for (const { metadata } of evicted) await api.delete(`pod/${metadata.name}`, atOnce);
       if (evicted.length === pods.length) await api.create(this.#nextPod());
@@ -47,21 +45,18 @@ export class Evictions implements Workload {
     const { cluster, name } = this.#context;
     if (cluster.nodes().length === 0)
       return [unknownFinding(name, claim, 'nothing is evicted while all nodes are dead')];
-    let isRead = true;
     const leftOver = async (): Promise<string | null> => {
-      const pods = await this.#context.read(() => cluster.api.list('pods', { selector: this.#selector }));
-      isRead = pods !== null;
-      const left = pods?.value.find(({ metadata }) => metadata.deletionTimestamp === undefined);
+      const left = (await this.#context.listOwn('pods')).find(
+        ({ metadata }) => metadata.deletionTimestamp === undefined,
+      );
       return left === undefined ? null : `${left.metadata.name} is still on ${this.#node}`;
     };
-    const fault = await this.#context.settle(leftOver, partsOf(cluster).options.timing.nodeGraceMs + patienceMs);
-    if (!isRead) return [unknownFinding(name, claim, 'the pods cannot be listed')];
-    return [findingOf(name, claim, fault === null ? [] : [fault])];
+    return [await this.#context.eventually(claim, leftOver, partsOf(cluster).options.timing.nodeGraceMs + patienceMs)];
   }
 
   async clear(): Promise<void> {
     const { api } = this.#context.cluster;
-    for (const { metadata } of await api.list('pods', { selector: this.#selector }))
+    for (const { metadata } of await this.#context.listOwn('pods'))
       await attempt(() => api.delete(`pod/${metadata.name}`, atOnce));
     await api.delete(`node/${this.#node}`);
   }

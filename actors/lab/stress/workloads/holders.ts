@@ -1,7 +1,8 @@
 /**
  * Clients that compete for locks or for leadership. The holder writes under its fence, and these writes prove who held
- * the lock at what time. Some holders write once more after they have released the lock, like a write that was late.
+ * the lock at what time. Some holders write once more after they have released the lock, like a write that was late: to the store, or through an API server.
  */
+
 import { utf8 } from '../../../../src/base/bytes.ts';
 import { putOperation } from '../../../../src/store/mvcc/transaction.ts';
 import { fenced } from '../../../../src/store/replica/recipes/election.ts';
@@ -9,6 +10,7 @@ import { checkHoldings, type Holding } from '../../../../src/tools/lab/stress/ho
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
 import { type Finding, findingOf } from '../../../../src/tools/lab/stress/verdict.ts';
 import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
+import { buildRequest } from '../../../cluster/api/build-request.ts';
 import type { Held } from '../../../cluster/api/coordination.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { attempt } from '../../attempt.ts';
@@ -72,7 +74,8 @@ export class Holders implements Workload {
     await this.#work(holding, won.value, client);
     const released = await attempt(() => won.value.release());
     if (released.type === 'done' && this.#context.randomOf(client).chance(lateWriteChance)) {
-      const late = await this.#write(holding, won.value, client);
+      const isToStore = this.#context.randomOf(client).chance(0.7);
+      const late = await (isToStore ? this.#write(holding, won.value, client) : this.#request(won.value, client));
       if (late !== null) this.#fenced.note(`${holding.holder} wrote to ${lock} after it had released the lock`);
     }
     return won.type;
@@ -86,6 +89,7 @@ export class Holders implements Workload {
   async clear(): Promise<void> {
     const locks = new Set(this.#holdings.map(({ lock }) => lock));
     for (const lock of locks) await this.#context.cluster.store.delete(workKey(lock));
+    await this.#context.removeOwn('configmaps');
   }
 
   /** Writes a few times, until the store refuses. After a refusal, another client may hold the lock. */
@@ -111,6 +115,32 @@ export class Holders implements Workload {
     const transaction = fenced(fence, { compares: [], success: [put], failure: [] });
     const written = await attempt(() => this.#context.clusterOf(client).store.transaction(transaction));
     return written.type === 'done' && written.value.succeeded ? written.value.revision : null;
+  }
+
+  /** Sends a request of any writing verb under a fence, as controllers do. Resolves with null if it was not accepted. */
+  async #request({ fence }: Held, client: number): Promise<unknown> {
+    const { api } = this.#context.clusterOf(client);
+    const verb = this.#context.randomOf(client).pick(['create', 'update', 'patch', 'delete'] as const);
+    this.#written += 1;
+    const name = `${this.#context.prefix}-${this.#written}`;
+    const object = {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name, labels: { stress: this.#context.prefix } },
+    };
+    const body = { data: { isLate: 'yes' }, ...object };
+    const details = {
+      create: { body },
+      update: { name, body },
+      patch: { name, body, patch: 'merge' },
+      delete: { name },
+    } as const;
+    const written = await attempt(async () => {
+      const { info } = await api.referenceOf('configmaps/');
+      if (verb !== 'create') await api.create(object);
+      return api.request({ ...buildRequest(verb, info, {}, details[verb]), fence });
+    });
+    return written.type === 'done' ? written.value : null;
   }
 }
 

@@ -7,7 +7,7 @@ import { prefixRange } from '../../../../src/store/mvcc/key-range.ts';
 import type { LeaseId } from '../../../../src/store/mvcc/key-value.ts';
 import { putOperation } from '../../../../src/store/mvcc/transaction.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import { type Finding, findingOf, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
+import { type Finding } from '../../../../src/tools/lab/stress/verdict.ts';
 import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
 
@@ -48,20 +48,12 @@ export class Leases implements Workload {
   }
 
   async judge(): Promise<readonly Finding[]> {
-    return [this.#kept.finding(), await this.#judgeEnds()];
-  }
-
-  async #judgeEnds(): Promise<Finding> {
-    const { cluster, name, prefix } = this.#context;
-    let isRead = true;
-    const fault = await this.#context.settle(async () => {
-      const found = await this.#context.read(() => cluster.store.range(prefixRange(`${prefix}/`)));
-      isRead = found !== null;
-      const left = found?.value.keyValues[0];
+    const { cluster, prefix } = this.#context;
+    const ended = await this.#context.eventually(endedClaim, async () => {
+      const [left] = (await cluster.store.range(prefixRange(`${prefix}/`))).keyValues;
       return left === undefined ? null : `${left.key} still exists`;
     });
-    if (!isRead) return unknownFinding(name, endedClaim, 'the store does not answer');
-    return findingOf(name, endedClaim, fault === null ? [] : [fault]);
+    return [this.#kept.finding(), ended];
   }
 
   /** Renews the lease a few times, and looks after each pause whether its keys exist. */

@@ -3,7 +3,6 @@
  * deleted with it, also if a new object gets the name of the owner.
  */
 
-import { Subscription } from 'rxjs';
 import { registryPrefix } from '../../../../src/control-plane/apiserver/objects/storage/storage-prefix.ts';
 import type { NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
@@ -18,21 +17,14 @@ const deletedClaim = 'an object is deleted with its owner';
 
 export class Owners implements Workload {
   readonly #context: WorkloadContext;
-  readonly #feeds = new Subscription();
   readonly #deletedOwners = new Map<string, number>();
   readonly #deletedObjects = new Map<string, number>();
-  #lostFeed: string | null = null;
   #made = 0;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
     this.#follow('secrets', this.#deletedOwners);
     this.#follow('configmaps', this.#deletedObjects);
-  }
-
-  /** A feed that began late could miss a deleted object. */
-  begin(): Promise<void> {
-    return this.#context.feedsCaughtUp();
   }
 
   async operate(client: number): Promise<OutcomeKind> {
@@ -61,12 +53,8 @@ export class Owners implements Workload {
   }
 
   async judge(): Promise<readonly Finding[]> {
-    const deletions = await this.#judgeDeletions();
+    const deletions = await this.#context.eventually(deletedClaim, () => this.#orphanFault());
     return [await this.#judgeOrder(), deletions];
-  }
-
-  close(): void {
-    this.#feeds.unsubscribe();
   }
 
   clear(): Promise<void> {
@@ -76,16 +64,10 @@ export class Owners implements Workload {
   /** Notes the revision at which each name of a resource is deleted for the first time. */
   #follow(resource: string, deletions: Map<string, number>): void {
     const folder = `${registryPrefix}${resource}/default/`;
-    const feed = this.#context.keys$(`${folder}${this.#context.prefix}-`).subscribe({
-      next: ({ type, key, revision }) => {
-        const name = key.slice(folder.length);
-        if (type === 'delete' && !deletions.has(name)) deletions.set(name, revision);
-      },
-      error: (error: unknown) => {
-        this.#lostFeed = String(error);
-      },
+    this.#context.follow(`${folder}${this.#context.prefix}-`, ({ type, key, revision }) => {
+      const name = key.slice(folder.length);
+      if (type === 'delete' && !deletions.has(name)) deletions.set(name, revision);
     });
-    this.#feeds.add(feed);
   }
 
   /** Compares revisions, so it does not matter how soon the owner was deleted after its object. */
@@ -93,8 +75,7 @@ export class Owners implements Workload {
     const { name: about } = this.#context;
     // The feeds do not advance together, so later deletions are left out.
     const deleted = [...this.#deletedObjects];
-    const reached = await this.#context.read(() => this.#context.feedsCaughtUp());
-    const doubt = this.#lostFeed ?? (reached === null ? 'the store does not answer' : null);
+    const doubt = await this.#context.feedsDoubt();
     if (doubt !== null) return unknownFinding(about, keptClaim, doubt);
     const early = deleted.filter(
       ([name, revision]) => revision < (this.#deletedOwners.get(name.replace(/-late$/, '')) ?? Infinity),
@@ -104,19 +85,10 @@ export class Owners implements Workload {
   }
 
   /** Owners whose deletion failed still exist, and so do their objects. */
-  async #judgeDeletions(): Promise<Finding> {
-    const { cluster, prefix, name: about } = this.#context;
-    const selector = `stress=${prefix}`;
-    let isRead = true;
-    const fault = await this.#context.settle(async () => {
-      const owned = await this.#context.read(() => cluster.api.list('configmaps', { selector }));
-      const owners = await this.#context.read(() => cluster.api.list('secrets', { selector }));
-      isRead = owned !== null && owners !== null;
-      const present = new Set(owners?.value.map(({ metadata }) => metadata.uid));
-      const left = owned?.value.find(({ metadata }) => !present.has(metadata.ownerReferences?.[0]?.uid));
-      return left === undefined ? null : `${left.metadata.name} still exists, but its owner does not`;
-    });
-    if (!isRead) return unknownFinding(about, deletedClaim, 'the objects cannot be listed');
-    return findingOf(about, deletedClaim, fault === null ? [] : [fault]);
+  async #orphanFault(): Promise<string | null> {
+    const owned = await this.#context.listOwn('configmaps');
+    const present = new Set((await this.#context.listOwn('secrets')).map(({ metadata }) => metadata.uid));
+    const left = owned.find(({ metadata }) => !present.has(metadata.ownerReferences?.[0]?.uid));
+    return left === undefined ? null : `${left.metadata.name} still exists, but its owner does not`;
   }
 }

@@ -2,21 +2,17 @@
  * Creates pairs of pods for a node that has room for only one of them. When one is bound, the client tries to bind it
  * again, like a scheduler that does not know yet that another one has taken over.
  */
-import type { KubernetesObject, NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
+
+import type { NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
 import { milliValueOf, parseQuantity } from '../../../../src/kubernetes/api/quantity.ts';
+import type { Node } from '../../../../src/kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../../../src/kubernetes/kinds/pod/types.ts';
-import { boundOnce } from '../../../../src/tools/lab/invariants/built-in.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import { placedAtMost } from '../../../../src/tools/lab/stress/pod-checks.ts';
 import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
 import { buildRequest } from '../../../cluster/api/build-request.ts';
 import { attempt } from '../../attempt.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
-import { PodInvariants } from '../pod-invariants.ts';
-
-interface Node extends KubernetesObject {
-  readonly status?: { readonly allocatable?: { readonly cpu?: string } };
-}
+import { HistoryInvariants } from '../history-invariants.ts';
 
 /** The share of the processors of a node that a pod requests. */
 const share = 0.6;
@@ -25,15 +21,15 @@ const image = 'registry.k8s.io/pause:3.10';
 
 export class Placements implements Workload {
   readonly #context: WorkloadContext;
-  readonly #invariants: PodInvariants;
+  readonly #invariants: HistoryInvariants;
   #made = 0;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
-    this.#invariants = new PodInvariants(context, {
-      'no node gets more pods than it has room for': placedAtMost(1),
-      'no pod is bound twice': boundOnce(),
-    });
+    this.#invariants = new HistoryInvariants(context, [
+      'no node gets more pods than it has room for',
+      'no pod is bound twice',
+    ]);
   }
 
   async operate(client: number): Promise<OutcomeKind> {
@@ -81,7 +77,7 @@ export class Placements implements Workload {
 }
 
 function podOf(name: string, labels: Readonly<Record<string, string>>, { metadata, status }: Node): NewObject {
-  const processors = parseQuantity(status?.allocatable?.cpu ?? '');
+  const processors = parseQuantity(status?.allocatable?.['cpu'] ?? '');
   const requests = { cpu: `${Math.ceil((processors === undefined ? 0 : milliValueOf(processors)) * share)}m` };
   const spec = {
     nodeSelector: { 'kubernetes.io/hostname': metadata.name },

@@ -2,7 +2,6 @@
  * Creates pods, waits until they are Ready, and deletes them. A feed follows all changes of these pods. Every
  * acknowledged creation must be in the feed.
  */
-import type { Subscription } from 'rxjs';
 import { registryPrefix } from '../../../../src/control-plane/apiserver/objects/storage/storage-prefix.ts';
 import type { KubernetesObject, NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
@@ -16,24 +15,17 @@ const image = 'registry.k8s.io/pause:3.10';
 
 export class Pods implements Workload {
   readonly #context: WorkloadContext;
-  readonly #feed: Subscription;
   /** The names of created pods, as long as only one of feed and answer has reported them. */
   readonly #told = new Set<string>();
   readonly #acknowledged = new Map<string, number>();
-  #lostFeed: string | null = null;
   #made = 0;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
     const folder = `${registryPrefix}pods/default/`;
-    this.#feed = context.keys$(`${folder}${context.prefix}-`).subscribe({
-      next: ({ type, key, previous }) => {
-        const name = key.slice(folder.length);
-        if (type === 'put' && previous === null && !this.#acknowledged.delete(name)) this.#told.add(name);
-      },
-      error: (error: unknown) => {
-        this.#lostFeed = String(error);
-      },
+    context.follow(`${folder}${context.prefix}-`, ({ type, key, previous }) => {
+      const name = key.slice(folder.length);
+      if (type === 'put' && previous === null && !this.#acknowledged.delete(name)) this.#told.add(name);
     });
   }
 
@@ -51,10 +43,8 @@ export class Pods implements Workload {
 
   async judge(): Promise<readonly Finding[]> {
     const { name: about } = this.#context;
-    const reached = await this.#context.read(() => this.#context.feedsCaughtUp());
-    this.#feed.unsubscribe();
-    if (this.#lostFeed !== null) return [unknownFinding(about, claim, this.#lostFeed)];
-    if (reached === null) return [unknownFinding(about, claim, 'the store does not answer')];
+    const doubt = await this.#context.feedsDoubt();
+    if (doubt !== null) return [unknownFinding(about, claim, doubt)];
     const lost = [...this.#acknowledged].map(
       ([name, revision]) => `${name} was acknowledged at revision ${revision}, and never was`,
     );

@@ -4,7 +4,7 @@
  */
 import type { Revision } from '../../../../src/store/mvcc/key-value.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import { type Finding, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
+import { type Finding } from '../../../../src/tools/lab/stress/verdict.ts';
 import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import { storePath } from '../../../cluster/topology/names.ts';
 import { attempt } from '../../attempt.ts';
@@ -32,12 +32,11 @@ export class Replicas implements Workload {
   }
 
   async judge(): Promise<readonly Finding[]> {
-    const { cluster, name } = this.#context;
+    const { cluster } = this.#context;
     const read = await this.#context.read(() => cluster.store.revision());
     const doubt =
       read === null ? 'the store does not answer' : await this.#context.settle(() => this.#compare(read.value));
-    const finding = this.#invariant.finding();
-    return [doubt === null || finding.outcome === 'violated' ? finding : unknownFinding(name, finding.claim, doubt)];
+    return [this.#invariant.finding(doubt)];
   }
 
   /** Compares the replicas that answer. Resolves with the reason why one of them did not, or null. */

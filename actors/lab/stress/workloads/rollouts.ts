@@ -2,24 +2,13 @@
  * Updates Deployments: each client has its own Deployment, changes its image, and waits until all of its pods use the
  * new image. A feed follows all pods, because a pod too many is soon deleted again.
  */
-import type { KubernetesObject, NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
-import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import { activeAtMost } from '../../../../src/tools/lab/stress/pod-checks.ts';
-import { type Finding, findingOf, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
-import type { Workload, WorkloadContext } from '../context.ts';
-import { PodInvariants } from '../pod-invariants.ts';
 
-interface Deployment extends KubernetesObject {
-  readonly spec: {
-    readonly template: { readonly spec: { readonly containers: readonly { readonly image: string }[] } };
-  };
-  readonly status?: {
-    readonly observedGeneration?: number;
-    readonly replicas?: number;
-    readonly updatedReplicas?: number;
-    readonly availableReplicas?: number;
-  };
-}
+import type { NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
+import type { Deployment } from '../../../../src/kubernetes/kinds/deployment/strategy.ts';
+import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
+import { type Finding } from '../../../../src/tools/lab/stress/verdict.ts';
+import type { Workload, WorkloadContext } from '../context.ts';
+import { HistoryInvariants } from '../history-invariants.ts';
 
 const replicas = 3;
 const rolledOutWithinMs = 60_000;
@@ -29,15 +18,13 @@ export class Rollouts implements Workload {
   readonly #context: WorkloadContext;
   /** The possible final images of each client: the last acknowledged one, and later ones with unclear outcome. */
   readonly #images: string[][];
-  readonly #invariants: PodInvariants;
+  readonly #invariants: HistoryInvariants;
   #made = 0;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
     this.#images = Array.from({ length: context.clients }, () => ['web:0']);
-    this.#invariants = new PodInvariants(context, {
-      'no ReplicaSet has more pods than replicas': activeAtMost(replicas),
-    });
+    this.#invariants = new HistoryInvariants(context, ['no ReplicaSet has more pods than replicas']);
   }
 
   async begin(): Promise<void> {
@@ -65,24 +52,17 @@ export class Rollouts implements Workload {
   }
 
   async judge(): Promise<readonly Finding[]> {
-    return [await this.#judgeImages(), ...(await this.#invariants.findings())];
-  }
-
-  async #judgeImages(): Promise<Finding> {
-    const { cluster, name: about } = this.#context;
-    const wrong: string[] = [];
-    for (const [client, images] of this.#images.entries()) {
-      const name = this.#name(client);
-      let isRead = true;
-      const fault = await this.#context.settle(async () => {
-        const found = await this.#context.read(() => cluster.api.get<Deployment>(`deployment/${name}`));
-        isRead = found !== null;
-        return found === null ? null : faultOf(found.value, images);
-      });
-      if (!isRead) return unknownFinding(about, claim, `${name} cannot be read`);
-      if (fault !== null) wrong.push(`${name}: ${fault}`);
-    }
-    return findingOf(about, claim, wrong);
+    const rolledOut = await this.#context.eventually(claim, async () => {
+      for (const [client, images] of this.#images.entries()) {
+        const fault = faultOf(
+          await this.#context.cluster.api.get<Deployment>(`deployment/${this.#name(client)}`),
+          images,
+        );
+        if (fault !== null) return `${this.#name(client)}: ${fault}`;
+      }
+      return null;
+    });
+    return [rolledOut, ...(await this.#invariants.findings())];
   }
 
   async clear(): Promise<void> {
@@ -97,7 +77,7 @@ export class Rollouts implements Workload {
 
 /** Returns the reason why a Deployment does not run one of the images, or null. */
 function faultOf({ metadata, spec, status = {} }: Deployment, images: readonly string[]): string | null {
-  const image = spec.template.spec.containers[0]?.image ?? '';
+  const image = spec.template.spec?.containers[0]?.image ?? '';
   if (!images.includes(image)) return `it has the image ${image}, not ${images.join(' or ')}`;
   if ((status.observedGeneration ?? 0) < (metadata.generation ?? 0))
     return 'its controller has not seen the last change';

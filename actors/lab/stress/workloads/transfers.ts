@@ -7,7 +7,7 @@ import { prefixRange, singleKey } from '../../../../src/store/mvcc/key-range.ts'
 import type { KeyValue } from '../../../../src/store/mvcc/key-value.ts';
 import { type Compare, putOperation, type Transaction } from '../../../../src/store/mvcc/transaction.ts';
 import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import { type Finding, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
+import { type Finding } from '../../../../src/tools/lab/stress/verdict.ts';
 import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import { textOf } from '../../../cluster/api/store-client.ts';
 import type { Workload, WorkloadContext } from '../context.ts';
@@ -46,9 +46,7 @@ export class Transfers implements Workload {
 
   async judge(): Promise<readonly Finding[]> {
     const found = await this.#context.read(() => this.#readAll());
-    const finding = this.#invariant.finding();
-    if (found !== null || finding.outcome === 'violated') return [finding];
-    return [unknownFinding(this.#context.name, this.#invariant.text, 'the store does not answer')];
+    return [this.#invariant.finding(found === null ? 'the store does not answer' : null)];
   }
 
   async clear(): Promise<void> {

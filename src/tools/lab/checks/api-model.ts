@@ -163,13 +163,18 @@ export class ApiModel {
     return `answers a ${verb} as if ${key} were gone, although it has been there since revision ${oldest}`;
   }
 
-  /** Custom resources get defaults when they are read, and other versions are converted. They only keep their uid. */
+  /**
+   * Custom resources get defaults when they are read, and other versions are converted. So is the metadata of a
+   * DaemonSet, as in Kubernetes. They only keep their uid.
+   */
   #contentFault(request: ResourceRequest, shown: KubeObject, keyValue: KeyValue): string | null {
     if (this.#compared.has(shown) || keyValue.modRevision <= this.#log.base) return null;
     this.#compared.add(shown);
     const stored = this.#objects.of(keyValue);
     const { group, version, output } = request;
-    const isAsStored = stored.apiVersion === (group === '' ? version : `${group}/${version}`);
+    const isAsStored =
+      stored.apiVersion === (group === '' ? version : `${group}/${version}`) &&
+      !(output === 'metadata' && stored.kind === 'DaemonSet');
     const content = (object: KubeObject): unknown => {
       if (!isAsStored || this.#builtIn.resource(request) === undefined) return uidOf(object);
       const metadata = { ...object.metadata, ...withoutVersion };

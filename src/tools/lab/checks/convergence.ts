@@ -1,5 +1,7 @@
 /** Finds what a cluster still has to do, and tells what lasts from what passes. */
+
 import { controllerOf, generationOf, type KubeObject, objectKey, uidOf } from '../../../kubernetes/api/object-meta.ts';
+import { autoscalerRule } from './autoscaler-rule.ts';
 import type { ClusterState, Rule } from './cluster-state.ts';
 import { deletionRules, followerRules } from './object-rules.ts';
 import { podRules } from './pod-rules.ts';
@@ -24,7 +26,7 @@ export interface Debt {
 
 const rules: readonly (readonly [Debt['claim'], readonly Rule[]])[] = [
   ['pods', podRules],
-  ['workloads', [...workloadRules, ...followerRules]],
+  ['workloads', [...workloadRules, ...followerRules, autoscalerRule]],
   ['deletions', deletionRules],
 ];
 

@@ -1,20 +1,30 @@
 /** The changes of the objects in a namespace and of those without one, in the order of the store. */
 
 import type { KubeObject } from '../../../kubernetes/api/object-meta.ts';
+import { controllerOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { memberOf } from '../../../runtime/actor/address.ts';
 import type { FaultReport } from '../faults/report.ts';
 
 export interface Entry {
-  readonly revision: number;
   readonly atMs: number;
   readonly resource: string;
   /** Null for a deletion. */
   readonly object: KubeObject | null;
   readonly previous: KubeObject | null;
+  /** Has the present state of the other objects. */
+  readonly history: History;
 }
 
+/** Some changes are wrong only on a node that the faults have spared. That is known when the run has ended. */
+export type Violation =
+  | string
+  | { readonly text: string; readonly node: string; readonly ifNodeIs: 'untouched' | 'unbroken' };
+
+/** Takes each change, and remembers what it needs. */
+export type HistoryCheck = (entry: Entry) => Violation | null;
+
 const followed =
-  /^\/registry\/(?:[\w.]+\/)?(pods|replicasets|deployments|jobs|poddisruptionbudgets|nodes|persistentvolumes|volumeattachments)\/(?:(.+)\/)?[^/]+$/;
+  /^\/registry\/(?:[\w.]+\/)?(pods|replicasets|deployments|statefulsets|jobs|poddisruptionbudgets|nodes|persistentvolumes|volumeattachments)\/(?:(.+)\/)?([^/]+)$/;
 /** These faults leave a node that has none of its own a way to report, or stop the controllers that would miss it. */
 const harmless: ReadonlySet<string> = new Set([
   'kill',
@@ -28,25 +38,51 @@ const harmless: ReadonlySet<string> = new Set([
 ]);
 
 export class History {
-  readonly entries: Entry[] = [];
-  readonly #namespace: string;
+  readonly #scope: string;
   readonly #objects = new Map<string, KubeObject>();
 
-  constructor(namespace: string) {
-    this.#namespace = namespace;
+  /** `scope` is a namespace with a slash, and may go on with the beginning of the names. */
+  constructor(scope: string) {
+    this.#scope = scope;
   }
 
-  add({ key, value, revision }: { key: string; value: string | null; revision: number }, atMs: number): void {
-    const [, resource, namespace = this.#namespace] = followed.exec(key) ?? [];
-    if (resource === undefined || namespace !== this.#namespace) return;
-    const object = value === null ? null : (JSON.parse(value) as KubeObject);
-    this.entries.push({ revision, atMs, resource, object, previous: this.#objects.get(key) ?? null });
-    if (object === null) this.#objects.delete(key);
-    else this.#objects.set(key, object);
+  /** Returns null for a change of another object. */
+  add({ key, value }: { readonly key: string; readonly value: string | null }, atMs: number): Entry | null {
+    const [, resource, namespace, name] = followed.exec(key) ?? [];
+    if (resource === undefined || (namespace && !`${namespace}/${name}`.startsWith(this.#scope))) return null;
+    const id = `${resource} ${name}`;
+    const [object, previous] = [
+      value === null ? null : (JSON.parse(value) as KubeObject),
+      this.#objects.get(id) ?? null,
+    ];
+    if (object === null) this.#objects.delete(id);
+    else this.#objects.set(id, object);
+    return { atMs, resource, object, previous, history: this };
   }
 
-  of(resource: string): readonly Entry[] {
-    return this.entries.filter((entry) => entry.resource === resource);
+  get<T extends KubeObject>(resource: string, name: string): T | undefined {
+    return this.#objects.get(`${resource} ${name}`) as T | undefined;
+  }
+
+  /** Returns the controller of an object, if it still exists and is of this resource. */
+  ownerOf<T extends KubeObject>(object: KubeObject, resource: string): T | undefined {
+    const { name = '', uid } = controllerOf(object) ?? {};
+    const owner = this.get<T>(resource, name);
+    return owner?.metadata.uid === uid ? owner : undefined;
+  }
+}
+
+/** Counts pods by groups. */
+export class PodCensus {
+  readonly #groups = new Map<string, Set<string>>();
+
+  /** Returns the size of the group if the pod has just joined it, or else 0. */
+  take(group: string, pod: KubeObject, counts: boolean): number {
+    const pods = this.#groups.get(group) ?? new Set<string>();
+    if (counts && pods.has(uidOf(pod))) return 0;
+    if (counts) this.#groups.set(group, pods.add(uidOf(pod)));
+    else if (pods.delete(uidOf(pod)) && pods.size === 0) this.#groups.delete(group);
+    return counts ? pods.size : 0;
   }
 }
 

@@ -31,6 +31,7 @@ export const podRules: readonly Rule[] = [
   { kind: 'Node', component: 'node-controller', check: nodeConditionFault },
   { kind: 'Pod', component: 'scheduler', check: bindingFault },
   { kind: 'Pod', component: 'kubelet', check: kubeletFault },
+  { kind: 'Pod', component: 'kubelet', check: resizeFault },
   { kind: 'Pod', component: 'node-controller', check: evictionFault },
 ];
 
@@ -131,6 +132,19 @@ function kubeletFault(pod: Pod, state: ClusterState): string | null {
   return isRunning && !(isReady(pod) && status.phase === 'Running') ? 'runs, but is not Ready' : null;
 }
 
+/** A running container has the CPU that it asks for, unless its pod says that the node has no room. */
+function resizeFault(pod: Pod, state: ClusterState): string | null {
+  const { spec, status = {} } = pod;
+  const has = (type: string): boolean => findCondition(status.conditions, type) !== undefined;
+  const isDue = state.facts.hasSimulatedContainers && state.healthOf(spec.nodeName) === 'live' && isActive(pod);
+  if (!isDue || !isReady(pod) || has('PodResizePending')) return null;
+  const cpuOf = ({ resources }: Pick<Container, 'resources'>) => nanoAmountsOf(resources?.requests).get('cpu');
+  const odd = spec.containers.find((container) =>
+    status.containerStatuses?.some((told) => told.name === container.name && cpuOf(told) !== cpuOf(container)),
+  );
+  return odd === undefined && !has('PodResizeInProgress') ? null : 'is not resized';
+}
+
 /** Whether the token of the pod can be mounted, and its node has an address for it. */
 function isProvidedFor(pod: Pod, state: ClusterState): boolean {
   const { serviceAccountName, nodeName = '' } = pod.spec;
@@ -144,7 +158,8 @@ function startsAtOnce(pod: Pod): boolean {
   const { spec } = pod;
   const isShort = ([name, value]: readonly [string, string]): boolean =>
     !name.startsWith('threemaster.dev/') ||
-    (/\/(\w+-latency-ms|ready-delay-ms|run-ms|exit-code)$/.test(name) && Number(value) <= shortSeconds * 1_000);
+    (/\/(\w+-latency-ms|ready-delay-ms|run-ms|exit-code|cpu-millis)$/.test(name) &&
+      Number(value) <= shortSeconds * 1_000);
   const isPlain = ({ command, args, env, envFrom, readinessProbe, ...rest }: Container): boolean => {
     const { tcpSocket, periodSeconds, initialDelaySeconds, successThreshold } = readinessProbe ?? {};
     const isQuick =

@@ -10,7 +10,7 @@ import type { Deployment } from '../../../kubernetes/kinds/deployment/strategy.t
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ReplicaSet } from '../../../kubernetes/kinds/replicaset/strategy.ts';
 import { isActive } from './cluster-state.ts';
-import type { History } from './history.ts';
+import { type HistoryCheck, PodCensus } from './history.ts';
 
 const desiredReplicas = 'deployment.kubernetes.io/desired-replicas';
 
@@ -53,19 +53,15 @@ interface Rollout {
 }
 
 /** Returns what a controller did beyond maxSurge and maxUnavailable. */
-export function checkRollouts(history: History): readonly string[] {
+export function checkRollouts(): HistoryCheck {
   const rollouts = new Map<string, Rollout>();
-  const violations: string[] = [];
-  for (const { object, previous, atMs, resource, revision } of history.entries) {
+  return ({ object, previous, atMs, resource }) => {
     if (resource === 'deployments' && object !== null) noteDeployment(rollouts, object as Deployment, atMs);
-    if (resource !== 'replicasets') continue;
     const set = (object ?? previous) as ReplicaSet;
-    const rollout = rollouts.get(controllerOf(set)?.uid ?? '');
-    if (rollout === undefined) continue;
-    const wrong = noteReplicaSet(rollout, set, object === null, atMs);
-    if (wrong !== null) violations.push(`${nameOf(set)} at ${revision}: ${wrong}`);
-  }
-  return violations;
+    const rollout = resource === 'replicasets' ? rollouts.get(controllerOf(set)?.uid ?? '') : undefined;
+    const wrong = rollout === undefined ? null : noteReplicaSet(rollout, set, object === null, atMs);
+    return wrong === null ? null : `${nameOf(set)} ${wrong}`;
+  };
 }
 
 function noteDeployment(rollouts: Map<string, Rollout>, deployment: Deployment, atMs: number): void {
@@ -131,19 +127,19 @@ function availableOf({ sizes, available }: Rollout, atMs: number, belief: (typeo
 }
 
 /** A controller sees its own creations late, but makes no more pods than were wanted of late. */
-export function checkReplicaSets(history: History): readonly string[] {
-  const sets = new Map<string, { readonly wanted: Recent; readonly pods: Set<string> }>();
-  return history.entries.flatMap(({ object, previous, revision, atMs, resource }) => {
+export function checkReplicaSets(): HistoryCheck {
+  const wanted = new Map<string, Recent>();
+  const census = new PodCensus();
+  return ({ object, previous, atMs, resource }) => {
     if (resource === 'replicasets' && object !== null) {
-      const set = sets.get(uidOf(object)) ?? { wanted: new Recent(), pods: new Set() };
-      set.wanted.add(atMs, (object as ReplicaSet).spec.replicas ?? 1);
-      sets.set(uidOf(object), set);
+      const sizes = wanted.get(uidOf(object)) ?? new Recent();
+      sizes.add(atMs, (object as ReplicaSet).spec.replicas ?? 1);
+      wanted.set(uidOf(object), sizes);
     }
+    if (resource !== 'pods') return null;
     const pod = (object ?? previous) as Pod;
-    const set = resource === 'pods' ? sets.get(controllerOf(pod)?.uid ?? '') : undefined;
-    if (object === null || !isActive(pod)) set?.pods.delete(uidOf(pod));
-    if (set === undefined || object === null || !isActive(pod) || set.pods.has(uidOf(pod))) return [];
-    const [count, limit] = [set.pods.add(uidOf(pod)).size, set.wanted.max(atMs)];
-    return count > limit ? [`${nameOf(pod)} at ${revision} is pod ${count} of ${limit} wanted`] : [];
-  });
+    const { uid = '', name } = controllerOf(pod) ?? {};
+    const [count, limit] = [census.take(uid, pod, object !== null && isActive(pod)), wanted.get(uid)?.max(atMs)];
+    return limit !== undefined && count > limit ? `${name} got ${count} pods instead of ${limit}` : null;
+  };
 }

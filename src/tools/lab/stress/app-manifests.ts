@@ -8,7 +8,10 @@ export type AppKind = (typeof appKinds)[number];
 /** The label of the pods that any node can run. They must be ready in the end. */
 export const modestLabel = 'modest';
 
-export interface AppSurroundings {
+/** Requests that hardly take room, so that a resize cannot come between a scheduler and its binding. */
+export const smallCpus: readonly string[] = ['10m', '20m', '30m'];
+
+export interface AppContext {
   /** The label that some nodes have at times, and the name of a PriorityClass. */
   readonly prefix: string;
   readonly nodeCpuMillis: number;
@@ -25,8 +28,8 @@ const diskSpec = {
   resources: { requests: { storage: '1Gi' } },
 };
 
-/** Returns the workload, and the Service and the disruption budget of its pods. */
-export function drawApp(kind: AppKind, name: string, around: AppSurroundings, random: Random): readonly NewObject[] {
+/** Returns the workload, and the Service and the disruption budget of its pods. Some have an autoscaler. */
+export function drawApp(kind: AppKind, name: string, around: AppContext, random: Random): readonly NewObject[] {
   const selector = { matchLabels: { app: name } };
   const object = (apiVersion: string, its: string, spec: object): NewObject => ({
     apiVersion,
@@ -37,11 +40,13 @@ export function drawApp(kind: AppKind, name: string, around: AppSurroundings, ra
   if (kind === 'Job') return [object('batch/v1', kind, drawJob(name, random))];
   const demands = random.chance(0.4) && kind !== 'StatefulSet' ? drawDemands(name, around, random) : null;
   const delays = ['start-latency-ms', 'ready-delay-ms', 'stop-latency-ms'];
-  const annotations = Object.fromEntries(
-    delays.map((each) => [`threemaster.dev/${each}`, `${random.integer(0, 200)}`]),
-  );
+  const annotations = {
+    'threemaster.dev/cpu-millis': random.pick(['2', '80']),
+    ...Object.fromEntries(delays.map((each) => [`threemaster.dev/${each}`, `${random.integer(0, 200)}`])),
+  };
   const { container, pod } = demands ?? drawFeature(name, random);
-  const containers = [{ name: 'main', image: 'web:0', ...container }];
+  const size = random.pick([{}, { resources: { requests: { cpu: smallCpus[1] } } }]);
+  const containers = [{ name: 'main', image: 'web:0', ...size, ...container }];
   const template = {
     metadata: { labels: { app: name, ...(demands === null ? { [modestLabel]: '' } : {}) }, annotations },
     spec: { terminationGracePeriodSeconds: 1, containers, ...pod },
@@ -61,10 +66,18 @@ export function drawApp(kind: AppKind, name: string, around: AppSurroundings, ra
     // More than one, because the pod of a dead node is unavailable for ever.
     DaemonSet: { updateStrategy: { rollingUpdate: { maxUnavailable: 2 } } },
   }[kind];
+  const autoscaler = {
+    scaleTargetRef: { apiVersion: 'apps/v1', kind, name },
+    minReplicas: random.integer(1, 2),
+    maxReplicas: random.integer(2, 4),
+    behavior: { scaleDown: { stabilizationWindowSeconds: 1 } },
+  };
+  const isScaled = kind !== 'DaemonSet' && 'resources' in size && random.chance(0.5);
   return [
     object('apps/v1', kind, { selector, template, minReadySeconds: random.pick([0, 0, 0, 1]), ...own }),
     object('v1', 'Service', { selector: selector.matchLabels, ports: [{ port: 80 }] }),
     ...(kind === 'DaemonSet' ? [] : [object('policy/v1', 'PodDisruptionBudget', { maxUnavailable: 1, selector })]),
+    ...(isScaled ? [object('autoscaling/v2', 'HorizontalPodAutoscaler', autoscaler)] : []),
   ];
 }
 
@@ -107,7 +120,7 @@ function drawFeature(name: string, random: Random): PodParts {
 }
 
 /** Such pods have to wait until others have left, or until a node gets a label. */
-function drawDemands(name: string, { prefix, nodeCpuMillis }: AppSurroundings, random: Random): PodParts {
+function drawDemands(name: string, { prefix, nodeCpuMillis }: AppContext, random: Random): PodParts {
   const container = { resources: { requests: { cpu: `${Math.floor(nodeCpuMillis * random.pick([0.4, 0.6]))}m` } } };
   const term = { labelSelector: { matchLabels: { app: name } }, topologyKey: 'kubernetes.io/hostname' };
   return random.pick([

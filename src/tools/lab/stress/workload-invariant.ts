@@ -1,6 +1,7 @@
 /** A claim whose violations are noticed while the clients work, each with its time. */
+
 import { namesInText } from './names.ts';
-import { type Finding, findingOf, type Sight } from './verdict.ts';
+import { type Finding, findingOf, type Sight, unknownFinding } from './verdict.ts';
 
 export interface InvariantSources {
   /** The name of the workload. */
@@ -31,7 +32,9 @@ export class WorkloadInvariant {
     this.#sources.onViolation(this.finding());
   }
 
-  finding(): Finding {
+  /** With a doubt, a claim that was not violated is undecided. */
+  finding(doubt: string | null = null): Finding {
+    if (doubt !== null && this.#details.length === 0) return unknownFinding(this.#sources.about, this.text, doubt);
     const finding = findingOf(this.#sources.about, this.text, [...this.#details]);
     return this.#seen.length === 0 ? finding : { ...finding, seen: [...this.#seen] };
   }
