@@ -19,10 +19,10 @@ import type { Trial } from '../../src/tools/lab/engine/trial.ts';
 import { violationsOf } from '../../src/tools/lab/engine/violation.ts';
 import type { ProgramReport } from '../../src/tools/lab/programs/program-report.ts';
 import { type CrashModuleOptions, type CrashOptions, completeOptions, givenCrashOptions } from './crashes/options.ts';
+import { explore } from './engine/explore.ts';
 import { checkSavable, testOf, writeFailure } from './engine/failure-file.ts';
 import type { TrialResult } from './engine/run-trial.ts';
 import { runTrial } from './engine/run-trial.ts';
-import { runEach } from './engine/search.ts';
 import { exploreProgram } from './explore-program.ts';
 import { checkArguments } from './lab-calls.ts';
 import type { ProgramCrashOptions, ProgramModuleOptions } from './programs/options.ts';
@@ -55,7 +55,7 @@ async function exploreController(given: CrashOptions | CrashModuleOptions): Prom
   const options = await completeOptions(given);
   const seed = options.cluster?.simulated?.seed ?? 1;
   const warnings = new Set<string>();
-  const explored = await explore(options, seed, (warning) => warnings.add(`warning: ${warning}`));
+  const explored = await exploreWith(options, seed, (warning) => warnings.add(`warning: ${warning}`));
   const report = { ...explored, text: [explored.text, ...warnings].join('\n') };
   const [shortest] = report.failures;
   if (failureFile === undefined || shortest === undefined || !('module' in given)) return report;
@@ -67,7 +67,7 @@ async function exploreController(given: CrashOptions | CrashModuleOptions): Prom
   return { ...report, text: `${report.text}\n${replayAdvice(writeFailure(failureFile, { trial, trace, violation }))}` };
 }
 
-async function explore(options: CrashOptions, seed: number, warn: (text: string) => void): Promise<CrashReport> {
+async function exploreWith(options: CrashOptions, seed: number, warn: (text: string) => void): Promise<CrashReport> {
   const { faultsPerRun = 1, pairsMax = pairsMaxUsual, only, onProgress } = options;
   // The options of the module are among them already.
   const own = Object.fromEntries(Object.entries(options).filter(([name]) => name !== 'module'));
@@ -79,21 +79,25 @@ async function explore(options: CrashOptions, seed: number, warn: (text: string)
     // A flood of messages ends a run before the controller is judged.
     return controller ?? { run, requests: { requests: [], watches: [] } };
   };
-  const runAll = (schedules: readonly (readonly CrashPoint[])[]): Promise<readonly ControllerResult[]> =>
-    runEach([...schedules.entries()], ([done, points]) => {
-      onProgress?.({ done, points: schedules.length });
-      return runOne(points);
-    });
   if (only !== undefined) return crashReport([(await runOne(parseSchedule(only))).run], seed);
   const plain = await runOne([]);
-  // A scenario that fails without faults says nothing about crashes.
-  const singles = await runAll(plain.run.wrong === null ? crashPoints(plain.requests).map((point) => [point]) : []);
-  const runs = [plain, ...singles].map(({ run }) => run);
-  // The shortest failing schedule is found. Longer ones would fail for the same reason.
-  if (faultsPerRun === 1 || runs.some(({ wrong }) => wrong !== null)) return crashReport(runs, seed);
-  const pairs = singles.flatMap(({ run: { point, isHit }, requests }) =>
-    point === null || !isHit ? [] : pointsAfter([point], plain.requests, requests).map((second) => [point, second]),
+  const pairs = (singles: readonly ControllerResult[]): readonly (readonly CrashPoint[])[] =>
+    singles.flatMap(({ run: { points, isHit }, requests }) =>
+      isHit ? pointsAfter(points, plain.requests, requests).map((second) => [...points, second]) : [],
+    );
+  const { results, omitted } = await explore({
+    run: runOne,
+    hasFailed: ({ run }) => run.wrong !== null,
+    // A scenario that fails without faults says nothing about crashes.
+    singles: plain.run.wrong === null ? crashPoints(plain.requests).map((point) => [point]) : [],
+    pairs: faultsPerRun === 2 ? pairs : null,
+    choose: (all, done) =>
+      done === 0 || all.length <= pairsMax ? all : new Random(seed, 'pairs').shuffle(all).slice(0, pairsMax),
+    onProgress,
+  });
+  return crashReport(
+    [plain, ...results].map(({ run }) => run),
+    seed,
+    omitted,
   );
-  const chosen = pairs.length <= pairsMax ? pairs : new Random(seed, 'pairs').shuffle(pairs).slice(0, pairsMax);
-  return crashReport([...runs, ...(await runAll(chosen)).map(({ run }) => run)], seed, pairs.length - chosen.length);
 }

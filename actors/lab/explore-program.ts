@@ -13,9 +13,10 @@ import { type ProgramReport, type ProgramResult, programReport } from '../../src
 import { manifestText } from '../cluster/options/manifest.ts';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
 import { system } from '../system/system.ts';
+import { explore } from './engine/explore.ts';
 import { checkSavable, testOf, writeFailure } from './engine/failure-file.ts';
 import { runTrial } from './engine/run-trial.ts';
-import { runEach, search } from './engine/search.ts';
+import { search } from './engine/search.ts';
 import { checkArguments } from './lab-calls.ts';
 import type { ProgramCrashOptions, ProgramModuleOptions } from './programs/options.ts';
 import { programOptions } from './programs/options.ts';
@@ -41,7 +42,7 @@ export async function exploreProgram(
   const { failureFile } = options;
   if (failureFile !== undefined) checkSavable(failureFile, given);
   const test = failureFile === undefined ? null : await savedTest(given);
-  const { baseline, results, omitted } = await explore(options, false);
+  const { baseline, results, omitted } = await exploreWith(options, false);
   const report = programReport(baseline, results, omitted, advice);
   const [first] = report.failures;
   if (failureFile === undefined || test === null || first === undefined) return report;
@@ -55,7 +56,7 @@ export async function exploreProgram(
 export async function replayProgram(failure: Failure, again: string, signal: AbortSignal): Promise<ProgramReport> {
   const { module } = failure;
   const given = { ...failure.options, ...(module && { module }), only: requestFaults(failure).join(', then '), signal };
-  const { baseline, results, omitted } = await explore(await completeOptions(given as unknown as Given), true);
+  const { baseline, results, omitted } = await exploreWith(await completeOptions(given as unknown as Given), true);
   const report = programReport(baseline, results, omitted, () => again);
   const counts = results.map(({ failed, runs }) => `It failed again in ${failed} of ${runs} runs.`);
   return { ...report, text: [report.text, ...counts].join('\n') };
@@ -76,7 +77,7 @@ async function savedTest({ signal: _signal, ...given }: Given): Promise<Pick<Tri
   return testOf({ ...given, scenario: await texts(given.scenario), prepare: await texts(given.prepare) } as object);
 }
 
-async function explore(
+async function exploreWith(
   options: ProgramCrashOptions,
   isReplay: boolean,
 ): Promise<{ baseline: ProgramResult; results: readonly ProgramResult[]; omitted: number }> {
@@ -89,32 +90,28 @@ async function explore(
   const impossible = chosen?.find((fault) => obstacle(fault) !== null);
   if (impossible !== undefined) throw new ClusterOptionsError(`'${faultText(impossible)}' ${obstacle(impossible)}`);
   const { baseline, setup } = await learn(first, options.check !== undefined);
-  const results: ProgramResult[] = [];
-  let planned = 0;
-  const testAll = async (all: readonly Faults[]): Promise<void> => {
-    const possible = all.filter((faults) => faults.every((fault) => obstacle(fault) === null));
-    const within = possible.slice(0, Math.max(0, runsMax - results.length));
-    const test = ([done, faults]: readonly [number, Faults]): Promise<ProgramResult | null> => {
-      onProgress?.({ done, points: within.length });
-      return runRepeatedly(setup, faults, isReplay);
-    };
-    const minutes = chosen === null ? (endMs - performance.now()) / 60_000 : undefined;
-    // A failure that was being repeated at the signal is still reported.
-    const ended = await runEach([...within.entries()], test, { minutes, isOver: () => signal?.aborted === true });
-    results.push(...ended.filter((result) => result !== null));
-    planned += possible.length;
-  };
   const { record } = baseline;
-  // Without a check, the objects are all that can go wrong.
-  if (record.writes.length > 0 || options.check !== undefined)
-    await testAll(chosen === null ? chooseFaults(record).map((fault) => [fault]) : [chosen]);
-  if (faultsPerRun === 2 && chosen === null && results.length > 0 && results.every(({ failed }) => failed === 0)) {
+  const possible = (all: readonly Faults[]): readonly Faults[] =>
+    all.filter((faults) => faults.every((fault) => obstacle(fault) === null));
+  const pairs = (results: readonly ProgramResult[]): readonly Faults[] => {
     const singles = results.flatMap((result) =>
       result.isTriggered ? parseFaults(result.faults).map((fault) => ({ fault, record: result.record })) : [],
     );
-    await testAll([...chooseStaleServers(record).map((fault) => [fault]), ...choosePairs(singles)]);
-  }
-  return { baseline, results, omitted: planned - results.length };
+    return possible([...chooseStaleServers(record).map((fault) => [fault]), ...choosePairs(singles)]);
+  };
+  // Without a check, the objects are all that can go wrong.
+  const isTestable = record.writes.length > 0 || options.check !== undefined;
+  const explored = await explore({
+    run: (faults: Faults) => runRepeatedly(setup, faults, isReplay),
+    hasFailed: ({ failed }) => failed > 0,
+    singles: isTestable ? possible(chosen === null ? chooseFaults(record).map((fault) => [fault]) : [chosen]) : [],
+    pairs: faultsPerRun === 2 && chosen === null ? pairs : null,
+    choose: (all, done) => all.slice(0, Math.max(0, runsMax - done)),
+    // A failure that was being repeated at the signal is still reported.
+    isOver: () => signal?.aborted === true || (chosen === null && performance.now() >= endMs),
+    onProgress,
+  });
+  return { baseline, ...explored };
 }
 
 /** Returns the setup of the first run, which gives each step all the time that the program may take. */

@@ -263,7 +263,8 @@ export class StressRun {
     return interval(progressMs, schedulerOf(this.#cluster)).subscribe(() => {
       const workloads = stations.map((station) => figuresOf(station, station.context.meter.takeRecent(progressMs)));
       if (this.#isOutageForced()) for (const { context } of stations) context.gap?.excuse(progressMs);
-      void this.#slowMasters.look().catch(() => {});
+      // A search only asks whether a run fails.
+      if (!this.#conduct.endsEarly) void this.#slowMasters.look().catch(() => {});
       onProgress?.({ seconds: (this.#cluster.nowMs() - startMs) / 1_000, workloads });
     });
   }

@@ -5,6 +5,7 @@
 
 import { fnv1a } from '../../../base/hash.ts';
 import { Random } from '../../../base/random.ts';
+import { memberOf } from '../../../runtime/actor/address.ts';
 import type { InputBody } from '../../../runtime/actor/input.ts';
 import { bodyTypeOf, operation } from '../../../runtime/host/envelope.ts';
 import type { Disturbance } from '../../../runtime/host/faults.ts';
@@ -38,6 +39,17 @@ export interface InjectionPoint {
   readonly members: readonly string[];
 }
 
+/** What is known of an actor. Its path is taken apart only once, because it is in thousands of messages. */
+interface Actor {
+  readonly member: string;
+  readonly canHaveFaults: boolean;
+  /** Its role, such as `store` for `master-0/store`, and the hash of the role. */
+  readonly part: string;
+  readonly hash: number;
+  /** The hash of the kind of its last input. */
+  input: number;
+}
+
 /** The number of injection points that are kept for each kind of message. */
 const keptMax = 4;
 /** After this time, an election does not count as recent any more. */
@@ -50,8 +62,7 @@ export class CoverageRecorder extends Recorder {
   readonly #faults = new Set<string>();
   readonly #clients = new Set<string>();
   readonly #injectionPoints = new Map<string, { seen: number; readonly kept: InjectionPoint[] }>();
-  /** The kind of the last input of each actor. */
-  readonly #inputs = new Map<string, string>();
+  readonly #actors = new Map<string, Actor>();
   #term = 0;
   #electedMs = 0;
   /** The number of members that are killed or paused. */
@@ -94,16 +105,27 @@ export class CoverageRecorder extends Recorder {
     }
     this.#noteRare(rareMessage(envelope, raft));
     const isRecent = atMs - this.#electedMs < recentMs;
-    const state = `${Math.min(this.#down, 2)} ${isRecent ? 'new leader' : ''}`;
-    this.#points.add(fnv1a(`${partOf(from)} ${partOf(to)} ${kind} ${this.#inputs.get(from)} ${state}`));
-    if (this.isOpen) this.#noteInjectionPoint(message, `${partOf(from)} ${kind} ${isRecent}`);
+    const [sender, receiver] = [this.#actorAt(from), this.#actorAt(to)];
+    const state = 2 * Math.min(this.#down, 2) + Number(isRecent);
+    this.#points.add(mix(mix(mix(mix(fnv1a(kind), sender.hash), receiver.hash), sender.input), state));
+    if (this.isOpen) this.#noteInjectionPoint(message, sender, receiver, `${sender.part} ${kind} ${isRecent}`);
     return super.sends(message, planned);
   }
 
   override handles(path: string, input: InputBody): void {
     const body = 'body' in input ? (input.body as { readonly type?: string } | null) : null;
-    this.#inputs.set(path, `${input.type} ${body?.type ?? ''}`);
+    this.#actorAt(path).input = mix(fnv1a(input.type), fnv1a(String(body?.type)));
     this.#noteRare(rareInput(input));
+  }
+
+  #actorAt(path: string): Actor {
+    const known = this.#actors.get(path);
+    if (known !== undefined) return known;
+    const member = memberOf(path);
+    const part = path.slice(member.length + 1);
+    const actor = { member, canHaveFaults: /^(master|node)-/.test(member), part, hash: fnv1a(part), input: 0 };
+    this.#actors.set(path, actor);
+    return actor;
   }
 
   #noteRare(rare: RareSituation | null): void {
@@ -111,18 +133,18 @@ export class CoverageRecorder extends Recorder {
   }
 
   /** Keeps some messages of each kind, all with the same probability. */
-  #noteInjectionPoint(message: SentMessage, kindOfMessage: string): void {
-    const { number, from, to } = message;
+  #noteInjectionPoint(message: SentMessage, sender: Actor, receiver: Actor, kindOfMessage: string): void {
     const client = this.clientOf(message);
     if (client !== undefined) this.#clients.add(client);
-    const members = [client ?? memberOf(from), memberOf(to)].filter((member) => /^(master|node|client)-/.test(member));
-    if (members.length === 0) return;
+    else if (!sender.canHaveFaults && !receiver.canHaveFaults) return;
     const kind = client === undefined ? kindOfMessage : `${kindOfMessage} ${kindOfRequest(message)}`;
     const points = this.#injectionPoints.get(kind) ?? { seen: 0, kept: [] };
     this.#injectionPoints.set(kind, points);
     points.seen += 1;
     const index = points.kept.length < keptMax ? points.kept.length : this.#random.integer(0, points.seen - 1);
-    if (index < keptMax) points.kept[index] = { number, kind, members };
+    if (index >= keptMax) return;
+    const ends = [sender, receiver].flatMap(({ member, canHaveFaults }) => (canHaveFaults ? [member] : []));
+    points.kept[index] = { number: message.number, kind, members: client === undefined ? ends : [client, ...ends] };
   }
 }
 
@@ -139,11 +161,6 @@ function kindOfRequest({ envelope }: SentMessage): string {
   return verb ?? type ?? '';
 }
 
-function memberOf(path: string): string {
-  return path.split('/', 1)[0] ?? '';
-}
-
-/** Returns the role of an actor: `store` for `master-0/store`. */
-function partOf(path: string): string {
-  return path.slice(memberOf(path).length + 1);
+function mix(hash: number, value: number): number {
+  return Math.imul(hash ^ (hash >>> 15) ^ value, 0x01000193);
 }
