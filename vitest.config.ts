@@ -65,8 +65,7 @@ const onThreads = {
 class ScenariosFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
-    const isScenario = ({ moduleId }: TestSpecification): boolean =>
-      /\/sim\/(cluster|masters|store|workloads)[-\d]*\.test\.ts$/.test(moduleId);
+    const isScenario = ({ moduleId }: TestSpecification): boolean => /\/sim\/(cluster|store)\.test\.ts$/.test(moduleId);
     return [...sorted.filter(isScenario), ...sorted.filter((file) => !isScenario(file))];
   }
 }

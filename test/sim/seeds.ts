@@ -1,7 +1,8 @@
 /** Runs many seeds of a scenario and adds up the results. */
-import { fileURLToPath } from 'node:url';
+
 import { setFlagsFromString } from 'node:v8';
-import { Piscina } from 'piscina';
+import { WorkerPool } from '../../actors/io/worker-pool.ts';
+import { runEach } from '../../actors/lab/engine/search.ts';
 import { describeViolation, replayCommand, type Scenario, type ScenarioResult } from './scenario.ts';
 import { Tally } from './tally.ts';
 import type { SeedTask } from './workers/run-seed.ts';
@@ -53,38 +54,32 @@ export interface SeedOptions {
   readonly onResult?: (result: ScenarioResult, summary: SeedSummary) => void;
 }
 
-/** Runs seeds of a scenario, each a universe of its own on one of Piscina's threads. Rejects when a run throws. */
+/** The threads stay for a moment, so that the next scenario finds their code compiled. */
+const pools = new Map<number, WorkerPool>();
+
+/** Runs seeds of a scenario, each a universe of its own on one of the pool's threads. Rejects when a run throws. */
 export async function runSeeds({ name: scenario }: Scenario, options: SeedOptions): Promise<SeedSummary> {
   const { from, count, threads = 1, failuresMax = 3, onResult } = options;
-  const filename = fileURLToPath(import.meta.resolve('#workers/run-seed'));
   // Holds for threads that start from now on.
   setFlagsFromString(`--min-semi-space-size=${youngMegabytes}`);
-  const pool = new Piscina({ filename, minThreads: 0, maxThreads: threads });
+  const pool = pools.get(threads) ?? new WorkerPool('#workers/run-seed', threads);
+  pools.set(threads, pool);
   const summary = new SeedSummary();
-  let next = from;
-  const runNext = async (): Promise<void> => {
-    while (next < from + count && summary.failures.length < failuresMax) {
-      const seed = next;
-      next += 1;
-      const result = await runSeed(pool, { scenario, seed });
-      summary.add(result);
-      onResult?.(result, summary);
-    }
-  };
-  try {
-    await Promise.all(Array.from({ length: threads }, runNext));
-  } finally {
-    await pool.destroy();
-  }
+  const run = (task: SeedTask): Promise<ScenarioResult> =>
+    pool.run<SeedTask, ScenarioResult>('runSeed', task, seedTimeoutMs).catch((cause: Error) => {
+      throw new Error(`${scenario}, seed ${task.seed}: ${cause.message}\n  replay: ${replayCommand(task)}`, { cause });
+    });
+  await runEach(
+    Array.from({ length: count }, (_, index) => ({ scenario, seed: from + index })),
+    run,
+    {
+      threads,
+      isOver: () => summary.failures.length >= failuresMax,
+      onResult: (_task, result) => {
+        summary.add(result);
+        onResult?.(result, summary);
+      },
+    },
+  );
   return summary;
-}
-
-/** Rejects with the seed, and how to run it alone, when the run throws or does not end. */
-async function runSeed(pool: Piscina, task: SeedTask): Promise<ScenarioResult> {
-  try {
-    return (await pool.run(task, { signal: AbortSignal.timeout(seedTimeoutMs) })) as ScenarioResult;
-  } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new Error(`${task.scenario}, seed ${task.seed}: ${reason}\n  replay: ${replayCommand(task)}`, { cause });
-  }
 }

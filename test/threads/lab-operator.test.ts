@@ -7,6 +7,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buildSync } from 'esbuild';
 import { afterAll, expect, test } from 'vitest';
 import { makeCertificates } from '../../actors/cluster/folder/certificates.ts';
 import { exploreCrashes, replay } from '../../actors/lab/index.ts';
@@ -21,6 +22,15 @@ const deletion = site.replace('{', '{"$patch":"delete",');
 const apiOnly = { nodes: 0, controllers: [], scheduler: false };
 const program = ['examples/operators/volumes.mjs'];
 const fault = 'old cache after step 3 as of change 1 in step 2';
+
+/** Returns the command of an example as one file. It starts dozens of times, and then needs a fifth of the time. */
+function bundled(example: string): readonly string[] {
+  const outfile = join(folder, example);
+  const banner = { js: "const require = (await import('node:module')).createRequire(import.meta.url);" };
+  const entryPoints = [`examples/operators/${example}`];
+  buildSync({ entryPoints, outfile, banner, bundle: true, minify: true, platform: 'node', format: 'esm' });
+  return [process.execPath, outfile];
+}
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -43,7 +53,7 @@ test('the command tells how an old API server makes an operator delete the wrong
 test('an operator that deletes only its own volume survives every fault', { timeout: 900_000 }, async () => {
   const tested: number[] = [];
   const report = await exploreCrashes({
-    program: [process.execPath, ...program, '--by-uid'],
+    program: [...bundled('volumes.mjs'), '--by-uid'],
     scenario: [site, ({ api }) => api.delete('configmap/shop'), site],
     cluster: apiOnly,
     settleMs: 3_000,
@@ -54,7 +64,7 @@ test('an operator that deletes only its own volume survives every fault', { time
 });
 
 const sized = (size: number): string => site.replace('{', `{"data":{"size":"${size}"},`);
-const replicated = [process.execPath, 'examples/operators/replicated.mjs'];
+const replicated = bundled('replicated.mjs');
 
 test('an operator that ends with its Lease survives a failover of each kind', async () => {
   const report = await exploreCrashes({

@@ -9,12 +9,22 @@ import {
   type DesignReport,
   type DesignRow,
   type Figure,
+  type OwnWorkload,
   sweep,
 } from '../../../actors/lab/index.ts';
 import { areDifferent } from '../../../src/tools/lab/designs/figures.ts';
 
 const roundTripMs = { eu: { us: 80, asia: 200 }, us: { asia: 150 } };
-const options: DesignOptions = { regions: { roundTripMs }, clients: { eu: 4, asia: 4 }, seeds: 3, seconds: 4 };
+/** With a function, the runs stay on this thread, which compiles the code only once. */
+const workload: OwnWorkload = ({ cluster, client }) => cluster.store.put(`lab/${client}`, 'x');
+const options: DesignOptions = {
+  regions: { roundTripMs },
+  workload,
+  clients: { eu: 4, asia: 4 },
+  seeds: 3,
+  seconds: 4,
+};
+const bare = { masters: 3, controllers: [], scheduler: false } as const;
 
 function rowOf(report: DesignReport, design: string): DesignRow {
   const row = report.rows().find((each) => each.design === design);
@@ -40,8 +50,13 @@ function differences(report: DesignReport, one: string, other: string): readonly
 
 test('the medians are the sums of the links, and each number of masters survives what was tried', async () => {
   const report = await compare(
-    { one: { masters: 1 }, three: { masters: 3 }, five: { masters: 5 }, learner: { masters: 4, learners: 1 } },
-    options,
+    {
+      one: { masters: 1 },
+      three: { masters: 3 },
+      five: { ...bare, masters: 5 },
+      learner: { ...bare, masters: 4, learners: 1 },
+    },
+    { ...options, seeds: 1 },
   );
   // The leader is in eu. It waits for the nearest majority, which needs us. Clients in asia ask the master in asia,
   // which asks the leader. With one master, they ask it directly.
@@ -65,10 +80,10 @@ test('a slow disk or link moves only the columns that it concerns', async () => 
   const members = { eu: ['master-0', 'master-1'], asia: ['master-2'] };
   const report = await compare(
     {
-      plain: { masters: 3 },
-      disks: { masters: 3, faults: slowDisks },
+      plain: bare,
+      disks: { ...bare, faults: slowDisks },
       // Only clients in asia use this link, because the two masters in eu are a majority.
-      link: { masters: 3, links: [{ from: 'master-0', to: 'master-2', delayMinMs: 60 }] },
+      link: { ...bare, links: [{ from: 'master-0', to: 'master-2', delayMinMs: 60 }] },
     },
     { ...options, regions: { roundTripMs: { eu: { asia: 200 } }, members } },
   );
@@ -83,10 +98,7 @@ test('equal designs differ by no more than the report says', async () => {
   // Equal designs with equal seeds are equal. So the seeds differ, too.
   const reports = await Promise.all(
     [1, 101, 201].map((firstSeed) =>
-      compare(
-        { same: { masters: 3 } },
-        { ...options, clients: { eu: 2, asia: 2 }, faults, seconds: 3, seeds: 10, firstSeed },
-      ),
+      compare({ same: bare }, { ...options, clients: { eu: 2, asia: 2 }, faults, seconds: 3, seeds: 10, firstSeed }),
     ),
   );
   const rows = reports.map((report) => columnsOf(rowOf(report, 'same')));
@@ -116,16 +128,14 @@ test('wrong designs and options are refused before the first run', async () => {
   );
   await expect(compare(designs, { faults: { steps: [] } })).rejects.toThrow('a list of steps');
   const wrong = { steps: [{ kill: 'master-7', for: '1s' }] } as const;
-  await expect(compare(designs, { faults: wrong })).rejects.toThrow('a member of the cluster');
+  await expect(compare(designs, { faults: wrong, seeds: 1 })).rejects.toThrow('a member of the cluster');
   await expect(compare(designs, { workload: () => Promise.reject(new TypeError('a bug')) })).rejects.toThrow('a bug');
 });
-
-const bare = { masters: 3, controllers: [], scheduler: false } as const;
 
 test('the time without service follows the election timeout, and a design without a leader is a result', async () => {
   const links = [{ from: '*', to: '*', delayMinMs: 20, delayMaxMs: 120 }];
   const faults = { steps: [{ at: '1s', pause: 'leader', for: '4s' }] };
-  const load = { faults, seconds: 5, seeds: 1, clients: { here: 3 } };
+  const load = { faults, workload, seconds: 5, seeds: 1, clients: { here: 3 } };
   const report = await sweep(
     { ...bare, links, timing: { heartbeatMs: 10 } },
     { electionTimeoutMs: [50, 500, 2_000] },
@@ -139,7 +149,7 @@ test('the time without service follows the election timeout, and a design withou
 
 test('a site is a target of faults', async () => {
   const faults = { steps: [{ at: '500ms', kill: 'site eu', for: '2s' }] };
-  const load = { regions: { roundTripMs }, faults, seconds: 3, seeds: 1, clients: { us: 1 } };
+  const load = { regions: { roundTripMs }, faults, workload, seconds: 3, seeds: 1, clients: { us: 1 } };
   const { runs } = await compare({ two: { ...bare, sites: ['eu', 'us'] } }, load);
   expect(runs[0]?.faults).toMatchObject([{ targets: ['master-0', 'master-2'] }]);
   expect(runs[0]?.withoutServiceMs).toBeGreaterThan(2_000);
@@ -150,7 +160,7 @@ test('a site is a target of faults', async () => {
 test('the page has a picture of the first run of each design, with the masters by site', async () => {
   const faults = { steps: [{ at: '500ms', kill: 'site us', for: '500ms' }] };
   const report = await compare(
-    { two: { masters: 3, sites: ['eu', 'us'] }, three: { masters: 3 } },
+    { two: { ...bare, sites: ['eu', 'us'] }, three: bare },
     { regions: { roundTripMs }, clients: { eu: 1 }, seeds: 2, seconds: 2, faults },
   );
   const pictures = report.toHtml().split('<details>').slice(1);

@@ -7,7 +7,7 @@ export interface SeedTask {
   readonly seed: number;
 }
 
-export default async function runSeed({ scenario, seed }: SeedTask): Promise<ScenarioResult> {
+export async function runSeed({ scenario, seed }: SeedTask): Promise<ScenarioResult> {
   const known = scenarios.get(scenario);
   if (known === undefined) throw new Error(`no scenario ${scenario}`);
   return known.run(seed);
