@@ -10,11 +10,11 @@ import { admits, RouteTable } from '../../src/node/network/route-table.ts';
 import { isPermitted, unlimited } from '../../src/runtime/ports/connection-rules.ts';
 import type { ContainerBirth, FromContainer, ToContainer } from '../../src/runtime/ports/container-thread.ts';
 import {
-  noPassages,
-  passageTo,
+  noTunnels,
   type Route,
   type RouteChanges,
   type SocketAddress,
+  tunnelTo,
 } from '../../src/runtime/ports/routes.ts';
 
 type Endpoints = readonly SocketAddress[];
@@ -33,7 +33,7 @@ export class ServiceRoutes {
    */
   readonly #waiting = new Map<number, ((endpoints: Endpoints | undefined) => void)[]>();
   #limits = unlimited;
-  #passages = noPassages;
+  #tunnels = noTunnels;
   #relay: SocketAddress | null = null;
   #areRoutesKnown = false;
   /** If there are NetworkPolicies, the node first has to evaluate them for a new pod. */
@@ -115,7 +115,7 @@ export class ServiceRoutes {
 
   /** Returns whether an address belongs to a pod of another machine. Use `reach` for connections to it. */
   isDistant(host: string): boolean {
-    return passageTo(host, this.#passages) !== undefined;
+    return tunnelTo(host, this.#tunnels) !== undefined;
   }
 
   /** Passes on an address of this machine for one connection to a pod of another machine; null if it is refused. */
@@ -155,7 +155,7 @@ export class ServiceRoutes {
 
   #apply(changes: RouteChanges): void {
     this.#table.apply(changes);
-    this.#passages = changes.passages ?? this.#passages;
+    this.#tunnels = changes.tunnels ?? this.#tunnels;
     this.#relay = changes.relay ?? this.#relay;
     this.#areRoutesKnown ||= changes.isWhole;
     const { limits } = changes;

@@ -53,7 +53,7 @@ class Programs {
     this.#ports = new PodPorts((address) => this.#boundAddress(address));
     this.#routes = new WorkerRoutes({
       areExpected: settings.proxy !== undefined,
-      credentials: settings.passage ?? null,
+      credentials: settings.tunnel ?? null,
       changed: (changes) => this.#setRoutes(changes),
     });
     const parts = this.#parts();

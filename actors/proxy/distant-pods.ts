@@ -4,8 +4,8 @@ import { equalJson } from '../../src/kubernetes/api/json/json.ts';
 import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import type { Node } from '../../src/kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
-import { type MachinePlace, type PodState, passagesOf, podKey } from '../../src/node/network/distant-pods.ts';
-import type { Passages } from '../../src/runtime/ports/routes.ts';
+import { type MachinePlace, type PodState, podKey, tunnelsOf } from '../../src/node/network/distant-pods.ts';
+import type { Tunnels } from '../../src/runtime/ports/routes.ts';
 import type { KnownNodes } from './known-nodes.ts';
 
 const core = { group: '', version: 'v1' };
@@ -24,11 +24,11 @@ export function podStates$(api: ApiConnection): Observable<readonly PodState[]> 
   );
 }
 
-/** Emits the passages of the other machines when the nodes are known, and again when they change. */
-export function passages$({ nodes, changes$ }: KnownNodes<Node>, machine: MachinePlace): Observable<Passages> {
+/** Emits the tunnels of the other machines when the nodes are known, and again when they change. */
+export function tunnels$({ nodes, changes$ }: KnownNodes<Node>, machine: MachinePlace): Observable<Tunnels> {
   return changes$.pipe(
     filter(() => nodes.hasSynced),
-    map(() => passagesOf(nodes.indexer.values(), machine)),
+    map(() => tunnelsOf(nodes.indexer.values(), machine)),
     distinctUntilChanged((left, right) => equalJson(left, right)),
   );
 }

@@ -23,7 +23,7 @@ import {
 import { equalJson } from '../../src/kubernetes/api/json/json.ts';
 import { nameOf } from '../../src/kubernetes/api/object-meta.ts';
 import { proxyOf } from '../../src/kubernetes/protocol/proxy.ts';
-import { declaredRoutes, endpointRoutes, type PodState, withPassages } from '../../src/node/network/distant-pods.ts';
+import { declaredRoutes, endpointRoutes, type PodState, withTunnels } from '../../src/node/network/distant-pods.ts';
 import { silentAddresses } from '../../src/node/network/listening.ts';
 import { hasNodePorts, machineRoutes, type ServiceRoute } from '../../src/node/network/service-routes.ts';
 import type { ServiceState } from '../../src/node/network/service-table.ts';
@@ -31,8 +31,8 @@ import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { tells } from '../../src/runtime/actor/inputs.ts';
 import { tell } from '../../src/runtime/actor/messages.ts';
-import { noPassages } from '../../src/runtime/ports/routes.ts';
-import { passages$, podStates$ } from './distant-pods.ts';
+import { noTunnels } from '../../src/runtime/ports/routes.ts';
+import { podStates$, tunnels$ } from './distant-pods.ts';
 import { type KnownNodes, watchNodeNames, watchNodes } from './known-nodes.ts';
 import { finderOf, listen$ } from './listeners.ts';
 import type { ProxyArgs, ProxyInput } from './proxy-args.ts';
@@ -46,22 +46,22 @@ export function machineProxy(
 ): Observable<Effect | readonly Effect[]> {
   const { args: place, args$ } = context;
   let { published = [] } = place;
-  let passages = noPassages;
+  let tunnels = noTunnels;
   const ofMachine = (state: ServiceState | PodState): readonly ServiceRoute[] =>
     'pod' in state
-      ? declaredRoutes(state, passages)
-      : [...withPassages(machineRoutes(state, place, published), passages), ...endpointRoutes(state, passages)];
+      ? declaredRoutes(state, tunnels)
+      : [...withTunnels(machineRoutes(state, place, published), tunnels), ...endpointRoutes(state, tunnels)];
   const { machine } = place;
   const published$ = args$.pipe(map((args) => args.published ?? []));
   const pods$ = machine === undefined ? of([]) : podStates$(api());
   const known = machine === undefined ? null : watchNodes(api());
   const nodes = known ?? (place.hasAddresses ? watchNodeNames(api()) : null);
-  const passagesNow$ = machine === undefined || known === null ? of(noPassages) : passages$(known, machine);
-  const routes$ = combineLatest([published$, passagesNow$]).pipe(
+  const tunnelsNow$ = machine === undefined || known === null ? of(noTunnels) : tunnels$(known, machine);
+  const routes$ = combineLatest([published$, tunnelsNow$]).pipe(
     distinctUntilChanged((left, right) => equalJson(left, right)),
     switchMap(([ports, present]) => {
       published = ports;
-      passages = present;
+      tunnels = present;
       // Before another machine joins, no pods are watched.
       const hasOthers = Object.keys(present.pods).length > 0;
       return watch.routes$(ofMachine, hasOthers ? pods$ : of([]));

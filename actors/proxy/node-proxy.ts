@@ -28,7 +28,7 @@ import {
 import { machineProxyPath, proxyOf } from '../../src/kubernetes/protocol/proxy.ts';
 import { runtimeOf } from '../../src/kubernetes/protocol/runtime.ts';
 import { chooseConnection, withinLimits } from '../../src/node/network/connection-choice.ts';
-import { withPassages } from '../../src/node/network/distant-pods.ts';
+import { withTunnels } from '../../src/node/network/distant-pods.ts';
 import { plainChanges } from '../../src/node/network/route-feed.ts';
 import { RouteTable } from '../../src/node/network/route-table.ts';
 import type { ServiceEndpoint } from '../../src/node/network/service-endpoint.ts';
@@ -39,8 +39,8 @@ import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { tells } from '../../src/runtime/actor/inputs.ts';
 import { tell } from '../../src/runtime/actor/messages.ts';
 import { answers } from '../../src/runtime/actor/serving.ts';
-import { type ConnectionLimits, noPassages, type RouteChanges } from '../../src/runtime/ports/routes.ts';
-import { passages$ } from './distant-pods.ts';
+import { type ConnectionLimits, noTunnels, type RouteChanges } from '../../src/runtime/ports/routes.ts';
+import { tunnels$ } from './distant-pods.ts';
 import { watchNodes } from './known-nodes.ts';
 import { finderOf, listen$ } from './listeners.ts';
 import { connectionLimits$ } from './policy-watch.ts';
@@ -58,16 +58,16 @@ export function nodeProxy(
   const { args: place } = context;
   const limits$ = connectionLimits$(place.nodeName, api, context);
   const { machine } = place;
-  const passagesNow$ =
+  const tunnelsNow$ =
     machine === undefined
-      ? of(noPassages)
-      : defer(() => passages$(watchNodes(api()), machine)).pipe(shareReplay({ bufferSize: 1, refCount: true }));
-  const around$ = combineLatest([limits$, passagesNow$]).pipe(map(([limits, passages]) => ({ limits, passages })));
+      ? of(noTunnels)
+      : defer(() => tunnels$(watchNodes(api()), machine)).pipe(shareReplay({ bufferSize: 1, refCount: true }));
+  const around$ = combineLatest([limits$, tunnelsNow$]).pipe(map(([limits, tunnels]) => ({ limits, tunnels })));
   const served$ = merge(programs$(inputs$, watch, around$, context), asked$(inputs$, watch, limits$, context));
   if (!place.hasAddresses) return served$;
   const ofNode: RoutesOf = (state) => nodeRoutes(state, place);
-  const portRoutes$ = passagesNow$.pipe(
-    switchMap((passages) => watch.routes$((state) => withPassages(ofNode(state), passages))),
+  const portRoutes$ = tunnelsNow$.pipe(
+    switchMap((tunnels) => watch.routes$((state) => withTunnels(ofNode(state), tunnels))),
   );
   const areThere$ = tells(inputs$, 'nodePorts').pipe(
     map(({ exist }) => exist),
@@ -95,7 +95,7 @@ export function nodeProxy(
 function programs$(
   inputs$: Observable<ProxyInput>,
   watch: ServiceWatch,
-  around$: Observable<Pick<RouteChanges, 'limits' | 'passages'>>,
+  around$: Observable<Pick<RouteChanges, 'limits' | 'tunnels'>>,
   { args: place, self }: StreamContext<ProxyArgs>,
 ): Observable<Effect> {
   const runtime = runtimeOf(memberOf(self.path));
@@ -103,7 +103,7 @@ function programs$(
   const changes$ = watch
     .routes$((state) => podRoutes(state, place))
     .pipe(map((changes) => plainChanges(changes, place)));
-  // Programs can connect only after their limits and the passages are known.
+  // Programs can connect only after their limits and the tunnels are known.
   const told$ = around$.pipe(
     mergeMap((around, index) => {
       const change: RouteChanges = { isWhole: false, set: [], removed: [], ...around };

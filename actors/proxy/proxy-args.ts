@@ -5,7 +5,7 @@ import type { MachinePlace } from '../../src/node/network/distant-pods.ts';
 import type { ProxyPlace, PublishedPort } from '../../src/node/network/service-routes.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
 import type { ForwardEvent } from '../../src/runtime/ports/forward-port.ts';
-import type { PassageCredentials } from '../../src/runtime/ports/passage-port.ts';
+import type { TunnelCredentials } from '../../src/runtime/ports/tunnel-port.ts';
 
 /** The events of the ports of a proxy. */
 export interface ProxyEvents {
@@ -25,7 +25,7 @@ export interface ProxyArgs extends ProxyPlace {
   /** This machine in a cluster of several. Absent if the cluster has only this one. */
   readonly machine?: MachinePlace;
   /** What this machine shows to the others. */
-  readonly passage?: PassageCredentials;
+  readonly tunnel?: TunnelCredentials;
   /** Ports of the machine that lead to Services. */
   readonly published?: readonly PublishedPort[];
 }

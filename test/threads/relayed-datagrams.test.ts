@@ -27,9 +27,9 @@ beforeAll(async () => {
     if (datagram.pod.host === pod.host) relay.send([relayHeader(other), 'intruder'], port, address);
     relay.send([relayHeader(datagram.pod), `to ${datagram.pod.host}: ${datagram.bytes}`], port, address);
   });
-  const passages = { pods: { '127.70.1.0/24': { host: '10.0.0.2', port: 9 } }, nodes: {} };
+  const tunnels = { pods: { '127.70.1.0/24': { host: '10.0.0.2', port: 9 } }, nodes: {} };
   const address = { host: '127.0.0.1', port: relay.address().port };
-  const routes = { isWhole: true, set: [], removed: [], passages, relay: address };
+  const routes = { isWhole: true, set: [], removed: [], tunnels, relay: address };
   const birth = { address: '127.70.0.2', hasOwnNetwork: true, routes };
   leadToServices(new ServiceRoutes(birth, new MessageChannel().port1));
 });

@@ -8,7 +8,7 @@ import { type ClusterIdentity, identityWithKept, loadIdentity, makeIdentity } fr
 import type { AcceptedInvitation } from '../machines/read-invitation.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import { nameServerPlace } from '../topology/machine.ts';
-import { balancerPath, nameServerPath, passagePath } from '../topology/names.ts';
+import { balancerPath, nameServerPath, tunnelPath } from '../topology/names.ts';
 import { networksOf } from '../topology/networks.ts';
 
 /** The first ports to try for a cluster of several machines. */
@@ -73,6 +73,6 @@ async function commonPorts(
 ): Promise<ClusterIdentity['ports']> {
   return {
     [balancerPath]: port ?? (await freePortFrom(bind, ports[balancerPath] ?? apiPort)),
-    [passagePath]: await freePortFrom(bind, ports[passagePath] ?? passagePort),
+    [tunnelPath]: await freePortFrom(bind, ports[tunnelPath] ?? passagePort),
   };
 }

@@ -4,7 +4,7 @@ import { balancerRole } from '../../balancer/main.ts';
 import { controllerRole, controllersRole } from '../../controllers/main.ts';
 import { dnsRole } from '../../dns/main.ts';
 import { gatewayRole } from '../../gateway/main.ts';
-import { ingressRole, passageRole, proxyRole } from '../../proxy/main.ts';
+import { ingressRole, proxyRole, tunnelRole } from '../../proxy/main.ts';
 import { schedulerRole } from '../../scheduler/main.ts';
 import { storeRole } from '../../store/main.ts';
 import { runWorker } from '../../threads/worker-main.ts';
@@ -20,5 +20,5 @@ runWorker([
   proxyRole,
   dnsRole,
   ingressRole,
-  passageRole,
+  tunnelRole,
 ]);

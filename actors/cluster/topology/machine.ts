@@ -10,8 +10,8 @@ import type { NameServerPlace } from '../../../src/runtime/ports/programs-port.t
 import type { BalancerArgs } from '../../balancer/balancer.ts';
 import type { DnsArgs } from '../../dns/dns.ts';
 import type { IngressArgs } from '../../proxy/ingress.ts';
-import type { PassageArgs } from '../../proxy/passage.ts';
 import type { ProxyArgs } from '../../proxy/proxy-args.ts';
+import type { TunnelArgs } from '../../proxy/tunnel.ts';
 import type { RegistryArgs } from '../../registry/step-machine.ts';
 import { registryOwner } from '../folder/access.ts';
 import { registryFolder } from '../folder/data-folder.ts';
@@ -23,8 +23,8 @@ import {
   gatewayPath,
   listenHost,
   nameServerPath,
-  passagePath,
   registryPath,
+  tunnelPath,
 } from './names.ts';
 import { distantNetworks, type Networks } from './networks.ts';
 import type { ActorPlan, ThreadDesign } from './topology.ts';
@@ -42,13 +42,13 @@ export function proxyArgs(blueprint: BlueprintOptions, place: Omit<ProxyPlace, '
 
 function placeAmongMachines({ options: { bind }, identity }: BlueprintOptions): Pick<ProxyArgs, 'machine'> {
   if (bind === null || identity?.machine === undefined) return {};
-  return { machine: { address: bind, passagePort: identity.ports[passagePath] ?? 0 } };
+  return { machine: { address: bind, passagePort: identity.ports[tunnelPath] ?? 0 } };
 }
 
-/** Returns what this machine shows to the passages of others, if there can be others. */
-export function passageCredentials({ options, identity }: BlueprintOptions): Pick<ProxyArgs, 'passage'> {
+/** Returns what this machine shows to the tunnels of others, if there can be others. */
+export function tunnelCredentials({ options, identity }: BlueprintOptions): Pick<ProxyArgs, 'tunnel'> {
   if (options.bind === null || identity?.machine === undefined) return {};
-  return { passage: { ...identity.machine, authority: identity.certificates.authority } };
+  return { tunnel: { ...identity.machine, authority: identity.certificates.authority } };
 }
 
 /** Returns the thread that gives programs of this machine access to the API, to Services and to names. */
@@ -67,7 +67,7 @@ export function balancerThread(blueprint: BlueprintOptions): ThreadDesign[] {
     ...proxyArgs(blueprint, { nodeName: '', nodeAddress: listenHost, zone: '' }),
     balancer: balancerPath,
     published: blueprint.published?.all() ?? [],
-    ...passageCredentials(blueprint),
+    ...tunnelCredentials(blueprint),
   });
   const ingressArgs = (): IngressArgs => ({
     apiServers: roster.members().map(apiServerPath),
@@ -93,26 +93,26 @@ export function balancerThread(blueprint: BlueprintOptions): ThreadDesign[] {
         { path: machineProxyPath, role: 'proxy', args: machineArgs, follows: 'masters' },
         { path: 'machine/ingress', role: 'ingress', args: ingressArgs, follows: 'masters' },
         { path: nameServerPath, role: 'dns', args: dnsArgs, follows: 'masters' },
-        ...passageOf(blueprint, networks),
+        ...tunnelOf(blueprint, networks),
       ],
     },
   ];
 }
 
 /** Returns the actor by which other machines reach the pods of this one. */
-function passageOf({ options: { bind }, identity }: BlueprintOptions, networks: Networks): ActorPlan[] {
+function tunnelOf({ options: { bind }, identity }: BlueprintOptions, networks: Networks): ActorPlan[] {
   if (bind === null || identity === null || !networks.hasAddresses) return [];
   const { server, serverKey, authority } = identity.certificates;
-  const args = (): PassageArgs => ({
+  const args = (): TunnelArgs => ({
     host: bind,
-    port: identity.ports[passagePath] ?? 0,
+    port: identity.ports[tunnelPath] ?? 0,
     certificate: server,
     key: serverKey,
     authority,
     group: 'system:masters',
     networks: distantNetworks(networks),
   });
-  return [{ path: passagePath, role: 'passage', args }];
+  return [{ path: tunnelPath, role: 'tunnel', args }];
 }
 
 /** Returns the address and port at which the name server listens. */

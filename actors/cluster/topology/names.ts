@@ -31,7 +31,7 @@ export const registryPath = actorAt<RegistryProtocol>('registry');
 
 export const nameServerPath = 'machine/dns';
 
-export const passagePath = 'machine/passage';
+export const tunnelPath = 'machine/passage';
 
 export function nodeName(index: number): string {
   return `node-${index}`;

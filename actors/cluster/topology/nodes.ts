@@ -14,7 +14,7 @@ import type { NodeRuntimeArgs } from '../../kubelet/node-runtime.ts';
 import { nodesFolder, volumesFolder } from '../folder/data-folder.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import { type BlueprintOptions, networksOfCluster } from './blueprint.ts';
-import { nameServerPlace, passageCredentials, proxyArgs } from './machine.ts';
+import { nameServerPlace, proxyArgs, tunnelCredentials } from './machine.ts';
 import { apiServerPath, firstOfMachine, nodeName } from './names.ts';
 import { nodeAddress } from './networks.ts';
 import type { ThreadDesign } from './topology.ts';
@@ -74,7 +74,7 @@ export function designNode(blueprint: BlueprintOptions, index: number, group = '
     ...(identity === null ? {} : { nameServer: nameServerPlace(networks, identity) }),
     hostAddress: address,
     startsAtOnce: options.startsAtOnce,
-    ...passageCredentials(blueprint),
+    ...tunnelCredentials(blueprint),
   };
   const runtimeArgs = (): NodeRuntimeArgs => ({
     handler: runtime,
@@ -92,7 +92,7 @@ export function designNode(blueprint: BlueprintOptions, index: number, group = '
         role: 'proxy',
         args: () => ({
           ...proxyArgs(blueprint, { nodeName: name, nodeAddress: address, zone }),
-          ...passageCredentials(blueprint),
+          ...tunnelCredentials(blueprint),
         }),
         follows: 'masters',
       },

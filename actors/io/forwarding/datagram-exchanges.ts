@@ -3,8 +3,9 @@
  * were silent for some time or the endpoint is removed. If an endpoint refuses the first datagrams, the next one is
  * tried.
  */
-import type { PassageCredentials } from '../../../src/runtime/ports/passage-port.ts';
+
 import type { SocketAddress } from '../../../src/runtime/ports/routes.ts';
+import type { TunnelCredentials } from '../../../src/runtime/ports/tunnel-port.ts';
 import { type DatagramLink, linkDatagrams } from './datagram-link.ts';
 import { associationSilenceMs, associationsMax, waitingDatagramsMax } from './limits.ts';
 
@@ -26,13 +27,13 @@ interface Exchange {
 }
 
 export class DatagramExchanges {
-  readonly #credentials: PassageCredentials | null;
+  readonly #credentials: TunnelCredentials | null;
   /** By the key of the caller. The exchange that was silent longest comes first. */
   readonly #exchanges = new Map<string, Exchange>();
   #isClosed = false;
 
   /** Without `credentials`, no other machine can be reached. */
-  constructor(credentials: PassageCredentials | null) {
+  constructor(credentials: TunnelCredentials | null) {
     this.#credentials = credentials;
   }
 

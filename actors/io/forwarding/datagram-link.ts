@@ -1,14 +1,14 @@
 /**
- * Exchanges datagrams with an endpoint: directly, or through the passage of the machine that has it. A passage takes
+ * Exchanges datagrams with an endpoint: directly, or through the tunnel of the machine that has it. A tunnel takes
  * them as capsules after an upgrade to `connect-udp` (RFC 9298).
  */
 import { createSocket } from 'node:dgram';
 import { request } from 'node:https';
 import type { Socket } from 'node:net';
 import { CapsuleReader, datagramCapsule } from '../../../src/node/network/datagram-capsules.ts';
-import type { PassageCredentials } from '../../../src/runtime/ports/passage-port.ts';
 import type { SocketAddress } from '../../../src/runtime/ports/routes.ts';
-import { optionsOfPassage } from './endpoint-connection.ts';
+import type { TunnelCredentials } from '../../../src/runtime/ports/tunnel-port.ts';
+import { optionsOfTunnel } from './endpoint-connection.ts';
 import { waitingBytesMax } from './limits.ts';
 
 export interface DatagramLink {
@@ -36,7 +36,7 @@ export function datagramTarget(path: string): string | null {
 
 export function linkDatagrams(
   endpoint: SocketAddress,
-  credentials: PassageCredentials | null,
+  credentials: TunnelCredentials | null,
   events: DatagramEvents,
 ): DatagramLink {
   const { via, host, port } = endpoint;
@@ -61,9 +61,9 @@ export function linkDatagrams(
 }
 
 function linkThrough(
-  passage: SocketAddress,
+  tunnel: SocketAddress,
   { host, port }: SocketAddress,
-  credentials: PassageCredentials | null,
+  credentials: TunnelCredentials | null,
   events: DatagramEvents,
 ): DatagramLink {
   let isClosed = false;
@@ -76,13 +76,13 @@ function linkThrough(
     return { send: () => {}, close: () => (isClosed = true) };
   }
   const asked = request({
-    ...optionsOfPassage(passage, credentials),
+    ...optionsOfTunnel(tunnel, credentials),
     path: `/.well-known/masque/udp/${host}/${port}/`,
     headers: { connection: 'Upgrade', upgrade: datagramProtocol, 'capsule-protocol': '?1' },
   });
   asked.on('error', fail);
-  asked.on('timeout', () => asked.destroy(new Error('the passage does not answer')));
-  asked.on('response', () => asked.destroy(new Error('this passage takes no datagrams')));
+  asked.on('timeout', () => asked.destroy(new Error('the tunnel does not answer')));
+  asked.on('response', () => asked.destroy(new Error('this tunnel takes no datagrams')));
   asked.on('upgrade', (_response, stream, first) => {
     if (isClosed) return stream.destroy();
     socket = stream as Socket;

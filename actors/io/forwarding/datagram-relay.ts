@@ -4,14 +4,14 @@
  */
 import { createSocket } from 'node:dgram';
 import { readRelayedDatagram, relayHeader } from '../../../src/node/network/relayed-datagram.ts';
-import type { PassageCredentials } from '../../../src/runtime/ports/passage-port.ts';
 import type { SocketAddress } from '../../../src/runtime/ports/routes.ts';
+import type { TunnelCredentials } from '../../../src/runtime/ports/tunnel-port.ts';
 import { DatagramExchanges } from './datagram-exchanges.ts';
 
 export interface RelayOptions {
-  readonly credentials: PassageCredentials;
-  /** Returns the passage to a pod; undefined if it is not on another machine. Its datagrams are then lost. */
-  readonly passageTo: (host: string) => SocketAddress | undefined;
+  readonly credentials: TunnelCredentials;
+  /** Returns the tunnel to a pod; undefined if it is not on another machine. Its datagrams are then lost. */
+  readonly tunnelTo: (host: string) => SocketAddress | undefined;
   /** Called with the address at which the relay takes datagrams. */
   readonly listening: (address: SocketAddress) => void;
   /** Called if there can be no relay now. */
@@ -42,7 +42,7 @@ export class DatagramRelay {
 
   #take(relayed: Uint8Array, client: SocketAddress): void {
     const datagram = readRelayedDatagram(relayed);
-    const via = datagram === null ? undefined : this.#options.passageTo(datagram.pod.host);
+    const via = datagram === null ? undefined : this.#options.tunnelTo(datagram.pod.host);
     if (datagram === null || via === undefined) return;
     const { pod, bytes } = datagram;
     this.#exchanges.send(`${client.host}:${client.port} ${pod.host}:${pod.port}`, bytes, () => ({

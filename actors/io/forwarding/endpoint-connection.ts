@@ -1,11 +1,11 @@
 /**
- * Connects to an endpoint: directly, or through the passage of the machine that has it. A passage is an HTTPS server of
+ * Connects to an endpoint: directly, or through the tunnel of the machine that has it. A tunnel is an HTTPS server of
  * the same cluster that answers CONNECT (RFC 9110 section 9.3.6).
  */
 import { type RequestOptions, request } from 'node:https';
 import { connect, type Socket } from 'node:net';
-import type { PassageCredentials } from '../../../src/runtime/ports/passage-port.ts';
 import type { SocketAddress } from '../../../src/runtime/ports/routes.ts';
+import type { TunnelCredentials } from '../../../src/runtime/ports/tunnel-port.ts';
 import { endpointConnectMs } from './limits.ts';
 
 /** The name in the serving certificates of all machines. */
@@ -17,7 +17,7 @@ const serverName = 'kubernetes';
  */
 export function connectEndpoint(
   endpoint: SocketAddress,
-  credentials: PassageCredentials | null,
+  credentials: TunnelCredentials | null,
   connected: (socket: Socket) => void,
   failed: () => void,
 ): void {
@@ -44,24 +44,24 @@ export function connectEndpoint(
   return undefined;
 }
 
-/** Returns the options of a request to the passage of another machine. */
-export function optionsOfPassage(
+/** Returns the options of a request to the tunnel of another machine. */
+export function optionsOfTunnel(
   { host, port }: SocketAddress,
-  { authority, certificate, key }: PassageCredentials,
+  { authority, certificate, key }: TunnelCredentials,
 ): RequestOptions {
   const trust = { servername: serverName, ca: authority, cert: certificate, key };
   return { host, port, ...trust, agent: false, timeout: endpointConnectMs };
 }
 
 function connectThrough(
-  passage: SocketAddress,
+  tunnel: SocketAddress,
   { host, port }: SocketAddress,
-  credentials: PassageCredentials,
+  credentials: TunnelCredentials,
   connected: (socket: Socket) => void,
   failed: () => void,
 ): void {
   const options: RequestOptions & { readonly allowHalfOpen: true } = {
-    ...optionsOfPassage(passage, credentials),
+    ...optionsOfTunnel(tunnel, credentials),
     method: 'CONNECT',
     path: `${host}:${port}`,
     allowHalfOpen: true,
@@ -69,9 +69,9 @@ function connectThrough(
   const asked = request(options);
   const decide = once();
   asked.on('error', () => decide(failed));
-  asked.on('timeout', () => asked.destroy(new Error('the passage does not answer')));
+  asked.on('timeout', () => asked.destroy(new Error('the tunnel does not answer')));
   // Any other answer than to CONNECT.
-  asked.on('response', () => asked.destroy(new Error('this is no passage')));
+  asked.on('response', () => asked.destroy(new Error('this is no tunnel')));
   asked.on('connect', ({ statusCode }, socket, first) => {
     if (statusCode !== 200) {
       socket.destroy();

@@ -12,8 +12,8 @@ import {
   type HealthCheck,
   healthAddress,
 } from '../../../src/runtime/ports/forward-port.ts';
-import type { PassageCredentials } from '../../../src/runtime/ports/passage-port.ts';
 import { type Route, type RouteChanges, routeKey } from '../../../src/runtime/ports/routes.ts';
+import type { TunnelCredentials } from '../../../src/runtime/ports/tunnel-port.ts';
 import { reset } from '../resets.ts';
 import { HealthListener } from './health-listener.ts';
 import { listenersMax } from './limits.ts';
@@ -23,21 +23,21 @@ import { UdpListener } from './udp-listener.ts';
 
 /** The arguments of an actor whose connections can lead to other machines. */
 interface ForwarderArgs {
-  readonly passage?: PassageCredentials;
+  readonly tunnel?: TunnelCredentials;
 }
 
 export function openForwarder(
   emit: (event: ForwardEvent) => void,
   _self?: Address,
-  { passage }: ForwarderArgs = {},
+  { tunnel }: ForwarderArgs = {},
 ): Port<ForwardCommand> {
-  const forwarder = new Forwarder(emit, passage ?? null);
+  const forwarder = new Forwarder(emit, tunnel ?? null);
   return { handle: (command) => forwarder.handle(command), close: () => forwarder.close() };
 }
 
 class Forwarder {
   readonly #emit: (event: ForwardEvent) => void;
-  readonly #passage: PassageCredentials | null;
+  readonly #tunnel: TunnelCredentials | null;
   readonly #table = new RouteTable(new Random(randomInt(2 ** 32)));
   /** The listeners by address, including those that are starting. */
   readonly #listeners = new Map<string, Listener>();
@@ -48,9 +48,9 @@ class Forwarder {
   readonly #checks = new Map<string, HealthListener>();
   #wantedChecks: readonly HealthCheck[] = [];
 
-  constructor(emit: (event: ForwardEvent) => void, passage: PassageCredentials | null) {
+  constructor(emit: (event: ForwardEvent) => void, tunnel: TunnelCredentials | null) {
     this.#emit = emit;
-    this.#passage = passage;
+    this.#tunnel = tunnel;
   }
 
   handle(command: ForwardCommand): void {
@@ -101,7 +101,7 @@ class Forwarder {
       host,
       port,
       sockets: this.#sockets,
-      passage: this.#passage,
+      tunnel: this.#tunnel,
       choose: (client: () => string) => {
         const { affinityMs = 0, sources } = this.#table.get(key) ?? {};
         const isSameForAll = affinityMs === 0 && sources === undefined;

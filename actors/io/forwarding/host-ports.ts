@@ -42,7 +42,7 @@ export class HostPorts {
         host,
         port,
         sockets: this.#sockets,
-        passage: null,
+        tunnel: null,
         choose: () => [endpoint],
         listening: () => {
           // A server that is closed before it listens would begin to do so.

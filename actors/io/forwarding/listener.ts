@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import type { PassageCredentials } from '../../../src/runtime/ports/passage-port.ts';
 import type { Route, SocketAddress } from '../../../src/runtime/ports/routes.ts';
+import type { TunnelCredentials } from '../../../src/runtime/ports/tunnel-port.ts';
 
 export interface ListenerOptions extends SocketAddress {
   /**
@@ -11,7 +11,7 @@ export interface ListenerOptions extends SocketAddress {
   /** The open connections of all listeners. They continue when a listener stops, and end when the port is closed. */
   readonly sockets: Set<Socket>;
   /** Null if the cluster has only this machine. */
-  readonly passage: PassageCredentials | null;
+  readonly tunnel: TunnelCredentials | null;
   readonly listening: () => void;
   /** Called with the error code if it cannot listen. */
   readonly failed: (code: string) => void;

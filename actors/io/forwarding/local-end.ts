@@ -3,8 +3,8 @@
  * is opened first, so that the program is refused if the pod refuses. Then this machine listens for the program alone.
  */
 import { createServer, type Socket } from 'node:net';
-import type { PassageCredentials } from '../../../src/runtime/ports/passage-port.ts';
 import type { SocketAddress } from '../../../src/runtime/ports/routes.ts';
+import type { TunnelCredentials } from '../../../src/runtime/ports/tunnel-port.ts';
 import { reset } from '../resets.ts';
 import { connectEndpoint } from './endpoint-connection.ts';
 import { joinSockets } from './joined-sockets.ts';
@@ -16,7 +16,7 @@ import { endpointConnectMs } from './limits.ts';
  */
 export function openLocalEnd(
   pod: SocketAddress,
-  credentials: PassageCredentials | null,
+  credentials: TunnelCredentials | null,
   opened: (address: SocketAddress | null) => void,
 ): void {
   connectEndpoint(

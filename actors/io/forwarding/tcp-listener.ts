@@ -52,7 +52,7 @@ export class TcpListener implements Listener {
       this.#hold(server);
       return joinSockets(client, server);
     };
-    return connectEndpoint(endpoint, this.#options.passage, join, () => this.#tryNext(client, endpoints, index + 1));
+    return connectEndpoint(endpoint, this.#options.tunnel, join, () => this.#tryNext(client, endpoints, index + 1));
   }
 
   #hold(socket: Socket): void {

@@ -9,8 +9,8 @@ export class UdpListener implements Listener {
   readonly #exchanges: DatagramExchanges;
   #isListening = true;
 
-  constructor({ host, port, passage, choose, listening, failed }: ListenerOptions) {
-    this.#exchanges = new DatagramExchanges(passage);
+  constructor({ host, port, tunnel, choose, listening, failed }: ListenerOptions) {
+    this.#exchanges = new DatagramExchanges(tunnel);
     this.#socket.on('error', (error: NodeJS.ErrnoException) => failed(error.code ?? error.message));
     this.#socket.on('message', (bytes, client) =>
       this.#exchanges.send(`${client.address}:${client.port}`, bytes, () => ({

@@ -6,7 +6,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { setTimeout as setTimeoutAsync } from 'node:timers/promises';
 import { type PacketRulesInput, type PodLink, packetRules } from '../../../src/node/network/packet-rules.ts';
 import { RefusedRules } from '../../../src/node/network/refused-rules.ts';
-import { noPassages, type RouteChanges } from '../../../src/runtime/ports/routes.ts';
+import { noTunnels, type RouteChanges } from '../../../src/runtime/ports/routes.ts';
 import { type NodeNamespaces, toolPath } from './node-namespaces.ts';
 
 /** The rules are written at most once in this time. */
@@ -96,7 +96,7 @@ export class PacketRules {
   }
 
   #input(node: NodeNamespaces): PacketRulesInput {
-    const { set, limits = null, passages = noPassages } = this.#routes;
+    const { set, limits = null, tunnels = noTunnels } = this.#routes;
     return {
       table: tableOf(node),
       linkPrefix: node.linkPrefix,
@@ -104,7 +104,7 @@ export class PacketRules {
       pods: [...this.#pods.values()],
       routes: set,
       limits,
-      passages,
+      tunnels,
     };
   }
 

@@ -6,8 +6,8 @@ import { randomInt } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { Random } from '../../../src/base/random.ts';
 import { RouteTable } from '../../../src/node/network/route-table.ts';
-import type { PassageCredentials } from '../../../src/runtime/ports/passage-port.ts';
-import { noPassages, passageTo, type RouteChanges, type SocketAddress } from '../../../src/runtime/ports/routes.ts';
+import { noTunnels, type RouteChanges, type SocketAddress, tunnelTo } from '../../../src/runtime/ports/routes.ts';
+import type { TunnelCredentials } from '../../../src/runtime/ports/tunnel-port.ts';
 import { DatagramRelay } from '../forwarding/datagram-relay.ts';
 import { openLocalEnd } from '../forwarding/local-end.ts';
 
@@ -15,7 +15,7 @@ export interface WorkerRoutesOptions {
   /** True if a proxy will send the routes. */
   readonly areExpected: boolean;
   /** Without them, no other machine can be reached. */
-  readonly credentials: PassageCredentials | null;
+  readonly credentials: TunnelCredentials | null;
   /** Called with the changes that the node itself makes. The callee has to apply them. */
   readonly changed: (changes: RouteChanges) => void;
 }
@@ -52,7 +52,7 @@ export class WorkerRoutes {
 
   /** Connects to a pod of another machine. Answers with an address for one connection; with none if that fails. */
   reach(pod: SocketAddress, answer: (endpoints: readonly SocketAddress[]) => void): void {
-    const via = this.#passageTo(pod.host);
+    const via = this.#tunnelTo(pod.host);
     if (via === undefined) return answer([]);
     const { credentials } = this.#options;
     return openLocalEnd({ ...pod, via }, credentials, (address) => answer(address === null ? [] : [address]));
@@ -62,18 +62,18 @@ export class WorkerRoutes {
     this.#relay?.close();
   }
 
-  #passageTo(host: string): SocketAddress | undefined {
-    return passageTo(host, this.#last.passages ?? noPassages);
+  #tunnelTo(host: string): SocketAddress | undefined {
+    return tunnelTo(host, this.#last.tunnels ?? noTunnels);
   }
 
   /** Opens the relay for datagrams when there is another machine. */
   #openRelay(): void {
     const { credentials, changed } = this.#options;
-    const { nodes } = this.#last.passages ?? noPassages;
+    const { nodes } = this.#last.tunnels ?? noTunnels;
     if (this.#relay !== undefined || credentials === null || Object.keys(nodes).length === 0) return;
     this.#relay = new DatagramRelay({
       credentials,
-      passageTo: (host) => this.#passageTo(host),
+      tunnelTo: (host) => this.#tunnelTo(host),
       listening: (relay) => changed({ isWhole: false, set: [], removed: [], relay }),
       failed: () => (this.#relay = undefined),
     });

@@ -1,9 +1,9 @@
 /**
- * How the pods of other machines are reached, in a cluster that has several. Connections go through the passage of the
+ * How the pods of other machines are reached, in a cluster that has several. Connections go through the tunnel of the
  * machine that has the pod.
  *
  *   worker programs   any port, because they ask their node for a connection, and send datagrams to its relay
- *   other programs    Services (`withPassages`), and ports of pods at which this machine listens: those that Services
+ *   other programs    Services (`withTunnels`), and ports of pods at which this machine listens: those that Services
  *                     name (`endpointRoutes`), and those that pods declare (`declaredRoutes`)
  *
  * Pods with `hostNetwork` have the address of their node. This machine does not listen there, because such pods often
@@ -13,7 +13,7 @@ import { objectKey } from '../../kubernetes/api/object-meta.ts';
 import { machineLabel } from '../../kubernetes/kinds/node/machine-label.ts';
 import type { Node } from '../../kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
-import { type Passages, passageTo, passageToPod, type RouteProtocol } from '../../runtime/ports/routes.ts';
+import { type RouteProtocol, type Tunnels, tunnelTo, tunnelToPod } from '../../runtime/ports/routes.ts';
 import { ownsAddress } from './policy/policies.ts';
 import { endpointsOf, protocolOf, type ServiceEndpoint } from './service-endpoint.ts';
 import { eachPort, type ServiceRoute } from './service-routes.ts';
@@ -23,7 +23,7 @@ import type { ServiceState } from './service-table.ts';
 export interface MachinePlace {
   /** The address at which the other machines reach this one. */
   readonly address: string;
-  /** The port of the passages, which is the same on all machines. */
+  /** The port of the tunnels, which is the same on all machines. */
   readonly passagePort: number;
 }
 
@@ -39,8 +39,8 @@ export function podKey(pod: Pod): string {
   return `pod ${objectKey(pod)}`;
 }
 
-/** Returns the passages of the other machines. */
-export function passagesOf(nodes: Iterable<Node>, { address, passagePort }: MachinePlace): Passages {
+/** Returns the tunnels of the other machines. */
+export function tunnelsOf(nodes: Iterable<Node>, { address, passagePort }: MachinePlace): Tunnels {
   const distant = Array.from(nodes, (node) => ({ node, host: node.metadata.labels?.[machineLabel] ?? address }))
     .filter(({ host }) => host !== address)
     .map(({ node, host }) => ({ node, via: { host, port: passagePort } }));
@@ -57,24 +57,24 @@ export function passagesOf(nodes: Iterable<Node>, { address, passagePort }: Mach
   };
 }
 
-/** Returns the same routes, with the passages to those endpoints that are on other machines. */
-export function withPassages(routes: readonly ServiceRoute[], passages: Passages): readonly ServiceRoute[] {
+/** Returns the same routes, with the tunnels to those endpoints that are on other machines. */
+export function withTunnels(routes: readonly ServiceRoute[], tunnels: Tunnels): readonly ServiceRoute[] {
   const through = (endpoint: ServiceEndpoint): ServiceEndpoint => {
-    const via = passageTo(endpoint.host, passages);
+    const via = tunnelTo(endpoint.host, tunnels);
     return via === undefined ? endpoint : { ...endpoint, via };
   };
   return routes.map((route) => ({ ...route, endpoints: route.endpoints.map(through) }));
 }
 
 /** Returns routes from the addresses of those endpoints of a Service that are on other machines. */
-export function endpointRoutes({ service, slices }: ServiceState, passages: Passages): readonly ServiceRoute[] {
+export function endpointRoutes({ service, slices }: ServiceState, tunnels: Tunnels): readonly ServiceRoute[] {
   return eachPort(service, ({ port, protocol }) =>
-    endpointsOf(slices, port.name ?? '', protocol).flatMap((endpoint) => routeAt(endpoint, protocol, passages)),
+    endpointsOf(slices, port.name ?? '', protocol).flatMap((endpoint) => routeAt(endpoint, protocol, tunnels)),
   );
 }
 
 /** Returns the routes to the `containerPorts` of a pod on another machine. */
-export function declaredRoutes({ pod }: PodState, passages: Passages): readonly ServiceRoute[] {
+export function declaredRoutes({ pod }: PodState, tunnels: Tunnels): readonly ServiceRoute[] {
   if (pod === null || !ownsAddress(pod)) return [];
   const { metadata, spec, status } = pod;
   const { namespace = '', name = '', uid = '' } = metadata;
@@ -83,7 +83,7 @@ export function declaredRoutes({ pod }: PodState, passages: Passages): readonly 
   return ports.flatMap((port) => {
     const protocol = protocolOf(port);
     const endpoint = { ...common, host: status?.podIP ?? '', port: port.containerPort, nodeName: spec.nodeName ?? '' };
-    return protocol === 'sctp' ? [] : routeAt(endpoint, protocol, passages);
+    return protocol === 'sctp' ? [] : routeAt(endpoint, protocol, tunnels);
   });
 }
 
@@ -92,8 +92,8 @@ export function declaredRoutes({ pod }: PodState, passages: Passages): readonly 
  * address of its node. This machine listens at that address, so that its programs reach the endpoint like a pod of
  * their own machine.
  */
-function routeAt(endpoint: ServiceEndpoint, protocol: RouteProtocol, passages: Passages): readonly ServiceRoute[] {
-  const via = passageToPod(endpoint.host, passages);
+function routeAt(endpoint: ServiceEndpoint, protocol: RouteProtocol, tunnels: Tunnels): readonly ServiceRoute[] {
+  const via = tunnelToPod(endpoint.host, tunnels);
   if (via === undefined) return [];
   const { host, port } = endpoint;
   return [{ protocol, host, port, endpoints: [{ ...endpoint, via }], affinityMs: 0 }];

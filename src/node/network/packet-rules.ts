@@ -20,10 +20,10 @@
 import { type AllowedPeer, type AllowedPorts, isPermitted } from '../../runtime/ports/connection-rules.ts';
 import {
   type ConnectionLimits,
-  type Passages,
   type Route,
   routeKey,
   type SocketAddress,
+  type Tunnels,
 } from '../../runtime/ports/routes.ts';
 import { addressV4, blockV4, bothAddresses } from './packet-addresses.ts';
 
@@ -44,17 +44,17 @@ export interface PacketRulesInput {
   readonly pods: readonly PodLink[];
   readonly routes: readonly Route[];
   readonly limits: ConnectionLimits;
-  readonly passages: Passages;
+  readonly tunnels: Tunnels;
 }
 
 type Rules = NonNullable<ConnectionLimits>[string];
 
 /** Returns one command of nft that replaces the table at once. It has no line breaks. */
 export function packetRules(input: PacketRulesInput): string {
-  const { table, linkPrefix, nodeAddress, pods, limits, passages } = input;
+  const { table, linkPrefix, nodeAddress, pods, limits, tunnels } = input;
   const routes = writableRoutes(input.routes);
-  const translated = routes.filter((route) => isTranslated(route, passages));
-  const others = routes.filter((route) => !isTranslated(route, passages));
+  const translated = routes.filter((route) => isTranslated(route, tunnels));
+  const others = routes.filter((route) => !isTranslated(route, tunnels));
   const links = `"${linkPrefix}*"`;
   const guarded = limits === null ? [] : pods.map((pod) => ({ ...pod, rules: rulesOf(pod, limits) }));
   const fresh = guarded.filter(({ rules }) => rules === unknown).flatMap(({ address }) => bothAddresses(address));
@@ -133,11 +133,11 @@ function mapOf(key: string, entries: readonly string[]): readonly string[] {
   return entries.length === 0 ? [] : [`${key} vmap { ${entries.join(', ')} }`];
 }
 
-function isTranslated(route: Route, { nodes }: Passages): boolean {
+function isTranslated(route: Route, { nodes }: Tunnels): boolean {
   const { protocol, endpoints, sources } = route;
-  const isThroughPassage = endpoints.some((endpoint) => Object.hasOwn(nodes, endpoint.host));
+  const isThroughTunnel = endpoints.some((endpoint) => Object.hasOwn(nodes, endpoint.host));
   const isServed = endpoints.length > 0 && !isOfCluster(route);
-  return protocol === 'tcp' && isServed && sources === undefined && !isThroughPassage;
+  return protocol === 'tcp' && isServed && sources === undefined && !isThroughTunnel;
 }
 
 /** Returns whether the cluster itself listens at the address of a Service, as its name server does. */

@@ -5,8 +5,8 @@
  * folders are removed.
  */
 
-import type { PassageCredentials } from './passage-port.ts';
 import type { RouteChanges, RouteProtocol } from './routes.ts';
+import type { TunnelCredentials } from './tunnel-port.ts';
 
 /** How a program runs: on a worker thread, as a process of the machine, or in a Linux container. */
 export type ProgramType = 'worker' | 'process' | 'containers';
@@ -356,7 +356,7 @@ export interface ProgramsSettings {
   /** How many containers of the node can start at the same time. Default: 1. */
   readonly startsAtOnce?: number;
   /** What this machine shows to others, so that workers can connect to pods there. Absent if there are no others. */
-  readonly passage?: PassageCredentials;
+  readonly tunnel?: TunnelCredentials;
 }
 
 /** The address on which the cluster's name server listens. */

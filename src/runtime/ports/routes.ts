@@ -11,7 +11,7 @@ export type RouteProtocol = 'tcp' | 'udp';
 export interface SocketAddress {
   readonly host: string;
   readonly port: number;
-  /** The passage of the machine that has the address. Absent for an address of this machine. */
+  /** The tunnel of the machine that has the address. Absent for an address of this machine. */
   readonly via?: SocketAddress;
 }
 
@@ -32,16 +32,16 @@ export interface Route<Endpoint extends SocketAddress = SocketAddress> extends S
 /** The allowed connections of each pod of a node, by the address of the pod. Null if there are no NetworkPolicies. */
 export type ConnectionLimits = Readonly<Record<string, ConnectionRules>> | null;
 
-/** The passages of other machines, by the addresses that they lead to. */
-export interface Passages {
+/** The tunnels of other machines, by the addresses that they lead to. */
+export interface Tunnels {
   /** By the range of the pods of each node, such as `127.70.3.0/24`. All ranges have this size. */
   readonly pods: Readonly<Record<string, SocketAddress>>;
   /** By the address of each node. Its pods with `hostNetwork` have this address, too. */
   readonly nodes: Readonly<Record<string, SocketAddress>>;
 }
 
-/** The passages in a cluster on one machine. */
-export const noPassages: Passages = { pods: {}, nodes: {} };
+/** The tunnels in a cluster on one machine. */
+export const noTunnels: Tunnels = { pods: {}, nodes: {} };
 
 export interface RouteChanges<Endpoint extends SocketAddress = SocketAddress> {
   /** True if `set` has all routes, and replaces the earlier ones. */
@@ -53,7 +53,7 @@ export interface RouteChanges<Endpoint extends SocketAddress = SocketAddress> {
   /** Absent if unchanged. */
   readonly limits?: ConnectionLimits;
   /** Absent if unchanged. */
-  readonly passages?: Passages;
+  readonly tunnels?: Tunnels;
   /**
    * Where programs send datagrams for other machines (`src/node/network/relayed-datagram.ts`). Each node sets this for
    * its own programs. Absent if unchanged.
@@ -61,13 +61,13 @@ export interface RouteChanges<Endpoint extends SocketAddress = SocketAddress> {
   readonly relay?: SocketAddress;
 }
 
-/** Returns the passage to a pod or node; undefined if the address does not belong to another machine. */
-export function passageTo(host: string, passages: Passages): SocketAddress | undefined {
-  return Object.hasOwn(passages.nodes, host) ? passages.nodes[host] : passageToPod(host, passages);
+/** Returns the tunnel to a pod or node; undefined if the address does not belong to another machine. */
+export function tunnelTo(host: string, tunnels: Tunnels): SocketAddress | undefined {
+  return Object.hasOwn(tunnels.nodes, host) ? tunnels.nodes[host] : tunnelToPod(host, tunnels);
 }
 
-/** Returns the passage to a pod with an address of its own; undefined if the address is none of another machine. */
-export function passageToPod(host: string, { pods }: Passages): SocketAddress | undefined {
+/** Returns the tunnel to a pod with an address of its own; undefined if the address is none of another machine. */
+export function tunnelToPod(host: string, { pods }: Tunnels): SocketAddress | undefined {
   const range = `${host.slice(0, host.lastIndexOf('.'))}.0/24`;
   return Object.hasOwn(pods, range) ? pods[range] : undefined;
 }

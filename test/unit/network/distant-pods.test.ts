@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import type { Node } from '../../../src/kubernetes/kinds/node/strategy.ts';
 import type { Pod, PodSpec, PodStatus } from '../../../src/kubernetes/kinds/pod/types.ts';
-import { declaredRoutes, endpointRoutes, passagesOf, withPassages } from '../../../src/node/network/distant-pods.ts';
+import { declaredRoutes, endpointRoutes, tunnelsOf, withTunnels } from '../../../src/node/network/distant-pods.ts';
 import { machineRoutes } from '../../../src/node/network/service-routes.ts';
-import { passageTo, passageToPod } from '../../../src/runtime/ports/routes.ts';
+import { tunnelTo, tunnelToPod } from '../../../src/runtime/ports/routes.ts';
 import { service, slice, state } from './services.ts';
 
 const via = { host: '10.0.0.2', port: 9 };
@@ -29,22 +29,22 @@ const nodes = [
   node('10.0.0.2', '127.9.4.1', '127.70.1.0/24'),
   node('10.0.0.2', '127.9.4.2'),
 ];
-const passages = passagesOf(nodes, { address: '10.0.0.1', passagePort: 9 });
+const tunnels = tunnelsOf(nodes, { address: '10.0.0.1', passagePort: 9 });
 
-test('the address of a pod or node tells which passage leads to it', () => {
-  expect(passages).toEqual({ pods: { '127.70.1.0/24': via }, nodes: { '127.9.4.1': via, '127.9.4.2': via } });
-  expect([passageTo('127.70.1.7', passages), passageToPod('127.70.1.7', passages)]).toEqual([via, via]);
-  expect([passageTo('127.9.4.1', passages), passageToPod('127.9.4.1', passages)]).toEqual([via, undefined]);
+test('the address of a pod or node tells which tunnel leads to it', () => {
+  expect(tunnels).toEqual({ pods: { '127.70.1.0/24': via }, nodes: { '127.9.4.1': via, '127.9.4.2': via } });
+  expect([tunnelTo('127.70.1.7', tunnels), tunnelToPod('127.70.1.7', tunnels)]).toEqual([via, via]);
+  expect([tunnelTo('127.9.4.1', tunnels), tunnelToPod('127.9.4.1', tunnels)]).toEqual([via, undefined]);
   for (const other of ['127.70.0.7', '127.70.11.7', '127.9.0.1', '127.9.4.3', '127.0.0.1', 'localhost', '::1']) {
-    expect(passageTo(other, passages)).toBeUndefined();
+    expect(tunnelTo(other, tunnels)).toBeUndefined();
   }
 });
 
 const web = state(service(), slice(['127.70.0.2', '127.70.1.2', '127.9.4.1'].map((ip) => ({ ip }))));
 
-test('a Service reaches its endpoints on other machines through their passages', () => {
+test('a Service reaches its endpoints on other machines through their tunnels', () => {
   const place = { nodeName: '', nodeAddress: '127.0.0.1', zone: '', hasAddresses: true };
-  const [route, ...others] = withPassages(machineRoutes(web, place, []), passages);
+  const [route, ...others] = withTunnels(machineRoutes(web, place, []), tunnels);
   expect(others).toEqual([]);
   expect(route?.endpoints.map((endpoint) => [endpoint.host, endpoint.via])).toEqual([
     ['127.70.0.2', undefined],
@@ -55,7 +55,7 @@ test('a Service reaches its endpoints on other machines through their passages',
 
 test('this machine listens for endpoints of others, but not at the addresses of their nodes', () => {
   const own = { host: '127.70.1.2', port: 8_080 };
-  expect(endpointRoutes(web, passages)).toMatchObject([{ ...own, endpoints: [{ ...own, via }] }]);
+  expect(endpointRoutes(web, tunnels)).toMatchObject([{ ...own, endpoints: [{ ...own, via }] }]);
 });
 
 const declaring: PodSpec = {
@@ -77,7 +77,7 @@ const declaring: PodSpec = {
 function declaredBy(status: PodStatus): readonly string[] {
   const metadata = { namespace: 'default', name: 'web', uid: '1' };
   const pod: Pod = { apiVersion: 'v1', kind: 'Pod', metadata, spec: declaring, status };
-  const routes = declaredRoutes({ key: 'pod default/web', pod }, passages);
+  const routes = declaredRoutes({ key: 'pod default/web', pod }, tunnels);
   for (const { host, port, endpoints } of routes) expect(endpoints).toMatchObject([{ host, port, via }]);
   return routes.map(({ protocol, host, port }) => `${protocol} ${host}:${port}`);
 }
@@ -88,7 +88,7 @@ test('the ports that a pod of another machine declares are reached, until the po
   expect(declaredBy({ phase: 'Running', podIP: '127.70.0.2' })).toEqual([]);
   expect(declaredBy({ phase: 'Pending' })).toEqual([]);
   expect(declaredBy({ phase: 'Succeeded', podIP })).toEqual([]);
-  expect(declaredRoutes({ key: 'pod default/web', pod: null }, passages)).toEqual([]);
+  expect(declaredRoutes({ key: 'pod default/web', pod: null }, tunnels)).toEqual([]);
 });
 
 test('this machine does not listen for a pod in the network of its node', () => {

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { type PacketRulesInput, packetRules } from '../../../src/node/network/packet-rules.ts';
 import { RefusedRules } from '../../../src/node/network/refused-rules.ts';
 import type { AllowedPeer, ConnectionRules } from '../../../src/runtime/ports/connection-rules.ts';
-import { noPassages, type Route } from '../../../src/runtime/ports/routes.ts';
+import { noTunnels, type Route } from '../../../src/runtime/ports/routes.ts';
 
 const own = '127.70.0.2';
 const [one, two] = ['127.70.0.3', '127.70.0.4'].map((host) => ({ host, port: 8080 }));
@@ -23,7 +23,7 @@ function chainsOf(rest: Partial<PacketRulesInput>): Record<string, string> {
     pods,
     routes: [],
     limits: null,
-    passages: noPassages,
+    tunnels: noTunnels,
     ...rest,
   };
   const chains = packetRules(input).matchAll(/chain (\w+) \{ (?:type [^;]*; )?(.*?); \};/g);
@@ -31,7 +31,7 @@ function chainsOf(rest: Partial<PacketRulesInput>): Record<string, string> {
 }
 
 test('the rules are one line, which replaces the former ones', () => {
-  const nothing = { pods: [], routes: [], limits: null, passages: noPassages };
+  const nothing = { pods: [], routes: [], limits: null, tunnels: noTunnels };
   const rules = packetRules({ table: 't', linkPrefix: 'tm', nodeAddress: own, ...nothing });
   expect(rules).toMatch(/^add table ip t \{ flags owner; \}; delete table ip t; table ip t \{[^\n]*\}$/);
 });
@@ -59,10 +59,10 @@ describe('a Service', () => {
   });
 
   test('with an endpoint at the address of a node on another machine is left to the proxy', () => {
-    const passages = { pods: {}, nodes: { '127.9.4.1': { host: '10.0.0.2', port: 9 } } };
+    const tunnels = { pods: {}, nodes: { '127.9.4.1': { host: '10.0.0.2', port: 9 } } };
     const endpoints = ['127.70.0.3', '127.9.4.1'].map((host) => ({ host, port: 8080 }));
-    expect(chainsOf({ routes: [route({ endpoints })], passages })).not.toHaveProperty('service0');
-    expect(chainsOf({ routes: [route()], passages })).toHaveProperty('service0');
+    expect(chainsOf({ routes: [route({ endpoints })], tunnels })).not.toHaveProperty('service0');
+    expect(chainsOf({ routes: [route()], tunnels })).toHaveProperty('service0');
   });
 });
 
@@ -189,7 +189,7 @@ test('the refused parts of the rules are found, and tried again when they change
   });
   const limits = Object.fromEntries(pods.map(({ address }, index) => [address, rules(index)]));
   const routes = [1, 2, 3].map((port) => route({ port }));
-  const input = { table: 't', linkPrefix: 'tm', nodeAddress: own, pods, routes, limits, passages: noPassages };
+  const input = { table: 't', linkPrefix: 'tm', nodeAddress: own, pods, routes, limits, tunnels: noTunnels };
   const refused = new RefusedRules();
   let checks = 0;
   const isAccepted = (part: PacketRulesInput): boolean => {

@@ -1,4 +1,4 @@
-/** Connections to pods of another machine, through its passage. */
+/** Connections to pods of another machine, through its tunnel. */
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
@@ -13,11 +13,11 @@ import {
 import { DatagramRelay } from '../../actors/io/forwarding/datagram-relay.ts';
 import { openForwarder } from '../../actors/io/forwarding/forwarder.ts';
 import { openLocalEnd } from '../../actors/io/forwarding/local-end.ts';
-import { openPassage } from '../../actors/io/forwarding/passage.ts';
+import { openTunnel } from '../../actors/io/forwarding/tunnel.ts';
 import { readRelayedDatagram, relayHeader } from '../../src/node/network/relayed-datagram.ts';
 import type { Port } from '../../src/runtime/actor/port.ts';
 import type { ForwardEvent } from '../../src/runtime/ports/forward-port.ts';
-import type { PassageCommand, PassageEvent } from '../../src/runtime/ports/passage-port.ts';
+import type { TunnelCommand, TunnelEvent } from '../../src/runtime/ports/tunnel-port.ts';
 import type { SocketAddress } from '../../src/runtime/ports/routes.ts';
 import { freePort } from '../free-port.ts';
 import { has } from '../needs.ts';
@@ -26,15 +26,15 @@ const host = '127.0.0.1';
 const group = 'system:masters';
 const open: Port[] = [];
 let certificates: ClusterCertificates;
-let passage: SocketAddress;
+let tunnel: SocketAddress;
 
 beforeAll(async () => {
   certificates = await makeCertificates();
   const { authority, server, serverKey } = certificates;
-  passage = await new Promise((resolve) => {
-    const port = openPassage((event) => resolve(event as PassageEvent & { readonly type: 'listening' }));
+  tunnel = await new Promise((resolve) => {
+    const port = openTunnel((event) => resolve(event as TunnelEvent & { readonly type: 'listening' }));
     open.push(port);
-    const command: PassageCommand = {
+    const command: TunnelCommand = {
       type: 'listen',
       host,
       port: 0,
@@ -52,7 +52,7 @@ afterAll(() => {
   for (const port of open) port.close();
 });
 
-/** Returns an address of this machine that leads to a port of a pod through the passage. */
+/** Returns an address of this machine that leads to a port of a pod through the tunnel. */
 async function routeTo(
   protocol: 'tcp' | 'udp',
   port: number,
@@ -60,7 +60,7 @@ async function routeTo(
   podHost = host,
 ): Promise<{ readonly host: string; readonly port: number }> {
   const own = await makeClientCertificate(certificates, 'machine', groups);
-  const args = { passage: { ...own, authority: certificates.authority } };
+  const args = { tunnel: { ...own, authority: certificates.authority } };
   const address = { host, port: await freePort() };
   await new Promise<void>((resolve) => {
     const forwarder = openForwarder(
@@ -69,14 +69,14 @@ async function routeTo(
       args,
     );
     open.push(forwarder);
-    const endpoint = { host: podHost, port, via: passage };
+    const endpoint = { host: podHost, port, via: tunnel };
     const route = { protocol, ...address, endpoints: [endpoint], affinityMs: 0 } as const;
     forwarder.handle({ type: 'setRoutes', changes: { isWhole: true, set: [route], removed: [] } });
   });
   return address;
 }
 
-/** Serves each connection with `serve` at an address that leads through the passage. */
+/** Serves each connection with `serve` at an address that leads through the tunnel. */
 async function reach(serve: (socket: Socket) => void, groups = [group], podHost = host): Promise<Socket> {
   const port = await listenAsPod(serve, podHost);
   return connect({ ...(await routeTo('tcp', port, groups, podHost)), allowHalfOpen: true });
@@ -94,7 +94,7 @@ async function listenAsPod(serve: (socket: Socket) => void, podHost = host): Pro
 async function localEndOf(port: number): Promise<SocketAddress | null> {
   const own = await makeClientCertificate(certificates, 'machine', [group]);
   const credentials = { ...own, authority: certificates.authority };
-  return new Promise((resolve) => openLocalEnd({ host, port, via: passage }, credentials, resolve));
+  return new Promise((resolve) => openLocalEnd({ host, port, via: tunnel }, credentials, resolve));
 }
 
 /** Resolves with an address that answers each datagram with the same bytes. */
@@ -172,8 +172,8 @@ test.runIf(has('loopbackNetwork'))(
     const own = await makeClientCertificate(certificates, 'machine', [group]);
     const credentials = { ...own, authority: certificates.authority };
     const relay = await new Promise<SocketAddress>((resolve, reject) => {
-      const passageTo = (pod: string): SocketAddress | undefined => (pod === '127.0.0.9' ? undefined : passage);
-      const opened = new DatagramRelay({ credentials, passageTo, listening: resolve, failed: reject });
+      const tunnelTo = (pod: string): SocketAddress | undefined => (pod === '127.0.0.9' ? undefined : tunnel);
+      const opened = new DatagramRelay({ credentials, tunnelTo, listening: resolve, failed: reject });
       open.push({ handle: () => {}, close: () => opened.close() });
     });
     const client = createSocket('udp4');

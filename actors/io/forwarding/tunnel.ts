@@ -1,11 +1,11 @@
-/** The Passage port on an HTTPS server that answers CONNECT, and upgrades to `connect-udp` for datagrams. */
+/** The Tunnel port on an HTTPS server that answers CONNECT, and upgrades to `connect-udp` for datagrams. */
 import { createServer, type Server, type ServerOptions } from 'node:https';
 import { isIPv4, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import type { Port } from '../../../src/runtime/actor/port.ts';
-import type { PassageCommand, PassageEvent } from '../../../src/runtime/ports/passage-port.ts';
 import type { SocketAddress } from '../../../src/runtime/ports/routes.ts';
+import type { TunnelCommand, TunnelEvent } from '../../../src/runtime/ports/tunnel-port.ts';
 import { readByStream } from '../http/http1-servers.ts';
 import { listenAt } from '../listening.ts';
 import { organizationsOf } from '../organizations.ts';
@@ -15,7 +15,7 @@ import { connectEndpoint } from './endpoint-connection.ts';
 import { joinSockets } from './joined-sockets.ts';
 import { connectionsMax } from './limits.ts';
 
-export function openPassage(emit: (event: PassageEvent) => void): Port<PassageCommand> {
+export function openTunnel(emit: (event: TunnelEvent) => void): Port<TunnelCommand> {
   const sockets = new Set<Socket>();
   let server: Server | undefined;
   return {
@@ -29,7 +29,7 @@ export function openPassage(emit: (event: PassageEvent) => void): Port<PassageCo
   };
 }
 
-function listen(options: PassageCommand, sockets: Set<Socket>, tell: (event: PassageEvent) => void): Server {
+function listen(options: TunnelCommand, sockets: Set<Socket>, tell: (event: TunnelEvent) => void): Server {
   const { host, port, certificate, key, authority, group, networks } = options;
   const trust = { cert: certificate, key, ca: authority, requestCert: true };
   const server = createServer({ ...trust, noDelay: true, allowHalfOpen: true } as ServerOptions);

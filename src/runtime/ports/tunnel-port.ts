@@ -1,16 +1,16 @@
 /**
- * The Passage port: lets the other machines of the cluster reach the pods of this one. It accepts connections with
+ * The Tunnel port: lets the other machines of the cluster reach the pods of this one. It accepts connections with
  * mutual TLS and joins each with the address that the other side names.
  */
 
 import type { ClientCertificate } from './extensions-port.ts';
 
-/** What a machine shows to the passages of others, as PEM. */
-export interface PassageCredentials extends ClientCertificate {
+/** What a machine shows to the tunnels of others, as PEM. */
+export interface TunnelCredentials extends ClientCertificate {
   readonly authority: string;
 }
 
-export type PassageCommand = {
+export type TunnelCommand = {
   readonly type: 'listen';
   readonly host: string;
   /** 0 selects a free port. */
@@ -25,6 +25,6 @@ export type PassageCommand = {
   readonly networks: readonly string[];
 };
 
-export type PassageEvent =
+export type TunnelEvent =
   | { readonly type: 'listening'; readonly host: string; readonly port: number }
   | { readonly type: 'failed'; readonly message: string };

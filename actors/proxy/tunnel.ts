@@ -4,23 +4,23 @@ import type { StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
 import type { AnyProtocol } from '../../src/runtime/actor/protocol.ts';
-import type { PassageCommand, PassageEvent } from '../../src/runtime/ports/passage-port.ts';
+import type { TunnelCommand, TunnelEvent } from '../../src/runtime/ports/tunnel-port.ts';
 
-export type PassageArgs = Omit<PassageCommand, 'type'>;
+export type TunnelArgs = Omit<TunnelCommand, 'type'>;
 
-interface PassageEvents {
-  readonly passage: PassageEvent;
+interface TunnelEvents {
+  readonly tunnel: TunnelEvent;
 }
 
-export const passageMachine: StepMachine<PassageArgs, PassageArgs, AnyProtocol, PassageEvents> = {
+export const tunnelMachine: StepMachine<TunnelArgs, TunnelArgs, AnyProtocol, TunnelEvents> = {
   init: (args) => args,
   step,
 };
 
-function step(args: PassageArgs, input: Input<AnyProtocol, PassageEvents>): readonly Effect[] {
+function step(args: TunnelArgs, input: Input<AnyProtocol, TunnelEvents>): readonly Effect[] {
   switch (input.type) {
     case 'started':
-      return [{ type: 'io', port: 'passage', command: { type: 'listen', ...args } satisfies PassageCommand }];
+      return [{ type: 'io', port: 'tunnel', command: { type: 'listen', ...args } satisfies TunnelCommand }];
     case 'io':
       return happened(args, input.event);
     case 'stop':
@@ -30,7 +30,7 @@ function step(args: PassageArgs, input: Input<AnyProtocol, PassageEvents>): read
   }
 }
 
-function happened({ host, port }: PassageArgs, event: PassageEvent): readonly Effect[] {
+function happened({ host, port }: TunnelArgs, event: TunnelEvent): readonly Effect[] {
   if (event.type === 'listening') return [];
   const fields = { host, port, error: event.message };
   return [{ type: 'log', level: 'error', message: 'other machines cannot reach the pods of this one', fields }];
