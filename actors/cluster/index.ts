@@ -17,6 +17,7 @@ export type {
   SchedulerConfiguration,
 } from '../../src/control-plane/scheduler/configuration.ts';
 export type { DevicePlan, DevicePlans, PlannedDevice } from '../../src/control-plane/scheduler/device-plans.ts';
+export type { Listers, Listers as Surroundings } from '../../src/control-plane/scheduler/listers.ts';
 export type { MatchCounts, MatchScope } from '../../src/control-plane/scheduler/match-index.ts';
 export type { NodeInfo } from '../../src/control-plane/scheduler/node-info.ts';
 export type { Nominations } from '../../src/control-plane/scheduler/nominations.ts';
@@ -32,7 +33,6 @@ export type { HostPort, PodInfo } from '../../src/control-plane/scheduler/pod-in
 export type { PluginArguments, PluginFactory, SchedulerPlugins } from '../../src/control-plane/scheduler/registry.ts';
 export type { Amounts } from '../../src/control-plane/scheduler/resources.ts';
 export type { Placement, Snapshot } from '../../src/control-plane/scheduler/snapshot.ts';
-export type { Surroundings } from '../../src/control-plane/scheduler/surroundings.ts';
 export type { Tally } from '../../src/control-plane/scheduler/tally.ts';
 export type { PlacedTerm, TermGroup, TermIndex } from '../../src/control-plane/scheduler/term-index.ts';
 export type { VolumePlan, VolumePlans } from '../../src/control-plane/scheduler/volume-plans.ts';

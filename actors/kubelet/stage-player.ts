@@ -12,7 +12,7 @@ import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
 import type { PodEvent } from '../../src/node/kubelet/context/turn.ts';
 import type { KubeletLimits } from '../../src/node/kubelet/limits.ts';
 import type { AddressPool } from '../../src/node/kubelet/node/address-pool.ts';
-import { playStage, type StageSurroundings } from '../../src/node/kubelet/stages/play-stage.ts';
+import { type PlayContext, playStage } from '../../src/node/kubelet/stages/play-stage.ts';
 import { readStage } from '../../src/node/kubelet/stages/read-stage.ts';
 import { podStagesOf } from '../../src/node/kubelet/stages/read-stages.ts';
 import type { Stage } from '../../src/node/kubelet/stages/stage.ts';
@@ -80,7 +80,7 @@ export class StagePlayer {
   #play$(play: StagePlay): Observable<unknown> {
     const { api, limits, events } = this.#parts;
     const { run$, now } = this.#context;
-    const surroundings: StageSurroundings = {
+    const playContext: PlayContext = {
       api,
       retryMs: limits.apiRetryMs,
       wallMs: () => now().wallMs,
@@ -88,7 +88,7 @@ export class StagePlayer {
       recordEvent: (pod: Pod, type: PodEvent['type'], reason: string, message: string) =>
         events.record(pod, { type, reason, message, fieldPath: '' }),
     };
-    return defer(() => run$(() => playStage(play, surroundings))).pipe(
+    return defer(() => run$(() => playStage(play, playContext))).pipe(
       tap((result) => this.pods.played(play, result, now())),
     );
   }

@@ -5,7 +5,7 @@
 import { merge, mergeMap, type Observable, ReplaySubject, take, tap } from 'rxjs';
 import type { ClusterEvent } from '../../src/control-plane/scheduler/cluster-event.ts';
 import { resourceClaimAnnotation } from '../../src/control-plane/scheduler/devices/resource-claim.ts';
-import type { Devices } from '../../src/control-plane/scheduler/surroundings.ts';
+import type { Devices } from '../../src/control-plane/scheduler/listers.ts';
 import { annotationsOf, controllerOf, nameOf, objectKey } from '../../src/kubernetes/api/object-meta.ts';
 import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import type { Change, Informer } from '../../src/kubernetes/informers/informer.ts';

@@ -42,7 +42,7 @@ import type { Fence, WriteCause } from '../../src/kubernetes/protocol/apiserver.
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Flow } from '../../src/runtime/actor/flow.ts';
 import { DeviceCaches } from './devices.ts';
-import { InformedSurroundings, SurroundingCaches } from './surroundings.ts';
+import { InformerListers, SurroundingCaches } from './listers.ts';
 
 export interface SchedulingOptions {
   readonly api: ApiConnection;
@@ -65,7 +65,7 @@ export function schedule$(options: SchedulingOptions, context: StreamContext): O
   const pods = api.informer<Pod>({ resource: { ...core, resource: 'pods' }, fieldSelector: unfinished });
   const others = new SurroundingCaches(api);
   const devices = new DeviceCaches(api);
-  const surroundings = new InformedSurroundings(others, devices);
+  const surroundings = new InformerListers(others, devices);
   const scheduler = new Scheduler({ profiles, random: random.fork('choice'), limits, surroundings });
   const decisions = new Decisions(scheduler, options, context);
   const alarm = new Alarm(context.scheduler);

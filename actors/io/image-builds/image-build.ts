@@ -150,8 +150,8 @@ class Dockerfile {
   #plan(number: number, base: ImageConfig): StagePlan {
     const { stages, globals } = this.#stages;
     const stage = must(stages[number], `stage ${number}`);
-    const surroundings = { given: this.#asked.arguments, globals, before: stages.slice(0, number) };
-    return this.#accept(planStage(stage, surroundings, base));
+    const context = { given: this.#asked.arguments, globals, before: stages.slice(0, number) };
+    return this.#accept(planStage(stage, context, base));
   }
 
   #accept<Result>(result: Result | Complaint): Result {

@@ -19,12 +19,12 @@ import { type ClusterEvent, nodeChanges, placedPodChanges } from './cluster-even
 import { SchedulingCycle } from './cycle.ts';
 import { diagnosisMessage } from './diagnosis.ts';
 import { type SchedulerLimits, schedulerLimits } from './limits.ts';
+import type { Listers } from './listers.ts';
 import type { Nomination, Plugin, Profile } from './plugin.ts';
 import type { PluginStatus, Rejection } from './plugin-status.ts';
 import { type PodInfo, podInfoOf } from './pod-info.ts';
 import { type QueuedPod, type QueuePlugins, type ReturnReason, SchedulingQueue } from './queue.ts';
 import { Snapshot } from './snapshot.ts';
-import type { Surroundings } from './surroundings.ts';
 
 export interface BindDecision {
   readonly type: 'bind';
@@ -64,7 +64,7 @@ export interface SchedulerOptions {
   readonly profiles: readonly Profile[];
   readonly random: Random;
   readonly limits?: SchedulerLimits;
-  readonly surroundings?: Surroundings;
+  readonly surroundings?: Listers;
 }
 
 /** A profile, with its cycle and the plugins for the queue. */

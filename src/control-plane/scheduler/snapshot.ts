@@ -13,11 +13,11 @@ import type { LabelSelector } from '../../kubernetes/api/selectors/label-selecto
 import type { Node } from '../../kubernetes/kinds/node/strategy.ts';
 import { DevicePlans } from './device-plans.ts';
 import { countedSelectorsMax } from './limits.ts';
+import { emptyListers, type Listers } from './listers.ts';
 import { type MatchCounts, MatchIndex, type MatchScope } from './match-index.ts';
 import { NodeInfo } from './node-info.ts';
 import { Nominations } from './nominations.ts';
 import { type PodInfo, sharesSums } from './pod-info.ts';
-import { emptySurroundings, type Surroundings } from './surroundings.ts';
 import { Tally } from './tally.ts';
 import { TermIndex } from './term-index.ts';
 import { VolumePlans } from './volume-plans.ts';
@@ -32,7 +32,7 @@ const zoneLabel = 'topology.kubernetes.io/zone';
 const regionLabel = 'topology.kubernetes.io/region';
 
 export class Snapshot {
-  readonly surroundings: Surroundings;
+  readonly surroundings: Listers;
   readonly terms = new TermIndex();
   readonly nominations = new Nominations();
   readonly volumePlans = new VolumePlans();
@@ -48,7 +48,7 @@ export class Snapshot {
   readonly #matches: MatchIndex;
   #ordered: readonly NodeInfo[] | null = null;
 
-  constructor(surroundings: Surroundings = emptySurroundings) {
+  constructor(surroundings: Listers = emptyListers) {
     this.surroundings = surroundings;
     this.#matches = new MatchIndex(countedSelectorsMax, () => this.#pods());
   }

@@ -62,7 +62,7 @@ export interface StagePlan {
 }
 
 /** What a stage gets from the Dockerfile and the command line. */
-export interface StageSurroundings {
+export interface StageContext {
   readonly given: BuildArguments;
   readonly globals: ReadonlyMap<string, string>;
   /** The stages before it. */
@@ -72,10 +72,10 @@ export interface StageSurroundings {
 /** Applies the instructions of a stage to the settings of its base. */
 export function planStage(
   { instructions }: BuildStage,
-  surroundings: StageSurroundings,
+  context: StageContext,
   base: ImageConfig,
 ): StagePlan | Complaint {
-  const stage = new Stage(surroundings, base);
+  const stage = new Stage(context, base);
   for (const instruction of instructions) {
     const problem = stage.apply(instruction);
     if (problem !== null) return complainAt(instruction, problem);
@@ -105,7 +105,7 @@ const withLists = new Set(['ADD', 'COPY', 'VOLUME']);
 const remoteSource = /^(\w+:\/\/|git@)/;
 
 class Stage {
-  readonly #surroundings: StageSurroundings;
+  readonly #context: StageContext;
   readonly #arguments: Map<string, string>;
   readonly #env: Map<string, string>;
   readonly #steps: BuildStep[] = [];
@@ -114,9 +114,9 @@ class Stage {
   /** What is wrong with a variable of the present instruction. */
   #problem: string | null = null;
 
-  constructor(surroundings: StageSurroundings, base: ImageConfig) {
-    this.#surroundings = surroundings;
-    this.#arguments = new Map(Object.entries(surroundings.given).filter(([name]) => proxyArgument.test(name)));
+  constructor(context: StageContext, base: ImageConfig) {
+    this.#context = context;
+    this.#arguments = new Map(Object.entries(context.given).filter(([name]) => proxyArgument.test(name)));
     this.#config = base;
     this.#env = new Map(base.env.map(({ name, value }) => [name, value]));
   }
@@ -145,7 +145,7 @@ class Stage {
     const [first = ''] = words;
     switch (name) {
       case 'ARG':
-        setArguments(this.#arguments, instruction, this.#surroundings.given, this.#surroundings.globals);
+        setArguments(this.#arguments, instruction, this.#context.given, this.#context.globals);
         return null;
       case 'ENV':
         return setPairs(words, text, (key, value) => this.#env.set(key, value));
@@ -260,7 +260,7 @@ class Stage {
     this.#steps.push({
       type: 'copy',
       line,
-      from: from === null ? null : originOf(from, this.#surroundings.before),
+      from: from === null ? null : originOf(from, this.#context.before),
       sources,
       documents: heredocs.map((each) => ({
         name: each.name,

@@ -20,12 +20,12 @@ const start = /^\$\{([A-Za-z_]\w*|\d+)(\}|:?[-+?]|##?|%%?|\/\/?)/;
 /** Reads a text part by part. */
 export class WordReader {
   readonly #text: string;
-  readonly #surroundings: SubstitutionContext;
+  readonly #context: SubstitutionContext;
   #at = 0;
 
-  constructor(text: string, surroundings: SubstitutionContext) {
+  constructor(text: string, context: SubstitutionContext) {
     this.#text = text;
-    this.#surroundings = surroundings;
+    this.#context = context;
   }
 
   /** The next character. Empty at the end. */
@@ -41,7 +41,7 @@ export class WordReader {
 
   /** Returns what the next part stands for. With `keepsEscapes`, escaped characters stay escaped, as in a pattern. */
   part(keepsEscapes = false): string {
-    const { escape } = this.#surroundings;
+    const { escape } = this.#context;
     if (this.next === '$') return this.variable();
     if (this.next === "'" || this.next === '"') return this.#quoted(keepsEscapes);
     if (this.next !== escape) return this.take();
@@ -52,7 +52,7 @@ export class WordReader {
   /** Returns the value of the variable that begins here. A `$` without a name stands for itself. */
   variable(): string {
     const rest = this.#text.slice(this.#at);
-    const { lookup } = this.#surroundings;
+    const { lookup } = this.#context;
     const [simple, known = ''] = plain.exec(rest) ?? [];
     if (simple !== undefined) {
       this.#at += simple.length;
@@ -66,13 +66,13 @@ export class WordReader {
     if (value !== null) return value;
     this.#at = this.#text.length;
     const form = 'expected a form such as ${NAME}, ${NAME:-other} or ${NAME#start}';
-    this.#surroundings.report(`${rest.split('}')[0]}} is not supported: ${form}`);
+    this.#context.report(`${rest.split('}')[0]}} is not supported: ${form}`);
     return '';
   }
 
   /** Single quotes protect all characters, double quotes all but variables and escaped signs. */
   #quoted(keepsEscapes: boolean): string {
-    const { escape } = this.#surroundings;
+    const { escape } = this.#context;
     const quote = this.take();
     let result = '';
     while (this.next !== quote && this.next !== '') {
@@ -98,7 +98,7 @@ export class WordReader {
 
   /** Reads the rest of a variable after its operator. Returns null if it has no end. */
   #changed(name: string, operator: string): string | null {
-    const { lookup, report } = this.#surroundings;
+    const { lookup, report } = this.#context;
     const sign = operator.replace(':', '').charAt(0);
     const isPattern = '#%/'.includes(sign);
     const word = this.#until(sign === '/' ? '/' : '}', isPattern);

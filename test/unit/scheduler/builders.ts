@@ -1,8 +1,8 @@
 /** Builders of nodes and pods for the tests of the scheduler. */
 
+import type { Listers } from '../../../src/control-plane/scheduler/listers.ts';
 import { type PodInfo, podInfoOf } from '../../../src/control-plane/scheduler/pod-info.ts';
 import { Snapshot } from '../../../src/control-plane/scheduler/snapshot.ts';
-import type { Surroundings } from '../../../src/control-plane/scheduler/surroundings.ts';
 import type { Node } from '../../../src/kubernetes/kinds/node/strategy.ts';
 import type { Taint } from '../../../src/kubernetes/kinds/pod/scheduling-types.ts';
 import type { Pod, PodSpec } from '../../../src/kubernetes/kinds/pod/types.ts';
@@ -67,7 +67,7 @@ export function info(name: string, shape: PodShape = {}): PodInfo {
 export function snapshotOf(
   nodes: readonly Node[],
   placed: readonly (readonly [node: string, pod: PodInfo])[] = [],
-  surroundings?: Surroundings,
+  surroundings?: Listers,
 ): Snapshot {
   const snapshot = new Snapshot(surroundings);
   for (const each of nodes) snapshot.setNode(each);

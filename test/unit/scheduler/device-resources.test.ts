@@ -1,9 +1,9 @@
 /** Extended resources, which pods request by name and number and devices provide. */
 import { expect, test } from 'vitest';
 import { demandFor } from '../../../src/control-plane/scheduler/devices/resource-claim.ts';
+import { emptyListers, type Listers } from '../../../src/control-plane/scheduler/listers.ts';
 import { dynamicResources } from '../../../src/control-plane/scheduler/plugins/dynamic-resources/dynamic-resources.ts';
 import { nodeResourcesFitWith } from '../../../src/control-plane/scheduler/plugins/node-resources/fit.ts';
-import { emptySurroundings, type Surroundings } from '../../../src/control-plane/scheduler/surroundings.ts';
 import type { DeviceClass } from '../../../src/kubernetes/kinds/deviceclass/types.ts';
 import type { Container } from '../../../src/kubernetes/kinds/pod/types.ts';
 import type { ResourceSlice } from '../../../src/kubernetes/kinds/resourceslice/types.ts';
@@ -27,14 +27,14 @@ const slice = {
   },
 } as unknown as ResourceSlice;
 
-function surroundingsOf(classes: readonly DeviceClass[]): Surroundings {
+function surroundingsOf(classes: readonly DeviceClass[]): Listers {
   const devices = {
-    ...emptySurroundings.devices,
+    ...emptyListers.devices,
     slices: [slice],
     deviceClass: (name: string) => classes.find(({ metadata }) => metadata.name === name),
     classServing: (name: string) => classes.find(({ spec }) => spec?.extendedResourceName === name),
   };
-  return { ...emptySurroundings, devices };
+  return { ...emptyListers, devices };
 }
 
 const missing = `Insufficient ${resource}`;

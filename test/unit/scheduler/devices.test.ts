@@ -4,9 +4,9 @@ import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';
 import { bindingOf } from '../../../src/control-plane/scheduler/binding.ts';
 import { defaultProfile } from '../../../src/control-plane/scheduler/default-profile.ts';
+import { emptyListers, type Listers } from '../../../src/control-plane/scheduler/listers.ts';
 import { dynamicResources } from '../../../src/control-plane/scheduler/plugins/dynamic-resources/dynamic-resources.ts';
 import { Scheduler } from '../../../src/control-plane/scheduler/scheduler.ts';
-import { emptySurroundings, type Surroundings } from '../../../src/control-plane/scheduler/surroundings.ts';
 import { ApiServerClient } from '../../../src/kubernetes/client/api-client.ts';
 import type { DeviceClass } from '../../../src/kubernetes/kinds/deviceclass/types.ts';
 import { deviceKey } from '../../../src/kubernetes/kinds/devices/device-key.ts';
@@ -36,11 +36,11 @@ const gpu: DeviceClass = {
   spec: { selectors: [{ cel: { expression: 'device.driver == "gpu.example.com"' } }] },
 };
 
-function surroundingsOf({ claims, slices = [], classes = [gpu] }: Stored): Surroundings {
+function surroundingsOf({ claims, slices = [], classes = [gpu] }: Stored): Listers {
   const results = (claim: ResourceClaim): readonly AllocatedDevice[] =>
     claim.status?.allocation?.devices?.results ?? [];
   return {
-    ...emptySurroundings,
+    ...emptyListers,
     devices: {
       slices,
       claim: (namespace, name) =>

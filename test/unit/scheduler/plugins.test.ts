@@ -1,5 +1,6 @@
 /** Each filter and score plugin as a table: the feasible nodes, the messages about others, and the scores. */
 import { describe, expect, test } from 'vitest';
+import { emptyListers } from '../../../src/control-plane/scheduler/listers.ts';
 import type { FilterPlugin } from '../../../src/control-plane/scheduler/plugin.ts';
 import { imageLocality } from '../../../src/control-plane/scheduler/plugins/image-locality/image-locality.ts';
 import { interPodAffinityWith } from '../../../src/control-plane/scheduler/plugins/inter-pod-affinity/inter-pod-affinity.ts';
@@ -11,7 +12,6 @@ import { nodeResourcesFitWith } from '../../../src/control-plane/scheduler/plugi
 import { nodeUnschedulable } from '../../../src/control-plane/scheduler/plugins/node-unschedulable/node-unschedulable.ts';
 import { podTopologySpreadWith } from '../../../src/control-plane/scheduler/plugins/pod-topology-spread/pod-topology-spread.ts';
 import { taintToleration } from '../../../src/control-plane/scheduler/plugins/taint-toleration/taint-toleration.ts';
-import { emptySurroundings } from '../../../src/control-plane/scheduler/surroundings.ts';
 import { labelSelectorOfMap } from '../../../src/kubernetes/api/selectors/label-selector.ts';
 import type { Node } from '../../../src/kubernetes/kinds/node/strategy.ts';
 import { info, node, type PodShape, snapshotOf } from './builders.ts';
@@ -365,7 +365,7 @@ describe('filters', () => {
   test.each(rows)('$plugin.name: $name', ({ plugin, nodes, pod, placed = [], owner, want }) => {
     const there = placed.map(([where, shape], index) => [where, info(`placed-${index}`, shape)] as const);
     const ownerSelector = () => (owner === undefined ? null : labelSelectorOfMap(owner));
-    const snapshot = snapshotOf(nodes, there, { ...emptySurroundings, ownerSelector });
+    const snapshot = snapshotOf(nodes, there, { ...emptyListers, ownerSelector });
     expect(judgements(plugin, info('pod', pod), snapshot)).toEqual(want);
   });
 });
@@ -475,7 +475,7 @@ describe('scores', () => {
   test('pods of one owner spread over hosts by default, with or without zones', () => {
     const selector = { requirements: [{ key: 'app', operator: '=' as const, values: ['web'] }] };
     const surroundings = {
-      ...emptySurroundings,
+      ...emptyListers,
       namespaceLabels: () => ({}),
       namespacesOf: ({ namespaces }: { readonly namespaces: readonly string[] }) => namespaces,
       ownerSelector: () => selector,

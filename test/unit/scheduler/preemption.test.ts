@@ -3,8 +3,8 @@ import { describe, expect, test } from 'vitest';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';
 import { defaultProfile } from '../../../src/control-plane/scheduler/default-profile.ts';
+import { emptyListers } from '../../../src/control-plane/scheduler/listers.ts';
 import { type RejectDecision, Scheduler } from '../../../src/control-plane/scheduler/scheduler.ts';
-import { emptySurroundings } from '../../../src/control-plane/scheduler/surroundings.ts';
 import type { Node } from '../../../src/kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../../src/kubernetes/kinds/pod/types.ts';
 import type { PodDisruptionBudget } from '../../../src/kubernetes/kinds/poddisruptionbudget/strategy.ts';
@@ -176,7 +176,7 @@ const cases: readonly Case[] = [
 ];
 
 function world(budgets: readonly PodDisruptionBudget[] = []): Scheduler {
-  const surroundings = { ...emptySurroundings, budgets: () => budgets };
+  const surroundings = { ...emptyListers, budgets: () => budgets };
   return new Scheduler({ profiles: [defaultProfile], random: new Random(1), surroundings });
 }
 

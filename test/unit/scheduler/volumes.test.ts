@@ -4,13 +4,13 @@ import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';
 import { bindingOf } from '../../../src/control-plane/scheduler/binding.ts';
 import { defaultProfile } from '../../../src/control-plane/scheduler/default-profile.ts';
+import { emptyListers, type Listers } from '../../../src/control-plane/scheduler/listers.ts';
 import type { FilterPlugin } from '../../../src/control-plane/scheduler/plugin.ts';
 import { nodeVolumeLimits } from '../../../src/control-plane/scheduler/plugins/node-volume-limits/node-volume-limits.ts';
 import { volumeBindingWith } from '../../../src/control-plane/scheduler/plugins/volume-binding/volume-binding.ts';
 import { volumeRestrictions } from '../../../src/control-plane/scheduler/plugins/volume-restrictions/volume-restrictions.ts';
 import { volumeZone } from '../../../src/control-plane/scheduler/plugins/volume-zone/volume-zone.ts';
 import { Scheduler } from '../../../src/control-plane/scheduler/scheduler.ts';
-import { emptySurroundings, type Surroundings } from '../../../src/control-plane/scheduler/surroundings.ts';
 import { ApiServerClient } from '../../../src/kubernetes/client/api-client.ts';
 import type { CSINode } from '../../../src/kubernetes/kinds/csinode/strategy.ts';
 import type { Node } from '../../../src/kubernetes/kinds/node/strategy.ts';
@@ -29,10 +29,10 @@ interface Stored {
   csiNodes?: CSINode[];
 }
 
-function surroundingsOf(stored: Stored): Surroundings {
+function surroundingsOf(stored: Stored): Listers {
   const { claims = [], volumes = [], classes = [], csiNodes = [] } = stored;
   return {
-    ...emptySurroundings,
+    ...emptyListers,
     storage: {
       claim: (namespace, name) =>
         claims.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name),

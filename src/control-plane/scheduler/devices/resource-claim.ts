@@ -8,10 +8,10 @@ import type { DeviceClass } from '../../../kubernetes/kinds/deviceclass/types.ts
 import { isForDevices } from '../../../kubernetes/kinds/devices/resource-name.ts';
 import type { Container, Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { DeviceRequest, ResourceClaim } from '../../../kubernetes/kinds/resourceclaim/types.ts';
+import type { Devices } from '../listers.ts';
 import type { NodeInfo } from '../node-info.ts';
 import type { PodInfo } from '../pod-info.ts';
 import { amountsOf } from '../resources.ts';
-import type { Devices } from '../surroundings.ts';
 
 export const resourceClaimAnnotation = 'resource.kubernetes.io/extended-resource-claim';
 

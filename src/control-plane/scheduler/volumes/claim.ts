@@ -9,9 +9,9 @@ import { bindCompletedAnnotation, classNameOf, sizeOf } from '../../../kubernete
 import type { PersistentVolume } from '../../../kubernetes/kinds/persistentvolume/types.ts';
 import type { PersistentVolumeClaim } from '../../../kubernetes/kinds/persistentvolumeclaim/types.ts';
 import { selectedNodes } from '../../../kubernetes/kinds/pod/node-selector.ts';
+import type { Storage } from '../listers.ts';
 import type { NodeInfo } from '../node-info.ts';
 import type { PodInfo } from '../pod-info.ts';
-import type { Storage } from '../surroundings.ts';
 
 /** The existing claims of a pod, by their state. */
 export interface PodClaims {

@@ -18,9 +18,9 @@ import {
 import type { PersistentVolume } from '../../../kubernetes/kinds/persistentvolume/types.ts';
 import type { PersistentVolumeClaim } from '../../../kubernetes/kinds/persistentvolumeclaim/types.ts';
 import type { StorageClass } from '../../../kubernetes/kinds/storageclass/strategy.ts';
+import type { Storage } from '../listers.ts';
 import type { NodeInfo } from '../node-info.ts';
 import type { Snapshot } from '../snapshot.ts';
-import type { Storage } from '../surroundings.ts';
 import type { VolumePlan } from '../volume-plans.ts';
 import { claimKey, isReachable } from './claim.ts';
 

@@ -22,7 +22,7 @@ interface DefaultContext {
   readonly wrap: (value: Json) => Json;
 }
 
-const rootSurroundings: DefaultContext = {
+const rootContext: DefaultContext = {
   isInsideMetadata: false,
   wrap: (value) => ({ apiVersion: 'validation/v1', kind: 'Validation', ...(value as JsonObject) }),
 };
@@ -30,7 +30,7 @@ const rootSurroundings: DefaultContext = {
 /** As in Kubernetes, defaults below `additionalProperties` are not validated. `outer` is absent for the root. */
 export function validateDefaults(tree: JsonObject, path: string, outer?: DefaultContext): FieldError[] {
   const isRoot = outer === undefined || tree['x-kubernetes-embedded-resource'] === true;
-  const { isInsideMetadata, wrap } = isRoot ? rootSurroundings : outer;
+  const { isInsideMetadata, wrap } = isRoot ? rootContext : outer;
   const inner = memberSchemas(tree, path).flatMap(({ keyword, name, ...own }) => {
     if (keyword === 'additionalProperties') return [];
     return validateDefaults(own.tree, own.path, {

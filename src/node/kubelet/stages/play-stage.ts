@@ -16,7 +16,7 @@ import { renderPatch, renderText, type TemplateData } from './render-stage.ts';
 import type { StageEvent, StageFinalizers, StageStep } from './stage.ts';
 import type { PlayResult, StagePlay } from './staged-pods.ts';
 
-export interface StageSurroundings {
+export interface PlayContext {
   readonly api: ApiServerClient;
   readonly retryMs: number;
   readonly wallMs: () => WallMs;
@@ -36,14 +36,14 @@ const attemptTimeoutMs = 5_000;
 /** The reason in the event about a stage that cannot be played. */
 const failedReason = 'StageFailed';
 
-export function* playStage(play: StagePlay, surroundings: StageSurroundings): Flow<PlayResult> {
+export function* playStage(play: StagePlay, context: PlayContext): Flow<PlayResult> {
   let written: Pod | null = null;
   let isDeleted = false;
   for (const step of play.stage.steps) {
     if (isDeleted && step.type !== 'event') continue;
-    const end: StepEnd = yield* takeStep(step, play, surroundings);
+    const end: StepEnd = yield* takeStep(step, play, context);
     if (end.type === 'failed') {
-      surroundings.recordEvent(play.pod, 'Warning', failedReason, `stage ${play.stage.name}: ${end.message}`);
+      context.recordEvent(play.pod, 'Warning', failedReason, `stage ${play.stage.name}: ${end.message}`);
     }
     if (end.type !== 'done') return { pod: written };
     if (end.pod !== null) written = end.pod;
@@ -52,32 +52,32 @@ export function* playStage(play: StagePlay, surroundings: StageSurroundings): Fl
   return { pod: written };
 }
 
-function* takeStep(step: StageStep, { pod }: StagePlay, surroundings: StageSurroundings): Flow<StepEnd> {
+function* takeStep(step: StageStep, { pod }: StagePlay, context: PlayContext): Flow<StepEnd> {
   const place = { resource: pods, namespace: namespaceOf(pod), name: nameOf(pod), because: causeIn(pod) };
-  const data = surroundings.templateDataOf(surroundings.wallMs());
+  const data = context.templateDataOf(context.wallMs());
   switch (step.type) {
     case 'event': {
       const { type, reason, message } = step.event;
       const rendered = renderText(message, pod, data);
       if (rendered.type === 'faulty') return { type: 'failed', message: `message of its event: ${rendered.message}` };
-      surroundings.recordEvent(pod, type, reason, rendered.value);
+      context.recordEvent(pod, type, reason, rendered.value);
       return { type: 'done', pod: null };
     }
     case 'finalizers': {
       const body = finalizersPatch(step.finalizers, pod);
       if (body === null) return { type: 'done', pod: null };
-      return yield* write({ ...place, verb: 'patch', patch: 'merge', body }, surroundings);
+      return yield* write({ ...place, verb: 'patch', patch: 'merge', body }, context);
     }
     case 'delete': {
       yield* stayVisible(pod);
-      const end = yield* write(removalOf(pod), surroundings);
+      const end = yield* write(removalOf(pod), context);
       return end.type === 'done' ? { type: 'done', pod: null } : end;
     }
     case 'patch': {
       const { subresource, patch } = step.patch;
       const rendered = renderPatch(step.patch, pod, data);
       if (rendered.type === 'faulty') return { type: 'failed', message: `template, ${rendered.message}` };
-      return yield* write({ ...place, verb: 'patch', patch, subresource, body: rendered.value }, surroundings);
+      return yield* write({ ...place, verb: 'patch', patch, subresource, body: rendered.value }, context);
     }
   }
 }
@@ -93,7 +93,7 @@ function finalizersPatch({ add, remove, empty }: StageFinalizers, pod: Pod): Jso
   return { metadata: { uid: uidOf(pod), resourceVersion: pod.metadata.resourceVersion ?? '', finalizers } };
 }
 
-function* write(subject: RequestSubject, { api, retryMs }: StageSurroundings): Flow<StepEnd> {
+function* write(subject: RequestSubject, { api, retryMs }: PlayContext): Flow<StepEnd> {
   for (;;) {
     const answer: ApiAnswer = yield* api.call(subject, attemptTimeoutMs);
     if (answer.type === 'done') return { type: 'done', pod: answer.object as Pod };

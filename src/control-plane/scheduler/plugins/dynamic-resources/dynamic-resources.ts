@@ -25,6 +25,7 @@ import { demandFor, missingOn, type ServedResource, servedResourcesOf } from '..
 import { DeviceSearch, type SearchResult } from '../../devices/search.ts';
 import { CompiledSelectors, Selection } from '../../devices/selection.ts';
 import { bindClaims, deallocate, readinessOf } from '../../devices/write-claims.ts';
+import type { Devices } from '../../listers.ts';
 import type { NodeInfo } from '../../node-info.ts';
 import {
   type FilterPlugin,
@@ -38,7 +39,6 @@ import {
 import { type PluginStatus, success, unresolvable } from '../../plugin-status.ts';
 import type { PodInfo } from '../../pod-info.ts';
 import type { Snapshot } from '../../snapshot.ts';
-import type { Devices } from '../../surroundings.ts';
 
 /** How long a pod waits until drivers have prepared its devices; the upstream default. */
 const bindTimeoutMs = 600_000;

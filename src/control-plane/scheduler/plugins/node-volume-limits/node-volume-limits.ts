@@ -5,10 +5,10 @@
  */
 
 import { classNameOf } from '../../../../kubernetes/kinds/persistentvolume/matching.ts';
+import type { Storage } from '../../listers.ts';
 import { type FilterPlugin, judging, skip } from '../../plugin.ts';
 import { success, unschedulable } from '../../plugin-status.ts';
 import type { PodInfo } from '../../pod-info.ts';
-import type { Storage } from '../../surroundings.ts';
 import { claimKey } from '../../volumes/claim.ts';
 
 const tooMany = unschedulable('node(s) exceed max volume count');

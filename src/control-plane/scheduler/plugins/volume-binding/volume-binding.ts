@@ -7,6 +7,7 @@
 
 import { isBeingDeleted, nameOf } from '../../../../kubernetes/api/object-meta.ts';
 import type { PersistentVolume } from '../../../../kubernetes/kinds/persistentvolume/types.ts';
+import type { Storage } from '../../listers.ts';
 import type { NodeInfo } from '../../node-info.ts';
 import {
   type FilterPlugin,
@@ -19,7 +20,6 @@ import {
 import { type PluginStatus, success, unresolvable } from '../../plugin-status.ts';
 import type { PodInfo } from '../../pod-info.ts';
 import type { Snapshot } from '../../snapshot.ts';
-import type { Storage } from '../../surroundings.ts';
 import { bindVolumes } from '../../volumes/bind-volumes.ts';
 import { claimsOfPod, isReachable, type PodClaims } from '../../volumes/claim.ts';
 import { findVolumes, type VolumeChoice, volumeChoice } from '../../volumes/find-volumes.ts';

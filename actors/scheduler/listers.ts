@@ -1,9 +1,9 @@
 /** Answers the requests of scheduler plugins for objects other than nodes and pods, from the caches of informers. */
 import { EMPTY, merge, mergeMap, type Observable, of } from 'rxjs';
 import type { ClusterEvent } from '../../src/control-plane/scheduler/cluster-event.ts';
+import type { Devices, Listers, Storage } from '../../src/control-plane/scheduler/listers.ts';
 import type { PodInfo } from '../../src/control-plane/scheduler/pod-info.ts';
 import type { PodTerm } from '../../src/control-plane/scheduler/pod-term.ts';
-import type { Devices, Storage, Surroundings } from '../../src/control-plane/scheduler/surroundings.ts';
 import {
   controllerOf,
   type KubeObject,
@@ -148,7 +148,7 @@ class InformedStorage implements Storage {
   }
 }
 
-export class InformedSurroundings implements Surroundings {
+export class InformerListers implements Listers {
   readonly storage: Storage;
   readonly devices: Devices;
   readonly #informers: SurroundingInformers;

@@ -36,7 +36,7 @@ export interface Devices {
   claimsWith(device: string): readonly ResourceClaim[];
 }
 
-export interface Surroundings {
+export interface Listers {
   readonly storage: Storage;
   readonly devices: Devices;
   namespaceLabels(namespace: string): StringMap;
@@ -48,7 +48,7 @@ export interface Surroundings {
   budgets(namespace: string): readonly PodDisruptionBudget[];
 }
 
-export const emptySurroundings: Surroundings = {
+export const emptyListers: Listers = {
   storage: {
     claim: () => undefined,
     volume: () => undefined,
