@@ -156,7 +156,7 @@ export type {
   ObjectChange,
 } from '../custom/actor-api.ts';
 export type { CustomActor, CustomActorContext, CustomEffect } from '../custom/custom-actor.ts';
-export type { Hold } from '../custom/holds.ts';
+export type { Hold, Hold as ActorLockHandle } from '../custom/locks.ts';
 export type { ImageLayer } from '../io/images/image-archive.ts';
 export type { ImageContent } from '../io/images/image-push.ts';
 export { TextFileError } from '../io/text-file.ts';
@@ -177,7 +177,7 @@ export {
   type WatchOptions,
 } from './api/api-client.ts';
 export type { Applied, ApplyOptions } from './api/apply-manifest.ts';
-export type { CoordinationOptions, Held } from './api/coordination.ts';
+export type { CoordinationOptions, Held, Held as LockHandle } from './api/coordination.ts';
 export type { SpawnOptions } from './api/custom-actors.ts';
 export type { MetricPublisher, MetricReference, MetricValue } from './api/metric-publisher.ts';
 export type { Published, PublishOptions } from './api/published-ports.ts';

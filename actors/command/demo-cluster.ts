@@ -12,7 +12,7 @@ import { CommandError } from './command-error.ts';
 import type { CommandContext } from './control.ts';
 import { runDemo } from './demo.ts';
 import { readEtcdOptions } from './etcd-files.ts';
-import { findPlace, leavePlace } from './free-place.ts';
+import { findPlace, leavePlace } from './free-slot.ts';
 import { type Registration, register } from './registration.ts';
 import { beginRespawn, respawnWhenQuiet } from './standby/respawn.ts';
 

@@ -6,7 +6,7 @@ import type { Shell } from '../../src/base/shell-word.ts';
 import { quoted } from '../../src/base/shell-word.ts';
 import { typedWord, userShell } from '../system/user-shell.ts';
 
-interface Place {
+interface Invocation {
   /** The search path of the shell. */
   readonly searchPath: string;
   /** The folder in which people type. */
@@ -36,7 +36,7 @@ export function asTyped(text: string, command: () => string = ownCommand, shell:
  * Returns the command as it works in this folder: by its name, with npx, or by its file. Programs that npm starts find
  * more commands than the shell does, so folders of packages in the search path do not count.
  */
-export function typedCommand({ searchPath, folder, file }: Place): string {
+export function typedCommand({ searchPath, folder, file }: Invocation): string {
   const folders = searchPath.split(delimiter).filter((path) => basename(path) !== '.bin');
   if (folders.some((path) => path !== '' && leadsTo(join(path, name), file))) return name;
   const project = projectOf(folder);

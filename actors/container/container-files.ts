@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import * as files from 'node:fs/promises';
 import { fileErrors } from '../../src/programs/shell/files.ts';
 import { nameInContainer } from '../system/file-names.ts';
-import type { ContainerPaths, Place } from './container-paths.ts';
+import type { ContainerPaths, ResolvedPath } from './container-paths.ts';
 import { mustHaveLinks } from './container-paths.ts';
 
 export const tmpfsType = 0x01021994;
@@ -147,7 +147,7 @@ export class ContainerFiles {
     return this.#writable(path, this.#paths.find(this.#folder, path)).host;
   }
 
-  #writable(path: string, place: Place): Place {
+  #writable(path: string, place: ResolvedPath): ResolvedPath {
     if (!place.isReadOnly) return place;
     throw Object.assign(new Error(`EROFS: read-only file system, '${path}'`), { code: 'EROFS' });
   }

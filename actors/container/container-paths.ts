@@ -9,7 +9,7 @@ import type { MountPoint } from '../system/container-path.ts';
 import { ContainerPath, machinePathOf, mountAt } from '../system/container-path.ts';
 import { system } from '../system/system.ts';
 
-export interface Place {
+export interface ResolvedPath {
   /** The path on the machine. */
   readonly host: string;
   /** Without symbolic links. */
@@ -37,7 +37,7 @@ export class ContainerPaths {
    * Finds a path relative to `folder`. With `follow`, a symbolic link at the end of the path is followed, too. Throws
    * ELOOP.
    */
-  find(folder: string, path: string, follow = true): Place {
+  find(folder: string, path: string, follow = true): ResolvedPath {
     const waiting = `${path.startsWith('/') ? '' : folder}/${path}`.split('/').filter(isPart);
     let at = ContainerPath.root;
     let links = 0;
@@ -66,7 +66,7 @@ export class ContainerPaths {
     return lstatSync(host, { throwIfNoEntry: false })?.isSymbolicLink() === true ? readlinkSync(host) : null;
   }
 
-  #placeOf(path: ContainerPath): Place {
+  #placeOf(path: ContainerPath): ResolvedPath {
     const { isReadOnly = !this.#isWritable(path.text), isInMemory = false } = mountAt(path, this.#mounts) ?? {};
     return { host: machinePathOf(path, this.#root, this.#mounts), path, isReadOnly, isInMemory };
   }

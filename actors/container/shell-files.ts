@@ -33,7 +33,7 @@ import {
 } from '../../src/programs/shell/files.ts';
 import { nameInContainer } from '../system/file-names.ts';
 import { permissionsOf } from '../system/files.ts';
-import type { ContainerPaths, Place } from './container-paths.ts';
+import type { ContainerPaths, ResolvedPath } from './container-paths.ts';
 import { mustHaveLinks } from './container-paths.ts';
 
 export class ShellFiles implements Files {
@@ -140,7 +140,7 @@ export class ShellFiles implements Files {
     });
   }
 
-  #place(path: string, follow = true): Place {
+  #place(path: string, follow = true): ResolvedPath {
     return told(path, () => this.#paths.find(this.folder, path, follow));
   }
 

@@ -18,7 +18,7 @@ export type Requirement =
   | { readonly type: 'revision'; readonly resource: string; readonly revision: number }
   | { readonly type: 'gone'; readonly resource: string; readonly key: string; readonly uid: string };
 
-interface Hold {
+interface Barrier {
   readonly untilMs: MonotonicMs;
   requirements: readonly Requirement[];
   /** The key is due, and waits here instead of in the queue. */
@@ -33,7 +33,7 @@ const patienceMs = 10_000;
 
 export class RevisionBarrier {
   readonly #cacheOf: (resource: string) => Informer | undefined;
-  readonly #holds = new Map<string, Hold>();
+  readonly #holds = new Map<string, Barrier>();
 
   /**
    * `cacheOf` returns the cache of a resource, `group/resource`; undefined if the controller does not watch the
@@ -89,7 +89,7 @@ export class RevisionBarrier {
     return nextMs;
   }
 
-  #isMet(hold: Hold, nowMs: MonotonicMs): boolean {
+  #isMet(hold: Barrier, nowMs: MonotonicMs): boolean {
     if (nowMs >= hold.untilMs) return true;
     hold.requirements = this.#open(hold.requirements);
     return hold.requirements.length === 0;

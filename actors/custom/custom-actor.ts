@@ -3,7 +3,7 @@ import type { Observable, ObservableInput } from 'rxjs';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { ActorApi } from './actor-api.ts';
-import type { Hold } from './holds.ts';
+import type { Hold } from './locks.ts';
 
 /**
  * An actor: a function that takes a context and returns a stream of effects. `Cluster.spawn` starts the default export

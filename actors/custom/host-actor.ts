@@ -16,7 +16,7 @@ import { answers } from '../../src/runtime/actor/serving.ts';
 import { Source } from '../../src/runtime/actor/source.ts';
 import type { ModulesArgs, ModulesEvent } from '../../src/runtime/ports/modules-port.ts';
 import type { CustomActor, CustomActorContext, CustomEffect } from './custom-actor.ts';
-import { Holds } from './holds.ts';
+import { ActorLocks } from './locks.ts';
 import { checkEffect, checkQuestion } from './messages.ts';
 
 export interface CustomArgs extends ModulesArgs {
@@ -34,7 +34,7 @@ const effectTypes: ReadonlySet<unknown> = new Set<CustomEffect['type']>(['log', 
 export const hostActor: Actor<CustomArgs, AnyProtocol, { readonly modules: ModulesEvent }> = (inputs$, context) => {
   const messages = new Messages();
   const connection = connect(context);
-  const holds = new Holds(connection, context, inputs$.pipe(ofType('stop')));
+  const holds = new ActorLocks(connection, context, inputs$.pipe(ofType('stop')));
   const customContext = contextFor(messages.received$, holds, context);
   const taken$ = inputs$.pipe(
     tap((input) => messages.take(input)),
@@ -51,7 +51,7 @@ export const hostActor: Actor<CustomArgs, AnyProtocol, { readonly modules: Modul
   return merge(connection.upkeep$, holds.upkeep$, taken$, effects$, stopped$);
 };
 
-/** Holds the messages for the user's code until that code is loaded and has subscribed to them. */
+/** ActorLocks the messages for the user's code until that code is loaded and has subscribed to them. */
 class Messages {
   readonly received$ = new Source<Input>();
   /** Passes the waiting messages on, in order, when it is subscribed to. Emits nothing. */
@@ -93,7 +93,7 @@ function connect(context: StreamContext<CustomArgs>): ApiConnection {
 
 function contextFor(
   messages$: Observable<Input>,
-  holds: Holds,
+  holds: ActorLocks,
   context: StreamContext<CustomArgs>,
 ): CustomActorContext {
   const { args, self, random, scheduler, ask$, now } = context;

@@ -24,7 +24,7 @@ import {
   untilKnown,
 } from './own-server.ts';
 
-interface Place {
+interface ServiceName {
   readonly namespace: string;
   readonly name: string;
 }
@@ -86,7 +86,7 @@ export class ClusterExtensions {
     return fabric.servers.handleExtension(origin, extension);
   }
 
-  async #lead({ namespace, name }: Place, { host }: InstalledServer): Promise<void> {
+  async #lead({ namespace, name }: ServiceName, { host }: InstalledServer): Promise<void> {
     await this.#apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
     const spec = { type: 'ExternalName', externalName: host };
     await this.#apply({ apiVersion: 'v1', kind: 'Service', metadata: { name, namespace }, spec });
@@ -98,7 +98,7 @@ export class ClusterExtensions {
 }
 
 /** Returns the Service and port of an APIService. Throws ClusterOptionsError if it has no Service. */
-function placeOf({ metadata, spec }: ApiService): Place {
+function placeOf({ metadata, spec }: ApiService): ServiceName {
   const { namespace = '', name = '' } = spec?.service ?? {};
   if (namespace !== '' && name !== '') return { namespace, name };
   throw new ClusterOptionsError(

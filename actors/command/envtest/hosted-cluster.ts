@@ -7,7 +7,7 @@ import type { ApiServerOptions } from '../../cluster/options/api-server-options.
 import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { plainLine } from '../../cluster/reports/log-lines.ts';
 import { readEtcdOptions } from '../etcd-files.ts';
-import { findPlace, leavePlace, type Place } from '../free-place.ts';
+import { findPlace, leavePlace, type Slot } from '../free-slot.ts';
 import { Home } from '../home.ts';
 import type { KeptOptions } from '../kept-options.ts';
 import { plainMessageOf } from '../plain-errors.ts';
@@ -20,7 +20,7 @@ import type { ClusterHandle, ScriptConnection } from './script-programs.ts';
 const successorMs = 300;
 
 interface Registered {
-  readonly place: Place;
+  readonly place: Slot;
   readonly registration: Registration;
 }
 

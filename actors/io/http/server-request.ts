@@ -102,9 +102,9 @@ export class ServerRequest {
   }
 }
 
-type Place = RequestOptions & { readonly host: string; readonly port: number };
+type Destination = RequestOptions & { readonly host: string; readonly port: number };
 
-function optionsOf({ url, target, authorities, options }: ServerOrder, endpoint: WebhookEndpoint | null): Place {
+function optionsOf({ url, target, authorities, options }: ServerOrder, endpoint: WebhookEndpoint | null): Destination {
   const { hostname, host, port } = new URL(url);
   const name = hostname.replace(/^\[|\]$/g, '');
   return {
@@ -117,7 +117,7 @@ function optionsOf({ url, target, authorities, options }: ServerOrder, endpoint:
     ...(authorities === '' ? {} : { ca: authorities }),
     // As in Go, every certificate in the bundle is trusted, even if another authority has signed it.
     allowPartialTrustChain: true,
-  } as Place;
+  } as Destination;
 }
 
 function addressOf({ host, isPod }: WebhookEndpoint): string {

@@ -16,9 +16,9 @@ import type { FaultRule } from '../../../src/runtime/host/faults.ts';
 import {
   type DesignRegions,
   onlyRegion,
-  type Places,
   placeDesign,
   regionNames,
+  type SiteLayout,
 } from '../../../src/tools/lab/designs/places.ts';
 import { DesignReport } from '../../../src/tools/lab/designs/report.ts';
 import type { DesignRun } from '../../../src/tools/lab/designs/run.ts';
@@ -175,7 +175,7 @@ export async function runDesign({ name, design, options, seed, isRecorded }: Des
 
 interface PlannedDesign {
   readonly cluster: ClusterOptions;
-  readonly places: Places;
+  readonly places: SiteLayout;
   readonly load: DesignLoad;
 }
 

@@ -2,7 +2,7 @@
 
 import { filter } from 'rxjs';
 import { Random } from '../../../src/base/random.ts';
-import type { Places } from '../../../src/tools/lab/designs/places.ts';
+import type { SiteLayout } from '../../../src/tools/lab/designs/places.ts';
 import { masterSites } from '../../../src/tools/lab/designs/places.ts';
 import type { DesignFault, DesignRun } from '../../../src/tools/lab/designs/run.ts';
 import { needlessElections } from '../../../src/tools/lab/designs/run.ts';
@@ -47,7 +47,7 @@ export interface Measurement {
 /** The cluster must have just started. Its masters are killed at the end. */
 export async function measureDesign(
   cluster: Cluster,
-  places: Places,
+  places: SiteLayout,
   load: DesignLoad,
   { seed, isRecorded }: { readonly seed: number; readonly isRecorded: boolean },
 ): Promise<Measurement> {

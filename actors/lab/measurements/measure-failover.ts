@@ -3,7 +3,7 @@
 import type { Check } from '../../../src/base/argument-checks.ts';
 import { callback, exactFields, listOf, oneOf, options, text, wholeNumber } from '../../../src/base/argument-checks.ts';
 import type { FaultRule } from '../../../src/runtime/host/faults.ts';
-import type { Places } from '../../../src/tools/lab/designs/places.ts';
+import type { SiteLayout } from '../../../src/tools/lab/designs/places.ts';
 import { type Regions, regionLinks } from '../../../src/tools/lab/failover/regions.ts';
 import { FailoverReport } from '../../../src/tools/lab/failover/report.ts';
 import type { FailoverSetup } from '../../../src/tools/lab/failover/results.ts';
@@ -131,7 +131,7 @@ async function measure(setups: readonly Setup[], options: ComparisonOptions): Pr
   return new FailoverReport(setups.map(describe), measured, picturesOf(recordings));
 }
 
-function placesOf({ links = [], regions, cluster }: Setup): Pick<Places, 'sites' | 'links'> {
+function placesOf({ links = [], regions, cluster }: Setup): Pick<SiteLayout, 'sites' | 'links'> {
   const members = memberNames(cluster.masters ?? 1, cluster.nodes ?? usualNodes).flat();
   const between = regions === undefined ? [] : regionLinks(regions, members);
   if (typeof between === 'string') throw new ClusterOptionsError(between);

@@ -4,7 +4,7 @@
  */
 
 import type { Random } from '../../../src/base/random.ts';
-import type { Places } from '../../../src/tools/lab/designs/places.ts';
+import type { SiteLayout } from '../../../src/tools/lab/designs/places.ts';
 import type { DesignRun, FailedOperation, Operation } from '../../../src/tools/lab/designs/run.ts';
 import { LongestGap } from '../../../src/tools/lab/stress/longest-gap.ts';
 import type { OutcomeKind } from '../../../src/tools/lab/stress/meter.ts';
@@ -17,7 +17,7 @@ type Measured = Pick<DesignRun, 'lastedMs' | 'operations' | 'failed' | 'failures
 
 export class RegionClients {
   readonly #cluster: Cluster;
-  readonly #places: Places;
+  readonly #places: SiteLayout;
   readonly #load: DesignLoad;
   readonly #random: Random;
   readonly #signal: AbortSignal;
@@ -26,7 +26,7 @@ export class RegionClients {
   readonly #gap: LongestGap;
   readonly #failures: FailedOperation[] = [];
 
-  constructor(cluster: Cluster, places: Places, load: DesignLoad, random: Random, signal: AbortSignal) {
+  constructor(cluster: Cluster, places: SiteLayout, load: DesignLoad, random: Random, signal: AbortSignal) {
     this.#cluster = cluster;
     this.#places = places;
     this.#load = load;

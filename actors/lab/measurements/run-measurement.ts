@@ -1,6 +1,6 @@
 /** Runs a measurement as a trial: in a new cluster whose members are in their regions, with pictures of its runs. */
 
-import type { Places } from '../../../src/tools/lab/designs/places.ts';
+import type { SiteLayout } from '../../../src/tools/lab/designs/places.ts';
 import type { PictureOf } from '../../../src/tools/lab/page/html.ts';
 import type { Recording } from '../../../src/tools/lab/picture/recording.ts';
 import { runningOf } from '../../cluster/cluster.ts';
@@ -34,7 +34,10 @@ export function memberNames(masters: number, nodes: number): readonly [readonly 
 }
 
 /** Puts the members into their sites, and delays the links between them. */
-export async function placeMembers(cluster: Cluster, { sites, links }: Pick<Places, 'sites' | 'links'>): Promise<void> {
+export async function placeMembers(
+  cluster: Cluster,
+  { sites, links }: Pick<SiteLayout, 'sites' | 'links'>,
+): Promise<void> {
   runningOf(cluster).faults.sites = sites;
   await cluster.disturb(...links);
 }

@@ -41,13 +41,13 @@ export const connectTo = command({
   },
 });
 
-interface Place {
+interface HostAndPort {
   readonly host: string;
   readonly port: number;
 }
 
 /** Returns the place, or an error message. */
-function placeOf(target: string, resolveHost: (host: string) => string): Place | string {
+function placeOf(target: string, resolveHost: (host: string) => string): HostAndPort | string {
   const [, bracketed, plain, port] = /^(?:\[(.+)\]|([^:]*)):(\d+)$/.exec(target) ?? [];
   if (port === undefined || Number(port) > 65_535) {
     return `UNKNOWN: address ${target}: ${target.includes(':') ? 'invalid port' : 'missing port in address'}`;
@@ -58,7 +58,7 @@ function placeOf(target: string, resolveHost: (host: string) => string): Place |
 /** Sends a datagram. Resolves with null if there is an answer, or with the reason for a failure. */
 function exchange(
   container: Container,
-  { host, port }: Place,
+  { host, port }: HostAndPort,
   timeoutMs: number,
   data: string,
 ): Promise<string | null> {
@@ -81,7 +81,7 @@ function reasonOf({ code = '', message }: NodeJS.ErrnoException): string {
 }
 
 /** Resolves with the reason for a failure, or with null if the connection succeeds. */
-function attempt(place: Place, timeoutMs: number): Promise<string | null> {
+function attempt(place: HostAndPort, timeoutMs: number): Promise<string | null> {
   const socket = connect(place);
   return new Promise<string | null>((resolve) => {
     if (timeoutMs > 0) socket.setTimeout(timerDelayMs(timeoutMs), () => resolve('TIMEOUT'));

@@ -16,7 +16,7 @@ import type { PodInfo } from './pod-info.ts';
 
 const noRejectors: ReadonlySet<string> = new Set();
 
-type Place = 'active' | 'backoff' | 'unschedulable' | 'gated' | 'inFlight';
+type Subqueue = 'active' | 'backoff' | 'unschedulable' | 'gated' | 'inFlight';
 
 /** A popped pod. `attempts` counts how often it was popped. */
 export interface QueuedPod extends QueueItem {
@@ -29,7 +29,7 @@ interface Entry {
   pod: PodInfo;
   readonly enqueuedAtMs: MonotonicMs;
   order: number;
-  place: Place;
+  place: Subqueue;
   attempts: number;
   /** The end of its last back-off. */
   backoffUntilMs: MonotonicMs;
@@ -82,7 +82,7 @@ export class SchedulingQueue {
     return this.#activeCount;
   }
 
-  placeOf(uid: string): Place | undefined {
+  placeOf(uid: string): Subqueue | undefined {
     return this.#entries.get(uid)?.place;
   }
 

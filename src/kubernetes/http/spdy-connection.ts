@@ -34,7 +34,7 @@ export type SpdyEvent =
   | { readonly type: 'reset'; readonly id: number }
   | { readonly type: 'broken'; readonly message: string };
 
-interface Held {
+interface PendingData {
   readonly bytes: Uint8Array;
   readonly isEnd: boolean;
   readonly session: number | null;
@@ -42,7 +42,7 @@ interface Held {
 
 interface Stream {
   window: number;
-  readonly held: Held[];
+  readonly held: PendingData[];
   /** The bytes that were consumed since the last WINDOW_UPDATE. */
   taken: number;
   isOpenHere: boolean;

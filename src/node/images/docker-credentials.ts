@@ -44,12 +44,12 @@ function credentialOf(entry: unknown): Credential | null {
   return colon < 0 ? null : { username: text.slice(0, colon), password: text.slice(colon + 1) };
 }
 
-interface Place {
+interface RegistryAddress {
   readonly host: string;
   readonly path: string;
 }
 
-function matches(key: string, { host, path }: Place): boolean {
+function matches(key: string, { host, path }: RegistryAddress): boolean {
   const slash = key.indexOf('/');
   const keyHost = registryHostOf(slash < 0 ? key : key.slice(0, slash));
   const keyPath = slash < 0 ? '/' : `${key.slice(slash).replace(/\/$/, '')}/`;

@@ -2,7 +2,7 @@
 import { assert } from '../../base/assert.ts';
 import type { ContainerConfig, RuntimeContainer } from '../../kubernetes/protocol/runtime.ts';
 
-interface Held {
+interface ContainerEntry {
   readonly id: string;
   readonly sandboxId: string;
   readonly config: ContainerConfig;
@@ -10,7 +10,7 @@ interface Held {
   status(): RuntimeContainer;
 }
 
-export class ContainerTable<Container extends Held> {
+export class ContainerTable<Container extends ContainerEntry> {
   readonly #idPrefix: string;
   readonly #byId = new Map<string, Container>();
   #lastId = 0;

@@ -14,10 +14,10 @@ export type ScriptInterpreter =
   /** The file is not executable. */
   | { readonly type: 'forbidden' };
 
-type Place = Pick<ToolCall, 'files' | 'stdin' | 'machine'> & { readonly memory: CommandMemory };
+type ScriptContext = Pick<ToolCall, 'files' | 'stdin' | 'machine'> & { readonly memory: CommandMemory };
 
 /** Returns the interpreter in the first line of a file, or null if the file does not exist. */
-export function* interpreterOf(place: Place, path: string): Task<ScriptInterpreter | null> {
+export function* interpreterOf(place: ScriptContext, path: string): Task<ScriptInterpreter | null> {
   const stats = path.includes('/') ? attempt(() => place.files.stat(path)) : undefined;
   if (stats?.type !== 'file') return null;
   if ((stats.mode & 0o111) === 0) return { type: 'forbidden' };

@@ -14,13 +14,13 @@ export interface Lease {
   readonly remainingTtlSeconds: number;
 }
 
-interface Held {
+interface LeaseEntry {
   lease: Lease;
   readonly keys: Set<string>;
 }
 
 export class LeaseTable {
-  readonly #leases = new Map<LeaseId, Held>();
+  readonly #leases = new Map<LeaseId, LeaseEntry>();
 
   get size(): number {
     return this.#leases.size;

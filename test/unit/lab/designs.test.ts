@@ -1,8 +1,8 @@
-/** Places and reports of designs, with measurements whose results are obvious. */
+/** SiteLayout and reports of designs, with measurements whose results are obvious. */
 import { expect, test } from 'vitest';
 import { labSetups } from '../../../src/tools/cli/lab-setup.ts';
 import { figureOf } from '../../../src/tools/lab/designs/figures.ts';
-import { masterSites, type Places, placeDesign } from '../../../src/tools/lab/designs/places.ts';
+import { masterSites, placeDesign, type SiteLayout } from '../../../src/tools/lab/designs/places.ts';
 import { DesignReport } from '../../../src/tools/lab/designs/report.ts';
 import { type DesignRun, needlessElections } from '../../../src/tools/lab/designs/run.ts';
 
@@ -14,7 +14,7 @@ test('members are distributed over the regions in turn, except for those with a 
     'node-0',
   ]);
   expect(placed).not.toBeTypeOf('string');
-  const { delayMs, links } = placed as Places;
+  const { delayMs, links } = placed as SiteLayout;
   const fromUs = ['master-0/store', 'master-1', 'master-2', 'master-3', 'node-0'].map((path) => delayMs('us', path));
   expect(fromUs).toEqual([40, 40, 40, 0, 40]);
   expect(links).toContainEqual({ from: 'master-3', to: 'master-1', delayMinMs: 40 });
@@ -80,7 +80,7 @@ test('an outage is a gap in the line with a bar below it, and failures have mark
 test('a design has its own sites, of which those may fail that the majority does not need', () => {
   const masters = ['master-0', 'master-1', 'master-2'];
   const sitesOf = (...sites: string[]) =>
-    masterSites(placeDesign({ roundTripMs }, masters, [], sites) as Places, masters, masters);
+    masterSites(placeDesign({ roundTripMs }, masters, [], sites) as SiteLayout, masters, masters);
   expect(sitesOf('us', 'eu')).toEqual([
     { name: 'eu', masters: 1, mayFail: true },
     { name: 'us', masters: 2, mayFail: false },

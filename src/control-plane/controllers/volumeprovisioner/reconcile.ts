@@ -10,7 +10,7 @@ import type { VolumeAttachment } from '../../../kubernetes/kinds/volumeattachmen
 import { create, type EventRecord, nothingToDo, type Plan, patch, plan, remove } from '../plan.ts';
 import { persistentVolumeClaimResource, persistentVolumeResource } from '../resources.ts';
 import { cloudProvisioner, isOurs, localProvisioner, provisionedByAnnotation } from '../storage.ts';
-import { type Place, placeFor } from './place.ts';
+import { placeFor, type VolumeTopology } from './topology.ts';
 import { volumeFor } from './volume.ts';
 
 export type ProvisionerObserved =
@@ -52,7 +52,12 @@ function provision(observed: ClaimObserved): Plan {
   return make(claim, storageClass, volumeName, place);
 }
 
-function make(claim: PersistentVolumeClaim, storageClass: StorageClass, volumeName: string, place: Place): Plan {
+function make(
+  claim: PersistentVolumeClaim,
+  storageClass: StorageClass,
+  volumeName: string,
+  place: VolumeTopology,
+): Plan {
   const volume = volumeFor(claim, storageClass, volumeName, place);
   const key = JSON.stringify(`${namespaceOf(claim)}/${nameOf(claim)}`);
   const tell = (reason: string, message: string): EventRecord => ({ object: claim, type: 'Normal', reason, message });

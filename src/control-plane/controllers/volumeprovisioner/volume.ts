@@ -8,7 +8,7 @@ import type {
 import type { PersistentVolumeClaim } from '../../../kubernetes/kinds/persistentvolumeclaim/types.ts';
 import type { StorageClass } from '../../../kubernetes/kinds/storageclass/strategy.ts';
 import { cloudDriver, provisionedByAnnotation } from '../storage.ts';
-import { hostnameLabel, type Place, zoneLabel } from './place.ts';
+import { hostnameLabel, type VolumeTopology, zoneLabel } from './topology.ts';
 
 /** The folder in which kubelets keep the directories of local volumes. */
 const localFolder = '/var/lib/threemaster/volumes';
@@ -17,7 +17,7 @@ export function volumeFor(
   claim: PersistentVolumeClaim,
   storageClass: StorageClass,
   name: string,
-  place: Place,
+  place: VolumeTopology,
 ): PersistentVolume {
   const { provisioner, reclaimPolicy = 'Delete', mountOptions } = storageClass;
   return {
@@ -51,7 +51,7 @@ function sourceOf(
   claim: PersistentVolumeClaim,
   { parameters }: StorageClass,
   name: string,
-  place: Place,
+  place: VolumeTopology,
 ): PersistentVolumeSpec {
   if (place.type === 'node') {
     const path = `${localFolder}/${name}_${namespaceOf(claim)}_${nameOf(claim)}`;

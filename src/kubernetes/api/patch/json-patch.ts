@@ -51,7 +51,7 @@ interface Document {
 }
 
 /** A list or object of the document, and the last part of the pointer to its member. */
-interface Place {
+interface Location {
   readonly parent: Json[] | JsonObject;
   readonly key: string;
 }
@@ -113,7 +113,7 @@ function transfer(document: Document, op: string, from: string | undefined, path
   return within(op, path, add(target, cloneJson(found.value ?? null)));
 }
 
-function add({ parent, key }: Place, value: Json): string | undefined {
+function add({ parent, key }: Location, value: Json): string | undefined {
   if (!Array.isArray(parent)) {
     setField(parent, key, value);
     return undefined;
@@ -125,7 +125,7 @@ function add({ parent, key }: Place, value: Json): string | undefined {
   return undefined;
 }
 
-function remove({ parent, key }: Place): string | undefined {
+function remove({ parent, key }: Location): string | undefined {
   if (!Array.isArray(parent)) {
     if (!Object.hasOwn(parent, key)) return `Unable to remove nonexistent key: ${key}: ${missing}`;
     delete parent[key];
@@ -137,14 +137,14 @@ function remove({ parent, key }: Place): string | undefined {
   return undefined;
 }
 
-function read({ parent, key }: Place): Found {
+function read({ parent, key }: Location): Found {
   if (!Array.isArray(parent)) return { value: fieldOf(parent, key) };
   const index = indexIn(parent.length, key);
   return typeof index === 'string' ? { problem: index } : { value: parent[index] };
 }
 
 /** Sets the value at a place that `read` has returned. */
-function write({ parent, key }: Place, value: Json): void {
+function write({ parent, key }: Location, value: Json): void {
   if (Array.isArray(parent)) parent[indexIn(parent.length, key) as number] = value;
   else setField(parent, key, value);
 }
@@ -158,7 +158,7 @@ function indexIn(count: number, key: string): number | string {
 }
 
 /** Follows a JSON Pointer up to its last part. Returns undefined if a part of the path does not exist. */
-function locate(document: Document, path: string): Place | undefined {
+function locate(document: Document, path: string): Location | undefined {
   const keys = path
     .split('/')
     .slice(1)

@@ -16,7 +16,7 @@ import { type StructuralSchema, structuralSchema, type ValidationRule } from '..
 import { occurrencesWithin, RuleCosts } from './rule-costs.ts';
 import { validateListType } from './validate-list-type.ts';
 
-interface Place {
+interface SchemaPosition {
   readonly path: string;
   /** How many values can be at this place in one object. It is infinite if the schema sets no limit. */
   readonly occurrences: number;
@@ -42,7 +42,7 @@ export function validateExpressions(tree: JsonObject, path: string, known: reado
 class Walk {
   readonly errors: FieldError[] = [];
   readonly costs = new RuleCosts();
-  visit(tree: JsonObject, schema: StructuralSchema, place: Place, isRoot: boolean): void {
+  visit(tree: JsonObject, schema: StructuralSchema, place: SchemaPosition, isRoot: boolean): void {
     if (!schema.hasRules) return;
     const { path, uncorrelated, known } = place;
     const occurrences = times(place.occurrences, occurrencesWithin(schema));
@@ -67,11 +67,11 @@ class Walk {
     this.#rules(tree, schema, place, isRoot);
   }
 
-  #enter(tree: unknown, schema: StructuralSchema, place: Place): void {
+  #enter(tree: unknown, schema: StructuralSchema, place: SchemaPosition): void {
     if (isJsonObject(tree)) this.visit(tree, schema, place, schema.isEmbeddedResource);
   }
 
-  #rules(tree: JsonObject, schema: StructuralSchema, place: Place, isRoot: boolean): void {
+  #rules(tree: JsonObject, schema: StructuralSchema, place: SchemaPosition, isRoot: boolean): void {
     const self = celTypeOf(schema, isRoot);
     if (self === undefined) {
       this.errors.push(internalFault(child(place.path, 'x-kubernetes-validations'), untyped));
@@ -84,7 +84,7 @@ class Walk {
     }
   }
 
-  #rule(rule: ValidationRule, sent: JsonObject, place: Place, self: SizedType): void {
+  #rule(rule: ValidationRule, sent: JsonObject, place: SchemaPosition, self: SizedType): void {
     const variables = ruleVariables(rule, self);
     const path = child(place.path, 'rule');
     const program = this.#compiled(rule.rule, variables, 'bool', path, sent);
@@ -108,7 +108,7 @@ class Walk {
     }
   }
 
-  #message(text: string, variables: Variables, place: Place, sent: JsonObject, self: SizedType): void {
+  #message(text: string, variables: Variables, place: SchemaPosition, sent: JsonObject, self: SizedType): void {
     const path = child(place.path, 'messageExpression');
     const program = this.#compiled(text, variables, 'string', path, sent);
     if (program === undefined) return;

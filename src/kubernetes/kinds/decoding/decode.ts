@@ -186,7 +186,7 @@ class Walk {
     return field.omitsEmpty && field.type.type !== 'quantity' ? undefined : zeroOf(field.type);
   }
 
-  #value(raw: Json, type: FieldType, place: Place): Json {
+  #value(raw: Json, type: FieldType, place: FieldPosition): Json {
     switch (type.type) {
       case 'struct':
         if (!isJsonObject(raw)) return this.#mismatch(raw, localTypeName(type.name), place);
@@ -214,7 +214,7 @@ class Walk {
    * is null.
    * Models apiextensions-apiserver pkg/apis/apiextensions/v1/marshal.go.
    */
-  #either(raw: Json, { struct, other }: FieldType & { readonly type: 'either' }, place: Place): Json {
+  #either(raw: Json, { struct, other }: FieldType & { readonly type: 'either' }, place: FieldPosition): Json {
     const isStruct = isJsonObject(raw);
     if (!isStruct && other.type !== 'list' && typeof raw !== 'boolean') {
       this.problem ??= 'boolean or JSON schema expected';
@@ -228,7 +228,7 @@ class Walk {
     return value;
   }
 
-  #map(raw: JsonObject, type: FieldType, place: Place): JsonObject {
+  #map(raw: JsonObject, type: FieldType, place: FieldPosition): JsonObject {
     const result: JsonObject = {};
     for (const key of Object.keys(raw).sort()) {
       setField(
@@ -240,14 +240,14 @@ class Walk {
     return result;
   }
 
-  #item(raw: Json, type: FieldType, place: Place): Json {
+  #item(raw: Json, type: FieldType, place: FieldPosition): Json {
     if (raw !== null) return this.#value(raw, type, place);
     return type.type === 'struct'
       ? this.struct({}, this.#structOf(type.name), place.path)
       : (zeroOf(type) ?? (type.type === 'bytes' ? '' : null));
   }
 
-  #mismatch(raw: Json, goType: string, place: Place): Json {
+  #mismatch(raw: Json, goType: string, place: FieldPosition): Json {
     const path = (place.field ?? place.path).replace(/\[\d+\]/g, '');
     const isNumber = typeof raw === 'number' && /^(?:int|float)\d/.test(goType);
     const written = isNumber ? `number ${this.#fractions.get(place.path) ?? raw}` : jsonTypeOf(raw);
@@ -255,7 +255,7 @@ class Walk {
     return null;
   }
 
-  #scalarProblem(raw: Json, problem: ScalarProblem, place: Place): Json {
+  #scalarProblem(raw: Json, problem: ScalarProblem, place: FieldPosition): Json {
     if (problem.type === 'wrongType') return this.#mismatch(raw, problem.goType, place);
     this.problem ??= problem.message;
     return null;
@@ -266,7 +266,7 @@ class Walk {
   }
 }
 
-interface Place {
+interface FieldPosition {
   /** The struct that contains the field, for messages. */
   readonly owner: StructSchema;
   /** The path of the field, if `path` goes on with the key of a map. */

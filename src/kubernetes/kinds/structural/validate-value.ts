@@ -7,7 +7,7 @@ import { at, child, type FieldError, formatFieldError, invalid, required, tooMan
 import { isJsonObject, type Json, type JsonObject } from '../../api/json/json.ts';
 import { type Correlation, correlate } from './correlation.ts';
 import { fieldSchema, type StructuralSchema } from './schema.ts';
-import { checkEnum, checkNumber, checkString, checkType, fieldPath, type Place } from './value-checks.ts';
+import { checkEnum, checkNumber, checkString, checkType, fieldPath, type ValuePosition } from './value-checks.ts';
 
 /**
  * Returns the errors in `value`. `old` is the value before an update. `path` is the path of the value, and empty for a
@@ -26,7 +26,7 @@ class Validation {
    */
   matches = 0;
 
-  visit(value: Json, schema: StructuralSchema, place: Place, before?: Correlation): this {
+  visit(value: Json, schema: StructuralSchema, place: ValuePosition, before?: Correlation): this {
     const { errors } = this;
     const start = errors.length;
     const isTyped = value === null || schema.type !== undefined || schema.isIntOrString || schema.checks.format !== '';
@@ -49,7 +49,7 @@ class Validation {
     return this;
   }
 
-  #list(list: readonly Json[], { items, checks }: StructuralSchema, place: Place, before?: Correlation): void {
+  #list(list: readonly Json[], { items, checks }: StructuralSchema, place: ValuePosition, before?: Correlation): void {
     const { root, name } = place;
     if (items !== undefined) {
       for (const [index, item] of list.entries()) {
@@ -60,7 +60,7 @@ class Validation {
     this.matches += 2;
   }
 
-  #object(object: JsonObject, schema: StructuralSchema, place: Place, before?: Correlation): void {
+  #object(object: JsonObject, schema: StructuralSchema, place: ValuePosition, before?: Correlation): void {
     const { root, name } = place;
     const { checks } = schema;
     const keys = Object.keys(object);
@@ -81,7 +81,7 @@ class Validation {
     this.matches += 1;
   }
 
-  #count(count: number, min: number | undefined, max: number | undefined, what: string, place: Place): void {
+  #count(count: number, min: number | undefined, max: number | undefined, what: string, place: ValuePosition): void {
     if (min !== undefined && count < min) {
       this.errors.push(invalid(fieldPath(place), count, `${place.name} in body should have at least ${min} ${what}`));
     }
@@ -89,7 +89,7 @@ class Validation {
   }
 
   /** Validates anyOf, oneOf, allOf and not. Ratcheting does not apply inside of them. */
-  #junctors(value: Json, { checks: { anyOf, oneOf, allOf, not } }: StructuralSchema, place: Place): void {
+  #junctors(value: Json, { checks: { anyOf, oneOf, allOf, not } }: StructuralSchema, place: ValuePosition): void {
     if (anyOf.length + oneOf.length + allOf.length === 0 && not === undefined) return;
     const attempt = (schema: StructuralSchema): Validation => new Validation().visit(value, schema, place);
     const complain = (detail: string): void => {

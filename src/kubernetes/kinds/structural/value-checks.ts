@@ -8,7 +8,7 @@ import { jsonText } from '../../api/json/json-text.ts';
 import { hasFormat } from './formats.ts';
 import type { StructuralSchema } from './schema.ts';
 
-export interface Place {
+export interface ValuePosition {
   /** The path of the value at which the validation began. */
   readonly root: string;
   /** The path below it, as messages name it. */
@@ -16,11 +16,11 @@ export interface Place {
 }
 
 /** Returns the whole path of a place. */
-export function fieldPath({ root, name }: Place): string {
+export function fieldPath({ root, name }: ValuePosition): string {
   return (name === '' ? root : child(root, name.replace(/^\./, ''))) || '<nil>';
 }
 
-export function checkType(value: Json, schema: StructuralSchema, place: Place, errors: FieldError[]): void {
+export function checkType(value: Json, schema: StructuralSchema, place: ValuePosition, errors: FieldError[]): void {
   const {
     type,
     isIntOrString,
@@ -39,7 +39,7 @@ export function checkType(value: Json, schema: StructuralSchema, place: Place, e
   } else if (/integer|number/.test(wanted)) errors.push(mistyped(place, wanted, actual));
 }
 
-function mistyped(place: Place, wanted: string, actual: string): FieldError {
+function mistyped(place: ValuePosition, wanted: string, actual: string): FieldError {
   return typeInvalid(
     fieldPath(place),
     actual,
@@ -57,7 +57,7 @@ function typeName(value: Json): string {
 }
 
 /** Null is never one of the choices, even if the schema is nullable. */
-export function checkEnum(value: Json, { checks }: StructuralSchema, place: Place, errors: FieldError[]): void {
+export function checkEnum(value: Json, { checks }: StructuralSchema, place: ValuePosition, errors: FieldError[]): void {
   const { enum: choices } = checks;
   // Kubernetes converts the value to the type of a choice, which cuts off a fraction.
   const fits = (choice: Json): boolean =>
@@ -68,7 +68,12 @@ export function checkEnum(value: Json, { checks }: StructuralSchema, place: Plac
 }
 
 /** Of the limits and the pattern, only the first that is broken is reported. */
-export function checkString(text: string, { checks }: StructuralSchema, place: Place, errors: FieldError[]): void {
+export function checkString(
+  text: string,
+  { checks }: StructuralSchema,
+  place: ValuePosition,
+  errors: FieldError[],
+): void {
   const { maxLength, minLength, pattern, compiledPattern, format } = checks;
   const length = maxLength === undefined && minLength === undefined ? 0 : lengthOf(text);
   if (maxLength !== undefined && length > maxLength) errors.push(tooLong(fieldPath(place), maxLength));
@@ -88,7 +93,7 @@ function lengthOf(text: string): number {
 export function checkNumber(
   value: number | bigint,
   schema: StructuralSchema,
-  place: Place,
+  place: ValuePosition,
   errors: FieldError[],
 ): void {
   const { maximum, exclusiveMaximum, minimum, exclusiveMinimum, multipleOf } = schema.checks;

@@ -72,8 +72,8 @@ function projectedEntries(source: VolumeProjection): readonly Entry[] {
 const overlapsMax = 100;
 
 /** A node in the tree of paths. `own` has the entries at this path, and `all` also includes those below it. */
-interface Place {
-  readonly inside: Map<string, Place>;
+interface PathNode {
+  readonly inside: Map<string, PathNode>;
   readonly own: Entry[];
   readonly all: Entry[];
 }
@@ -84,7 +84,7 @@ interface Place {
  */
 function overlaps(volume: string, kind: string, entries: readonly Entry[]): readonly string[] {
   const found: string[] = [];
-  const root: Place = { inside: new Map(), own: [], all: [] };
+  const root: PathNode = { inside: new Map(), own: [], all: [] };
   for (const entry of entries) {
     let place = root;
     const earlier: Entry[] = [];

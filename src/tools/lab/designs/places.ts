@@ -34,7 +34,7 @@ function placesOf(
   );
 }
 
-export interface Places {
+export interface SiteLayout {
   /** The members in each region. Empty if there are no regions. */
   readonly sites: ReadonlyMap<string, readonly string[]>;
   /** The rules for the links between members. */
@@ -46,7 +46,7 @@ export interface Places {
 const example = '{ eu: { us: 80, asia: 200 }, us: { asia: 150 } }';
 
 /**
- * Places the members of one design, in its own `sites` or else in all regions. Returns the first error in the regions
+ * SiteLayout the members of one design, in its own `sites` or else in all regions. Returns the first error in the regions
  * as a text.
  */
 export function placeDesign(
@@ -54,7 +54,7 @@ export function placeDesign(
   masters: readonly string[],
   nodes: readonly string[],
   sites?: readonly string[],
-): Places | string {
+): SiteLayout | string {
   if (regions === null && sites !== undefined) return `sites need regions with roundTripMs, such as ${example}`;
   if (regions === null) return { sites: new Map(), links: [], delayMs: () => 0 };
   const names = regionNames(regions);
@@ -80,7 +80,11 @@ export function placeDesign(
 }
 
 /** Returns the number of masters in each site that has some, and whether the others have a majority without it. */
-export function masterSites({ sites }: Places, masters: readonly string[], voters: readonly string[]): MasterSite[] {
+export function masterSites(
+  { sites }: SiteLayout,
+  masters: readonly string[],
+  voters: readonly string[],
+): MasterSite[] {
   return [...sites].flatMap(([name, members]) => {
     const count = masters.filter((master) => members.includes(master)).length;
     const left = voters.filter((voter) => !members.includes(voter)).length;

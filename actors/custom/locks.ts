@@ -48,19 +48,19 @@ export interface Hold extends Pick<FencedStore, 'put$' | 'transaction$'> {
 }
 
 /** The arguments of a spawned actor that are used here. */
-interface Places {
+interface StoreArgs {
   readonly replicas: readonly StoreRef[];
 }
 
 const leaseSeconds = 2;
 
-export class Holds {
+export class ActorLocks {
   /** Emits nothing. The actor merges it into its effects. */
   readonly upkeep$: Observable<never>;
   /** Emits when the actor has given up all locks and elections, after it was asked to stop. */
   readonly released$: Observable<unknown>;
   readonly #connection: ApiConnection;
-  readonly #context: StreamContext<Places>;
+  readonly #context: StreamContext<StoreArgs>;
   readonly #stop$: Observable<unknown>;
   readonly #store = new StoreRequests();
   /** The number of locks and elections for which the actor has not sent the last request. */
@@ -70,7 +70,7 @@ export class Holds {
   /** The fences of the elections that `leads$` has won, the last one last. */
   readonly #won = new Set<Fence>();
 
-  constructor(connection: ApiConnection, context: StreamContext<Places>, stop$: Observable<unknown>) {
+  constructor(connection: ApiConnection, context: StreamContext<StoreArgs>, stop$: Observable<unknown>) {
     this.#connection = connection;
     this.#context = context;
     this.#stop$ = stop$;

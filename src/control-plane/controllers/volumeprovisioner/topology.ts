@@ -14,12 +14,12 @@ import { isOfDirectories, minikubeProvisioner } from '../storage.ts';
 export const zoneLabel = 'topology.kubernetes.io/zone';
 export const hostnameLabel = 'kubernetes.io/hostname';
 
-export type Place =
+export type VolumeTopology =
   | { readonly type: 'node'; readonly hostname: string }
   | { readonly type: 'zone'; readonly zone: string }
   | { readonly type: 'anywhere' };
 
-export type NoPlace = { readonly type: 'none'; readonly message: string };
+export type NoTopology = { readonly type: 'none'; readonly message: string };
 
 interface Selected {
   readonly name: string;
@@ -31,7 +31,7 @@ export function placeFor(
   storageClass: StorageClass,
   selected: Selected | undefined,
   nodes: () => readonly Node[],
-): Place | NoPlace {
+): VolumeTopology | NoTopology {
   if (selected !== undefined) return placeOf(selected, storageClass);
   const { provisioner } = storageClass;
   const allowed = nodes().filter((node) => isAllowed(node, storageClass));
@@ -47,7 +47,7 @@ export function placeFor(
   return zone === '' ? { type: 'anywhere' } : { type: 'zone', zone };
 }
 
-function placeOf({ name, node }: Selected, storageClass: StorageClass): Place | NoPlace {
+function placeOf({ name, node }: Selected, storageClass: StorageClass): VolumeTopology | NoTopology {
   if (node === undefined)
     return { type: 'none', message: `error getting selected node: node ${JSON.stringify(name)} not found` };
   if (!isAllowed(node, storageClass)) {
