@@ -51,7 +51,7 @@ export const hostActor: Actor<CustomArgs, AnyProtocol, { readonly modules: Modul
   return merge(connection.upkeep$, holds.upkeep$, taken$, effects$, stopped$);
 };
 
-/** ActorLocks the messages for the user's code until that code is loaded and has subscribed to them. */
+/** Holds the messages for the user's code until that code is loaded and has subscribed to them. */
 class Messages {
   readonly received$ = new Source<Input>();
   /** Passes the waiting messages on, in order, when it is subscribed to. Emits nothing. */

@@ -81,8 +81,8 @@ async function exploreWith(
   options: ProgramCrashOptions,
   isReplay: boolean,
 ): Promise<{ baseline: ProgramResult; results: readonly ProgramResult[]; omitted: number }> {
-  const { only, signal, runsMax = 100, minutesMax = 10, faultsPerRun = 1, onProgress } = options;
-  const endMs = performance.now() + minutesMax * 60_000;
+  const { only, signal, runsMax = 100, minutesMax = 10, minutes = minutesMax, faultsPerRun = 1, onProgress } = options;
+  const endMs = performance.now() + minutes * 60_000;
   const first = await firstSetup(options);
   const obstacle = (fault: ProgramFault): string | null =>
     obstacleTo(fault, first.replicas, first.cluster.masters ?? 1, system.hasSignals);

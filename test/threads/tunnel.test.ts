@@ -17,8 +17,8 @@ import { openTunnel } from '../../actors/io/forwarding/tunnel.ts';
 import { readRelayedDatagram, relayHeader } from '../../src/node/network/relayed-datagram.ts';
 import type { Port } from '../../src/runtime/actor/port.ts';
 import type { ForwardEvent } from '../../src/runtime/ports/forward-port.ts';
-import type { TunnelCommand, TunnelEvent } from '../../src/runtime/ports/tunnel-port.ts';
 import type { SocketAddress } from '../../src/runtime/ports/routes.ts';
+import type { TunnelCommand, TunnelEvent } from '../../src/runtime/ports/tunnel-port.ts';
 import { freePort } from '../free-port.ts';
 import { has } from '../needs.ts';
 

@@ -47,7 +47,7 @@ export interface CrashOptions {
    */
   readonly settleMs?: number;
   /**
-   * If the controller fails, a file is written here, with which `again` and `threemaster lab again` repeat the shortest
+   * If the controller fails, a file is written here, with which `replay` and `threemaster lab replay` repeat the shortest
    * failure. Options with functions must then come from a `module`.
    */
   readonly failureFile?: string;

@@ -27,6 +27,8 @@ import { generatorFor } from './setups.ts';
 export interface FuzzOptions {
   /** How long to search, in real time. Default: 5. */
   readonly minutes?: number;
+  /** Another name for `minutes`. */
+  readonly minutesMax?: number;
   /** Begin no further run after this number. Default: no limit. */
   readonly runsMax?: number;
   /** End after this number of different failures. Default: no limit. */
@@ -48,6 +50,7 @@ export interface FuzzOptions {
 const fuzzOptions: Check = options({
   signal,
   minutes: positive,
+  minutesMax: positive,
   runsMax: numberFrom(1),
   failuresMax: numberFrom(1),
   threads,
@@ -67,7 +70,16 @@ export async function fuzz(module: string | URL | null, options: FuzzOptions = {
     module: [module, either('a path, a URL or null', pathOrUrl, exactly(null))],
     options: [options, fuzzOptions],
   });
-  const { minutes = 5, runsMax, failuresMax = Infinity, seed = 1, folder = '', bugs = [], signal } = options;
+  const {
+    minutesMax = 5,
+    minutes = minutesMax,
+    runsMax,
+    failuresMax = Infinity,
+    seed = 1,
+    folder = '',
+    bugs = [],
+    signal,
+  } = options;
   prepareOutputFolder(folder);
   const path = module === null ? null : pathOfModule(module);
   const fuzzer = new Fuzzer(await generatorFor(path, bugs, new Random(seed, 'hunt')));

@@ -37,6 +37,8 @@ export interface ProgramCrashOptions {
   /** The largest number of tested faults and pairs. Default: 100. */
   readonly runsMax?: number;
   /** No further run begins after this time. Default: 10. */
+  readonly minutes?: number;
+  /** Another name for `minutes`. */
   readonly minutesMax?: number;
   /** The cluster is at rest when nobody has changed anything for this time. Default: 700. */
   readonly quietMs?: number;
@@ -64,6 +66,7 @@ export const programOptions: Check = exactFields(
     failureFile: file,
     replicas: explorationFields.faultsPerRun,
     runsMax: numberFrom(0),
+    minutes: positive,
     minutesMax: positive,
     quietMs: positive,
     signal,

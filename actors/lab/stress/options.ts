@@ -120,7 +120,7 @@ export interface StressOptions {
   /** Keeps all operations on keys in the verdict, not only those that are not linearizable. */
   readonly keepHistory?: boolean;
   /**
-   * If a simulated run is violated, a file is written here, with which `again` and `threemaster lab again` repeat it.
+   * If a simulated run is violated, a file is written here, with which `replay` and `threemaster lab replay` repeat it.
    * Options with functions must then come from a `module`.
    */
   readonly failureFile?: string;

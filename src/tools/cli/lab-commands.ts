@@ -117,7 +117,7 @@ export function addLabCommands(lab: Command, take: (request: LabRequest) => void
       'pods',
     ])
     .option('--faults <plan>', 'a fault plan: a file, or one of `threemaster faults list`')
-    .option('--report <file>', 'write an HTML page with the picture of the run')
+    .option('--html, --report <file>', 'write an HTML page with the picture of the run')
     .option('--save <file>', 'the file for `lab replay` if a simulated run fails (default: failure-SEED.json)')
     .allowExcessArguments(false)
     .action((module: string | undefined, given: StressOptionsGiven, command: Command) => {
@@ -130,7 +130,7 @@ export function addLabCommands(lab: Command, take: (request: LabRequest) => void
   lab
     .command('score')
     .description('plant known bugs in simulated clusters, and tell which of them the checks of `lab stress` notice')
-    .option('--bugs <list>', 'the bugs, separated by commas (default: all)', bugs)
+    .option('--bug, --bugs <list>', 'the bugs, separated by commas (default: all)', bugs)
     .option('--seeds <count>', 'number of seeds for each bug', wholeNumber(1, 1_000_000), 20)
     .option('--control <count>', 'number of seeds without a bug', wholeNumber(0, 1_000_000), 20)
     .allowExcessArguments(false)
@@ -250,7 +250,7 @@ function withRounds(command: Command): Command {
   return command
     .option('--rounds <count>', 'number of rounds for each set-up and fault', wholeNumber(1, 10_000), 10)
     .option(
-      '--report <file>',
+      '--html, --report <file>',
       'write a report file: .html with plots, .csv or .json with figures; can be repeated',
       report,
     )

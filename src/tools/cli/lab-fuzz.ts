@@ -36,7 +36,7 @@ export function addFuzzCommand(lab: Command, take: (request: FuzzRequest) => voi
     .option('--failures <count>', 'end after this number of different failures', wholeNumber(1, 1_000))
     .option('--seed <number>', 'the seed of the choices', wholeNumber(0, Number.MAX_SAFE_INTEGER), 1)
     .option(
-      '--bugs <list>',
+      '--bug, --bugs <list>',
       'plant known bugs of `lab score`, separated by commas, to see whether they are found',
       bugs,
     )

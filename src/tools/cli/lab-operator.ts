@@ -86,7 +86,7 @@ export function addOperatorCommand(lab: Command, take: (request: OperatorRequest
     .option('--masters <count>', 'number of masters, 1 to 7 (default: 1, or 3 with two replicas)', wholeNumber(1, 7))
     .option('--nodes <count>', 'number of worker nodes', wholeNumber(0, 1_000), 1)
     .option(controllers.flag.usage, controllers.flag.help.replaceAll('`', ''), parser(controllers))
-    .option('--bug <names>', 'give the masters these known bugs, as `threemaster lab score` names them', bugs)
+    .option('--bugs, --bug <names>', 'give the masters these known bugs, as `threemaster lab score` names them', bugs)
     .addHelpText('after', example)
     .action((program: readonly string[], { only, prepare, bug, runs, minutes, quiet, settle, ...given }: Given) =>
       take({

@@ -50,7 +50,7 @@ export function addReplayCommand(lab: Command, take: (request: ReplayRequest) =>
     .option('--kill <member:number>', 'kill a member when this message has been sent', each(killedMember))
     .option('--about <name>', 'list all messages about a key or an object')
     .option('--until <moment>', "tell what led to a moment: '3.040 s', 'message 4711' or 'pod/web-1 deleted'")
-    .option('--html <file>', 'write a page with a line for each member')
+    .option('--report, --html <file>', 'write a page with a line for each member')
     .option('--no-tries', 'do not try which message would have prevented the violation')
     .allowExcessArguments(false)
     .action((file: string, { lose = [], late = [], first = [], kill = [], about, until, html, tries }: Given) =>

@@ -143,7 +143,7 @@ export const clusterOptions = {
     help: 'gives the masters known bugs of control planes, as `threemaster lab score` names them',
     page: 'stress.md#would-it-notice-a-bug',
     excludes: { etcd: 'most of the bugs are in the store of the masters' },
-    flag: { usage: '--bug <names>', isTransient: true },
+    flag: { usage: '--bugs, --bug <names>', isTransient: true },
   },
   profile: {
     ...choice(['fast', 'kubernetes']),

@@ -32,7 +32,7 @@ afterAll(() => {
 });
 
 test('a failed run is the same again, and its file says so', () => {
-  expect(verdict.text).toContain(`again: threemaster lab again ${file}`);
+  expect(verdict.text).toContain(`again: threemaster lab replay ${file}`);
   expect(run.isSame).toBe(true);
   expect(run.verdict.findings).toEqual(verdict.findings);
 });
@@ -150,7 +150,7 @@ test('a story says that the client library repeats a write to which it got no an
 test('the failure of a controller is repeated and explained', async () => {
   const failureFile = join(folder, 'pages.json');
   const report = await exploreCrashes({ module: new URL('pages.mjs', import.meta.url), failureFile });
-  expect(report.text).toContain(`again: threemaster lab again ${failureFile}`);
+  expect(report.text).toContain(`again: threemaster lab replay ${failureFile}`);
   using pages = await again(failureFile);
   expect(pages.isSame).toBe(true);
   expect(pages.violation).toMatchObject({ claim: "controller: it survives 'crash after request 1'", text: '2 pages' });

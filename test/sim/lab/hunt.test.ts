@@ -23,7 +23,7 @@ test('a hunt finds the moment of a kill, and its file repeats the failure', asyn
     // This cluster has no nodes, and the failure needs a kill during a request.
     expect(report.neverTried).toContain('kill of a node');
     expect(report.neverReached).not.toContain('a request whose receiver died');
-    expect(report.text).toContain(`again: threemaster lab again ${join(folder, 'seats-1.json')}`);
+    expect(report.text).toContain(`again: threemaster lab replay ${join(folder, 'seats-1.json')}`);
     using run = await again(failure?.file ?? '');
     expect(run.isSame).toBe(true);
     expect(run.violation?.text).toMatch(/customer-\d+ has seat/);

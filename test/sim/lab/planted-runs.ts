@@ -47,7 +47,7 @@ export const atSwitch: Readonly<Record<BugName, RegExp>> = {
   'own-writes': /replicaset-controller +> .* create pods.*\n.*older than its own last writes/,
   'stuck-lease': /with (lease \d+).*\n.*although \1 was last renewed .* No master has ended the lease/,
   'early-lease': /append .*the end of (lease \d+).*\n.*Nobody asked to end \1/,
-  'no-fence': /if (\S+) still exists[^]*written.*\n.*the condition of \d+ was false: \1 was deleted/,
+  'no-fence': /(?:if|and) (\S+) still exists[^]*written.*\n.*the condition of \d+ was false: \1 was deleted/,
   'two-leaders': /vote in (term \d+).*\n.*(had already voted in \1|failed when it handled this message)/,
   'lost-event': /master-\d\/store +> .* watch \d+: .*\n.*never shows that change/,
   'unseen-deletion': /MODIFIED .*\n.*does not show it as a deletion/,

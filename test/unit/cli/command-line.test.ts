@@ -427,3 +427,16 @@ test('the help lists every command and every flag of start under a heading of it
   expect(headings('start')).toEqual(Object.keys(startFlagGroups));
   expect(parseCommandLine(['--help'], '1').text).toMatch(/\n {2}demo [^]*\n {2}status [^]*\n {2}kill [^]*\n {2}join /);
 });
+
+test.each([
+  ['start --bug stale-api', 'start --bugs stale-api'],
+  ['lab fuzz --bug stale-api', 'lab fuzz --bugs stale-api'],
+  ['lab score --bug stale-api', 'lab score --bugs stale-api'],
+  ['lab operator --scenario a.yaml --bug stale-api x', 'lab operator --scenario a.yaml --bugs stale-api x'],
+  ['lab replay a.json --html a.html', 'lab replay a.json --report a.html'],
+  ['lab stress --html a.html', 'lab stress --report a.html'],
+  ['lab failover --html a.html', 'lab failover --report a.html'],
+])('%s has a second spelling', (one, other) => {
+  expect(parse(one)).toEqual(parse(other));
+  expect(JSON.stringify(parse(one))).toMatch(/stale-api|a\.html/);
+});

@@ -1,4 +1,4 @@
-/** SiteLayout and reports of designs, with measurements whose results are obvious. */
+/** Places and reports of designs, with measurements whose results are obvious. */
 import { expect, test } from 'vitest';
 import { labSetups } from '../../../src/tools/cli/lab-setup.ts';
 import { figureOf } from '../../../src/tools/lab/designs/figures.ts';

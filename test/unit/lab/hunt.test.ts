@@ -175,6 +175,6 @@ test('an undecided run makes the search undecided', () => {
   expect(outcome).toBe('unknown');
   expect(text.split('\n').slice(1)).toEqual([
     'UNDECIDED  cluster: a run ends (2 runs). A loop.',
-    'again: threemaster lab again a.json',
+    'again: threemaster lab replay a.json',
   ]);
 });

@@ -58,6 +58,6 @@ test('a failure is written to a new folder, or to a temporary one if its own can
 
 test('the command that replays a failure works as it is typed', () => {
   expect(asTyped(replayAdvice("-Ann's run.json"), () => 'npx threemaster', 'sh')).toBe(
-    "again: npx threemaster lab again './-Ann'\\''s run.json'",
+    "again: npx threemaster lab replay './-Ann'\\''s run.json'",
   );
 });

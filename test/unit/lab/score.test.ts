@@ -23,7 +23,7 @@ test('a report is ok if each bug was seen, and nothing without one', () => {
   expect(failed.ok).toBe(false);
   expect(failed.text.split('\n').slice(3)).toEqual([
     'VIOLATED  objects: 40 operations are linearizable, without a bug, at seed 2',
-    'again: threemaster lab again score-2.json',
+    'again: threemaster lab replay score-2.json',
   ]);
 });
 

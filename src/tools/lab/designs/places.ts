@@ -46,7 +46,7 @@ export interface SiteLayout {
 const example = '{ eu: { us: 80, asia: 200 }, us: { asia: 150 } }';
 
 /**
- * SiteLayout the members of one design, in its own `sites` or else in all regions. Returns the first error in the regions
+ * Places the members of one design, in its own `sites` or else in all regions. Returns the first error in the regions
  * as a text.
  */
 export function placeDesign(

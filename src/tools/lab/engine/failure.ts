@@ -34,7 +34,7 @@ export class FailureFileError extends Error {
 
 /** Returns the line of a report with the command that replays a failure. */
 export function replayAdvice(file: string): string {
-  return `again: threemaster lab again ${quoted(file.startsWith('-') ? `./${file}` : file)}`;
+  return `again: threemaster lab replay ${quoted(file.startsWith('-') ? `./${file}` : file)}`;
 }
 
 export function failureText(failure: Failure): string {

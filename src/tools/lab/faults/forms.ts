@@ -191,4 +191,4 @@ export const timingFields = {
   within: duration,
 };
 
-export const planFields = { name: text, description: text, seed, patience: duration };
+export const planFields = { name: text, description: text, seed, timeout: duration, patience: duration };

@@ -52,7 +52,7 @@ export function parseFaultPlan(plan: unknown): PlannedFaults {
   if (faults > planFaultsMax) throw new FaultPlanError('steps', `at most ${planFaultsMax} faults`, String(faults));
   return {
     seed: (fields['seed'] as number | undefined) ?? 1,
-    patienceMs: (fields['patience'] as number | undefined) ?? patienceMsDefault,
+    patienceMs: ((fields['timeout'] ?? fields['patience']) as number | undefined) ?? patienceMsDefault,
     steps: planned,
   };
 }

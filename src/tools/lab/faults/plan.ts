@@ -51,7 +51,7 @@ export interface FaultTiming {
   readonly when?: FaultMoment;
   /**
    * The step waits until the message with this number has been sent. Only simulated clusters number their messages;
-   * `threemaster lab again` shows the numbers.
+   * `threemaster lab replay` shows the numbers.
    */
   readonly message?: number;
   /** The step waits until the last fault of the step with this name has ended. */
@@ -135,6 +135,8 @@ export interface FaultPlan {
   /** The seed of all random choices in the plan. Default: 1. */
   readonly seed?: number;
   /** How long steps wait for `when` after all other steps have ended. Default: 30 s. */
+  readonly timeout?: FaultDuration;
+  /** Another name for `timeout`. */
   readonly patience?: FaultDuration;
   readonly steps: readonly FaultStep[];
 }

@@ -43,7 +43,7 @@ describe('what is wrong is said with its place, what was expected and what came'
     [{}, 'steps', 'a list of steps', 'nothing'],
     [{ steps: [] }, 'steps', 'a list of steps', '[]'],
     [{ steps: [kill, 'kill'] }, 'steps[1]', 'an object', '"kill"'],
-    [{ sed: 1, steps: [kill] }, '', 'fields of name, description, seed, patience, steps', 'sed'],
+    [{ sed: 1, steps: [kill] }, '', 'fields of name, description, seed, timeout, patience, steps', 'sed'],
     [{ seed: -1, steps: [kill] }, 'seed', 'a whole number from 0', '-1'],
     [{ steps: [{ kill: 'leader' }] }, 'steps[0].for', 'a duration such as 500ms, 3s or 1m', 'nothing'],
     [{ steps: [{ kill: 'leader', for: '3 s' }] }, 'steps[0].for', 'a duration such as 500ms, 3s or 1m', '"3 s"'],
@@ -196,4 +196,8 @@ describe('targets', () => {
     expect(new Set(chosen('random master', 'random master', 'random master') as string[]).size).toBe(3);
     expect(chosen('every master', 'random master')).toBe('there is no master that could be chosen');
   });
+});
+
+test.each(['timeout', 'patience'])('%s says how long a plan waits for its steps', (name) => {
+  expect(parseFaultPlan({ [name]: '5s', steps: [{ kill: 'leader', for: '1s' }] }).patienceMs).toBe(5_000);
 });
