@@ -364,7 +364,7 @@ export const listedDifferences: readonly ListedDifference[] = [
         (request.path.includes('/admissionregistration.') ||
           (!isCustom(request.path) && sentText(request).includes(':[]')))) ||
       (request.method !== 'POST' && isAboutEmptyInItem({ request, place })) ||
-      (/^parameters: Forbidden/.test(real) &&
+      (String(real).startsWith('parameters: Forbidden') &&
         JSON.stringify(edited(request.body, request.edits)?.parameters) === '{}') ||
       (/resources\.claims: Forbidden/.test(real) && sentText(request).includes('"claims":[]')) ||
       (/fields are allowed at the root/.test(real) && sentText(request).includes('"enum":[]')),

@@ -105,8 +105,7 @@ function withClaims({ template, volumeClaimTemplates }: StatefulSetSpec): PodTem
 
 /** The controller replaces these fields, so they are not validated. */
 function withoutHostname(template: PodTemplateSpec): PodTemplateSpec {
-  const { hostname: _hostname, subdomain: _subdomain, ...spec } = template.spec;
-  return { ...template, spec };
+  return { ...template, spec: { ...template.spec, hostname: '', subdomain: '' } };
 }
 
 function validateStrategy(strategy: NonNullable<StatefulSetSpec['updateStrategy']>): FieldError[] {
