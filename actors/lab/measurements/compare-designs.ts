@@ -37,7 +37,8 @@ import { rethrowTyped } from '../engine/trial-pool.ts';
 import type { Fields } from '../lab-calls.ts';
 import { checkArguments, clusterFields, finite, links, members, positive, roundTripMs, seed } from '../lab-calls.ts';
 import type { OwnWorkload } from '../stress/workloads/own.ts';
-import { type DesignLoad, type Measurement, measureDesign } from './measure-design.ts';
+import { type Measurement, measureDesign } from './measure-design.ts';
+import type { DesignLoad } from './region-clients.ts';
 import { memberNames, picturesOf, runMeasurement } from './run-measurement.ts';
 
 /** The options of a cluster. It has no nodes by default. */

@@ -6,7 +6,6 @@ import type { SiteLayout } from '../../../src/tools/lab/designs/places.ts';
 import { masterSites } from '../../../src/tools/lab/designs/places.ts';
 import type { DesignFault, DesignRun } from '../../../src/tools/lab/designs/run.ts';
 import { needlessElections } from '../../../src/tools/lab/designs/run.ts';
-import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
 import type { FaultReport } from '../../../src/tools/lab/faults/report.ts';
 import type { Recording } from '../../../src/tools/lab/picture/recording.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
@@ -15,20 +14,8 @@ import { RunRecorder } from '../../cluster/recording/run-recorder.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { attempt } from '../attempt.ts';
 import { handOver } from '../hand-over.ts';
-import type { OwnWorkload } from '../stress/workloads/own.ts';
-import { RegionClients } from './region-clients.ts';
+import { type DesignLoad, RegionClients } from './region-clients.ts';
 import { placeMembers } from './run-measurement.ts';
-
-export interface DesignLoad {
-  readonly workload: OwnWorkload;
-  /** The number of clients in each region. */
-  readonly clients: Readonly<Record<string, number>>;
-  /** Operations a second of each client. */
-  readonly rate: number;
-  readonly timeoutMs: number;
-  readonly durationMs: number;
-  readonly faults: readonly FaultPlan[];
-}
 
 const pollMs = 20;
 const leadMs = 30_000;

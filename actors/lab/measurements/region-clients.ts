@@ -6,12 +6,24 @@
 import type { Random } from '../../../src/base/random.ts';
 import type { SiteLayout } from '../../../src/tools/lab/designs/places.ts';
 import type { DesignRun, FailedOperation, Operation } from '../../../src/tools/lab/designs/run.ts';
+import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
 import { LongestGap } from '../../../src/tools/lab/stress/longest-gap.ts';
 import type { OutcomeKind } from '../../../src/tools/lab/stress/meter.ts';
 import { type Cluster, clientOf, runningOf } from '../../cluster/cluster.ts';
 import { attempt } from '../attempt.ts';
 import { runClient } from '../stress/clients.ts';
-import type { DesignLoad } from './measure-design.ts';
+import type { OwnWorkload } from '../stress/workloads/own.ts';
+
+export interface DesignLoad {
+  readonly workload: OwnWorkload;
+  /** The number of clients in each region. */
+  readonly clients: Readonly<Record<string, number>>;
+  /** Operations a second of each client. */
+  readonly rate: number;
+  readonly timeoutMs: number;
+  readonly durationMs: number;
+  readonly faults: readonly FaultPlan[];
+}
 
 type Measured = Pick<DesignRun, 'lastedMs' | 'operations' | 'failed' | 'failures' | 'withoutServiceMs'>;
 

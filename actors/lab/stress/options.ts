@@ -1,14 +1,27 @@
 /** The options of `stress`, and the checks of them. */
 
+import type { Check } from '../../../src/base/argument-checks.ts';
+import {
+  callback,
+  either,
+  exactFields,
+  exactly,
+  listOf,
+  object,
+  pathOrUrl,
+  text,
+  trueOrFalse,
+  wholeNumber,
+} from '../../../src/base/argument-checks.ts';
 import { parseFaultPlan } from '../../../src/tools/lab/faults/parse-plan.ts';
 import type { Invariant } from '../../../src/tools/lab/invariants/operators.ts';
 import type { WorkloadFigures } from '../../../src/tools/lab/stress/verdict.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
-import { checkArguments } from '../lab-calls.ts';
+import type { Fields } from '../lab-calls.ts';
+import { checkArguments, clusterFields, file, finite, positive, seed } from '../lab-calls.ts';
 import type { Workload, WorkloadContext } from './context.ts';
 import type { StressFaults } from './faults.ts';
-import { testOptions } from './option-checks.ts';
 import { Apps } from './workloads/apps.ts';
 import { Counters } from './workloads/counters.ts';
 import { Evictions } from './workloads/evictions.ts';
@@ -132,6 +145,36 @@ export interface StressProgress {
   /** The figures of each workload in the last half second. */
   readonly workloads: readonly WorkloadFigures[];
 }
+
+const workloadFields: Fields<Omit<WorkloadOptions, 'run'>> = {
+  name: text(),
+  clients: wholeNumber(1, 10_000),
+  rate: positive,
+};
+const workloadName = either('the name of a workload, or a function', text(), callback);
+const workloadWithOptions = exactFields({ run: workloadName }, workloadFields, 'a name, a function, or { run }');
+
+const stressFields: Fields<StressOptions> = {
+  workloads: listOf((value) => (workloadName(value) === null ? null : workloadWithOptions(value))),
+  seconds: finite,
+  faults: either('a fault plan or a function', object(), callback, exactly(null)),
+  liveness: trueOrFalse,
+  invariants: callback,
+  outageMaxMs: positive,
+  fakeTimers: trueOrFalse,
+  seed,
+  onProgress: callback,
+  historyFile: file,
+  reportFile: file,
+  keepHistory: trueOrFalse,
+  failureFile: file,
+};
+
+export const stressOptions: Check = exactFields({}, stressFields);
+export const testOptions: Check = exactFields(
+  {},
+  { ...stressFields, module: pathOrUrl, endsEarly: trueOrFalse, ...clusterFields },
+);
 
 export interface CheckedWorkload extends KnownWorkload {
   readonly name: string;
