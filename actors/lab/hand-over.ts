@@ -4,7 +4,9 @@ import type { Cluster } from '../cluster/index.ts';
 import { replicaIdOf, storePath } from '../cluster/topology/names.ts';
 import { attempt } from './attempt.ts';
 
-/** Asks the leader of the store to hand over to a master. Resolves with true, and asks nothing, if that master leads. */
+/**
+ * Asks the leader of the store to hand over to a master. Resolves with true, and asks nothing, if that master leads.
+ */
 export async function handOver(cluster: Cluster, master: string): Promise<boolean> {
   const { name } = await cluster.leader();
   if (name === master) return true;

@@ -47,8 +47,8 @@ export interface CrashOptions {
    */
   readonly settleMs?: number;
   /**
-   * If the controller fails, a file is written here, with which `replay` and `threemaster lab replay` repeat the shortest
-   * failure. Options with functions must then come from a `module`.
+   * If the controller fails, a file is written here, with which `replay` and `threemaster lab replay` repeat the
+   * shortest failure. Options with functions must then come from a `module`.
    */
   readonly failureFile?: string;
   /** Is called before each run except the first. It must not throw. */

@@ -1,4 +1,6 @@
-/** Claims about the objects of a workload. A feed shows each change, because a wrong state often lasts only a moment. */
+/**
+ * Claims about the objects of a workload. A feed shows each change, because a wrong state often lasts only a moment.
+ */
 import { registryPrefix } from '../../../src/control-plane/apiserver/objects/storage/storage-prefix.ts';
 import { History, unbrokenNodes, untouchedNodes, type Violation } from '../../../src/tools/lab/checks/history.ts';
 import { type HistoryClaim, historyChecks } from '../../../src/tools/lab/checks/history-checks.ts';

@@ -1,7 +1,7 @@
 /**
  * Uses a cluster as people do, in a namespace of its own: creates, scales, updates and deletes Deployments,
- * StatefulSets, DaemonSets and Jobs, resizes and deletes their pods, and labels and drains nodes. It does not wait for results. The
- * general checks judge the final state, and the workload judges the history.
+ * StatefulSets, DaemonSets and Jobs, resizes and deletes their pods, and labels and drains nodes. It does not wait for
+ * results. The general checks judge the final state, and the workload judges the history.
  */
 
 import type { Random } from '../../../../src/base/random.ts';

@@ -1,6 +1,7 @@
 /**
  * Clients that compete for locks or for leadership. The holder writes under its fence, and these writes prove who held
- * the lock at what time. Some holders write once more after they have released the lock, like a write that was late: to the store, or through an API server.
+ * the lock at what time. Some holders write once more after they have released the lock, like a write that was late: to
+ * the store, or through an API server.
  */
 
 import { utf8 } from '../../../../src/base/bytes.ts';
@@ -117,7 +118,9 @@ export class Holders implements Workload {
     return written.type === 'done' && written.value.succeeded ? written.value.revision : null;
   }
 
-  /** Sends a request of any writing verb under a fence, as controllers do. Resolves with null if it was not accepted. */
+  /**
+   * Sends a request of any writing verb under a fence, as controllers do. Resolves with null if it was not accepted.
+   */
   async #request({ fence }: Held, client: number): Promise<unknown> {
     const { api } = this.#context.clusterOf(client);
     const verb = this.#context.randomOf(client).pick(['create', 'update', 'patch', 'delete'] as const);

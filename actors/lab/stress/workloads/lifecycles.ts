@@ -1,4 +1,6 @@
-/** Creates objects of one kind, waits until each has done its work, and deletes it. The history of their pods is judged. */
+/**
+ * Creates objects of one kind, waits until each has done its work, and deletes it. The history of their pods is judged.
+ */
 
 import { isConditionTrue } from '../../../../src/kubernetes/kinds/condition.ts';
 import type { Job } from '../../../../src/kubernetes/kinds/job/types.ts';
