@@ -134,7 +134,7 @@ export const listedDifferences: readonly ListedDifference[] = [
       request.path.startsWith('/apis/resource.k8s.io/') &&
       ((place === 'cause' && real.code === ours.code) ||
         (/\.status\.devices|f:status\.f:devices/.test(place) && sentText(request).includes('"shareID"')) ||
-        (place === '.metadata.generation' &&
+        (/^(\.metadata\.generation|isChanged)$/.test(place) &&
           /sharedCounters|onsumesCounters|taints|bind[si]|perDevice|allowMultiple|requestPolicy|allNodes|nodeSelector/.test(
             sentText(request),
           )) ||
@@ -271,9 +271,12 @@ export const listedDifferences: readonly ListedDifference[] = [
   },
   {
     title: 'Wrong options of an eviction',
-    reason: 'They are refused at once. Kubernetes looks at them late, and may have marked the pod by then.',
+    reason:
+      'They are refused at once. Kubernetes looks at them late, may have marked the pod by then, and answers 500 for a repeated dryRun.',
     matches: ({ request, responses }) =>
-      request.path.endsWith('/eviction') && responses.ours.body?.details?.kind === 'DeleteOptions',
+      request.path.endsWith('/eviction') &&
+      (responses.ours.body?.details?.kind === 'DeleteOptions' ||
+        String(responses.real.body?.message).endsWith('[All] and [All All]')),
     endsCase: ({ request, ours }) => request.path.endsWith('/eviction') && ours.code >= 400 && ours.code !== 404,
   },
   {

@@ -23,7 +23,11 @@ export function isOwnerOfNull(difference: Difference, earlier: readonly Exchange
   if (place === 'isChanged') return [...nullNames].some((name) => sentText(request).includes(`"${name}":[]`));
   if (real.code === 409) {
     const isAboutNull = ({ field = '' }: Tree): boolean =>
-      isNullTime(field) || (/^\.(spec\.|\w+$)/.test(field) && wasNull(field));
+      isNullTime(field) ||
+      (/^\.(spec\.|\w+$)/.test(field) && wasNull(field)) ||
+      (/^[.\w]+$/.test(field) &&
+        nullNames.has(nameIn(field)) &&
+        valueAt(state, field.split('.').slice(1)) === undefined);
     return real.body.details?.causes?.some(isAboutNull) === true;
   }
   const name = /\.managedFields\[.*\.f:(\w+)$/.exec(place)?.[1] ?? '';
@@ -162,8 +166,8 @@ export function isAboutEmptyInItem({
   const isEmpty = (inner: TreePath): boolean => /^(\[\]|\{\})$/.test(JSON.stringify(valueAt(sent, inner)));
   const isInItem = (inner: TreePath): boolean => inner.slice(0, -1).some((key) => typeof key === 'number');
   const isBelow = (inner: TreePath): boolean =>
-    place.endsWith('.time') || inner.some((key) => place.endsWith(`f:${key}`));
-  if (isCustom(path) || !place.includes('.managedFields')) return false;
+    /\.time$|^isChanged$/.test(place) || inner.some((key) => place.endsWith(`f:${key}`));
+  if (isCustom(path) || !/\.managedFields|^isChanged$/.test(place)) return false;
   return allPaths(sent).some((inner) => isInItem(inner) && isEmpty(inner) && isBelow(inner));
 }
 

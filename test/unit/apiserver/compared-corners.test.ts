@@ -144,3 +144,43 @@ test('a longer deadline of a pod hides its other forbidden changes', () => {
   const { body } = harness.patch(`${pods}/a`, 'merge', { spec: { activeDeadlineSeconds: 6, hostname: 'b' } });
   expect(body.details.causes.map(({ field }: Tree) => field)).toEqual(['spec.activeDeadlineSeconds']);
 });
+
+test('the items of a patch must be in the order that it names', () => {
+  harness.create(maps, named);
+  const finalizers = ['example.com/a', 'example.com/b'];
+  const patch = (order: Tree): Answer =>
+    harness.patch(`${maps}/a`, 'strategic', { metadata: { finalizers, '$setElementOrder/finalizers': order } });
+  expect([patch(finalizers.toReversed()).status, patch(finalizers).status]).toEqual([400, 200]);
+});
+
+test('a request of zero below a limit makes a pod Burstable', () => {
+  const resources = { requests: { cpu: '0' }, limits: { cpu: '1', memory: '1Gi' } };
+  const { body } = harness.create(pods, { ...named, spec: { containers: [{ ...containers[0], resources }] } });
+  expect(body.status.qosClass).toBe('Burstable');
+});
+
+test.each([
+  [{ type: 'string', format: 'other', default: [] }, 201],
+  [{ 'x-kubernetes-int-or-string': true, format: 'other', default: 1 }, 422],
+  [{ 'x-kubernetes-int-or-string': true, default: 1 }, 201],
+])('the format of %j counts for its default', (size, status) => {
+  expect(createDefinition({ schema: { openAPIV3Schema: { type: 'object', properties: { size } } } }).status).toBe(
+    status,
+  );
+});
+
+test('a port of an EndpointSlice without a number and a name is shown as unset', () => {
+  const path = 'discovery.k8s.io/v1/default/endpointslices';
+  harness.create(path, { ...named, addressType: 'IPv4', ports: [{}] });
+  expect(harness.get(`${path}/a`, { output: 'table' }).body.rows[0].cells[2]).toBe('<unset>');
+});
+
+test.each([
+  ['1.34', undefined],
+  ['1.36', { zone: 'a' }],
+])('in %s, a pod gets the labels %j from its binding', (emulatedVersion, labels) => {
+  harness = new Harness({ settings: { flags: { emulatedVersion } } });
+  harness.create(pods, { ...named, spec: { containers } });
+  harness.create(`${pods}/a/binding`, { metadata: { name: 'a', labels: { zone: 'a' } }, target: { name: 'node' } });
+  expect(harness.get(`${pods}/a`).body.metadata.labels).toEqual(labels);
+});

@@ -67,15 +67,22 @@ function mergeValue(before: Json | undefined, change: Json, field: PatchField, n
   return mergeLists(before, change, field, name, orderOf(patch, name));
 }
 
-/** Throws StatusError BadRequest if a list with an order has an item without its key. */
+/** Throws StatusError BadRequest unless the items of a list with an order have their keys, and are in that order. */
 function checkOrder(
   change: readonly Json[],
   { mergeKey }: PatchField,
   name: string,
   order: readonly Json[] = [],
 ): void {
-  if (mergeKey === undefined || order.length === 0) return;
-  for (const item of [...change, ...order]) if (isJsonObject(item) && !hasDirective(item)) keyed(item, mergeKey, name);
+  if (order.length === 0) return;
+  const identify = (item: Json): Identity =>
+    mergeKey !== undefined && isJsonObject(item) ? keyed(item, mergeKey, name) : identityOf(item, undefined);
+  const ordered = order.map(identify);
+  let next = 0;
+  for (const item of change.filter((each) => !hasDirective(each))) {
+    next = ordered.indexOf(identify(item), next) + 1;
+    if (next === 0) throw badRequest(`invalid patch format: the order of ${name} doesn't match ${orderPrefix}${name}`);
+  }
 }
 
 /** Returns a value that has nothing to be merged with. Objects with `$patch` are dropped from it. */

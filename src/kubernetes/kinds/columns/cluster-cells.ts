@@ -74,8 +74,8 @@ export function endpointSliceCells({ addressType, ports, endpoints }: EndpointSl
   const addresses = (endpoints ?? []).flatMap((endpoint) => endpoint.addresses ?? []);
   return {
     AddressType: addressType,
-    Ports: numbers.length === 0 ? unset : shortened(numbers),
-    Endpoints: addresses.length === 0 ? unset : shortened(addresses),
+    Ports: shortened(numbers) || unset,
+    Endpoints: shortened(addresses) || unset,
   };
 }
 

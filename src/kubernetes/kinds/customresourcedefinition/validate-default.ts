@@ -8,7 +8,6 @@ import { child, type FieldError, formatFieldErrors, invalid } from '../../api/fi
 import { cloneJson, type Json, type JsonObject } from '../../api/json/json.ts';
 import { builtInSchemas } from '../decoding/schema.ts';
 import { coerceEmbedded, validateEmbedded } from '../structural/embedded.ts';
-import { isKnownFormat } from '../structural/formats.ts';
 import { pruneDefault } from '../structural/prune.ts';
 import { RuleChecker } from '../structural/rules.ts';
 import { type StructuralSchema, structuralSchema } from '../structural/schema.ts';
@@ -40,10 +39,9 @@ export function validateDefaults(tree: JsonObject, path: string, outer?: Default
   });
   const value = tree['default'] ?? null;
   if (value === null) return inner;
-  // For a default, Kubernetes keeps a type beside x-kubernetes-int-or-string, and a format of strings for any type.
-  const { checks, ...own } = structuralSchema(tree['type'] ? { ...tree, 'x-kubernetes-int-or-string': false } : tree);
-  const format = isKnownFormat(String(tree['format']), 'string') ? String(tree['format']) : checks.format;
-  const schema = { ...own, checks: { ...checks, format }, isEmbeddedResource: isRoot };
+  // For a default, Kubernetes ignores x-kubernetes-int-or-string, and keeps a format that does not fit the type.
+  const { checks, ...own } = structuralSchema({ ...tree, 'x-kubernetes-int-or-string': false });
+  const schema = { ...own, checks: { ...checks, format: String(tree['format'] ?? '') }, isEmbeddedResource: isRoot };
   return validateDefault(value, schema, child(path, 'default'), isInsideMetadata ? wrap : undefined).concat(inner);
 }
 

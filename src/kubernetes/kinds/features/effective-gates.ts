@@ -13,6 +13,7 @@ const ruleGates: readonly FeatureGate[] = [
   'MutablePodResourcesForSuspendedJobs',
   'MutableSchedulingDirectivesForSuspendedJobs',
   'MutatingAdmissionPolicy',
+  'PodTopologyLabelsAdmission',
   'RelaxedServiceNameValidation',
   'RestartAllContainersOnContainerExits',
   'SELinuxMount',

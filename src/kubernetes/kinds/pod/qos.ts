@@ -17,10 +17,10 @@ export function qosClassOf(pod: Pod): PodQosClass {
   let isBestEffort = true;
   for (const { resources } of counts) {
     for (const name of counted) {
-      const request = amount(resources?.requests?.[name]);
+      const request = amount(resources?.requests?.[name] ?? resources?.limits?.[name]);
       const limit = amount(resources?.limits?.[name]);
       if (request > 0n || limit > 0n) isBestEffort = false;
-      if (limit === 0n || (request !== limit && request !== 0n)) isGuaranteed = false;
+      if (limit === 0n || request !== limit) isGuaranteed = false;
     }
   }
   if (isBestEffort) return 'BestEffort';

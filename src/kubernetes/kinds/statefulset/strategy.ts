@@ -105,7 +105,10 @@ function withClaims({ template, volumeClaimTemplates }: StatefulSetSpec): PodTem
 
 /** The controller replaces these fields, so they are not validated. */
 function withoutHostname(template: PodTemplateSpec): PodTemplateSpec {
-  return { ...template, spec: { ...template.spec, hostname: '', subdomain: '' } };
+  const spec = { ...template.spec };
+  delete spec.hostname;
+  delete spec.subdomain;
+  return { ...template, spec };
 }
 
 function validateStrategy(strategy: NonNullable<StatefulSetSpec['updateStrategy']>): FieldError[] {

@@ -38,9 +38,7 @@ export function* handleBinding(environment: RequestEnvironment, call: Call): Flo
     throw badRequest('name in URL does not match name in Binding object');
   checkBinding(binding);
   yield* admitted(environment, call, { ...sent, object });
-  yield* change(environment, targetOf(call, options.isDryRun), (current) =>
-    bind(call, current, binding, environment.stamp.wallMs),
-  );
+  yield* change(environment, targetOf(call, options.isDryRun), (current) => bind(call, current, binding, environment));
   return completeJson(201, createdStatus);
 }
 
@@ -62,7 +60,7 @@ function checkBinding(binding: Binding): void {
   if (errors.length > 0) throw new StatusError(500, '', formatFieldErrors(errors));
 }
 
-function bind(call: Call, current: CacheEntry, binding: Binding, wallMs: WallMs): Decision {
+function bind(call: Call, current: CacheEntry, binding: Binding, { stamp, features }: RequestEnvironment): Decision {
   const { name } = call.request;
   const info = { group: '', resource: 'pods/binding' };
   const pod = current.object as Pod;
@@ -86,9 +84,10 @@ function bind(call: Call, current: CacheEntry, binding: Binding, wallMs: WallMs)
   const metadata: Mutable<ObjectMeta> = { ...pod.metadata };
   for (const name of ['annotations', 'labels'] as const) {
     const added = binding.metadata[name] ?? {};
+    if (name === 'labels' && !features.isEnabled('PodTopologyLabelsAdmission')) continue;
     if (Object.keys(added).length > 0) metadata[name] = { ...metadata[name], ...added };
   }
-  const bound: Pod = { ...pod, metadata, spec, status: scheduledStatus(pod, wallMs) };
+  const bound: Pod = { ...pod, metadata, spec, status: scheduledStatus(pod, stamp.wallMs) };
   return { type: 'write', object: bound };
 }
 
