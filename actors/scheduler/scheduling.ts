@@ -5,6 +5,7 @@
 import {
   catchError,
   EMPTY,
+  filter,
   finalize,
   ignoreElements,
   merge,
@@ -159,7 +160,11 @@ class Decisions {
     const nominatedNodeName =
       nomination.type === 'keep' ? undefined : nomination.type === 'set' ? nomination.nodeName : '';
     const report = { reason, message, nominatedNodeName };
-    const reported$ = merge(this.#run$(reportRejection(writer, pod.pod, report, wallMs)), this.#giveUp$(pod, reason));
+    const written$ = this.#run$(reportRejection(writer, pod.pod, report, wallMs)).pipe(
+      filter((isSettled) => !isSettled),
+      tap(() => this.#scheduler.tryAgain(pod.uid, this.#context.now().monotonicMs)),
+    );
+    const reported$ = merge(written$, this.#giveUp$(pod, reason));
     if (nomination.type !== 'set') return reported$;
     const cleared$ = nomination.displaced.map((other) => this.#run$(clearNomination(writer, other.pod)));
     const displaced$ = nomination.victims
@@ -184,7 +189,7 @@ class Decisions {
       mergeMap((isDisplaced) => {
         const message = `Preempted by pod ${pod.uid} on node ${nodeName}`;
         if (isDisplaced) return this.#record$(victim.pod, 'Normal', 'Preempted', message);
-        this.#scheduler.preemptionFailed(pod.uid, this.#context.now().monotonicMs);
+        this.#scheduler.tryAgain(pod.uid, this.#context.now().monotonicMs);
         return EMPTY;
       }),
     );

@@ -220,8 +220,8 @@ export class Scheduler {
     this.happened({ type: 'podGone', pod: binding.pod }, nowMs);
   }
 
-  /** Some victims could not be deleted, so the pod that preempts them is tried again. */
-  preemptionFailed(uid: string, nowMs: MonotonicMs): void {
+  /** Tries a rejected pod again after its back-off, because its status or the deletion of a victim was not written. */
+  tryAgain(uid: string, nowMs: MonotonicMs): void {
     this.#queue.release(uid, nowMs);
   }
 

@@ -59,13 +59,16 @@ export interface RejectionReport {
   readonly nominatedNodeName: string | undefined;
 }
 
-/** Writes into the pod's status that it was not scheduled, unless the status says so already. */
-export function* reportRejection(writer: Writer, pod: Pod, report: RejectionReport, wallMs: WallMs): Flow<void> {
+/**
+ * Writes into the pod's status that it was not scheduled, unless the status says so already. Returns false if the API
+ * servers have failed, so that a later attempt may succeed.
+ */
+export function* reportRejection(writer: Writer, pod: Pod, report: RejectionReport, wallMs: WallMs): Flow<boolean> {
   const { reason, message, nominatedNodeName } = report;
   const known = findCondition(pod.status?.conditions, 'PodScheduled');
   const isTold = known?.status === 'False' && known.reason === reason && known.message === message;
   const isNominated = nominatedNodeName === undefined || nominatedNodeName === (pod.status?.nominatedNodeName ?? '');
-  if (isTold && isNominated) return;
+  if (isTold && isNominated) return true;
   const now = timestampSeconds(wallMs);
   const isSame = known?.status === 'False' && known.lastTransitionTime !== undefined;
   const condition = {
@@ -76,7 +79,9 @@ export function* reportRejection(writer: Writer, pod: Pod, report: RejectionRepo
     observedGeneration: pod.metadata.generation ?? 0,
     lastTransitionTime: isSame ? known.lastTransitionTime : now,
   };
-  yield* patchStatus(writer, pod, { conditions: [condition], ...nominationPatch(isNominated, nominatedNodeName) });
+  const status = { conditions: [condition], ...nominationPatch(isNominated, nominatedNodeName) };
+  const answer = yield* patchStatus(writer, pod, status);
+  return answer.type === 'done' || (answer.type === 'refused' && (answer.status.code ?? 0) < 500);
 }
 
 /** Removes the nomination of a pod from its status, even if the nomination is still being written. */

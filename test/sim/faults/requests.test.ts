@@ -18,6 +18,19 @@ test('refuseWrites refuses writes without an effect, and lets reads through', as
   await cluster.api.create(configMap);
 });
 
+test('a pod says why it is not scheduled, although the first writes of the reason were refused', async () => {
+  await using cluster = await Cluster.start({ nodes: 0, simulated: options.simulated });
+  await cluster.pause('master-0/scheduler');
+  const spec = { containers: [{ name: 'main', image: 'web' }] };
+  await cluster.api.create({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a' }, spec });
+  const refusing = cluster.faults.run({ steps: [{ refuseWrites: 'every master', chance: 1, for: '2s' }] });
+  await cluster.sleep(100);
+  await cluster.resume('master-0/scheduler');
+  await refusing;
+  expect(JSON.stringify(await cluster.api.get('pod/a'))).not.toContain('Unschedulable');
+  await cluster.waitFor('pod/a', (pod) => JSON.stringify(pod).includes('Unschedulable'), { timeoutMs: 15_000 });
+});
+
 test('compact discards the history', async () => {
   await using cluster = await Cluster.start(options);
   await cluster.store.put('a', '1');

@@ -288,7 +288,7 @@ describe('nominations', () => {
 
   test('a victim that could not be deleted lets the pod be tried again', () => {
     const it = full();
-    it.preemptionFailed('uid-preemptor', at(10));
+    it.tryAgain('uid-preemptor', at(10));
     expect(it.next(at(999))).toBe(null);
     expect(summary(rejected(it, 1_000))).toBe('a: victim');
   });
