@@ -15,6 +15,8 @@ const capabilities = {
   symbolicLinks: system.hasSymbolicLinks,
   fileModes: system.hasFileModes,
   posixFileNames: system.hasPosixFileNames,
+  /** On Windows, the API of TypeScript uses a named pipe, which hangs under Wine. */
+  compilerApi: system.hasPosixShell,
 } as const;
 
 export type Need = keyof typeof capabilities;

@@ -87,7 +87,9 @@ export async function unpack({ file, folder, digest, diffId, compression, bytesM
     mustMatch('the layer', digest, packed);
     const plain = createHash('sha256');
     const limit = Math.min(bytesMax ?? layerUnpackedBytesMax, layerUnpackedBytesMax);
-    const { entries, bytes } = await readArchive(openLayer(file, compression), plain, draft, limit);
+    const { entries, bytes } = await withFile(file, (source) =>
+      readArchive(decompressed(source, compression), plain, draft, limit),
+    );
     mustMatch('the unpacked layer', diffId, plain);
     writeFileSync(join(draft, 'index.json'), JSON.stringify(entries));
     rmSync(folder, { recursive: true, force: true });
@@ -135,11 +137,23 @@ export function layOut({ tree, root }: LayOutTask): void {
   if (!system.hasSymbolicLinks) copyLinkTargets(root, entries);
 }
 
-function openLayer(file: string, compression: Compression): Readable {
-  if (compression === 'none') return createReadStream(file);
+/** Settles after the file is closed, because Windows cannot remove its folder before. */
+async function withFile<Result>(file: string, use: (source: Readable) => Promise<Result>): Promise<Result> {
+  const source = createReadStream(file);
+  const closed = new Promise<void>((resolve) => source.once('close', resolve));
+  try {
+    return await use(source);
+  } finally {
+    source.destroy();
+    await closed;
+  }
+}
+
+function decompressed(source: Readable, compression: Compression): Readable {
+  if (compression === 'none') return source;
   const archive = compression === 'gzip' ? zlib.createGunzip() : openZstd();
   // The reader of the archive receives the error.
-  pipeline(createReadStream(file), archive).catch(() => {});
+  pipeline(source, archive).catch(() => {});
   return archive;
 }
 
