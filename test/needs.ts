@@ -15,6 +15,7 @@ const capabilities = {
   symbolicLinks: system.hasSymbolicLinks,
   fileModes: system.hasFileModes,
   posixFileNames: system.hasPosixFileNames,
+  removalOfOpenFiles: system.canReplaceOpenFiles,
   /** On Windows, the API of TypeScript uses a named pipe, which hangs under Wine. */
   compilerApi: system.hasPosixShell,
 } as const;

@@ -97,7 +97,9 @@ test.each([
     { type: 'replace', id: 1, file: 'no/such/folder', chunks: [utf8('x')], isOptional },
     append(2, 'behind'),
   ]);
-  expect(events.map(({ type }) => type)).toEqual(['failed', outcome]);
+  // An optional replacement is carried out beside the other commands.
+  const typeOf = (id: number) => events.find((event) => 'id' in event && event.id === id)?.type;
+  expect([typeOf(1), typeOf(2)]).toEqual(['failed', outcome]);
 });
 
 test('nothing is written behind an append that failed, until the disk is opened again', async () => {
@@ -147,7 +149,7 @@ test.runIf(has('linux'))('on a full disk the log waits, says so, and goes on whe
   port.close();
 });
 
-test('nothing more is written when somebody has deleted the folder', async () => {
+test.runIf(has('removalOfOpenFiles'))('nothing more is written when somebody has deleted the folder', async () => {
   const { port, next } = openDisk();
   let id = 1;
   port.handle(append(id, 'x'));

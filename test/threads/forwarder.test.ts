@@ -108,13 +108,15 @@ test('whoever ends first, both sides see an end and no reset', async () => {
 
 test('an endpoint that refuses costs nobody a connection, and a reset goes through', async () => {
   const greeting = await backend((socket) => socket.end('hello'));
-  const resetting = await backend((socket) => socket.resetAndDestroy());
+  const resetting = await backend((socket) => socket.once('data', () => socket.resetAndDestroy()));
   const gone = { host, port: await freePort() };
   const { address, until, set } = await forwarding([gone, greeting]);
   await until('listening');
   for (let each = 0; each < 4; each += 1) expect(await text(open(address))).toBe('hello');
   set({ endpoints: [resetting] });
-  const [error] = (await once(open(address), 'error')) as [NodeJS.ErrnoException];
+  const client = open(address);
+  client.write('hello');
+  const [error] = (await once(client, 'error')) as [NodeJS.ErrnoException];
   expect(error.code).toBe('ECONNRESET');
 });
 
@@ -156,7 +158,8 @@ test('thousands of connections that nobody answers hold up no other address, and
   const clients = Array.from({ length: 1_000 }, () => open(address));
   await Promise.all(clients.map((client) => once(client, 'connect')));
   expect(await text(open({ host, port: second }))).toBe('hello');
-  const ended = Promise.all(clients.map((client) => once(client, 'error').catch(() => {})));
+  // Wine reports some resets as the end of the data.
+  const ended = Promise.all(clients.map((client) => once(client.resume(), 'end').catch(() => {})));
   port.close();
   await ended;
 });
