@@ -1,4 +1,5 @@
 /** Connections through the Forward port, with real sockets of this machine. */
+
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
@@ -8,6 +9,7 @@ import { openForwarder } from '../../actors/io/forwarding/forwarder.ts';
 import type { ForwardEvent } from '../../src/runtime/ports/forward-port.ts';
 import type { Route, SocketAddress } from '../../src/runtime/ports/routes.ts';
 import { freePort } from '../free-port.ts';
+import { has } from '../needs.ts';
 
 const host = '127.0.0.1';
 const closing: (() => void)[] = [];
@@ -185,8 +187,9 @@ test('who is outside of the sources is reset, and its datagrams lead nowhere', a
   const greeting = await backend((socket) => socket.end('hello'));
   const { address, until, set } = await forwarding([greeting], { sources: ['10.0.0.0/8'] });
   await until('listening');
-  const [error] = (await once(open(address), 'error')) as [NodeJS.ErrnoException];
-  expect(error.code).toBe('ECONNRESET');
+  const refusal = await text(open(address)).catch(({ code }: NodeJS.ErrnoException) => code);
+  // Wine reports some resets as the end of the data.
+  expect(has('linux') ? ['ECONNRESET'] : ['ECONNRESET', '']).toContain(refusal);
   set({ sources: ['127.0.0.0/8'] });
   expect(await text(open(address))).toBe('hello');
 });
