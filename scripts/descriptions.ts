@@ -3,12 +3,13 @@
  * @kubernetes/client-node, so that this repository does not contain them. They lack the descriptions of fields that
  * refer to another type.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { brotliCompressSync } from 'node:zlib';
 import { builtInSchemas } from '../src/kubernetes/kinds/decoding/schema.ts';
 import type { Descriptions } from '../src/kubernetes/kinds/openapi/descriptions.ts';
+import { repositoryText } from './repository-text.ts';
 
 /** Returns the descriptions of all structs in the schema table that the package contains, as compressed JSON. */
 export function compressedDescriptions(): Buffer {
@@ -19,7 +20,7 @@ export function compressedDescriptions(): Buffer {
     const file = modelNames(struct)
       .map((name) => join(models, `${name}.d.ts`))
       .find((path) => existsSync(path));
-    if (file !== undefined) descriptions[struct] = describedIn(readFileSync(file, 'utf8'));
+    if (file !== undefined) descriptions[struct] = describedIn(repositoryText(file));
   }
   return brotliCompressSync(JSON.stringify(descriptions));
 }

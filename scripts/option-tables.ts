@@ -1,8 +1,9 @@
 /** Writes the tables of options in the manual. A test checks that they are up to date. `npm run docs`. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { helpText, type Row, type Rows } from '../src/tools/options/row.ts';
 import { clusterOptions, startOptions } from '../src/tools/options/table.ts';
 import { markdownTable } from './markdown-table.ts';
+import { repositoryText } from './repository-text.ts';
 
 type Line = readonly [name: string, meaning: string];
 
@@ -40,7 +41,7 @@ const tables = [
 export function pagesWithOptionTables(): ReadonlyMap<string, string> {
   return new Map(
     tables.map(({ page, title, lines }) => {
-      const text = readFileSync(page, 'utf8');
+      const text = repositoryText(page);
       const table = new RegExp(`^\\| ${title} +\\|.*\\n(\\|.*\\n)+`, 'm');
       if (!table.test(text)) throw new Error(`${page} has no table whose first column is "${title}"`);
       return [page, text.replace(table, () => markdownTable([title, 'meaning'], lines))];

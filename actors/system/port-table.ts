@@ -18,7 +18,7 @@ export interface PortOwner {
 }
 
 /** Ports of all pods of a cluster. Each is an open file of this process. */
-export const mappedPortsMax = 16_384;
+const mappedPortsMax = 16_384;
 
 /** `machine` marks a pod whose programs use the ports of the machine. */
 const kinds = { tcp: 1, udp: 2, machine: 3 } as const;

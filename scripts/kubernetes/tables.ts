@@ -1,6 +1,7 @@
 /** The tables about one release of Kubernetes, and their files. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { repositoryText } from '../repository-text.ts';
 import { type Row, rowsOf, tableText } from './rows.ts';
 import { printerColumns } from './source/columns.ts';
 import { enumColumns } from './source/enums.ts';
@@ -26,7 +27,7 @@ const folder = 'scripts/kubernetes/tables';
 
 /** Returns the tables of the release that the project models. */
 export function readTables(): Tables {
-  const read = (file: string): string => readFileSync(join(folder, file), 'utf8');
+  const read = (file: string): string => repositoryText(join(folder, file));
   return {
     release: read('release.txt').trim(),
     resources: rowsOf(read('resources.tsv')),

@@ -1,13 +1,14 @@
 /** examples/devices.yaml, without changes, in whole simulated clusters whose masters die. */
-import { readFileSync } from 'node:fs';
+
 import { expect, test } from 'vitest';
 import { Cluster } from '../../actors/cluster/cluster.ts';
+import { repositoryText } from '../../scripts/repository-text.ts';
 import { deviceKey } from '../../src/kubernetes/kinds/devices/device-key.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
 import type { ResourceClaim } from '../../src/kubernetes/kinds/resourceclaim/types.ts';
 import type { ResourceQuota } from '../../src/kubernetes/kinds/resourcequota/types.ts';
 
-const example = readFileSync('examples/devices.yaml', 'utf8');
+const example = repositoryText('examples/devices.yaml');
 
 async function podsOf(cluster: Cluster, phase: string): Promise<readonly Pod[]> {
   const pods = (await cluster.api.list('pods')) as unknown as Pod[];

@@ -1,10 +1,11 @@
 /** examples/stages.yaml, without changes, in whole simulated clusters whose masters die. */
-import { readFileSync } from 'node:fs';
+
 import { expect, test } from 'vitest';
 import { Cluster } from '../../actors/cluster/cluster.ts';
+import { repositoryText } from '../../scripts/repository-text.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
 
-const example = readFileSync('examples/stages.yaml', 'utf8');
+const example = repositoryText('examples/stages.yaml');
 
 const manifest = `
 apiVersion: apps/v1

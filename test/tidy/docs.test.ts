@@ -1,8 +1,9 @@
 /** Checks the documentation: its tables equal those in the sources, and what it names is there. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { limitsPage } from '../../scripts/limits.ts';
 import { pagesWithOptionTables } from '../../scripts/option-tables.ts';
+import { repositoryText } from '../../scripts/repository-text.ts';
 import { fileRule, generatedRule, matches, rule, type TextFile } from './rule.ts';
 
 const pages = /^((docs|scripts|src|test)\/.*|[A-Z]+)\.md$/;
@@ -28,7 +29,7 @@ function brokenLinks({ path: page, text }: TextFile): string[] {
   const broken = [...text.matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]+))?\)/g)].filter(([, file = '', anchor]) => {
     const path = join(dirname(page), file);
     if (!existsSync(path)) return true;
-    return anchor !== undefined && !anchorsOf(file === '' ? text : readFileSync(path, 'utf8')).includes(anchor);
+    return anchor !== undefined && !anchorsOf(file === '' ? text : repositoryText(path)).includes(anchor);
   });
   return broken.map(([link]) => link);
 }
@@ -51,31 +52,31 @@ fileRule('files that the pages name are there', {
 fileRule('docs/architecture.md has each room that there is, at its layer', {
   files: /^docs\/architecture\.md$/,
   faults({ text }) {
-    const rooms = JSON.parse(readFileSync('rooms.json', 'utf8')) as Record<string, { readonly layer: number }>;
+    const rooms = JSON.parse(repositoryText('rooms.json')) as Record<string, { readonly layer: number }>;
     const there = Object.entries(rooms).map(([room, { layer }]) => `${layer} ${room}`);
     const named = [...text.matchAll(/^\| (\d+) +\| `([^`]+)`/gm)].map(([, layer, room]) => `${layer} ${room}`);
     return [...there, ...named].filter((row) => !there.includes(row) || !named.includes(row));
   },
-  bad: ['docs/architecture.md', '', `${readFileSync('docs/architecture.md', 'utf8')}\n| 1 | \`src/none\` |`],
+  bad: ['docs/architecture.md', '', `${repositoryText('docs/architecture.md')}\n| 1 | \`src/none\` |`],
 });
 
 rule('docs/dependencies.md has each package', {
   inputs() {
-    const { dependencies, devDependencies } = JSON.parse(readFileSync('package.json', 'utf8'));
+    const { dependencies, devDependencies } = JSON.parse(repositoryText('package.json'));
     return Object.keys({ ...dependencies, ...devDependencies }).filter((name) => !name.startsWith('@types/'));
   },
   faults: (name) =>
-    readFileSync('docs/dependencies.md', 'utf8').includes(`**${name.replace('@biomejs/', '')}`) ? [] : [name],
+    repositoryText('docs/dependencies.md').includes(`**${name.replace('@biomejs/', '')}`) ? [] : [name],
   bad: ['left-pad'],
 });
 
 function hasTest(file: string, title: string): boolean {
-  return existsSync(join('test', file)) && readFileSync(join('test', file), 'utf8').includes(title);
+  return existsSync(join('test', file)) && repositoryText(join('test', file)).includes(title);
 }
 
 rule('test/requirements.md names a test that there is, or a page with figures, for each requirement', {
   inputs: () =>
-    readFileSync('test/requirements.md', 'utf8')
+    repositoryText('test/requirements.md')
       .split(/\n(?=- |## )/)
       .filter((item) => /^- (?!\[[^\]]+\]\(#)/.test(item)),
   faults(requirement) {
@@ -87,7 +88,7 @@ rule('test/requirements.md names a test that there is, or a page with figures, f
 });
 
 rule('docs/deviations.md names tests that there are', {
-  inputs: () => matches(readFileSync('docs/deviations.md', 'utf8'), /[\w./-]+\.test\.ts/g),
+  inputs: () => matches(repositoryText('docs/deviations.md'), /[\w./-]+\.test\.ts/g),
   faults: (file) => (hasTest(file, '') ? [] : [file]),
   bad: ['unit/none.test.ts'],
 });

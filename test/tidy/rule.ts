@@ -1,6 +1,7 @@
 /** Makes tests of rules. Such a test cannot pass by doing nothing: it needs inputs, and must refuse its bad examples. */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { repositoryText } from '../../scripts/repository-text.ts';
 
 export interface TextFile {
   /** From the root of the repository, with slashes. */
@@ -43,7 +44,7 @@ export function fileRule(title: string, { files, faults, bad: [path, first, ...o
 export function generatedRule(title: string, made: () => readonly (readonly [string, string])[]): void {
   rule(title, {
     inputs: made,
-    faults: ([path, text]) => (readFileSync(path, 'utf8') === text ? [] : [path]),
+    faults: ([path, text]) => (repositoryText(path) === text ? [] : [path]),
     bad: [['README.md', 'another text']],
   });
 }
@@ -62,7 +63,7 @@ export function readFiles(files: Pick<RegExp, 'test'>): TextFile[] {
     ),
   ];
   const chosen = paths.filter((path) => files.test(path) && statSync(path).isFile());
-  return chosen.sort().map((path) => ({ path, text: readFileSync(path, 'utf8') }));
+  return chosen.sort().map((path) => ({ path, text: repositoryText(path) }));
 }
 
 /** Returns the first group of each match, or the match if it has none. */

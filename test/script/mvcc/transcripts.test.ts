@@ -2,9 +2,10 @@
  * Tests of the keyspace as transcripts. Each line that begins with `> ` is a command, and the following lines are its
  * output. REWRITE=1 writes the actual output into the files. Review the diff, because it is the only check.
  */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { repositoryText } from '../../../scripts/repository-text.ts';
 import { Transcript } from './transcript.ts';
 
 const folder = import.meta.dirname;
@@ -30,7 +31,7 @@ function replay(text: string): string {
 for (const name of readdirSync(folder).filter((file) => file.endsWith('.txt'))) {
   test(`the transcript ${name} comes out as written`, () => {
     const path = join(folder, name);
-    const text = readFileSync(path, 'utf8');
+    const text = repositoryText(path);
     const actual = replay(text);
     if (isRewriting) writeFileSync(path, actual);
     else expect(actual).toBe(text);

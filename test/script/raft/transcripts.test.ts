@@ -2,9 +2,10 @@
  * Runs the transcripts in this folder. Each consists of a command, `----`, and all resulting events up to an empty
  * line. REWRITE=1 writes the actual events into the files. Review the diff, because it shows what has changed.
  */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { repositoryText } from '../../../scripts/repository-text.ts';
 import { Interpreter } from './interpreter.ts';
 
 const folder = import.meta.dirname;
@@ -32,7 +33,7 @@ function perform(text: string): string {
 for (const name of readdirSync(folder).filter((file) => file.endsWith('.txt'))) {
   test(`the transcript ${name} happens as written`, () => {
     const path = join(folder, name);
-    const text = readFileSync(path, 'utf8');
+    const text = repositoryText(path);
     const performed = perform(text);
     if (rewrite) writeFileSync(path, performed);
     else expect(performed).toBe(text);

@@ -1,9 +1,10 @@
 /** The examples of docs/fault-plans.md have the effects that the page describes. */
-import { readFileSync } from 'node:fs';
+
 import { expect, test } from 'vitest';
 import { Cluster, type FaultPlan } from '../../../actors/cluster/index.ts';
+import { repositoryText } from '../../../scripts/repository-text.ts';
 
-const page = readFileSync('docs/fault-plans.md', 'utf8');
+const page = repositoryText('docs/fault-plans.md');
 
 function exampleIn(language: string): string {
   const text = new RegExp(`\`\`\`${language}\\n([^]*?)\`\`\``).exec(page)?.[1];

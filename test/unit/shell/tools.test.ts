@@ -2,8 +2,9 @@
  * Goal: the usual options of the usual tools exist and work. Method: scripts with recorded output of the GNU tools
  * (gnu-tools.txt), run by the built-in shell with files in memory.
  */
-import { readFileSync } from 'node:fs';
+
 import { expect, test } from 'vitest';
+import { repositoryText } from '../../../scripts/repository-text.ts';
 import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
 import { utf8Text } from '../../../src/base/bytes.ts';
 import { SimulatedShell } from '../../../src/node/containers/simulated/shell.ts';
@@ -39,7 +40,7 @@ function printed(script: string, program = 'sh'): string {
   throw new Error('the script has no end');
 }
 
-const [, ...records] = readFileSync(new URL('gnu-tools.txt', import.meta.url), 'utf8').split(/^\$ /m);
+const [, ...records] = repositoryText(new URL('gnu-tools.txt', import.meta.url)).split(/^\$ /m);
 const cases = records.map((record) => {
   const end = record.indexOf('\n');
   return [record.slice(0, end), record.slice(end + 1)] as const;

@@ -2,10 +2,11 @@
  * Fault plans as data: valid and invalid ones, the same results with the JSON schema, and the times and targets of
  * faults.
  */
-import { readFileSync } from 'node:fs';
+
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { faultPlanSchemaText } from '../../../../scripts/limits.ts';
+import { repositoryText } from '../../../../scripts/repository-text.ts';
 import { Random } from '../../../../src/base/random.ts';
 import { faultKinds, faultNames } from '../../../../src/tools/lab/faults/kinds.ts';
 import { type PlannedStep, parseFaultPlan } from '../../../../src/tools/lab/faults/parse-plan.ts';
@@ -33,7 +34,7 @@ function errorOf(plan: unknown): Pick<FaultPlanError, 'path' | 'expected' | 'cam
 }
 
 test('the schema in the package is the one of the parser; otherwise run npm run docs', () => {
-  expect(readFileSync('docs/fault-plan.schema.json', 'utf8')).toBe(faultPlanSchemaText());
+  expect(repositoryText('docs/fault-plan.schema.json')).toBe(faultPlanSchemaText());
 });
 
 describe('what is wrong is said with its place, what was expected and what came', () => {
