@@ -6,8 +6,8 @@ const { preloadInThreads } = require('./threads.cjs');
 // Node.js itself and packages such as esbuild have to find their parts for Linux.
 Object.defineProperty(process, 'platform', {
   get() {
-    const reader = new Error().stack?.split('\n')[2] ?? 'node:';
-    return reader.includes('node:') || reader.includes('/node_modules/') ? 'linux' : 'darwin';
+    const reader = new Error().stack?.split('\n')[2] ?? '';
+    return /[ (]node:|\/node_modules\//.test(reader) ? 'linux' : 'darwin';
   },
 });
 
