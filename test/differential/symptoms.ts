@@ -126,11 +126,13 @@ export function isAboutAppliedNull({ request, place, real, responses }: Differen
     const value = valueAt(sent, path);
     const isReference = /^(dataSource(Ref)?|resource|parameters)$/.test(String(path.at(-1)));
     if (isReference) return isBranch(value) && value.apiGroup === undefined;
+    if (/^status\.(at|de)tachError$/.test(path.join('.'))) return JSON.stringify(value) === '{}';
     return request.path.includes('/jobs/') && path.join('.') === 'status.conditions';
   };
   if (!isPatch(request, 'apply') || isCustom(request.path) || !allPaths(sent).some(hasNull)) return false;
   if (responses.real.code === 409) return wholesWithNull.test(String(responses.real.body.message));
   if (place === 'isChanged') return real === true;
+  if (/^\.status\.(at|de)tachError$/.test(place)) return JSON.stringify(real) === '{}';
   return (
     place.includes('.managedFields') && (place.endsWith('.time') || (real === undefined && wholesWithNull.test(place)))
   );

@@ -97,7 +97,8 @@ export function tooLong(field: string, bytesMax: number): FieldError {
 }
 
 export function tooMany(field: string, count: number, countMax: number): FieldError {
-  return make('FieldValueTooMany', field, `must have at most ${countMax} items`, String(count));
+  const detail = countMax < 0 ? 'has too many items' : `must have at most ${countMax} items`;
+  return make('FieldValueTooMany', field, detail, String(count));
 }
 
 /** Returns `path: body`. */

@@ -162,7 +162,7 @@ test('a request of zero below a limit makes a pod Burstable', () => {
 test.each([
   [{ type: 'string', format: 'other', default: [] }, 201],
   [{ 'x-kubernetes-int-or-string': true, format: 'other', default: 1 }, 422],
-  [{ 'x-kubernetes-int-or-string': true, default: 1 }, 201],
+  [{ 'x-kubernetes-int-or-string': true, default: 1, 'x-kubernetes-validations': [{ rule: 'self == 1' }] }, 201],
 ])('the format of %j counts for its default', (size, status) => {
   expect(createDefinition({ schema: { openAPIV3Schema: { type: 'object', properties: { size } } } }).status).toBe(
     status,
@@ -183,4 +183,22 @@ test.each([
   harness.create(pods, { ...named, spec: { containers } });
   harness.create(`${pods}/a/binding`, { metadata: { name: 'a', labels: { zone: 'a' } }, target: { name: 'node' } });
   expect(harness.get(`${pods}/a`).body.metadata.labels).toEqual(labels);
+});
+
+test('a negative maximum is not repeated in the error about a default', () => {
+  const list = { type: 'array', items: { type: 'string' }, maxItems: -1, default: [] };
+  const { body } = createDefinition({ schema: { openAPIV3Schema: { type: 'object', properties: { list } } } });
+  expect(body.message).toContain('Too many: 0: has too many items');
+});
+
+test('a bound claim cannot lose its requests', () => {
+  const path = 'core/v1/default/persistentvolumeclaims';
+  harness.create(path, {
+    ...named,
+    spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1' } } },
+  });
+  harness.patch(`${path}/a/status`, 'merge', { status: { phase: 'Bound' } });
+  expect(harness.patch(`${path}/a`, 'merge', { spec: { resources: null } }).body.message).toContain(
+    'spec is immutable',
+  );
 });

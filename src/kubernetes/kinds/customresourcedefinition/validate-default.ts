@@ -39,9 +39,15 @@ export function validateDefaults(tree: JsonObject, path: string, outer?: Default
   });
   const value = tree['default'] ?? null;
   if (value === null) return inner;
-  // For a default, Kubernetes ignores x-kubernetes-int-or-string, and keeps a format that does not fit the type.
-  const { checks, ...own } = structuralSchema({ ...tree, 'x-kubernetes-int-or-string': false });
-  const schema = { ...own, checks: { ...checks, format: String(tree['format'] ?? '') }, isEmbeddedResource: isRoot };
+  const { checks, ...own } = structuralSchema(tree);
+  // For a default, Kubernetes keeps a format that does not fit the type, and a type beside x-kubernetes-int-or-string.
+  const { type } = own.isIntOrString ? structuralSchema({ type: tree['type'] ?? null }) : own;
+  const schema = {
+    ...own,
+    type,
+    checks: { ...checks, format: String(tree['format'] ?? '') },
+    isEmbeddedResource: isRoot,
+  };
   return validateDefault(value, schema, child(path, 'default'), isInsideMetadata ? wrap : undefined).concat(inner);
 }
 
@@ -63,7 +69,9 @@ function validateDefault(
       return [invalid(path, value, `must result in valid metadata: ${formatFieldErrors(problems)}`)];
   }
   // Kubernetes does not check the type of a default for x-kubernetes-int-or-string.
-  const errors = validateValue(value, schema, path).filter(({ body }) => !body.includes('of type integer,string:'));
+  const errors = validateValue(value, { ...schema, isIntOrString: false }, path).filter(
+    ({ body }) => !body.includes('of type integer,string:'),
+  );
   return [...unknown, ...(errors.length > 0 ? errors : brokenRules(value, schema, path))];
 }
 

@@ -125,7 +125,10 @@ function fixedPart(spec: PersistentVolumeClaimSpec, old: PersistentVolumeClaimSp
     // These fields can be set once. The binder sets `volumeName`, and a claim without a class can get one.
     volumeName: (old.volumeName ?? '') === '' ? '' : volumeName,
     storageClassName: old.storageClassName === undefined ? '' : storageClassName,
-    resources: isBound ? { ...resources, requests: { ...resources?.requests, storage: null } } : resources,
+    resources:
+      isBound && resources?.requests !== undefined
+        ? { ...resources, requests: { ...resources?.requests, storage: null } }
+        : resources,
     ...(isBound ? {} : { volumeAttributesClassName }),
   };
 }
