@@ -422,12 +422,13 @@ export const listedDifferences: readonly ListedDifference[] = [
   {
     title: 'Owners in a mistyped custom resource',
     reason:
-      'They stay. Kubernetes drops all managedFields if a write has a value of a wrong type that is not refused, for example in a status that is ignored.',
+      'They stay. Kubernetes drops all managedFields if a write has a value of a wrong type that is not refused, and answers 500 to an apply while it is stored.',
     matches: ({ request, place, responses: { real } }) =>
-      place === '.metadata.managedFields' &&
-      real.body.metadata.managedFields === undefined &&
       isCustom(request.path) &&
-      !isPatch(request, 'apply'),
+      (isPatch(request, 'apply')
+        ? real.code === 500 &&
+          /^failed to create (manager for existing fields|typed live object)/.test(real.body.message)
+        : place === '.metadata.managedFields' && real.body.metadata.managedFields === undefined),
   },
   {
     title: 'Changes that nobody sees',

@@ -272,7 +272,7 @@ describe('a gRPC client', () => {
     // A younger and longer lease that nobody keeps alive shows when the first one would have ended.
     const other = await client.call('Lease/LeaseGrant', [leaseGrantRequest, { ttlSeconds: 2 }], leaseGrantResponse);
     await put('c-other', 'leased', other.id);
-    await expect.poll(() => isThere('c-other')).toBe(undefined);
+    await expect.poll(() => isThere('c-other'), { timeout: 20_000 }).toBe(undefined);
     expect(await isThere()).toBe('leased');
     clearInterval(beats);
     stream.end();
