@@ -23,8 +23,8 @@ const head = Buffer.from("(function (__parts, require, bundleUrl, importModule) 
 const tail = Buffer.from('})');
 
 /**
- * Runs a bundle in `#workers/`, and returns its exports. Each call makes a new copy of its state. With `isCached`, it uses
- * the code cache, or offers to write it.
+ * Runs a bundle in `#workers/`, and returns its exports. Each call makes a new copy of its state. With `isCached`, it
+ * uses the code cache, or offers to write it.
  */
 export function runBundle(name: string, { isCached }: { readonly isCached: boolean }): unknown {
   const require = createRequire(import.meta.url);

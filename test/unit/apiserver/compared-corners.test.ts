@@ -202,3 +202,9 @@ test('a bound claim cannot lose its requests', () => {
     'spec is immutable',
   );
 });
+
+test('a resize cannot set the grace period of a deletion', () => {
+  harness.create(pods, pod('a'));
+  const { body } = harness.patch(`${pods}/a/resize`, 'merge', { metadata: { deletionGracePeriodSeconds: 1 } });
+  expect(body.message).toContain('metadata.deletionGracePeriodSeconds: Invalid value: 1: field is immutable');
+});

@@ -6,6 +6,7 @@ import { invalidObject } from '../../../../kubernetes/api/status-errors.ts';
 import { patchOptions, writeOptions } from '../../../../kubernetes/http/options.ts';
 import { decodeObject } from '../../../../kubernetes/kinds/decoding/decode.ts';
 import { Features } from '../../../../kubernetes/kinds/features/features.ts';
+import { validateMetadataUpdate } from '../../../../kubernetes/kinds/object-meta-rules.ts';
 import type { Container, Pod, PodSpec } from '../../../../kubernetes/kinds/pod/types.ts';
 import { refusalOfResize, validateResize } from '../../../../kubernetes/kinds/pod/validate-resize.ts';
 import { validateEphemeralContainersUpdate } from '../../../../kubernetes/kinds/pod/validate-update.ts';
@@ -31,7 +32,7 @@ interface Part {
   /** Copies the part from `wanted` to `spec`, which is changed. */
   readonly take: (spec: Mutable<PodSpec>, wanted: PodSpec) => void;
   readonly validate: (pod: Pod, old: Pod) => FieldError[];
-  /** Returns why the part of this pod can never change. No other error is reported then. */
+  /** Returns why the part of this pod can never change. No other error of the spec is reported then. */
   readonly refusal?: (old: Pod, features: Features) => string | null;
   /** Throws StatusError Forbidden if a rule refuses the change. */
   readonly admit?: (
@@ -157,13 +158,16 @@ function* decidePart(
   const entries = entriesAfter(environment, served, old, sent, ownership, 'object');
   const wanted = yield* mutated(environment, call, { operation: 'UPDATE', object: sent, oldObject: old });
   take(pod.spec, (wanted as Pod).spec);
+  // Kubernetes restores all other metadata, and refuses a change of this one.
+  const { deletionGracePeriodSeconds } = wanted.metadata;
+  if (deletionGracePeriodSeconds !== undefined) Object.assign(object.metadata, { deletionGracePeriodSeconds });
   served.strategy.setDefaults(object);
   served.strategy.prepareForUpdate(object, old, environment.stamp.wallMs);
   const refused = refusal?.(old as Pod, environment.features) ?? null;
   const errors =
     refused === null
       ? [...served.strategy.validateReplacement(object, old), ...validate(pod, old as Pod)]
-      : [forbiddenField('[]', refused)];
+      : [...validateMetadataUpdate(object, old), forbiddenField('[]', refused)];
   if (errors.length > 0) throw invalidObject(served.info, current.name, errors);
   yield* admitted(environment, call, { operation: 'UPDATE', object, oldObject: old });
   updateManagedFields(object, old, entries);
