@@ -1,6 +1,6 @@
 /**
  * Measures how long one, three and five masters need to recover when the leading master fails. Prints a table, and
- * writes plots to failover.html.
+ * writes pictures to failover.html.
  */
 import { writeFileSync } from 'node:fs';
 import { measureFailover } from 'threemaster/lab';

@@ -10,7 +10,7 @@ export const commandGroups: Groups = {
   'Experiment with several masters:':
     'dashboard add-master promote-master remove-master add-node remove-node recover snapshot',
   'Images and further machines:': 'image push token join',
-  'Other commands:': 'prewarm standby completion version help',
+  'Other commands:': 'standby completion version help',
 };
 
 export const startFlagGroups: Groups = {

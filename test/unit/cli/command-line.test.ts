@@ -440,3 +440,8 @@ test.each([
   expect(parse(one)).toEqual(parse(other));
   expect(JSON.stringify(parse(one))).toMatch(/stale-api|a\.html/);
 });
+
+test('prewarm is another name of standby', () => {
+  expect(parseCommandLine(['prewarm', 'on'], '1')).toEqual(parseCommandLine(['standby', 'on'], '1'));
+  expect(parseCommandLine(['prewarm', 'on'], '1').type).toBe('standby');
+});
