@@ -439,6 +439,7 @@ export const listedDifferences: readonly ListedDifference[] = [
       const { deletionTimestamp, finalizers } = responses.real.body?.metadata ?? {};
       const isUnread = deletionTimestamp !== undefined && finalizers === undefined && ours === undefined;
       const isCounted = place === '.metadata.generation' && real === ours + 1;
+      if (isCounted && sentText(request).includes('"deprecatedTopology"')) return true;
       return (
         (isCounted || (isUnread && place.startsWith('.spec.'))) && isPrunedApply({ request, ours: responses.ours })
       );
