@@ -1,4 +1,5 @@
 /** A failed simulated run is repeated from its file, explained, and changed until it passes. */
+
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,6 +8,7 @@ import type { Cluster } from '../../../actors/cluster/index.ts';
 import { runReplay } from '../../../actors/command/lab-replay.ts';
 import { recordTrial } from '../../../actors/lab/engine/recorded-trial.ts';
 import { again, exploreCrashes, type Run, type StressVerdict, stress } from '../../../actors/lab/index.ts';
+import { quoted } from '../../../src/base/shell-word.ts';
 import { parseCommandLine } from '../../../src/tools/cli/command-line.ts';
 import { storyUntil } from '../../../src/tools/lab/replay/story.ts';
 
@@ -32,7 +34,7 @@ afterAll(() => {
 });
 
 test('a failed run is the same again, and its file says so', () => {
-  expect(verdict.text).toContain(`again: threemaster lab replay ${file}`);
+  expect(verdict.text).toContain(`again: threemaster lab replay ${quoted(file)}`);
   expect(run.isSame).toBe(true);
   expect(run.verdict.findings).toEqual(verdict.findings);
 });
@@ -150,7 +152,7 @@ test('a story says that the client library repeats a write to which it got no an
 test('the failure of a controller is repeated and explained', async () => {
   const failureFile = join(folder, 'pages.json');
   const report = await exploreCrashes({ module: new URL('pages.mjs', import.meta.url), failureFile });
-  expect(report.text).toContain(`again: threemaster lab replay ${failureFile}`);
+  expect(report.text).toContain(`again: threemaster lab replay ${quoted(failureFile)}`);
   using pages = await again(failureFile);
   expect(pages.isSame).toBe(true);
   expect(pages.violation).toMatchObject({ claim: "controller: it survives 'crash after request 1'", text: '2 pages' });

@@ -1,4 +1,5 @@
 /** A hunt finds a bug that needs a kill at the right message, and reduces the faults. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,6 +8,7 @@ import { reduceTrial } from '../../../actors/lab/engine/reduce.ts';
 import { runTrial } from '../../../actors/lab/engine/run-trial.ts';
 import { again, hunt } from '../../../actors/lab/index.ts';
 import { bareCluster } from '../../../actors/lab/stress/paced.ts';
+import { quoted } from '../../../src/base/shell-word.ts';
 import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 import { bareVerdict, findingOf } from '../../../src/tools/lab/stress/verdict.ts';
 
@@ -23,7 +25,7 @@ test('a hunt finds the moment of a kill, and its file repeats the failure', asyn
     // This cluster has no nodes, and the failure needs a kill during a request.
     expect(report.neverTried).toContain('kill of a node');
     expect(report.neverReached).not.toContain('a request whose receiver died');
-    expect(report.text).toContain(`again: threemaster lab replay ${join(folder, 'seats-1.json')}`);
+    expect(report.text).toContain(`again: threemaster lab replay ${quoted(join(folder, 'seats-1.json'))}`);
     using run = await again(failure?.file ?? '');
     expect(run.isSame).toBe(true);
     expect(run.violation?.text).toMatch(/customer-\d+ has seat/);
