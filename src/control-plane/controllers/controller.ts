@@ -41,7 +41,7 @@ export interface Watched {
 }
 
 /** Caches that exist only while certain objects of other caches do. */
-export interface DynamicWatches {
+interface DynamicWatches {
   /** `watches` is called again after each change of these caches. */
   readonly by: readonly string[];
   watches(caches: Caches<Record<string, KubeObject>>): Readonly<Record<string, Watched>>;
