@@ -17,9 +17,11 @@ const long = [
   'test/kubectl/shop.test.ts',
   'test/kubectl/storage.test.ts',
   'test/kubectl/streams.test.ts',
+  'test/kubectl/workloads.test.ts',
   'test/sim/lab/checks.test.ts',
   'test/sim/lab/concurrency-examples.test.ts',
   'test/sim/lab/flood.test.ts',
+  'test/sim/lab/hunt.test.ts',
   'test/sim/lab/lies.test.ts',
   'test/sim/lab/stories.test.ts',
   'test/sim/lab/stress.test.ts',
@@ -30,6 +32,7 @@ const long = [
   'test/threads/durability.test.ts',
   'test/threads/etcd-cut-off.test.ts',
   'test/threads/etcd-store.test.ts',
+  'test/threads/fault-plans.test.ts',
   'test/threads/host-ports.test.ts',
   'test/threads/image-archives.test.ts',
   'test/threads/lab-operator.test.ts',
@@ -41,8 +44,10 @@ const long = [
   'test/threads/recovery.test.ts',
   'test/threads/registry.test.ts',
   'test/threads/runtime-agnhost.test.ts',
+  'test/threads/runtime-cluster.test.ts',
   'test/threads/runtime-conformance.test.ts',
   'test/threads/standby.test.ts',
+  'test/threads/why.test.ts',
 ];
 
 const onThreads = {

@@ -49,6 +49,6 @@ async function compile(folder: string): Promise<void> {
   const compiler = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin', 'tsc');
   const given = [compiler, '-p', 'tsconfig.build.json', '--outDir', folder];
   await promisify(execFile)(process.execPath, given).catch((error: { readonly stdout?: string }) => {
-    throw new Error(`the declarations cannot be made:\n${error.stdout ?? String(error)}`);
+    throw new Error(`the declarations cannot be made:\n${error.stdout || String(error)}`);
   });
 }

@@ -20,7 +20,15 @@ beforeAll(async () => {
   // In the repository, where the package is found by its own name.
   folder = mkdtempSync('.run-programs-');
   const entryPoints = programs.map((name) => join('test/programs', name));
-  await build({ entryPoints, outdir: folder, format: 'esm', target: 'node20.19', outExtension: { '.js': '.mjs' } });
+  const ownFiles = { bundle: true, packages: 'external', tsconfigRaw: {}, platform: 'node' } as const;
+  await build({
+    entryPoints,
+    ...ownFiles,
+    outdir: folder,
+    format: 'esm',
+    target: 'node20.19',
+    outExtension: { '.js': '.mjs' },
+  });
   await writeTypes(join(folder, 'types'));
 });
 
