@@ -16,8 +16,8 @@ const capabilities = {
   fileModes: system.hasFileModes,
   posixFileNames: system.hasPosixFileNames,
   removalOfOpenFiles: system.canReplaceOpenFiles,
-  /** On Windows, the API of TypeScript uses a named pipe, which hangs under Wine. */
-  compilerApi: system.hasPosixShell,
+  /** The API of the TypeScript compiler. It needs /proc on Linux, and its pipes hang under Wine. */
+  compilerApi: system.hasProc,
 } as const;
 
 export type Need = keyof typeof capabilities;
