@@ -120,7 +120,12 @@ describe.skipIf(!hasEtcdctl)('etcdctl', () => {
   });
 
   test('adds a learner, gives it a vote, and removes it', async () => {
-    const change = (...words: string[]): Promise<string> => etcdctl('--command-timeout=60s', 'member', ...words);
+    // etcdctl chooses any of its endpoints, and a learner refuses these calls.
+    const atVoters = environment();
+    const change = async (...words: string[]): Promise<string> => {
+      const command = ['--command-timeout=60s', 'member', ...words];
+      return (await promisify(execFile)('etcdctl', command, { env: atVoters, timeout: 90_000 })).stdout.trim();
+    };
     const peer = '--peer-urls=https://localhost:2380';
     expect(await change('add', 'extra', '--learner', peer)).toMatch(/^Member +4 added /);
     expect((await change('list')).split('\n')[3]).toMatch(/^4, started, master-3, , https:.*, true$/);
