@@ -1,32 +1,46 @@
 /**
- * Compares every answer and watch event in a simulated cluster with the committed log, whoever the client is. It only
- * listens, so the run is the same as without it.
+ * Compares every answer and watch event in a simulated cluster with the committed log, whoever the client is, and the
+ * messages between replicas with the rules of Raft. It only listens, so the run is the same as without it.
  */
+
 import { Subject } from 'rxjs';
 import type { ExposedInformer } from '../../../src/kubernetes/informers/exposed-informer.ts';
 import { parseWatchEvents } from '../../../src/kubernetes/informers/watch-event.ts';
-import type { ApiRequest, ApiResponse, ApiStreamItem } from '../../../src/kubernetes/protocol/apiserver.ts';
+import type { ApiResponse, ApiStreamItem } from '../../../src/kubernetes/protocol/apiserver.ts';
 import type { WatchRequest } from '../../../src/kubernetes/protocol/store.ts';
+import { sendFailures } from '../../../src/runtime/actor/failure.ts';
 import type { Body } from '../../../src/runtime/actor/protocol.ts';
 import { operation } from '../../../src/runtime/host/envelope.ts';
 import type { SentMessage } from '../../../src/runtime/host/inspector.ts';
 import type { Universe } from '../../../src/runtime/sim/universe.ts';
 import type { Event } from '../../../src/store/mvcc/event.ts';
+import type { Message } from '../../../src/store/raft/message.ts';
 import type { Replica } from '../../../src/store/replica/replica.ts';
 import type { StoreReply, StoreRequest } from '../../../src/store/replica/store-request.ts';
 import { ApiModel } from '../../../src/tools/lab/checks/api-model.ts';
 import { CommittedLog } from '../../../src/tools/lab/checks/committed-log.ts';
+import { RaftModel } from '../../../src/tools/lab/checks/raft-model.ts';
+import { StoreLedger } from '../../../src/tools/lab/checks/store-ledger.ts';
 import { ReplicaFollower, storeReplyFault, storeWatchJudge } from '../../../src/tools/lab/checks/store-model.ts';
 import { StoredObjects } from '../../../src/tools/lab/checks/view.ts';
+import { raftMessageOf } from '../../../src/tools/lab/engine/flood.ts';
+import { apiRequestIn } from '../../../src/tools/lab/replay/messages/describe.ts';
+import { isStore } from '../../../src/tools/lab/replay/places.ts';
 import { namesInText } from '../../../src/tools/lab/stress/names.ts';
-import type { WorkloadInvariant } from '../../../src/tools/lab/stress/workload-invariant.ts';
+import type { Sight } from '../../../src/tools/lab/stress/verdict.ts';
 
 /** An open question or watch. `judge` returns what is wrong with an answer or an item, or null. */
 interface Exchange {
   readonly client: string;
   readonly server: string;
   readonly judge: (body: never) => string | null;
+  /** Judges the news that the question has not arrived. */
+  readonly judgeLoss?: () => string | null;
 }
+
+type Claim = { readonly note: (violation: string, sight: Partial<Sight>) => void };
+
+type Judges = Pick<Exchange, 'judge' | 'judgeLoss'>;
 
 export class ModelCheck {
   readonly log = new CommittedLog();
@@ -36,14 +50,22 @@ export class ModelCheck {
   /** The error that has ended the check, or null. */
   failure: string | null = null;
   readonly #universe: Universe;
-  readonly #claim: WorkloadInvariant;
+  readonly #claim: Claim;
   readonly #api = new ApiModel(this.log, this.objects);
-  readonly #replicas = new ReplicaFollower(this.log, (change) => this.changes$.next(change));
+  readonly #ledger = new StoreLedger();
+  readonly #raft = new RaftModel();
+  readonly #known = new WeakSet<Replica>();
+  readonly #replicas = new ReplicaFollower(this.log, (change) => {
+    this.#note('the store', this.#ledger.committed(change, this.#universe.nowMs));
+    this.changes$.next(change);
+  });
+  /** Once a clock has run too fast, leases can end early. */
+  #hasDrifted = false;
   /** By the thread of the client and its number for the exchange. */
   readonly #asks = new Map<string, Exchange>();
   readonly #streams = new Map<string, Exchange>();
 
-  constructor(universe: Universe, claim: WorkloadInvariant) {
+  constructor(universe: Universe, claim: Claim) {
     this.#universe = universe;
     this.#claim = claim;
     for (const { thread, path } of this.#actors()) this.#follow(thread, path);
@@ -76,7 +98,9 @@ export class ModelCheck {
   /** An error here would count as one of the sender. */
   readonly #listener = (message: SentMessage): void => {
     try {
-      this.#follow(message.thread, message.from);
+      this.#hasDrifted ||= this.#universe.hostFaults.clocks.some(({ rate }) => rate > 1);
+      if (this.#hasDrifted) this.#ledger.forgetLeases();
+      this.#follow(message.thread, message.from, raftMessageOf(message.envelope));
       this.#take(message, true);
     } catch (error) {
       this.failure = String(error);
@@ -84,11 +108,13 @@ export class ModelCheck {
     }
   };
 
-  #follow(thread: string, path: string): void {
-    if (!path.endsWith('/store')) return;
-    const [replica] = this.#exposed<Replica>(thread, path, 'replica');
-    const fault = replica === undefined ? null : this.#replicas.follow(replica.keyspace);
-    if (fault !== null) this.#note(`${path} ${fault}`, fault);
+  #follow(thread: string, path: string, raft: Message | null = null): void {
+    const [replica] = isStore(path) ? this.#exposed<Replica>(thread, path, 'replica') : [];
+    if (replica === undefined) return;
+    if (!this.#known.has(replica)) this.#note(path, this.#raft.restarted(replica.status()));
+    this.#known.add(replica);
+    this.#note(path, this.#replicas.follow(replica.keyspace));
+    this.#note(path, raft && this.#raft.sent(raft, () => replica.status()));
   }
 
   #take({ thread, peer, from, to, envelope }: SentMessage, isNew: boolean): void {
@@ -96,15 +122,17 @@ export class ModelCheck {
       case operation.ask:
       case operation.subscribe: {
         const exchanges = envelope[0] === operation.ask ? this.#asks : this.#streams;
-        const judge = this.#judgeFor(to, envelope[6], isNew);
-        if (judge === null) exchanges.delete(`${thread} ${envelope[4]}`);
-        else exchanges.set(`${thread} ${envelope[4]}`, { client: from, server: to, judge });
+        const judges = isStore(to) ? this.#storeJudges(envelope[6], isNew) : this.#apiJudges(to, envelope[6], isNew);
+        if (judges === null) exchanges.delete(`${thread} ${envelope[4]}`);
+        else exchanges.set(`${thread} ${envelope[4]}`, { client: from, server: to, ...judges });
         return;
       }
       case operation.reply:
         this.#judge(this.#asks.get(`${peer} ${envelope[1]}`), from, envelope[2]);
         return void this.#asks.delete(`${peer} ${envelope[1]}`);
       case operation.askFailed:
+        if (sendFailures[envelope[2]].definite)
+          this.#note(from, this.#asks.get(`${peer} ${envelope[1]}`)?.judgeLoss?.() ?? null);
         return void this.#asks.delete(`${peer} ${envelope[1]}`);
       case operation.item:
         return this.#judge(this.#streams.get(`${peer} ${envelope[1]}`), from, envelope[3]);
@@ -114,38 +142,43 @@ export class ModelCheck {
   }
 
   #judge(exchange: Exchange | undefined, from: string, body: unknown): void {
-    const fault = exchange?.server === from ? exchange.judge(body as never) : null;
-    if (fault !== null) this.#note(`${from} ${fault}; its client is ${exchange?.client}`, fault);
+    if (exchange?.server === from)
+      this.#note(from, exchange.judge(body as never), `; its client is ${exchange.client}`);
   }
 
   /** Stories name an object by its resource, namespace and name. */
-  #note(text: string, fault: string): void {
+  #note(culprit: string, fault: string | null, rest = ''): void {
+    if (fault === null) return;
     const names = namesInText(fault.replace(/\/registry\/(apps\/|batch\/|policy\/|\w+\.[\w.]+\/)?/g, ''));
-    this.#claim.note(text, { names, message: this.#universe.messages.last });
+    this.#claim.note(`${culprit} ${fault}${rest}`, { names, message: this.#universe.messages.last });
   }
 
-  #judgeFor(server: string, { type, request }: Body, isNew: boolean): Exchange['judge'] | null {
+  #storeJudges({ type, request }: Body, isNew: boolean): Judges | null {
     const { log } = this;
     const known = log.revision;
-    if (server.endsWith('/store')) {
-      if (type === 'request') return (reply: StoreReply) => storeReplyFault(log, request as StoreRequest, reply, known);
-      return type === 'watch' ? storeWatchJudge(log, (request as WatchRequest).options, isNew) : null;
-    }
-    const asked =
-      server.endsWith('/apiserver') && (type === 'call' || type === 'open') ? (request as ApiRequest) : null;
+    if (type === 'watch') return { judge: storeWatchJudge(log, (request as WatchRequest).options, isNew) };
+    if (type !== 'request') return null;
+    const settle = this.#ledger.asked(request as StoreRequest, this.#universe.nowMs);
+    return {
+      judge: (reply: StoreReply) => settle(reply) ?? storeReplyFault(log, request as StoreRequest, reply, known),
+      judgeLoss: () => settle(null),
+    };
+  }
+
+  #apiJudges(server: string, body: Body, isNew: boolean): Judges | null {
+    const known = this.log.revision;
+    const asked = apiRequestIn(server, body);
     if (asked?.type !== 'resource') return null;
-    if (type === 'call') return (response: ApiResponse) => this.#api.replyFault(asked, response, known);
+    if (body.type === 'call') return { judge: (response: ApiResponse) => this.#api.replyFault(asked, response, known) };
     if (asked.verb !== 'watch') return null;
-    const judge = this.#api.watchJudge(asked, isNew ? known : null);
+    const judgeEvent = this.#api.watchJudge(asked, isNew ? known : null);
     let isRefused = false;
-    return (item: ApiStreamItem) => {
+    const judge = (item: ApiStreamItem): string | null => {
       if (item.type === 'head') isRefused = item.status !== 200;
       if (item.type === 'head' || isRefused) return null;
-      return (
-        parseWatchEvents(item.bytes, this.#universe.memo)
-          .map(judge)
-          .find((fault) => fault !== null) ?? null
-      );
+      const faults = parseWatchEvents(item.bytes, this.#universe.memo).map(judgeEvent);
+      return faults.find((fault) => fault !== null) ?? null;
     };
+    return { judge };
   }
 }

@@ -221,6 +221,10 @@ export class Universe implements ThreadEnvironment {
     for (const thread of this.#threads.values()) thread.host.setFaults(rules);
   }
 
+  get hostFaults(): HostFaults {
+    return this.#hostFaults;
+  }
+
   /** Replaces the faults of clocks, disks and processors, also for threads that start later. */
   setHostFaults(faults: HostFaults): void {
     this.#hostFaults = faults;

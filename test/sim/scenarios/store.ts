@@ -3,28 +3,24 @@
  *
  * There are two phases. Safety: the faults of the seed are injected while clients work, and no acknowledged result can
  * change. Liveness: all faults end. Within a time limit, every replica accepts a write, all replicas agree, every watch
- * is up to date, and every lease has ended. Then the observations of the clients are compared with the journal of
- * committed changes.
+ * is up to date, and every lease has ended. All the time, the laboratory's model judges each message.
  */
+
+import { ModelCheck } from '../../../actors/lab/checks/model-check.ts';
+import { utf8Text } from '../../../src/base/bytes.ts';
 import { Random } from '../../../src/base/random.ts';
+import { type Flow, sleep } from '../../../src/runtime/actor/flow.ts';
+import type { Event } from '../../../src/store/mvcc/event.ts';
+import { everyKey } from '../../../src/store/mvcc/key-range.ts';
 import type { Revision } from '../../../src/store/mvcc/key-value.ts';
 import type { StoreReply, StoreRequest } from '../../../src/store/replica/store-request.ts';
 import type { Scenario, ScenarioResult, Trace } from '../scenario.ts';
-import { checkFences } from '../store/checks/fences.ts';
-import { checkLeases } from '../store/checks/leases.ts';
-import { checkOperations } from '../store/checks/operations.ts';
-import { checkWatches } from '../store/checks/watches.ts';
-import { runForLeader } from '../store/clients/candidate.ts';
-import { type ClientContext, flowsRole } from '../store/clients/client.ts';
-import { holdLeases } from '../store/clients/lease-holder.ts';
-import { Probe } from '../store/clients/probe.ts';
-import { watcherRole } from '../store/clients/watcher.ts';
-import { work } from '../store/clients/worker.ts';
-import { Evidence } from '../store/evidence.ts';
-import { Journal } from '../store/journal.ts';
+import { type ClientContext, Evidence, flowsRole, request } from '../store/client.ts';
+import { holdKey, lead, leaderKey, withLeases, workKey } from '../store/holder.ts';
 import { Nemesis } from '../store/nemesis.ts';
 import { drawSwarm, type Swarm } from '../store/swarm.ts';
-import { Tap } from '../store/tap.ts';
+import { watcherRole } from '../store/watcher.ts';
+import { work } from '../store/worker.ts';
 import { electionMs, replicaPath, StoreWorld } from '../store/world.ts';
 
 /** After healing, in virtual time: an election that may split a few times, and what was held up by deadlines. */
@@ -44,12 +40,12 @@ export const storeScenario: Scenario = {
     'log truncated',
     'torn tail cut',
     'sync failed',
-    'history compacted',
-    'watch resumed',
+    'answer compacted',
+    'watch moved',
     'watch compacted',
     'watch ended: gap',
     'watch ended: peerFailed',
-    'lease kept',
+    'answer leaseKept',
     'lease expired',
     'leadership won',
     'fence refused',
@@ -65,52 +61,41 @@ class StoreRun {
   readonly #seed: number;
   readonly #swarm: Swarm;
   readonly #evidence = new Evidence();
-  readonly #journal = new Journal();
   readonly #world: StoreWorld;
+  readonly #model: ModelCheck;
   readonly #nemesis: Nemesis;
-  readonly #probe = new Probe();
   #isOver = false;
 
   constructor(seed: number, trace: Trace) {
     this.#seed = seed;
     this.#swarm = drawSwarm(new Random(seed, 'swarm'));
-    const makeTap = (nowMs: () => number): Tap => new Tap(this.#journal, this.#evidence, nowMs);
-    this.#world = new StoreWorld(seed, this.#swarm, makeTap, this.#evidence, trace);
+    this.#world = new StoreWorld(seed, this.#swarm, this.#evidence, trace);
+    this.#model = new ModelCheck(this.#world.universe, { note: (violation) => this.#violate(violation) });
+    this.#model.changes$.subscribe((change) => this.#take(change));
     this.#nemesis = new Nemesis(this.#world, this.#swarm, new Random(seed, 'nemesis'), this.#evidence);
     this.#world.say(JSON.stringify(this.#swarm));
   }
 
   run(): ScenarioResult {
-    const { universe } = this.#world;
-    for (const id of this.#world.ids) this.#world.startReplica(id, 'first');
-    this.#world.startClient('probe', this.#probe.role());
-    if (this.#ask({ type: 'readRevision' }, foundedWithinMs)) {
-      this.#startClients();
-      this.#nemesis.start();
-      universe.runFor(this.#swarm.faultPhaseMs);
-      this.#nemesis.heal();
-      this.#recover();
-    } else this.#violate('the store was not founded in time');
+    const world = this.#world;
+    for (const id of world.ids) world.startReplica(id);
+    if (this.#askAll('founding', () => ({ type: 'readRevision' }), foundedWithinMs) === null) return this.#result();
+    const start = (name: string, flows: (context: ClientContext) => Flow<void>[]): void =>
+      world.startClient(
+        name,
+        flowsRole(() => flows(this.#context(name))),
+      );
+    for (let index = 1; index <= this.#swarm.clients; index += 1)
+      start(`worker-${index}`, (context) => [work(context, `${index}a`), work(context, `${index}b`)]);
+    for (const index of [1, 2]) {
+      world.startClient(`watcher-${index}`, watcherRole(this.#context(`watcher-${index}`)));
+      start(`holder-${index}`, (context) => [withLeases(context, holdKey), withLeases(context, lead)]);
+    }
+    this.#nemesis.start();
+    world.universe.runFor(this.#swarm.faultPhaseMs);
+    this.#nemesis.heal();
+    if (this.#askAll('healing', () => ({ type: 'readRevision' }), healedWithinMs) !== null) this.#settle();
     return this.#result();
-  }
-
-  #startClients(): void {
-    for (let index = 1; index <= this.#swarm.clients; index += 1) {
-      const name = `worker-${index}`;
-      const context = this.#context(name);
-      this.#world.startClient(
-        name,
-        flowsRole(() => [work(context, `${name}a`), work(context, `${name}b`)]),
-      );
-    }
-    for (const name of ['watcher-1', 'watcher-2']) this.#world.startClient(name, watcherRole(this.#context(name)));
-    for (const name of ['holder-1', 'holder-2']) {
-      const context = this.#context(name);
-      this.#world.startClient(
-        name,
-        flowsRole(() => [holdLeases(context, name), runForLeader(context, name)]),
-      );
-    }
   }
 
   #context(name: string): ClientContext {
@@ -120,106 +105,57 @@ class StoreRun {
       swarm: this.#swarm,
       evidence: this.#evidence,
       replicas: this.#world.ids.map(replicaPath),
-      nowMs: () => this.#world.universe.nowMs,
       isOver: () => this.#isOver,
     };
   }
 
-  /** Every replica takes a write; then the workload ends, and all come to agree. */
-  #recover(): void {
+  /** Each write of a leader has the fence of the present one, even if its client got no answer. */
+  #take({ type, keyValue: { key, value, modRevision }, previous }: Event): void {
+    if (type === 'delete' && previous?.lease) this.#evidence.marks.add('lease expired');
+    if (key !== workKey) return;
+    const leader = this.#model.log.at(leaderKey, modRevision - 1)?.createRevision;
+    if (Number.parseInt(utf8Text(value), 10) !== leader) this.#violate(`a former leader wrote revision ${modRevision}`);
+  }
+
+  /** The clients end, and so do their leases. Then all watchers and replicas have the same. */
+  #settle(): void {
     const { universe } = this.#world;
-    const deadlineMs = universe.nowMs + healedWithinMs;
-    for (const id of this.#world.ids) {
-      const request: StoreRequest = { type: 'readRevision' };
-      if (!this.#ask(request, deadlineMs - universe.nowMs, id))
-        return this.#violate(`${replicaPath(id)} takes no request`);
-    }
+    const { log } = this.#model;
     this.#isOver = true;
     universe.runFor(requestsEndWithinMs);
-    if (!universe.runUntil(() => this.#leasesAreGone(), leasesEndWithinMs)) this.#violate('leases do not end');
-    if (!universe.runUntil(() => this.#isSettled(), healedWithinMs)) return this.#violate(this.#unsettled());
-    this.#compareStates(universe.nowMs + healedWithinMs);
-    const { operations, fencedWrites } = this.#evidence;
-    for (const violation of [
-      ...checkOperations(this.#evidence, this.#journal),
-      ...checkWatches(this.#evidence, this.#journal),
-      ...checkLeases(this.#evidence, this.#journal),
-      ...checkFences(this.#evidence, this.#journal),
-    ]) {
-      this.#violate(violation);
-    }
-    this.#evidence.counts.add('operations', operations.length);
-    this.#evidence.counts.add('fenced writes', fencedWrites.length);
-    this.#evidence.counts.add('unknown', operations.filter(({ outcome }) => outcome.type === 'unknown').length);
-    this.#evidence.counts.add('revisions', this.#journal.last);
-  }
-
-  /**
-   * All replicas have the same state at the same revision. They are asked one after the other, and a write that was
-   * still on its way, forwarded by a slow link, may be applied between two of them: then they are asked again.
-   */
-  #compareStates(deadlineMs: number): void {
-    const { universe, ids } = this.#world;
-    for (;;) {
-      const replies = ids.map((id) => this.#askReplica(id, { type: 'hash', revision: 0 as Revision }));
-      const digests = new Set(replies.map((reply) => JSON.stringify(reply)));
-      if (digests.size === 1 && replies[0]?.type === 'hash') return;
-      const revisions = new Set(replies.map((reply) => (reply?.type === 'hash' ? reply.revision : null)));
-      if (revisions.size === 1 || universe.nowMs >= deadlineMs) {
-        return this.#violate(`replicas differ: ${[...digests].join(' ')}`);
-      }
-      if (!universe.runUntil(() => this.#isSettled(), healedWithinMs)) return this.#violate(this.#unsettled());
-    }
-  }
-
-  #leasesAreGone(): boolean {
-    return [...this.#statuses()].every(({ leases }) => leases === 0);
-  }
-
-  /** All replicas have applied the same, the workload is done, and every watch has everything. */
-  #isSettled(): boolean {
-    const statuses = this.#statuses();
-    const [first] = statuses;
-    const isEqual = statuses.every(
-      ({ applied, revision }) => applied === first?.applied && revision === first.revision,
+    if (!universe.runUntil(() => !this.#world.hasLeases, leasesEndWithinMs)) this.#violate('leases do not end');
+    const late = (): string => [...this.#evidence.watched].filter(([, through]) => through < log.revision).join('; ');
+    if (!universe.runUntil(() => late() === '', healedWithinMs)) this.#violate(`watchers stay behind: ${late()}`);
+    const hashes = this.#askAll(
+      'comparison',
+      () => ({ type: 'hash', revision: log.revision as Revision }),
+      healedWithinMs,
     );
-    return isEqual && this.#evidence.watches.every((watch) => !watch.isCurrent || reached(watch) >= this.#journal.last);
+    if (new Set(hashes?.map((reply) => reply?.type === 'hash' && reply.digest)).size > 1)
+      this.#violate('replicas differ');
+    for (const { key, lease } of log.range(everyKey, log.revision))
+      if (lease !== 0) this.#violate(`${key} outlives its lease`);
   }
 
-  #unsettled(): string {
-    const places = this.#statuses().map(({ id, role, term, applied, revision }) => ({
-      id,
-      role,
-      term,
-      applied,
-      revision,
-    }));
-    const late = this.#evidence.watches.filter((watch) => watch.isCurrent && reached(watch) < this.#journal.last);
-    const watches = late.map((watch) => `${watch.name} at ${reached(watch)}`);
-    return `nothing settles at revision ${this.#journal.last}: ${JSON.stringify(places)} ${watches.join(', ')}`;
-  }
-
-  #statuses() {
-    return this.#world.ids.flatMap((id) => this.#world.statusOf(id) ?? []);
-  }
-
-  /** Asks until somebody answers, or this one replica does; false when the time is up. */
-  #ask(request: StoreRequest, withinMs: number, id?: number): boolean {
-    const { universe, ids } = this.#world;
-    const endMs = universe.nowMs + withinMs;
-    for (let attempt = 0; universe.nowMs < endMs; attempt += 1) {
-      const replica = id ?? (ids[attempt % ids.length] as number);
-      const reply = this.#askReplica(replica, request);
-      if (reply !== null && reply.type !== 'failed') return true;
-      universe.runFor(20);
+  /** Sends a request to all replicas until all of them answer. If they do not in time, that is a violation. */
+  #askAll(name: string, next: () => StoreRequest, withinMs: number): readonly (StoreReply | null)[] | null {
+    const context = this.#context(name);
+    let answers: readonly (StoreReply | null)[] | null = null;
+    function* ask(): Flow<void> {
+      while (answers === null) {
+        const [body, replies] = [next(), [] as (StoreReply | null)[]];
+        for (const replica of context.replicas) replies.push(yield* request(context, body, replica));
+        if (replies.every((reply) => reply !== null && reply.type !== 'failed')) answers = replies;
+        else yield* sleep(20);
+      }
     }
-    return false;
-  }
-
-  #askReplica(id: number, request: StoreRequest): StoreReply | null {
-    const pending = this.#probe.ask(replicaPath(id), request, 1_000);
-    this.#world.universe.runUntil(() => pending.isDone, 3_000);
-    return pending.reply;
+    this.#world.startClient(
+      name,
+      flowsRole(() => [ask()]),
+    );
+    if (!this.#world.universe.runUntil(() => answers !== null, withinMs))
+      this.#violate(`a replica does not answer at the ${name}`);
+    return answers;
   }
 
   #violate(violation: string): void {
@@ -229,6 +165,7 @@ class StoreRun {
 
   #result(): ScenarioResult {
     const { universe } = this.#world;
+    if (this.#model.failure !== null) this.#violate(`the model has failed: ${this.#model.failure}`);
     return {
       scenario: storeScenario.name,
       seed: this.#seed,
@@ -242,11 +179,4 @@ class StoreRun {
       violations: this.#evidence.violations,
     };
   }
-}
-
-function reached(watch: {
-  readonly from: number;
-  readonly deliveries: readonly { readonly through: number }[];
-}): number {
-  return watch.deliveries.at(-1)?.through ?? watch.from;
 }

@@ -4,21 +4,19 @@
  */
 
 import type { StoreArgs } from '../../../actors/store/store-args.ts';
-import type { Random } from '../../../src/base/random.ts';
+import { Random } from '../../../src/base/random.ts';
 import { actorAt } from '../../../src/runtime/actor/protocol.ts';
 import { defineRole, type Role } from '../../../src/runtime/actor/role.ts';
-import type { FaultRule } from '../../../src/runtime/host/faults.ts';
 import type { HostEvent } from '../../../src/runtime/host/host-world.ts';
 import { Universe } from '../../../src/runtime/sim/universe.ts';
 import { membershipOf } from '../../../src/store/raft/membership.ts';
 import type { ReplicaId } from '../../../src/store/raft/message.ts';
 import { segmentFile } from '../../../src/store/replica/disk-plan.ts';
 import { decodeSegmentLengths, segmentLengthsFile } from '../../../src/store/replica/segment-lengths.ts';
-import type { StoreStatus } from '../../../src/store/replica/store-request.ts';
 import type { Trace } from '../scenario.ts';
-import type { Evidence } from './evidence.ts';
+import type { Evidence } from './client.ts';
 import type { Swarm } from './swarm.ts';
-import type { Tap } from './tap.ts';
+import { Tap } from './tap.ts';
 
 const tickMs = 10;
 const timing = { heartbeatTicks: 5, idleHeartbeatTicks: 20, electionTicks: 30 };
@@ -40,23 +38,24 @@ export class StoreWorld {
   readonly #tap: Tap;
   readonly #evidence: Evidence;
   readonly #trace: Trace;
+  readonly #random: Random;
   readonly #lives = new Map<string, number>();
-  /** Called when a replica ended by itself, because its disk failed. */
-  onGivenUp: (id: number) => void = () => {};
   /** Replicas with a changed byte in their logs, and how that is undone. */
   readonly #damaged = new Map<number, () => void>();
-  #partition: readonly FaultRule[] = [];
-  #disturbance: readonly FaultRule[] = [];
 
-  constructor(seed: number, swarm: Swarm, makeTap: (nowMs: () => number) => Tap, evidence: Evidence, trace: Trace) {
+  constructor(seed: number, swarm: Swarm, evidence: Evidence, trace: Trace) {
     const { latencyMaxMs, turnDelayMaxMs } = swarm;
     this.universe = new Universe({ seed, latencyMaxMs, turnDelayMaxMs });
     this.ids = Array.from({ length: swarm.replicas }, (_, index) => index + 1);
     this.#swarm = swarm;
     this.#evidence = evidence;
     this.#trace = trace;
-    this.#tap = makeTap(() => this.universe.nowMs);
-    this.#tap.onRunning = (id) => this.noteRunning(id);
+    this.#random = new Random(seed, 'world');
+    this.#tap = new Tap(
+      evidence,
+      () => this.universe.nowMs,
+      (id) => this.#noteRunning(id),
+    );
     this.universe.onReport = (thread, event) => this.#take(thread, event);
   }
 
@@ -68,22 +67,20 @@ export class StoreWorld {
     return this.universe.thread(replicaPath(id)) !== undefined;
   }
 
-  isPaused(id: number): boolean {
-    return this.universe.thread(replicaPath(id))?.isPaused ?? false;
-  }
-
   /** The replica that leads in the newest term, as far as anybody can tell from outside. */
   leader(): number | undefined {
     const leaders = [...this.#tap.statuses.values()].filter(({ role, id }) => role === 'leader' && this.isUp(id));
     return leaders.toSorted((left, right) => right.term - left.term)[0]?.id;
   }
 
-  /** The last known status of a replica. */
-  statusOf(id: number): StoreStatus | undefined {
-    return this.#tap.statuses.get(id);
+  get hasLeases(): boolean {
+    return [...this.#tap.statuses.values()].some(({ leases }) => leases > 0);
   }
 
-  startReplica(id: number, start: 'first' | 'again'): void {
+  /** Does nothing if the replica runs. */
+  startReplica(id: number): void {
+    if (this.isUp(id)) return;
+    this.say(`start ${replicaPath(id)}`);
     const path = replicaPath(id);
     const { diskLatencyMaxMs, settings, retentionMs } = this.#swarm;
     const disk = this.universe.disk(path);
@@ -95,7 +92,7 @@ export class StoreWorld {
       clusterId: 'simulated',
       id: id as ReplicaId,
       peers: this.ids.map((peer) => ({ id: peer as ReplicaId, path: actorAt(replicaPath(peer)) })),
-      intent: start === 'first' ? found : { type: 'resume' },
+      intent: this.#lives.has(path) ? { type: 'resume' } : found,
       timing,
       tickMs,
       folder: path,
@@ -106,16 +103,13 @@ export class StoreWorld {
     this.#startActor(path, 'store', args);
   }
 
-  isDamaged(id: number): boolean {
-    return this.#damaged.has(id);
-  }
-
   /** Changes a byte of the log that the replica knows to be durable. */
-  damageLog(id: number, random: Random): void {
+  damageLog(id: number): void {
+    const random = this.#random;
     const disk = this.universe.disk(replicaPath(id));
     const known = [...decodeSegmentLengths(disk.read(segmentLengthsFile))];
     const held = known.filter(([sequence, bytes]) => (disk.read(segmentFile(sequence))?.length ?? 0) >= bytes);
-    if (held.length === 0) return;
+    if (held.length === 0 || this.#damaged.has(id)) return;
     const [sequence, bytes] = random.pick(held);
     const at = random.integer(0, bytes - 1);
     this.say(`byte ${at} of segment ${sequence} of ${replicaPath(id)} is changed`);
@@ -124,7 +118,7 @@ export class StoreWorld {
   }
 
   /** A replica has started: its log must be whole. */
-  noteRunning(id: number): void {
+  #noteRunning(id: number): void {
     if (this.#damaged.has(id)) this.#evidence.violations.push(`${replicaPath(id)} started from a damaged log`);
   }
 
@@ -142,10 +136,6 @@ export class StoreWorld {
     return true;
   }
 
-  killReplica(id: number, options?: { readonly keepsPageCache: boolean }): void {
-    this.universe.killThread(replicaPath(id), options);
-  }
-
   /** Starts a client on a thread of its own. */
   startClient(name: string, role: Role): void {
     const path = `${name}/actor`;
@@ -153,20 +143,6 @@ export class StoreWorld {
     this.universe.startThread(path, [role]);
     this.#linkAll(path);
     this.#startActor(path, role.name, null);
-  }
-
-  setPartition(rules: readonly FaultRule[]): void {
-    this.#partition = rules;
-    this.#applyFaults();
-  }
-
-  setDisturbance(rules: readonly FaultRule[]): void {
-    this.#disturbance = rules;
-    this.#applyFaults();
-  }
-
-  #applyFaults(): void {
-    this.universe.setFaults([...this.#partition, ...this.#disturbance]);
   }
 
   #startActor(path: string, role: string, args: unknown): void {
@@ -199,7 +175,11 @@ export class StoreWorld {
       }
     } else if (event.type === 'ended' && event.reason === 'stopped') {
       const id = this.ids.find((one) => replicaPath(one) === thread);
-      if (id !== undefined) this.universe.schedule(0, () => this.onGivenUp(id));
+      if (id === undefined) return;
+      // Its disk has failed. It is started again on the same machine.
+      this.#evidence.marks.add('sync failed');
+      this.universe.schedule(0, () => this.universe.killThread(thread));
+      this.universe.schedule(this.#random.integer(50, 500), () => this.startReplica(id));
     }
   }
 }

@@ -2,10 +2,12 @@
  * The model of a cluster: every change that its store has committed, in order. All answers to clients are compared with
  * it, as in the robustness tests of etcd. It keeps the history that the store compacts.
  */
+
 import { OrderedMap } from '../../../base/ordered-map.ts';
 import type { Event } from '../../../store/mvcc/event.ts';
 import { type KeyRange, prefixRange } from '../../../store/mvcc/key-range.ts';
 import { isTombstone, type KeyValue } from '../../../store/mvcc/key-value.ts';
+import { countUpTo } from '../collections.ts';
 
 export class CommittedLog {
   /** The oldest revision whose state is known. */
@@ -122,6 +124,7 @@ export class WatchPosition {
   /** Takes the promise that all changes up to `revision` were delivered. Returns the violation, or null. */
   progress(revision: number): string | null {
     if (revision > Math.max(this.#log.revision, this.#through)) return `reports ${revision}, which is not committed`;
+    if (revision < this.#through) return `goes back from revision ${this.#through} to ${revision}`;
     this.#advance(revision);
     const [due] = this.#due;
     return due === undefined || due.keyValue.modRevision > revision
@@ -145,15 +148,4 @@ export class WatchPosition {
 function versionAt(versions: readonly KeyValue[], revision: number): KeyValue | null {
   const version = versions[countUpTo(versions, revision, ({ modRevision }) => modRevision) - 1];
   return version === undefined || isTombstone(version) ? null : version;
-}
-
-/** Counts the items up to a revision, by bisection. */
-function countUpTo<T>(items: readonly T[], revision: number, revisionOf: (item: T) => number): number {
-  let [low, high] = [0, items.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (revisionOf(items[middle] as T) <= revision) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

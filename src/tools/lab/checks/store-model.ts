@@ -100,8 +100,9 @@ export function storeWatchJudge(
       const due = position.event(keyValue.key, keyValue.modRevision);
       if (typeof due === 'string') return due;
       if (due === null) continue;
-      const isPreviousRight = previous === null || previous.modRevision === due.previous?.modRevision;
-      if (type !== due.type || !isPreviousRight || !isSame(keyValue, due.keyValue, containsKey(valuesOf, keyValue.key)))
+      const hasValue = containsKey(valuesOf, keyValue.key);
+      const isPreviousRight = previous === null || (due.previous !== null && isSame(previous, due.previous, hasValue));
+      if (type !== due.type || !isPreviousRight || !isSame(keyValue, due.keyValue, hasValue))
         return `shows a ${type} of ${keyValue.key} at revision ${keyValue.modRevision} that differs from the log`;
     }
     return item.fragment ? null : position.progress(item.throughRevision);

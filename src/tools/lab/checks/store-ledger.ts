@@ -1,0 +1,98 @@
+/**
+ * Compares the committed changes with what clients have asked for and were told. A write is applied at most once, and
+ * not if it was refused. The store keeps the keys of a lease for as long as it has promised.
+ */
+
+import { crc32c } from '../../../base/hash.ts';
+import type { Event } from '../../../store/mvcc/event.ts';
+import { containsKey, isSingleKey, type KeyRange } from '../../../store/mvcc/key-range.ts';
+import type { KeyValue } from '../../../store/mvcc/key-value.ts';
+import type { Operation } from '../../../store/mvcc/transaction.ts';
+import type { StoreReply, StoreRequest } from '../../../store/replica/store-request.ts';
+
+/** A larger ledger begins again. */
+const entriesMax = 100_000;
+
+export class StoreLedger {
+  /** For each key and value: the requests that may still write it. */
+  readonly #open = new Map<string, number>();
+  /** For each lease: the time until which it must last. */
+  readonly #promisedMs = new Map<number, number>();
+  readonly #revoked = new Set<number>();
+  /** What clients have asked to delete, or to write with the value that it has. */
+  readonly #keys = new Set<string>();
+  #ranges: KeyRange[] = [];
+
+  /** Takes a request. Returns the judge of its reply, which gets null if the request has certainly not arrived. */
+  asked(request: StoreRequest, nowMs: number): (reply: StoreReply | null) => string | null {
+    if (this.#open.size + this.#promisedMs.size + this.#keys.size > entriesMax) this.#forget();
+    if (request.type === 'leaseRevoke') this.#revoked.add(request.id);
+    const { success = [], failure = [] } = request.type === 'transaction' ? request.transaction : {};
+    const [ifHolds, ifNot] = [this.#expect(success), this.#expect(failure)];
+    return (reply) => {
+      if (reply === null || (reply.type === 'failed' && reply.error.definite))
+        return this.#refuse([...ifHolds, ...ifNot]);
+      if (reply.type === 'leaseGranted') this.#promise(reply.id, nowMs + reply.ttlSeconds * 1_000);
+      if (reply.type === 'leaseKept' && 'id' in request) this.#promise(request.id, nowMs + reply.ttlSeconds * 1_000);
+      return reply.type === 'transaction' ? this.#refuse(reply.succeeded ? ifNot : ifHolds) : null;
+    };
+  }
+
+  /** Takes a change when it is committed. Returns what is wrong with it, or null. */
+  committed({ type, keyValue, previous }: Event, nowMs: number): string | null {
+    const { key, modRevision } = keyValue;
+    if (type === 'put') {
+      const isWanted = this.#take(writeOf(keyValue)) || this.#keys.has(`= ${key}`);
+      return isWanted ? null : `writes ${key} at revision ${modRevision} again, or after it has refused that`;
+    }
+    const lease = previous?.lease ?? 0;
+    const earlyMs = (this.#promisedMs.get(lease) ?? 0) - nowMs;
+    if (earlyMs <= 0 || this.#revoked.has(lease) || this.#keys.has(key)) return null;
+    if (this.#ranges.some((range) => containsKey(range, key))) return null;
+    return `deletes ${key} ${Math.ceil(earlyMs)} ms before the end of its lease`;
+  }
+
+  /** Must be called while a clock runs too fast. Leases then end early. */
+  forgetLeases(): void {
+    this.#promisedMs.clear();
+  }
+
+  /** Returns the writes of some operations. */
+  #expect(operations: readonly Operation[]): readonly string[] {
+    return operations.flatMap((step) => {
+      if (step.type === 'transaction') return this.#expect([...step.transaction.success, ...step.transaction.failure]);
+      if (step.type === 'deleteRange' && isSingleKey(step.range)) this.#keys.add(step.range.start);
+      else if (step.type === 'deleteRange') this.#ranges.push(step.range);
+      if (step.type !== 'put') return [];
+      if (step.ignoreValue) this.#keys.add(`= ${step.key}`);
+      const write = writeOf(step);
+      this.#open.set(write, (this.#open.get(write) ?? 0) + 1);
+      return [write];
+    });
+  }
+
+  #refuse(writes: readonly string[]): string | null {
+    const [applied] = writes.filter((write) => !this.#take(write));
+    return applied === undefined ? null : `refuses a write of ${applied.replace(/ \S+$/, '')} that is in the log`;
+  }
+
+  /** Returns false if each request for this write has had its effect or its refusal. An unknown one may be older. */
+  #take(write: string): boolean {
+    const open = this.#open.get(write);
+    if (open) this.#open.set(write, open - 1);
+    return open !== 0;
+  }
+
+  #promise(lease: number, untilMs: number): void {
+    this.#promisedMs.set(lease, Math.max(untilMs, this.#promisedMs.get(lease) ?? 0));
+  }
+
+  #forget(): void {
+    for (const entries of [this.#open, this.#promisedMs, this.#revoked, this.#keys]) entries.clear();
+    this.#ranges = [];
+  }
+}
+
+function writeOf({ key, value }: Pick<KeyValue, 'key' | 'value'>): string {
+  return `${key} ${value.length}:${crc32c(value)}`;
+}

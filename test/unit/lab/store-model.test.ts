@@ -1,0 +1,117 @@
+/** Tests the model of the store: it finds each falsified answer, watch, write and message of Raft. */
+import { expect, test } from 'vitest';
+import { utf8 } from '../../../src/base/bytes.ts';
+import type { Event } from '../../../src/store/mvcc/event.ts';
+import { everyKey, singleKey } from '../../../src/store/mvcc/key-range.ts';
+import { putOperation, rangeQuery } from '../../../src/store/mvcc/transaction.ts';
+import type { StoreRequest } from '../../../src/store/replica/store-request.ts';
+import { CommittedLog } from '../../../src/tools/lab/checks/committed-log.ts';
+import { RaftModel } from '../../../src/tools/lab/checks/raft-model.ts';
+import { StoreLedger } from '../../../src/tools/lab/checks/store-ledger.ts';
+import { storeReplyFault, storeWatchJudge } from '../../../src/tools/lab/checks/store-model.ts';
+
+function put(modRevision: number, key: string, text: string, lease = 0): Event {
+  const keyValue = { key, value: utf8(text), modRevision, createRevision: modRevision, version: 1, lease };
+  return { type: 'put', keyValue, previous: null } as Event;
+}
+
+function transaction(...success: readonly object[]): StoreRequest {
+  return { type: 'transaction', transaction: { compares: [], success, failure: [] } } as StoreRequest;
+}
+
+const changes = [put(2, 'a', 'x'), put(3, 'b', 'y'), put(4, 'a', 'z')] as const;
+const log = new CommittedLog();
+log.restart(1, []);
+for (const change of changes) log.append(change);
+
+const write = (key: string, text: string): StoreRequest => transaction(putOperation(key, utf8(text)));
+
+test('a lost, a misplaced and an antedated write are found', () => {
+  const reply = { type: 'transaction', revision: 2, succeeded: true, results: [{ type: 'put' }] } as never;
+  expect(storeReplyFault(log, write('a', 'x'), reply, 1)).toBeNull();
+  expect(storeReplyFault(log, write('a', 'lost'), reply, 1)).toContain('which the log does not have');
+  expect(storeReplyFault(log, write('b', 'x'), reply, 1)).toContain('which the log does not have');
+  expect(storeReplyFault(log, write('a', 'x'), reply, 2)).toContain('committed before the request');
+});
+
+test('a stale and a wrong read are found', () => {
+  const request = { type: 'range', query: rangeQuery(singleKey('a')), serializable: false } as const;
+  const read = (revision: number, { keyValue }: Event, known: number): string | null =>
+    storeReplyFault(
+      log,
+      request,
+      { type: 'range', revision, keyValues: [keyValue], count: 1, more: false } as never,
+      known,
+    );
+  expect(read(4, changes[2], 4)).toBeNull();
+  expect(read(3, changes[0], 4)).toContain('committed before the request');
+  expect(read(4, changes[0], 1)).toContain('where the log has a of revision 4');
+});
+
+test('a watch with a gap, a repetition, a wrong order, a wrong past or false progress is found', () => {
+  const fault = (events: readonly Event[], throughRevision: number, revision = throughRevision): string | null => {
+    const judge = storeWatchJudge(log, { range: everyKey, startRevision: 2 } as never, true);
+    return (
+      judge({ type: 'events', events, throughRevision } as never) ?? judge({ type: 'progress', revision } as never)
+    );
+  };
+  expect(fault(changes, 4)).toBeNull();
+  expect(fault([changes[0], changes[2]], 4)).toContain('has skipped b');
+  expect(fault([...changes, changes[2]], 4)).toContain('not its next change');
+  expect(fault(changes.toReversed(), 4)).toContain('has skipped a');
+  expect(fault(changes.with(2, { ...changes[2], previous: put(2, 'a', '?').keyValue }), 4)).toContain('differs');
+  expect(fault(changes.slice(0, 2), 3, 4)).toContain('has skipped a');
+  expect(fault(changes, 4, 3)).toContain('goes back');
+});
+
+test('a write that is applied twice, or although it was refused, is found', () => {
+  const ledger = new StoreLedger();
+  const [first, second] = [ledger.asked(write('a', 'x'), 0), ledger.asked(write('a', 'x'), 0)];
+  expect(ledger.committed(changes[0], 0) ?? first(null)).toBeNull();
+  expect(second(null)).toBe('refuses a write of a that is in the log');
+  expect(ledger.committed(put(3, 'a', 'x'), 0)).toContain('again');
+});
+
+test('a lease that ends early is found, unless a client has asked for that', () => {
+  const end = (atMs: number, ...requests: readonly object[]): string | null => {
+    const ledger = new StoreLedger();
+    ledger.asked({ type: 'leaseKeepAlive', id: 7 } as never, 500)({ type: 'leaseKept', ttlSeconds: 1 } as never);
+    for (const request of requests) ledger.asked(request as never, 600);
+    return ledger.committed({ ...changes[0], type: 'delete', previous: put(2, 'a', 'x', 7).keyValue }, atMs);
+  };
+  expect(end(1_500)).toBeNull();
+  expect(end(1_400)).toBe('deletes a 100 ms before the end of its lease');
+  expect(end(1_400, { type: 'leaseRevoke', id: 7 })).toBeNull();
+  expect(end(1_400, transaction({ type: 'deleteRange', range: everyKey }))).toBeNull();
+});
+
+const append = (term: number, commit: number, more: object = {}): object => {
+  return { type: 'append', from: 1, to: 2, term, commit, previousIndex: 1, previousTerm: 1, entries: [], ...more };
+};
+const acknowledge = (term: number, index: number): object => {
+  return { type: 'appendReply', from: 2, to: 1, term, index, rejection: null };
+};
+const vote = (term: number, to: number): object => ({ type: 'voteReply', from: 2, to, term, granted: true, commit: 0 });
+const status = { id: 2, term: 2, commit: 1, lastIndex: 1, membership: { voters: [1, 2, 3], votersOutgoing: [] } };
+
+test.for<[string | undefined, readonly object[]]>([
+  [undefined, [vote(2, 1), vote(2, 1), acknowledge(2, 3), append(2, 3)]],
+  ['votes for two candidates in term 2', [vote(2, 1), vote(2, 3)]],
+  ['supports a replica of term 2 after one of term 3', [vote(3, 3), acknowledge(2, 3)]],
+  ['is the second leader of term 2', [append(2, 1, { from: 3 })]],
+  ['commits entry 3 without a majority', [acknowledge(2, 2), append(2, 3)]],
+  ['commits entry 3 of an earlier term before one of its own', [acknowledge(2, 3), append(2, 3, { previousIndex: 3 })]],
+])('Raft: %s', ([fault, messages]) => {
+  const model = new RaftModel();
+  const faults = [append(2, 1), ...messages].map((message) => model.sent(message as never, () => status as never));
+  expect(faults.find((each) => each !== null)).toBe(fault);
+});
+
+test('a replica that has forgotten its term or an acknowledged entry is found', () => {
+  const model = new RaftModel();
+  for (const message of [append(2, 1), acknowledge(2, 3), append(2, 3)])
+    model.sent(message as never, () => status as never);
+  expect(model.restarted({ ...status, lastIndex: 3 } as never)).toBeNull();
+  expect(model.restarted({ ...status, lastIndex: 2 } as never)).toContain('has acknowledged 3');
+  expect(model.restarted({ ...status, term: 1 } as never)).toContain('has answered in term 2');
+});
