@@ -9,12 +9,12 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { build } from 'esbuild';
-import { rolesByBugs } from '../actors/cluster/fabric/load-simulated-roles.ts';
+import { replaceSimulatedRoles } from '../actors/cluster/fabric/load-simulated-roles.ts';
 import { simulatedRoles } from '../actors/cluster/fabric/simulated-roles.ts';
 import type { RecordedTrial } from '../actors/lab/engine/recorded-trial.ts';
 import { recordTrial } from '../actors/lab/engine/recorded-trial.ts';
 import { generatorFor } from '../actors/lab/fuzz/setups.ts';
-import { paced, wholeCluster } from '../actors/lab/stress/paced.ts';
+import { paced, wholeCluster } from '../actors/lab/stress/catalog.ts';
 import { bugNames, switchBugs } from '../src/base/bugs.ts';
 import { Random } from '../src/base/random.ts';
 import type { Trial } from '../src/tools/lab/engine/trial.ts';
@@ -41,7 +41,7 @@ interface Cost {
 export async function benchHunt(): Promise<Figure[]> {
   const isChosen = (name: string): boolean => process.env['HUNT_BUGS']?.split(',').includes(name) ?? true;
   // The searches must not know the bug, so it is switched on in the code of clusters without bugs.
-  rolesByBugs.set('', simulatedRoles);
+  replaceSimulatedRoles(simulatedRoles);
   // These runs only compile the code.
   await randomRuns(null, new Random(0))();
   await hunting(null, new Random(0))();

@@ -6,7 +6,7 @@ import type { OperatorRequest } from '../../src/tools/cli/lab-operator.ts';
 import type { ReplayRequest } from '../../src/tools/cli/lab-replay.ts';
 import { progressLine } from '../../src/tools/cli/progress-line.ts';
 import type { Failure } from '../../src/tools/lab/engine/failure.ts';
-import { parseFaults } from '../../src/tools/lab/programs/program-fault.ts';
+import { programGrammar } from '../../src/tools/lab/programs/program-fault.ts';
 import { exploreProgram, replayProgram } from '../lab/explore-program.ts';
 import { typedWord } from '../system/user-shell.ts';
 import { CommandError } from './command-error.ts';
@@ -67,7 +67,7 @@ function interruption(): AbortSignal {
 
 function checkFaults(only: string): void {
   try {
-    parseFaults(only);
+    programGrammar.parse(only);
   } catch (error) {
     throw new CommandError(`--only: ${(error as Error).message}`);
   }

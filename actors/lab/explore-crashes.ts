@@ -6,13 +6,7 @@
 
 import { object } from '../../src/base/argument-checks.ts';
 import { Random } from '../../src/base/random.ts';
-import {
-  type CrashPoint,
-  crashPoints,
-  parseSchedule,
-  pointsAfter,
-  stepsOf,
-} from '../../src/tools/lab/crashes/crash-point.ts';
+import { type CrashPoint, crashGrammar, crashPoints, pointsAfter } from '../../src/tools/lab/crashes/crash-point.ts';
 import { type CrashReport, crashReport } from '../../src/tools/lab/crashes/crash-report.ts';
 import { replayAdvice } from '../../src/tools/lab/engine/failure.ts';
 import type { Trial } from '../../src/tools/lab/engine/trial.ts';
@@ -52,7 +46,7 @@ async function exploreController(given: CrashOptions | CrashModuleOptions): Prom
   checkArguments({ options: [given, givenCrashOptions] });
   const { failureFile } = given;
   if (failureFile !== undefined) checkSavable(failureFile, given);
-  const options = await completeOptions(given);
+  const options = await completeOptions('module' in given ? given.module : null, given);
   const seed = options.cluster?.simulated?.seed ?? 1;
   const warnings = new Set<string>();
   const explored = await exploreWith(options, seed, (warning) => warnings.add(`warning: ${warning}`));
@@ -60,7 +54,7 @@ async function exploreController(given: CrashOptions | CrashModuleOptions): Prom
   const [shortest] = report.failures;
   if (failureFile === undefined || shortest === undefined || !('module' in given)) return report;
   // The file needs the trace of a run with a new instance of the module.
-  const trial: Trial = { seed, subject: 'controller', ...testOf(given), steps: stepsOf(shortest.points) };
+  const trial: Trial = { seed, subject: 'controller', ...testOf(given), steps: crashGrammar.stepsOf(shortest.points) };
   const { verdict, trace } = await runTrial(trial);
   const [violation] = violationsOf(verdict);
   if (violation === undefined) return report;
@@ -69,17 +63,21 @@ async function exploreController(given: CrashOptions | CrashModuleOptions): Prom
 
 async function exploreWith(options: CrashOptions, seed: number, warn: (text: string) => void): Promise<CrashReport> {
   const { faultsPerRun = 1, pairsMax = pairsMaxUsual, only, onProgress } = options;
-  // The options of the module are among them already.
-  const own = Object.fromEntries(Object.entries(options).filter(([name]) => name !== 'module'));
   const runOne = async (points: readonly CrashPoint[]): Promise<ControllerResult> => {
-    const trial: Trial = { seed, subject: 'controller', module: null, options: own, steps: stepsOf(points) };
+    const trial: Trial = {
+      seed,
+      subject: 'controller',
+      module: null,
+      options: { ...options },
+      steps: crashGrammar.stepsOf(points),
+    };
     const { controller, verdict } = await runTrial(trial);
     if (verdict.warning !== undefined) warn(verdict.warning);
     const run = { point: points[0] ?? null, points, isHit: true, steps: [], wrong: verdict.text };
     // A flood of messages ends a run before the controller is judged.
     return controller ?? { run, requests: { requests: [], watches: [] } };
   };
-  if (only !== undefined) return crashReport([(await runOne(parseSchedule(only))).run], seed);
+  if (only !== undefined) return crashReport([(await runOne(crashGrammar.parse(only))).run], seed);
   const plain = await runOne([]);
   const pairs = (singles: readonly ControllerResult[]): readonly (readonly CrashPoint[])[] =>
     singles.flatMap(({ run: { points, isHit }, requests }) =>

@@ -8,7 +8,7 @@ import { type Failure, replayAdvice } from '../../src/tools/lab/engine/failure.t
 import { requestFaults, type Trial } from '../../src/tools/lab/engine/trial.ts';
 import { chooseFaults, choosePairs, chooseStaleServers } from '../../src/tools/lab/programs/choose-faults.ts';
 import { comparisonWith } from '../../src/tools/lab/programs/end-state.ts';
-import { faultText, obstacleTo, type ProgramFault, parseFaults } from '../../src/tools/lab/programs/program-fault.ts';
+import { obstacleTo, type ProgramFault, programGrammar } from '../../src/tools/lab/programs/program-fault.ts';
 import { type ProgramReport, type ProgramResult, programReport } from '../../src/tools/lab/programs/program-report.ts';
 import { manifestText } from '../cluster/options/manifest.ts';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
@@ -22,7 +22,7 @@ import type { ProgramCrashOptions, ProgramModuleOptions } from './programs/optio
 import { programOptions } from './programs/options.ts';
 import type { ProgramSetup } from './programs/program-subject.ts';
 import { readStep } from './programs/scenario.ts';
-import { importOptions } from './test-module.ts';
+import { withModule } from './test-module.ts';
 
 type Faults = readonly ProgramFault[];
 type Given = ProgramCrashOptions | ProgramModuleOptions;
@@ -46,7 +46,12 @@ export async function exploreProgram(
   const report = programReport(baseline, results, omitted, advice);
   const [first] = report.failures;
   if (failureFile === undefined || test === null || first === undefined) return report;
-  const trial: Trial = { seed: null, subject: 'program', ...test, steps: stepsOf(parseFaults(first.faults)) };
+  const trial: Trial = {
+    seed: null,
+    subject: 'program',
+    ...test,
+    steps: programGrammar.stepsOf(programGrammar.parse(first.faults)),
+  };
   const violation = { claim: `program: it survives '${first.faults}'`, text: first.errors.join('; '), atMs: null };
   const file = writeFailure(failureFile, { trial, trace: null, violation: { ...violation, names: [] } });
   return { ...report, text: `${report.text}\n${replayAdvice(file)}` };
@@ -63,11 +68,10 @@ export async function replayProgram(failure: Failure, again: string, signal: Abo
 }
 
 async function completeOptions(given: Given): Promise<ProgramCrashOptions> {
-  const { module, ...own } = given as Partial<ProgramModuleOptions>;
   const form = { needed: ['scenario', 'prepare', 'check'], example: '{ scenario, check }' };
-  const options = { ...(module === undefined ? {} : await importOptions<object>(module, form)), ...own };
+  const options = await withModule<ProgramCrashOptions>('module' in given ? given.module : null, given, form);
   checkArguments({ options: [options, programOptions] });
-  return options as ProgramCrashOptions;
+  return options;
 }
 
 /** Returns the test for a failure file, which has the manifests themselves and not their paths. */
@@ -86,16 +90,17 @@ async function exploreWith(
   const first = await firstSetup(options);
   const obstacle = (fault: ProgramFault): string | null =>
     obstacleTo(fault, first.replicas, first.cluster.masters ?? 1, system.hasSignals);
-  const chosen = only === undefined ? null : parseFaults(only);
+  const chosen = only === undefined ? null : programGrammar.parse(only);
   const impossible = chosen?.find((fault) => obstacle(fault) !== null);
-  if (impossible !== undefined) throw new ClusterOptionsError(`'${faultText(impossible)}' ${obstacle(impossible)}`);
+  if (impossible !== undefined)
+    throw new ClusterOptionsError(`'${programGrammar.text([impossible])}' ${obstacle(impossible)}`);
   const { baseline, setup } = await learn(first, options.check !== undefined);
   const { record } = baseline;
   const possible = (all: readonly Faults[]): readonly Faults[] =>
     all.filter((faults) => faults.every((fault) => obstacle(fault) === null));
   const pairs = (results: readonly ProgramResult[]): readonly Faults[] => {
     const singles = results.flatMap((result) =>
-      result.isTriggered ? parseFaults(result.faults).map((fault) => ({ fault, record: result.record })) : [],
+      result.isTriggered ? programGrammar.parse(result.faults).map((fault) => ({ fault, record: result.record })) : [],
     );
     return possible([...chooseStaleServers(record).map((fault) => [fault]), ...choosePairs(singles)]);
   };
@@ -177,10 +182,12 @@ async function runRepeatedly(setup: ProgramSetup, faults: Faults, isReplay: bool
 }
 
 async function runOnce(setup: ProgramSetup, faults: Faults): Promise<ProgramResult> {
-  const trial: Trial = { seed: null, subject: 'program', module: null, options: { ...setup }, steps: stepsOf(faults) };
+  const trial: Trial = {
+    seed: null,
+    subject: 'program',
+    module: null,
+    options: { ...setup },
+    steps: programGrammar.stepsOf(faults),
+  };
   return (await runTrial(trial)).program as ProgramResult;
-}
-
-function stepsOf(faults: Faults): Trial['steps'] {
-  return faults.map((fault) => ({ request: faultText(fault) }));
 }

@@ -25,6 +25,15 @@ export function pathOfModule(module: string | URL): string {
   return module instanceof URL || module.startsWith('file:') ? fileURLToPath(module) : resolve(module);
 }
 
+/** Adds the options of a module to the given ones, which take precedence. Rejects with ClusterOptionsError. */
+export async function withModule<Options>(
+  module: string | URL | null | undefined,
+  { module: _module, ...own }: object & { readonly module?: unknown },
+  form: ModuleForm,
+): Promise<Options> {
+  return { ...(module ? await importOptions<object>(module, form) : {}), ...own } as Options;
+}
+
 /** Resolves with the default export of a new instance of the module. Rejects with ClusterOptionsError. */
 export async function importOptions<Options>(module: string | URL, { needed, example }: ModuleForm): Promise<Options> {
   const path = pathOfModule(module);

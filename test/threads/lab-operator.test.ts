@@ -60,8 +60,8 @@ test('an operator that deletes only its own volume survives every fault', { time
     onProgress: ({ done }) => tested.push(done),
   });
   expect(report).toMatchObject({ ok: true, hit: tested.length, omitted: 0, failures: [], unsteady: [] });
-  // Three faults for each of four writes. The others depend on the moments at which the operator hears of changes.
-  expect(tested.length).toBeGreaterThan(12);
+  // Three faults at each of four writes, three crashes that last a step, five stale caches, and two gaps in a watch.
+  expect(tested).toHaveLength(22);
 });
 
 const sized = (size: number): string => site.replace('{', `{"data":{"size":"${size}"},`);

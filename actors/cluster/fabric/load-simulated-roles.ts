@@ -13,7 +13,13 @@ interface SimulationBundle {
 }
 
 /** Each set of bugs has a copy of the code, so that clusters with different bugs can exist at the same time. */
-export const rolesByBugs = new Map<string, SimulatedRoles>();
+const rolesByBugs = new Map<string, SimulatedRoles>();
+
+/** Gives clusters without bugs other code than that of the bundle, until the returned function is called. */
+export function replaceSimulatedRoles(roles: SimulatedRoles): () => void {
+  rolesByBugs.set('', roles);
+  return () => void rolesByBugs.delete('');
+}
 
 export function loadSimulatedRoles(bugs: readonly BugName[]): SimulatedRoles {
   const key = bugs.toSorted().join();

@@ -85,11 +85,7 @@ export class ConvergenceCheck {
     }
     const lasting = this.#sources.isOver() ? [] : debts.since(cluster.nowMs() - patienceMs / 2);
     const findings = Object.entries(convergenceClaims).flatMap(([name, text]) => {
-      const claim = new WorkloadInvariant(text, {
-        about: 'cluster',
-        nowMs: () => cluster.nowMs(),
-        onViolation: () => {},
-      });
+      const claim = new WorkloadInvariant('cluster', text, () => cluster.nowMs());
       const own = lasting.filter((debt) => debt.claim === name);
       if (etcd !== null && name === 'progress' && own[0]) return [unknownFinding('cluster', text, own[0].text)];
       for (const debt of own) claim.note(duringFaults ? `${debt.text}, while faults of a minority last` : debt.text);

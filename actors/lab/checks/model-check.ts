@@ -3,7 +3,7 @@
  * messages between replicas with the rules of Raft. It only listens, so the run is the same as without it.
  */
 
-import { Subject } from 'rxjs';
+import { filter, type Observable, Subject, startWith } from 'rxjs';
 import type { ExposedInformer } from '../../../src/kubernetes/informers/exposed-informer.ts';
 import { parseWatchEvents } from '../../../src/kubernetes/informers/watch-event.ts';
 import type { ApiResponse, ApiStreamItem } from '../../../src/kubernetes/protocol/apiserver.ts';
@@ -14,6 +14,7 @@ import { operation } from '../../../src/runtime/host/envelope.ts';
 import type { SentMessage } from '../../../src/runtime/host/inspector.ts';
 import type { Universe } from '../../../src/runtime/sim/universe.ts';
 import type { Event } from '../../../src/store/mvcc/event.ts';
+import { prefixRange } from '../../../src/store/mvcc/key-range.ts';
 import type { Message } from '../../../src/store/raft/message.ts';
 import type { Replica } from '../../../src/store/replica/replica.ts';
 import type { StoreReply, StoreRequest } from '../../../src/store/replica/store-request.ts';
@@ -45,19 +46,18 @@ type Judges = Pick<Exchange, 'judge' | 'judgeLoss'>;
 export class ModelCheck {
   readonly log = new CommittedLog();
   readonly objects = new StoredObjects();
-  /** Emits each change when the first replica has applied it. */
-  readonly changes$ = new Subject<Event>();
   /** The error that has ended the check, or null. */
   failure: string | null = null;
   readonly #universe: Universe;
   readonly #claim: Claim;
   readonly #api = new ApiModel(this.log, this.objects);
+  readonly #changes$ = new Subject<Event>();
   readonly #ledger = new StoreLedger();
   readonly #raft = new RaftModel();
   readonly #known = new WeakSet<Replica>();
   readonly #replicas = new ReplicaFollower(this.log, (change) => {
     this.#note('the store', this.#ledger.committed(change, this.#universe.nowMs));
-    this.changes$.next(change);
+    this.#changes$.next(change);
   });
   /** Once a clock has run too fast, leases can end early. */
   #hasDrifted = false;
@@ -75,6 +75,15 @@ export class ModelCheck {
 
   close(): void {
     this.#universe.messages.listeners.delete(this.#listener);
+  }
+
+  /** Emits the existing keys with a prefix, and then each change when the first replica has applied it. */
+  changesOf(prefix: string): Observable<Event> {
+    const existing = this.log.range(prefixRange(prefix), this.log.revision);
+    return this.#changes$.pipe(
+      filter(({ keyValue }) => keyValue.key.startsWith(prefix)),
+      startWith(...existing.map((keyValue): Event => ({ type: 'put', keyValue, previous: null }))),
+    );
   }
 
   /** Returns the informers of all actors, each with the path of its actor. */

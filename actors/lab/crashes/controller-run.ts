@@ -4,9 +4,9 @@
  */
 
 import { AsyncResource } from 'node:async_hooks';
-import { utf8Text } from '../../../src/base/bytes.ts';
 import type { ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
 import type { CrashPoint, CrashType, RecordedRequests } from '../../../src/tools/lab/crashes/crash-point.ts';
+import { describeRequest, requestText } from '../../../src/tools/lab/programs/injection-point.ts';
 import { controllerPath } from '../../../src/tools/lab/replay/places.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { ProgramClient } from '../../cluster/api/program-client.ts';
@@ -152,8 +152,9 @@ export class ControllerRun {
     const behind = this.#staleReads.behind(request);
     this.#behind.push(behind);
     const number = this.#requests.length;
-    this.steps.push(`${String(number).padStart(3)}  ${requestText(request)}`);
-    return this.#troubleAt(`request ${number} (${requestText(request)})`, (point) => {
+    const text = requestText(describeRequest(request, request.body));
+    this.steps.push(`${String(number).padStart(3)}  ${text}`);
+    return this.#troubleAt(`request ${number} (${text})`, (point) => {
       return point.number === number && point.type !== 'lateWatch' && (point.behind ?? 0) <= behind;
     });
   }
@@ -181,22 +182,4 @@ export class ControllerRun {
     this.#tell(controllerPath, `${context}${text}`);
     this.steps.push(`     ${text}`);
   }
-}
-
-/** Returns a text such as `create configmaps default/web`. */
-function requestText(request: ResourceRequest): string {
-  const { verb, resource, subresource, namespace } = request;
-  const name = request.name === '' ? nameInBody(request) : request.name;
-  const place = [namespace, name].filter((part) => part !== '').join('/');
-  return [verb, subresource === '' ? resource : `${resource}/${subresource}`, place]
-    .filter((part) => part !== '')
-    .join(' ');
-}
-
-function nameInBody({ verb, body }: ResourceRequest): string {
-  if (verb !== 'create' || body?.encoding !== 'json') return '';
-  const { metadata } = JSON.parse(utf8Text(body.bytes)) as {
-    readonly metadata?: { readonly name?: string; readonly generateName?: string };
-  };
-  return metadata?.name ?? `${metadata?.generateName ?? ''}*`;
 }

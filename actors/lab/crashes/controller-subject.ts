@@ -1,10 +1,14 @@
 /** A controller with its scenario as the subject of a trial. */
 
-import { pointsOf } from '../../../src/tools/lab/crashes/crash-point.ts';
+import { crashGrammar } from '../../../src/tools/lab/crashes/crash-point.ts';
 import type { CrashRun } from '../../../src/tools/lab/crashes/crash-report.ts';
-import { crashVerdict } from '../../../src/tools/lab/crashes/crash-verdict.ts';
 import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
+import { controllerPath } from '../../../src/tools/lab/replay/places.ts';
+import type { StressVerdict } from '../../../src/tools/lab/stress/verdict.ts';
+import { bareVerdict } from '../../../src/tools/lab/stress/verdict.ts';
+import { WorkloadInvariant } from '../../../src/tools/lab/stress/workload-invariant.ts';
 import { Cluster } from '../../cluster/cluster.ts';
+import { attempt, poll } from '../attempt.ts';
 import type { TrialSubject } from '../subject.ts';
 import { withTimers } from '../timers/with-timers.ts';
 import { ControllerRun } from './controller-run.ts';
@@ -19,9 +23,8 @@ const checkAgainMs = 1_000;
 /** Rejects with ClusterOptionsError for invalid options, and with RangeError for an invalid fault. */
 export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
   const { module, seed } = trial;
-  const given = trial.options as Partial<CrashOptions>;
-  const options = await completeOptions(module === null ? (given as CrashOptions) : { ...given, module });
-  const points = pointsOf(trial);
+  const options = await completeOptions(module, trial.options);
+  const points = crashGrammar.faultsOf(trial);
   const explore: TrialSubject['run'] = async (cluster, { faults, tell }) => {
     const over = new AbortController();
     const failing = faults === null ? null : cluster.faults.run(faults, { signal: over.signal });
@@ -62,27 +65,30 @@ async function runScenario(options: CrashOptions, cluster: Cluster, controller: 
  * Waits until the controller is done, and returns the error of the check, or null. While the check fails, the
  * controller gets more time.
  */
-async function judge(
+function judge(
   { check, settleMs = 10_000 }: CrashOptions,
   cluster: Cluster,
   controller: ControllerRun,
 ): Promise<string | null> {
   const deadlineMs = cluster.nowMs() + settleMs;
-  for (;;) {
+  const look = async (): Promise<string | null> => {
     while (controller.quietMs < quietMs && cluster.nowMs() < deadlineMs)
       // Rounds up to whole milliseconds. The clock has fractions, and a very short sleep would not advance it.
       await cluster.sleep(Math.ceil(quietMs - controller.quietMs));
-    const wrong = await failureOf('', () => check(cluster));
-    if (wrong === null || cluster.nowMs() >= deadlineMs) return wrong;
-    await cluster.sleep(checkAgainMs);
-  }
+    return failureOf('', () => check(cluster));
+  };
+  return poll(cluster, look, (wrong) => wrong === null, settleMs, checkAgainMs);
 }
 
 async function failureOf(prefix: string, run: () => unknown): Promise<string | null> {
-  try {
-    await run();
-    return null;
-  } catch (error: unknown) {
-    return `${prefix}${error instanceof Error ? error.message : String(error)}`;
-  }
+  const outcome = await attempt(async () => run());
+  return outcome.type === 'done' ? null : `${prefix}${outcome.error.message}`;
+}
+
+/** Returns one run in the form of a stress run, which `replay` can explain. `endMs` is the time of the last check. */
+function crashVerdict({ points, wrong }: CrashRun, seed: number, endMs: number): StressVerdict {
+  const claim = points.length === 0 ? 'it works if nothing goes wrong' : `it survives '${crashGrammar.text(points)}'`;
+  const invariant = new WorkloadInvariant('controller', claim, () => endMs);
+  invariant.note(wrong, { names: [controllerPath] });
+  return bareVerdict([invariant.finding()], seed, endMs);
 }

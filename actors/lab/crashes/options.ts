@@ -15,7 +15,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
 import type { Fields } from '../lab-calls.ts';
 import { bugs, checkArguments, explorationFields, file } from '../lab-calls.ts';
-import { importOptions, type ModuleForm, type TestModule } from '../test-module.ts';
+import { type ModuleForm, type TestModule, withModule } from '../test-module.ts';
 import type { Controller } from './controller-run.ts';
 
 export interface CrashOptions {
@@ -79,13 +79,10 @@ const crashFields: Fields<CrashOptions & TestModule> = {
 
 /** Before the options of a module are added, none is required. */
 export const givenCrashOptions: Check = exactFields({}, crashFields);
-const crashOptions: Check = (value) =>
-  givenCrashOptions(value) ?? fields({ controller: callback, scenario: callback, check: callback })(value);
-
 /** Adds the options of the module, if there is one. Rejects with ClusterOptionsError. */
-export async function completeOptions(given: CrashOptions | CrashModuleOptions): Promise<CrashOptions> {
-  const options =
-    'module' in given ? { ...(await importOptions<CrashOptions>(given.module, crashModule)), ...given } : given;
-  checkArguments({ options: [options, crashOptions] });
+export async function completeOptions(module: TestModule['module'] | null, given: object): Promise<CrashOptions> {
+  const options = await withModule<CrashOptions>(module, given, crashModule);
+  checkArguments({ options: [options, givenCrashOptions] });
+  checkArguments({ options: [options, fields({ controller: callback, scenario: callback, check: callback })] });
   return options;
 }

@@ -6,7 +6,7 @@ import { ControllerGenerator } from '../../../src/tools/lab/fuzz/controller-gene
 import type { FuzzGenerator } from '../../../src/tools/lab/fuzz/feedback.ts';
 import { type Setup, WorkloadGenerator } from '../../../src/tools/lab/fuzz/workload-generator.ts';
 import type { CrashOptions } from '../crashes/options.ts';
-import { bareCluster, paced, wholeCluster } from '../stress/paced.ts';
+import { bareCluster, paced, wholeCluster } from '../stress/catalog.ts';
 import type { TestOptions } from '../stress/workloads-subject.ts';
 import { importOptions, type ModuleForm } from '../test-module.ts';
 
@@ -41,6 +41,15 @@ const builtIn: readonly TestOptions[] = [
     ],
   },
   { ...wholeCluster, store: forgetful, seconds: 6, workloads: paced(['apps']) },
+  // Without replication, the same CPU time is enough for many more changes of apps.
+  {
+    ...wholeCluster,
+    masters: 1,
+    nodes: 3,
+    store: forgetful,
+    seconds: 5,
+    workloads: [{ run: 'apps', clients: 4, rate: 10 }],
+  },
   // With little load, the same processor time is enough for many more elections.
   {
     ...bareCluster,
@@ -68,7 +77,12 @@ export async function generatorFor(
   const common = { ...planted, faults: null, endsEarly: true };
   const setups =
     given === null
-      ? builtIn.map((options) => ({ module, options: { ...options, ...common }, ...sizeOf(options), masters: null }))
+      ? builtIn.map((options) => ({
+          module,
+          options: { ...options, ...common },
+          ...sizeOf(options),
+          ...(options.masters !== 1 && { masters: null }),
+        }))
       : [{ module, options: common, ...sizeOf(given) }];
   return new WorkloadGenerator(setups, random);
 }

@@ -13,15 +13,10 @@ import {
   wholeNumber,
 } from '../../../src/base/argument-checks.ts';
 import type { FaultRule } from '../../../src/runtime/host/faults.ts';
-import {
-  type DesignRegions,
-  onlyRegion,
-  placeDesign,
-  regionNames,
-  type SiteLayout,
-} from '../../../src/tools/lab/designs/places.ts';
+import { type DesignRegions, onlyRegion, placeDesign, type SiteLayout } from '../../../src/tools/lab/designs/places.ts';
 import { DesignReport } from '../../../src/tools/lab/designs/report.ts';
 import type { DesignRun } from '../../../src/tools/lab/designs/run.ts';
+import { regionNames } from '../../../src/tools/lab/failover/regions.ts';
 import { namedTargets } from '../../../src/tools/lab/faults/named-targets.ts';
 import { parseFaultPlan } from '../../../src/tools/lab/faults/parse-plan.ts';
 import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';

@@ -12,9 +12,9 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { runningOf } from '../../cluster/cluster.ts';
 import { RunRecorder } from '../../cluster/recording/run-recorder.ts';
 import { storePath } from '../../cluster/topology/names.ts';
-import { attempt } from '../attempt.ts';
+import { attempt, poll } from '../attempt.ts';
 import { handOver } from '../hand-over.ts';
-import { type DesignLoad, RegionClients } from './region-clients.ts';
+import { type DesignLoad, runRegionClients } from './region-clients.ts';
 import { placeMembers } from './run-measurement.ts';
 
 const pollMs = 20;
@@ -52,12 +52,14 @@ export async function measureDesign(
   await placeMembers(cluster, places);
   const recorder = isRecorded ? new RunRecorder(runningOf(cluster)) : null;
   const over = new AbortController();
-  const clients = new RegionClients(cluster, places, load, new Random(seed, 'clients'), over.signal);
   const startMs = cluster.nowMs();
   const failing = load.faults.map((plan) => cluster.faults.run(plan, { signal: over.signal }));
   // A wrong plan is refused at once, and its error must not wait for the end of the load.
   const refused = Promise.all(failing).then(() => new Promise<never>(() => {}));
-  const measured = await Promise.race([clients.run(), refused]);
+  const measured = await Promise.race([
+    runRegionClients(cluster, places, load, new Random(seed, 'clients'), over.signal),
+    refused,
+  ]);
   recorder?.close();
   over.abort();
   elections.unsubscribe();
@@ -72,11 +74,8 @@ export async function measureDesign(
 
 /** Waits until a given master leads the store. The place of the leader decides how long writes take. */
 async function leadBy(cluster: Cluster, master: string): Promise<void> {
-  const endMs = cluster.nowMs() + leadMs;
-  while (!(await handOver(cluster, master))) {
-    if (cluster.nowMs() > endMs) throw new Error(`${master} did not become the leader within ${leadMs / 1_000} s`);
-    await cluster.sleep(pollMs * 10);
-  }
+  const isLeader = await poll(cluster, () => handOver(cluster, master), Boolean, leadMs, pollMs * 10);
+  if (!isLeader) throw new Error(`${master} did not become the leader within ${leadMs / 1_000} s`);
 }
 
 /** Resolves with the number of messages between stores for each write, without those that are always sent. */
@@ -115,14 +114,10 @@ async function killOneByOne(cluster: Cluster): Promise<number> {
   return all;
 }
 
-async function canWrite(cluster: Cluster): Promise<boolean> {
-  const endMs = cluster.nowMs() + survivalMs;
-  while (cluster.nowMs() < endMs) {
-    const written = await attempt(() => cluster.store.put('lab/survives', 'x'));
-    if (written.type === 'done') return true;
-    await cluster.sleep(pollMs);
-  }
-  return false;
+function canWrite(cluster: Cluster): Promise<boolean> {
+  const write = async (): Promise<boolean> =>
+    (await attempt(() => cluster.store.put('lab/survives', 'x'))).type === 'done';
+  return poll(cluster, write, Boolean, survivalMs, pollMs);
 }
 
 function faultsOf({ faults }: FaultReport, startMs: number): readonly DesignFault[] {

@@ -1,7 +1,9 @@
 /** One failover fault of a program with two replicas, from its beginning until the former leader must have stopped. */
-import { type Election, type FailoverTimes, secondsText } from '../../../src/tools/lab/programs/election.ts';
+
+import { type Election, type FailoverTimes } from '../../../src/tools/lab/programs/election.ts';
 import type { FailoverFault } from '../../../src/tools/lab/programs/program-fault.ts';
 import type { Trace } from '../../../src/tools/lab/programs/trace.ts';
+import { secondsText } from '../../../src/tools/lab/texts.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ProgramGate } from './program-gate.ts';
 import type { Replica } from './replica.ts';

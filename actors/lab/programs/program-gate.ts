@@ -2,12 +2,13 @@
  * Everything that the replicas of a program ask their cluster passes here. The gate recognizes each request, and makes
  * the faults of the run happen: those at a request, dropped watch events, a stale cache, and a replica that is cut off.
  */
+
 import { buffer } from 'node:stream/consumers';
 import { utf8Text } from '../../../src/base/bytes.ts';
 import { forbiddenField } from '../../../src/kubernetes/api/field-error.ts';
 import { isJsonObject, type JsonObject } from '../../../src/kubernetes/api/json/json.ts';
 import { readJson } from '../../../src/kubernetes/api/json/json-text.ts';
-import type { Query, ResourceRequestInfo } from '../../../src/kubernetes/api/request.ts';
+import type { Query } from '../../../src/kubernetes/api/request.ts';
 import { StatusError } from '../../../src/kubernetes/api/status.ts';
 import { expired, invalidObject } from '../../../src/kubernetes/api/status-errors.ts';
 import { parseTarget } from '../../../src/kubernetes/http/path.ts';
@@ -15,6 +16,7 @@ import { flagOf, valueOf } from '../../../src/kubernetes/http/query.ts';
 import type { Lease } from '../../../src/kubernetes/kinds/lease/strategy.ts';
 import type { Election } from '../../../src/tools/lab/programs/election.ts';
 import {
+  describeRequest,
   type InjectionPoint,
   isWrite,
   PointCounter,
@@ -22,7 +24,6 @@ import {
   pointText,
   requestText,
 } from '../../../src/tools/lab/programs/injection-point.ts';
-import { nameInBody } from '../../../src/tools/lab/programs/name-in-body.ts';
 import { isRestless, lagOf, metadataOf, type ObjectHistory } from '../../../src/tools/lab/programs/object-history.ts';
 import type { ProgramFault } from '../../../src/tools/lab/programs/program-fault.ts';
 import type { Trace, TraceEntry } from '../../../src/tools/lab/programs/trace.ts';
@@ -111,9 +112,9 @@ export class ProgramGate {
     const parsed = parsedTargetOf(exchange);
     if (parsed === null || parsed.info.type === 'nonResource') return this.#pass({ exchange, replica });
     const { info, query } = parsed;
-    const { verb, subresource } = info;
-    const resource = subresource === '' ? info.resource : `${info.resource}/${subresource}`;
-    const request = { step: this.#options.history.step, verb, resource, object: objectOf(info, exchange) };
+    const body = { encoding: exchange.contentType, bytes: exchange.body };
+    const request = { step: this.#options.history.step, ...describeRequest(info, body) };
+    const { verb, resource } = request;
     const call: Call = { exchange, replica, request, query };
     if (resource === 'leases') return this.#lease(call);
     // Reviews ask who a user is and what it may do. Even a former leader records an event, which says that it stops.
@@ -157,10 +158,8 @@ export class ProgramGate {
     const answer = await exchange.send();
     const body = await buffer(answer);
     const { statusCode = 0, statusMessage = '' } = answer;
-    // Deletions can answer without an object.
-    const version = Number(metadataOf(parsedBody(body))['resourceVersion'] ?? revision + 1);
     if (statusCode >= 400) outcome.annotation = `${statusCode} ${statusMessage}`.trim();
-    else if (point !== null && version > revision) this.writes.push(point);
+    else if (point !== null && hasChanged(request, parsedBody(body), revision)) this.writes.push(point);
     else outcome.isIdle = outcome === entry && (election?.deadlineMs(replica) ?? null) === null;
     if (statusCode < 400) onWritten(replica);
     if (fault === undefined || fault.type === 'failover') return exchange.answer(answer, body);
@@ -250,9 +249,18 @@ function parsedTargetOf({ method, target }: ProxiedExchange): ReturnType<typeof 
   }
 }
 
-function objectOf({ verb, namespace, name }: ResourceRequestInfo, exchange: ProxiedExchange): string {
-  const own = name === '' && verb === 'create' ? nameInBody(exchange.contentType, exchange.body) : name;
-  return [namespace, own].filter((part) => part !== '').join('/');
+/**
+ * Whether an accepted write has changed anything after `revision`. The answer to a deletion has the version from before
+ * it, and so has that to the removal of the last finalizer.
+ */
+function hasChanged({ verb }: ProgramRequest, answer: JsonObject, revision: number): boolean {
+  const { items } = answer;
+  if (verb.startsWith('delete')) return !Array.isArray(items) || items.length > 0;
+  const { resourceVersion = Infinity, deletionTimestamp, deletionGracePeriodSeconds, finalizers } = metadataOf(answer);
+  const isFree = !Array.isArray(finalizers) || finalizers.length === 0;
+  return (
+    Number(resourceVersion) > revision || (deletionTimestamp !== undefined && !deletionGracePeriodSeconds && isFree)
+  );
 }
 
 /** Whether a list may be answered from a cache with this revision. Without a version, it must be current. */

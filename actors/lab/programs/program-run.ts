@@ -1,4 +1,5 @@
 /** Runs a program through one scenario in a new cluster, with the faults of one run. */
+
 import type { Subscription } from 'rxjs';
 import type { JsonObject } from '../../../src/kubernetes/api/json/json.ts';
 import { readJson } from '../../../src/kubernetes/api/json/json-text.ts';
@@ -7,14 +8,18 @@ import type { ResourceRequest } from '../../../src/kubernetes/protocol/apiserver
 import { stepRecords } from '../../../src/tools/lab/programs/choose-faults.ts';
 import { Election, type FailoverTimes } from '../../../src/tools/lab/programs/election.ts';
 import { isCompared } from '../../../src/tools/lab/programs/end-state.ts';
-import { type ProgramRequest, requestText } from '../../../src/tools/lab/programs/injection-point.ts';
-import { nameInBody } from '../../../src/tools/lab/programs/name-in-body.ts';
+import { describeRequest, type ProgramRequest, requestText } from '../../../src/tools/lab/programs/injection-point.ts';
 import { metadataOf, ObjectHistory, type ObjectState } from '../../../src/tools/lab/programs/object-history.ts';
-import { type FailoverFault, faultsText, type ProgramFault } from '../../../src/tools/lab/programs/program-fault.ts';
+import {
+  type FailoverFault,
+  type ProgramFault,
+  programGrammar,
+} from '../../../src/tools/lab/programs/program-fault.ts';
 import type { ProgramResult } from '../../../src/tools/lab/programs/program-report.ts';
 import { Trace } from '../../../src/tools/lab/programs/trace.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterCertificates } from '../../cluster/folder/certificates.ts';
+import { poll } from '../attempt.ts';
 import { feedsCaughtUp, type KeyChange, keys$ } from '../invariants/feed.ts';
 import { Failover } from './failover.ts';
 import { ProgramGate, type RequestFault } from './program-gate.ts';
@@ -92,7 +97,7 @@ export class ProgramRun {
     const changes = [...this.history.changes];
     const steps = stepRecords(changes, this.#scenarioChanges());
     return {
-      faults: faultsText(this.#faults),
+      faults: programGrammar.text(this.#faults),
       isTriggered: this.#faults.every((fault) => this.#triggered.has(fault)),
       errors,
       failed: Math.min(errors.length, 1),
@@ -185,16 +190,14 @@ export class ProgramRun {
   }
 
   /** Resolves with true as soon as the condition holds, or with false after the time. Rejects if the run has failed. */
-  async #until(condition: () => boolean, timeoutMs: number): Promise<boolean> {
-    const endMs = this.#cluster.nowMs() + timeoutMs;
-    for (;;) {
+  #until(condition: () => boolean, timeoutMs: number): Promise<boolean> {
+    const look = (): boolean => {
       const error = this.#error ?? this.#replicas.find((replica) => replica.error !== null)?.error ?? null;
       if (error !== null) throw error;
       this.#options.signal?.throwIfAborted();
-      if (condition()) return true;
-      if (this.#cluster.nowMs() >= endMs) return false;
-      await this.#cluster.sleep(pollMs);
-    }
+      return condition();
+    };
+    return poll(this.#cluster, look, Boolean, timeoutMs, pollMs);
   }
 
   /** Resolves when the cluster is at rest, or when the step has taken too long. */
@@ -362,9 +365,8 @@ export class ProgramRun {
     if (count <= repetitionsMax) this.#activeMs = this.#cluster.nowMs();
   }
 
-  #noteWrite({ verb, resource, namespace, name, body }: ResourceRequest): void {
-    const own = name === '' && body !== null ? nameInBody(body.encoding, body.bytes) : name;
-    const path = [namespace, own].filter((part) => part !== '').join('/');
+  #noteWrite(request: ResourceRequest): void {
+    const { verb, resource, object: path } = describeRequest({ ...request, subresource: '' }, request.body);
     this.#written.add(`${resource} ${path}`);
     this.#trace.note(`you ${verbs[verb] ?? 'changed'} ${resource} ${path}`);
   }

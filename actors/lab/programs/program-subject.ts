@@ -1,11 +1,13 @@
 /** A program with its scenario as the subject of a trial. */
-import { requestFaults, type Trial } from '../../../src/tools/lab/engine/trial.ts';
+
+import { type Trial } from '../../../src/tools/lab/engine/trial.ts';
 import type { Difference } from '../../../src/tools/lab/programs/end-state.ts';
 import type { ObjectChange } from '../../../src/tools/lab/programs/object-history.ts';
-import { parseFaults } from '../../../src/tools/lab/programs/program-fault.ts';
+import { programGrammar } from '../../../src/tools/lab/programs/program-fault.ts';
 import { bareVerdict, findingOf } from '../../../src/tools/lab/stress/verdict.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { type ClusterOptions, ClusterOptionsError } from '../../cluster/options/options.ts';
+import { poll } from '../attempt.ts';
 import type { TrialSubject } from '../subject.ts';
 import type { ProgramCrashOptions } from './options.ts';
 import { ProgramRun, type RunOptions } from './program-run.ts';
@@ -26,7 +28,7 @@ const lookAgainMs = 250;
 
 export async function programSubject(trial: Trial): Promise<TrialSubject> {
   const setup = trial.options as unknown as ProgramSetup;
-  const faults = requestFaults(trial).flatMap(parseFaults);
+  const faults = programGrammar.faultsOf(trial);
   return {
     cluster: setup.cluster,
     run: async (cluster) => {
@@ -57,13 +59,10 @@ async function prepareCluster({ prepare }: ProgramSetup, cluster: Cluster): Prom
 /** Looks until nothing is wrong that the program can still correct, or until its time is over. */
 async function settle(setup: ProgramSetup, { history }: ProgramRun, cluster: Cluster): Promise<readonly Problem[]> {
   const { judge, settleMs, signal, isLenient = false } = setup;
-  const deadlineMs = cluster.nowMs() + settleMs;
-  for (;;) {
-    const problems = await judge(history.changes, cluster).catch((error: unknown) => [problemOf(error)]);
-    const isOver = problems.every(({ isLasting }) => isLasting) || cluster.nowMs() >= deadlineMs || signal?.aborted;
-    if (isOver) return isLenient ? [] : problems;
-    await cluster.sleep(lookAgainMs);
-  }
+  const look = () => judge(history.changes, cluster).catch((error: unknown) => [problemOf(error)]);
+  const isFinal = (all: readonly Problem[]): boolean => signal?.aborted || all.every(({ isLasting }) => isLasting);
+  const problems = await poll(cluster, look, isFinal, settleMs, lookAgainMs);
+  return isLenient ? [] : problems;
 }
 
 /** Returns the error of a run as its problem. Throws it if the program cannot be run at all. */

@@ -3,7 +3,7 @@
 import { type BugName } from '../../../src/base/bugs.ts';
 import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 import type { FaultStep } from '../../../src/tools/lab/faults/plan.ts';
-import { bareCluster, paced, wholeCluster } from '../stress/paced.ts';
+import { bareCluster, paced, wholeCluster } from '../stress/catalog.ts';
 import type { TestOptions } from '../stress/workloads-subject.ts';
 
 /** Faults as any cluster can have them: late and lost messages, dead leaders, and a paused one. */

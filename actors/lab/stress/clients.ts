@@ -4,7 +4,6 @@
  */
 import type { OutcomeKind } from '../../../src/tools/lab/stress/meter.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { Workload, WorkloadContext } from './context.ts';
 
 /**
  * The pause after a failure. A cluster without a leader refuses at once, and would get thousands of requests a second.
@@ -19,17 +18,10 @@ export interface Pace {
   readonly rate: number | null;
 }
 
-/** Resolves when the last client has ended. */
-export async function runClients(workload: Workload, context: WorkloadContext, pace: Pace): Promise<void> {
-  const { cluster, clients } = context;
-  const run = (client: number) => runClient(cluster, () => workload.operate(client), pace, { client, clients });
-  await Promise.all(Array.from({ length: clients }, (_, client) => run(client)));
-}
-
 /** Runs one of several clients, and resolves when it has ended. Rejects like `operate`. */
 export async function runClient(
   cluster: Cluster,
-  operate: () => Promise<OutcomeKind>,
+  operate: () => Promise<{ readonly type: OutcomeKind }>,
   { endMs, rate }: Pace,
   { client, clients }: { readonly client: number; readonly clients: number },
 ): Promise<void> {
@@ -41,8 +33,8 @@ export async function runClient(
     if (waitMs > 0) await cluster.sleep(Math.min(waitMs, endMs - cluster.nowMs()));
     if (cluster.nowMs() >= endMs) return;
     const startMs = cluster.nowMs();
-    const outcome = await operate();
-    const hasFailed = outcome !== 'done' && outcome !== 'conflict';
+    const { type } = await operate();
+    const hasFailed = type !== 'done' && type !== 'conflict';
     const isInstant = cluster.nowMs() - startMs < instantMs;
     nextMs = Math.max(startMs + everyMs, cluster.nowMs() + (hasFailed ? pauseMs : isInstant ? 1 : 0));
   }

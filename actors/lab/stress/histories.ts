@@ -3,14 +3,16 @@
  * key is not used any more, so the memory use does not grow with the length of a run. On real threads, Piscina checks
  * histories on other threads. In simulation, this thread does it, so that runs are repeatable.
  */
+
 import { appendFileSync } from 'node:fs';
 import type { KeyValue } from '../../../src/store/mvcc/key-value.ts';
+import { addTo } from '../../../src/tools/lab/collections.ts';
 import type { HistoryRecord, HistoryVerdict } from '../../../src/tools/lab/linearizability/history.ts';
 import { judgeHistory, judgeUsedKey } from '../../../src/tools/lab/linearizability/windows.ts';
 import { type Finding, findingOf, type Sight, unknownFinding } from '../../../src/tools/lab/stress/verdict.ts';
 import { textOf } from '../../cluster/api/store-client.ts';
 import { WorkerPool } from '../../io/worker-pool.ts';
-import { attempt } from '../attempt.ts';
+import { attempt, hadNoEffect } from '../attempt.ts';
 
 /** A call for a key. Values should be unique, so that each read identifies the write that it saw. */
 export interface KeyCall {
@@ -36,6 +38,8 @@ export interface HistoryOptions {
   readonly file: string | null;
   /** Keeps all records, not only those of keys with violations. */
   readonly keepsAll: boolean;
+  /** Allows that keys had values before the run. */
+  readonly areKeysUsed?: boolean;
 }
 
 const judges = { judgeHistory, judgeUsedKey };
@@ -55,16 +59,10 @@ export class Histories {
   readonly #seen: Sight[] = [];
   readonly #undecided: string[] = [];
   #judged = 0;
-  #areKeysNew = true;
 
   constructor(nowMs: () => number, options: HistoryOptions) {
     this.#options = options;
     this.#nowMs = nowMs;
-  }
-
-  /** Allows that keys had values before the run. */
-  allowEarlierValues(): void {
-    this.#areKeysNew = false;
   }
 
   /** Runs a call and records it. Rejects like the call. */
@@ -78,8 +76,7 @@ export class Histories {
       return outcome.value;
     }
     // The user's function can fail in any way. Only refusals by the cluster prove that the call had no effect.
-    const isUnknown = outcome.type !== 'refused' && outcome.type !== 'conflict';
-    if (isUnknown && call.op !== 'get') this.#add({ ...call, client, call_ns, unknown: true });
+    if (!hadNoEffect(outcome) && call.op !== 'get') this.#add({ ...call, client, call_ns, unknown: true });
     throw outcome.error;
   }
 
@@ -107,13 +104,11 @@ export class Histories {
   }
 
   #add(record: HistoryRecord): void {
-    const records = this.#open.get(record.key) ?? [];
-    this.#open.set(record.key, records);
-    records.push(record);
+    addTo(this.#open, record.key, record);
   }
 
   async #judge(key: string, records: readonly HistoryRecord[]): Promise<void> {
-    const name = this.#areKeysNew ? 'judgeHistory' : 'judgeUsedKey';
+    const name = this.#options.areKeysUsed ? 'judgeUsedKey' : 'judgeHistory';
     const verdict = this.#options.isSimulated
       ? judges[name](records)
       : await this.#pool.run<readonly HistoryRecord[], HistoryVerdict>(name, records);

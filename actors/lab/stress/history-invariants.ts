@@ -1,29 +1,27 @@
 /**
  * Claims about the objects of a workload. A feed shows each change, because a wrong state often lasts only a moment.
  */
+
 import { registryPrefix } from '../../../src/control-plane/apiserver/objects/storage/storage-prefix.ts';
 import { History, unbrokenNodes, untouchedNodes, type Violation } from '../../../src/tools/lab/checks/history.ts';
 import { type HistoryClaim, historyChecks } from '../../../src/tools/lab/checks/history-checks.ts';
-import type { Finding } from '../../../src/tools/lab/stress/verdict.ts';
 import type { WorkloadInvariant } from '../../../src/tools/lab/stress/workload-invariant.ts';
-import type { WorkloadContext } from './context.ts';
+import { Workload } from './workload.ts';
 
 export class HistoryInvariants {
   /** The uids of the pods that the workload deletes without a grace period. */
   readonly forced = new Set<string>();
-  readonly #context: WorkloadContext;
-  readonly #invariants: WorkloadInvariant[] = [];
+  readonly #workload: Workload;
   /** The violations that a fault of a node would excuse, each once. */
   readonly #suspected = new Map<string, readonly [WorkloadInvariant, Exclude<Violation, string>]>();
 
   /** By default, the checks see the objects whose names begin with the prefix of the workload. */
-  constructor(context: WorkloadContext, claims: readonly HistoryClaim[], scope = `default/${context.prefix}-`) {
-    this.#context = context;
+  constructor(workload: Workload, claims: readonly HistoryClaim[], scope = `default/${workload.prefix}-`) {
+    this.#workload = workload;
     const history = new History(scope);
-    const checks = claims.map((claim) => [context.invariant(claim), historyChecks[claim](this.forced)] as const);
-    this.#invariants = checks.map(([invariant]) => invariant);
-    context.follow(registryPrefix, (change) => {
-      const entry = history.add(change, context.cluster.nowMs());
+    const checks = claims.map((claim) => [workload.invariant(claim), historyChecks[claim](this.forced)] as const);
+    workload.follow(registryPrefix, (change) => {
+      const entry = history.add(change, workload.cluster.nowMs());
       if (entry === null) return;
       for (const [invariant, check] of checks) {
         const violation = check(entry);
@@ -34,15 +32,11 @@ export class HistoryInvariants {
   }
 
   /** Waits for all changes so far. */
-  async findings(): Promise<readonly Finding[]> {
-    const doubt = await this.#context.feedsDoubt();
-    const { cluster, faults } = this.#context;
-    const spared = {
-      untouched: untouchedNodes(cluster.nodes(), faults),
-      unbroken: unbrokenNodes(cluster.nodes(), faults),
-    };
+  async judge(): Promise<void> {
+    await this.#workload.catchUp();
+    const [nodes, faults] = [this.#workload.cluster.nodes(), this.#workload.faults];
+    const spared = { untouched: untouchedNodes(nodes, faults), unbroken: unbrokenNodes(nodes, faults) };
     for (const [invariant, { text, node, ifNodeIs }] of this.#suspected.values())
       if (spared[ifNodeIs].has(node)) invariant.note(text);
-    return this.#invariants.map((invariant) => invariant.finding(doubt));
   }
 }

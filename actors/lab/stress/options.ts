@@ -20,70 +20,10 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import type { Fields } from '../lab-calls.ts';
 import { checkArguments, clusterFields, file, finite, positive, seed } from '../lab-calls.ts';
-import type { Workload, WorkloadContext } from './context.ts';
+import type { KnownWorkload, WorkloadName } from './catalog.ts';
+import { catalog } from './catalog.ts';
 import type { StressFaults } from './faults.ts';
-import { Apps } from './workloads/apps.ts';
-import { Counters } from './workloads/counters.ts';
-import { Evictions } from './workloads/evictions.ts';
-import { Finalizers } from './workloads/finalizers.ts';
-import { Handovers } from './workloads/handovers.ts';
-import { Holders } from './workloads/holders.ts';
-import { Leases } from './workloads/leases.ts';
-import { jobs, Lifecycles, ordinals } from './workloads/lifecycles.ts';
-import { LinearizableKeys } from './workloads/linearizable-keys.ts';
-import { Masters } from './workloads/masters.ts';
-import { ObjectAccess } from './workloads/objects.ts';
 import { Own, type OwnWorkload } from './workloads/own.ts';
-import { Owners } from './workloads/owners.ts';
-import { Pages } from './workloads/pages.ts';
-import { Placements } from './workloads/placements.ts';
-import { Pods } from './workloads/pods.ts';
-import { Quotas } from './workloads/quotas.ts';
-import { Races } from './workloads/races.ts';
-import { Reads } from './workloads/reads.ts';
-import { RegisterAccess } from './workloads/registers.ts';
-import { Replicas } from './workloads/replicas.ts';
-import { Rollouts } from './workloads/rollouts.ts';
-import { Service } from './workloads/service.ts';
-import { Transfers } from './workloads/transfers.ts';
-import { Watchers } from './workloads/watchers.ts';
-
-interface KnownWorkload {
-  readonly clients: number;
-  /** Operations a second of all clients. Null if each client continues as soon as it has an answer. */
-  readonly rate: number | null;
-  readonly make: (context: WorkloadContext) => Workload;
-}
-
-const known = {
-  counters: { clients: 8, rate: null, make: (context) => new Counters(context) },
-  registers: { clients: 8, rate: null, make: (context) => new LinearizableKeys(context, new RegisterAccess(context)) },
-  objects: { clients: 8, rate: null, make: (context) => new LinearizableKeys(context, new ObjectAccess(context)) },
-  leases: { clients: 4, rate: null, make: (context) => new Leases(context) },
-  locks: { clients: 4, rate: null, make: (context) => Holders.locks(context) },
-  elections: { clients: 4, rate: null, make: (context) => Holders.elections(context) },
-  owners: { clients: 4, rate: null, make: (context) => new Owners(context) },
-  pods: { clients: 4, rate: null, make: (context) => new Pods(context) },
-  rollouts: { clients: 2, rate: null, make: (context) => new Rollouts(context) },
-  watchers: { clients: 20, rate: 50, make: (context) => new Watchers(context) },
-  transfers: { clients: 4, rate: null, make: (context) => new Transfers(context) },
-  replicas: { clients: 1, rate: 1, make: (context) => new Replicas(context) },
-  pages: { clients: 4, rate: null, make: (context) => new Pages(context) },
-  finalizers: { clients: 3, rate: null, make: (context) => new Finalizers(context) },
-  quotas: { clients: 1, rate: 10, make: (context) => new Quotas(context) },
-  races: { clients: 1, rate: 10, make: (context) => new Races(context) },
-  jobs: { clients: 2, rate: null, make: (context) => new Lifecycles(context, jobs) },
-  ordinals: { clients: 2, rate: null, make: (context) => new Lifecycles(context, ordinals) },
-  placements: { clients: 2, rate: null, make: (context) => new Placements(context) },
-  evictions: { clients: 1, rate: 1, make: (context) => new Evictions(context) },
-  apps: { clients: 2, rate: 4, make: (context) => new Apps(context) },
-  service: { clients: 1, rate: 25, make: (context) => new Service(context) },
-  reads: { clients: 2, rate: 10, make: (context) => new Reads(context) },
-  masters: { clients: 3, rate: 2, make: (context) => new Masters(context) },
-  handovers: { clients: 1, rate: 1, make: (context) => new Handovers(context) },
-} as const satisfies Readonly<Record<string, KnownWorkload>>;
-
-export type WorkloadName = keyof typeof known;
 
 export interface WorkloadOptions {
   readonly run: WorkloadName | OwnWorkload;
@@ -176,6 +116,8 @@ export const testOptions: Check = exactFields(
   { ...stressFields, module: pathOrUrl, endsEarly: trueOrFalse, ...clusterFields },
 );
 
+const workloadNames = Object.keys(catalog).join(', ');
+
 export interface CheckedWorkload extends KnownWorkload {
   readonly name: string;
 }
@@ -185,9 +127,7 @@ export function checkOptions(options: StressOptions): readonly CheckedWorkload[]
   checkArguments({ options: [options, testOptions] });
   const { workloads, faults } = options;
   if (!Array.isArray(workloads) || workloads.length === 0)
-    throw new ClusterOptionsError(
-      `workloads must name at least one of ${Object.keys(known).join(', ')}, or be functions`,
-    );
+    throw new ClusterOptionsError(`workloads must name at least one of ${workloadNames}, or be functions`);
   if (typeof faults === 'object' && faults !== null) parseFaultPlan(faults);
   const names = new Map<string, number>();
   return workloads.map((workload) => {
@@ -199,19 +139,15 @@ export function checkOptions(options: StressOptions): readonly CheckedWorkload[]
 }
 
 function checkWorkload({ run, name, clients, rate }: WorkloadOptions): CheckedWorkload {
-  const found = typeof run === 'function' ? ownWorkload(run) : Object.hasOwn(known, run) ? known[run] : undefined;
-  if (found === undefined)
-    throw new ClusterOptionsError(
-      `there is no workload ${JSON.stringify(run)}; there are ${Object.keys(known).join(', ')}`,
-    );
-  return {
-    ...found,
-    name: name ?? (typeof run === 'function' ? run.name || 'own' : run),
-    clients: clients ?? found.clients,
-    rate: rate ?? found.rate,
-  };
-}
-
-function ownWorkload(run: OwnWorkload): KnownWorkload {
-  return { clients: 1, rate: null, make: (context) => new Own(context, run) };
+  if (typeof run === 'function')
+    return {
+      make: (context) => new Own(context, run),
+      name: name ?? (run.name || 'own'),
+      clients: clients ?? 1,
+      rate: rate ?? null,
+    };
+  if (!Object.hasOwn(catalog, run))
+    throw new ClusterOptionsError(`there is no workload ${JSON.stringify(run)}; there are ${workloadNames}`);
+  const known = catalog[run];
+  return { make: known.make, name: name ?? run, clients: clients ?? known.clients, rate: rate ?? known.rate };
 }

@@ -8,7 +8,7 @@ import type { FaultReport } from '../../../src/tools/lab/faults/report.ts';
 import { oneLeaderATerm } from '../../../src/tools/lab/invariants/built-in.ts';
 import { each, type Invariant, never } from '../../../src/tools/lab/invariants/operators.ts';
 import { LongestGap } from '../../../src/tools/lab/stress/longest-gap.ts';
-import { Meter, type OutcomeKind } from '../../../src/tools/lab/stress/meter.ts';
+import type { MeterReading } from '../../../src/tools/lab/stress/meter.ts';
 import { namesIn } from '../../../src/tools/lab/stress/names.ts';
 import {
   type Finding,
@@ -24,33 +24,25 @@ import { withinTime } from '../../cluster/fabric/deadline.ts';
 import { SimulatedFabric } from '../../cluster/fabric/simulated-fabric.ts';
 import { isOutageForced } from '../../cluster/faults/forced-outage.ts';
 import { prepareOutputFile } from '../../io/output-file.ts';
+import type { Attempt } from '../attempt.ts';
 import { attempt } from '../attempt.ts';
 import { ConvergenceCheck } from '../checks/convergence-check.ts';
 import { ModelCheck } from '../checks/model-check.ts';
 import { schedulerOf } from '../invariants/clock.ts';
 import { leaders$ } from '../invariants/streams.ts';
 import { type InvariantWatch, type Violation, watchInvariants } from '../invariants/watch-invariants.ts';
-import { runClients } from './clients.ts';
-import { patienceMs, type Workload, WorkloadContext } from './context.ts';
+import { runClient } from './clients.ts';
 import { runFaults } from './faults.ts';
-import { Histories } from './histories.ts';
 import { type CheckedWorkload, checkOptions, type StressOptions } from './options.ts';
 import { SlowMasters } from './slow-masters.ts';
+import { patienceMs, Workload } from './workload.ts';
 
 const secondsDefault = 10;
 const progressMs = 500;
 /** A single operation, such as a rollout, can take this long. */
 const slowestMs = 5_000;
 const seedMax = 2 ** 32;
-
-/** A workload with its state. */
-interface Station {
-  readonly checked: CheckedWorkload;
-  readonly context: WorkloadContext;
-  readonly workload: Workload;
-  /** The time until the last client had its answer. */
-  workedMs: number;
-}
+const agreement = 'all replicas, answers and watches agree with the committed log';
 
 /** How a run on a cluster of its own differs. */
 export interface RunConduct {
@@ -69,11 +61,15 @@ export class StressRun {
   readonly #durationMs: number;
   readonly #over = new AbortController();
   readonly #faultsOver = new AbortController();
-  readonly #agreement = new WorkloadInvariant('all replicas, answers and watches agree with the committed log', {
-    about: 'cluster',
-    nowMs: () => this.#cluster.nowMs(),
-    onViolation: (finding) => this.#violated(finding),
-  });
+  readonly #agreement = new WorkloadInvariant(
+    'cluster',
+    agreement,
+    () => this.#cluster.nowMs(),
+    (finding) => this.#violated(finding),
+  );
+  readonly #workloads: Workload[] = [];
+  /** The time until the last client of each workload had its answer. */
+  readonly #workedMs = new Map<Workload, number>();
   #model: ModelCheck | null = null;
   #startRevision = 0;
   readonly #findings: Finding[] = [];
@@ -97,23 +93,23 @@ export class StressRun {
   }
 
   async run(): Promise<StressVerdict> {
-    const stations = await this.#begin().catch((error: unknown) => {
-      this.#close([]);
-      throw error;
-    });
-    const report = await Promise.race([this.#work(stations), this.#ended]).finally(() => this.#close(stations));
+    const workloads = this.#workloads;
+    const working = this.#begin().then(() => Promise.race([this.#work(), this.#ended]));
+    const report = await working.finally(() => this.#close());
     const verdict = verdictOf({
       seed: this.#seed,
       seconds: this.#durationMs / 1_000,
-      workloads: stations.map((station) => figuresOf(station, station.context.meter.total(station.workedMs))),
+      workloads: workloads.map((each) =>
+        figuresOf(each, each.meter.total(this.#workedMs.get(each) ?? this.#durationMs)),
+      ),
       findings: [...this.#findings],
       slowMasters: this.#slowMasters.found(),
       faults: report,
-      history: stations.flatMap(({ context }) => context.histories.kept),
+      history: workloads.flatMap(({ histories }) => histories.kept),
     });
     // After a violation, the objects are kept, so that the user can inspect them.
     const mustClear = verdict.ok && !this.#conduct.endsEarly && !this.#hasEnded;
-    if (mustClear) for (const { workload } of stations) await attempt(async () => workload.clear?.());
+    if (mustClear) for (const workload of workloads) await attempt(() => workload.clear());
     return verdict;
   }
 
@@ -124,7 +120,7 @@ export class StressRun {
   }
 
   /** Runs clients and faults, and then the checks. Resolves with the result of the faults. */
-  async #work(stations: readonly Station[]): Promise<unknown> {
+  async #work(): Promise<unknown> {
     const cluster = this.#cluster;
     const invariants = this.#invariants();
     const watch = watchInvariants(cluster, invariants);
@@ -136,31 +132,34 @@ export class StressRun {
       }),
     );
     const startMs = cluster.nowMs();
-    for (const { context } of stations) context.gap = new LongestGap(startMs);
-    const progress = this.#tellProgress(stations, startMs);
+    for (const workload of this.#workloads) workload.gap = new LongestGap(startMs);
+    const progress = this.#tellProgress(startMs);
     this.#subscriptions.add(progress);
-    const working = stations.map((station) => this.#runClients(station, startMs));
+    const working = this.#workloads.map((workload, index) => this.#runClients(workload, index, startMs));
     const { faults } = this.#options;
     const failing = attempt(() => runFaults(faults, this.#conduct.placed, cluster, this.#faultsOver.signal));
     await cluster.sleep(this.#durationMs);
     if (this.#hasEnded) return undefined;
     this.#over.abort();
-    this.#judgeService(stations);
-    if (this.#options.liveness === true) await this.#judgeConvergence(true);
+    this.#judgeService();
+    if (this.#options.liveness === true) this.#add(...(await this.#convergence(true)));
     this.#faultsOver.abort();
-    const report = await this.#finish(stations, working, failing);
+    const report = await this.#finish(working, failing);
     progress.unsubscribe();
     const injected = typeof faults === 'function' ? null : ((report as FaultReport | undefined)?.faults ?? []);
-    for (const { context } of stations) context.faults = injected;
-    await this.#judge(stations);
-    await this.#judgeConvergence(false);
-    this.#judgeAgreement();
+    for (const workload of this.#workloads) {
+      workload.faults = injected;
+      if (!this.#hasEnded) this.#add(...(await workload.findings()));
+    }
+    this.#add(...(await this.#convergence(false)));
+    this.#agreement.doubt = this.#model?.failure ?? null;
+    if (this.#model !== null) this.#add(this.#agreement.finding());
     if (!this.#hasEnded) await this.#judgeInvariants(Object.keys(invariants), watch);
     return report;
   }
 
   /** After a long outage, controllers wait about as long again before their next attempt. */
-  async #judgeConvergence(duringFaults: boolean): Promise<void> {
+  #convergence(duringFaults: boolean): Promise<readonly Finding[]> {
     const check = new ConvergenceCheck({
       cluster: this.#cluster,
       model: this.#model?.failure === null ? this.#model : null,
@@ -168,36 +167,27 @@ export class StressRun {
       patienceMs: patienceMs + this.#durationMs,
       isOver: () => this.#hasEnded,
     });
-    this.#add(...(await check.findings(duringFaults)));
+    return check.findings(duringFaults);
   }
 
-  #judgeAgreement(): void {
-    if (this.#model !== null) this.#add(this.#agreement.finding(this.#model.failure));
-  }
-
-  async #runClients(station: Station, startMs: number): Promise<void> {
-    const { workload, context, checked } = station;
+  async #runClients(workload: Workload, index: number, startMs: number): Promise<void> {
+    const { clients } = workload;
+    const pace = { endMs: startMs + this.#durationMs, rate: this.#checked[index]?.rate ?? null };
     // The clients of a run that has ended early do nothing more.
-    const operate = (client: number): Promise<OutcomeKind> =>
-      this.#hasEnded ? new Promise(() => {}) : workload.operate(client);
-    const pace = { endMs: startMs + this.#durationMs, rate: checked.rate };
-    try {
-      await runClients({ operate, judge: () => workload.judge() }, context, pace);
-    } catch (error: unknown) {
-      if (!this.#hasEnded) throw error;
-    }
-    station.workedMs = this.#cluster.nowMs() - startMs;
+    const operate = (client: number): ReturnType<Workload['operate']> =>
+      this.#hasEnded ? new Promise(() => {}) : workload.operate(client, workload.randomOf(client));
+    const run = (_: unknown, client: number) =>
+      runClient(this.#cluster, () => operate(client), pace, { client, clients });
+    await Promise.all(Array.from({ length: clients }, run)).catch((error) => this.#hasEnded || Promise.reject(error));
+    this.#workedMs.set(workload, this.#cluster.nowMs() - startMs);
   }
 
-  #close(stations: readonly Station[]): void {
+  #close(): void {
     this.#subscriptions.unsubscribe();
     this.#over.abort();
     this.#faultsOver.abort();
     this.#model?.close();
-    for (const { workload, context } of stations) {
-      workload.close?.();
-      context.close();
-    }
+    for (const { subscriptions } of this.#workloads) subscriptions.unsubscribe();
   }
 
   /** Takes a violation that was noticed before its claim is judged. */
@@ -211,7 +201,7 @@ export class StressRun {
     if (this.#conduct.endsEarly && findings.some(({ outcome }) => outcome === 'violated')) this.end();
   }
 
-  async #begin(): Promise<readonly Station[]> {
+  async #begin(): Promise<void> {
     const cluster = this.#cluster;
     const { historyFile = null, keepHistory = false } = this.#options;
     if (historyFile !== null) {
@@ -226,23 +216,15 @@ export class StressRun {
     const run = `stress-${this.#startRevision}`;
     if (isSimulated) this.#model = new ModelCheck(fabric.universe, this.#agreement);
     const onViolation = (finding: Finding): void => this.#violated(finding);
-    const stations = this.#checked.map((checked, index): Station => {
-      const { name, clients } = checked;
-      const histories = new Histories(() => cluster.nowMs(), history);
-      const given = { cluster, name, clients, histories, meter: new Meter(), signal: this.#over.signal };
-      const context = new WorkloadContext(
-        { ...given, prefix: `${run}-${index}`, onViolation },
-        this.#seed,
-        this.#model,
-      );
-      return { checked, context, workload: checked.make(context), workedMs: this.#durationMs };
-    });
-    for (const { workload, context } of stations) {
+    const hasConverged = async () => (await this.#convergence(false)).every(({ outcome }) => outcome === 'holds');
+    const shared = { cluster, seed: this.#seed, history, model: this.#model, signal: this.#over.signal, onViolation };
+    for (const [index, { make, name, clients }] of this.#checked.entries())
+      this.#workloads.push(make({ name, clients, prefix: `${run}-${index}`, hasConverged, ...shared }));
+    for (const workload of this.#workloads) {
       // A feed that began late could miss a deleted object.
-      await context.feedsDoubt();
-      await workload.begin?.();
+      await workload.catchUp();
+      await workload.begin();
     }
-    return stations;
   }
 
   /** The built-in claims and the claims of the user. */
@@ -258,11 +240,11 @@ export class StressRun {
     };
   }
 
-  #tellProgress(stations: readonly Station[], startMs: number): Subscription {
+  #tellProgress(startMs: number): Subscription {
     const { onProgress } = this.#options;
     return interval(progressMs, schedulerOf(this.#cluster)).subscribe(() => {
-      const workloads = stations.map((station) => figuresOf(station, station.context.meter.takeRecent(progressMs)));
-      if (this.#isOutageForced()) for (const { context } of stations) context.gap?.excuse(progressMs);
+      const workloads = this.#workloads.map((each) => figuresOf(each, each.meter.takeRecent(progressMs)));
+      if (this.#isOutageForced()) for (const { gap } of this.#workloads) gap?.excuse(progressMs);
       // A search only asks whether a run fails.
       if (!this.#conduct.endsEarly) void this.#slowMasters.look().catch(() => {});
       onProgress?.({ seconds: (this.#cluster.nowMs() - startMs) / 1_000, workloads });
@@ -279,11 +261,7 @@ export class StressRun {
   /**
    * Waits until clients and faults have ended and the cluster is ready again. Resolves with the result of the faults.
    */
-  async #finish(
-    stations: readonly Station[],
-    working: readonly Promise<void>[],
-    failing: ReturnType<typeof attempt<unknown>>,
-  ): Promise<unknown> {
+  async #finish(working: readonly Promise<void>[], failing: Promise<Attempt<unknown>>): Promise<unknown> {
     const faults = await this.#inTime(failing);
     const reason = faults === null ? 'they did not end in time' : 'error' in faults ? String(faults.error) : null;
     if (reason !== null) this.#add(unknownFinding('cluster', 'the faults ended without an error', reason));
@@ -294,7 +272,7 @@ export class StressRun {
       this.#add(unknownFinding('cluster', 'it is ready after the run', trouble));
     }
     for (const [index, clients] of working.entries()) {
-      const name = stations[index]?.checked.name ?? '';
+      const name = this.#workloads[index]?.name ?? '';
       if ((await this.#inTime(clients.then(() => true))) === null)
         this.#add(unknownFinding(name, 'its clients end', 'some clients still wait for an answer'));
     }
@@ -302,29 +280,17 @@ export class StressRun {
   }
 
   /** A cluster that did not serve cannot show that it keeps its promises, unless the faults left it no way. */
-  #judgeService(stations: readonly Station[]): void {
-    const { outageMaxMs } = this.#options;
-    for (const { context, checked } of stations) {
-      const gapMs = context.gap?.upTo(this.#cluster.nowMs()) ?? 0;
+  #judgeService(): void {
+    const [{ outageMaxMs }, nowMs] = [this.#options, this.#cluster.nowMs()];
+    for (const { name, gap } of this.#workloads) {
+      const gapMs = gap?.upTo(nowMs) ?? 0;
       const lasted = `nothing succeeded for ${Math.round(gapMs)} ms`;
       if (outageMaxMs !== undefined) {
         const claim = `it is never without service for more than ${outageMaxMs} ms`;
-        this.#add(findingOf(checked.name, claim, gapMs > outageMaxMs ? [lasted] : []));
-      } else if ((context.gap?.avoidableUpTo(this.#cluster.nowMs()) ?? 0) > Math.max(this.#durationMs / 2, slowestMs)) {
-        this.#add(unknownFinding(checked.name, 'it was served most of the time', lasted));
+        this.#add(findingOf(name, claim, gapMs > outageMaxMs ? [lasted] : []));
+      } else if ((gap?.avoidableUpTo(nowMs) ?? 0) > Math.max(this.#durationMs / 2, slowestMs)) {
+        this.#add(unknownFinding(name, 'it was served most of the time', lasted));
       }
-    }
-  }
-
-  async #judge(stations: readonly Station[]): Promise<void> {
-    for (const { workload, context, checked } of stations) {
-      if (this.#hasEnded) return;
-      const { name } = checked;
-      this.#add(...(await workload.judge()));
-      const linearizable = await context.histories.finish(name);
-      if (linearizable !== null) this.#add(linearizable);
-      if (context.meter.countOf('done') === 0)
-        this.#add(unknownFinding(name, 'it was tested', 'none of its operations succeeded'));
     }
   }
 
@@ -352,6 +318,6 @@ function invariantFinding(name: string, violations: readonly Violation[]): Findi
   return { ...findingOf('cluster', name, texts), ...(seen.length === 0 ? {} : { seen }) };
 }
 
-function figuresOf({ checked }: Station, reading: Pick<WorkloadFigures, 'rate' | 'outcomes'>): WorkloadFigures {
-  return { workload: checked.name, clients: checked.clients, ...reading };
+function figuresOf({ name, clients }: Workload, reading: MeterReading): WorkloadFigures {
+  return { workload: name, clients, ...reading };
 }

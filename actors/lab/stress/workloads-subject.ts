@@ -6,7 +6,7 @@ import { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
 import type { SubjectResult, TrialSubject } from '../subject.ts';
 import type { ModuleForm } from '../test-module.ts';
-import { importOptions } from '../test-module.ts';
+import { withModule } from '../test-module.ts';
 import { withTimers } from '../timers/with-timers.ts';
 import type { StressOptions } from './options.ts';
 import { checkOptions } from './options.ts';
@@ -49,8 +49,8 @@ export function clusterOptionsOf(test: TestOptions): ClusterOptions {
 
 /** Adds the options of a module to the given ones, which take precedence. Rejects with ClusterOptionsError. */
 export async function completeTest(module: string | URL | null, given: Partial<TestOptions>): Promise<TestOptions> {
-  const others = module === null ? {} : await importOptions<TestOptions>(module, stressModule);
-  const { faults, ...merged } = { workloads: [], ...others, ...given };
+  const { faults, workloads = [], ...others } = await withModule<TestOptions>(module, given, stressModule);
+  const merged = { workloads, ...others };
   // A search replaces the faults of a module by none. In a file, only null can say so.
   return faults === undefined || faults === null ? merged : { ...merged, faults };
 }

@@ -3,12 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { comparisonWith } from '../../../src/tools/lab/programs/end-state.ts';
 import { ObjectHistory } from '../../../src/tools/lab/programs/object-history.ts';
-import {
-  failoverActions,
-  faultsText,
-  type ProgramFault,
-  parseFaults,
-} from '../../../src/tools/lab/programs/program-fault.ts';
+import { failoverActions, type ProgramFault, programGrammar } from '../../../src/tools/lab/programs/program-fault.ts';
 
 const step = fc.nat(20);
 const name = fc.stringMatching(/^[a-z0-9]([a-z0-9.:-]{0,12}[a-z0-9])?$/);
@@ -41,7 +36,7 @@ const fault: fc.Arbitrary<ProgramFault> = fc.oneof(
 
 test('the text of faults leads to the same faults', () => {
   const property = fc.property(fc.array(fault, { minLength: 1, maxLength: 3 }), (faults) => {
-    expect(parseFaults(faultsText(faults))).toEqual(faults);
+    expect(programGrammar.parse(programGrammar.text(faults))).toEqual(faults);
   });
   fc.assert(property, { seed: 1 });
 });

@@ -4,22 +4,20 @@
  */
 import { afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { buildRequest } from '../../../actors/cluster/api/build-request.ts';
-import { rolesByBugs } from '../../../actors/cluster/fabric/load-simulated-roles.ts';
+import { replaceSimulatedRoles } from '../../../actors/cluster/fabric/load-simulated-roles.ts';
 import { simulatedRoles } from '../../../actors/cluster/fabric/simulated-roles.ts';
 import { Cluster } from '../../../actors/cluster/index.ts';
 import { KeyQueue } from '../../../actors/controllers/key-queue.ts';
 import { type StressOptions, stress } from '../../../actors/lab/index.ts';
 import { WatchCache } from '../../../src/control-plane/apiserver/objects/cache/watch-cache.ts';
 import { SchedulingQueue } from '../../../src/control-plane/scheduler/queue.ts';
+import { Snapshot } from '../../../src/control-plane/scheduler/snapshot.ts';
 import { type Change, Informer } from '../../../src/kubernetes/informers/informer.ts';
 import { Replica } from '../../../src/store/replica/replica.ts';
 import { convergenceClaims } from '../../../src/tools/lab/checks/convergence.ts';
 
 // The tests change the sources of actors, which simulated clusters otherwise take from their bundle.
-beforeAll(() => {
-  rolesByBugs.set('', simulatedRoles);
-  return () => rolesByBugs.clear();
-});
+beforeAll(() => replaceSimulatedRoles(simulatedRoles));
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -167,6 +165,16 @@ test('a scheduler that never tries a pod again is found', async () => {
   expect(found).toEqual({
     [convergenceClaims.pods]: expect.stringContaining('is not bound, although node-0 can run it'),
   });
+});
+
+test('a scheduler that counts a pod which is gone is found, although no pod of the apps has to wait', async () => {
+  const { removePod } = Snapshot.prototype;
+  const found = await violations({ nodes: 1, workloads: [{ run: 'apps', rate: 10 }], seconds: 2 }, () =>
+    vi.spyOn(Snapshot.prototype, 'removePod').mockImplementation(function (this: Snapshot, uid) {
+      if (this.placementOf(uid)?.pod.requests.get('cpu') !== 20) removePod.call(this, uid);
+    }),
+  );
+  expect(found[convergenceClaims.pods]).toMatch(/filler-0-node-0 is not bound, although node-0 can run it/);
 });
 
 test('controllers that stop working are found', async () => {

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { reduceTrial } from '../../../actors/lab/engine/reduce.ts';
 import { runTrial } from '../../../actors/lab/engine/run-trial.ts';
 import { again, hunt } from '../../../actors/lab/index.ts';
-import { bareCluster } from '../../../actors/lab/stress/paced.ts';
+import { bareCluster } from '../../../actors/lab/stress/catalog.ts';
 import { quoted } from '../../../src/base/shell-word.ts';
 import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 import { bareVerdict, findingOf } from '../../../src/tools/lab/stress/verdict.ts';

@@ -7,7 +7,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { ApiClient } from '../../../actors/cluster/api/api-client.ts';
 import { Cluster } from '../../../actors/cluster/index.ts';
 import { stress, type WorkloadName } from '../../../actors/lab/index.ts';
-import { paced } from '../../../actors/lab/stress/paced.ts';
+import { paced } from '../../../actors/lab/stress/catalog.ts';
 import type { KubernetesObject, NewObject } from '../../../src/kubernetes/api/kubernetes-object.ts';
 import { noLease } from '../../../src/store/mvcc/key-value.ts';
 

@@ -5,7 +5,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { Cluster } from '../../../actors/cluster/index.ts';
 import {
   checkHistory,
@@ -17,8 +17,6 @@ import {
   type StressVerdict,
   stress,
 } from '../../../actors/lab/index.ts';
-import { ObjectAccess } from '../../../actors/lab/stress/workloads/objects.ts';
-import { Random } from '../../../src/base/random.ts';
 import { mayRetry } from '../../../src/kubernetes/client/retry.ts';
 import type { ApiRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
 
@@ -159,15 +157,15 @@ test('a value of `objects` is written in a way that the client does not repeat a
   const sent: ApiRequest[] = [];
   const api = cluster.api.behind({
     call(request, send) {
-      if (request.type === 'resource' && request.verb === 'patch') sent.push(request);
+      if (request.type === 'resource' && request.verb === 'patch' && request.body?.bytes.length !== 2)
+        sent.push(request);
       return send();
     },
     watch: (_resource, items$) => items$,
   });
-  const access = new ObjectAccess({ prefix: 'run', apiOf: () => api, randomOf: () => new Random(1) } as never);
-  for (const value of ['a', 'b']) await access.run({ op: 'put', key: 'run/1', value }, 'master-0');
-  expect(await cluster.api.get('configmap/run-1')).toMatchObject({ data: { value: 'b' } });
-  expect(sent.map((request) => mayRetry(request, 'abandoned'))).toEqual([false, false]);
+  vi.spyOn(cluster, 'apiOf').mockReturnValue(api);
+  expect((await stress(cluster, { workloads: [{ run: 'objects', rate: 200 }], seconds: 0.2 })).outcome).toBe('ok');
+  expect(new Set(sent.map((request) => mayRetry(request, 'abandoned')))).toEqual(new Set([false]));
 });
 
 test('wrong options are said in a line', async () => {

@@ -71,7 +71,7 @@ class StoreRun {
     this.#swarm = drawSwarm(new Random(seed, 'swarm'));
     this.#world = new StoreWorld(seed, this.#swarm, this.#evidence, trace);
     this.#model = new ModelCheck(this.#world.universe, { note: (violation) => this.#violate(violation) });
-    this.#model.changes$.subscribe((change) => this.#take(change));
+    this.#model.changesOf('').subscribe((change) => this.#take(change));
     this.#nemesis = new Nemesis(this.#world, this.#swarm, new Random(seed, 'nemesis'), this.#evidence);
     this.#world.say(JSON.stringify(this.#swarm));
   }

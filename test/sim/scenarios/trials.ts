@@ -4,7 +4,7 @@ import { type Cluster, partsOf, runningOf } from '../../../actors/cluster/cluste
 import type { SimulatedFabric } from '../../../actors/cluster/fabric/simulated-fabric.ts';
 import { writeFailure } from '../../../actors/lab/engine/failure-file.ts';
 import { runTrial } from '../../../actors/lab/engine/run-trial.ts';
-import { paced } from '../../../actors/lab/stress/paced.ts';
+import { paced } from '../../../actors/lab/stress/catalog.ts';
 import { must } from '../../../src/base/assert.ts';
 import { Random } from '../../../src/base/random.ts';
 import type { ApiRequest } from '../../../src/kubernetes/protocol/apiserver.ts';

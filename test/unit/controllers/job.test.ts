@@ -352,6 +352,12 @@ test('a pod whose job is gone is let go once the job is known to be gone', () =>
   expect(told(controller.reconcile(observed, context()))).toEqual([['get jobs web'], ['patch pods a']]);
 });
 
+test('a pod that its job has left as an orphan is let go', () => {
+  const { metadata, ...rest } = succeeded('a');
+  const orphan = { ...rest, metadata: { ...metadata, ownerReferences: [] } };
+  expect(told(controller.reconcile({ type: 'leftOver', pod: orphan }, context()))).toEqual([['patch pods a']]);
+});
+
 test('an orphan is adopted and held', () => {
   const plan = reconcile(job({ parallelism: 1 }), [pod('a')]);
   expect(plan.groups[0]?.[0]?.body).toMatchObject({ metadata: { finalizers, ownerReferences: [{ uid: 'job' }] } });

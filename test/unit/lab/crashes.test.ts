@@ -1,14 +1,10 @@
 /** The possible crashes for the requests of a controller, their notation, and the report of their runs. */
 import { expect, test } from 'vitest';
-import {
-  crashPoints,
-  crashPointText,
-  parseCrashPoint,
-  parseSchedule,
-  pointsAfter,
-  scheduleText,
-} from '../../../src/tools/lab/crashes/crash-point.ts';
+import { type CrashPoint, crashGrammar, crashPoints, pointsAfter } from '../../../src/tools/lab/crashes/crash-point.ts';
 import { type CrashRun, crashReport } from '../../../src/tools/lab/crashes/crash-report.ts';
+
+const crashPointText = (point: CrashPoint): string => crashGrammar.text([point]);
+const parseCrashPoint = (text: string) => crashGrammar.parse(text)[0] as CrashPoint;
 
 const asked = {
   watches: ['pods'],
@@ -34,7 +30,7 @@ test('a read whose answer may lack two changes can be stale in two ways', () => 
   const points = crashPoints({ watches: [], requests: ['get'], behind: [2] });
   const texts = ['crash before request 1', 'refusal of request 1', 'stale answer to request 1 by 1'];
   expect(points.map(crashPointText)).toEqual([...texts, 'stale answer to request 1 by 2']);
-  expect(parseSchedule(scheduleText(points))).toEqual(points);
+  expect(crashGrammar.parse(crashGrammar.text(points))).toEqual(points);
 });
 
 test('the second fault comes after the first, and may be in the next life', () => {
@@ -61,7 +57,7 @@ test.each([
 });
 
 function runOf(text: string | null, wrong: string | null, isHit = true): CrashRun {
-  const points = text === null ? [] : parseSchedule(text);
+  const points = text === null ? [] : crashGrammar.parse(text);
   return { point: points[0] ?? null, points, isHit, steps: ['  1  create pods default/web'], wrong };
 }
 

@@ -219,3 +219,29 @@ test('a pod of a StatefulSet before its turn is found, unless the set starts the
   expect(check([setWith('OrderedReady'), pod('work-0', ''), pod('work-1', '')])).toHaveLength(1);
   expect(check([setWith('Parallel'), pod('work-0', ''), pod('work-1', '')])).toEqual([]);
 });
+
+test('a binding to a node that has not allowed the pod of late is found', () => {
+  const check = checkOf('a pod is bound only to a node that allows it');
+  const node = (spec: object): Change => ['/registry/nodes/node-1', { metadata: { name: 'node-1' }, spec }];
+  const bound = [pod('a', ''), pod('a', 'node-1')];
+  expect(check([node({}), node({ unschedulable: true }), ...bound])).toEqual([]);
+  expect(check([node({ unschedulable: true }), ...bound])).toEqual(['a must not run on node-1']);
+  expect(check([node({ taints: [{ key: 'own', effect: 'NoSchedule' }] }), ...bound])).toHaveLength(1);
+});
+
+test('a kubelet that refuses a pod which fits exactly is found', () => {
+  const check = checkOf('a node accepts a pod that fits exactly');
+  const refused = { phase: 'Failed', reason: 'OutOfcpu' };
+  expect(check([pod('a', 'node-1', refused), pod('filler-0', 'node-1', refused)])).toEqual([
+    'node-1 has refused filler-0',
+  ]);
+});
+
+test('a ReplicaSet that is deleted while its owner exists is found', () => {
+  const check = checkOf('a ReplicaSet with replicas is deleted only with its owner');
+  const [key, object] = set('old', 3, 3);
+  const ownerReferences = [{ name: 'web', uid: 'web', controller: true }];
+  const owned: Change = [key, { ...object, metadata: { name: 'old', ownerReferences } }];
+  expect(check([deployment(3), owned, [deployment(3)[0], null], [key, null]])).toEqual([]);
+  expect(check([deployment(3), owned, [key, null]])).toEqual(['old was deleted for no reason']);
+});

@@ -1,12 +1,7 @@
 /** The trials that a search generates, and its report. */
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
-import {
-  crashPoints,
-  pointsOf,
-  type RecordedRequests,
-  scheduleText,
-} from '../../../src/tools/lab/crashes/crash-point.ts';
+import { crashGrammar, crashPoints, type RecordedRequests } from '../../../src/tools/lab/crashes/crash-point.ts';
 import { clusterFaults, type Trial } from '../../../src/tools/lab/engine/trial.ts';
 import { faultNames } from '../../../src/tools/lab/faults/kinds.ts';
 import { parseFaultPlan } from '../../../src/tools/lab/faults/parse-plan.ts';
@@ -87,7 +82,7 @@ const restarted: RecordedRequests = {
   watches: ['pods', 'pods'],
 };
 
-const crashesOf = (trial: Trial): string => scheduleText(pointsOf(trial));
+const crashesOf = (trial: Trial): string => crashGrammar.text(crashGrammar.faultsOf(trial));
 
 function drawnForController(count: number, fails: (crashes: string) => boolean = () => false): readonly Trial[] {
   const generator = new ControllerGenerator({ module: 'operator.mjs', options: {} }, new Random(1));
@@ -108,7 +103,7 @@ function drawnForController(count: number, fails: (crashes: string) => boolean =
 }
 
 test('a controller runs without faults first, then with each single fault', () => {
-  const singles = crashPoints(plain).map((point) => scheduleText([point]));
+  const singles = crashPoints(plain).map((point) => crashGrammar.text([point]));
   const [first, ...others] = drawnForController(singles.length + 1).map(crashesOf);
   expect(first).toBe('');
   expect(others.toSorted()).toEqual(singles.toSorted());
@@ -116,7 +111,7 @@ test('a controller runs without faults first, then with each single fault', () =
 
 test('a fault that only another one makes possible is in the first pair', () => {
   const pair = drawnForController(100).find(
-    (each) => pointsOf(each).length === 2 && !/conflict|late/.test(crashesOf(each)),
+    (each) => crashGrammar.faultsOf(each).length === 2 && !/conflict|late/.test(crashesOf(each)),
   );
   expect(pair && crashesOf(pair)).toMatch(/^crash .*, then stale answer to request 4 by 1$/);
 });
@@ -126,13 +121,13 @@ test('no test of a controller comes twice, and each extends a run that has passe
   const tests = drawnForController(500, fails);
   const seen = new Set<string>();
   for (const each of tests) {
-    const points = pointsOf(each);
-    const earlier = scheduleText(points.slice(0, -1));
+    const points = crashGrammar.faultsOf(each);
+    const earlier = crashGrammar.text(points.slice(0, -1));
     if (points.length > 0) expect(seen.has(`${each.seed} ${earlier}`) && !fails(earlier)).toBe(true);
     seen.add(`${each.seed} ${crashesOf(each)}`);
   }
   expect(seen.size).toBe(tests.length);
-  expect(new Set(tests.map((each) => pointsOf(each).length))).toEqual(new Set([0, 1, 2, 3]));
+  expect(new Set(tests.map((each) => crashGrammar.faultsOf(each).length))).toEqual(new Set([0, 1, 2, 3]));
   expect(new Set(tests.map(({ seed }) => seed)).size).toBeGreaterThan(1);
 });
 

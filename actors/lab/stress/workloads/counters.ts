@@ -3,74 +3,51 @@
  * end, the counters must match the number of acknowledged updates.
  */
 
+import { Random } from '../../../../src/base/random.ts';
 import type { KubernetesObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
-import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import { type Finding, findingOf, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
-import type { Workload, WorkloadContext } from '../context.ts';
+import type { Attempt } from '../../attempt.ts';
+import { hadNoEffect } from '../../attempt.ts';
+import { Workload } from '../workload.ts';
 
-interface Counter extends KubernetesObject {
-  data: { count: string };
-}
-
-interface Tally {
-  readonly name: string;
-  acknowledged: number;
-  unclear: number;
-}
+type Counter = KubernetesObject & { data: { count: string } };
 
 const clientsPerCounter = 4;
-const claim = 'no acknowledged increase is lost, and none is counted twice';
 
-export class Counters implements Workload {
-  readonly #context: WorkloadContext;
-  readonly #counters: readonly Tally[];
+export class Counters extends Workload {
+  readonly #counters = Array.from({ length: Math.ceil(this.clients / clientsPerCounter) }, (_, index) => {
+    return { name: `${this.prefix}-${index}`, acknowledged: 0, unclear: 0 };
+  });
 
-  constructor(context: WorkloadContext) {
-    this.#context = context;
-    const count = Math.ceil(context.clients / clientsPerCounter);
-    this.#counters = Array.from({ length: count }, (_, index) => ({
-      name: `${context.prefix}-${index}`,
-      acknowledged: 0,
-      unclear: 0,
-    }));
+  override async begin(): Promise<void> {
+    for (const { name } of this.#counters)
+      await this.cluster.api.create(this.own('ConfigMap', name, { data: { count: '0' } }));
   }
 
-  async begin(): Promise<void> {
-    const { api } = this.#context.cluster;
-    for (const { name } of this.#counters) {
-      await api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data: { count: '0' } });
-    }
-  }
-
-  async operate(client: number): Promise<OutcomeKind> {
-    const { cluster } = this.#context;
-    const tally = this.#context.randomOf(client).pick(this.#counters);
+  async operate(_client: number, random: Random): Promise<Attempt<void>> {
+    const { api } = this.cluster;
+    const tally = random.pick(this.#counters);
     let isSent = false;
-    const { type } = await this.#context.measure(async () => {
-      const counter = await cluster.api.get<Counter>(`configmap/${tally.name}`);
+    const outcome = await this.measure(async () => {
+      const counter = await api.get<Counter>(`configmap/${tally.name}`);
       counter.data.count = String(Number(counter.data.count) + 1);
       isSent = true;
-      await cluster.api.update(counter);
+      await api.update(counter);
     });
-    if (type === 'done') tally.acknowledged += 1;
-    else if (isSent && type !== 'conflict' && type !== 'refused') tally.unclear += 1;
-    return type;
+    if (outcome.type === 'done') tally.acknowledged += 1;
+    else if (isSent && !hadNoEffect(outcome)) tally.unclear += 1;
+    return outcome;
   }
 
-  async judge(): Promise<readonly Finding[]> {
-    const { cluster, name: about } = this.#context;
-    const wrong: string[] = [];
+  override judge(): Promise<void> {
+    return this.eventually('no acknowledged increase is lost, and none is counted twice', () => this.#fault(), 0);
+  }
+
+  async #fault(): Promise<string | null> {
     for (const { name, acknowledged, unclear } of this.#counters) {
-      const found = await this.#context.read(() => cluster.api.get<Counter>(`configmap/${name}`));
-      if (found === null) return [unknownFinding(about, claim, `${name} cannot be read`)];
-      const count = Number(found.value.data.count);
-      if (count >= acknowledged && count <= acknowledged + unclear) continue;
-      wrong.push(`${name} is ${count}: ${acknowledged} increases were acknowledged, and ${unclear} are unclear`);
+      const count = Number((await this.cluster.api.get<Counter>(`configmap/${name}`)).data.count);
+      if (count < acknowledged || count > acknowledged + unclear)
+        return `${name} is ${count}: ${acknowledged} increases were acknowledged, and ${unclear} are unclear`;
     }
-    return [findingOf(about, claim, wrong)];
-  }
-
-  async clear(): Promise<void> {
-    for (const { name } of this.#counters) await this.#context.cluster.api.delete(`configmap/${name}`);
+    return null;
   }
 }

@@ -2,77 +2,53 @@
  * Puts pods on a node that has stopped reporting: a Node object without a kubelet. The pods must be evicted, so that
  * their controllers can replace them on other nodes.
  */
-import type { NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
-import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import { type Finding, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
+
+import { isBeingDeleted, nameOf } from '../../../../src/kubernetes/api/object-meta.ts';
+import type { Pod } from '../../../../src/kubernetes/kinds/pod/types.ts';
+import { podSpec } from '../../../../src/tools/lab/stress/manifests.ts';
 import { partsOf } from '../../../cluster/cluster.ts';
+import type { Attempt } from '../../attempt.ts';
 import { attempt } from '../../attempt.ts';
-import { patienceMs, type Workload, type WorkloadContext } from '../context.ts';
+import { patienceMs, Workload } from '../workload.ts';
 
 const claim = 'the pods of a dead node are evicted';
 /** No kubelet confirms that the pods have ended. */
 const atOnce = { body: { gracePeriodSeconds: 0 } };
+const tolerations = [
+  { key: 'node.kubernetes.io/unreachable', operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 1 },
+];
 
-export class Evictions implements Workload {
-  readonly #context: WorkloadContext;
-  readonly #node: string;
-  #made = 0;
+export class Evictions extends Workload {
+  readonly #node = `${this.prefix}-dead`;
 
-  constructor(context: WorkloadContext) {
-    this.#context = context;
-    this.#node = `${context.prefix}-dead`;
-  }
-
-  async begin(): Promise<void> {
+  override async begin(): Promise<void> {
     const status = { conditions: [{ type: 'Ready', status: 'True' }] };
-    const node = { metadata: { name: this.#node }, spec: { unschedulable: true }, status };
-    await this.#context.cluster.api.create({ apiVersion: 'v1', kind: 'Node', ...node });
+    await this.cluster.api.create(this.own('Node', this.#node, { spec: { unschedulable: true }, status }));
   }
 
   /** Removes the pods that were evicted, and adds one if none is left. */
-  async operate(): Promise<OutcomeKind> {
-    const { api } = this.#context.cluster;
-    const { type } = await this.#context.measure(async () => {
-      const pods = await this.#context.listOwn('pods');
-      const evicted = pods.filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
-      for (const { metadata } of evicted) await api.delete(`pod/${metadata.name}`, atOnce);
-      if (evicted.length === pods.length) await api.create(this.#nextPod());
+  operate(): Promise<Attempt<void>> {
+    const { api } = this.cluster;
+    return this.measure(async () => {
+      const pods = await this.listOwn<Pod>('pods');
+      for (const pod of pods.filter(isBeingDeleted)) await api.delete(`pod/${nameOf(pod)}`, atOnce);
+      const spec = podSpec({}, { nodeName: this.#node, tolerations });
+      if (pods.every(isBeingDeleted)) await api.create(this.own('Pod', this.nextName(), { spec }));
     });
-    return type;
   }
 
-  async judge(): Promise<readonly Finding[]> {
-    const { cluster, name } = this.#context;
-    if (cluster.nodes().length === 0)
-      return [unknownFinding(name, claim, 'nothing is evicted while all nodes are dead')];
+  override async judge(): Promise<void> {
     const leftOver = async (): Promise<string | null> => {
-      const left = (await this.#context.listOwn('pods')).find(
-        ({ metadata }) => metadata.deletionTimestamp === undefined,
-      );
-      return left === undefined ? null : `${left.metadata.name} is still on ${this.#node}`;
+      const left = (await this.listOwn<Pod>('pods')).find((pod) => !isBeingDeleted(pod));
+      return left === undefined ? null : `${nameOf(left)} is still on ${this.#node}`;
     };
-    return [await this.#context.eventually(claim, leftOver, partsOf(cluster).options.timing.nodeGraceMs + patienceMs)];
+    if (this.cluster.nodes().length === 0) this.invariant(claim).doubt = 'nothing is evicted while all nodes are dead';
+    else await this.eventually(claim, leftOver, partsOf(this.cluster).options.timing.nodeGraceMs + patienceMs);
   }
 
-  async clear(): Promise<void> {
-    const { api } = this.#context.cluster;
-    for (const { metadata } of await this.#context.listOwn('pods'))
-      await attempt(() => api.delete(`pod/${metadata.name}`, atOnce));
-    await api.delete(`node/${this.#node}`);
-  }
-
-  #nextPod(): NewObject {
-    const { prefix } = this.#context;
-    this.#made += 1;
-    const tolerations = [
-      { key: 'node.kubernetes.io/unreachable', operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 1 },
-    ];
-    const spec = { nodeName: this.#node, tolerations, containers: [{ name: 'main', image: 'web' }] };
-    return {
-      apiVersion: 'v1',
-      kind: 'Pod',
-      metadata: { name: `${prefix}-${this.#made}`, labels: { stress: prefix } },
-      spec,
-    };
+  override async clear(): Promise<void> {
+    for (const pod of await this.listOwn<Pod>('pods'))
+      await attempt(() => this.cluster.api.delete(`pod/${nameOf(pod)}`, atOnce));
+    await super.clear();
   }
 }

@@ -1,37 +1,31 @@
 /** Moves the leadership of the store from master to master. When the faults have ended, each voter must get it. */
 
-import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
+import { Random } from '../../../../src/base/random.ts';
 import { partsOf } from '../../../cluster/cluster.ts';
 import { ClusterOptionsError } from '../../../cluster/options/options-error.ts';
+import type { Attempt } from '../../attempt.ts';
 import { handOver } from '../../hand-over.ts';
-import type { Workload, WorkloadContext } from '../context.ts';
+import { Workload } from '../workload.ts';
 
 const handedOverWithinMs = 10_000;
 
-export class Handovers implements Workload {
-  readonly #context: WorkloadContext;
-
-  constructor(context: WorkloadContext) {
-    this.#context = context;
-    if (partsOf(context.cluster).options.etcd !== null)
+export class Handovers extends Workload {
+  override async begin(): Promise<void> {
+    if (partsOf(this.cluster).options.etcd !== null)
       throw new ClusterOptionsError('the workload handovers needs masters with a store of their own: leave out etcd');
   }
 
-  async operate(client: number): Promise<OutcomeKind> {
-    const { cluster } = this.#context;
-    const master = this.#context.randomOf(client).pick(cluster.masters());
-    return (await this.#context.measure(() => handOver(cluster, master))).type;
+  operate(_client: number, random: Random): Promise<Attempt<boolean>> {
+    return this.measure(() => handOver(this.cluster, random.pick(this.cluster.masters())));
   }
 
-  async judge(): Promise<readonly Finding[]> {
-    const { cluster } = this.#context;
-    const { roster } = partsOf(cluster);
+  override judge(): Promise<void> {
+    const { roster } = partsOf(this.cluster);
     const voters = roster.members().filter((master) => !roster.beganAsLearner(master));
     const faultOf = async (): Promise<string | null> => {
-      while (voters[0] !== undefined && (await handOver(cluster, voters[0]))) voters.shift();
+      while (voters[0] !== undefined && (await handOver(this.cluster, voters[0]))) voters.shift();
       return voters.length === 0 ? null : `${voters[0]} does not become the leader`;
     };
-    return [await this.#context.eventually('the leader hands over to any voter', faultOf, handedOverWithinMs)];
+    return this.eventually('the leader hands over to any voter', faultOf, handedOverWithinMs);
   }
 }

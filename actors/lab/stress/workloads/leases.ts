@@ -2,14 +2,13 @@
  * Keeps keys alive by renewing their leases. A key must exist for as long as the store has promised with its last
  * answer, and must be gone some time after the last renewal.
  */
+
 import { emptyBytes } from '../../../../src/base/bytes.ts';
 import { prefixRange } from '../../../../src/store/mvcc/key-range.ts';
 import type { LeaseId } from '../../../../src/store/mvcc/key-value.ts';
 import { putOperation } from '../../../../src/store/mvcc/transaction.ts';
-import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import { type Finding } from '../../../../src/tools/lab/stress/verdict.ts';
-import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
-import type { Workload, WorkloadContext } from '../context.ts';
+import type { Attempt } from '../../attempt.ts';
+import { Workload } from '../workload.ts';
 
 /** As short as possible: a new leader of the store gives each lease its full time again, which hides a wrong end. */
 const ttlSeconds = 1;
@@ -18,59 +17,45 @@ const keysPerLease = 2;
 const certainMs = (ttlSeconds * 1_000) / 2;
 const renewals = 8;
 const pauseMs = 200;
-const endedClaim = 'a key is gone when its lease has ended';
 
-export class Leases implements Workload {
-  readonly #context: WorkloadContext;
-  readonly #kept: WorkloadInvariant;
+export class Leases extends Workload {
+  readonly #kept = this.invariant('a key exists while its lease is renewed');
   #made = 0;
 
-  constructor(context: WorkloadContext) {
-    this.#context = context;
-    this.#kept = context.invariant('a key exists while its lease is renewed');
-  }
-
-  async operate(client: number): Promise<OutcomeKind> {
-    const { cluster, prefix } = this.#context;
+  async operate(client: number): Promise<Attempt<LeaseId>> {
+    const { store } = this.cluster;
     this.#made += 1;
-    const name = `${prefix}/${client}-${this.#made}`;
-    const granted = await this.#context.measure(async () => {
-      const sentMs = cluster.nowMs();
-      const lease = await cluster.store.grantLease(ttlSeconds);
-      const success = Array.from({ length: keysPerLease }, (_, key) =>
-        putOperation(`${name}/${key}`, emptyBytes, { lease }),
-      );
-      await cluster.store.transaction({ compares: [], success, failure: [] });
-      return { lease, sentMs };
+    const [name, sentMs] = [`${this.prefix}/${client}-${this.#made}`, this.cluster.nowMs()];
+    const granted = await this.measure(async () => {
+      const lease = await store.grantLease(ttlSeconds);
+      const put = (_: unknown, key: number) => putOperation(`${name}/${key}`, emptyBytes, { lease });
+      await store.transaction({ compares: [], success: Array.from({ length: keysPerLease }, put), failure: [] });
+      return lease;
     });
-    if (granted.type === 'done') await this.#keep(name, granted.value);
-    return granted.type;
+    if (granted.type === 'done') await this.#keep(name, granted.value, sentMs);
+    return granted;
   }
 
-  async judge(): Promise<readonly Finding[]> {
-    const { cluster, prefix } = this.#context;
-    const ended = await this.#context.eventually(endedClaim, async () => {
-      const [left] = (await cluster.store.range(prefixRange(`${prefix}/`))).keyValues;
+  override judge(): Promise<void> {
+    return this.eventually('a key is gone when its lease has ended', async () => {
+      const [left] = (await this.cluster.store.range(prefixRange(`${this.prefix}/`))).keyValues;
       return left === undefined ? null : `${left.key} still exists`;
     });
-    return [this.#kept.finding(), ended];
   }
 
   /** Renews the lease a few times, and looks after each pause whether its keys exist. */
-  async #keep(name: string, { lease, sentMs }: { readonly lease: LeaseId; readonly sentMs: number }): Promise<void> {
-    const { cluster, signal } = this.#context;
-    let promisedMs = sentMs;
-    for (let count = 0; count < renewals && !signal.aborted; count += 1) {
+  async #keep(name: string, lease: LeaseId, grantedMs: number): Promise<void> {
+    const { cluster } = this;
+    let promisedMs = grantedMs;
+    for (let count = 0; count < renewals && !this.signal.aborted; count += 1) {
       await cluster.sleep(pauseMs);
-      const read = await this.#context.measure(() => cluster.store.range(prefixRange(`${name}/`)));
-      const sinceMs = cluster.nowMs() - promisedMs;
+      const read = await this.measure(() => cluster.store.range(prefixRange(`${name}/`)));
+      const nowMs = cluster.nowMs();
       if (read.type === 'done' && read.value.count < keysPerLease) {
-        if (sinceMs < certainMs) this.#kept.note(`${name} was gone ${Math.round(sinceMs)} ms after a renewal`);
-        return;
+        const sinceMs = Math.round(nowMs - promisedMs);
+        return this.#kept.note(sinceMs < certainMs ? `${name} was gone ${sinceMs} ms after a renewal` : null);
       }
-      const renewalMs = cluster.nowMs();
-      const renewed = await this.#context.measure(() => cluster.store.keepLease(lease));
-      if (renewed.type === 'done') promisedMs = renewalMs;
+      if ((await this.measure(() => cluster.store.keepLease(lease))).type === 'done') promisedMs = nowMs;
     }
   }
 }

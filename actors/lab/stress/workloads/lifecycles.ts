@@ -1,85 +1,96 @@
 /**
- * Creates objects of one kind, waits until each has done its work, and deletes it. The history of their pods is judged.
+ * Creates objects of one kind, waits until each has done its work, and deletes it. A feed follows their pods: each
+ * acknowledged pod must be in it, and those of Jobs and StatefulSets must come in the right number and order.
  */
 
+import { registryPrefix } from '../../../../src/control-plane/apiserver/objects/storage/storage-prefix.ts';
+import type { KubernetesObject, NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
 import { isConditionTrue } from '../../../../src/kubernetes/kinds/condition.ts';
 import type { Job } from '../../../../src/kubernetes/kinds/job/types.ts';
 import type { StatefulSet } from '../../../../src/kubernetes/kinds/statefulset/strategy.ts';
-import type { HistoryClaim } from '../../../../src/tools/lab/checks/history-checks.ts';
-import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
+import { pauseImage, podSpec, replicatedSpec } from '../../../../src/tools/lab/stress/manifests.ts';
+import type { Attempt } from '../../attempt.ts';
 import { attempt } from '../../attempt.ts';
-import type { Workload, WorkloadContext } from '../context.ts';
 import { HistoryInvariants } from '../history-invariants.ts';
-
-interface Lifecycle {
-  readonly resource: string;
-  /** Returns the object without its metadata. */
-  readonly objectOf: (name: string) => { readonly apiVersion: string; readonly kind: string; readonly spec: object };
-  readonly isDone: (object: never) => boolean;
-  readonly claims: readonly HistoryClaim[];
-}
+import type { WorkloadContext } from '../workload.ts';
+import { Workload } from '../workload.ts';
 
 const doneWithinMs = 30_000;
-const withPods = { body: { propagationPolicy: 'Background' } };
 
-export const jobs: Lifecycle = {
-  resource: 'jobs',
-  objectOf: () => {
-    const containers = [{ name: 'main', image: 'busybox', command: ['true'] }];
-    const template = { spec: { restartPolicy: 'Never', terminationGracePeriodSeconds: 1, containers } };
-    return { apiVersion: 'batch/v1', kind: 'Job', spec: { completions: 3, parallelism: 2, template } };
-  },
-  isDone: ({ status }: Job) => isConditionTrue(status?.conditions, 'Complete'),
-  claims: [
+abstract class Lifecycles extends Workload {
+  /** Creates an object, waits until it has done its work, and deletes it. */
+  protected async live<T>(object: NewObject, isDone: 'Ready' | ((object: T) => boolean)): Promise<Attempt<void>> {
+    const { api } = this.cluster;
+    const reference = `${object.kind.toLowerCase()}/${object.metadata?.name}`;
+    const outcome = await this.measure(async () => {
+      this.created(await api.create(object));
+      await this.cluster.waitFor(reference, isDone as never, { timeoutMs: doneWithinMs });
+    });
+    await attempt(() => api.delete(reference, { body: { propagationPolicy: 'Background' } }));
+    return outcome;
+  }
+
+  protected created(_object: KubernetesObject): void {}
+}
+
+export class Pods extends Lifecycles {
+  readonly #kept = this.invariant('no acknowledged pod is lost');
+  /** The names of created pods, as long as only one of feed and answer has reported them. */
+  readonly #told = new Set<string>();
+  readonly #acknowledged = new Map<string, string | undefined>();
+
+  constructor(context: WorkloadContext) {
+    super(context);
+    const folder = `${registryPrefix}pods/default/`;
+    this.follow(`${folder}${this.prefix}-`, ({ type, key, previous }) => {
+      const name = key.slice(folder.length);
+      if (type === 'put' && previous === null && !this.#acknowledged.delete(name)) this.#told.add(name);
+    });
+  }
+
+  operate(): Promise<Attempt<void>> {
+    return this.live(this.own('Pod', this.nextName(), { spec: podSpec({ image: pauseImage }) }), 'Ready');
+  }
+
+  override created({ metadata: { name = '', resourceVersion } }: KubernetesObject): void {
+    if (!this.#told.delete(name)) this.#acknowledged.set(name, resourceVersion);
+  }
+
+  override async judge(): Promise<void> {
+    if (!(await this.catchUp())) return;
+    for (const [name, revision] of this.#acknowledged)
+      this.#kept.conclude(`${name} was acknowledged at revision ${revision}, and never was`);
+  }
+}
+
+export class Jobs extends Lifecycles {
+  readonly #history = new HistoryInvariants(this, [
     'no Job runs more pods at a time than its parallelism',
     'no Job starts more pods than it needs',
     'a Job counts each succeeded pod once',
-  ],
-};
+  ]);
 
-export const ordinals: Lifecycle = {
-  resource: 'statefulsets',
-  objectOf: (name) => {
-    const labels = { app: name };
-    const pod = { terminationGracePeriodSeconds: 1, containers: [{ name: 'main', image: 'web' }] };
-    const spec = { replicas: 3, selector: { matchLabels: labels }, template: { metadata: { labels }, spec: pod } };
-    return { apiVersion: 'apps/v1', kind: 'StatefulSet', spec };
-  },
-  isDone: ({ spec, status }: StatefulSet) => status?.readyReplicas === spec.replicas,
-  claims: ['the pods of a StatefulSet start in order'],
-};
-
-export class Lifecycles implements Workload {
-  readonly #context: WorkloadContext;
-  readonly #lifecycle: Lifecycle;
-  readonly #invariants: HistoryInvariants;
-  #made = 0;
-
-  constructor(context: WorkloadContext, lifecycle: Lifecycle) {
-    this.#context = context;
-    this.#lifecycle = lifecycle;
-    this.#invariants = new HistoryInvariants(context, lifecycle.claims);
+  operate(): Promise<Attempt<void>> {
+    const template = { spec: podSpec({ image: 'busybox', command: ['true'] }, { restartPolicy: 'Never' }) };
+    const job = this.own('Job', this.nextName(), { spec: { completions: 3, parallelism: 2, template } });
+    return this.live<Job>(job, ({ status }) => isConditionTrue(status?.conditions, 'Complete'));
   }
 
-  async operate(): Promise<OutcomeKind> {
-    const { cluster, prefix } = this.#context;
-    const { resource, objectOf, isDone } = this.#lifecycle;
-    this.#made += 1;
-    const name = `${prefix}-${this.#made}`;
-    const { type } = await this.#context.measure(async () => {
-      await cluster.api.create({ metadata: { name, labels: { stress: prefix } }, ...objectOf(name) });
-      await cluster.waitFor(`${resource}/${name}`, isDone as (object: object) => boolean, { timeoutMs: doneWithinMs });
-    });
-    await attempt(() => cluster.api.delete(`${resource}/${name}`, withPods));
-    return type;
+  override judge(): Promise<void> {
+    return this.#history.judge();
+  }
+}
+
+export class Ordinals extends Lifecycles {
+  readonly #history = new HistoryInvariants(this, ['the pods of a StatefulSet start in order']);
+
+  operate(): Promise<Attempt<void>> {
+    const name = this.nextName();
+    const set = this.own('StatefulSet', name, { spec: replicatedSpec(name, 3) });
+    return this.live<StatefulSet>(set, ({ spec, status }) => status?.readyReplicas === spec.replicas);
   }
 
-  judge(): Promise<readonly Finding[]> {
-    return this.#invariants.findings();
-  }
-
-  clear(): Promise<void> {
-    return this.#context.removeOwn(this.#lifecycle.resource);
+  override judge(): Promise<void> {
+    return this.#history.judge();
   }
 }

@@ -2,35 +2,27 @@
  * Adds and removes masters, several at a time. Plans cannot name a master that is still joining, so the workload kills
  * some of those itself. In the end, the members of the store must be the masters of the cluster.
  */
+
 import type { Random } from '../../../../src/base/random.ts';
-import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
-import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import { partsOf, runningOf } from '../../../cluster/cluster.ts';
 import { MembershipError } from '../../../cluster/index.ts';
 import { replicaIdOf } from '../../../cluster/topology/names.ts';
+import type { Attempt } from '../../attempt.ts';
 import { attempt } from '../../attempt.ts';
-import type { Workload, WorkloadContext } from '../context.ts';
+import { Workload } from '../workload.ts';
 
 const mastersMax = 5;
 const disturbChance = 0.25;
 
-export class Masters implements Workload {
-  readonly #context: WorkloadContext;
-  readonly #invariant: WorkloadInvariant;
+export class Masters extends Workload {
+  readonly #invariant = this.invariant('each change of the masters is done completely, or is refused');
   readonly #removed = new Set<string>();
 
-  constructor(context: WorkloadContext) {
-    this.#context = context;
-    this.#invariant = context.invariant('each change of the masters is done completely, or is refused');
-  }
-
-  async operate(client: number): Promise<OutcomeKind> {
-    const { cluster } = this.#context;
-    const random = this.#context.randomOf(client);
+  async operate(_client: number, random: Random): Promise<Attempt<unknown>> {
+    const { cluster } = this;
     const masters = cluster.masters();
     const disturbed = random.chance(disturbChance) ? this.#disturb(random) : null;
-    const outcome = await this.#context.measure(async () => {
+    const outcome = await this.measure(async () => {
       if (masters.length < 2 || (masters.length < mastersMax && random.chance(0.5))) return cluster.addMaster();
       const leader = (await cluster.storeStatuses()).find(({ role }) => role === 'leader')?.name;
       const name = random.pick([leader, undefined]) ?? random.pick(masters);
@@ -40,17 +32,16 @@ export class Masters implements Workload {
     if (outcome.type === 'failed' && !(outcome.error instanceof MembershipError))
       this.#invariant.note(String(outcome.error));
     await disturbed;
-    return outcome.type;
+    return outcome;
   }
 
-  async judge(): Promise<readonly Finding[]> {
-    this.#invariant.note(await this.#context.settle(() => this.#membershipFault()));
-    return [this.#invariant.finding()];
+  override async judge(): Promise<void> {
+    this.#invariant.note(await this.settle(() => this.#membershipFault()));
   }
 
   /** The master may have come or gone by the time of each call. */
   async #disturb(random: Random): Promise<void> {
-    const { cluster } = this.#context;
+    const { cluster } = this;
     await cluster.sleep(random.integer(0, 100));
     const changing = partsOf(cluster)
       .roster.replicas()
@@ -64,7 +55,7 @@ export class Masters implements Workload {
   }
 
   async #membershipFault(): Promise<string | null> {
-    const { cluster } = this.#context;
+    const { cluster } = this;
     const { faults, parts } = runningOf(cluster);
     const leader = (await cluster.storeStatuses()).find(({ role }) => role === 'leader');
     if (leader === undefined) return 'the store has no leader';

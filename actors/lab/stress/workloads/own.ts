@@ -4,17 +4,15 @@
  */
 
 import type { Random } from '../../../../src/base/random.ts';
-import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
-import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { clientBehind } from '../../../cluster/cluster.ts';
 import type { Attempt } from '../../attempt.ts';
 import { attempt } from '../../attempt.ts';
 import type { TimerOwner } from '../../timers/timer-scope.ts';
 import { asTimerOwner } from '../../timers/timer-scope.ts';
-import type { Workload, WorkloadContext } from '../context.ts';
 import type { KeyAnswer, KeyCall } from '../histories.ts';
+import type { WorkloadContext } from '../workload.ts';
+import { Workload } from '../workload.ts';
 
 export interface OwnWorkloadContext {
   readonly cluster: Cluster;
@@ -34,39 +32,33 @@ export interface OwnWorkloadContext {
 /** Does one operation and resolves. Errors of the cluster are counted. Any other error is reported as a finding. */
 export type OwnWorkload = (context: OwnWorkloadContext) => Promise<unknown>;
 
-export class Own implements Workload {
-  readonly #context: WorkloadContext;
+export class Own extends Workload {
   readonly #run: OwnWorkload;
-  readonly #invariant: WorkloadInvariant;
+  readonly #invariant = this.invariant('nothing went wrong');
+  readonly #clusters = this.openClients();
 
   constructor(context: WorkloadContext, run: OwnWorkload) {
-    this.#context = context;
+    super({ ...context, history: { ...context.history, areKeysUsed: true } });
     this.#run = run;
-    this.#invariant = context.invariant('nothing went wrong');
-    context.histories.allowEarlierValues();
-    context.openClients();
   }
 
-  async operate(client: number): Promise<OutcomeKind> {
-    const { signal, histories, name } = this.#context;
-    const cluster = this.#context.clusterOf(client);
-    const random = this.#context.randomOf(client);
+  async operate(client: number, random: Random): Promise<Attempt<unknown>> {
+    const { signal, histories, name } = this;
+    const cluster = this.#clusters[client] as Cluster;
     const record: OwnWorkloadContext['record'] = (call, run) => histories.record(`${name}-${client}`, call, run);
     const owner: TimerOwner = {
       whenRunning: () => clientBehind(cluster).whenRunning(),
-      onError: (error) => void attempt(() => Promise.reject(error)).then((outcome) => this.#judge(outcome)),
+      onError: (error) => void attempt(() => Promise.reject(error)).then((outcome) => this.#take(outcome)),
     };
     const run = (): Promise<unknown> => this.#run({ cluster, client, random, signal, record });
-    const outcome = await this.#context.measure(() => asTimerOwner(owner, run));
-    this.#judge(outcome);
-    return outcome.type;
+    return this.#take(await this.measure(() => asTimerOwner(owner, run)));
   }
 
-  #judge(outcome: Attempt<unknown>): void {
+  /** The user's objects and keys stay. */
+  override async clear(): Promise<void> {}
+
+  #take(outcome: Attempt<unknown>): Attempt<unknown> {
     if (outcome.type === 'failed' && outcome.error.name !== 'AbortError') this.#invariant.note(String(outcome.error));
-  }
-
-  async judge(): Promise<readonly Finding[]> {
-    return [this.#invariant.finding()];
+    return outcome;
   }
 }

@@ -3,91 +3,66 @@
  * deleted with it, also if a new object gets the name of the owner.
  */
 
+import { Random } from '../../../../src/base/random.ts';
 import { registryPrefix } from '../../../../src/control-plane/apiserver/objects/storage/storage-prefix.ts';
-import type { NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
-import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import { type Finding, findingOf, unknownFinding } from '../../../../src/tools/lab/stress/verdict.ts';
+import type { Attempt } from '../../attempt.ts';
 import { attempt } from '../../attempt.ts';
-import type { Workload, WorkloadContext } from '../context.ts';
+import { Workload } from '../workload.ts';
 
 const lifeMs = 200;
 const successorChance = 0.3;
-const keptClaim = 'an object exists as long as its owner';
-const deletedClaim = 'an object is deleted with its owner';
 
-export class Owners implements Workload {
-  readonly #context: WorkloadContext;
-  readonly #deletedOwners = new Map<string, number>();
-  readonly #deletedObjects = new Map<string, number>();
-  #made = 0;
+export class Owners extends Workload {
+  readonly #kept = this.invariant('an object exists as long as its owner');
+  readonly #deletedOwners = this.#deletionsOf('secrets');
+  readonly #deletedObjects = this.#deletionsOf('configmaps');
 
-  constructor(context: WorkloadContext) {
-    this.#context = context;
-    this.#follow('secrets', this.#deletedOwners);
-    this.#follow('configmaps', this.#deletedObjects);
-  }
-
-  async operate(client: number): Promise<OutcomeKind> {
-    const { cluster, prefix } = this.#context;
-    this.#made += 1;
-    const name = `${prefix}-${this.#made}`;
-    const labels = { stress: prefix };
-    const secret: NewObject = { apiVersion: 'v1', kind: 'Secret', metadata: { name, labels } };
+  async operate(_client: number, random: Random): Promise<Attempt<string>> {
+    const { api } = this.cluster;
+    const name = this.nextName();
     const createOwned = (ownedName: string, uid: string): Promise<unknown> => {
-      const metadata = { name: ownedName, labels, ownerReferences: [{ apiVersion: 'v1', kind: 'Secret', name, uid }] };
-      return cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata });
+      const ownerReferences = [{ apiVersion: 'v1', kind: 'Secret', name, uid }];
+      return api.create(this.own('ConfigMap', ownedName, {}, { ownerReferences }));
     };
-    const made = await this.#context.measure(async () => {
-      const { uid = '' } = (await cluster.api.create(secret)).metadata;
+    const made = await this.measure(async () => {
+      const { uid = '' } = (await api.create(this.own('Secret', name))).metadata;
       await createOwned(name, uid);
       return uid;
     });
-    if (made.type === 'done') await cluster.sleep(lifeMs);
-    const deleted = await attempt(() => cluster.api.delete(`secret/${name}`));
-    const hasSuccessor = this.#context.randomOf(client).chance(successorChance);
-    if (deleted.type !== 'done' || !hasSuccessor) return made.type;
-    await attempt(() => cluster.api.create(secret));
+    if (made.type === 'done') await this.cluster.sleep(lifeMs);
+    const deleted = await attempt(() => api.delete(`secret/${name}`));
+    if (!random.chance(successorChance) || deleted.type !== 'done') return made;
+    await attempt(() => api.create(this.own('Secret', name)));
     // A controller with an old cache creates objects for an owner that is gone.
     if (made.type === 'done') await attempt(() => createOwned(`${name}-late`, made.value));
-    return made.type;
-  }
-
-  async judge(): Promise<readonly Finding[]> {
-    const deletions = await this.#context.eventually(deletedClaim, () => this.#orphanFault());
-    return [await this.#judgeOrder(), deletions];
-  }
-
-  clear(): Promise<void> {
-    return this.#context.removeOwn('secrets');
-  }
-
-  /** Notes the revision at which each name of a resource is deleted for the first time. */
-  #follow(resource: string, deletions: Map<string, number>): void {
-    const folder = `${registryPrefix}${resource}/default/`;
-    this.#context.follow(`${folder}${this.#context.prefix}-`, ({ type, key, revision }) => {
-      const name = key.slice(folder.length);
-      if (type === 'delete' && !deletions.has(name)) deletions.set(name, revision);
-    });
+    return made;
   }
 
   /** Compares revisions, so it does not matter how soon the owner was deleted after its object. */
-  async #judgeOrder(): Promise<Finding> {
-    const { name: about } = this.#context;
+  override async judge(): Promise<void> {
+    await this.eventually('an object is deleted with its owner', () => this.#orphanFault());
     // The feeds do not advance together, so later deletions are left out.
     const deleted = [...this.#deletedObjects];
-    const doubt = await this.#context.feedsDoubt();
-    if (doubt !== null) return unknownFinding(about, keptClaim, doubt);
-    const early = deleted.filter(
-      ([name, revision]) => revision < (this.#deletedOwners.get(name.replace(/-late$/, '')) ?? Infinity),
-    );
-    const details = early.map(([name, revision]) => `${name} was deleted at revision ${revision}, before its owner`);
-    return findingOf(about, keptClaim, details);
+    for (const [name, revision] of (await this.catchUp()) ? deleted : []) {
+      if (revision < (this.#deletedOwners.get(name.replace(/-late$/, '')) ?? Infinity))
+        this.#kept.conclude(`${name} was deleted at revision ${revision}, before its owner`);
+    }
+  }
+
+  /** Returns the revision at which each name of a resource is deleted for the first time. */
+  #deletionsOf(resource: string): ReadonlyMap<string, number> {
+    const [folder, deletions] = [`${registryPrefix}${resource}/default/`, new Map<string, number>()];
+    this.follow(`${folder}${this.prefix}-`, ({ type, key, revision }) => {
+      const name = key.slice(folder.length);
+      if (type === 'delete' && !deletions.has(name)) deletions.set(name, revision);
+    });
+    return deletions;
   }
 
   /** Owners whose deletion failed still exist, and so do their objects. */
   async #orphanFault(): Promise<string | null> {
-    const owned = await this.#context.listOwn('configmaps');
-    const present = new Set((await this.#context.listOwn('secrets')).map(({ metadata }) => metadata.uid));
+    const owned = await this.listOwn('configmaps');
+    const present = new Set((await this.listOwn('secrets')).map(({ metadata }) => metadata.uid));
     const left = owned.find(({ metadata }) => !present.has(metadata.ownerReferences?.[0]?.uid));
     return left === undefined ? null : `${left.metadata.name} still exists, but its owner does not`;
   }

@@ -3,86 +3,59 @@
  * again, like a scheduler that does not know yet that another one has taken over.
  */
 
-import type { NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
-import { milliValueOf, parseQuantity } from '../../../../src/kubernetes/api/quantity.ts';
+import { Random } from '../../../../src/base/random.ts';
+import { nameOf } from '../../../../src/kubernetes/api/object-meta.ts';
 import type { Node } from '../../../../src/kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../../../src/kubernetes/kinds/pod/types.ts';
-import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import type { Finding } from '../../../../src/tools/lab/stress/verdict.ts';
+import { hostname } from '../../../../src/tools/lab/checks/pod-rules.ts';
+import { pauseImage, podSpec, shareOf } from '../../../../src/tools/lab/stress/manifests.ts';
 import { buildRequest } from '../../../cluster/api/build-request.ts';
-import { attempt } from '../../attempt.ts';
-import type { Workload, WorkloadContext } from '../context.ts';
+import type { Attempt } from '../../attempt.ts';
+import { attempt, poll } from '../../attempt.ts';
 import { HistoryInvariants } from '../history-invariants.ts';
+import { Workload } from '../workload.ts';
 
 /** The share of the processors of a node that a pod requests. */
 const share = 0.6;
 const lookMs = 50;
-const image = 'registry.k8s.io/pause:3.10';
 
-export class Placements implements Workload {
-  readonly #context: WorkloadContext;
-  readonly #invariants: HistoryInvariants;
-  #made = 0;
+export class Placements extends Workload {
+  readonly #history = new HistoryInvariants(this, [
+    'no node gets more pods than it has room for',
+    'no pod is bound twice',
+  ]);
 
-  constructor(context: WorkloadContext) {
-    this.#context = context;
-    this.#invariants = new HistoryInvariants(context, [
-      'no node gets more pods than it has room for',
-      'no pod is bound twice',
-    ]);
-  }
-
-  async operate(client: number): Promise<OutcomeKind> {
-    const { cluster, prefix } = this.#context;
-    this.#made += 1;
-    const pair = `${prefix}-${this.#made}`;
+  async operate(_client: number, random: Random): Promise<Attempt<void>> {
+    const { api } = this.cluster;
+    const pair = this.nextName();
     const names = [`${pair}-0`, `${pair}-1`];
-    const { type } = await this.#context.measure(async () => {
-      const node = await cluster.api.get<Node>(`node/${this.#context.randomOf(client).pick(cluster.nodes())}`);
-      await Promise.all(names.map((name) => cluster.api.create(podOf(name, { stress: prefix, pair }, node))));
-      const bound = await this.#firstBound(pair);
-      if (bound !== null) await attempt(() => this.#bindElsewhere(bound));
+    const outcome = await this.measure(async () => {
+      const node = await api.get<Node>(`node/${random.pick(this.cluster.nodes())}`);
+      const resources = { requests: shareOf(node, 'cpu', share) };
+      const spec = podSpec({ image: pauseImage, resources }, { nodeSelector: { [hostname]: nameOf(node) } });
+      await Promise.all(names.map((name) => api.create(this.own('Pod', name, { spec }, { labels: { pair } }))));
+      const isOver = (pods: readonly Pod[]): boolean => this.signal.aborted || pods.length === 0 || pods.some(isBound);
+      const list = (): Promise<Pod[]> => api.list<Pod>('pods', { selector: `pair=${pair}` });
+      const bound = (await poll(this.cluster, list, isOver, Infinity, lookMs)).find(isBound);
+      if (bound !== undefined) await attempt(() => this.#bindElsewhere(nameOf(bound)));
     });
     // A pod that stays would take the room of all later ones.
-    await Promise.all(names.map((name) => this.#context.remove(`pod/${name}`)));
-    return type;
+    await Promise.all(names.map((name) => this.remove(`pod/${name}`)));
+    return outcome;
   }
 
-  judge(): Promise<readonly Finding[]> {
-    return this.#invariants.findings();
-  }
-
-  clear(): Promise<void> {
-    return this.#context.removeOwn('pods');
-  }
-
-  /** Resolves with the name of a pod that has a node. Null if the pods are gone, or if the run is over. */
-  async #firstBound(pair: string): Promise<string | null> {
-    const { cluster, signal } = this.#context;
-    while (!signal.aborted) {
-      await cluster.sleep(lookMs);
-      const pods = await cluster.api.list<Pod>('pods', { selector: `pair=${pair}` });
-      const bound = pods.find(({ spec }) => spec.nodeName !== undefined);
-      if (bound !== undefined || pods.length === 0) return bound?.metadata.name ?? null;
-    }
-    return null;
+  override judge(): Promise<void> {
+    return this.#history.judge();
   }
 
   async #bindElsewhere(name: string): Promise<void> {
-    const { api } = this.#context.cluster;
+    const { api } = this.cluster;
     const { info } = await api.referenceOf(`pod/${name}`);
     const body = { apiVersion: 'v1', kind: 'Binding', metadata: { name }, target: { name: 'elsewhere' } };
     await api.request(buildRequest('create', info, {}, { name, subresource: 'binding', body }));
   }
 }
 
-function podOf(name: string, labels: Readonly<Record<string, string>>, { metadata, status }: Node): NewObject {
-  const processors = parseQuantity(status?.allocatable?.['cpu'] ?? '');
-  const requests = { cpu: `${Math.ceil((processors === undefined ? 0 : milliValueOf(processors)) * share)}m` };
-  const spec = {
-    nodeSelector: { 'kubernetes.io/hostname': metadata.name },
-    terminationGracePeriodSeconds: 1,
-    containers: [{ name: 'main', image, resources: { requests } }],
-  };
-  return { apiVersion: 'v1', kind: 'Pod', metadata: { name, labels }, spec };
+function isBound({ spec }: Pod): boolean {
+  return spec.nodeName !== undefined;
 }

@@ -2,64 +2,43 @@
  * Compares the replicas of the store: at one revision, all must have the same keys. Clients seldom notice a replica
  * that has lost something in a restart or with a snapshot, as long as it does not lead.
  */
+
 import type { Revision } from '../../../../src/store/mvcc/key-value.ts';
-import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import { type Finding } from '../../../../src/tools/lab/stress/verdict.ts';
-import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import { storePath } from '../../../cluster/topology/names.ts';
+import type { Attempt } from '../../attempt.ts';
 import { attempt } from '../../attempt.ts';
-import type { Workload, WorkloadContext } from '../context.ts';
+import { Workload } from '../workload.ts';
 
 /** The time for followers to reach a revision, and to answer. */
 const followMs = 200;
 
-export class Replicas implements Workload {
-  readonly #context: WorkloadContext;
-  readonly #invariant: WorkloadInvariant;
+export class Replicas extends Workload {
+  readonly #invariant = this.invariant('all replicas have the same keys at one revision');
 
-  constructor(context: WorkloadContext) {
-    this.#context = context;
-    this.#invariant = context.invariant('all replicas have the same keys at one revision');
+  async operate(): Promise<Attempt<Revision>> {
+    const read = await this.measure(() => this.cluster.store.revision());
+    if (read.type === 'done') await this.cluster.sleep(followMs).then(() => this.#compare(read.value));
+    return read;
   }
 
-  async operate(): Promise<OutcomeKind> {
-    const { cluster } = this.#context;
-    const read = await this.#context.measure(() => cluster.store.revision());
-    if (read.type !== 'done') return read.type;
-    await cluster.sleep(followMs);
-    await this.#compare(read.value);
-    return read.type;
-  }
-
-  async judge(): Promise<readonly Finding[]> {
-    const { cluster } = this.#context;
-    const read = await this.#context.read(() => cluster.store.revision());
-    const doubt =
-      read === null ? 'the store does not answer' : await this.#context.settle(() => this.#compare(read.value));
-    return [this.#invariant.finding(doubt)];
+  override async judge(): Promise<void> {
+    const read = await this.read(() => this.cluster.store.revision());
+    this.#invariant.doubt =
+      read === null ? 'the store does not answer' : await this.settle(() => this.#compare(read.value));
   }
 
   /** Compares the replicas that answer. Resolves with the reason why one of them did not, or null. */
   async #compare(revision: Revision): Promise<string | null> {
-    const { cluster } = this.#context;
-    const asked = cluster.masters().map(async (master) => {
+    const mastersByDigest = new Map<string, string>();
+    const doubts = this.cluster.masters().map(async (master) => {
       const options = { replica: storePath(master), timeoutMs: followMs };
-      return {
-        master,
-        answer: await attempt(() => cluster.store.request({ type: 'hash', revision }, 'hash', options)),
-      };
+      const answer = await attempt(() => this.cluster.store.request({ type: 'hash', revision }, 'hash', options));
+      if (answer.type === 'done') mastersByDigest.set(answer.value.digest, master);
+      return answer.type === 'done' ? [] : [`${master}: ${answer.error.message}`];
     });
-    let first: { readonly master: string; readonly digest: string } | undefined;
-    let doubt: string | null = null;
-    for (const { master, answer } of await Promise.all(asked)) {
-      if (answer.type !== 'done') {
-        doubt = `${master}: ${answer.error.message}`;
-        continue;
-      }
-      const { digest } = answer.value;
-      first ??= { master, digest };
-      if (digest !== first.digest) this.#invariant.note(`${first.master} and ${master} differ at revision ${revision}`);
-    }
+    const [doubt = null] = (await Promise.all(doubts)).flat();
+    const [one, other] = mastersByDigest.values();
+    if (other !== undefined) this.#invariant.note(`${one} and ${other} differ at revision ${revision}`);
     return doubt;
   }
 }

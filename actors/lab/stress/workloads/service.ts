@@ -2,87 +2,65 @@
  * Sends requests to a Service while its Deployment is updated and scaled. Pods and clients are on the last node. If
  * that node has no fault, no request may be lost, whatever happens to the masters.
  */
+
+import { Random } from '../../../../src/base/random.ts';
 import type { Deployment } from '../../../../src/kubernetes/kinds/deployment/strategy.ts';
 import { untouchedNodes } from '../../../../src/tools/lab/checks/history.ts';
-import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import { type Finding, findingOf } from '../../../../src/tools/lab/stress/verdict.ts';
+import { hostname } from '../../../../src/tools/lab/checks/pod-rules.ts';
+import {
+  imagePatch,
+  podSpec,
+  quickProbe,
+  replicatedSpec,
+  serviceSpec,
+} from '../../../../src/tools/lab/stress/manifests.ts';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
+import type { Attempt } from '../../attempt.ts';
 import { attempt } from '../../attempt.ts';
 import { ServiceClient } from '../../service-client.ts';
-import type { Workload, WorkloadContext } from '../context.ts';
+import { Workload } from '../workload.ts';
+import { rolloutFault } from './rollouts.ts';
 
 const changeChance = 0.02;
 
-export class Service implements Workload {
-  readonly #context: WorkloadContext;
-  readonly #node: string;
-  readonly #client: ServiceClient;
+export class Service extends Workload {
+  readonly #node = this.cluster.nodes().at(-1) ?? '';
+  readonly #client = new ServiceClient(this.cluster, this.#node);
   readonly #lost: string[] = [];
   #version = 0;
 
-  constructor(context: WorkloadContext) {
-    this.#context = context;
-    this.#node = context.cluster.nodes().at(-1) ?? '';
-    if (!context.isSimulated || this.#node === '')
+  override async begin(): Promise<void> {
+    const { cluster, prefix: name } = this;
+    if (!this.isSimulated || this.#node === '')
       throw new ClusterOptionsError(
         'the workload service needs a simulated cluster with a node: pass simulated and nodes',
       );
-    this.#client = new ServiceClient(context.cluster, this.#node);
-  }
-
-  async begin(): Promise<void> {
-    const { cluster, prefix: name } = this.#context;
-    const metadata = { name, labels: { stress: name } };
-    const labels = { app: name };
     // It finishes what it has begun when it is asked to end, as servers do.
     const annotations = { 'threemaster.dev/ready-delay-ms': '50', 'threemaster.dev/stop-latency-ms': '100' };
-    const containers = [
-      { name: 'main', image: 'shop:0', readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 1 } },
-    ];
-    const pod = {
-      nodeSelector: { 'kubernetes.io/hostname': this.#node },
-      priorityClassName: 'system-cluster-critical',
-      containers,
-    };
+    const place = { nodeSelector: { [hostname]: this.#node }, priorityClassName: 'system-cluster-critical' };
+    const pod = podSpec({ readinessProbe: quickProbe }, { ...place, terminationGracePeriodSeconds: 30 });
     const strategy = { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
-    const spec = {
-      replicas: 2,
-      selector: { matchLabels: labels },
-      strategy,
-      template: { metadata: { labels, annotations }, spec: pod },
-    };
-    await cluster.api.create({ apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec });
-    await cluster.api.create({
-      apiVersion: 'v1',
-      kind: 'Service',
-      metadata,
-      spec: { selector: labels, ports: [{ port: 80 }] },
-    });
-    await this.#context.settle(() => this.#ask());
+    const spec = { strategy, ...replicatedSpec(name, 2, pod, { annotations }) };
+    await cluster.api.create(this.own('Deployment', name, { spec }));
+    await cluster.api.create(this.own('Service', name, { spec: serviceSpec(name) }));
+    await this.settle(() => this.#ask());
   }
 
-  async operate(client: number): Promise<OutcomeKind> {
-    const random = this.#context.randomOf(client);
+  operate(_client: number, random: Random): Promise<Attempt<void>> {
     if (random.chance(changeChance)) void attempt(() => this.#change(random.pick([0, 0, 0, 0, 1, 2, 3, 4])));
-    const { type } = await this.#context.measure(async () => {
+    return this.measure(async () => {
       const fault = await this.#ask();
       if (fault !== null) throw new Error(this.#lost[this.#lost.push(fault) - 1]);
     });
-    return type;
   }
 
-  async judge(): Promise<readonly Finding[]> {
-    const { cluster, name, faults } = this.#context;
-    const isPromised = untouchedNodes(cluster.nodes(), faults).has(this.#node);
-    return isPromised ? [findingOf(name, 'a Service on a node without faults answers every request', this.#lost)] : [];
-  }
-
-  async clear(): Promise<void> {
-    for (const resource of ['deployments', 'services']) await this.#context.removeOwn(resource);
+  override async judge(): Promise<void> {
+    if (untouchedNodes(this.cluster.nodes(), this.faults).has(this.#node))
+      this.invariant('a Service on a node without faults answers every request').conclude(this.#lost);
   }
 
   async #ask(): Promise<string | null> {
-    const outcome = await this.#client.get(`default/${this.#context.prefix}`, 80);
+    const outcome = await this.#client.get(`default/${this.prefix}`, 80);
     return outcome.type === 'answered' ? null : `a request was ${outcome.type}: ${outcome.message}`;
   }
 
@@ -91,16 +69,13 @@ export class Service implements Workload {
    * ReplicaSets in proportion, and may end the only available pods.
    */
   async #change(replicas: number): Promise<unknown> {
-    const { api } = this.#context.cluster;
-    const reference = `deployment/${this.#context.prefix}`;
-    const { metadata, spec, status = {} } = await api.get<Deployment>(reference);
-    const counts = [status.replicas, status.updatedReplicas, status.availableReplicas];
-    const isRolledOut =
-      status.observedGeneration === metadata.generation && counts.every((count) => count === spec.replicas);
-    if (replicas > 0 && isRolledOut)
-      return api.patch(reference, { metadata: { resourceVersion: metadata.resourceVersion }, spec: { replicas } });
+    const { api } = this.cluster;
+    const reference = `deployment/${this.prefix}`;
+    const deployment = await api.get<Deployment>(reference);
+    const { resourceVersion } = deployment.metadata;
+    if (replicas > 0 && rolloutFault(deployment) === null)
+      return api.patch(reference, { metadata: { resourceVersion }, spec: { replicas } });
     this.#version += 1;
-    const containers = [{ name: 'main', image: `shop:${this.#version}` }];
-    return api.patch(reference, { spec: { template: { spec: { containers } } } }, { type: 'strategic' });
+    return api.patch(reference, imagePatch(`web:${this.#version}`), { type: 'strategic' });
   }
 }

@@ -2,60 +2,44 @@
  * Moves amounts between accounts in the store. A transaction compares and writes two accounts, so each read of all
  * accounts must show the same sum.
  */
+
 import { utf8 } from '../../../../src/base/bytes.ts';
+import { Random } from '../../../../src/base/random.ts';
 import { prefixRange, singleKey } from '../../../../src/store/mvcc/key-range.ts';
 import type { KeyValue } from '../../../../src/store/mvcc/key-value.ts';
 import { type Compare, putOperation, type Transaction } from '../../../../src/store/mvcc/transaction.ts';
-import type { OutcomeKind } from '../../../../src/tools/lab/stress/meter.ts';
-import { type Finding } from '../../../../src/tools/lab/stress/verdict.ts';
-import type { WorkloadInvariant } from '../../../../src/tools/lab/stress/workload-invariant.ts';
 import { textOf } from '../../../cluster/api/store-client.ts';
-import type { Workload, WorkloadContext } from '../context.ts';
+import type { Attempt } from '../../attempt.ts';
+import { Workload } from '../workload.ts';
 
 const accounts = 4;
 const amountMax = 1_000;
 /** The longest time between the read and the write of a transfer, in which other clients can come first. */
 const thinkMs = 100;
 
-export class Transfers implements Workload {
-  readonly #context: WorkloadContext;
-  readonly #invariant: WorkloadInvariant;
+export class Transfers extends Workload {
+  readonly #invariant = this.invariant('transfers keep the sum of all accounts');
 
-  constructor(context: WorkloadContext) {
-    this.#context = context;
-    this.#invariant = context.invariant('transfers keep the sum of all accounts');
+  override async begin(): Promise<void> {
+    const success = Array.from({ length: accounts }, (_, index) => putOperation(`${this.prefix}/${index}`, utf8('0')));
+    await this.cluster.store.transaction({ compares: [], success, failure: [] });
   }
 
-  async begin(): Promise<void> {
-    const { cluster, prefix } = this.#context;
-    const success = Array.from({ length: accounts }, (_, index) => putOperation(`${prefix}/${index}`, utf8('0')));
-    await cluster.store.transaction({ compares: [], success, failure: [] });
-  }
-
-  async operate(client: number): Promise<OutcomeKind> {
-    const { cluster } = this.#context;
-    const random = this.#context.randomOf(client);
-    const read = await this.#context.measure(() => this.#readAll());
-    if (read.type !== 'done') return read.type;
+  async operate(_client: number, random: Random): Promise<Attempt<unknown>> {
+    const read = await this.measure(() => this.#readAll());
+    if (read.type !== 'done') return read;
     const [from, to] = random.shuffle(read.value);
-    await cluster.sleep(random.fraction() * thinkMs);
-    if (from === undefined || to === undefined) return read.type;
-    const transaction = transfer(from, to, random.integer(1, amountMax));
-    return (await this.#context.measure(() => cluster.store.transaction(transaction))).type;
+    await this.cluster.sleep(random.fraction() * thinkMs);
+    if (from === undefined || to === undefined) return read;
+    return this.measure(() => this.cluster.store.transaction(transfer(from, to, random.integer(1, amountMax))));
   }
 
-  async judge(): Promise<readonly Finding[]> {
-    const found = await this.#context.read(() => this.#readAll());
-    return [this.#invariant.finding(found === null ? 'the store does not answer' : null)];
-  }
-
-  async clear(): Promise<void> {
-    const { cluster, prefix } = this.#context;
-    for (let index = 0; index < accounts; index += 1) await cluster.store.delete(`${prefix}/${index}`);
+  override async judge(): Promise<void> {
+    if ((await this.read(() => this.#readAll())) === null) this.#invariant.doubt = 'the store does not answer';
   }
 
   async #readAll(): Promise<readonly KeyValue[]> {
-    const { cluster, prefix } = this.#context;
+    const { cluster, prefix } = this;
     const { keyValues } = await cluster.store.range(prefixRange(`${prefix}/`));
     const sum = keyValues.reduce((total, account) => total + Number(textOf(account)), 0);
     if (sum !== 0 || keyValues.length !== accounts)

@@ -67,7 +67,8 @@ export function reconcileJobKey(observed: JobObserved, context: ReconcileContext
   if (observed.type === 'job') return reconcileJob(observed.job, observed.claim, context, timing);
   const { pod } = observed;
   const { name = '', uid = '' } = controllerOf(pod) ?? {};
-  if (uid === '') return isBeingDeleted(pod) ? plan([[untrack(pod)]]) : nothingToDo;
+  // A Job may be adopting the orphan.
+  if (uid === '') return plan([[isBeingDeleted(pod) ? untrack(pod) : untrackUnchanged(pod)]]);
   return plan([[mustBeAbsent(jobResource, namespaceOf(pod), name, uid)], [untrack(pod)]]);
 }
 

@@ -1,4 +1,5 @@
 /** The objects of a cluster at one revision, and what the rules of convergence must know about the cluster. */
+
 import {
   controllerOf,
   isBeingDeleted,
@@ -10,6 +11,7 @@ import {
 } from '../../../kubernetes/api/object-meta.ts';
 import { isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
+import { addTo } from '../collections.ts';
 import type { NodeHealth } from './core.ts';
 
 export interface ClusterFacts {
@@ -43,10 +45,8 @@ export class ClusterState {
       const kind = kindOf(object);
       const owners = ownerReferencesOf(object).map(({ uid }) => `owner ${uid}`);
       const node = kind === 'Pod' ? [`node ${(object as Pod).spec.nodeName}`] : [];
-      for (const name of ['*', kind, `${kind} ${objectKey(object)}`, `uid ${uidOf(object)}`, ...owners, ...node]) {
-        if (!this.#groups.has(name)) this.#groups.set(name, []);
-        this.#groups.get(name)?.push(object);
-      }
+      for (const name of ['*', kind, `${kind} ${objectKey(object)}`, `uid ${uidOf(object)}`, ...owners, ...node])
+        addTo(this.#groups, name, object);
     }
   }
 

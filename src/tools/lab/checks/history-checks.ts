@@ -6,23 +6,28 @@ import type { Job } from '../../../kubernetes/kinds/job/types.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import type { PersistentVolume } from '../../../kubernetes/kinds/persistentvolume/types.ts';
 import { pinnedNodes } from '../../../kubernetes/kinds/pod/node-selector.ts';
+import type { Taint } from '../../../kubernetes/kinds/pod/scheduling-types.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { PodDisruptionBudget } from '../../../kubernetes/kinds/poddisruptionbudget/strategy.ts';
+import type { ReplicaSet } from '../../../kubernetes/kinds/replicaset/strategy.ts';
 import type { StatefulSet } from '../../../kubernetes/kinds/statefulset/strategy.ts';
 import type { VolumeAttachment } from '../../../kubernetes/kinds/volumeattachment/strategy.ts';
 import { boundOnce, ordinalOnce } from '../invariants/built-in.ts';
 import { hasEnded, isActive, isReady } from './cluster-state.ts';
 import type { Entry, HistoryCheck, Violation } from './history.ts';
-import { PodCensus } from './history.ts';
-import { fits } from './pod-rules.ts';
+import { PodCensus, Recent } from './history.ts';
+import { admits, fits } from './pod-rules.ts';
 import { checkReplicaSets, checkRollouts } from './rollouts.ts';
 
 /** Each function returns a new check. `forced` has the uids of the pods that a user deletes without a grace period. */
 export const historyChecks = {
   'no pod is bound twice': checkBindings,
   'no node gets more pods than it has room for': checkRoom,
+  'a pod is bound only to a node that allows it': checkChoices,
+  'a node accepts a pod that fits exactly': () => ofPods(checkAdmission),
+  'a ReplicaSet with replicas is deleted only with its owner': () => checkCollection,
   'a pod is removed only when its containers have ended': checkRemovals,
-  'pods on nodes without faults are not evicted': () => ofPods(checkEviction),
+  'pods on nodes without faults are not evicted': checkEvictions,
   'containers are restarted only if they have ended': () => ofPods(checkRestart),
   'no ReplicaSet has more pods than replicas': checkReplicaSets,
   'rollouts keep to maxSurge and maxUnavailable': checkRollouts,
@@ -34,6 +39,11 @@ export const historyChecks = {
   'evictions keep to the disruption budgets': checkBudgets,
   'a disk has one node and one claim': checkDisks,
 } satisfies Readonly<Record<string, (forced: ReadonlySet<string>) => HistoryCheck>>;
+
+/** Pods with such names come when no other pod is on its way to a node or from it. */
+export const fillerPrefix = 'filler-';
+/** A binding can wait for a master for much longer than a cache lags. */
+const bindingMs = 10_000;
 
 export type HistoryClaim = keyof typeof historyChecks;
 
@@ -60,17 +70,61 @@ function checkRoom(): HistoryCheck {
   });
 }
 
+/** The labels, the taints and the cordon of the node have allowed the pod at some time of late. */
+function checkChoices(): HistoryCheck {
+  const nodes = new Map<string, Recent<Node>>();
+  return ({ resource, object, previous, atMs }) => {
+    if (resource === 'nodes' && object !== null)
+      nodes.set(nameOf(object), (nodes.get(nameOf(object)) ?? new Recent(bindingMs)).add(atMs, object as Node));
+    if (resource !== 'pods' || object === null || previous === null || (previous as Pod).spec.nodeName) return null;
+    const pod = object as Pod;
+    const allows = (node: Node): boolean =>
+      admits(node, pod) && (!node.spec?.unschedulable || controllerOf(pod)?.kind === 'DaemonSet');
+    const isAllowed =
+      nodes
+        .get(pod.spec.nodeName ?? '')
+        ?.at(atMs)
+        .some(allows) ?? true;
+    return isAllowed ? null : `${nameOf(pod)} must not run on ${pod.spec.nodeName}`;
+  };
+}
+
+function checkAdmission(pod: Pod): Violation | null {
+  const isRefused = nameOf(pod).startsWith(fillerPrefix) && pod.status?.reason?.startsWith('OutOf');
+  return isRefused ? `${pod.spec.nodeName} has refused ${nameOf(pod)}` : null;
+}
+
+/** The owner has gone or is going, and has not left the ReplicaSet as an orphan. */
+function checkCollection({ resource, object, previous, history }: Entry): Violation | null {
+  const set = previous as ReplicaSet | null;
+  if (resource !== 'replicasets' || set === null || isBeingDeleted(set) || set.spec.replicas === 0) return null;
+  if (object !== null && !isBeingDeleted(object)) return null;
+  const owner = controllerOf(set) === undefined ? set : history.ownerOf(set, 'deployments');
+  return owner === undefined || isBeingDeleted(owner) ? null : `${nameOf(set)} was deleted for no reason`;
+}
+
 function checkRemovals(forced: ReadonlySet<string>): HistoryCheck {
   return ofPods((pod, { object }) =>
     object === null && !forced.has(uidOf(pod)) ? ordinalOnce({ type: 'delete', object: pod }) : null,
   );
 }
 
-function checkEviction(pod: Pod, { object }: Entry): Violation | null {
-  const { reason = '' } = findCondition(pod.status?.conditions, 'DisruptionTarget') ?? {};
-  const node = pod.spec.nodeName ?? '';
-  const isEvicted = object !== null && reason.startsWith('DeletionBy');
-  return isEvicted ? { node, ifNodeIs: 'untouched', text: `${nameOf(pod)} on ${node} was evicted: ${reason}` } : null;
+/** Only a user's taint is a reason to evict the pods of a node without faults. */
+function checkEvictions(): HistoryCheck {
+  const tainted = new Set<string>();
+  const isOfUser = ({ key, effect }: Taint): boolean => effect === 'NoExecute' && !key.includes('kubernetes.io/');
+  return ({ resource, object }) => {
+    if (resource === 'nodes' && (object as Node | null)?.spec?.taints?.some(isOfUser))
+      tainted.add(nameOf(object as Node));
+    if (resource !== 'pods' || object === null) return null;
+    const {
+      spec: { nodeName: node = '' },
+      status,
+    } = object as Pod;
+    const { reason = '' } = findCondition(status?.conditions, 'DisruptionTarget') ?? {};
+    const text = `${nameOf(object)} on ${node} was evicted: ${reason}`;
+    return reason.startsWith('DeletionBy') && !tainted.has(node) ? { node, ifNodeIs: 'untouched', text } : null;
+  };
 }
 
 /** Only the containers of Jobs end by themselves. */
@@ -79,13 +133,19 @@ function checkRestart(pod: Pod, { object, previous }: Entry): Violation | null {
   const [before, node] = [previous as Pod, pod.spec.nodeName ?? ''];
   const where = `${nameOf(pod)} on ${node}`;
   if (hasEnded(before) && pod.status?.phase !== before.status?.phase) return `${where} had ended already`;
-  const [now] = pod.status?.containerStatuses ?? [];
-  const [then] = before.status?.containerStatuses ?? [];
-  if (!then?.containerID || !now?.containerID) return null;
+  const statusesOf = ({ status }: Pod) => [
+    ...(status?.containerStatuses ?? []),
+    ...(status?.initContainerStatuses ?? []),
+  ];
   const ofNode = { node, ifNodeIs: 'unbroken' } as const;
-  if (now.restartCount < then.restartCount) return { text: `${where} counts fewer restarts than before`, ...ofNode };
-  const isRestarted = now.containerID !== then.containerID || now.restartCount > 0;
-  return isRestarted && pod.spec.restartPolicy !== 'OnFailure' ? { text: `${where} was restarted`, ...ofNode } : null;
+  for (const now of statusesOf(pod)) {
+    const then = statusesOf(before).find(({ name }) => name === now.name);
+    if (!then?.containerID || !now.containerID) continue;
+    if (now.restartCount < then.restartCount) return { text: `${where} counts fewer restarts than before`, ...ofNode };
+    const isRestarted = now.containerID !== then.containerID || now.restartCount > 0;
+    if (isRestarted && pod.spec.restartPolicy !== 'OnFailure') return { text: `${where} was restarted`, ...ofNode };
+  }
+  return null;
 }
 
 /** A set with the policy OrderedReady creates a pod only after the one before it has been ready. */
@@ -104,11 +164,10 @@ function checkOrdinals(): HistoryCheck {
 /** Never two pods of a DaemonSet on one node, but for one that is going. */
 function checkDaemons(): HistoryCheck {
   const census = new PodCensus();
-  return ofPods((pod, { object }) => {
+  return ofPods((pod, entry) => {
     const owner = controllerOf(pod);
-    if (owner?.kind !== 'DaemonSet') return null;
-    const place = `${owner.name} ${owner.uid} on ${[...(pinnedNodes(pod) ?? [pod.spec.nodeName])]}`;
-    const count = census.take(place, pod, object !== null && isActive(pod));
+    const place = `${owner?.name} ${owner?.uid} on ${[...(pinnedNodes(pod) ?? [pod.spec.nodeName])]}`;
+    const count = census.take(place, pod, entry, owner?.kind === 'DaemonSet' && isActive(pod));
     return count > 1 ? `${nameOf(pod)} is pod ${count} of ${place}` : null;
   });
 }
@@ -116,9 +175,9 @@ function checkDaemons(): HistoryCheck {
 /** A Job has at most as many pods that count as a field of its spec says. */
 function checkJobPods(field: 'parallelism' | 'completions', counts: (pod: Pod) => boolean): HistoryCheck {
   const census = new PodCensus();
-  return ofPods((pod, { object, history }) => {
-    const count = census.take(controllerOf(pod)?.uid ?? '', pod, object !== null && counts(pod));
-    const limit = history.ownerOf<Job>(pod, 'jobs')?.spec[field] ?? Infinity;
+  return ofPods((pod, entry) => {
+    const count = census.take(controllerOf(pod)?.uid ?? '', pod, entry, counts(pod));
+    const limit = entry.history.ownerOf<Job>(pod, 'jobs')?.spec[field] ?? Infinity;
     return count > limit ? `${nameOf(pod)} is pod ${count} of a Job with ${field} ${limit}` : null;
   });
 }

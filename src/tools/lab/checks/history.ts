@@ -72,17 +72,37 @@ export class History {
   }
 }
 
+/** The values of the last seconds. A controller or a scheduler may act on any of them, because its cache lags. */
+export class Recent<Value> {
+  readonly #values: { readonly atMs: number; readonly value: Value }[] = [];
+  readonly #staleMs: number;
+
+  /** By default, a cache lags until the elected time of its owner runs out. */
+  constructor(staleMs = 3_000) {
+    this.#staleMs = staleMs;
+  }
+
+  add(atMs: number, value: Value): this {
+    this.#values.push({ atMs, value });
+    return this;
+  }
+
+  /** Times must not go back. The value before the first one of the window still stood when the window began. */
+  at(atMs: number): readonly Value[] {
+    while ((this.#values[1]?.atMs ?? atMs) < atMs - this.#staleMs) this.#values.shift();
+    return this.#values.map(({ value }) => value);
+  }
+}
+
 /** Counts pods by groups. */
 export class PodCensus {
-  readonly #groups = new Map<string, Set<string>>();
+  readonly #groups = new Map<string, string>();
 
-  /** Returns the size of the group if the pod has just joined it, or else 0. */
-  take(group: string, pod: KubeObject, counts: boolean): number {
-    const pods = this.#groups.get(group) ?? new Set<string>();
-    if (counts && pods.has(uidOf(pod))) return 0;
-    if (counts) this.#groups.set(group, pods.add(uidOf(pod)));
-    else if (pods.delete(uidOf(pod)) && pods.size === 0) this.#groups.delete(group);
-    return counts ? pods.size : 0;
+  /** Returns the size of the group if the pod has just been created in it, or else 0. A pod can change its group. */
+  take(group: string, pod: KubeObject, { object, previous }: Entry, counts: boolean): number {
+    if (object === null || !counts) this.#groups.delete(uidOf(pod));
+    else this.#groups.set(uidOf(pod), group);
+    return previous === null && counts ? [...this.#groups.values()].filter((each) => each === group).length : 0;
   }
 }
 

@@ -1,4 +1,5 @@
 /** What the controllers owe to deleted objects and their dependents, and to objects that follow pods. */
+
 import {
   finalizersOf,
   generationOf,
@@ -24,6 +25,7 @@ import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { PodDisruptionBudget } from '../../../kubernetes/kinds/poddisruptionbudget/strategy.ts';
 import { builtInRegistry } from '../../../kubernetes/kinds/registry.ts';
 import type { Service } from '../../../kubernetes/kinds/service/types.ts';
+import type { VolumeAttachment } from '../../../kubernetes/kinds/volumeattachment/strategy.ts';
 import { type ClusterState, countFault, isActive, isReady, kindOf, type Rule } from './cluster-state.ts';
 
 /** An Endpoints object is cut off at this size. */
@@ -41,6 +43,7 @@ export const deletionRules: readonly Rule[] = [
 export const followerRules: readonly Rule[] = [
   { kind: 'Service', component: 'endpointslice-controller', check: sliceFault },
   { kind: 'Service', component: 'endpoint-controller', check: endpointsFault },
+  { kind: 'storage.k8s.io/VolumeAttachment', component: 'attachdetach-controller', check: attachmentFault },
   { kind: 'policy/PodDisruptionBudget', component: 'disruption-controller', check: budgetFault },
 ];
 
@@ -101,10 +104,30 @@ function reclaimFault(volume: PersistentVolume, state: ClusterState): string | n
   return isDue && !isAttached && !isBeingDeleted(volume) ? 'outlives its claim' : null;
 }
 
+function attachmentFault(attachment: KubeObject & VolumeAttachment, state: ClusterState): string | null {
+  const { nodeName, source } = attachment.spec;
+  const volume = state.get<PersistentVolume>('PersistentVolume', source.persistentVolumeName ?? '');
+  if (volume?.spec?.storageClassName !== 'cloud' || state.healthOf(nodeName) !== 'live') return null;
+  const claim = volume.spec.claimRef?.name;
+  const uses = (pod: Pod): boolean =>
+    pod.spec.volumes?.some(
+      ({ name, persistentVolumeClaim }) => (persistentVolumeClaim?.claimName ?? `${nameOf(pod)}-${name}`) === claim,
+    ) ?? false;
+  return state.podsOn(nodeName).some(uses) ? null : `stays at ${nodeName}, where no pod uses it`;
+}
+
 function sliceFault(service: Service, state: ClusterState): string | null {
   const slices = state.controlled<EndpointSlice>(service, 'discovery.k8s.io/EndpointSlice');
-  const ready = slices.flatMap(({ endpoints }) => endpoints ?? []).filter(({ conditions }) => conditions?.ready);
-  return readyFault(service, ready, 'EndpointSlices', state);
+  const all = slices.flatMap(({ endpoints }) => endpoints ?? []);
+  const isOutdated = ({ targetRef, addresses }: (typeof all)[number]): boolean =>
+    addresses[0] !== (state.withUid(targetRef?.uid) as Pod | undefined)?.status?.podIP;
+  const ready = all.filter((endpoint) => endpoint.conditions?.ready || isOutdated(endpoint));
+  return readyFault(
+    service,
+    ready.map((each) => (isOutdated(each) ? {} : each)),
+    'EndpointSlices',
+    state,
+  );
 }
 
 function endpointsFault(service: Service, state: ClusterState): string | null {
@@ -136,7 +159,7 @@ function readyFault(
   const listed = new Set(endpoints.map(({ targetRef }) => targetRef?.uid));
   const missing = ready.find((pod) => !listed.has(uidOf(pod)));
   if (missing !== undefined) return `lacks ${nameOf(missing)} in its ${where}`;
-  return listed.size === ready.length ? null : `has a pod in its ${where} that is not ready`;
+  return listed.size === ready.length ? null : `has a pod in its ${where} that is not ready, or has another address`;
 }
 
 /** A budget whose pods have no known number, or lose their controller, keeps its old status. */

@@ -23,7 +23,7 @@ import { type ClusterState, hasEnded, isActive, isReady, type Rule } from './clu
 /** The checks wait for delays up to this length that a user has asked for. */
 export const shortSeconds = 5;
 const addressesMin = 250;
-const hostname = 'kubernetes.io/hostname';
+export const hostname = 'kubernetes.io/hostname';
 const unreachable = { key: 'node.kubernetes.io/unreachable', effect: 'NoExecute' } as const;
 
 export const podRules: readonly Rule[] = [
@@ -33,6 +33,8 @@ export const podRules: readonly Rule[] = [
   { kind: 'Pod', component: 'kubelet', check: kubeletFault },
   { kind: 'Pod', component: 'kubelet', check: resizeFault },
   { kind: 'Pod', component: 'node-controller', check: evictionFault },
+  { kind: 'Pod', component: 'node-controller', check: taintFault },
+  { kind: 'Pod', component: 'pod-garbage-collector', check: strayFault },
 ];
 
 function liveNodeFault(node: Node, state: ClusterState): string | null {
@@ -54,16 +56,37 @@ function bindingFault(pod: Pod, state: ClusterState): string | null {
   if (nodeName || !isActive(pod) || schedulerName !== 'default-scheduler' || schedulingGates.length > 0) return null;
   const repelsWidely = (each: Pod): boolean => repulsions(each).some(({ topologyKey }) => topologyKey !== hostname);
   const isSimple = hasOnlyPlainNeeds(pod) && !state.all<Pod>('Pod').some(repelsWidely);
-  const node = isSimple ? state.all<Node>('Node').find((each) => hasRoom(each, pod, state)) : undefined;
+  const canRun = (node: Node): boolean => hasRoom(node, pod, state) && hasRightNeighbours(node, pod, state);
+  const node = isSimple ? state.all<Node>('Node').find(canRun) : undefined;
   if (node !== undefined) return `is not bound, although ${nameOf(node)} can run it`;
   const hasReason = findCondition(pod.status?.conditions, 'PodScheduled') !== undefined;
   return hasReason || !isSimple ? null : 'is not bound, and does not say why';
 }
 
 function hasOnlyPlainNeeds({ spec }: Pod): boolean {
-  const { affinity, topologySpreadConstraints, resourceClaims, hostNetwork } = spec;
-  if (affinity?.podAffinity || topologySpreadConstraints || resourceClaims || hostNetwork) return false;
+  if (spec.resourceClaims || spec.hostNetwork) return false;
   return (spec.volumes ?? []).every((volume) => volume.emptyDir || volume.name.startsWith('kube-api-access-'));
+}
+
+/** Whether the node certainly meets the pod's affinity and spread. Only plain rules about single nodes are known. */
+function hasRightNeighbours(node: Node, pod: Pod, state: ClusterState): boolean {
+  const { affinity, topologySpreadConstraints = [], priority = 0 } = pod.spec;
+  const attractions = affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  const spreads = topologySpreadConstraints.filter((each) => each.whenUnsatisfiable === 'DoNotSchedule');
+  const countOn = (its: Node, { labelSelector }: Pick<PodAffinityTerm, 'labelSelector'>): number =>
+    state
+      .podsOn(nameOf(its))
+      .filter((each) => isActive(each) && namespaceOf(each) === namespaceOf(pod))
+      .filter((each) => matchesLabels(compileLabelSelector(labelSelector), labelsOf(each))).length;
+  const isPlain = (rule: { readonly topologyKey: string }, fields: number): boolean =>
+    rule.topologyKey === hostname && Object.keys(rule).length === fields && priority === 0;
+  const hasFewest = (rule: (typeof spreads)[number]): boolean =>
+    state.all<Node>('Node').every((other) => countOn(node, rule) <= countOn(other, rule));
+  return (
+    attractions.length <= 1 &&
+    attractions.every((term) => isPlain(term, 2) && countOn(node, term) > 0) &&
+    spreads.every((rule) => isPlain(rule, 4) && hasFewest(rule))
+  );
 }
 
 /** Whether the node's labels and taints allow the pod. */
@@ -93,7 +116,7 @@ function repulsions({ spec }: Pod): readonly PodAffinityTerm[] {
 }
 
 /** Whether the pods can share the node. Namespaces, protocols and addresses are not told apart. */
-export function fits({ status }: Node, pods: readonly Pod[]): boolean {
+export function fits(node: Node, pods: readonly Pod[]): boolean {
   const containers = pods.flatMap(({ spec }) => [...(spec.initContainers ?? []), ...spec.containers]);
   const hostPorts = containers.flatMap(({ ports = [] }) => ports.flatMap(({ hostPort }) => hostPort || []));
   const repels = (pod: Pod): boolean =>
@@ -101,12 +124,17 @@ export function fits({ status }: Node, pods: readonly Pod[]): boolean {
       pods.some((other) => other !== pod && matchesLabels(compileLabelSelector(labelSelector), labelsOf(other))),
     );
   if (new Set(hostPorts).size < hostPorts.length || pods.some(repels)) return false;
+  return [...roomOn(node, pods).values()].every((amount) => amount >= 0n);
+}
+
+/** Returns what the pods leave of each resource of a node, in billionths. */
+export function roomOn({ status }: Node, pods: readonly Pod[]): ReadonlyMap<string, bigint> {
   const free = nanoAmountsOf(status?.allocatable);
   for (const pod of pods) {
     for (const [name, amount] of podRequests(pod).set('pods', 10n ** 9n))
       free.set(name, (free.get(name) ?? 0n) - amount);
   }
-  return [...free.values()].every((amount) => amount >= 0n);
+  return free;
 }
 
 function kubeletFault(pod: Pod, state: ClusterState): string | null {
@@ -180,17 +208,34 @@ function startsAtOnce(pod: Pod): boolean {
 
 /** Evictions are slow or stop if many nodes fail, so they are demanded only for a single node among others. */
 function evictionFault(pod: Pod, state: ClusterState): string | null {
-  const { nodeName = '', tolerations = [] } = pod.spec;
+  const { nodeName = '' } = pod.spec;
   const nodes = state.all<Node>('Node');
   if (state.healthOf(nodeName) !== 'dead' || !isActive(pod) || state.get('Node', nodeName) === undefined) return null;
   const isAlone =
     nodes.length > 1 && nodes.every((node) => nameOf(node) === nodeName || state.healthOf(nameOf(node)) === 'live');
   if (!isAlone || nodes.some((node) => 'topology.kubernetes.io/zone' in labelsOf(node))) return null;
   if (isReady(pod)) return `is Ready on the dead ${nodeName}`;
-  const stays = tolerations.some(
-    (each) => tolerates(each, unreachable) && (each.tolerationSeconds ?? Infinity) > shortSeconds,
-  );
-  return stays ? null : `is not evicted from the dead ${nodeName}`;
+  return mayStay(pod, unreachable) ? null : `is not evicted from the dead ${nodeName}`;
+}
+
+/** The taints of a live node are those of a user. */
+function taintFault(pod: Pod, state: ClusterState): string | null {
+  const { nodeName = '' } = pod.spec;
+  const { taints = [] } = state.get<Node>('Node', nodeName)?.spec ?? {};
+  const taint = taints.find((each) => each.effect === 'NoExecute' && !mayStay(pod, each));
+  return taint && isActive(pod) && state.healthOf(nodeName) === 'live'
+    ? `stays in spite of the taint ${taint.key}`
+    : null;
+}
+
+function mayStay({ spec: { tolerations = [] } }: Pod, taint: Parameters<typeof tolerates>[1]): boolean {
+  return tolerations.some((each) => tolerates(each, taint) && (each.tolerationSeconds ?? Infinity) > shortSeconds);
+}
+
+function strayFault(pod: Pod, state: ClusterState): string | null {
+  const { nodeName } = pod.spec;
+  const isStray = nodeName && state.get('Node', nodeName) === undefined && !isBeingDeleted(pod);
+  return isStray ? `outlives its node ${nodeName}` : null;
 }
 
 /**

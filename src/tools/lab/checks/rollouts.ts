@@ -10,46 +10,18 @@ import type { Deployment } from '../../../kubernetes/kinds/deployment/strategy.t
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ReplicaSet } from '../../../kubernetes/kinds/replicaset/strategy.ts';
 import { isActive } from './cluster-state.ts';
-import { type HistoryCheck, PodCensus } from './history.ts';
+import { type HistoryCheck, PodCensus, Recent } from './history.ts';
 
 const desiredReplicas = 'deployment.kubernetes.io/desired-replicas';
 
-/** A controller may act on a state this old: its cache lags, until its elected time runs out. */
-const staleMs = 3_000;
-
-/** Values of the last seconds. */
-class Recent {
-  readonly #values: { readonly atMs: number; readonly value: number }[] = [];
-
-  add(atMs: number, value: number): void {
-    this.#values.push({ atMs, value });
-    // The value before the first within the window still stood when the window began.
-    while ((this.#values[1]?.atMs ?? atMs) < atMs - staleMs) this.#values.shift();
-  }
-
-  max(atMs: number): number {
-    return Math.max(0, ...this.#within(atMs));
-  }
-
-  min(atMs: number): number {
-    return Math.min(Number.POSITIVE_INFINITY, ...this.#within(atMs));
-  }
-
-  #within(atMs: number): number[] {
-    return this.#values
-      .filter((_, index) => (this.#values[index + 1]?.atMs ?? Number.POSITIVE_INFINITY) >= atMs - staleMs)
-      .map(({ value }) => value);
-  }
-}
-
 interface Rollout {
   /** Most pods allowed, and fewest available ones. */
-  readonly ceiling: Recent;
-  readonly floor: Recent;
+  readonly ceiling: Recent<number>;
+  readonly floor: Recent<number>;
   readonly sizes: Map<string, number>;
   /** Size of the Deployment that each ReplicaSet was last scaled for. */
   readonly scaledFor: Map<string, string | undefined>;
-  readonly available: Map<string, Recent>;
+  readonly available: Map<string, Recent<number>>;
 }
 
 /** Returns what a controller did beyond maxSurge and maxUnavailable. */
@@ -60,7 +32,8 @@ export function checkRollouts(): HistoryCheck {
     const set = (object ?? previous) as ReplicaSet;
     const rollout = resource === 'replicasets' ? rollouts.get(controllerOf(set)?.uid ?? '') : undefined;
     const wrong = rollout === undefined ? null : noteReplicaSet(rollout, set, object === null, atMs);
-    return wrong === null ? null : `${nameOf(set)} ${wrong}`;
+    const isAdopted = previous !== null && controllerOf(previous)?.uid !== controllerOf(set)?.uid;
+    return wrong === null || isAdopted ? null : `${nameOf(set)} ${wrong}`;
   };
 }
 
@@ -101,10 +74,10 @@ function noteReplicaSet(rollout: Rollout, set: ReplicaSet, isGone: boolean, atMs
   rollout.scaledFor.set(uid, scaledFor);
   if (size > before) {
     const total = [...rollout.sizes.values()].reduce((sum, one) => sum + one, 0);
-    const ceiling = rollout.ceiling.max(atMs);
+    const ceiling = Math.max(...rollout.ceiling.at(atMs));
     return total > ceiling ? `grew from ${before} to ${size}, which makes ${total} of at most ${ceiling}` : null;
   }
-  const floor = rollout.floor.min(atMs);
+  const floor = Math.min(...rollout.floor.at(atMs));
   const lefts = beliefs.map((belief) => availableOf(rollout, atMs, belief));
   const left = Math.max(...lefts);
   if (size === before || isScaling || left >= floor) return null;
@@ -121,25 +94,28 @@ function availableOf({ sizes, available }: Rollout, atMs: number, belief: (typeo
   let sum = 0;
   for (const [uid, size] of sizes) {
     const known = available.get(uid);
-    sum += known === undefined ? 0 : Math.min(size, known[belief](atMs));
+    sum += known === undefined ? 0 : Math.min(size, Math[belief](...known.at(atMs)));
   }
   return sum;
 }
 
 /** A controller sees its own creations late, but makes no more pods than were wanted of late. */
 export function checkReplicaSets(): HistoryCheck {
-  const wanted = new Map<string, Recent>();
+  const wanted = new Map<string, Recent<number>>();
   const census = new PodCensus();
-  return ({ object, previous, atMs, resource }) => {
+  return (entry) => {
+    const { object, previous, atMs, resource } = entry;
     if (resource === 'replicasets' && object !== null) {
       const sizes = wanted.get(uidOf(object)) ?? new Recent();
-      sizes.add(atMs, (object as ReplicaSet).spec.replicas ?? 1);
-      wanted.set(uidOf(object), sizes);
+      wanted.set(uidOf(object), sizes.add(atMs, (object as ReplicaSet).spec.replicas ?? 1));
     }
     if (resource !== 'pods') return null;
     const pod = (object ?? previous) as Pod;
     const { uid = '', name } = controllerOf(pod) ?? {};
-    const [count, limit] = [census.take(uid, pod, object !== null && isActive(pod)), wanted.get(uid)?.max(atMs)];
-    return limit !== undefined && count > limit ? `${name} got ${count} pods instead of ${limit}` : null;
+    const [count, limit] = [
+      census.take(uid, pod, entry, isActive(pod)),
+      Math.max(...(wanted.get(uid)?.at(atMs) ?? [Infinity])),
+    ];
+    return count > limit ? `${name} got ${count} pods instead of ${limit}` : null;
   };
 }

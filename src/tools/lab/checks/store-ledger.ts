@@ -72,8 +72,8 @@ export class StoreLedger {
   }
 
   #refuse(writes: readonly string[]): string | null {
-    const [applied] = writes.filter((write) => !this.#take(write));
-    return applied === undefined ? null : `refuses a write of ${applied.replace(/ \S+$/, '')} that is in the log`;
+    const applied = writes.filter((write) => !this.#take(write)).map((write) => write.replace(/ \S+$/, ''));
+    return applied.length === 0 ? null : `refuses a write of ${applied.join(', ')} that is in the log`;
   }
 
   /** Returns false if each request for this write has had its effect or its refusal. An unknown one may be older. */

@@ -37,6 +37,7 @@ export const workloadRules: readonly Rule[] = [
   workloadRule('apps/DaemonSet', 'daemonset-controller', daemonSetFault),
   workloadRule('batch/Job', 'job-controller', jobFault),
   { kind: 'Pod', component: 'job-controller', check: trackingFault },
+  { kind: 'batch/Job', component: 'ttl-after-finished-controller', check: expiryFault },
 ];
 
 /** Spares workloads whose pods the API server or a kubelet may refuse again and again. */
@@ -177,11 +178,18 @@ function jobFault({ spec, status = {} }: Job, pods: readonly Pod[]): string | nu
   if (has('Complete') && succeeded < (completions ?? 1)) return `is complete with ${succeeded} of ${completions} pods`;
   if (has('Complete') || has('Failed') || suspend)
     return active > 0 ? 'keeps its pods' : countFault(status, { active });
+  if ((spec.activeDeadlineSeconds ?? Infinity) <= shortSeconds && active > 0) return 'runs past its deadline';
   const isDecided = has('FailureTarget') || failed > backoffLimit || succeeded >= (completions ?? 1);
   if (isDecided && pods.every(hasEnded)) return 'does not end';
   const isWaiting = isDecided || failed > failuresAwaited || pods.some((pod) => isBeingDeleted(pod) && !hasEnded(pod));
   const wanted = Math.min(parallelism, (completions ?? parallelism) - succeeded);
   return isWaiting || active === wanted ? countFault(status, { active }) : `has ${active} pods instead of ${wanted}`;
+}
+
+function expiryFault(job: Job): string | null {
+  const hasFinished = ['Complete', 'Failed'].some((type) => isConditionTrue(job.status?.conditions, type));
+  const isDue = hasFinished && (job.spec.ttlSecondsAfterFinished ?? Infinity) <= shortSeconds;
+  return isDue && !isBeingDeleted(job) ? 'outlives its time to live' : null;
 }
 
 function trackingFault(pod: Pod, state: ClusterState): string | null {

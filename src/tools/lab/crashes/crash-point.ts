@@ -1,7 +1,6 @@
 /** Faults that can happen to one request or watch of a controller, and their text form. */
 
-import type { RequestFault, Trial } from '../engine/trial.ts';
-import { requestFaults } from '../engine/trial.ts';
+import { FaultGrammar, ordinal } from '../engine/fault-grammar.ts';
 
 /**
  * The type of a fault.
@@ -39,19 +38,21 @@ export interface RecordedRequests {
   readonly watches: readonly string[];
 }
 
-const words: Readonly<Record<CrashType, string>> = {
-  crashBefore: 'crash before request',
-  crashAfter: 'crash after request',
-  refusal: 'refusal of request',
-  conflict: 'conflict at request',
-  lostAnswer: 'lost answer to request',
-  staleRead: 'stale answer to request',
-  lateWatch: 'late watch',
+const forms: Readonly<Record<CrashType, string>> = {
+  crashBefore: 'crash before request {number}',
+  crashAfter: 'crash after request {number}',
+  refusal: 'refusal of request {number}',
+  conflict: 'conflict at request {number}',
+  lostAnswer: 'lost answer to request {number}',
+  staleRead: 'stale answer to request {number} by {behind}',
+  lateWatch: 'late watch {number}',
 };
 
-const types = Object.keys(words) as readonly CrashType[];
-const pointForm = /^(\D+) ([1-9]\d*)(?: by ([1-9]\d*))?$/;
-const separator = ', then ';
+/** Reads and writes texts such as `crash after request 3, then stale answer to request 5 by 1`. */
+export const crashGrammar = new FaultGrammar<CrashPoint>(
+  Object.entries(forms).map(([type, form]) => [form, { type }]),
+  { number: ordinal, behind: ordinal },
+);
 
 /** Returns every possible fault, in the order in which a run reaches them. */
 export function crashPoints({ requests, behind = [], watches }: RecordedRequests): readonly CrashPoint[] {
@@ -87,41 +88,4 @@ function typesFor(verb: string): readonly CrashType[] {
   if (verb === 'get' || verb === 'list') return ['crashBefore', 'refusal'];
   const ofWrites: readonly CrashType[] = ['crashBefore', 'crashAfter', 'refusal', 'lostAnswer'];
   return verb === 'update' ? [...ofWrites, 'conflict'] : ofWrites;
-}
-
-/** Returns a text such as `crash after request 3` or `stale answer to request 2 by 1`. */
-export function crashPointText({ type, number, behind }: CrashPoint): string {
-  return `${words[type]} ${number}${behind === undefined ? '' : ` by ${behind}`}`;
-}
-
-/** Returns a text such as `crash after request 3, then refusal of request 5`. */
-export function scheduleText(points: readonly CrashPoint[]): string {
-  return points.map(crashPointText).join(separator);
-}
-
-/** Parses a text of `scheduleText`. Throws RangeError for other texts. */
-export function parseSchedule(text: string): readonly CrashPoint[] {
-  return text.split(separator).map(parseCrashPoint);
-}
-
-/** Returns the faults of the controller in a trial. */
-export function pointsOf(trial: Pick<Trial, 'steps'>): readonly CrashPoint[] {
-  return requestFaults(trial).map(parseCrashPoint);
-}
-
-export function stepsOf(points: readonly CrashPoint[]): readonly RequestFault[] {
-  return points.map((point) => ({ request: crashPointText(point) }));
-}
-
-/** Parses a text of `crashPointText`. Throws RangeError for other texts. */
-export function parseCrashPoint(text: string): CrashPoint {
-  const [, what = '', number, behind] = pointForm.exec(text) ?? [];
-  const type = types.find((each) => words[each] === what);
-  if (type !== undefined && (type === 'staleRead') === (behind !== undefined)) {
-    return { type, number: Number(number), ...(behind === undefined ? {} : { behind: Number(behind) }) };
-  }
-  const forms = types.map((each) => `'${words[each]} 1${each === 'staleRead' ? ' by 1' : ''}'`).join(', ');
-  throw new RangeError(
-    `'${text}' is not a fault of a run; use one of ${forms}, or two of them joined by '${separator}'`,
-  );
 }

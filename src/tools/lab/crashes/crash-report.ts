@@ -1,5 +1,5 @@
 /** The report about a controller that was crashed at each of its requests, for programs and for people. */
-import { type CrashPoint, scheduleText } from './crash-point.ts';
+import { type CrashPoint, crashGrammar } from './crash-point.ts';
 
 /** One run of the scenario. */
 export interface CrashRun {
@@ -60,7 +60,7 @@ function numberOf(point: CrashPoint | undefined): number {
 }
 
 function failureLines({ points, steps, wrong }: CrashRun, seed: number): readonly string[] {
-  const schedule = scheduleText(points);
+  const schedule = crashGrammar.text(points);
   return [
     schedule === ''
       ? 'The controller fails even if nothing goes wrong:'
@@ -72,6 +72,6 @@ function failureLines({ points, steps, wrong }: CrashRun, seed: number): readonl
 }
 
 function otherLines(others: readonly CrashRun[]): readonly string[] {
-  const names = others.flatMap(({ points }) => (points.length === 0 ? [] : [scheduleText(points)]));
+  const names = others.flatMap(({ points }) => (points.length === 0 ? [] : [crashGrammar.text(points)]));
   return names.length === 0 ? [] : [`It does not survive these either: ${names.join('; ')}.`];
 }

@@ -4,14 +4,16 @@
  */
 
 import { must } from '../../../base/assert.ts';
+import { groupBy } from '../collections.ts';
 import type { PictureOf } from '../page/html.ts';
 import { escapeHtml, htmlPage, htmlTable, seriesColors } from '../page/html.ts';
 import { durationText, type TimeScale, timeScale } from '../page/time-scale.ts';
 import { quantile } from '../statistics.ts';
+import { countText } from '../texts.ts';
 import type { DesignRow } from './figures.ts';
 import type { DesignRun, Operation } from './run.ts';
 import { outagesOf } from './run.ts';
-import { cellsOf, countText, marginText, otherColumns } from './table.ts';
+import { cellsOf, marginText, otherColumns } from './table.ts';
 import { tradeOffPlot } from './trade-offs.ts';
 
 const width = 900;
@@ -70,16 +72,15 @@ interface Point {
 /** Returns the median latency of the operations that ended in each part of the time. */
 function pointsOf(operations: readonly Operation[], lastedMs: number): readonly Point[] {
   const partMs = lastedMs / pointsMax;
-  const parts = new Map<number, number[]>();
-  for (const { atMs, ms } of operations) {
-    const part = Math.floor(Math.min(atMs + ms, lastedMs) / partMs);
-    const times = parts.get(part) ?? [];
-    parts.set(part, times);
-    times.push(ms);
-  }
-  return [...parts]
+  return [...groupBy(operations, ({ atMs, ms }) => Math.floor(Math.min(atMs + ms, lastedMs) / partMs))]
     .toSorted(([one], [other]) => one - other)
-    .map(([part, times]) => ({ atMs: (part + 0.5) * partMs, ms: quantile(times, 0.5) }));
+    .map(([part, own]) => ({
+      atMs: (part + 0.5) * partMs,
+      ms: quantile(
+        own.map(({ ms }) => ms),
+        0.5,
+      ),
+    }));
 }
 
 /** Returns the time without a success that counts as an outage: much longer than the usual time between two. */

@@ -1,7 +1,7 @@
 /** Where the masters, nodes and clients of a design are, and how long messages travel between them. */
 
 import { memberOf } from '../../../runtime/actor/address.ts';
-import { type Regions, regionLinks } from '../failover/regions.ts';
+import { type Regions, regionLinks, regionNames, timeBetween } from '../failover/regions.ts';
 import type { MasterSite } from './run.ts';
 
 /** The regions of all designs of a comparison. */
@@ -15,11 +15,6 @@ export interface DesignRegions extends Pick<Regions, 'roundTripMs'> {
 
 /** The name of the only region if there are none. */
 export const onlyRegion = 'here';
-
-/** Returns the names of the regions, in the order of the table. */
-export function regionNames({ roundTripMs }: Pick<Regions, 'roundTripMs'>): readonly string[] {
-  return [...new Set(Object.entries(roundTripMs).flatMap(([left, row]) => [left, ...Object.keys(row)]))];
-}
 
 /** Returns the region of each member of one design. `known` has its masters or its nodes in their order. */
 function placesOf(
@@ -65,18 +60,14 @@ export function placeDesign(
     return `sites must be some of the regions ${names.join(', ')}, not [${sites.join(', ')}]`;
   const ruling = sites === undefined ? regions : { roundTripMs: regions.roundTripMs };
   const placed = new Map([masters, nodes].flatMap((known) => placesOf(sites ?? names, ruling, known)));
-  const own = (region: string): readonly string[] => [...placed].flatMap(([name, at]) => (at === region ? [name] : []));
-  const { roundTripMs } = regions;
-  const links = regionLinks({ members: Object.fromEntries(names.map((name) => [name, own(name)])), roundTripMs }, [
-    ...masters,
-    ...nodes,
-  ]);
+  const members = new Map(names.map((name) => [name, [...placed.keys()].filter((each) => placed.get(each) === name)]));
+  const links = regionLinks({ ...regions, members: Object.fromEntries(members) }, [...placed.keys()]);
   if (typeof links === 'string') return links;
   const delayMs = (region: string, path: string): number => {
     const other = placed.get(memberOf(path)) ?? region;
-    return other === region ? 0 : (roundTripMs[region]?.[other] ?? roundTripMs[other]?.[region] ?? 0) / 2;
+    return other === region ? 0 : (timeBetween(regions, region, other) ?? 0) / 2;
   };
-  return { sites: new Map(names.map((name) => [name, own(name)])), links, delayMs };
+  return { sites: members, links, delayMs };
 }
 
 /** Returns the number of masters in each site that has some, and whether the others have a majority without it. */

@@ -2,10 +2,11 @@
 
 import { alignedColumns } from '../../../base/aligned-columns.ts';
 import type { PictureOf } from '../page/html.ts';
+import { countText, csvQuoted, csvText } from '../texts.ts';
 import { type DesignRow, rowOf } from './figures.ts';
 import { designsPage } from './page.ts';
 import type { DesignRun } from './run.ts';
-import { cellsOf, countText, marginText, otherColumns } from './table.ts';
+import { cellsOf, marginText, otherColumns } from './table.ts';
 
 export class DesignReport {
   readonly designs: readonly string[];
@@ -50,18 +51,10 @@ ${alignedColumns([head, ...rows.map((row) => cellsOf(row))])}`;
       const { latency, unclear, needlessElections } = rowOf(run.design, [run]);
       const times = regions.flatMap((region) => [latency[region]?.p50.median, latency[region]?.p99.median]);
       const { design, seed, withoutServiceMs, messagesPerWrite, survives, failed } = run;
-      const numbers = [
-        ...times,
-        withoutServiceMs,
-        messagesPerWrite,
-        survives,
-        failed,
-        unclear.median,
-        needlessElections.median,
-      ];
-      return [`"${design.replaceAll('"', '""')}"`, seed, ...numbers.map((value) => rounded(value))];
+      const counts = [messagesPerWrite, survives, failed, unclear.median, needlessElections.median];
+      return [csvQuoted(design), seed, ...times, withoutServiceMs, ...counts];
     });
-    return [head, ...lines].map((line) => `${line.join(',')}\n`).join('');
+    return csvText([head, ...lines]);
   }
 
   /** Returns an HTML page with plots, which needs no other file. */
@@ -72,8 +65,4 @@ ${alignedColumns([head, ...rows.map((row) => cellsOf(row))])}`;
   toJSON(): object {
     return { rows: this.rows(), runs: this.runs };
   }
-}
-
-function rounded(value: number | undefined): string {
-  return value === undefined ? '' : String(Math.round(value * 1_000) / 1_000);
 }

@@ -1,4 +1,5 @@
 /** The cells of the table of designs, for the text and the page. */
+import { countText, secondsText } from '../texts.ts';
 import type { DesignRow, Figure, LatencyFigures } from './figures.ts';
 
 /** Returns the headers of the columns after the latencies. */
@@ -17,7 +18,7 @@ export function cellsOf(row: DesignRow): readonly string[] {
     design,
     ...Object.values(latency).map(latencyText),
     `${figureText({ median: withoutService.median / 1_000, margin: secondsOf(withoutService.margin) }, 2)} s`,
-    `${secondsText(withoutService.worst)} s`,
+    secondsText(withoutService.worst, 2),
     figureText(row.messagesPerWrite),
     survivalText(row),
     `${row.failed.median.toFixed(0)} (${row.unclear.median.toFixed(0)})`,
@@ -46,10 +47,6 @@ function secondsOf(ms: number | null): number | null {
   return ms === null ? null : ms / 1_000;
 }
 
-function secondsText(ms: number): string {
-  return (ms / 1_000).toFixed(2);
-}
-
 /** With fewer runs, all of them can have had the same luck, such as the same leader after a fault. */
 const certainSeeds = 10;
 
@@ -59,9 +56,4 @@ export function marginText(seeds: number): string {
   const text =
     'The number after ± is how far other seeds can move the figure. Designs whose ranges overlap may be equal.';
   return seeds < certainSeeds ? `${text} With fewer than ${certainSeeds} runs, others may be equal, too.` : text;
-}
-
-/** Returns `1 run` or `3 runs`. */
-export function countText(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? '' : 's'}`;
 }

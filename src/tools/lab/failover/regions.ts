@@ -34,13 +34,21 @@ export function regionLinks(regions: Regions, known: readonly string[]): readonl
   });
 }
 
-function timeBetween({ roundTripMs }: Regions, left: string, right: string): number | undefined {
+/** Returns the names of the regions, in the order of the table. */
+export function regionNames({ roundTripMs }: Pick<Regions, 'roundTripMs'>): readonly string[] {
+  return [...new Set(Object.entries(roundTripMs).flatMap(([left, row]) => [left, ...Object.keys(row)]))];
+}
+
+export function timeBetween(
+  { roundTripMs }: Pick<Regions, 'roundTripMs'>,
+  left: string,
+  right: string,
+): number | undefined {
   return roundTripMs[left]?.[right] ?? roundTripMs[right]?.[left];
 }
 
-function tableProblem({ roundTripMs }: Regions, names: readonly string[]): string | null {
-  const used = Object.entries(roundTripMs).flatMap(([left, row]) => [left, ...Object.keys(row)]);
-  const unknown = used.find((name) => !names.includes(name));
+function tableProblem(regions: Regions, names: readonly string[]): string | null {
+  const unknown = regionNames(regions).find((name) => !names.includes(name));
   return unknown === undefined
     ? null
     : `regions.roundTripMs names ${unknown}, which has no members; the regions are ${names.join(', ')}`;

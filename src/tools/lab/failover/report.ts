@@ -5,6 +5,7 @@
 import { alignedColumns } from '../../../base/aligned-columns.ts';
 import type { PictureOf } from '../page/html.ts';
 import { distributionOf } from '../statistics.ts';
+import { csvQuoted, csvText } from '../texts.ts';
 import { failoverPage } from './page.ts';
 import type { FailoverResults, FailoverRow, FailoverSetup, TrafficRow } from './results.ts';
 import { type FailoverFault, type FailoverRound, failoverPhaseNames } from './round.ts';
@@ -64,12 +65,11 @@ export class FailoverReport implements FailoverResults {
   /** Returns one line for each round. */
   toCsv(): string {
     const head = ['setup', 'fault', 'round', ...failoverPhaseNames.map((name) => `${name}_ms`)];
-    const lines = this.rounds.map(({ setup, fault, round, phases, traffic: { sent, failed, longestGapMs } }) =>
-      [setup, fault, round, ...failoverPhaseNames.map((name) => phases[name]), sent, failed, longestGapMs].map(csvCell),
-    );
-    return [[...head, 'requests', 'requests_failed', 'longest_gap_ms'], ...lines]
-      .map((line) => `${line.join(',')}\n`)
-      .join('');
+    const lines = this.rounds.map(({ setup, fault, round, phases, traffic: { sent, failed, longestGapMs } }) => {
+      const name = /[",\r\n]/.test(setup) ? csvQuoted(setup) : setup;
+      return [name, fault, round, ...failoverPhaseNames.map((phase) => phases[phase]), sent, failed, longestGapMs];
+    });
+    return csvText([[...head, 'requests', 'requests_failed', 'longest_gap_ms'], ...lines]);
   }
 
   /** Returns an HTML page with the picture of each first round, which needs no other file. */
@@ -94,10 +94,4 @@ export class FailoverReport implements FailoverResults {
       }),
     );
   }
-}
-
-function csvCell(value: string | number | null): string {
-  if (value === null) return '';
-  const text = typeof value === 'number' ? String(Math.round(value * 1_000) / 1_000) : value;
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }

@@ -8,7 +8,7 @@
 
 import { must } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
-import { type CrashPoint, pointsAfter, type RecordedRequests, stepsOf } from '../crashes/crash-point.ts';
+import { type CrashPoint, crashGrammar, pointsAfter, type RecordedRequests } from '../crashes/crash-point.ts';
 import type { Trial } from '../engine/trial.ts';
 import type { Feedback, FuzzGenerator } from './feedback.ts';
 
@@ -48,7 +48,7 @@ export class ControllerGenerator implements FuzzGenerator {
   next(): Trial {
     const candidate = this.#take(this.#faultCount());
     const { seed, points } = candidate;
-    const trial: Trial = { seed, subject: 'controller', ...this.#given, steps: stepsOf(points) };
+    const trial: Trial = { seed, subject: 'controller', ...this.#given, steps: crashGrammar.stepsOf(points) };
     this.#running.set(trial, candidate);
     return trial;
   }

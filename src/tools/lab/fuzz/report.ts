@@ -1,6 +1,8 @@
 /** The result of `fuzz`, for programs and for people. */
+
 import { replayAdvice } from '../engine/failure.ts';
 import type { FaultPlan, FaultStep } from '../faults/plan.ts';
+import { countText } from '../texts.ts';
 import type { RareSituation } from './rare-situations.ts';
 
 export interface FuzzFailure {
@@ -87,8 +89,8 @@ export function fuzzReport(
 }
 
 export function progressText({ seconds, threads, runs, situations, quietSeconds }: FuzzProgress): string {
-  const reached = `${counted(situations, 'coverage point')}, the last new one ${Math.round(quietSeconds)} s ago`;
-  return `${Math.round(seconds)} s, ${counted(threads, 'thread')}: ${counted(runs, 'run')}, ${reached}`;
+  const reached = `${countText(situations, 'coverage point')}, the last new one ${Math.round(quietSeconds)} s ago`;
+  return `${Math.round(seconds)} s, ${countText(threads, 'thread')}: ${countText(runs, 'run')}, ${reached}`;
 }
 
 function violationText(found: Found): string {
@@ -98,11 +100,7 @@ function violationText(found: Found): string {
 }
 
 function foundText(head: string, { claim, runs, file }: Found, cause: string): string {
-  return `${head}  ${claim} (${counted(runs, 'run')}). ${cause}\n${replayAdvice(file)}`;
-}
-
-function counted(count: number, thing: string): string {
-  return `${count.toLocaleString('en')} ${thing}${count === 1 ? '' : 's'}`;
+  return `${head}  ${claim} (${countText(runs, 'run')}). ${cause}\n${replayAdvice(file)}`;
 }
 
 /** Returns a step as words, such as `kill master-0 for 100ms after message 4709`. */

@@ -4,7 +4,9 @@
  * outcome may have taken effect at any time after their call, or never. Gets with unknown outcome, and puts that were
  * certainly not applied, are skipped.
  */
+
 import { accepting, text as anyText, requireArgument } from '../../../base/argument-checks.ts';
+import { addTo } from '../collections.ts';
 import { checkLinearizable, type Operation } from './checker.ts';
 import { type RegisterCall, register } from './register.ts';
 
@@ -76,10 +78,8 @@ function byKey(records: Iterable<HistoryRecord>): Map<string, Recorded[]> {
   for (const record of records) {
     const call = callOf(record);
     if (call === null) continue;
-    const operations = keys.get(record.key) ?? [];
-    keys.set(record.key, operations);
     const returned = record.unknown === true ? null : (record.return_ns as number);
-    operations.push({ call, called: record.call_ns, returned, record });
+    addTo(keys, record.key, { call, called: record.call_ns, returned, record });
   }
   return keys;
 }

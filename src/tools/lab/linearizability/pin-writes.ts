@@ -4,6 +4,7 @@
  * ended before the value was first read, because otherwise that operation would have overwritten or seen the value. So
  * the write gets a beginning and an end like an acknowledged write.
  */
+import { countUpTo } from '../collections.ts';
 import type { HistoryRecord } from './history.ts';
 
 interface Ended {
@@ -54,14 +55,7 @@ function endedOperations(records: readonly HistoryRecord[]): readonly Ended[] {
     });
 }
 
-/** Returns the latest call among all operations that ended before `atNs`. */
+/** Returns the latest call among all operations that ended before `atNs`. Times are whole numbers. */
 function latestCallBefore(ended: readonly Ended[], atNs: number): number {
-  let low = 0;
-  let high = ended.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((ended[middle] as Ended).returnNs < atNs) low = middle + 1;
-    else high = middle;
-  }
-  return ended[low - 1]?.latestCallNs ?? Number.NEGATIVE_INFINITY;
+  return ended[countUpTo(ended, atNs - 1, ({ returnNs }) => returnNs) - 1]?.latestCallNs ?? Number.NEGATIVE_INFINITY;
 }

@@ -2,6 +2,7 @@
 
 import type { FaultRule } from '../../../runtime/host/faults.ts';
 import { isCut } from '../../../runtime/host/faults.ts';
+import { countUpTo } from '../collections.ts';
 import type {
   ClientOperation,
   FaultArea,
@@ -11,7 +12,6 @@ import type {
   Recording,
   StoreMessage,
 } from './recording.ts';
-import { countUntil } from './recording.ts';
 
 /** Later messages, operations and positions of logs are left out. Roles and faults are always kept. */
 const itemsMax = 200_000;
@@ -101,7 +101,7 @@ export class RecordingBuilder {
     if (atMs <= this.#fromMs) return;
     this.#fromMs = atMs;
     const since = <State extends { readonly atMs: number }>(states: readonly State[]): State[] =>
-      states.slice(Math.max(0, countUntil(states, atMs, (state) => state.atMs) - 1));
+      states.slice(Math.max(0, countUpTo(states, atMs, (state) => state.atMs) - 1));
     for (const [master, states] of this.#masters) this.#masters.set(master, since(states));
     this.#links = since(this.#links);
     this.#faults = this.#faults.filter(({ untilMs }) => untilMs > atMs);

@@ -1,4 +1,5 @@
 /** What the picture of a run shows, as plain data. All times are milliseconds since the recording began. */
+import { countUpTo } from '../collections.ts';
 
 export type MasterRole = 'leader' | 'follower' | 'candidate' | 'paused' | 'down' | 'absent';
 
@@ -55,23 +56,12 @@ export interface Recording {
   readonly messages: readonly StoreMessage[];
 }
 
-/** Returns the number of the items, which are in the order of their times, up to a time. */
-export function countUntil<Item>(items: readonly Item[], atMs: number, timeOf: (item: Item) => number): number {
-  let [low, high] = [0, items.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (timeOf(items[middle] as Item) <= atMs) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
 /** Returns the state that holds at a time. */
 export function stateAt<State extends { readonly atMs: number }>(
   states: readonly State[],
   atMs: number,
 ): State | undefined {
-  return states[countUntil(states, atMs, (state) => state.atMs) - 1];
+  return states[countUpTo(states, atMs, (state) => state.atMs) - 1];
 }
 
 /** Returns the moment that a picture shows first: shortly before the end of the longest fault. */

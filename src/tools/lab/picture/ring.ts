@@ -3,9 +3,10 @@
  * of logs.
  */
 
+import { countUpTo } from '../collections.ts';
 import { escapeHtml } from '../page/html.ts';
 import type { LinkState, MasterState, RecordedMaster, Recording } from './recording.ts';
-import { countUntil, stateAt } from './recording.ts';
+import { stateAt } from './recording.ts';
 
 export const ringSize = 380;
 const ringRadius = 118;
@@ -45,7 +46,7 @@ export function ringMarks({ masters, links, messages }: Recording, atMs: number)
       return [`<line class="link ${state}" x1="${x1}" y1="${y1}" x2="${x2}" y2="${y2}"/>`];
     }),
   );
-  const sent = countUntil(messages, atMs, ([sentMs]) => sentMs);
+  const sent = countUpTo(messages, atMs, ([sentMs]) => sentMs);
   const dots = messages.slice(Math.max(0, sent - messagesMax), sent).map(([sentMs, from, to, carries]) => {
     const [start, end, share] = [places.get(from), places.get(to), (atMs - sentMs) / flightMs];
     if (start === undefined || end === undefined || share > (has(cut, from, to) ? 0.5 : 1)) return '';

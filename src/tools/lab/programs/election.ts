@@ -7,6 +7,7 @@
  * `renewDeadline` is over, whatever it reads, and the workers run until then. That time begins anew when a paused
  * process resumes, so the lease duration does, too. Models client-go tools/leaderelection.
  */
+import { secondsText } from '../texts.ts';
 
 /** A write of a replica that does not hold the Lease. */
 export interface UnleasedWrite {
@@ -132,8 +133,4 @@ export class Election {
       if (isLeader && this.deadlineMs(replica) !== null) add('inFlight', sentMs);
     };
   }
-}
-
-export function secondsText(durationMs: number): string {
-  return `${(durationMs / 1_000).toFixed(1)} s`;
 }

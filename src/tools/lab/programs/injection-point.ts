@@ -3,6 +3,9 @@
  * would differ, because real threads and processes never send all requests in the same order.
  */
 
+import type { ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
+import { nameInBody } from './name-in-body.ts';
+
 /** What a program asks for, without a number. */
 export interface ProgramRequest {
   /** The last step of the scenario that was applied before. 0: none. */
@@ -51,4 +54,20 @@ export class PointCounter {
 
 export function isWrite({ verb }: Pick<ProgramRequest, 'verb'>): boolean {
   return !['get', 'list', 'watch'].includes(verb);
+}
+
+/** Describes a request to an API server. The name of a new object is in its body. */
+export function describeRequest(
+  {
+    verb,
+    resource,
+    subresource,
+    namespace,
+    name,
+  }: Pick<ResourceRequest, 'resource' | 'subresource' | 'namespace' | 'name'> & { verb: string },
+  body: { readonly encoding: string; readonly bytes: Uint8Array } | null,
+): Omit<ProgramRequest, 'step'> {
+  const own = name === '' && verb === 'create' && body !== null ? nameInBody(body.encoding, body.bytes) : name;
+  const joined = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('/');
+  return { verb, resource: joined(resource, subresource), object: joined(namespace, own) };
 }

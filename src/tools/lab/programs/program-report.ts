@@ -1,6 +1,7 @@
 /** The report about a program that was tested with faults, for programs and for people. */
+import { secondsText } from '../texts.ts';
 import type { RunRecord } from './choose-faults.ts';
-import { type FailoverTimes, secondsText, type UnleasedWrite } from './election.ts';
+import { type FailoverTimes, type UnleasedWrite } from './election.ts';
 import type { ObjectChange } from './object-history.ts';
 
 /** The runs with the same faults. */

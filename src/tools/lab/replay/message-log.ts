@@ -10,6 +10,7 @@ import type { OwnedEnvelope } from '../../../runtime/host/codec.ts';
 import { type Envelope, operation } from '../../../runtime/host/envelope.ts';
 import type { Disturbance } from '../../../runtime/host/faults.ts';
 import type { SentMessage } from '../../../runtime/host/inspector.ts';
+import { addTo } from '../collections.ts';
 import { DelayRecorder, type RecordedDelays } from '../engine/recorded-delays.ts';
 import { Recorder } from '../engine/recorder.ts';
 import { expiries } from './expiries.ts';
@@ -100,11 +101,8 @@ export class MessageLog extends Recorder {
       this.#events.push({ after: number - 1, atMs, about: from, text: `leads the store in term ${leadsTerm}` });
     }
     const identity = decided.copies === 0 ? null : identityOf(thread, peer, envelope);
-    if (identity !== null) {
-      const numbers = this.#onTheirWay.get(identity) ?? [];
-      this.#onTheirWay.set(identity, numbers);
-      for (let copy = 0; copy < decided.copies; copy += 1) numbers.push(number);
-    }
+    if (identity !== null)
+      for (let copy = 0; copy < decided.copies; copy += 1) addTo(this.#onTheirWay, identity, number);
     return decided;
   }
 

@@ -102,3 +102,13 @@ export interface RunRecord {
   readonly messages: readonly RunMessage[];
   readonly events: readonly RunEvent[];
 }
+
+/** What a message is, in a few words. */
+export interface Description extends Pick<RunMessage, 'type' | 'parts'> {
+  /** The term of a message with which a leader leads. Absent for others. */
+  readonly leadsTerm?: number;
+}
+
+export function described(type: string, parts: readonly Part[] = []): Description {
+  return { type, parts };
+}

@@ -3,6 +3,7 @@
 import { alignedColumns } from '../../../base/aligned-columns.ts';
 import type { BugName } from '../../../base/bugs.ts';
 import { replayAdvice } from '../engine/failure.ts';
+import { countText } from '../texts.ts';
 import { knownBugs } from './known-bugs.ts';
 
 /** The first violation that a bug has caused. */
@@ -41,7 +42,7 @@ export function scoreReport(bugs: readonly BugScore[], failures: readonly Contro
   const rows = bugs.map(({ bug, seeds, seen }) => [
     bug ?? 'none',
     bug === null ? '' : knownBugs[bug].effect,
-    seen === null ? `nobody (${seeds} ${seeds === 1 ? 'seed' : 'seeds'})` : seen.by,
+    seen === null ? `nobody (${countText(seeds, 'seed')})` : seen.by,
     seen === null ? '' : String(seen.seed),
   ]);
   const ok = bugs.every(({ bug, seen }) => (bug === null) === (seen === null));

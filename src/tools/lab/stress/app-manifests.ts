@@ -1,6 +1,15 @@
 /** Draws the objects of the workload `apps`. */
+
 import type { Random } from '../../../base/random.ts';
 import type { NewObject } from '../../../kubernetes/api/kubernetes-object.ts';
+import { nameOf } from '../../../kubernetes/api/object-meta.ts';
+import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
+import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
+import { hasEnded } from '../checks/cluster-state.ts';
+import { fillerPrefix } from '../checks/history-checks.ts';
+import { hostname, roomOn } from '../checks/pod-rules.ts';
+import type { Kind } from './manifests.ts';
+import { imagePatch, manifest, podSpec, quickProbe, serviceSpec, shareOf } from './manifests.ts';
 
 export const appKinds = ['Deployment', 'Deployment', 'StatefulSet', 'DaemonSet', 'Job'] as const;
 export type AppKind = (typeof appKinds)[number];
@@ -11,10 +20,15 @@ export const modestLabel = 'modest';
 /** Requests that hardly take room, so that a resize cannot come between a scheduler and its binding. */
 export const smallCpus: readonly string[] = ['10m', '20m', '30m'];
 
+/** Some pods want to be on a node with a pod that has this label. */
+export const attractiveLabel = 'attractive';
+/** Some pods mount this ConfigMap, which is created at any time. */
+export const lateConfigMap = 'late';
+
 export interface AppContext {
-  /** The label that some nodes have at times, and the name of a PriorityClass. */
+  /** The label and the taint that some nodes have at times, and the name of a PriorityClass. */
   readonly prefix: string;
-  readonly nodeCpuMillis: number;
+  readonly node: Node | undefined;
 }
 
 interface PodParts {
@@ -31,35 +45,25 @@ const diskSpec = {
 /** Returns the workload, and the Service and the disruption budget of its pods. Some have an autoscaler. */
 export function drawApp(kind: AppKind, name: string, around: AppContext, random: Random): readonly NewObject[] {
   const selector = { matchLabels: { app: name } };
-  const object = (apiVersion: string, its: string, spec: object): NewObject => ({
-    apiVersion,
-    kind: its,
-    metadata: { name },
-    spec,
-  });
-  if (kind === 'Job') return [object('batch/v1', kind, drawJob(name, random))];
-  const demands = random.chance(0.4) && kind !== 'StatefulSet' ? drawDemands(name, around, random) : null;
+  const object = (its: Kind, spec: object): NewObject => manifest(its, { name }, { spec });
+  if (kind === 'Job') return [object(kind, drawJob(name, random))];
+  const demands = random.chance(0.5) && kind !== 'StatefulSet' ? drawDemands(name, around, random) : null;
   const delays = ['start-latency-ms', 'ready-delay-ms', 'stop-latency-ms'];
   const annotations = {
     'threemaster.dev/cpu-millis': random.pick(['2', '80']),
     ...Object.fromEntries(delays.map((each) => [`threemaster.dev/${each}`, `${random.integer(0, 200)}`])),
   };
   const { container, pod } = demands ?? drawFeature(name, random);
-  const size = random.pick([{}, { resources: { requests: { cpu: smallCpus[1] } } }]);
-  const containers = [{ name: 'main', image: 'web:0', ...size, ...container }];
-  const template = {
-    metadata: { labels: { app: name, ...(demands === null ? { [modestLabel]: '' } : {}) }, annotations },
-    spec: { terminationGracePeriodSeconds: 1, containers, ...pod },
-  };
+  const size = random.chance(0.7) ? { resources: { requests: { cpu: smallCpus[1] } } } : {};
+  const labels = { app: name, ...(demands === null ? { [modestLabel]: '' } : {}) };
+  const template = { metadata: { labels, annotations }, spec: podSpec({ ...size, ...container }, pod) };
   const replicas = random.integer(1, 4);
-  const rollingUpdate = random.pick(
-    [
-      [1, 0],
-      [0, 1],
-      ['25%', '25%'],
-      [2, 1],
-    ].map(([maxSurge, maxUnavailable]) => ({ maxSurge, maxUnavailable })),
-  );
+  const rollingUpdate = random.pick([
+    { maxSurge: 1, maxUnavailable: 0 },
+    { maxSurge: 0, maxUnavailable: 1 },
+    { maxSurge: '25%', maxUnavailable: '25%' },
+    { maxSurge: 2, maxUnavailable: 1 },
+  ]);
   const own = {
     Deployment: { replicas, strategy: random.chance(0.15) ? { type: 'Recreate' } : { rollingUpdate } },
     StatefulSet: { replicas, podManagementPolicy: random.pick(['OrderedReady', 'Parallel']), ...drawClaims(random) },
@@ -72,57 +76,72 @@ export function drawApp(kind: AppKind, name: string, around: AppContext, random:
     maxReplicas: random.integer(2, 4),
     behavior: { scaleDown: { stabilizationWindowSeconds: 1 } },
   };
-  const isScaled = kind !== 'DaemonSet' && 'resources' in size && random.chance(0.5);
+  const isScaled = kind !== 'DaemonSet' && 'resources' in size && random.chance(0.3);
   return [
-    object('apps/v1', kind, { selector, template, minReadySeconds: random.pick([0, 0, 0, 1]), ...own }),
-    object('v1', 'Service', { selector: selector.matchLabels, ports: [{ port: 80 }] }),
-    ...(kind === 'DaemonSet' ? [] : [object('policy/v1', 'PodDisruptionBudget', { maxUnavailable: 1, selector })]),
-    ...(isScaled ? [object('autoscaling/v2', 'HorizontalPodAutoscaler', autoscaler)] : []),
+    object(kind, { selector, template, minReadySeconds: random.pick([0, 0, 0, 1]), ...own }),
+    object('Service', serviceSpec(name)),
+    ...(kind === 'DaemonSet' ? [] : [object('PodDisruptionBudget', { maxUnavailable: 1, selector })]),
+    ...(isScaled ? [object('HorizontalPodAutoscaler', autoscaler)] : []),
   ];
+}
+
+/** Returns a strategic merge patch. Images come again, so some updates are rollbacks. */
+export function drawChange(kind: AppKind, random: Random): object {
+  const image = imagePatch(`web:${random.integer(0, 3)}`);
+  const spec = {
+    Deployment: { paused: random.chance(0.5) },
+    StatefulSet: { updateStrategy: { rollingUpdate: { partition: random.integer(0, 2) } } },
+    DaemonSet: null,
+    Job: { suspend: random.chance(0.5) },
+  }[kind];
+  return kind === 'Job' || (spec !== null && random.chance(0.2)) ? { spec } : image;
+}
+
+/** Returns a pod that needs just more CPU than a node has left, and one that needs exactly that. They end soon. */
+export function fillersOf(node: Node, all: readonly Pod[]): readonly NewObject[] {
+  const pods = all.filter((pod) => pod.spec.nodeName === nameOf(node) && !hasEnded(pod));
+  const freeMillis = Number(roomOn(node, pods).get('cpu') ?? 0n) / 1e6;
+  const annotations = { 'threemaster.dev/run-ms': '100' };
+  return (freeMillis > 0 ? [1, 0] : []).map((excess) => {
+    const resources = { requests: { cpu: `${freeMillis + excess}m` } };
+    const spec = podSpec({ resources }, { nodeSelector: { [hostname]: nameOf(node) }, restartPolicy: 'Never' });
+    return manifest('Pod', { name: `${fillerPrefix}${excess}-${nameOf(node)}`, annotations }, { spec });
+  });
 }
 
 /** Returns something that makes more work for the scheduler and the kubelet, but lets the pod run on any node. */
 function drawFeature(name: string, random: Random): PodParts {
-  const labelSelector = { matchLabels: { app: name } };
-  const topologyKey = 'kubernetes.io/hostname';
+  const term = { labelSelector: { matchLabels: { app: name } }, topologyKey: hostname };
   const mounted = (volume: object): PodParts => ({
     pod: { volumes: [{ name: 'data', ...volume }] },
     container: { volumeMounts: [{ name: 'data', mountPath: '/data' }] },
   });
-  const probe = { tcpSocket: { port: 80 }, periodSeconds: 1 };
   const hook = { exec: { command: ['true'] } };
-  const certificate = { name: 'kube-root-ca.crt' };
-  const env = [{ name: 'CA', valueFrom: { configMapKeyRef: { ...certificate, key: 'ca.crt', optional: true } } }];
-  const near = [{ weight: 1, podAffinityTerm: { labelSelector, topologyKey } }];
+  const env = [
+    { name: 'CA', valueFrom: { configMapKeyRef: { name: 'kube-root-ca.crt', key: 'ca.crt', optional: true } } },
+  ];
+  const sidecar = { name: 'sidecar', image: 'web', restartPolicy: 'Always' };
+  const near = [{ weight: 1, podAffinityTerm: term }];
   return random.pick([
     {},
     {},
-    { container: { readinessProbe: probe } },
-    { container: { readinessProbe: probe, startupProbe: probe } },
+    { container: { readinessProbe: quickProbe } },
+    { container: { readinessProbe: quickProbe, startupProbe: quickProbe, livenessProbe: quickProbe } },
     { container: { lifecycle: { postStart: hook, preStop: hook }, env } },
-    {
-      pod: {
-        initContainers: [
-          { name: 'first', image: 'init' },
-          { name: 'sidecar', image: 'web', restartPolicy: 'Always' },
-        ],
-      },
-    },
-    {
-      pod: {
-        topologySpreadConstraints: [{ maxSkew: 1, topologyKey, labelSelector, whenUnsatisfiable: 'ScheduleAnyway' }],
-      },
-    },
+    { pod: { initContainers: [{ name: 'first', image: 'init' }, sidecar] } },
+    { pod: { topologySpreadConstraints: [{ maxSkew: 1, whenUnsatisfiable: 'ScheduleAnyway', ...term }] } },
     { pod: { affinity: { podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: near } } } },
-    mounted({ configMap: certificate }),
+    mounted({ configMap: { name: lateConfigMap } }),
     mounted({ ephemeral: { volumeClaimTemplate: { spec: diskSpec } } }),
   ]);
 }
 
-/** Such pods have to wait until others have left, or until a node gets a label. */
-function drawDemands(name: string, { prefix, nodeCpuMillis }: AppContext, random: Random): PodParts {
-  const container = { resources: { requests: { cpu: `${Math.floor(nodeCpuMillis * random.pick([0.4, 0.6]))}m` } } };
-  const term = { labelSelector: { matchLabels: { app: name } }, topologyKey: 'kubernetes.io/hostname' };
+/** Such pods have to wait until others have come or left, or until a node gets a label. */
+function drawDemands(name: string, { prefix, node }: AppContext, random: Random): PodParts {
+  const requests = shareOf(node, random.pick(['cpu', 'cpu', 'memory'] as const), random.pick([0.4, 0.55]));
+  const container = { resources: { requests } };
+  const term = { labelSelector: { matchLabels: { app: name } }, topologyKey: hostname };
+  const attracted = { ...term, labelSelector: { matchLabels: { [attractiveLabel]: '' } } };
   return random.pick([
     { container },
     { container },
@@ -130,6 +149,8 @@ function drawDemands(name: string, { prefix, nodeCpuMillis }: AppContext, random
     { container: { ports: [{ containerPort: 80, hostPort: 28_080 }] } },
     { pod: { nodeSelector: { [prefix]: 'yes' } } },
     { pod: { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } } },
+    { pod: { affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [attracted] } } } },
+    { pod: { topologySpreadConstraints: [{ maxSkew: 1, whenUnsatisfiable: 'DoNotSchedule', ...term }] } },
   ]);
 }
 
@@ -143,26 +164,23 @@ function drawClaims(random: Random): object {
   };
 }
 
-/** Most Jobs succeed. Some fail each time, and give up after the second pod or restart. */
+/** Most Jobs succeed. Some fail each time, and give up after the second pod or restart. Some run until a deadline. */
 function drawJob(name: string, random: Random): object {
-  const fails = random.chance(0.25);
-  const annotations = {
+  const fate = random.pick(['succeeds', 'succeeds', 'succeeds', 'fails', 'hangs']);
+  const ending = {
     'threemaster.dev/run-ms': `${random.integer(50, 800)}`,
-    'threemaster.dev/exit-code': fails ? '3' : '0',
+    'threemaster.dev/exit-code': fate === 'fails' ? '3' : '0',
   };
-  const containers = [{ name: 'main', image: 'work:0' }];
   return {
     completions: random.integer(1, 5),
     parallelism: random.integer(1, 3),
     completionMode: random.pick(['NonIndexed', 'Indexed']),
-    backoffLimit: fails ? 1 : 100,
+    backoffLimit: fate === 'fails' ? 1 : 100,
+    ...(fate === 'hangs' && { activeDeadlineSeconds: 2 }),
+    ...(random.chance(0.25) && { ttlSecondsAfterFinished: 1 }),
     template: {
-      metadata: { labels: { app: name }, annotations },
-      spec: {
-        restartPolicy: random.pick(['Never', 'Never', 'OnFailure']),
-        terminationGracePeriodSeconds: 1,
-        containers,
-      },
+      metadata: { labels: { app: name }, annotations: fate === 'hangs' ? {} : ending },
+      spec: podSpec({ image: 'work:0' }, { restartPolicy: random.pick(['Never', 'Never', 'OnFailure']) }),
     },
   };
 }

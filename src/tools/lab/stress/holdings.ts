@@ -3,6 +3,7 @@
  * accepted write proves that its sender held the lock from the moment when it got the lock to the call of that write.
  * The time after the last write proves nothing, because a lease can end without notice.
  */
+import { groupBy } from '../collections.ts';
 
 /** The time during which one client held a lock. */
 export interface Holding {
@@ -21,43 +22,29 @@ export interface Holding {
 
 /** Returns the cases in which two holders overlap, in time or by the revisions of their writes. */
 export function checkHoldings(holdings: readonly Holding[]): string[] {
-  const byLock = new Map<string, Holding[]>();
-  for (const holding of holdings) {
-    const known = byLock.get(holding.lock) ?? [];
-    byLock.set(holding.lock, known);
-    known.push(holding);
-  }
-  return [...byLock.values()].flatMap((ofLock) => {
-    // A holder without writes proves nothing: the answer may have arrived after the end of the lease.
-    const proved = ofLock.filter(({ lastRevision }) => lastRevision > 0);
-    return [...overlapsInTime(proved), ...overlapsOfWrites(proved)];
-  });
-}
-
-function overlapsInTime(holdings: readonly Holding[]): string[] {
-  const violations: string[] = [];
-  let last: Holding | undefined;
-  for (const next of holdings.toSorted((left, right) => left.fromMs - right.fromMs)) {
-    if (last !== undefined && next.fromMs < last.untilMs) {
-      violations.push(
+  // A holder without writes proves nothing: the answer may have arrived after the end of the lease.
+  const proved = holdings.filter(({ lastRevision }) => lastRevision > 0);
+  return [...groupBy(proved, ({ lock }) => lock).values()].flatMap((ofLock) => [
+    ...overlaps(ofLock, 'fromMs', 'fromMs', 'untilMs').map(
+      ([last, next]) =>
         `${next.holder} got ${next.lock} at ${next.fromMs.toFixed(1)} ms, ${last.holder} had it until ${last.untilMs.toFixed(1)} ms at least`,
-      );
-    }
-    if (last === undefined || next.untilMs > last.untilMs) last = next;
-  }
-  return violations;
+    ),
+    ...overlaps(ofLock, 'fence', 'firstRevision', 'lastRevision').map(
+      ([last, next]) =>
+        `${next.holder} wrote to ${next.lock} at revision ${next.firstRevision} under fence ${next.fence}, ${last.holder} at ${last.lastRevision} under ${last.fence}`,
+    ),
+  ]);
 }
 
-function overlapsOfWrites(holdings: readonly Holding[]): string[] {
-  const violations: string[] = [];
+type Measure = Exclude<keyof Holding, 'lock' | 'holder'>;
+
+/** Returns each holding that begins before an earlier one in this order has ended, after that one. */
+function overlaps(holdings: readonly Holding[], order: Measure, begin: Measure, end: Measure): [Holding, Holding][] {
+  const pairs: [Holding, Holding][] = [];
   let last: Holding | undefined;
-  for (const next of holdings.toSorted((left, right) => left.fence - right.fence)) {
-    if (last !== undefined && next.firstRevision < last.lastRevision) {
-      violations.push(
-        `${next.holder} wrote to ${next.lock} at revision ${next.firstRevision} under fence ${next.fence}, ${last.holder} at ${last.lastRevision} under ${last.fence}`,
-      );
-    }
-    if (last === undefined || next.lastRevision > last.lastRevision) last = next;
+  for (const next of holdings.toSorted((left, right) => left[order] - right[order])) {
+    if (last !== undefined && next[begin] < last[end]) pairs.push([last, next]);
+    if (last === undefined || next[end] > last[end]) last = next;
   }
-  return violations;
+  return pairs;
 }

@@ -2,8 +2,10 @@
  * The result of a stress run: figures for each workload, and findings. Each finding is a claim that holds, is violated,
  * or could not be decided.
  */
+
 import type { FaultReport, InjectedFault } from '../faults/report.ts';
 import type { HistoryRecord } from '../linearizability/history.ts';
+import { secondsText } from '../texts.ts';
 import type { MeterReading, OutcomeKind } from './meter.ts';
 
 export interface Finding {
@@ -119,8 +121,8 @@ function faultLines(report: unknown): readonly string[] {
   const { faults, fromMs: startMs } = (report ?? {}) as Partial<FaultReport>;
   if (!Array.isArray(faults) || startMs === undefined) return [];
   const lines = (faults as readonly InjectedFault[]).map(({ fault, targets, fromMs, untilMs, prevented }) => {
-    const lasted = prevented === null ? `for ${seconds(untilMs - fromMs)}` : `prevented: ${prevented}`;
-    return `${'fault'.padEnd(10)}${[fault, ...targets].join(' ')}, ${seconds(fromMs - startMs)} after the start, ${lasted}`;
+    const lasted = prevented === null ? `for ${secondsText(untilMs - fromMs)}` : `prevented: ${prevented}`;
+    return `${'fault'.padEnd(10)}${[fault, ...targets].join(' ')}, ${secondsText(fromMs - startMs)} after the start, ${lasted}`;
   });
   const rest = lines.length - faultsShown;
   return [...lines.slice(0, faultsShown), ...(rest > 0 ? [`${' '.repeat(10)}and ${rest} more faults`] : [])];
@@ -128,10 +130,6 @@ function faultLines(report: unknown): readonly string[] {
 
 function slowText({ name, waitMs, isLeader }: SlowMaster): string {
   return `${'slow'.padEnd(10)}${name}${isLeader ? ', while it led the store' : ''}: requests waited ${ms(waitMs)} on average`;
-}
-
-function seconds(durationMs: number): string {
-  return `${(durationMs / 1_000).toFixed(1)} s`;
 }
 
 /** Returns the figures of a workload as one line. */

@@ -3,39 +3,42 @@
 import { namesInText } from './names.ts';
 import { type Finding, findingOf, type Sight, unknownFinding } from './verdict.ts';
 
-export interface InvariantSources {
-  /** The name of the workload. */
-  readonly about: string;
-  readonly nowMs: () => number;
-  /** Is called after each new violation. */
-  readonly onViolation: (finding: Finding) => void;
-}
-
 const violationsMax = 100;
 
 export class WorkloadInvariant {
-  readonly text: string;
-  readonly #sources: InvariantSources;
+  /** The reason why the claim is undecided if it is not violated, or null. */
+  doubt: string | null = null;
+  readonly #about: string;
+  readonly #text: string;
+  readonly #nowMs: () => number;
+  readonly #onViolation: (finding: Finding) => void;
   readonly #details: string[] = [];
   readonly #seen: Sight[] = [];
 
-  constructor(text: string, sources: InvariantSources) {
-    this.text = text;
-    this.#sources = sources;
+  /** `about` is the name of the workload, or `cluster`. */
+  constructor(about: string, text: string, nowMs: () => number, onViolation: (finding: Finding) => void = () => {}) {
+    this.#about = about;
+    this.#text = text;
+    this.#nowMs = nowMs;
+    this.#onViolation = onViolation;
   }
 
   /** Notes a violation. Null is none. Equal texts count once, and only the first hundred are kept. */
   note(violation: string | null, sight?: Partial<Sight>): void {
     if (violation === null || this.#details.length >= violationsMax || this.#details.includes(violation)) return;
     this.#details.push(violation);
-    this.#seen.push({ atMs: this.#sources.nowMs(), names: namesInText(violation), ...sight });
-    this.#sources.onViolation(this.finding());
+    this.#seen.push({ atMs: this.#nowMs(), names: namesInText(violation), ...sight });
+    this.#onViolation(this.finding());
   }
 
-  /** With a doubt, a claim that was not violated is undecided. */
-  finding(doubt: string | null = null): Finding {
-    if (doubt !== null && this.#details.length === 0) return unknownFinding(this.#sources.about, this.text, doubt);
-    const finding = findingOf(this.#sources.about, this.text, [...this.#details]);
+  /** Adds violations that were only found at the end, and so have no time. */
+  conclude(violations: string | readonly string[] | null): void {
+    for (const violation of [violations ?? []].flat()) this.#details.push(violation);
+  }
+
+  finding(): Finding {
+    if (this.doubt !== null && this.#details.length === 0) return unknownFinding(this.#about, this.#text, this.doubt);
+    const finding = findingOf(this.#about, this.#text, [...this.#details]);
     return this.#seen.length === 0 ? finding : { ...finding, seen: [...this.#seen] };
   }
 }

@@ -26,8 +26,3 @@ export function timelineText(entries: readonly TimelineEntry[]): string {
   });
   return lines.join('\n');
 }
-
-/** Returns the member of a path, such as `master-0` for `master-0/store`. */
-export function memberOfPath(path: string): string {
-  return path.split('/', 1)[0] as string;
-}

@@ -1,5 +1,6 @@
 /** Draws a timeline as a Mermaid sequence diagram, which GitHub and others show in Markdown. */
-import { memberOfPath, type TimelineEntry } from './entry.ts';
+import { memberOf } from '../../../runtime/actor/address.ts';
+import { type TimelineEntry } from './entry.ts';
 
 /** The limit for arrows. Longer diagrams are unreadable, and Mermaid refuses texts of more than 50,000 characters. */
 const stepsMax = 300;
@@ -24,7 +25,7 @@ export function mermaidOf(entries: readonly TimelineEntry[]): string {
 
 function membersOf(entry: TimelineEntry): readonly string[] {
   const paths = entry.type === 'message' ? [entry.about, entry.to] : entry.about.split(', ');
-  return paths.filter((path) => path !== '').map(memberOfPath);
+  return paths.filter((path) => path !== '').map(memberOf);
 }
 
 function idOf(member: string): string {

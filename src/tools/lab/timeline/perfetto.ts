@@ -3,7 +3,8 @@
  * of its parts. Messages are arrows, and the time of each leader is a span. Source: Trace Event Format,
  * https://docs.google.com/document/d/1CvAClvFfyA5R-PhYUmn5OOQtYMH4h6I0nSsKchNAySU.
  */
-import { memberOfPath, type TimelineEntry } from './entry.ts';
+import { memberOf } from '../../../runtime/actor/address.ts';
+import { type TimelineEntry } from './entry.ts';
 
 type TraceEvent = Readonly<Record<string, unknown>>;
 
@@ -20,7 +21,7 @@ class Rows {
   readonly #threads = new Map<string, number>();
 
   of(path: string): { readonly pid: number; readonly tid: number } {
-    const member = memberOfPath(path) || 'cluster';
+    const member = memberOf(path) || 'cluster';
     return { pid: numberOf(this.#processes, member), tid: numberOf(this.#threads, path || 'cluster') };
   }
 
@@ -74,6 +75,6 @@ function reigns(entries: readonly TimelineEntry[], rows: Rows): readonly TraceEv
     name: `leads in term ${term}`,
     ts: atMs * 1_000,
     dur: Math.max(1, ((elections[index + 1]?.atMs ?? endMs) - atMs) * 1_000),
-    ...rows.of(`${memberOfPath(about)}/leadership`),
+    ...rows.of(`${memberOf(about)}/leadership`),
   }));
 }

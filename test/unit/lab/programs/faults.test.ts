@@ -3,7 +3,9 @@ import { expect, test } from 'vitest';
 import { chooseFaults, choosePairs, type RunRecord } from '../../../../src/tools/lab/programs/choose-faults.ts';
 import { PointCounter, type ProgramRequest, pointText } from '../../../../src/tools/lab/programs/injection-point.ts';
 import { nameInBody } from '../../../../src/tools/lab/programs/name-in-body.ts';
-import { faultsText, faultText, obstacleTo, parseFaults } from '../../../../src/tools/lab/programs/program-fault.ts';
+import { obstacleTo, type ProgramFault, programGrammar } from '../../../../src/tools/lab/programs/program-fault.ts';
+
+const faultText = (fault: ProgramFault): string => programGrammar.text([fault]);
 
 const asked = (step: number, text: string): ProgramRequest => {
   const [verb = '', resource = '', object = ''] = text.split(' ');
@@ -83,7 +85,9 @@ test.each([
   ['pause leader before step 1', 2, 3, false, 'needs the signal SIGSTOP, which Windows lacks'],
   ['pause leader before step 1', 2, 1, true, null],
 ])('%s with %i replicas and %i masters, signals %s: %s', (text, replicas, masters, hasSignals, obstacle) => {
-  expect(parseFaults(text).map((fault) => obstacleTo(fault, replicas, masters, hasSignals))).toEqual([obstacle]);
+  expect(programGrammar.parse(text).map((fault) => obstacleTo(fault, replicas, masters, hasSignals))).toEqual([
+    obstacle,
+  ]);
 });
 
 test.each([
@@ -91,7 +95,7 @@ test.each([
   ['stale cache after step 2 as of change 1 in step 1', 'old cache after step 2 as of change 1 in step 1'],
   ['stale server after step 2 as of change 1 in step 1', 'old server after step 2 as of change 1 in step 1'],
 ])('%s has a second spelling', (one, other) => {
-  expect(parseFaults(one)).toEqual(parseFaults(other));
+  expect(programGrammar.parse(one)).toEqual(programGrammar.parse(other));
 });
 
 test('repeated writes and those of a status come later', () => {
@@ -113,7 +117,9 @@ test('the second fault of a pair comes later in the run', () => {
     [asked(1, 'create secrets default/a'), asked(2, 'delete secrets default/a')],
     [nothing, created, deleted],
   );
-  const pairs = choosePairs(chooseFaults(record).map((fault) => ({ fault, record }))).map(faultsText);
+  const pairs = choosePairs(chooseFaults(record).map((fault) => ({ fault, record }))).map((pair) =>
+    programGrammar.text(pair),
+  );
   expect(pairs).toContain(
     'crash after create secrets default/a in step 1, then lost answer to delete secrets default/a in step 2',
   );
@@ -130,7 +136,7 @@ test.each([
   'kill leader at step 1',
   'lost answer to create secrets default/a',
 ])('%j is not a fault, and the error shows the forms', (text) => {
-  expect(() => parseFaults(text)).toThrow(/is not a fault.*\n {2}crash before create/);
+  expect(() => programGrammar.parse(text)).toThrow("use one of 'crash before create");
 });
 
 test('the name of a new object is read from JSON and from protobuf', () => {

@@ -1,4 +1,5 @@
 /** Describes the requests to API servers, their answers, and the events of their watches. */
+
 import { utf8Text } from '../../../../base/bytes.ts';
 import type { ObjectMeta } from '../../../../kubernetes/api/object-meta.ts';
 import type {
@@ -7,8 +8,8 @@ import type {
   ApiStreamItem,
   ResourceRequest,
 } from '../../../../kubernetes/protocol/apiserver.ts';
-import { type Action, mention, type Part, shortUid } from '../run-message.ts';
-import { type Description, described } from './description.ts';
+import type { Description } from '../run-message.ts';
+import { type Action, described, mention, type Part, shortUid } from '../run-message.ts';
 
 /** The fields that are told of any object, list, Status or event. */
 interface Document {

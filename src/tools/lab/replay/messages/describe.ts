@@ -1,4 +1,5 @@
 /** Says in a few words what a message is, and what it says about keys, objects and leases. */
+
 import type { ApiRequest, ApiResponse, ApiStreamItem } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { WatchItem } from '../../../../kubernetes/protocol/store.ts';
 import type { Body } from '../../../../runtime/actor/protocol.ts';
@@ -7,8 +8,9 @@ import type { SentMessage } from '../../../../runtime/host/inspector.ts';
 import type { PeerMessage } from '../../../../store/replica/peer-message.ts';
 import type { StoreReply, StoreRequest } from '../../../../store/replica/store-request.ts';
 import { isApiServer, isStore } from '../places.ts';
+import type { Description } from '../run-message.ts';
+import { described } from '../run-message.ts';
 import { ofApiItem, ofApiRequest, ofApiResponse } from './api-messages.ts';
-import { type Description, described } from './description.ts';
 import { ofPeerMessage } from './raft-messages.ts';
 import { ofStoreItem, ofStoreReply, ofStoreRequest } from './store-messages.ts';
 

@@ -1,9 +1,10 @@
 /** Describes the messages between the stores of masters. */
+
 import type { Message, ProposedEntry } from '../../../../store/raft/message.ts';
 import { decodeBatch } from '../../../../store/replica/command-codec.ts';
 import type { PeerMessage } from '../../../../store/replica/peer-message.ts';
-import { mention, type Part } from '../run-message.ts';
-import { type Description, described } from './description.ts';
+import type { Description } from '../run-message.ts';
+import { described, mention, type Part } from '../run-message.ts';
 import { leaseName, partsOfTransaction } from './store-messages.ts';
 
 const unnamed = { name: '', related: [] };

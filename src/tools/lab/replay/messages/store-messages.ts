@@ -1,4 +1,5 @@
 /** Describes the requests to the store, its answers, and the items of its watches. */
+
 import { utf8Text } from '../../../../base/bytes.ts';
 import type { WatchItem } from '../../../../kubernetes/protocol/store.ts';
 import { isSingleKey, type KeyRange } from '../../../../store/mvcc/key-range.ts';
@@ -6,8 +7,8 @@ import type { KeyValue } from '../../../../store/mvcc/key-value.ts';
 import type { Compare, Operation, Transaction, TransactionResult } from '../../../../store/mvcc/transaction.ts';
 import type { StoreReply, StoreRequest } from '../../../../store/replica/store-request.ts';
 import { nameOfValue } from '../../stress/names.ts';
-import { mention, type Part } from '../run-message.ts';
-import { type Description, described } from './description.ts';
+import type { Description } from '../run-message.ts';
+import { described, mention, type Part } from '../run-message.ts';
 
 const objectsPrefix = '/registry/';
 const leaseDigits = 7;

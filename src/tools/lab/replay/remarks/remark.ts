@@ -2,6 +2,7 @@
  * Remarks point at messages that contradict a promise of the cluster, or that deserve attention. They follow from the
  * messages alone.
  */
+import { groupBy } from '../../collections.ts';
 import type { Part, RunMessage } from '../run-message.ts';
 
 export interface Remark {
@@ -30,13 +31,7 @@ export function said<Type extends Part['type']>({ messages, matters }: Evidence,
 }
 
 export function byName<Named extends { readonly name: string }>(all: readonly Named[]): Map<string, Named[]> {
-  const groups = new Map<string, Named[]>();
-  for (const each of all) {
-    const group = groups.get(each.name) ?? [];
-    groups.set(each.name, group);
-    group.push(each);
-  }
-  return groups;
+  return groupBy(all, ({ name }) => name);
 }
 
 /** Returns the messages between a request and its answer. */

@@ -10,7 +10,7 @@ const alikeMax = 4;
 
 /** Finds reads that lack a write which was acknowledged, or shown by another read, before they began. */
 export function oldAnswers(evidence: Evidence): readonly Remark[] {
-  const acknowledged = said(evidence, 'written').filter(({ message }) => !isInner(message));
+  const acknowledged = said(evidence, 'written');
   const writes = byName(acknowledged);
   const answered = said(evidence, 'read').filter(({ message }) => !isInner(message));
   const reads = byName(answered);

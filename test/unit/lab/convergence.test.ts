@@ -1,0 +1,64 @@
+/** Tests rules of convergence with small states: each finds what is left undone, and spares what cannot be done. */
+import { expect, test } from 'vitest';
+import { ClusterState } from '../../../src/tools/lab/checks/cluster-state.ts';
+import { objectDebts } from '../../../src/tools/lab/checks/convergence.ts';
+
+function object(apiVersion: string, kind: string, name: string, spec: object, status: object = {}): object {
+  const namespace = ['Pod', 'Job', 'Service'].includes(kind) ? 'default' : undefined;
+  return { apiVersion, kind, metadata: { name, namespace, uid: name, labels: { app: name[0] } }, spec, status };
+}
+
+const node = (name: string, spec: object = {}): object =>
+  object('v1', 'Node', name, spec, { allocatable: { pods: '9' } });
+const unscheduled = { conditions: [{ type: 'PodScheduled', status: 'False' }] };
+const pod = (name: string, spec: object): object =>
+  object('v1', 'Pod', name, { schedulerName: 'default-scheduler', containers: [], ...spec }, unscheduled);
+const job = (spec: object, status: object): object =>
+  object('batch/v1', 'Job', 'work', { template: { spec: {} }, ...spec }, status);
+
+function debtsOf(component: string, ...objects: readonly object[]): string {
+  const nodes = new Map(['n1', 'n2'].map((name) => [name, 'live'] as const));
+  const facts = { components: new Set([component]), nodes, hasSimulatedContainers: true, wallMs: 0 };
+  return objectDebts(new ClusterState(objects as never, facts), new Set())
+    .map(({ text }) => text)
+    .join();
+}
+
+const term = { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels: { app: 'a' } } };
+
+test('a pod must be bound as soon as its affinity and its spread allow a node', () => {
+  const near = pod('b', { affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } });
+  const spread = pod('a2', {
+    topologySpreadConstraints: [{ maxSkew: 1, whenUnsatisfiable: 'DoNotSchedule', ...term }],
+  });
+  const first = pod('a1', { nodeName: 'n1' });
+  expect(debtsOf('scheduler', node('n1'), near)).toBe('');
+  expect(debtsOf('scheduler', node('n1'), near, first)).toContain('although n1 can run it');
+  expect(debtsOf('scheduler', node('n1'), node('n2', { unschedulable: true }), first, spread)).toBe('');
+  expect(debtsOf('scheduler', node('n1'), node('n2'), first, spread)).toContain('although n2 can run it');
+});
+
+test('a pod must leave a node that has a taint or is gone', () => {
+  const tainted = node('n1', { taints: [{ key: 'own', effect: 'NoExecute' }] });
+  const tolerant = pod('b', { nodeName: 'n1', tolerations: [{ operator: 'Exists' }] });
+  const plain = pod('a', { nodeName: 'n1' });
+  expect(debtsOf('node-controller', tainted, plain, tolerant)).toBe('Pod default/a stays in spite of the taint own');
+  expect(debtsOf('pod-garbage-collector', tainted, plain)).toBe('');
+  expect(debtsOf('pod-garbage-collector', plain)).toBe('Pod default/a outlives its node n1');
+});
+
+test('a finished Job must go after a short time to live', () => {
+  const complete = { conditions: [{ type: 'Complete', status: 'True' }] };
+  const debts = (ttlSecondsAfterFinished: number): string =>
+    debtsOf('ttl-after-finished-controller', job({ ttlSecondsAfterFinished }, complete));
+  expect([debts(1), debts(600)]).toEqual(['Job default/work outlives its time to live', '']);
+});
+
+test('a disk must leave a node on which no pod uses it', () => {
+  const volume = object('v1', 'PersistentVolume', 'disk', { storageClassName: 'cloud', claimRef: { name: 'data' } });
+  const spec = { nodeName: 'n1', source: { persistentVolumeName: 'disk' } };
+  const attachment = object('storage.k8s.io/v1', 'VolumeAttachment', 'at', spec);
+  const user = pod('a', { nodeName: 'n1', volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }] });
+  expect(debtsOf('attachdetach-controller', volume, attachment, user)).toBe('');
+  expect(debtsOf('attachdetach-controller', volume, attachment)).toContain('where no pod uses it');
+});
