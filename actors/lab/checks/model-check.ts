@@ -15,7 +15,6 @@ import type { SentMessage } from '../../../src/runtime/host/inspector.ts';
 import type { Universe } from '../../../src/runtime/sim/universe.ts';
 import type { Event } from '../../../src/store/mvcc/event.ts';
 import { prefixRange } from '../../../src/store/mvcc/key-range.ts';
-import type { Message } from '../../../src/store/raft/message.ts';
 import type { Replica } from '../../../src/store/replica/replica.ts';
 import type { StoreReply, StoreRequest } from '../../../src/store/replica/store-request.ts';
 import { ApiModel } from '../../../src/tools/lab/checks/api-model.ts';
@@ -117,7 +116,7 @@ export class ModelCheck {
     }
   };
 
-  #follow(thread: string, path: string, raft: Message | null = null): void {
+  #follow(thread: string, path: string, raft: ReturnType<typeof raftMessageOf> = null): void {
     const [replica] = isStore(path) ? this.#exposed<Replica>(thread, path, 'replica') : [];
     if (replica === undefined) return;
     if (!this.#known.has(replica)) this.#note(path, this.#raft.restarted(replica.status()));

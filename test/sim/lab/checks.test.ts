@@ -10,8 +10,8 @@ import { Cluster } from '../../../actors/cluster/index.ts';
 import { KeyQueue } from '../../../actors/controllers/key-queue.ts';
 import { type StressOptions, stress } from '../../../actors/lab/index.ts';
 import { WatchCache } from '../../../src/control-plane/apiserver/objects/cache/watch-cache.ts';
+import { NodeInfo } from '../../../src/control-plane/scheduler/node-info.ts';
 import { SchedulingQueue } from '../../../src/control-plane/scheduler/queue.ts';
-import { Snapshot } from '../../../src/control-plane/scheduler/snapshot.ts';
 import { type Change, Informer } from '../../../src/kubernetes/informers/informer.ts';
 import { Replica } from '../../../src/store/replica/replica.ts';
 import { convergenceClaims } from '../../../src/tools/lab/checks/convergence.ts';
@@ -168,10 +168,13 @@ test('a scheduler that never tries a pod again is found', async () => {
 });
 
 test('a scheduler that counts a pod which is gone is found, although no pod of the apps has to wait', async () => {
-  const { removePod } = Snapshot.prototype;
+  const { remove } = NodeInfo.prototype;
+  let hasLeaked = false;
   const found = await violations({ nodes: 1, workloads: [{ run: 'apps', rate: 10 }], seconds: 2 }, () =>
-    vi.spyOn(Snapshot.prototype, 'removePod').mockImplementation(function (this: Snapshot, uid) {
-      if (this.placementOf(uid)?.pod.requests.get('cpu') !== 20) removePod.call(this, uid);
+    vi.spyOn(NodeInfo.prototype, 'remove').mockImplementation(function (this: NodeInfo, pod) {
+      remove.call(this, pod);
+      if (!hasLeaked) this.add({ ...pod, uid: 'gone', requests: new Map([['cpu', 1]]) });
+      hasLeaked = true;
     }),
   );
   expect(found[convergenceClaims.pods]).toMatch(/filler-0-node-0 is not bound, although node-0 can run it/);

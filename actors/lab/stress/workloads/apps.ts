@@ -79,7 +79,8 @@ export class Apps extends Workload {
    */
   override async judge(): Promise<void> {
     if (await this.hasConverged()) {
-      await attempt(() => this.#provoke(this.randomOf(0)));
+      const random = this.randomOf(0);
+      for (const app of random.chance(0.5) ? this.#apps : []) await attempt(() => this.#change(app, random));
       await this.eventually('pods that any node can run get ready, and then no more are created', async () => {
         await this.#restore({});
         const pods = await this.#api.list<Pod>('pods', { ...this.#place, selector: modestLabel });
@@ -87,6 +88,7 @@ export class Apps extends Workload {
         if (waiting !== undefined) return `${nameOf(waiting)} is not Ready`;
         return this.cluster.nowMs() - this.#createdMs < restMs ? 'pods are created again and again' : null;
       });
+      await attempt(() => this.#fillNodes());
     }
     await this.#history.judge();
   }
@@ -96,9 +98,8 @@ export class Apps extends Workload {
     await super.clear();
   }
 
-  /** Either changes each app, or offers each node a pod that is just too large, and one that fits exactly. */
-  async #provoke(random: Random): Promise<void> {
-    for (const app of random.chance(0.5) ? this.#apps : []) await attempt(() => this.#change(app, random));
+  /** Offers each node a pod that is just too large, and one that fits exactly. */
+  async #fillNodes(): Promise<void> {
     const pods = await this.#api.list<Pod>('pods', { namespace: '' });
     for (const node of await this.#api.list<Node>('nodes'))
       for (const filler of fillersOf(node, pods)) await this.#api.create(filler, this.#place);
