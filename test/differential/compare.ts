@@ -127,7 +127,7 @@ function isValidation({ body }: Response): boolean {
   return body?.kind === 'Status' && body.reason === 'Invalid' && causes({ body }).length > 0;
 }
 
-function causes({ body }: Pick<Response, 'body'>): string[] {
+export function causes({ body }: Pick<Response, 'body'>): string[] {
   if (body?.reason !== 'Invalid') return [];
   return (body.details?.causes ?? []).map((cause: Tree) => `${cause.field}: ${cause.message} (${cause.reason})`);
 }

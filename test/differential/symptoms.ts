@@ -1,4 +1,4 @@
-/** Recognizes the requests and responses that listed.ts refers to. */
+/** Recognizes the requests and responses that the listed differences refer to. */
 
 import type { Difference } from './compare.ts';
 import type { Exchange, TreePath } from './request.ts';
@@ -8,89 +8,35 @@ export function isCustom(path: string): boolean {
   return /^\/apis\/[^/]*example\.com\//.test(path);
 }
 
-/** The names of the fields that the real server has shown as null. */
-const nullNames = new Set<string>();
-
-/** Returns whether the real server has an owner for a null that its answer does not show. */
-export function isOwnerOfNull(difference: Difference, earlier: readonly Exchange[]): boolean {
-  const { request, place, ours, responses } = difference;
-  const { real } = responses;
-  const state = lastState(request, earlier);
-  const nameIn = (field: string): string => field.replace(/.*[.:]/, '');
-  const isNullTime = (field: string): boolean => /time$/i.test(field) && nullNames.has(nameIn(field));
-  const wasNull = (field: string): boolean =>
-    nullNames.has(nameIn(field)) && JSON.stringify(state?.spec ?? state)?.includes(`"${nameIn(field)}"`) === false;
-  if (place === 'isChanged') return [...nullNames].some((name) => sentText(request).includes(`"${name}":[]`));
-  if (real.code === 409) {
-    const isAboutNull = ({ field = '' }: Tree): boolean =>
-      isNullTime(field) ||
-      (/^\.(spec\.|\w+$)/.test(field) && wasNull(field)) ||
-      (/^[.\w]+$/.test(field) &&
-        nullNames.has(nameIn(field)) &&
-        valueAt(state, field.split('.').slice(1)) === undefined);
-    return real.body.details?.causes?.some(isAboutNull) === true;
-  }
-  const name = /\.managedFields\[.*\.f:(\w+)$/.exec(place)?.[1] ?? '';
-  // A list that replaces a null is not new there, so only its items get an owner.
-  if (ours === true && wasNull(name) && Array.isArray((responses.ours.body.spec ?? responses.ours.body)[name]))
-    return true;
-  return (
-    ours === undefined && nullNames.has(name) && (isNullTime(name) || /^(PartialObject|Table)/.test(real.body.kind))
-  );
-}
-
-/** Returns whether a JSON patch moves or copies a field that the real server has as null. */
-export function movesNull(request: Request, earlier: readonly Exchange[]): boolean {
-  const isNull = ({ op, from }: Tree): boolean => {
-    const path = String(from).split('/').slice(1);
-    const isAbsent = valueAt(lastState(request, earlier), path) === undefined;
-    return /^(move|copy)$/.test(op) && nullNames.has(path.at(-1) ?? '') && isAbsent;
-  };
-  return isPatch(request, 'json') && !isCustom(request.path) && request.body.some(isNull);
-}
-
-/** Removes the fields that are null in `real` from both trees, and from their managedFields. */
-export function dropNulls(real: Tree, ours: Tree): void {
-  if (!isBranch(real)) return;
-  for (const tree of [real, ours]) {
-    for (const { fieldsV1 } of tree?.metadata?.managedFields ?? []) dropOwnedNulls(fieldsV1, real);
-    if (tree?.metadata?.managedFields?.every(({ fieldsV1 }: Tree) => Object.keys(fieldsV1).length === 0) === true) {
-      delete tree.metadata.managedFields;
-    }
-  }
-  for (const [name, value] of Object.entries(real)) {
-    if (value !== null || Array.isArray(real)) dropNulls(value, ours?.[name]);
-    else {
-      nullNames.add(name);
-      delete real[name];
-      if (ours?.[name] === null || ours?.[name]?.length === 0) delete ours[name];
-    }
-  }
-}
-
-function dropOwnedNulls(fields: Tree, value: Tree): void {
-  if (!isBranch(fields) || !isBranch(value)) return;
-  for (const name of Object.keys(fields)) {
-    const key = name.startsWith('k:') ? Object.entries(JSON.parse(name.slice(2))) : undefined;
-    const inner =
-      key === undefined
-        ? value[name.slice(2)]
-        : value.find?.((item: Tree) => key.every(([field, wanted]) => item[field] === wanted));
-    const hadFields = Object.keys(fields[name]).length > 0;
-    dropOwnedNulls(fields[name], inner);
-    const left = Object.keys(fields[name]);
-    if (inner === null || (hadFields && left.length === 0)) delete fields[name];
-    else if (left.join() === '.') fields[name] = {};
-  }
-}
-
 export function isPatch({ headers }: Request, type: keyof typeof patchTypes): boolean {
   return headers?.['Content-Type'] === patchTypes[type];
 }
 
-/** Returns the body and the edits of a request as text. */
-export function sentText({ body, edits }: Request): string {
-  return JSON.stringify([body, edits?.map(({ path, value }) => ({ [String(path.at(-1))]: value }))]);
+export function sentText(request: Request): string {
+  return JSON.stringify(sentTree(request) ?? null);
+}
+
+/** Returns the fields that a request sends. Those of a JSON patch are at their places in the object. */
+export function sentTree(request: Request): Tree {
+  if (!isPatch(request, 'json')) return edited(request.body, request.edits);
+  const keys = (pointer: string): TreePath =>
+    pointer
+      .split('/')
+      .slice(1)
+      .map((key) => (/^\d+$/.test(key) ? Number(key) : key));
+  return edited(
+    {},
+    request.body.map(({ path, value }: Tree) => ({ path: keys(path), value })),
+  );
+}
+
+/** Returns whether an error forbids a field for which a request sends an empty list or map, or a struct of them. */
+export function forbidsEmpty({ request, place, real }: Difference): boolean {
+  const name = /^(?:\S*\.)?(\w+): Forbidden/.exec(real)?.[1];
+  if (place !== 'cause' || name === undefined || isCustom(request.path)) return false;
+  const sent = sentTree(request);
+  const isEmpty = (value: Tree): boolean => isBranch(value) && Object.values(value).every(isEmpty);
+  return allPaths(sent).some((path) => path.at(-1) === name && isEmpty(valueAt(sent, path)));
 }
 
 /** Returns the last state of the object of a request that an earlier response has shown. */
@@ -115,29 +61,6 @@ export function isIdleScale({ request, ours }: Exchange, earlier: readonly Excha
   return (lastState(request, earlier)?.spec?.replicas ?? 0) === (ours.body.spec.replicas ?? 0);
 }
 
-/** Values with one owner as a whole, which Go writes with a null inside. */
-const wholesWithNull =
-  /(dataSource(Ref)?|defaultBackend\.(f:)?resource|spec\.(f:)?(parameters|rules)|status\.(f:)?conditions)/;
-
-/** Returns whether an apply has changed such a value in Kubernetes, only because it has left out the null. */
-export function isAboutAppliedNull({ request, place, real, responses }: Difference): boolean {
-  const sent = edited(request.body, request.edits);
-  const hasNull = (path: TreePath): boolean => {
-    const value = valueAt(sent, path);
-    const isReference = /^(dataSource(Ref)?|resource|parameters)$/.test(String(path.at(-1)));
-    if (isReference) return isBranch(value) && value.apiGroup === undefined;
-    if (/^status\.(at|de)tachError$/.test(path.join('.'))) return JSON.stringify(value) === '{}';
-    return request.path.includes('/jobs/') && path.join('.') === 'status.conditions';
-  };
-  if (!isPatch(request, 'apply') || isCustom(request.path) || !allPaths(sent).some(hasNull)) return false;
-  if (responses.real.code === 409) return wholesWithNull.test(String(responses.real.body.message));
-  if (place === 'isChanged') return real === true;
-  if (/^\.status\.(at|de)tachError$/.test(place)) return JSON.stringify(real) === '{}';
-  return (
-    place.includes('.managedFields') && (place.endsWith('.time') || (real === undefined && wholesWithNull.test(place)))
-  );
-}
-
 /** Sorts the lists that Kubernetes takes from a hash map. */
 export function sortRandomLists({ body }: Response): void {
   for (const object of Array.isArray(body) ? body.map((event) => event.object) : [body]) sortFinalizers(object);
@@ -160,16 +83,13 @@ function sortFinalizers(object: Tree): void {
 }
 
 /** Returns whether a difference is about the owner of a list in whose items the request has an empty list or map. */
-export function isAboutEmptyInItem({
-  request: { path, body, edits },
-  place,
-}: Pick<Difference, 'request' | 'place'>): boolean {
-  const sent = edited(body, edits);
+export function isAboutEmptyInItem({ request, place }: Difference): boolean {
+  const sent = sentTree(request);
   const isEmpty = (inner: TreePath): boolean => /^(\[\]|\{\})$/.test(JSON.stringify(valueAt(sent, inner)));
   const isInItem = (inner: TreePath): boolean => inner.slice(0, -1).some((key) => typeof key === 'number');
   const isBelow = (inner: TreePath): boolean =>
     /\.time$|^isChanged$/.test(place) || inner.some((key) => place.endsWith(`f:${key}`));
-  if (isCustom(path) || !/\.managedFields|^isChanged$/.test(place)) return false;
+  if (isCustom(request.path) || !/\.managedFields|^isChanged$/.test(place)) return false;
   return allPaths(sent).some((inner) => isInItem(inner) && isEmpty(inner) && isBelow(inner));
 }
 

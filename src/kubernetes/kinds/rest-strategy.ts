@@ -66,6 +66,8 @@ export interface RestStrategy<T extends KubeObject> {
    * (ratcheting.ts).
    */
   readonly comparesValues?: boolean;
+  /** True if the spec has free-form JSON, in which a new null or empty value counts as a generation. */
+  readonly hasFreeForm?: boolean;
   /** True if errors in the metadata of a new object are reported only if it has no others. */
   readonly checksMetadataLast?: boolean;
   /** Completes the status. It is called instead of `setDefaults` while the spec stays the same. */

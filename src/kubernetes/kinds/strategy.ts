@@ -169,6 +169,11 @@ export class KindStrategy {
     return this.#changed(object, old, 'update', (next) => this.#validate(next));
   }
 
+  /** Validates the metadata in a write to namespaces/finalize. It has the rules of a write to the status. */
+  validateFinalization(object: AnyObject, old: AnyObject): FieldError[] {
+    return this.#changed(object, old, 'status', () => []);
+  }
+
   validateStatusUpdate(object: AnyObject, old: AnyObject, write: StatusWrite): FieldError[] {
     return this.#changed(
       object,
@@ -227,7 +232,7 @@ export class KindStrategy {
     if (hasGeneration !== true && hasGeneration !== 'fromUpdates') return;
     const isStatusApart = hasStatus(this.info);
     // In a custom resource, an empty or null field differs from an absent one.
-    const equal = this.#behaviour.comparesValues === true ? equalJson : equalSemantic;
+    const equal = this.#behaviour.hasFreeForm === true ? equalJson : equalSemantic;
     const isSame =
       countedMetadata.every((name) => equalSemantic(object.metadata[name], old.metadata[name])) &&
       Object.keys({ ...old, ...object }).every(

@@ -53,11 +53,14 @@ export const metadataOnly: TrackedFields = {
   includesMetadata: isTrackedMetadata,
 };
 
-/** For writes to the status. `kept` are the metadata fields that such a write does not change. */
+/**
+ * For writes to the status. `kept` are the metadata fields that such a write does not change. If the finalizers are
+ * among them, it owns no metadata at all.
+ */
 export function statusOnly(kept: readonly string[]): TrackedFields {
   return {
     includes: (name) => name !== 'spec' && wholeObject.includes(name),
-    includesMetadata: (name) => !kept.includes(name) && isTrackedMetadata(name),
+    includesMetadata: (name) => !kept.includes('finalizers') && !kept.includes(name) && isTrackedMetadata(name),
   };
 }
 

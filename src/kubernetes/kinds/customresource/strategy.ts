@@ -21,6 +21,7 @@ export function customStrategy(version: CustomVersion): RestStrategy<AnyObject> 
     keptByStatus: allMetadata,
     allowsAnyFinalizer: true,
     comparesValues: true,
+    hasFreeForm: true,
     allowsCreateOnUpdate: false,
     keepsStatusOnCreate: true,
     fieldLabels: version.selectable.map(({ label }) => label),

@@ -8,6 +8,7 @@ import type { DeviceClass } from './types.ts';
 
 export const deviceClassStrategy: RestStrategy<DeviceClass> = {
   hasGeneration: true,
+  hasFreeForm: true,
   validateCreate: (next) => validateClass(next),
   validateUpdate: (next, old) => validateClass(next, old),
 };

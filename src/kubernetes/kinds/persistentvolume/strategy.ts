@@ -106,10 +106,13 @@ function validateSpec(spec: PersistentVolumeSpec, name: string): FieldError[] {
   } else if (nodeAffinity !== undefined) {
     errors.push(required('spec.nodeAffinity.required', 'must specify required node constraints'));
   }
-  if (spec.volumeAttributesClassName !== undefined && spec.csi === undefined) {
+  const { volumeAttributesClassName: className } = spec;
+  if (className !== undefined && spec.csi === undefined) {
     errors.push(required('spec.csi', 'has to be specified when using volumeAttributesClassName'));
   }
+  if (className === '') errors.push(required('spec.volumeAttributesClassName', 'an empty string is disallowed'));
   return errors.concat(
+    checkedClassName('spec.volumeAttributesClassName', className),
     checkedChoice('spec.persistentVolumeReclaimPolicy', spec.persistentVolumeReclaimPolicy, policies),
     checkedClassName('spec.storageClassName', spec.storageClassName),
     checkedVolumeMode('spec.volumeMode', spec.volumeMode),
@@ -145,12 +148,6 @@ function validateAccess(spec: PersistentVolumeSpec, path: string, name: string, 
     const detail = "may not be 'recycle' for a hostPath mount of '/'";
     errors.push(forbiddenField(child(path, 'persistentVolumeReclaimPolicy'), detail));
   }
-  const { volumeAttributesClassName: className } = spec;
-  if (className === undefined) return errors;
-  const place = child(path, 'volumeAttributesClassName');
-  errors.push(
-    ...(className === '' ? [required(place, 'an empty string is disallowed')] : checkedClassName(place, className)),
-  );
   return errors;
 }
 

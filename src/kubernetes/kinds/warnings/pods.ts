@@ -111,8 +111,10 @@ function nameWarnings({ hostAliases = [], imagePullSecrets = [] }: PodSpec, path
     ),
     ...secrets.flatMap((name, index) => {
       const place = `${at(child(path, 'imagePullSecrets'), index)}.name`;
-      if (name === '') return [`${place}: invalid empty name ""`];
-      return repeatedSecrets.has(index) ? [`${place}: duplicate name ${JSON.stringify(name)}`] : [];
+      return [
+        ...(repeatedSecrets.has(index) ? [`${place}: duplicate name ${JSON.stringify(name)}`] : []),
+        ...(name === '' ? [`${place}: invalid empty name ""`] : []),
+      ];
     }),
   ];
 }

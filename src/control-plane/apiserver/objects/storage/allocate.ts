@@ -151,65 +151,62 @@ function freeAddress(environment: ObjectEnvironment, family: IpFamily, isDryRun:
   throw internalError('failed to allocate a serviceIP: range is full');
 }
 
-/** If a new Service offers one port over several protocols, they share a node port. */
+/** If a new Service offers one port over several protocols, they share a node port. No other ports can. */
 function allocatePorts(environment: ObjectEnvironment, request: AllocationRequest, old: ServiceSpec | null): void {
-  checkAskedPorts(environment, request, old);
-  const spec = request.object.spec as Mutable<ServiceSpec>;
-  const band = nodePortBand(environment.settings);
+  const { object, isDryRun } = request;
+  const spec = object.spec as Mutable<ServiceSpec>;
   const ports = (spec.ports ?? []) as readonly Mutable<ServicePort>[];
-  const taken = new Set(nodePorts(spec));
-  const next = (before: readonly ServicePort[]): number => {
-    // A dry run counts on from the last port, or from the end of the usual range, as in Kubernetes.
-    if (request.isDryRun) return (before.findLast(({ nodePort }) => nodePort)?.nodePort ?? 32_767) + 1;
-    const isFree = (port: number): boolean => !taken.has(port) && !environment.cache.isAllocated(nodePortKey(port));
-    const nodePort = freeValue(environment, band, isFree);
-    if (nodePort === undefined) throw internalError('failed to allocate a nodePort: range is full');
-    taken.add(nodePort);
+  const held = new Set(nodePorts(old ?? {}));
+  const added = new Set<number>();
+  const take = (asked: number | undefined, refused: (reason: string) => Error): number => {
+    const reason = asked ? complaintOfPort(environment, asked, added, isDryRun) : undefined;
+    if (reason !== undefined) throw refused(reason);
+    const nodePort = asked || (isDryRun ? dryRunPort(added) : freePort(environment, nodePorts(spec)));
+    added.add(nodePort);
     return nodePort;
   };
-  if (needsNodePorts(spec)) {
-    const shared = new Map<number, number>();
-    for (const { port, nodePort } of old === null ? ports : []) {
-      if (nodePort && !shared.has(port)) shared.set(port, nodePort);
-    }
-    for (const port of ports.filter(({ nodePort }) => !nodePort)) {
-      port.nodePort = shared.get(port.port) ?? next(ports.slice(0, ports.indexOf(port)));
-      if (old === null) shared.set(port.port, port.nodePort);
-    }
+  for (const [index, port] of ports.entries()) {
+    if (!port.nodePort && !needsNodePorts(spec)) continue;
+    const first = old === null ? ports.find((each) => each.port === port.port && each.nodePort) : undefined;
+    const asked = port.nodePort || first?.nodePort || 0;
+    const isShared = added.has(asked) && (old !== null || (first !== port && first?.nodePort === asked));
+    const refused = (reason: string): Error =>
+      refusal(object, [invalid(`spec.ports[${index}].nodePort`, asked, reason)]);
+    port.nodePort = isShared || held.has(asked) ? asked : take(asked, refused);
   }
-  if (needsHealthPort(spec) && !spec.healthCheckNodePort) spec.healthCheckNodePort = next(ports);
+  // The port for health checks cannot change. The validation reports an attempt.
+  if (!needsHealthPort(spec) || (old !== null && needsHealthPort(old) && spec.healthCheckNodePort)) return;
+  const asked = spec.healthCheckNodePort;
+  spec.healthCheckNodePort = take(asked, (reason) =>
+    internalError(`failed to allocate requested HealthCheck NodePort ${asked}: ${reason}`),
+  );
 }
 
-function checkAskedPorts(
+/** Returns why a Service cannot get a port that it asks for. `added` are those that the same request has got. */
+function complaintOfPort(
   { settings, cache }: ObjectEnvironment,
-  { object, isDryRun }: AllocationRequest,
-  old: ServiceSpec | null,
-): void {
-  const spec = object.spec as ServiceSpec;
+  port: number,
+  added: ReadonlySet<number>,
+  isDryRun: boolean,
+): string | undefined {
+  // A dry run has no transaction that would find the other Service. As in Kubernetes, it checks nothing else.
+  if (added.has(port) || (isDryRun && cache.isAllocated(nodePortKey(port))))
+    return 'provided port is already allocated';
   const { min, max } = nodePortBand(settings);
-  const held = new Set(nodePorts(old ?? {}));
-  // The port for health checks cannot change. The validation reports an attempt.
-  if (old !== null && needsHealthPort(old)) held.add(spec.healthCheckNodePort ?? 0);
-  for (const port of nodePorts(spec).filter((each) => !held.has(each))) {
-    const key = nodePortKey(port);
-    // A dry run has no transaction that would find the other Service. As in Kubernetes, it checks nothing else.
-    if (isDryRun && cache.isAllocated(key)) throw refusedAllocation(object, key);
-    if (isDryRun || (port >= min && port <= max)) continue;
-    throw refusedAllocation(
-      object,
-      key,
-      `provided port is not in the valid range. The range of valid ports is ${min}-${max}`,
-    );
-  }
-  // In a new Service, only the protocols of one port can share a node port.
-  const users = new Map<number, number>();
-  for (const [index, { port, nodePort }] of (old === null ? (spec.ports ?? []) : []).entries()) {
-    if (!nodePort) continue;
-    if ((users.get(nodePort) ?? port) !== port) {
-      throw refusal(object, [invalid(`spec.ports[${index}].nodePort`, nodePort, 'provided port is already allocated')]);
-    }
-    users.set(nodePort, port);
-  }
+  if (isDryRun || (port >= min && port <= max)) return undefined;
+  return `provided port is not in the valid range. The range of valid ports is ${min}-${max}`;
+}
+
+/** A dry run counts on from its highest port, or from the end of the usual range, as in Kubernetes. */
+function dryRunPort(added: ReadonlySet<number>): number {
+  return 1 + (added.size === 0 ? 32_767 : [...added].reduce((highest, port) => Math.max(highest, port), 0));
+}
+
+function freePort(environment: ObjectEnvironment, own: readonly number[]): number {
+  const isFree = (port: number): boolean => !own.includes(port) && !environment.cache.isAllocated(nodePortKey(port));
+  const nodePort = freeValue(environment, nodePortBand(environment.settings), isFree);
+  if (nodePort === undefined) throw internalError('failed to allocate a nodePort: range is full');
+  return nodePort;
 }
 
 function nodePorts(spec: ServiceSpec): readonly number[] {

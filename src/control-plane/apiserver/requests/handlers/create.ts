@@ -160,13 +160,13 @@ function* prepared(
     // A webhook or policy may have added parts, such as a container. The admission rules also complete these.
     yield* admitNew(environment, served, object, call);
   }
-  const chosen = allocate(environment, { stored: served.stored, object, old: null, isDryRun });
   strategy.prepareForCreate(object, {
     uid: call?.request.uid ?? newUid(random),
     wallMs: stamp.wallMs,
     random,
     ...(call === undefined ? {} : { user: call.user }),
   });
+  const chosen = allocate(environment, { stored: served.stored, object, old: null, isDryRun });
   yield* completeNew(environment, served, object);
   const errors = [...(yield* complaintsOfAdminAccess(environment, served, object)), ...strategy.validateCreate(object)];
   if (served.isConverted) errors.push(...served.strategy.validateServed(object, null, errors.splice(0)));

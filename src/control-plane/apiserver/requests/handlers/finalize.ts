@@ -32,7 +32,7 @@ export function* handleFinalize(environment: RequestEnvironment, call: Call): Fl
     const entries = entriesAfter(environment, call.served, old, namespace, ownership, 'object');
     const { spec = {} } = namespace as Namespace;
     strategy.prepareForUpdate(namespace, old, environment.stamp.wallMs);
-    const errors = [...strategy.validateUpdate(namespace, old), ...validateNamespaceFinalizers(spec, true)];
+    const errors = [...strategy.validateFinalization(namespace, old), ...validateNamespaceFinalizers(spec, true)];
     if (errors.length > 0) throw invalidObject(info, current.name, errors);
     (namespace as Mutable<AnyObject>).spec = spec;
     updateManagedFields(namespace, old, entries);

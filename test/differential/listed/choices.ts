@@ -1,0 +1,87 @@
+/** What Threemaster leaves out, or does in another way. */
+
+import { patchTypes } from '../request.ts';
+import type { ListedDifference } from './entry.ts';
+
+export const ofChoices: readonly ListedDifference[] = [
+  {
+    title: 'Discovery',
+    reason:
+      'Documents also have the groups and versions that Kubernetes leaves empty. Objects are stored in the newest version, so some hashes differ. The address is that of the listener.',
+    matches: ({ request, place, real }) =>
+      /^\/(api(\/v1)?|apis(\/[^/]+){0,2})$/.test(request.path) &&
+      (/storageVersionHash$|serverAddress$/.test(place) ||
+        (!real && /responseKind\.(group|version)$|metadata\.name$|^\.apiVersion$/.test(place))),
+  },
+  {
+    title: 'Keys in TLS Secrets',
+    reason: 'They are not parsed, so there is no warning about a broken pair.',
+    matches: ({ place, real }) => place === 'warning' && String(real).startsWith('299 - "tls: '),
+  },
+  {
+    title: 'Extended resources of nodes',
+    reason: 'A change of their capacity is allocatable at once. In Kubernetes, the kubelet copies it later.',
+    matches: ({ request, place }) =>
+      /\/nodes\/.*\/status$/.test(request.path) && /^\.status\.allocatable\..*\//.test(place),
+  },
+  {
+    title: 'Owners in a TokenRequest',
+    reason: 'The answer has no managedFields, because it is not stored.',
+    matches: ({ request, place }) => request.path.endsWith('/token') && place === '.metadata.managedFields',
+  },
+  {
+    title: 'A JSON patch that fails',
+    reason: 'The error has a cause that names the operation. Kubernetes only says that it rejected the request.',
+    adjust(_real, ours, { headers }) {
+      const isFailed = ours.body?.details?.causes?.[0]?.reason === 'UnexpectedServerResponse';
+      if (headers?.['Content-Type'] === patchTypes.json && isFailed) delete ours.body.details.causes;
+    },
+  },
+  {
+    title: 'Protobuf in answers',
+    reason: 'Answers are in JSON or YAML, so the error for other media types names fewer of them.',
+    matches: ({ responses: { real, ours } }) => real.code === 406 && ours.code === 406,
+  },
+  {
+    title: 'Tables and metadata',
+    reason:
+      'Columns have short descriptions. Both forms are in meta.k8s.io/v1, and either name of the metadata form works.',
+    matches: ({ request, place, real, responses }) =>
+      (place === 'events' && real === '' && request.headers?.['Accept']?.includes('MetadataList') === true) ||
+      /^(\.object)?\.columnDefinitions\[\d+\]\.description$/.test(place) ||
+      real === 'meta.k8s.io/v1beta1' ||
+      String(responses.real.body?.message).startsWith('you requested PartialObjectMetadata'),
+  },
+  {
+    title: 'The status of APIServices and FlowSchemas',
+    reason:
+      'Each server writes the condition Available in the background, at its own moment, and here without a manager. FlowSchemas have no effect, and never get the condition Dangling.',
+    matches: ({ request, place, responses: { real, ours } }) =>
+      /\/(apiservices|flowschemas)\b/.test(request.path) &&
+      ((/\.status\b|\.managedFields|\.cells\[(2|5)\]|^\.message|^(events|isChanged)$/.test(place) &&
+        !(place === '.message' && real.code !== 409)) ||
+        [real, ours].some(({ body }) =>
+          /(has|might have) been modified|merge key: type|conflicts? with "(kube-apiserver|api-priority)/.test(
+            body?.message,
+          ),
+        )),
+  },
+  {
+    title: 'The status of CertificateSigningRequests',
+    reason: 'Its writer owns the fields that it sends. In Kubernetes, it also owns the times that the server adds.',
+    matches: ({ request, place }) =>
+      request.path.includes('/certificatesigningrequests') &&
+      /\/(status|approval)$/.test(request.path) &&
+      /\.managedFields|^isChanged$/.test(place),
+  },
+  {
+    title: 'Checks that only Kubernetes makes',
+    reason:
+      'A fieldRef in the status of a policy is not parsed, every kind can be selected by metadata.namespace, and ReplicaSets by status.replicas.',
+    matches: ({ request, real, responses }) =>
+      /fieldRef: .*JSONPath/.test(String(real)) ||
+      /^field label not supported.*: metadata\.namespace/.test(responses.real.body?.message) ||
+      (request.path.endsWith('/replicasets') &&
+        String(responses.real.body?.message).startsWith('"status.replicas" is not')),
+  },
+];

@@ -1,0 +1,178 @@
+/** Faults and accidents of kube-apiserver that Threemaster does not repeat. */
+
+import { isInitialEnd } from '../built-in/watches.ts';
+import { isBranch, noAnswer, type Tree } from '../request.ts';
+import { isCustom, isIdleScale, isPatch, isPrunedApply, lastState, sentText, sentTree } from '../symptoms.ts';
+import type { ListedDifference } from './entry.ts';
+
+export const ofFaults: readonly ListedDifference[] = [
+  {
+    title: 'Faults of kube-apiserver',
+    reason:
+      'It can lose the resourceVersion of a precondition in a second deletion. It answers 500 for a repeated node port and for a Service without a valid name, loses node ports until it repairs them, and gives IPAddresses a cell without a column. A write to the status creates a Service or a ValidatingAdmissionPolicy that does not exist. It answers a dry run of the last deletion with an empty object, warns about the former template of a ReplicationController, gives bookmarks zero values from its internal types, and checks the options of a path with `/watch/` as those of a list.',
+    matches: ({ request, place, real, ours, responses }) =>
+      (place === 'warning' &&
+        /\/replicationcontrollers\/\w+$/.test(request.path) &&
+        responses.real.code === 200 &&
+        String(real ?? ours).startsWith('299 - "spec.template.')) ||
+      (request.query?.['allowWatchBookmarks'] === 'true' &&
+        isInitialEnd({ object: responses.real.body }) &&
+        ours === undefined &&
+        /^(0|\[\]|\{\}|false|)$/.test(isBranch(real) ? JSON.stringify(real) : real)) ||
+      (request.method === 'DELETE' &&
+        /"dryRun":\[?"All"/.test(JSON.stringify([request.query, request.body])) &&
+        responses.real.code < 300 &&
+        JSON.stringify(responses.real.body.metadata) === '{}' &&
+        responses.real.body.kind !== 'Status') ||
+      (request.path.includes('/watch/') &&
+        /"(sendInitialEvents|resourceVersionMatch)"/.test(JSON.stringify(request.query))) ||
+      String(responses.real.body?.message).startsWith('duplicate nodePort') ||
+      (request.method === 'DELETE' && /StorageError.*ResourceVersion in precondition: ,/.test(real)) ||
+      (/serviceIP: range is full/.test(responses.real.body?.message) &&
+        /metadata\.name: (Required|Invalid)/.test(responses.ours.body?.message)) ||
+      /^spec\.\S*[nN]odePort: .*provided port is already allocated/.test(String(real)) ||
+      (/\/(services|validatingadmissionpolicies)\/.*\/status$/.test(request.path) && responses.ours.code === 404) ||
+      (request.path.includes('/ipaddresses') && place.endsWith('.cells[2]')),
+  },
+  {
+    title: 'The traffic policy of an ExternalName',
+    reason: 'It is dropped. Kubernetes stores `internalTrafficPolicy`, and hides it in most answers.',
+    matches: ({ request, place }, earlier) =>
+      place.endsWith('internalTrafficPolicy') && lastState(request, earlier)?.spec?.type === 'ExternalName',
+  },
+  {
+    title: 'Repeated finalizers',
+    reason:
+      'A strategic patch keeps the order of the others. Kubernetes overwrites its list while it removes the repetition.',
+    matches({ request, place, real, ours }, earlier) {
+      const { finalizers = [] } = lastState(request, earlier)?.metadata ?? {};
+      const isRepeated = new Set(finalizers).size < finalizers.length;
+      return isPatch(request, 'strategic') && isRepeated && `${place}${real}${ours}`.includes('metadata.finalizers[');
+    },
+  },
+  {
+    title: 'A patch that removes the apiVersion',
+    reason:
+      'The object keeps the version of the request, or gets 422. Kubernetes reads it as its internal type, or answers 500.',
+    matches: ({ request, responses }) =>
+      /"op":"move"[^{]*"from":"\/apiVersion"/.test(JSON.stringify(request.body)) && responses.real.code >= 400,
+  },
+  {
+    title: 'Faults that an object already has',
+    reason:
+      'They do not refuse a change. In Kubernetes, a pod cannot be changed after a Binding has named an invalid node.',
+    matches: ({ real }, earlier) =>
+      String(real).startsWith('spec.nodeName: Invalid') &&
+      earlier.some(({ request, ours }) => request.path.endsWith('/binding') && ours.code === 201),
+  },
+  {
+    title: 'Malformed requests',
+    reason:
+      'Kubernetes answers 500 for some errors of the client. Here they get 400, so that clients do not retry, or 403 for a RuntimeClass whose name fits into no path.',
+    matches: ({ place, responses: { real, ours } }) =>
+      place === 'code' &&
+      real.code === 500 &&
+      (ours.code === 403
+        ? real.body.message.startsWith('invalid resource name') && /RuntimeClass ".*" not found/.test(ours.body.message)
+        : ours.code === 400 &&
+          /typed patch object|merge key|unknown patch type|merging lists|invalid patch format|^invalid resource version|cannot be handled as a/.test(
+            ours.body.message,
+          )),
+  },
+  {
+    title: 'A scale that changes nothing',
+    reason: 'It leaves the owners alone. Kubernetes splits the entry that owns `replicas`, and then loses one half.',
+    matches: ({ request, place, responses: { ours } }, earlier) =>
+      place === 'isChanged' && isIdleScale({ request, ours }, earlier),
+    endsCase: isIdleScale,
+  },
+  {
+    title: 'Panics',
+    reason:
+      'A few patches make kube-apiserver panic, or fail on a field that cannot be merged. So do CEL rules that compare sets of bytes or objects. Here they are answered.',
+    matches: ({ responses: { real, ours } }) =>
+      (real.code === noAnswer ||
+        /^expected a .*, but received a |^cannot merge lists without merge key|declared merge key: $|^list element types are not identical|^no elements in any of the given slices|^unable to find api field in struct RawExtension|hash of unhashable type/.test(
+          real.body?.message,
+        )) &&
+      ours.code < 500,
+  },
+  {
+    title: 'Wrong options of an eviction',
+    reason:
+      'They are refused at once. Kubernetes looks at them late, may have marked the pod by then, and answers 500 for a repeated dryRun.',
+    matches: ({ request, responses }) =>
+      request.path.endsWith('/eviction') &&
+      (responses.ours.body?.details?.kind === 'DeleteOptions' ||
+        String(responses.real.body?.message).endsWith('[All] and [All All]')),
+    endsCase: ({ request, ours }) => request.path.endsWith('/eviction') && ours.code >= 400 && ours.code !== 404,
+  },
+  {
+    title: 'List items without their key',
+    reason: 'Their fields get owners. Kubernetes drops all managedFields of an object with such an item.',
+    matches: ({ request, place, real, ours }) =>
+      place.endsWith('.managedFields') &&
+      real === undefined &&
+      (JSON.stringify(ours).includes('"k:{}"') ||
+        sentTree(request)?.status?.conditions?.some?.((condition: Tree) => condition?.type === undefined) === true),
+  },
+  {
+    title: 'Metadata that only the server sets',
+    reason:
+      'They are always dropped. Kubernetes repeats `selfLink` in the answer to a dry run, and lets an apply or an update create an object that is being deleted.',
+    matches: ({ request, place, ours, responses }) =>
+      ours === undefined &&
+      (place === '.metadata.selfLink' ||
+        (request.method !== 'POST' && responses.real.code === 201 && place.startsWith('.metadata.deletion'))),
+  },
+  {
+    title: 'The QoS class of a new pod',
+    reason: 'It is always computed. Kubernetes believes the class that a client sends in the status.',
+    matches: ({ request, place, real, responses }) =>
+      place === '.status.qosClass' && responses.real.code === 201 && sentText(request).includes(`"qosClass":"${real}"`),
+  },
+  {
+    title: 'The Service of a webhook',
+    reason:
+      'If its name is missing, Kubernetes asks for its namespace, and the other way round. Here the error is right.',
+    matches: ({ real, ours }) =>
+      /^webhooks\[\d+\]\.clientConfig\.service\.name(space)?: Required/.test(String(real ?? ours)),
+  },
+  {
+    title: 'Owners in a mistyped custom resource',
+    reason:
+      'They stay. Kubernetes drops all managedFields if a write has a value of a wrong type that is not refused, and answers 500 to an apply while it is stored.',
+    matches: ({ request, place, responses: { real } }) =>
+      isCustom(request.path) &&
+      (isPatch(request, 'apply')
+        ? real.code === 500 &&
+          /^failed to create (manager for existing fields|typed live object)/.test(real.body.message)
+        : place === '.metadata.managedFields' && real.body.metadata.managedFields === undefined),
+  },
+  {
+    title: 'Changes that nobody sees',
+    reason:
+      'They are not stored or counted. Kubernetes does both if it has stored something else than it shows, such as an applied custom resource that it prunes only for reading.',
+    matches({ request, place, real, ours, responses }) {
+      if (place === 'isChanged') return real === true && responses.real.hasNewOwners === false;
+      const { deletionTimestamp, finalizers } = responses.real.body?.metadata ?? {};
+      const isUnread = deletionTimestamp !== undefined && finalizers === undefined && ours === undefined;
+      const isCounted = place === '.metadata.generation' && real === ours + 1;
+      if (isCounted && sentText(request).includes('"deprecatedTopology"')) return true;
+      return (
+        (isCounted || (isUnread && place.startsWith('.spec.'))) && isPrunedApply({ request, ours: responses.ours })
+      );
+    },
+  },
+  {
+    title: 'Misleading errors about definitions',
+    reason: 'Kubernetes swaps the name and the namespace of a webhook service, and has errors that follow from others.',
+    rewrites: [
+      [/(webhookClientConfig\.service\.name)space/g, '$1'],
+      [/may not be more than -1 bytes/g, 'value is too long'],
+    ],
+    matches: ({ real, responses: { ours } }) =>
+      (/uncorrelatable/.test(real) && /map-type: Unsupported/.test(ours.body.message)) ||
+      (/validations: Internal error: .*failed to (convert to declType|construct type)/.test(real) && ours.code === 422),
+  },
+];

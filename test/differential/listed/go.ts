@@ -1,0 +1,121 @@
+/** What follows from the types, the libraries and the hash maps of Go. */
+
+import { causes } from '../compare.ts';
+import { dropNulls, isAboutAppliedNull, isOwnerOfNull, needsNull } from '../nulls.ts';
+import { forbidsEmpty, isAboutEmptyInItem, isCustom, isPatch, sentText, sortRandomLists } from '../symptoms.ts';
+import type { ListedDifference } from './entry.ts';
+
+export const ofGo: readonly ListedDifference[] = [
+  {
+    title: 'Null for unset fields',
+    reason:
+      'Go writes null for some unset times, lists and pointers. Clients read null and absence in the same way. In Kubernetes, such a null has an owner, a JSON patch can name it, and an apply without it changes a reference or the conditions of a Job.',
+    adjust(real, ours, { path }) {
+      if (!isCustom(path)) dropNulls(real.body, ours.body);
+    },
+    matches: (difference, earlier) =>
+      isAboutAppliedNull(difference) || isOwnerOfNull(difference, earlier) || needsNull(difference, earlier),
+  },
+  {
+    title: "Go's types in messages",
+    reason:
+      "Kubernetes prints its internal structs, their differences, the names of Go types, and errors of Go's parsers.",
+    rewrites: [
+      [/(Invalid|Duplicate|Unsupported) value: (\{.*\}|\[.*\]|null)(?=: [^"{[]|$)/g, '$1 value: <value>'],
+      [/(immutable after creation|previously negative\)|for bound claims|may not be (changed|removed))\n.*/gs, '$1'],
+      [/(into Go struct field) \S+ of type \S+/g, '$1'],
+      [/(continue key is not valid|<secret contents redacted>"): .*/g, '$1'],
+      [/(illegal base64 data) at input byte \d+/g, '$1'],
+      [/(cannot be handled as a \w+): .*converting \(.*/gs, '$1'],
+      [/^(patch: )?Invalid value: "(\{|map\[).*": (?=strict decoding error)/gs, 'Invalid value: <patch>: '],
+      [/^Invalid value: "(\{|map\[).*/gs, 'Invalid value: <patch>'],
+    ],
+  },
+  {
+    title: 'Several faults',
+    reason:
+      'The error may name another fault if a read has several wrong options, if a body has several values of wrong types, if a wrong Service asks for a node port that is taken, or if several embedded objects are malformed. Kubernetes picks one of the last at random.',
+    matches({ request: { method, query = {}, headers = {}, edits = [] }, responses: { real, ours } }) {
+      const isMistyped = [real, ours].every(({ body }) => String(body?.message).includes(': json: cannot unmarshal'));
+      if (isMistyped && edits.length > 1 && real.code === ours.code) return true;
+      if (ours.code === 422 && String(real.body?.message).endsWith('provided port is already allocated')) return true;
+      const malformed = /cannot be handled as a Kite: \S+\.(apiVersion|kind|metadata): Invalid value/;
+      const fields = [real, ours].map(({ body }) => malformed.exec(body?.message)?.[0]);
+      if (!fields.includes(undefined) && fields[0] !== fields[1]) return true;
+      const options = Object.values({ ...query, ...headers }).filter((value) => value !== 'app');
+      return (
+        method === 'GET' &&
+        options.length > 1 &&
+        [real, ours].every(
+          ({ code }) =>
+            [400, 406, 422].includes(code) || (code === 500 && /^(x|-1)$/.test(query['resourceVersion'] ?? '')),
+        )
+      );
+    },
+  },
+  {
+    title: 'Random orders',
+    reason:
+      'In Kubernetes, hash maps decide the order of conflicts, of the rules in a review and of the finalizers of a deleted namespace, the binding that a review names, and the indexes in errors about the volumes for the claims of a StatefulSet.',
+    matches({ request, place, real, ours, responses }) {
+      if (place === '.status.reason') return [real, ours].every((text) => String(text).startsWith('RBAC: allowed'));
+      const withoutIndex = (text: string): string => text.replace(/^(spec\.template\.spec\.volumes)\[\d\]/, '$1');
+      const other = causes(real === undefined ? responses.real : responses.ours).map(withoutIndex);
+      return place === 'cause' && request.path.includes('/statefulsets') && other.includes(withoutIndex(real ?? ours));
+    },
+    adjust(real, ours) {
+      sortRandomLists(real);
+      sortRandomLists(ours);
+    },
+  },
+  {
+    title: 'Empty lists and maps',
+    reason:
+      'They count as absent. Kubernetes does not store them either, but may count a new generation or owner for one, and refuses one in a few places.',
+    matches(difference) {
+      const { request, place, real, ours } = difference;
+      return (
+        (place === '.metadata.generation' &&
+          real === ours + 1 &&
+          (request.path.includes('/admissionregistration.') ||
+            (!isCustom(request.path) && sentText(request).includes(':[]')))) ||
+        (request.method !== 'POST' && isAboutEmptyInItem(difference)) ||
+        forbidsEmpty(difference) ||
+        (/fields are allowed at the root/.test(real) && sentText(request).includes('"enum":[]'))
+      );
+    },
+  },
+  {
+    title: 'Keys in storage errors',
+    reason: 'The error about a wrong uid names the key of the object, which has the API group here.',
+    rewrites: [[/(Code: 4, Key: )[^,]+/g, '$1<key>']],
+  },
+  {
+    title: 'Errors of the CEL compiler',
+    reason:
+      'Only the first error of an expression is reported, and syntax errors and object types have other words. A missing overload is not named.',
+    rewrites: [
+      [/selfType\d+[\w.@-]*?(?=\.\(|[,')])/g, 'object'],
+      [/\nERROR: <input>.*/gs, ''],
+      [/Syntax error: .*/g, 'Syntax error'],
+      [/(undeclared reference to|found no matching overload for) 'sign'.*/g, 'no method sign'],
+      [/no such overload: [^']*(?=')/g, 'no such overload'],
+    ],
+  },
+  {
+    title: 'Unknown fields',
+    reason:
+      'They are named in the order of the client. Kubernetes drops them without a warning below items and additionalProperties of a schema.',
+    adjust(real, ours, request) {
+      const sorted = (text: string): string =>
+        text
+          .split(/, (?=unknown field)|: (?=unknown field)/)
+          .sort()
+          .join(', ');
+      for (const { body } of isPatch(request, 'json') ? [real, ours] : []) {
+        for (const cause of body?.details?.causes ?? []) cause.message &&= sorted(cause.message);
+      }
+    },
+    matches: ({ place, ours }) => place === 'warning' && /openAPIV3Schema.*\.(items|additionalProperties)\./.test(ours),
+  },
+];

@@ -1,0 +1,83 @@
+/** Requests that the comparison with kube-apiserver meets only in long runs, with the answers that it gives. */
+import { beforeEach, expect, test } from 'vitest';
+import { type Answer, Harness, type Tree } from './harness.ts';
+
+const pods = 'core/v1/default/pods';
+const services = 'core/v1/default/services';
+const containers = [{ name: 'main', image: 'web:1' }];
+const named = { metadata: { name: 'a' } };
+const dryRun = { parameters: { dryRun: 'All' } };
+const warned = { parameters: { fieldValidation: 'Warn' } };
+
+let harness: Harness;
+
+beforeEach(() => {
+  harness = new Harness();
+});
+
+const fieldsOf = ({ body }: Answer): string[] => body.details?.causes?.map(({ field }: Tree) => field) ?? [];
+
+test('the class of attributes is not checked in an inline volume', () => {
+  const csi = { driver: 'disk.example.com', volumeHandle: 'a' };
+  const volume = { accessModes: ['ReadWriteOnce'], csi, volumeAttributesClassName: 'not valid' };
+  const spec = { attacher: csi.driver, nodeName: 'node', source: { inlineVolumeSpec: volume } };
+  expect(harness.create('storage.k8s.io/v1/-/volumeattachments', { ...named, spec }).status).toBe(201);
+  const whole = { ...named, spec: { ...volume, capacity: { storage: '1' } } };
+  expect(fieldsOf(harness.create('core/v1/-/persistentvolumes', whole))).toEqual(['spec.volumeAttributesClassName']);
+});
+
+test('a repeated empty name of a pull secret gets both warnings', () => {
+  const { warnings } = harness.create(pods, { ...named, spec: { containers, imagePullSecrets: [{}, {}] } }, warned);
+  expect(warnings).toEqual([
+    'spec.imagePullSecrets[0].name: invalid empty name ""',
+    'spec.imagePullSecrets[1].name: duplicate name ""',
+    'spec.imagePullSecrets[1].name: invalid empty name ""',
+  ]);
+});
+
+test('a refused address names the Service with its generated name', () => {
+  const spec = { clusterIP: 'web', ports: [{ port: 80 }] };
+  expect(harness.create(services, { metadata: { generateName: 'a-' }, spec }).body.details.name).toMatch(/^a-\w{5}$/);
+});
+
+test('a node port is refused at the first port that would share it', () => {
+  const ports = [
+    { name: 'a', port: 80 },
+    { name: 'b', port: 80, protocol: 'UDP', nodePort: 3 },
+  ];
+  const answer = harness.create(services, { ...named, spec: { type: 'NodePort', ports } });
+  expect(fieldsOf(answer)).toEqual(['spec.ports[0].nodePort']);
+});
+
+test('the port for health checks cannot be a node port of the same Service', () => {
+  const ports = [{ port: 80, nodePort: 30_001 }];
+  const spec = { type: 'LoadBalancer', externalTrafficPolicy: 'Local', healthCheckNodePort: 30_001, ports };
+  expect(harness.create(services, { ...named, spec }).body.message).toContain('HealthCheck NodePort 30001');
+});
+
+test('a dry run counts no node port below one', () => {
+  const spec = { type: 'LoadBalancer', externalTrafficPolicy: 'Local', ports: [{ port: 80, nodePort: -1 }] };
+  expect(harness.create(services, { ...named, spec }, dryRun).body.spec.healthCheckNodePort).toBe(1);
+});
+
+test('a write to finalize can set any generateName that fits into a path', () => {
+  harness.create('core/v1/-/namespaces', named);
+  const body = { metadata: { name: 'a', generateName: 'Not a label' } };
+  expect(harness.update('core/v1/-/namespaces/a/finalize', body).status).toBe(200);
+});
+
+test('the writer of the status of a policy owns no metadata', () => {
+  const path = 'admissionregistration.k8s.io/v1/-/validatingadmissionpolicies';
+  const rule = { operations: ['CREATE'], apiGroups: [''], apiVersions: ['v1'], resources: ['pods'] };
+  const spec = { matchConstraints: { resourceRules: [rule] }, validations: [{ expression: 'true' }] };
+  harness.create(path, { ...named, spec });
+  const { status, body } = harness.patch(`${path}/a/status`, 'merge', { metadata: { generateName: 'b' } });
+  expect([status, JSON.stringify(body.metadata.managedFields).includes('generateName')]).toEqual([200, false]);
+});
+
+test('an empty value in the parameters of a DeviceClass counts as a generation', () => {
+  const path = 'resource.k8s.io/v1/-/deviceclasses';
+  const spec = (parameters: Tree): Tree => ({ config: [{ opaque: { driver: 'gpu.example.com', parameters } }] });
+  harness.create(path, { ...named, spec: spec({}) });
+  expect(harness.patch(`${path}/a`, 'merge', { spec: spec({ a: [] }) }).body.metadata.generation).toBe(2);
+});
