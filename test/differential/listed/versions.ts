@@ -1,7 +1,7 @@
 /** What Threemaster does as 1.36 does, although it emulates 1.34. */
 
 import type { Tree } from '../request.ts';
-import { isAboutOptionalOld, lastState, sentText } from '../symptoms.ts';
+import { isAboutOptionalOld, lastState } from '../symptoms.ts';
 import { isAboutGatedDeviceField, isRewordedDeviceError } from './devices.ts';
 import type { ListedDifference } from './entry.ts';
 
