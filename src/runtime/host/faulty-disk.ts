@@ -29,7 +29,7 @@ export interface FaultyDiskOptions {
 interface Waiting {
   readonly command: DiskCommand;
   readonly atMs: number;
-  readonly failure: string | null;
+  failure: string | null;
   /** True if the command needs space. It waits while the disk is full. */
   readonly takesSpace: boolean;
 }
@@ -133,7 +133,13 @@ class FaultyDisk implements Port {
 
   /** Passes on the commands that are due. A command that must fail completes here, after all earlier ones. */
   release(): void {
-    const isFull = this.#around.faults().some((fault) => fault.isFull);
+    const faults = this.#around.faults();
+    const isFull = faults.some((fault) => fault.isFull);
+    // A failure that has waited until its fault is over does not happen. Nobody would restart the store after it.
+    if (faults.every(({ failure }) => failure === 0) && this.#waiting.some((each) => each.failure === failureMessage)) {
+      this.#isBroken = false;
+      for (const each of this.#waiting) each.failure = null;
+    }
     for (let first = this.#waiting[0]; first !== undefined; first = this.#waiting[0]) {
       if (first.atMs > this.#around.nowMs() || (first.failure !== null && this.#under > 0)) return;
       if (isFull && first.takesSpace && first.failure === null) return;

@@ -72,9 +72,23 @@ test('a write that fails does so after what was written before, and so does all 
   append(1);
   disks.setFaults([{ ...healthy, failure: 1 }]);
   append(2);
-  disks.setFaults([]);
   disk.handle({ type: 'list', id: 3 } satisfies DiskCommand);
   expect([given, told]).toEqual([[1], []]);
   complete(1);
   expect([given, told]).toEqual([[1], ['1 done', '2 failed', '3 failed']]);
+  disks.setFaults([]);
+  append(4);
+  expect(told.at(-1)).toBe('4 failed');
+});
+
+test('a failure that waits behind a full disk until its fault is over does not happen', () => {
+  const { disks, given, told, append } = openDisk();
+  const full = { ...healthy, isFull: true };
+  disks.setFaults([full]);
+  append(1);
+  disks.setFaults([full, { ...healthy, failure: 1 }]);
+  append(2);
+  disks.setFaults([full]);
+  disks.setFaults([]);
+  expect([given, told]).toEqual([[1, 2], []]);
 });

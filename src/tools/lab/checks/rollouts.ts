@@ -5,7 +5,8 @@
  * reduction of the Deployment itself.
  */
 
-import { annotationsOf, controllerOf, nameOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
+import { annotationsOf, controllerOf, labelsOf, nameOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
+import { compileLabelSelector, matchesLabels } from '../../../kubernetes/api/selectors/label-selector.ts';
 import type { Deployment } from '../../../kubernetes/kinds/deployment/strategy.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ReplicaSet } from '../../../kubernetes/kinds/replicaset/strategy.ts';
@@ -112,10 +113,11 @@ export function checkReplicaSets(): HistoryCheck {
     if (resource !== 'pods') return null;
     const pod = (object ?? previous) as Pod;
     const { uid = '', name } = controllerOf(pod) ?? {};
-    const [count, limit] = [
-      census.take(uid, pod, entry, isActive(pod)),
-      Math.max(...(wanted.get(uid)?.at(atMs) ?? [Infinity])),
-    ];
+    // A pod whose labels were changed counts no more, even before it is released.
+    const selector = entry.history.ownerOf<ReplicaSet>(pod, 'replicasets')?.spec.selector;
+    const isSelected = selector === undefined || matchesLabels(compileLabelSelector(selector), labelsOf(pod));
+    const count = census.take(uid, pod, entry, isActive(pod) && isSelected);
+    const limit = Math.max(...(wanted.get(uid)?.at(atMs) ?? [Infinity]));
     return count > limit ? `${name} got ${count} pods instead of ${limit}` : null;
   };
 }
