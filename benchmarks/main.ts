@@ -2,6 +2,7 @@
 import { cpus } from 'node:os';
 import { benchApi, benchApiOfCommand, benchApiOnEtcd } from './api.ts';
 import { benchApiPeer } from './api-peer.ts';
+import { benchChurn, benchSimulatedChurn } from './churn.ts';
 import { benchContainers } from './containers.ts';
 import { benchContention } from './contention.ts';
 import { benchCounts } from './counts.ts';
@@ -61,15 +62,19 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
   'scheduler-cluster': benchSchedulerCluster,
 };
 
-const names = process.argv.slice(2);
-const unknown = names.filter((name) => !(name in benchmarks));
+/** These take so long that they run only if they are named. */
+const onRequest: typeof benchmarks = { churn: benchChurn, 'churn-simulated': benchSimulatedChurn };
+
+const all = { ...benchmarks, ...onRequest };
+const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(benchmarks);
+const unknown = names.filter((name) => !(name in all));
 if (unknown.length > 0) {
-  process.stderr.write(`no benchmark ${unknown.join(', ')}; there are ${Object.keys(benchmarks).join(', ')}\n`);
+  process.stderr.write(`no benchmark ${unknown.join(', ')}; there are ${Object.keys(all).join(', ')}\n`);
   process.exit(2);
 }
 const results: Record<string, Figure[]> = {};
-for (const [name, run] of Object.entries(benchmarks)) {
-  if (names.length > 0 && !names.includes(name)) continue;
+for (const [name, run] of Object.entries(all)) {
+  if (!names.includes(name)) continue;
   results[name] = await run();
   printFigures(name, results[name] as Figure[]);
 }

@@ -10,15 +10,10 @@ const functionLinesMax = 70;
 const entryLinesMax = 20;
 const columnsMax = 120;
 
-/** The docstrings of public calls are the API reference, and do not count as code. */
-function withoutReference(text: string): string {
-  return text.replace(/ *\/\*\*[^]*?\*\/\n/g, (docstring) => (docstring.includes('@example') ? '' : docstring));
-}
-
 fileRule('a file is one noun: no source file is longer than the limit', {
   files: written,
   faults({ text }) {
-    const lines = withoutReference(text).split('\n').length - 1;
+    const lines = text.split('\n').length - 1;
     return lines > linesMax ? [`${lines} lines`] : [];
   },
   bad: [example, 'go();\n'.repeat(linesMax + 1)],
