@@ -7,7 +7,6 @@
 import { from, map, merge, mergeMap, type Observable, Subject, takeUntil } from 'rxjs';
 import type { AnyController, Cache, Watched } from '../../src/control-plane/controllers/controller.ts';
 import type { KubeObject } from '../../src/kubernetes/api/object-meta.ts';
-import { objectKey } from '../../src/kubernetes/api/object-meta.ts';
 import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import type { Change, Informer, InformerOptions } from '../../src/kubernetes/informers/informer.ts';
 import { resourceKey } from './revision-barrier.ts';
@@ -26,8 +25,6 @@ interface Unneeded {
 interface Dynamic {
   readonly informer: Informer;
   readonly ended$: Subject<void>;
-  /** Whether `choose` decides about it, and not an object of another cache. */
-  readonly isChosen: boolean;
 }
 
 export class ControllerCaches {
@@ -41,13 +38,17 @@ export class ControllerCaches {
   readonly #listing = new Set<Informer>();
   readonly #unneeded = new Map<string, Unneeded>();
   readonly #byResource = new Map<string, Informer>();
-  readonly #dynamic = new Map<string, Dynamic>();
+  /** By group, and then by name. */
+  readonly #dynamic = new Map<string, Map<string, Dynamic>>();
   readonly #begun$ = new Subject<Observable<NamedChanges>>();
 
   constructor(controller: AnyController, api: ApiConnection) {
     this.#controller = controller;
     this.#api = api;
-    for (const [name, watched] of Object.entries(controller.watches)) this.#add(name, watched, false);
+    for (const [name, watched] of Object.entries(controller.watches)) {
+      const informer = this.#add(name, watched);
+      if (watched.neededBy === undefined) this.#informers.set(name, informer);
+    }
   }
 
   /** Watches the resources while there is a subscription. An emission without changes means that a watch has failed. */
@@ -78,43 +79,40 @@ export class ControllerCaches {
       this.#listing.add(informer);
       this.#begun$.next(this.#changes$(name, informer));
     }
-    const { dynamic, forEach } = this.#controller;
-    if (dynamic?.by.includes(cache) === true) this.choose();
-    if (forEach?.of !== cache) return;
-    for (const name of new Set(changes.map(({ object }) => objectKey(object)))) {
-      const object = this.byName[cache]?.get(name);
-      this.#watch(name, object === undefined ? undefined : forEach.watch(object), false);
+    const { dynamic } = this.#controller;
+    for (const group of new Set(changes.map(({ object }) => dynamic?.groupOf(cache, object)))) {
+      if (group !== undefined) this.choose(group);
     }
   }
 
-  /** Starts the watches that are needed now, and ends the others. */
-  choose(): void {
-    const wanted = this.#controller.dynamic?.watches(this.byName) ?? {};
-    const chosen = [...this.#dynamic].flatMap(([name, { isChosen }]) => (isChosen ? [name] : []));
-    for (const name of new Set([...chosen, ...Object.keys(wanted)])) this.#watch(name, wanted[name], true);
-  }
-
-  /** Starts, replaces or ends the watch of a cache. */
-  #watch(name: string, watched: Watched | undefined, isChosen: boolean): void {
-    const former = this.#dynamic.get(name);
-    if (former?.isChosen === isChosen && former.informer.selection.resource.version !== watched?.resource.version) {
-      this.#dynamic.delete(name);
-      this.#listing.delete(former.informer);
-      this.#byResource.delete(resourceKey(former.informer.selection.resource));
+  /** Starts the watches that a group needs now, and ends its others. */
+  choose(group: string): void {
+    const wanted = this.#controller.dynamic?.watches(this.byName, group) ?? {};
+    const running = this.#dynamic.get(group) ?? new Map<string, Dynamic>();
+    this.#dynamic.set(group, running);
+    for (const [name, { informer, ended$ }] of running) {
+      const { resource } = informer.selection;
+      if (resource.version === wanted[name]?.resource.version) continue;
+      running.delete(name);
+      this.#listing.delete(informer);
+      this.#byResource.delete(resourceKey(resource));
       delete this.byName[name];
-      former.ended$.next();
+      ended$.next();
     }
-    if (watched === undefined || this.byName[name] !== undefined) return;
-    const informer = this.#add(name, watched, true);
-    const ended$ = new Subject<void>();
-    this.#dynamic.set(name, { informer, ended$, isChosen });
-    this.#begun$.next(this.#changes$(name, informer).pipe(takeUntil(ended$)));
+    for (const [name, watched] of Object.entries(wanted)) {
+      if (this.byName[name] !== undefined) continue;
+      // The resource may be gone before its watch begins.
+      const informer = this.#add(name, { ...watched, isOptional: true });
+      const ended$ = new Subject<void>();
+      running.set(name, { informer, ended$ });
+      this.#begun$.next(this.#changes$(name, informer).pipe(takeUntil(ended$)));
+    }
+    if (running.size === 0) this.#dynamic.delete(group);
   }
 
-  #add(name: string, watched: Watched, isOptional: boolean): Informer {
-    const informer = this.#api.informer({ ...(watched as InformerOptions), isOptional });
+  #add(name: string, watched: Watched & Pick<InformerOptions, 'isOptional'>): Informer {
+    const informer = this.#api.informer(watched as InformerOptions);
     const { neededBy } = watched;
-    if (neededBy === undefined && !isOptional) this.#informers.set(name, informer);
     if (neededBy === undefined) this.#listing.add(informer);
     else this.#unneeded.set(name, { informer, neededBy });
     this.#byResource.set(resourceKey(watched.resource), informer);

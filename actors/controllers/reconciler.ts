@@ -102,7 +102,7 @@ export class Reconciler {
       // The key is not returned to the queue. The new leader works on it, and this actor will be stopped.
       return of(tell(this.#context.args.parent, 'fenceLost', { controller: controller.name }));
     }
-    if (plan.changesWatches === true) caches.choose();
+    if (plan.changedWatches !== undefined) caches.choose(plan.changedWatches);
     const events = (plan.events ?? []).filter(({ isOfFailure }) => end.type === 'done' || isOfFailure === true);
     const recorded$ = events.map((event) => this.#record$(event));
     if (end.type === 'done') {

@@ -40,18 +40,20 @@ export interface Watched {
   readonly isAwaited?: false;
 }
 
-/** Caches that exist only while certain objects of other caches do. */
-interface DynamicWatches {
-  /** `watches` is called again after each change of these caches. */
-  readonly by: readonly string[];
-  watches(caches: Caches<Record<string, KubeObject>>): Readonly<Record<string, Watched>>;
+/**
+ * Caches that exist only while certain objects of other caches do. They are chosen in groups, so that the change of one
+ * CRD costs nothing for the caches of the others.
+ */
+export interface DynamicWatches {
+  /** Returns the group that a change of this object concerns, if any. */
+  groupOf(cache: string, object: KubeObject): string | undefined;
+  /** Returns the watches that a group needs now, by the names of their caches. */
+  watches(caches: Caches<Record<string, KubeObject>>, group: string): Readonly<Record<string, Watched>>;
 }
 
-/** A cache for each object of another cache, such as one for each CRD. It has the key of that object as its name. */
-export interface WatchForEach {
-  readonly of: string;
-  /** Returns undefined if the object needs no cache. */
-  watch(object: KubeObject): Watched | undefined;
+/** Returns `groupOf` for a single group, which depends on all objects of these caches. */
+export function anyChangeOf(...names: readonly string[]): DynamicWatches['groupOf'] {
+  return (cache) => (names.includes(cache) ? 'all' : undefined);
 }
 
 /** A cache as reconcilers read it; src/kubernetes/informers keeps it. Objects are shared: never change them. */
@@ -111,7 +113,6 @@ export interface Controller<K extends Kinds, Observed, Memory = null> {
   readonly watches: { readonly [Name in keyof K]: Watched };
   /** Caches that may be missing for a while. */
   readonly dynamic?: DynamicWatches;
-  readonly forEach?: WatchForEach;
   /** Returns an empty memory, for a controller that has become the leader. */
   remember(): Memory;
   /** Returns the keys that a change concerns; the runtime adds them to the queue. */

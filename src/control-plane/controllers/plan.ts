@@ -46,8 +46,8 @@ export interface Plan {
   readonly requeueAfterMs?: number;
   /** Recorded when the plan has been carried out. Events with `isOfFailure` are recorded at once. */
   readonly events?: readonly EventRecord[];
-  /** The dynamic watches have to be chosen again. */
-  readonly changesWatches?: boolean;
+  /** The group of dynamic watches that has to be chosen again. */
+  readonly changedWatches?: string | undefined;
 }
 
 export const nothingToDo: Plan = { groups: [] };

@@ -61,7 +61,7 @@ interface Seen {
 function cachesOf({ pods = [], slices = [], ...seen }: Seen): never {
   const any = resourceClaimController as unknown as AnyController;
   const known = caches(any, seen);
-  const watches = any.dynamic?.watches({ ...known }) ?? {};
+  const watches = any.dynamic?.watches({ ...known }, 'all') ?? {};
   return {
     ...known,
     ...caches({ ...any, watches } as AnyController, { pods: pods.map(withDeviceClaimsOnly), slices }),
@@ -76,7 +76,7 @@ function look(key: string, seen: Seen, memory = resourceClaimController.remember
 test('pods are watched only where there are claims or templates', () => {
   const watches = (seen: Seen): readonly string[] =>
     Object.keys(
-      resourceClaimController.dynamic?.watches(caches(resourceClaimController, seen as never) as never) ?? {},
+      resourceClaimController.dynamic?.watches(caches(resourceClaimController, seen as never) as never, 'all') ?? {},
     );
   expect(watches({})).toEqual([]);
   expect(watches({ templates: [template] })).toEqual(['pods', 'slices']);

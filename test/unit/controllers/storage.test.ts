@@ -26,7 +26,7 @@ function look(controller: unknown, key: string, seen: Seen, memory: unknown = nu
   const any = controller as AnyController;
   const known = caches(any, seen);
   // Also those that come and go.
-  const watches = any.dynamic?.watches(known) ?? {};
+  const watches = any.dynamic?.watches(known, 'all') ?? {};
   const observed = any.observe(key, { ...known, ...caches({ ...any, watches } as AnyController, seen) });
   return observed === null
     ? null

@@ -3,11 +3,12 @@
  * controller removes it. Keys are claims.
  * Models kubernetes pkg/controller/volume/pvcprotection.
  */
+
 import type { IndexFunction } from '../../../kubernetes/api/object-index.ts';
 import { hasFinalizer, isBeingDeleted, objectKey } from '../../../kubernetes/api/object-meta.ts';
 import type { PersistentVolumeClaim } from '../../../kubernetes/kinds/persistentvolumeclaim/types.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
-import { type CacheChange, type Caches, type Controller, sidesOf } from '../controller.ts';
+import { anyChangeOf, type CacheChange, type Caches, type Controller, sidesOf } from '../controller.ts';
 import { byClaim, withClaimsOnly } from '../pod-claims.ts';
 import { persistentVolumeClaimResource, podResource } from '../resources.ts';
 import { type ClaimProtectionObserved, claimFinalizer, reconcileClaimProtection } from './reconcile.ts';
@@ -31,7 +32,7 @@ export const claimProtectionController: Controller<ClaimProtectionKinds, ClaimPr
     claims: { resource: persistentVolumeClaimResource, output: 'metadata', indexes: { [goingIndex]: byGoing } },
   },
   dynamic: {
-    by: ['claims'],
+    groupOf: anyChangeOf('claims'),
     watches({ claims }) {
       if (claims === undefined || claims.by(goingIndex, going).length === 0) return {};
       return {

@@ -31,6 +31,8 @@ interface ServerObserved {
 
 type Observed = GarbageObserved | ServerObserved;
 
+/** The group of the watches for extension API servers. Unlike the name of a CRD, it has no dot. */
+const extendedGroup = 'extended';
 /** No resource has this name. */
 const serverPrefix = 'discovery ';
 
@@ -41,8 +43,11 @@ export function garbageCollectionController(
   return {
     name: 'garbage-collector',
     watches: graph.watches,
-    dynamic: { by: [], watches: () => graph.extendedWatches() },
-    forEach: graph.customWatches,
+    dynamic: {
+      groupOf: graph.customWatches.groupOf,
+      watches: (caches, group) =>
+        group === extendedGroup ? graph.extendedWatches() : graph.customWatches.watches(caches, group),
+    },
     remember: () => null,
     keys: (change, caches) => [...serverKeys(change), ...graph.keys(change, caches)],
     observe: (key, caches) =>
@@ -53,10 +58,10 @@ export function garbageCollectionController(
       if (!isOfServer(observed)) return reconcileGarbage(observed);
       const { name, version } = observed;
       const discovery = version === undefined ? null : discoveryIn(version, answers[0]);
-      const changesWatches = graph.learn(name, discovery);
-      if (version === undefined) return plan([], { changesWatches });
+      const changedWatches = graph.learn(name, discovery) ? extendedGroup : undefined;
+      if (version === undefined) return plan([], { changedWatches });
       const isLate = discovery?.type === 'failed' && version.isAvailable;
-      return plan([], { changesWatches, requeueAfterMs: isLate ? extensionRetryMs : extensionLookMs });
+      return plan([], { changedWatches, requeueAfterMs: isLate ? extensionRetryMs : extensionLookMs });
     },
   };
 }

@@ -54,7 +54,7 @@ export function namespaceController(
   return {
     name: 'namespace-controller',
     watches,
-    forEach: customWatches(indexes, ({ isNamespaced }) => isNamespaced),
+    dynamic: customWatches(indexes, ({ isNamespaced }) => isNamespaced),
     remember: () => new Map(),
     keys: (change, caches) => namespaceKeys(change, caches),
     observe: (key, caches) => observe(key, caches, contents, unwatched),

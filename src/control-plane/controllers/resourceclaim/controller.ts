@@ -3,6 +3,7 @@
  * `pod/NAMESPACE/NAME` and `claim/NAMESPACE/NAME`. Pods are watched only if the cluster has claims or templates.
  * Models kubernetes pkg/controller/resourceclaim.
  */
+
 import type { IndexFunction } from '../../../kubernetes/api/object-index.ts';
 import { controllerOf, type KubeObject, namespaceOf, objectKey } from '../../../kubernetes/api/object-meta.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
@@ -13,7 +14,7 @@ import type {
   ResourceClaimTemplate,
 } from '../../../kubernetes/kinds/resourceclaim/types.ts';
 import type { ResourceSlice } from '../../../kubernetes/kinds/resourceslice/types.ts';
-import { type CacheChange, type Caches, type Controller, sidesOf } from '../controller.ts';
+import { anyChangeOf, type CacheChange, type Caches, type Controller, sidesOf } from '../controller.ts';
 import {
   podResource,
   resourceClaimResource,
@@ -69,7 +70,7 @@ export const resourceClaimController: Controller<ResourceClaimKinds, ResourceCla
     templates: { resource: resourceClaimTemplateResource, output: 'object', indexes: {} },
   },
   dynamic: {
-    by: ['claims', 'templates'],
+    groupOf: anyChangeOf('claims', 'templates'),
     watches({ claims, templates, pods }) {
       // Once the watch of pods exists, it stays, because claims are created and deleted with their pods.
       if (pods === undefined && (claims?.size ?? 0) + (templates?.size ?? 0) === 0) return {};

@@ -9,7 +9,7 @@ import { formatGroupResource } from '../../../kubernetes/api/group-version.ts';
 import { byNamespace } from '../../../kubernetes/api/object-index.ts';
 import { namespaceOf, objectKey } from '../../../kubernetes/api/object-meta.ts';
 import { builtInRegistry } from '../../../kubernetes/kinds/registry.ts';
-import { type CacheChange, type Caches, type Controller, sidesOf, type Watched } from '../controller.ts';
+import { anyChangeOf, type CacheChange, type Caches, type Controller, sidesOf, type Watched } from '../controller.ts';
 import { keepMeasured } from '../measured-pod.ts';
 import { persistentVolumeClaimResource, podResource, resourceQuotaResource, serviceResource } from '../resources.ts';
 import { bareResource, customResource, definitionWatch } from '../served-resources.ts';
@@ -30,7 +30,7 @@ export function resourceQuotaController(): Controller<QuotaKinds, QuotaObserved,
       definitions: definitionWatch({}),
     },
     dynamic: {
-      by: ['quotas'],
+      groupOf: anyChangeOf('quotas'),
       watches: (caches) => {
         const found: Record<string, Watched> = {};
         for (const { group, resource } of countedResources(caches['quotas']?.values() ?? [])) {
