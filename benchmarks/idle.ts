@@ -14,8 +14,16 @@ export async function benchIdle(): Promise<Figure[]> {
     for (const order of ['first', 'second']) {
       await using cluster = await Cluster.start({ masters: 3, nodes: 3, mastersPerThread });
       await cluster.sleep(settleMs);
+      const before = process.resourceUsage().voluntaryContextSwitches;
       const value = (100 * (await processorMsOf(() => cluster.sleep(idleMs)))) / idleMs;
-      figures.push({ name: `${mastersPerThread} masters a thread, ${order} cluster`, value, unit: '% of a core' });
+      const wakeUps = ((process.resourceUsage().voluntaryContextSwitches - before) / idleMs) * 1_000;
+      const note = `${wakeUps.toFixed(0)} wake-ups a second, with those of V8's threads`;
+      figures.push({
+        name: `${mastersPerThread} masters a thread, ${order} cluster`,
+        value,
+        unit: '% of a core',
+        note,
+      });
     }
   }
   return figures;

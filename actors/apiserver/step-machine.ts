@@ -6,6 +6,7 @@
  * a watch that a flow plans is attached at the revision for which it was planned.
  */
 
+import { untilBeat } from '../../src/base/beats.ts';
 import { Cacher, contactTimer } from '../../src/control-plane/apiserver/background/cacher.ts';
 import { definitionTimer } from '../../src/control-plane/apiserver/background/definitions/crd-controller.ts';
 import { makeEnvironment } from '../../src/control-plane/apiserver/background/make-environment.ts';
@@ -221,7 +222,10 @@ function timer(state: ApiServerState, input: ApiServerInput & { readonly type: '
       return upkeep.workOnDefinitions();
     case 'bookmark':
       hub.bookmark(environment.cache.revision);
-      return [{ type: 'timer', key: 'bookmark', afterMs: bookmarkMs }, ...requests.giveSigns()];
+      return [
+        { type: 'timer', key: 'bookmark', afterMs: untilBeat(bookmarkMs, input.monotonicMs) },
+        ...requests.giveSigns(),
+      ];
     default:
       return requests.timer(input.key) ?? upkeep.timer(input.key) ?? runner.handle(input) ?? [];
   }

@@ -167,7 +167,7 @@ export class ReadyMasters {
     const isReady = this.#names$.value.includes(name);
     const isIdle = this.#nowMs() - this.#joinedAtMs > idleMs;
     const beatMs = this.#probeMs * (isIdle ? idleBeats : 1);
-    const pauseMs = isReady ? untilBeat(beatMs, beatMs, this.#nowMs()) : this.#probeMs / 10;
+    const pauseMs = isReady ? untilBeat(beatMs, this.#nowMs(), beatMs) : this.#probeMs / 10;
     return timer(pauseMs, this.#context.scheduler).pipe(ignoreElements());
   }
 

@@ -11,7 +11,6 @@ import {
   exhaustMap,
   filter,
   ignoreElements,
-  interval,
   map,
   merge,
   type Observable,
@@ -37,10 +36,8 @@ import {
 } from '../../src/node/kubelet/node/node-flows.ts';
 import { memoryByPod, summarize } from '../../src/node/kubelet/node/usage-flow.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
+import { beats$ } from '../../src/runtime/actor/beats.ts';
 import type { RuntimeConnection } from './runtime-connection.ts';
-
-/** Nodes of a thread renew their Leases together if they are due within this part of the pause. */
-const beatsPerPause = 10;
 
 export interface NodeRegistrationParts {
   readonly node: NodeSituation;
@@ -61,7 +58,7 @@ export function keepNode$(parts: NodeRegistrationParts, context: StreamContext):
   const statusIsDue = new AutoResetEvent();
 
   const heartbeats$ = run$(() => renewLease(node)).pipe(
-    switchMap((pauseMs) => timer(untilBeat(pauseMs, pauseMs / beatsPerPause, now().monotonicMs), scheduler)),
+    switchMap((pauseMs) => timer(untilBeat(pauseMs, now().monotonicMs), scheduler)),
     repeat(),
   );
 
@@ -99,7 +96,7 @@ export function keepNode$(parts: NodeRegistrationParts, context: StreamContext):
     skip(1),
   );
   const statusCauses$ = merge(
-    interval(limits.nodeStatusMs, scheduler),
+    beats$(limits.nodeStatusMs, scheduler),
     runtime.reachabilityChanges$,
     conditionChanges$,
     imageChanges$,
@@ -110,7 +107,7 @@ export function keepNode$(parts: NodeRegistrationParts, context: StreamContext):
   const memory$ = synced$.pipe(
     map(() => kubelet.podCount > 0 || kubelet.hasMemoryPressure),
     distinctUntilChanged(),
-    switchMap((isUsed) => (isUsed ? interval(limits.memoryIntervalMs, scheduler) : EMPTY)),
+    switchMap((isUsed) => (isUsed ? beats$(limits.memoryIntervalMs, scheduler) : EMPTY)),
     exhaustMap(() => run$(() => summarize(runtime.path, (uid) => kubelet.find('', '', uid)?.pod))),
     tap((summary) => {
       if (summary.type === 'measured') kubelet.memoryMeasured(memoryByPod(summary), now());

@@ -18,7 +18,6 @@ import {
   exhaustMap,
   filter,
   ignoreElements,
-  interval,
   map,
   merge,
   mergeMap,
@@ -33,6 +32,7 @@ import {
   timer,
 } from 'rxjs';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
+import { beats$ } from '../../runtime/actor/beats.ts';
 import { StreamEndedError } from '../../runtime/actor/failure.ts';
 import { subscription } from '../../runtime/actor/messages.ts';
 import { singleKey } from '../../store/mvcc/key-range.ts';
@@ -180,7 +180,7 @@ class Standing {
       replicas.next(replica);
       return timer(electionRetryMs, scheduler);
     });
-    const unseen$ = interval(standbyPollMs, scheduler).pipe(
+    const unseen$ = beats$(standbyPollMs, scheduler).pipe(
       exhaustMap(() => run$(() => this.#candidate.isLedBy(leader))),
       filter((isLed) => !isLed),
     );

@@ -6,6 +6,7 @@
  */
 
 import { BehaviorSubject, defer, EMPTY, map, merge, mergeMap, type Observable, of, switchMap, take, timer } from 'rxjs';
+import { untilBeat } from '../../base/beats.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import type { StoreRef } from '../protocol/store.ts';
 import type { Candidate, Granted } from './candidate.ts';
@@ -74,8 +75,8 @@ class Renewal {
     if (this.#silent !== null) replicas.next(this.#silent);
     const replica = replicas.current;
     this.#silent = replica;
-    this.#pauseMs$.next(this.#intervalMs);
     const sentMs = this.#nowMs();
+    this.#pauseMs$.next(untilBeat(this.#intervalMs, sentMs));
     const request = { type: 'leaseKeepAlive', id: this.#lease } as const;
     return this.#context
       .run$(() => this.#candidate.send(request, this.#safeMs))

@@ -3,7 +3,9 @@
  * `terminated` when the actor or its thread dies, and `running` when an actor starts at the path again. A thread that
  * does not answer pings is `unresponsive` until it sends something.
  */
+
 import { assert } from '../../base/assert.ts';
+import { untilBeat } from '../../base/beats.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { ActorStatus } from '../actor/failure.ts';
 import { livenessPingMs, livenessTimeoutMs } from '../actor/limits.ts';
@@ -132,7 +134,11 @@ export class WatchTable {
     this.#kernel.send(peer, this.#kernel.thread, path, [operation.watch, path]);
     if (this.#isPinging || peer === this.#kernel.thread) return;
     this.#isPinging = true;
-    this.#kernel.after(livenessPingMs, () => this.#ping());
+    this.#pingLater();
+  }
+
+  #pingLater(): void {
+    this.#kernel.after(untilBeat(livenessPingMs, this.#kernel.stamp.monotonicMs), () => this.#ping());
   }
 
   #ping(): void {
@@ -148,7 +154,7 @@ export class WatchTable {
       if (silentMs < livenessPingMs) continue;
       this.#kernel.send(peer, this.#kernel.thread, peer, [operation.ping]);
     }
-    this.#kernel.after(livenessPingMs, () => this.#ping());
+    this.#pingLater();
   }
 
   #markUnresponsive(peer: string): void {

@@ -7,15 +7,16 @@ test.each([
   { delayMs: 1_000, beatMs: 100, nowMs: 12_360, want: 1_040 },
   { delayMs: 500, beatMs: 500, nowMs: 740, want: 260 },
   { delayMs: 500, beatMs: 500, nowMs: 760, want: 740 },
+  { delayMs: 200, beatMs: 500, nowMs: 760, want: 200 },
 ])('$delayMs ms after $nowMs, on a beat of $beatMs ms: $want ms', ({ delayMs, beatMs, nowMs, want }) => {
-  expect(untilBeat(delayMs, beatMs, nowMs)).toBe(want);
+  expect(untilBeat(delayMs, nowMs, beatMs)).toBe(want);
 });
 
 test('work that began at different times soon happens together, and keeps its interval', () => {
-  const times = [3, 21, 44].map((startMs) => {
+  const times = [3, 121, 244].map((startMs) => {
     let nowMs = startMs;
     return Array.from({ length: 5 }, () => {
-      nowMs += untilBeat(1_000, 100, nowMs);
+      nowMs += untilBeat(1_000, nowMs);
       return nowMs;
     });
   });

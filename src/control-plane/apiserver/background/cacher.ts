@@ -126,7 +126,7 @@ export class Cacher {
    */
   probe(): readonly Effect[] {
     const { monotonicMs } = this.#environment.stamp;
-    const next: Effect = { type: 'timer', key: 'probe', afterMs: untilBeat(storeProbeMs, storeProbeMs, monotonicMs) };
+    const next: Effect = { type: 'timer', key: 'probe', afterMs: untilBeat(storeProbeMs, monotonicMs, storeProbeMs) };
     if (this.#isProbing) return [next];
     this.#isProbing = true;
     const { effects } = this.#runner.start(probeReplicas(this.#environment), requestTimeoutMs, () => {

@@ -5,6 +5,7 @@
  * reverts this. While all nodes are silent, none is tainted with NoExecute.
  */
 
+import { untilBeat } from '../../../base/beats.ts';
 import type { WallMs } from '../../../base/brand.ts';
 import { timestampSeconds } from '../../../base/time.ts';
 import { isBeingDeleted, nameOf, namespaceOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
@@ -82,7 +83,7 @@ export function reconcileNode(observed: NodeObserved, context: NodeContext, timi
   // A kubelet that reports updates its pods itself.
   const unready = isSilent ? notReadyWrites(pods, context.wallMs) : [];
   const eviction = evict(node, pods, evictsFor, context);
-  const nextMs = Math.min(timing.monitorMs, eviction.nextMs);
+  const nextMs = Math.min(untilBeat(timing.monitorMs, context.monotonicMs), eviction.nextMs);
   const abandoned = isOutOfService(judged) ? pods.filter(isBeingDeleted) : [];
   const ends = abandoned.filter((pod) => !isFinished(pod)).map(failedMark);
   const removals = abandoned.map((pod) => remove(podResource, pod, { gracePeriodSeconds: 0 }));
