@@ -8,8 +8,10 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { connect } from 'node:http2';
 import { join } from 'node:path';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { isProcessRunning } from '../../actors/cluster/folder/process-identity.ts';
+import { Cluster } from '../../actors/cluster/index.ts';
+import { sendBatch } from '../../actors/command/envtest/warm-up.ts';
 import type { StandbySummary } from '../../src/tools/cli/standby/standby-command.ts';
 import { has } from '../needs.ts';
 import { CommandLine } from './command.ts';
@@ -92,22 +94,39 @@ async function waitingPid(programs: TestPrograms, former = 0): Promise<number> {
   return vi.waitUntil(look, { timeout: 20_000 });
 }
 
-test.runIf(has('shell'))('a process waits for a test, is passed over if stopped, and ends with its home', async () => {
+test.runIf(has('shell'))('a process waits for a test, is replaced if stopped, and ends with its home', async () => {
   let last = 0;
   {
     await using programs = new TestPrograms();
     const first = await waitingPid(programs);
     await using served = await TestEnvironment.start(programs);
     expect(await served.names('/api/v1/services')).toEqual(['kubernetes']);
+    expect(await served.names('/apis/apiextensions.k8s.io/v1/customresourcedefinitions')).toEqual([]);
     await expect.poll(() => programs.command('list --output json')).toContain(`"pid":${first},`);
     const stopped = await waitingPid(programs, first);
     process.kill(stopped, 'SIGSTOP');
-    onTestFinished(() => void process.kill(stopped, 'SIGKILL'));
     await using other = await TestEnvironment.start(programs);
     expect(await other.names('/api/v1/services')).toEqual(['kubernetes']);
+    await expect.poll(() => isProcessRunning({ pid: stopped, started: null })).toBe(false);
     last = await waitingPid(programs, stopped);
   }
   await expect.poll(() => isProcessRunning({ pid: last, started: null })).toBe(false);
+});
+
+test('the requests of the warm-up all succeed, and stop when a test needs the cluster', async () => {
+  await using cluster = await Cluster.start({
+    nodes: 0,
+    controllers: [],
+    scheduler: false,
+    apiServer: { isAlone: true },
+  });
+  const writes = async (batch: number, signal: AbortSignal): Promise<number> => {
+    const before = await cluster.store.revision();
+    await sendBatch(cluster.access, batch, signal);
+    return (await cluster.store.revision()) - before;
+  };
+  expect(await writes(0, new AbortController().signal)).toBeGreaterThan(100);
+  expect(await writes(1, AbortSignal.abort())).toBeLessThan(10);
 });
 
 test.runIf(has('shell'))(

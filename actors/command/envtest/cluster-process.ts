@@ -4,81 +4,45 @@
  * with the test, or when no test has taken it for some minutes, so no test ever sees the data of another. It works in
  * the folder of the sockets, in which it is started.
  */
-import { existsSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { argv, pid } from 'node:process';
 import { readEnvtestOptions } from '../../../src/tools/cli/envtest/envtest-options.ts';
-import { receive } from '../json-lines.ts';
-import { ownFingerprint } from '../standby/own-fingerprint.ts';
-import { announce } from '../standby/pid-files.ts';
+import { Channel } from '../waiting/channel.ts';
+import { Offer } from '../waiting/handshake.ts';
 import { isStandbyWanted, launch } from './launch.ts';
-import { send, type ToCluster } from './messages.ts';
-import { openScriptPipes, removeScriptPipes } from './script-calls.ts';
-import { type ClusterHandle, handleEtcd, handleServer, type ScriptConnection } from './script-programs.ts';
-import { keyOf, removeSocket, renamed, takenName, waitingName, waitingSockets } from './sockets.ts';
+import type { FromCluster, ProgramChannel, ToCluster } from './messages.ts';
+import { keyOf, socketName } from './sockets.ts';
 
 /** A process that no test takes ends after this time. */
 const waitMs = 3 * 60_000;
-/** A program connects within this time after it has taken the process. */
+/** A program connects within this time after it has launched the process. */
 const connectMs = 20_000;
 
-const [, program = '', mode] = argv;
+const [, program = '', mode] = process.argv;
 const shape = readEnvtestOptions(process.env);
 if (typeof shape === 'string') throw new Error(shape);
-const folder = process.cwd();
-const key = keyOf(shape);
-const taken = takenName(pid);
-if (mode === 'waiting' && waitingSockets(key).length > 0) process.exit(0);
-const name = mode === 'waiting' ? waitingName(key, pid) : taken;
-
-/** True when a program has connected. */
-let isUsed = false;
-const use = (): void => {
-  isUsed = true;
-  notice?.withdraw();
-};
-
-const host: ClusterHandle = {
-  take: (visitor, message) => void hosted.then((cluster) => cluster.take(visitor, message)),
-  left: (visitor) => void hosted.then((cluster) => cluster.left(visitor)),
-};
-
-const server = createServer((socket) => {
-  use();
-  const visitor: ScriptConnection = { send: (message) => send(socket, message) };
-  receive<ToCluster>(socket, (message) => host.take(visitor, message));
-  socket.on('error', () => {});
-  socket.on('close', () => host.left(visitor));
-});
-server.listen(name);
-if (mode === 'waiting') {
-  openScriptPipes(pid, (script, call) => {
-    use();
-    if (script === 'etcd') handleEtcd(call, host, pid, `${folder}/${taken}`);
-    else handleServer(call, host);
-  });
-}
-process.on('exit', () => {
-  removeSocket(taken);
-  removeScriptPipes(pid);
-});
-
-const notice = mode === 'waiting' ? announce(folder, ownFingerprint(), waitMs, endUnused) : null;
-if (notice === null) setTimeout(endUnlessConnected, connectMs);
-
-/** Ends the process, unless a program has taken it just now. */
-function endUnused(): void {
-  if (!renamed(name, taken) && existsSync(taken)) setTimeout(endUnlessConnected, connectMs);
-  else endUnlessConnected();
-}
-
-function endUnlessConnected(): void {
-  if (!isUsed) process.exit(0);
-}
+const offer = mode === 'waiting' ? new Offer(keyOf(shape), waitMs) : null;
+const abandoned = offer === null ? setTimeout(() => process.exit(0), connectMs) : undefined;
 
 const succeed = (): void => {
   if (isStandbyWanted()) launch(program, 'waiting');
 };
-
 // Programs can connect while the code of the cluster is being loaded.
 const hosted = import('./hosted-cluster.ts').then(({ HostedCluster }) => new HostedCluster(shape, succeed));
+const used = new AbortController();
+
+function attend(channel: ProgramChannel): void {
+  clearTimeout(abandoned);
+  used.abort();
+  void hosted.then((cluster) => cluster.attend(channel));
+}
+
+const removeSocket = (): void => rmSync(socketName(process.pid), { force: true });
+// A killed process can have had the same id.
+removeSocket();
+process.on('exit', removeSocket);
+createServer((socket) => attend(new Channel(socket))).listen(socketName(process.pid));
+if (offer !== null) {
+  void offer.taken<object, true, ToCluster, FromCluster>(() => true).then(({ channel }) => attend(channel));
+  await (await hosted).warmUp(used.signal);
+}

@@ -1,10 +1,11 @@
 /** The program `etcd` for tests. It keeps the cluster alive, which has the data. */
+
 import { etcdFlags } from '../../../src/tools/cli/envtest/flag-tables.ts';
 import { ineffectiveEtcdFlags } from '../../../src/tools/cli/envtest/ineffective-flags.ts';
 import { readFlags } from '../../../src/tools/cli/envtest/read-flags.ts';
 import { answerAt, clientUrlsOf } from './etcd-answers.ts';
 import { openCluster } from './launch.ts';
-import { send } from './messages.ts';
+import { socketName } from './sockets.ts';
 
 export interface EtcdAddress {
   /** The bundle of cluster-process.ts. */
@@ -21,11 +22,12 @@ export async function runEtcd(given: readonly string[], place: EtcdAddress): Pro
   // The script answers that itself.
   if (flags.type === 'help') return;
   const cluster = openCluster(place.program, place.key);
-  const path = cluster.then(({ name }) => `${place.folder}/${name}`);
+  const path = cluster.then(({ pid }) => `${place.folder}/${socketName(pid)}`);
   answerAt(clientUrlsOf(flags.values), path, (problem) => leave(`etcd: ${problem}\n`, 1));
-  const { socket } = await cluster.catch((error: Error) => leave(`etcd: ${error.message}\n`, 1));
-  send(socket, { type: 'hold', ineffective: ineffectiveEtcdFlags(flags.values) });
-  socket.on('close', () => leave('etcd: the cluster has ended\n', 1));
+  const { channel } = await cluster.catch((error: Error) => leave(`etcd: ${error.message}\n`, 1));
+  channel.send({ type: 'hold', ineffective: ineffectiveEtcdFlags(flags.values) });
+  await channel.closed;
+  leave('etcd: the cluster has ended\n', 1);
 }
 
 export function leave(text: string, code: number): never {

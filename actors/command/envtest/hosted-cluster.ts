@@ -13,8 +13,8 @@ import type { KeptOptions } from '../kept-options.ts';
 import { plainMessageOf } from '../plain-errors.ts';
 import { type Registration, register } from '../registration.ts';
 import { leaveCertificate, serviceSettings, settingsOf } from './api-server-settings.ts';
-import type { ToCluster } from './messages.ts';
-import type { ClusterHandle, ScriptConnection } from './script-programs.ts';
+import type { ProgramChannel, ToCluster } from './messages.ts';
+import { batches, sendBatch, untilProcessorIsFree } from './warm-up.ts';
 
 /** The successor starts this long after the API serves, because the test itself is busy then. */
 const successorMs = 300;
@@ -24,17 +24,17 @@ interface Registered {
   readonly registration: Registration;
 }
 
-export class HostedCluster implements ClusterHandle {
+export class HostedCluster {
   readonly #shape: EnvtestOptions;
   readonly #succeed: () => void;
   readonly #home = new Home();
   #cluster: Promise<Cluster>;
   /** The program `etcd`, whose end is the end of the cluster. */
-  #holder: ScriptConnection | undefined;
+  #holder: ProgramChannel | undefined;
   /** Its flags without effect. */
   #etcdFlags: readonly string[] = [];
   /** The program `kube-apiserver`. */
-  #server: ScriptConnection | undefined;
+  #server: ProgramChannel | undefined;
   #registered: Promise<Registered | null> = Promise.resolve(null);
   #hasServed = false;
   /** Launches the successor later. Null if that was done, or if no test has used the API yet. */
@@ -49,7 +49,37 @@ export class HostedCluster implements ClusterHandle {
     this.#cluster.catch(() => {});
   }
 
-  async take(visitor: ScriptConnection, message: ToCluster): Promise<void> {
+  /** Serves one of the programs until it ends. */
+  attend(visitor: ProgramChannel): void {
+    visitor.receive((message) => void this.#take(visitor, message));
+    void visitor.closed.then(() => this.#left(visitor));
+  }
+
+  /**
+   * Sends typical requests to the cluster while a processor is free, until `used` is aborted. Then replaces the cluster
+   * with an empty one on the same threads, whose code is optimized.
+   */
+  async warmUp(used: AbortSignal): Promise<void> {
+    const first = await this.#cluster.catch(() => null);
+    if (first === null || !(await untilProcessorIsFree(used))) return;
+    this.#cluster = this.#useUp(first, used).then(() => Cluster.start(this.#options(this.#usual)));
+    this.#cluster.catch(() => {});
+  }
+
+  async #useUp(cluster: Cluster, used: AbortSignal): Promise<void> {
+    try {
+      for (let batch = 0; batch < batches; batch += 1) {
+        await sendBatch(cluster.access, batch, used);
+        if (!(await untilProcessorIsFree(used))) break;
+      }
+    } catch (error) {
+      // The test is only slower.
+      process.stderr.write(`the warm-up has ended early: ${(error as Error).message}\n`);
+    }
+    await cluster.stop();
+  }
+
+  async #take(visitor: ProgramChannel, message: ToCluster): Promise<void> {
     switch (message.type) {
       case 'hold':
         this.#holder = visitor;
@@ -66,8 +96,7 @@ export class HostedCluster implements ClusterHandle {
     }
   }
 
-  /** Called when a program has ended. */
-  async left(visitor: ScriptConnection): Promise<void> {
+  async #left(visitor: ProgramChannel): Promise<void> {
     if (visitor === this.#holder) await this.#end();
     else if (visitor === this.#server) await this.#withdraw();
   }
@@ -94,7 +123,7 @@ export class HostedCluster implements ClusterHandle {
     };
   }
 
-  async #serve(visitor: ScriptConnection, request: ServerRequest): Promise<void> {
+  async #serve(visitor: ProgramChannel, request: ServerRequest): Promise<void> {
     if (this.#server !== undefined) {
       throw new Error('a kube-apiserver runs already with this etcd; THREEMASTER_MASTERS=3 starts several');
     }
@@ -122,7 +151,7 @@ export class HostedCluster implements ClusterHandle {
 
   /** Starts the cluster again if the one that was started in advance cannot have these settings. */
   async #prepare(
-    visitor: ScriptConnection,
+    visitor: ProgramChannel,
     { serviceRanges, omitsEndpoints, features, etcd }: ServerRequest,
     apiServer: ApiServerOptions,
   ): Promise<void> {

@@ -1,7 +1,9 @@
 /** Starts the process of a cluster for tests, and connects with it. */
-import { connect, type Socket } from 'node:net';
 import { logIn, runInBackground } from '../background.ts';
-import { removeSocket, takenName, takeWaiting } from './sockets.ts';
+import { connectIn } from '../waiting/channel.ts';
+import { type Taken, take } from '../waiting/handshake.ts';
+import type { FromCluster, ToCluster } from './messages.ts';
+import { socketName } from './sockets.ts';
 
 const connectPollMs = 10;
 const connectTimeoutMs = 20_000;
@@ -22,33 +24,15 @@ export function isStandbyWanted(): boolean {
 }
 
 /** Returns a connection with a cluster that belongs to the caller: one that was started in advance, or a new one. */
-export async function openCluster(program: string, key: string): Promise<{ socket: Socket; name: string }> {
-  const next = (): string | null => (isStandbyWanted() ? takeWaiting(key) : null);
-  for (let name = next(); name !== null; name = next()) {
-    const socket = await tryConnect(name);
-    if (socket !== null) return { socket, name };
-    // Its process was killed.
-    removeSocket(name);
-  }
-  const name = takenName(launch(program, 'taken'));
-  return { socket: await connectTo(name), name };
-}
-
-/** Connects with a process that may still be starting. */
-async function connectTo(name: string): Promise<Socket> {
+export async function openCluster(program: string, key: string): Promise<Taken<FromCluster, ToCluster>> {
+  const taken = isStandbyWanted() ? await take<FromCluster, ToCluster>('.', key, {}) : null;
+  if (taken !== null) return taken;
+  const pid = launch(program, 'taken');
   const endMs = performance.now() + connectTimeoutMs;
   while (performance.now() < endMs) {
-    const socket = await tryConnect(name);
-    if (socket !== null) return socket;
+    const channel = await connectIn<FromCluster, ToCluster>('.', socketName(pid));
+    if (channel !== null) return { channel, pid };
     await new Promise((resolve) => setTimeout(resolve, connectPollMs));
   }
   throw new Error(`the process of the cluster does not answer: see ${logIn(process.cwd())}`);
-}
-
-/** Returns null if no process listens. */
-export function tryConnect(path: string): Promise<Socket | null> {
-  return new Promise((resolve) => {
-    const socket = connect(path, () => resolve(socket));
-    socket.on('error', () => resolve(null));
-  });
 }

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { fnv1a } from '../../../src/base/hash.ts';
 import { emulatedVersions } from '../../../src/kubernetes/kinds/features/features.ts';
-import { defaultEnvtestOptions, readEnvtestOptions } from '../../../src/tools/cli/envtest/envtest-options.ts';
+import { readEnvtestOptions } from '../../../src/tools/cli/envtest/envtest-options.ts';
 import { type ProgramFile, programFiles } from '../../../src/tools/cli/envtest/program-files.ts';
 import { type AskedVersion, assetsFolder, readVersion } from '../../../src/tools/cli/envtest/versions.ts';
 import type { EnvtestInvocation } from '../../../src/tools/cli/invocation.ts';
@@ -15,7 +15,7 @@ import { CommandError } from '../command-error.ts';
 import type { CommandContext } from '../control.ts';
 import { printResult } from '../terminal.ts';
 import { isStandbyWanted, launch } from './launch.ts';
-import { enterSocketFolder, keyOf } from './sockets.ts';
+import { enterSocketFolder } from './sockets.ts';
 
 const withoutShell =
   'envtest does not work on Windows: its programs etcd and kube-apiserver are scripts for /bin/sh. Run the tests in ' +
@@ -39,8 +39,7 @@ export async function printPrograms(
   const id = fnv1a([node, program, version, release].join('\n')).toString(36);
   const sockets = enterSocketFolder();
   const folder = chosen ?? join(sockets, `programs-${id}`);
-  const key = keyOf(defaultEnvtestOptions);
-  await writePrograms(folder, programFiles({ node, program, folder, sockets, key, version, release }));
+  await writePrograms(folder, programFiles({ node, program, folder, version, release }));
   printResult(terminal, output, folder, { folder });
   // The compiler needs some seconds until the first test starts. The process for that test is warm by then.
   if (isStandbyWanted()) launch(bundle('envtest-cluster.js'), 'waiting');

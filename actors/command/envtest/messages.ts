@@ -1,7 +1,6 @@
 /** The messages between the programs `etcd` and `kube-apiserver` and the process of their cluster. */
-import type { Socket } from 'node:net';
 import type { ServerRequest } from '../../../src/tools/cli/envtest/server-request.ts';
-import { sendLine } from '../json-lines.ts';
+import type { Channel } from '../waiting/channel.ts';
 
 export type ToCluster =
   /** The cluster ends with this connection. `ineffective` has the flags of etcd without effect. */
@@ -17,4 +16,6 @@ export type FromCluster =
   /** The API has ended. */
   | { readonly type: 'ended' };
 
-export const send: (socket: Socket, message: ToCluster | FromCluster) => void = sendLine;
+/** The two ends of a connection. */
+export type ClusterChannel = Channel<FromCluster, ToCluster>;
+export type ProgramChannel = Channel<ToCluster, FromCluster>;

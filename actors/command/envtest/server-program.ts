@@ -1,12 +1,14 @@
 /** The program `kube-apiserver` for tests. The process of the cluster, which `etcd` has started, serves the API. */
-import { connect, type Socket } from 'node:net';
+
+import { connect } from 'node:net';
 import { basename, dirname } from 'node:path';
 import { readServerFlags, type ServerRequest } from '../../../src/tools/cli/envtest/server-request.ts';
-import { receive } from '../json-lines.ts';
+import { connectIn } from '../waiting/channel.ts';
 import { bare, socketPath } from './etcd-answers.ts';
 import { type EtcdAddress, leave } from './etcd-program.ts';
-import { openCluster, tryConnect } from './launch.ts';
-import { type FromCluster, send } from './messages.ts';
+import { openCluster } from './launch.ts';
+import type { ClusterChannel, ToCluster } from './messages.ts';
+import { type FromCluster } from './messages.ts';
 import { withPaths } from './server-paths.ts';
 
 const askTimeoutMs = 20_000;
@@ -19,39 +21,42 @@ export async function runServer(given: readonly string[], place: EtcdAddress, ty
   if (read.type === 'refused') return leave(read.text, read.exitCode);
   if (read.type !== 'serve') return;
   const request = withPaths(read.request, typedIn);
-  const { socket, isOwn } = await clusterOf(request, place).catch((error: Error) =>
+  const { channel, isOwn } = await clusterOf(request, place).catch((error: Error) =>
     leave(`kube-apiserver: ${error.message}\n`, 1),
   );
   let isEnding = false;
-  receive<FromCluster>(socket, (message) => {
+  channel.receive((message) => {
     if (message.type === 'failed') leave(`Error: ${message.message}\n`, 1);
     if (message.type === 'log') process.stderr.write(`${message.text}\n`);
     if (message.type === 'ended') process.exit(0);
   });
-  socket.on('close', () => (isEnding ? process.exit(0) : leave('kube-apiserver: the cluster has ended\n', 1)));
-  if (isOwn) send(socket, { type: 'hold', ineffective: [] });
-  send(socket, { type: 'serve', request });
+  void channel.closed.then(() => (isEnding ? process.exit(0) : leave('kube-apiserver: the cluster has ended\n', 1)));
+  if (isOwn) channel.send({ type: 'hold', ineffective: [] });
+  channel.send({ type: 'serve', request });
   const end = (): void => {
     if (isEnding) process.exit(1);
     isEnding = true;
-    send(socket, { type: 'end' });
+    channel.send({ type: 'end' });
   };
   process.on('SIGTERM', end).on('SIGINT', end);
 }
 
 /** Returns the cluster of the program `etcd`, or a new one that has its data in a real etcd. */
-async function clusterOf(request: ServerRequest, place: EtcdAddress): Promise<{ socket: Socket; isOwn: boolean }> {
+async function clusterOf(
+  request: ServerRequest,
+  place: EtcdAddress,
+): Promise<{ channel: ClusterChannel; isOwn: boolean }> {
   const { servers } = request.etcd;
   // The cluster checks the settings. While there is none, a mistake in them should not have to wait.
   const checkSettings = (): Promise<unknown> =>
     import('./api-server-settings.ts').then(({ settingsOf }) => settingsOf(request, true));
   const path = await awaitEtcd(servers, checkSettings);
-  if (path === null) return { socket: (await openCluster(place.program, place.key)).socket, isOwn: true };
+  if (path === null) return { channel: (await openCluster(place.program, place.key)).channel, isOwn: true };
   // The whole path can be too long for a socket.
   process.chdir(dirname(path));
-  const socket = await tryConnect(basename(path));
-  if (socket === null) throw new Error(`the cluster of the etcd at ${servers[0]} has ended`);
-  return { socket, isOwn: false };
+  const channel = await connectIn<FromCluster, ToCluster>('.', basename(path));
+  if (channel === null) throw new Error(`the cluster of the etcd at ${servers[0]} has ended`);
+  return { channel, isOwn: false };
 }
 
 /**

@@ -1,7 +1,7 @@
 /** The messages between a command and the waiting process that runs its cluster. */
-import type { Socket } from 'node:net';
+
 import type { Variables } from '../../../src/tools/cli/standby/fingerprint.ts';
-import { sendLine } from '../json-lines.ts';
+import { Channel } from '../waiting/channel.ts';
 
 /** A command as the user has typed it. */
 export interface Call {
@@ -11,11 +11,6 @@ export interface Call {
   readonly variables: Variables;
 }
 
-export type FromCommand =
-  | ({ readonly type: 'offer' } & Call)
-  /** The process does nothing before this, because a command that has waited too long starts the cluster itself. */
-  | { readonly type: 'begin' };
-
 export interface Output {
   readonly stream: 'stdout' | 'stderr';
   /** One character for each byte. */
@@ -23,8 +18,8 @@ export interface Output {
 }
 
 export type ToCommand =
-  /** The process belongs to this command. `title` is the title of the command's process, if it changes. */
-  | { readonly type: 'accepted'; readonly title: string | null }
+  /** The title that the command's own process would have had. */
+  | { readonly type: 'title'; readonly title: string }
   | ({ readonly type: 'output' } & Output)
   /** From now on, the cluster does not end with the command. */
   | { readonly type: 'detached'; readonly logPath: string }
@@ -33,4 +28,4 @@ export type ToCommand =
   /** The process is ending. */
   | { readonly type: 'exit'; readonly exitCode: number };
 
-export const send: (socket: Socket, message: FromCommand | ToCommand) => void = sendLine;
+export type CommandChannel = Channel<never, ToCommand>;

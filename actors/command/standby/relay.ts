@@ -31,8 +31,11 @@ export class Relay {
     process.on('SIGTSTP', this.#suspend);
   }
 
-  take(message: Exclude<ToCommand, { readonly type: 'accepted' }>): void {
+  take(message: ToCommand): void {
     switch (message.type) {
+      case 'title':
+        process.title = message.title;
+        return;
       case 'output':
         this.#hasPrinted = true;
         process[message.stream].write(message.bytes, 'latin1');

@@ -1,11 +1,12 @@
 /** Starts the process that waits for the next start, if the user has switched standby on. */
+
 import type { ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { waitingVariablesOf } from '../../../src/tools/cli/standby/fingerprint.ts';
 import { isQuiet } from '../../../src/tools/cli/standby/rules.ts';
 import { runInBackground } from '../background.ts';
+import { livingPidFilesIn, pidFilesIn, stopWaiting } from '../waiting/pid-files.ts';
 import { folderInUse } from './folder.ts';
-import { livingPidFilesIn, pidFilesIn, stopWaiting } from './pid-files.ts';
 
 /** The cluster must be quiet for this long. */
 const quietMs = 1_000;

@@ -1,4 +1,5 @@
 /** `threemaster standby`: shows the waiting processes, starts one, or ends all. */
+
 import { chmodSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -14,9 +15,10 @@ import { CommandError } from '../command-error.ts';
 import type { CommandContext } from '../control.ts';
 import { socketFolder } from '../envtest/sockets.ts';
 import { printResult } from '../terminal.ts';
+import { ownFingerprint } from '../waiting/own-fingerprint.ts';
+import type { PidFile } from '../waiting/pid-files.ts';
+import { livingPidFilesIn, pidFilesIn, socketOf, stopWaiting } from '../waiting/pid-files.ts';
 import { folderInUse, ownObstacle, standbyFolder, switchIn } from './folder.ts';
-import { ownFingerprint } from './own-fingerprint.ts';
-import { livingPidFilesIn, type PidFile, pidFilesIn, socketOf, stopWaiting } from './pid-files.ts';
 import { launchWaiting } from './respawn.ts';
 
 const pollMs = 20;
@@ -40,8 +42,7 @@ export async function manageStandby(
 function summariesOf(purpose: WaitingSummary['purpose'], folder: string): readonly WaitingSummary[] {
   const stateOf = (notice: PidFile): WaitingSummary['state'] => {
     if (notice.fingerprint !== ownFingerprint()) return 'different';
-    // A test can take its process at any time.
-    return purpose === 'envtest' || existsSync(join(folder, socketOf(notice))) ? 'ready' : 'warming';
+    return existsSync(join(folder, socketOf(notice))) ? 'ready' : 'warming';
   };
   return livingPidFilesIn(folder).map((notice) => ({
     pid: notice.process.pid,

@@ -193,8 +193,6 @@ test('the folder has the programs of envtest, and paths with quotes are safe', (
     node: '/n',
     program: "/it's/p.cjs",
     folder: '/f',
-    sockets: '/s',
-    key: 'k',
     version: '1.0.0',
     release: '1.34',
   });

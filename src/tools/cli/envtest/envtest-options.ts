@@ -13,10 +13,6 @@ export type EnvtestOptions = Values & Required<Pick<Values, 'masters' | 'nodes' 
 /** An API server alone. */
 export const defaultEnvtestOptions = collect(clusterOptions, ({ variable }) => variable?.default) as EnvtestOptions;
 
-export const optionVariables: readonly string[] = Object.values(
-  collect(clusterOptions, ({ variable }) => variable?.name),
-);
-
 /** Leaves room for a suffix such as `-12`, which a cluster gets if its name is taken. */
 const nameLengthMax = 37;
 

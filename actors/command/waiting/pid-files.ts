@@ -3,6 +3,7 @@
  * by a start that cannot use it, or together with the home folder. A process removes its notice itself before it runs
  * the cluster of a user. Only one removal can succeed, so such a cluster is never ended by mistake.
  */
+
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, unlinkSync, watch, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -11,19 +12,22 @@ import {
   type ProcessIdentity,
   signalProcess,
 } from '../../cluster/folder/process-identity.ts';
+import { ownFingerprint } from './own-fingerprint.ts';
 
 export interface PidFile {
   /** The name of the file, without its ending. */
   readonly name: string;
   readonly process: ProcessIdentity;
   readonly fingerprint: string;
+  /** Equal for processes that can take each other's place: the fingerprint, and what they have prepared. */
+  readonly key: string;
   /** The time at which the process ends by itself, in milliseconds since 1970. */
   readonly endsAtMs: number;
 }
 
 const ending = '.notice';
 
-/** Returns the name of the socket at which a process listens when it is warm. */
+/** Returns the name of the socket at which a process listens as soon as it can be taken. */
 export function socketOf({ name }: Pick<PidFile, 'name'>): string {
   return `${name}.socket`;
 }
@@ -73,11 +77,11 @@ export interface OwnPidFile {
 }
 
 /** Writes the notice of this process. Calls `end` when it is dismissed, or after `waitMs`, unless it has withdrawn. */
-export function announce(folder: string, fingerprint: string, waitMs: number, end: () => void): OwnPidFile {
+export function announce(folder: string, key: string, waitMs: number, end: () => void): OwnPidFile {
   const nowMs = Date.now();
   // Containers that share a home folder can have the same process ids.
   const name = `${process.pid}-${nowMs.toString(36)}`;
-  const notice: PidFile = { name, process: ownProcess(), fingerprint, endsAtMs: nowMs + waitMs };
+  const notice: PidFile = { name, process: ownProcess(), fingerprint: ownFingerprint(), key, endsAtMs: nowMs + waitMs };
   const path = join(folder, name + ending);
   const withdraw = (): boolean => {
     clearTimeout(expiry);
