@@ -8,7 +8,9 @@ import {
   type Http2SecureServer,
   type Http2ServerRequest,
   type Http2ServerResponse,
+  type OutgoingHttpHeaders,
   type ServerHttp2Session,
+  type ServerHttp2Stream,
 } from 'node:http2';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -226,9 +228,11 @@ class HttpsListener {
     this.#forwards.get(exchange)?.respond(status, headers, body);
     const response = this.#exchanges.get(exchange);
     if (response === undefined || response.headersSent) return;
-    // HTTP/2 does not have this header. Its sessions are closed instead.
-    const last = this.#isDraining && response.stream === undefined ? { connection: 'close' } : {};
-    response.writeHead(status, Object.assign({}, headers, last, { 'content-length': body.length }) as never);
+    const all = Object.assign({}, headers, { 'content-length': body.length }) as OutgoingHttpHeaders;
+    if (response.stream !== undefined)
+      return respondAtOnce(response.stream, Object.assign(all, { ':status': status }), body);
+    // The sessions of HTTP/2 are closed instead.
+    response.writeHead(status, this.#isDraining ? Object.assign(all, { connection: 'close' }) : all);
     response.end(body);
   }
 
@@ -247,6 +251,14 @@ class HttpsListener {
     if (response === undefined || response.destroyed) return;
     response.write(bytes, () => this.#emit({ type: 'written', exchange }));
   }
+}
+
+/** `response.end` would leave room for trailers, and end the stream with a second write that the client has to await. */
+function respondAtOnce(stream: ServerHttp2Stream, headers: OutgoingHttpHeaders, body: Uint8Array): void {
+  if (stream.closed || stream.destroyed) return;
+  stream.respond(headers);
+  // The answer to HEAD, and one with the status 204 or 304, has ended with its headers.
+  if (!stream.writableEnded) stream.end(body);
 }
 
 /**
