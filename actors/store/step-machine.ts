@@ -317,9 +317,9 @@ function passQuietTicks({ tickMs }: StoreArgs, running: Running, nowMs: Monotoni
 function tick(
   { args }: StoreState,
   running: Running,
-  { monotonicMs: nowMs, lateMs }: StoreInput & { readonly type: 'timer' },
+  { monotonicMs: nowMs, lateMs, watchedLagMs }: StoreInput & { readonly type: 'timer' },
 ): readonly Effect[] {
-  running.replica.ranLate(Math.floor(lateMs / args.tickMs));
+  running.replica.ranLate(Math.floor(lateMs / args.tickMs), Math.floor(watchedLagMs / args.tickMs));
   running.timerAtMs = Number.POSITIVE_INFINITY;
   while (running.lastTickMs + args.tickMs <= nowMs) {
     running.lastTickMs = (running.lastTickMs + args.tickMs) as MonotonicMs;

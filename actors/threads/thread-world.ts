@@ -10,6 +10,7 @@ import { Host, type HostOptions } from '../../src/runtime/host/host.ts';
 import type { HostEvent, HostWorld } from '../../src/runtime/host/host-world.ts';
 import { ProcessClock, processClockMemory } from '../../src/runtime/host/process-clock.ts';
 import { type ProcessorFault, restMs } from '../../src/runtime/host/slow-processor.ts';
+import { ThreadLag } from '../../src/runtime/host/thread-lag.ts';
 import { type ClockShare, type ThreadControl, type ThreadEvent, threadStates } from './thread-control.ts';
 
 export interface ThreadWorldOptions extends Omit<HostOptions, 'world'> {
@@ -41,6 +42,8 @@ export class ThreadWorld implements HostWorld {
   readonly #state: Int32Array | undefined;
   readonly #clock: ProcessClock;
   readonly #ports = new Map<string, MessagePort>();
+  readonly #lag = new ThreadLag();
+  readonly #peerLags = new Map<string, ThreadLag>();
   #slowProcessors: readonly ProcessorFault[] = [];
   #immediate: NodeJS.Immediate | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -61,6 +64,14 @@ export class ThreadWorld implements HostWorld {
 
   now(): ClockReading {
     return { monotonicMs: this.#clock.read(trueMs()) as MonotonicMs, wallMs: Date.now() as WallMs };
+  }
+
+  turnMs(): number {
+    return trueMs() - this.#turnAtMs;
+  }
+
+  lagMs(peer: string): number {
+    return this.#peerLags.get(peer)?.at(trueMs()) ?? 0;
   }
 
   wake(): void {
@@ -102,13 +113,18 @@ export class ThreadWorld implements HostWorld {
   connect(peer: string, paths: readonly string[], port: MessagePort): void {
     this.#ports.get(peer)?.close();
     this.#ports.set(peer, port);
+    this.#peerLags.delete(peer);
     this.host.connect(peer, paths);
-    port.on('message', (batch: Uint8Array) => {
-      if (this.#ports.get(peer) === port) this.host.receive(peer, batch);
+    port.postMessage(this.#lag.memory);
+    port.on('message', (message: Uint8Array | SharedArrayBuffer) => {
+      if (this.#ports.get(peer) !== port) return;
+      if (ArrayBuffer.isView(message)) this.host.receive(peer, message);
+      else this.#peerLags.set(peer, new ThreadLag(message));
     });
     port.on('close', () => {
       if (this.#ports.get(peer) !== port) return;
       this.#ports.delete(peer);
+      this.#peerLags.delete(peer);
       this.host.disconnected(peer);
     });
   }
@@ -166,7 +182,10 @@ export class ThreadWorld implements HostWorld {
     this.#standStill();
     this.#rest();
     this.#turnAtMs = trueMs();
+    this.#lag.turnBegins(this.#turnAtMs);
     this.host.turn();
+    const nextTurnMs = this.#immediate !== undefined ? trueMs() : this.#timer !== undefined ? this.#alarmMs : null;
+    this.#lag.turnEnds(this.#turnAtMs, trueMs(), nextTurnMs);
     this.#turnAtMs = 0;
     if (this.#timer !== undefined) this.#clock.sleepUntil(this.#alarmMs);
   }
@@ -175,6 +194,7 @@ export class ThreadWorld implements HostWorld {
   #standStill(): void {
     const state = this.#state;
     if (state === undefined || Atomics.load(state, 0) === threadStates.running) return;
+    this.#lag.rests();
     while (Atomics.load(state, 0) === threadStates.paused) Atomics.wait(state, 0, threadStates.paused);
     this.endIfKilled();
     this.host.continues();
@@ -185,6 +205,7 @@ export class ThreadWorld implements HostWorld {
     const state = this.#state;
     if (state === undefined || this.#slowProcessors.length === 0) return;
     for (let ms = restMs(this.#slowProcessors, trueMs()); ms > 0; ms = restMs(this.#slowProcessors, trueMs())) {
+      this.#lag.rests();
       Atomics.wait(state, 0, threadStates.running, ms);
       this.#standStill();
     }

@@ -89,3 +89,23 @@ test('a call to a thread that has ended is rejected instead of waiting for ever'
   await expect(call).rejects.toBeInstanceOf(ThreadEndedError);
   await expect(worker.call((control) => control.inspect())).rejects.toBeInstanceOf(ThreadEndedError);
 });
+
+test('a timer tells that a watched thread is behind if it is blocked, but not if it is paused', async () => {
+  await using harness = await startHarness();
+  const { probe, worker } = harness;
+  let timers = 0;
+  const lagMs = async (): Promise<number> => {
+    timers += 1;
+    const key = `look-${timers}`;
+    probe.perform({ type: 'timer', key, afterMs: 1 });
+    return (await probe.waitFor('timer', (input) => input.key === key)).watchedLagMs;
+  };
+  probe.perform({ type: 'watch', path: 'w/test' });
+  await probe.waitFor('watched');
+  worker.pause();
+  probe.perform({ type: 'ask', id: 1, to: 'w/test', body: { type: 'block', request: null }, timeoutMs: 300 });
+  await probe.waitFor('askFailed');
+  await expect.poll(lagMs).toBe(0);
+  worker.resume();
+  await expect.poll(lagMs).toBeGreaterThan(100);
+});

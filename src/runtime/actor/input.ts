@@ -50,8 +50,11 @@ export type InputBody<P extends Protocol = AnyProtocol, Events extends PortEvent
   | { readonly type: 'item'; readonly id: number; readonly body: unknown }
   | { readonly type: 'ended'; readonly id: number; readonly reason: StreamEndReason }
   | { readonly type: 'watched'; readonly path: string; readonly incarnation: number; readonly status: ActorStatus }
-  /** `lateMs`: how late the timer fired. Pauses of the thread do not count. */
-  | { readonly type: 'timer'; readonly key: string; readonly lateMs: number }
+  /**
+   * `lateMs`: how late the timer fired. `watchedLagMs`: how far the threads of watched actors are behind with their
+   * work, at most. Pauses of threads do not count.
+   */
+  | { readonly type: 'timer'; readonly key: string; readonly lateMs: number; readonly watchedLagMs: number }
   /** An event of one of this actor's ports, such as a completed write or an HTTP request. */
   | {
       [Port in keyof Events & string]: { readonly type: 'io'; readonly port: Port; readonly event: Events[Port] };

@@ -18,6 +18,12 @@ export const inputsPerShare = 128;
 /** Inputs that a thread handles in one turn, before the event loop does its I/O. */
 export const inputsPerTurn = 1_024;
 
+/**
+ * The time after which an actor leaves its thread to the others, and a thread looks for messages and timers. So a
+ * heartbeat waits for few steps of other actors, however slowly the thread runs on a busy machine.
+ */
+export const sliceMs = 10;
+
 /** Dead letters and log entries that a host keeps for inspection. */
 export const deadLettersKept = 64;
 export const logEntriesKept = 256;

@@ -17,6 +17,7 @@ interface EffectHost extends Kernel {
   stop(path: string): void;
   end(cell: Cell, reason: EndReason): void;
   lateBy(dueMs: number): number;
+  watchedLagMs(cell: Cell): number;
   logEntry(cell: Cell, level: LogEntry['level'], message: string, fields: LogEntry['fields']): void;
 }
 
@@ -106,7 +107,7 @@ function setTimer(host: EffectHost, cell: Cell, key: string, afterMs: number): v
     const timer = cell.timers.get(key);
     if (timer?.cancel !== cancel) return;
     timer.hasFired = true;
-    host.deliver(cell, { type: 'timer', key, lateMs: host.lateBy(dueMs) });
+    host.deliver(cell, { type: 'timer', key, lateMs: host.lateBy(dueMs), watchedLagMs: host.watchedLagMs(cell) });
   });
   cell.timers.set(key, { cancel, hasFired: false });
 }

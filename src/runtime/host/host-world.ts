@@ -31,6 +31,10 @@ export interface HostWorld {
   readonly sharesHeap: boolean;
   /** Reads the clocks. Monotonic time never goes back. */
   now(): ClockReading;
+  /** Returns how long the present turn has lasted. */
+  turnMs(): number;
+  /** Returns how far another thread is behind with its work; see thread-lag.ts. */
+  lagMs(peer: string): number;
   /** Requests a turn after the event loop has done its I/O. Several calls before that turn result in one turn. */
   wake(): void;
   /** Requests a turn at `atMs` or soon after. A later call replaces an earlier one. */

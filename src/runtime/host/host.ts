@@ -4,13 +4,14 @@
  * until the next timer. The same host runs on real threads and in simulation, and uses only HostWorld to reach the
  * outside. docs/actor-semantics.md states its guarantees.
  */
+
 import { assert, must } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { Random } from '../../base/random.ts';
 import { type CancelTimer, TimerQueue } from '../../base/timer-queue.ts';
 import type { Effect, Overflow } from '../actor/effect.ts';
 import type { ClockReading, Input, InputBody } from '../actor/input.ts';
-import { inputsPerShare, inputsPerTurn } from '../actor/limits.ts';
+import { inputsPerTurn } from '../actor/limits.ts';
 import { Memo } from '../actor/memo.ts';
 import type { Role } from '../actor/role.ts';
 import { AskTable } from './ask-table.ts';
@@ -31,6 +32,7 @@ import { Lifecycle } from './lifecycle.ts';
 import { noteConsumed } from './mailbox.ts';
 import type { Offer } from './outbound-link.ts';
 import type { Batch } from './packing.ts';
+import { RunQueue } from './run-queue.ts';
 import { StreamTable } from './stream-table.ts';
 import { Transport } from './transport.ts';
 import { Waits } from './waits.ts';
@@ -88,7 +90,10 @@ export class Host implements Kernel {
   readonly #waits = new Waits();
   readonly #withheldDeaths = new Set<string>();
   #received: Received[] = [];
-  #runnable: Cell[] = [];
+  readonly #runnable = new RunQueue(
+    (cell, input) => this.#step(cell, input),
+    () => this.#world.turnMs(),
+  );
   #touched: Cell[] = [];
   #stamp: ClockReading;
   /** The time at which the last pause of the thread ended. */
@@ -193,7 +198,7 @@ export class Host implements Kernel {
     const cell = this.#life.cellAt(path);
     if (cell?.status !== 'suspended') return;
     cell.status = 'running';
-    if (cell.mailbox.length > 0) this.#makeRunnable(cell);
+    if (cell.mailbox.length > 0) this.#runnable.add(cell);
     this.#world.wake();
   }
 
@@ -262,7 +267,7 @@ export class Host implements Kernel {
   // -------------------------------------------------------------------------------------------------------
 
   /**
-   * Handles waiting inputs, up to the limit of a turn, and sends the results. Requests another turn if inputs are left.
+   * Handles waiting inputs, up to the limits of a turn, and sends the results. Requests another turn if inputs are left.
    */
   turn(): void {
     this.#stamp = this.#clock.now();
@@ -271,7 +276,8 @@ export class Host implements Kernel {
     // it starts an election.
     budget = this.#handleWaiting(budget);
     this.#fireTimers();
-    this.#handleWaiting(budget);
+    // Timers get at least one round. In the next turn, they would come before the messages that have arrived by then.
+    this.#handleWaiting(Math.max(budget, 1));
     this.#flushTouched();
     this.transport.flush(this.#post);
     this.#sleep();
@@ -312,7 +318,7 @@ export class Host implements Kernel {
         this.addDeadLetter('mailboxFull', cell.self.path, link?.peer ?? this.thread, input.type);
       return;
     }
-    if (cell.status === 'running') this.#makeRunnable(cell);
+    if (cell.status === 'running') this.#runnable.add(cell);
   }
 
   send(peer: string, from: string, to: string, envelope: Envelope, overflow: Overflow = 'reject'): Offer {
@@ -326,6 +332,12 @@ export class Host implements Kernel {
   /** Returns how much later than `dueMs` it is. A pause of the thread does not count. */
   lateBy(dueMs: number): number {
     return Math.max(0, this.#stamp.monotonicMs - Math.max(dueMs, this.#continuedAtMs));
+  }
+
+  watchedLagMs({ watching }: Cell): number {
+    let lagMs = 0;
+    for (const path of watching) lagMs = Math.max(lagMs, this.#world.lagMs(this.routeOf(path) ?? ''));
+    return lagMs;
   }
 
   addDeadLetter(reason: DeadLetterReason, to: string, from: string, type: string): void {
@@ -355,14 +367,13 @@ export class Host implements Kernel {
     let left = budget;
     for (;;) {
       this.#takeReceived();
-      left -= this.#drain(left);
-      if (left <= 0) return 0;
-      if (this.#received.length > 0 || this.#runnable.length > 0) continue;
+      left = this.#runnable.drain(left);
+      if (left > 0 && (this.#received.length > 0 || !this.#runnable.isEmpty)) continue;
       this.#flushTouched();
       this.transport.release(this.#stamp.monotonicMs);
       const local = this.transport.takeLocal();
       if (local !== null) this.#dispatchAll(this.thread, local);
-      if (this.#runnable.length === 0 && this.#touched.length === 0 && local === null) return left;
+      if (left === 0 || (this.#runnable.isEmpty && this.#touched.length === 0 && local === null)) return left;
     }
   }
 
@@ -383,33 +394,6 @@ export class Host implements Kernel {
     const decoded = batch instanceof Uint8Array ? decodeBatch(batch) : batch;
     this.#inspector?.arrived?.(peer, decoded);
     for (const { envelope, length } of decoded) dispatchEnvelope(this.#dispatch, link, envelope, length);
-  }
-
-  /** Lets actors with inputs handle up to `budget` inputs, in shares. Returns the number of handled inputs. */
-  #drain(budget: number): number {
-    let handled = 0;
-    while (this.#runnable.length > 0 && handled < budget) {
-      const cells = this.#runnable;
-      this.#runnable = [];
-      for (const cell of cells) {
-        cell.isRunnable = false;
-        handled += this.#runShare(cell);
-      }
-    }
-    return handled;
-  }
-
-  #runShare(cell: Cell): number {
-    let handled = 0;
-    while (handled < inputsPerShare && cell.status === 'running') {
-      const queued = cell.mailbox.shift();
-      if (queued === undefined) return handled;
-      handled += 1;
-      if (queued.link !== null) noteConsumed(queued.link, queued.bytes);
-      this.#step(cell, queued.input);
-    }
-    if (cell.status === 'running' && cell.mailbox.length > 0) this.#makeRunnable(cell);
-    return handled;
   }
 
   #step(cell: Cell, input: InputBody): void {
@@ -463,12 +447,6 @@ export class Host implements Kernel {
     this.#tables.watches.peerGone(peer);
   }
 
-  #makeRunnable(cell: Cell): void {
-    if (cell.isRunnable) return;
-    cell.isRunnable = true;
-    this.#runnable.push(cell);
-  }
-
   #fireTimers(): void {
     const nowMs = this.#stamp.monotonicMs;
     const dueMs = this.#timers.nextAtMs();
@@ -477,7 +455,7 @@ export class Host implements Kernel {
   }
 
   #sleep(): void {
-    const isWaiting = this.#received.length > 0 || this.#runnable.length > 0 || this.#touched.length > 0;
+    const isWaiting = this.#received.length > 0 || !this.#runnable.isEmpty || this.#touched.length > 0;
     if (isWaiting || this.transport.hasLocal()) {
       this.#world.wake();
       return;

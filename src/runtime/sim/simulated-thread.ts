@@ -76,6 +76,15 @@ export class SimulatedThread implements HostWorld {
     return { monotonicMs: this.#universe.runningMs, wallMs: this.#universe.wallMs };
   }
 
+  /** No virtual time passes within a turn. */
+  turnMs(): number {
+    return 0;
+  }
+
+  lagMs(): number {
+    return 0;
+  }
+
   wake(): void {
     if (this.#isAwake) return;
     this.#isAwake = true;

@@ -16,7 +16,7 @@ export function onHeartbeat(state: RaftState, message: Extract<Message, { type: 
     from: message.from,
   });
   state.log.commitTo(message.commit);
-  state.leaderLateness = message.lateness;
+  state.othersLateness = message.lateness;
   const { from: to, readContext } = message;
   if (readContext === noRound) return;
   state.outbox.send({ type: 'heartbeatReply', from: state.id, to, term: state.term, readContext });

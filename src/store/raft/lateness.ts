@@ -1,7 +1,8 @@
 /**
  * How late replicas run. On a busy machine, a thread can wait longer for a processor than an election timeout. Without
  * a remedy, its followers would replace a leader that is alive, and each election makes the machine busier. So a
- * replica waits longer for others if it has run late itself, or if its leader has.
+ * replica waits longer for others if it has run late itself, or if its leader has. A sudden load has no such
+ * history, so it also waits longer while its host sees that another one is behind.
  */
 import type { RaftTiming } from './timing.ts';
 

@@ -89,8 +89,12 @@ export class RaftNode {
     tick(this.#state);
   }
 
-  /** Reports how many ticks later than planned the host ran. Call it for each planned run, also without a delay. */
-  ranLate(ticks: number): void {
+  /**
+   * Reports how many ticks later than planned the host ran, and how many the hosts of other replicas are behind right
+   * now. Call it for each planned run, also without a delay.
+   */
+  ranLate(ticks: number, othersTicks = 0): void {
+    this.#state.othersLateness = Math.max(this.#state.othersLateness, othersTicks);
     this.#state.lateness.note(this.#state.tick, ticks);
   }
 
@@ -330,7 +334,7 @@ function initialState(options: RaftOptions, log: RaftLog, limits: RaftLimits): R
     askedTick: null,
     electionTimeout: timing.electionTicks,
     lateness: new Lateness(timing),
-    leaderLateness: 0,
+    othersLateness: 0,
     deadLeader: noReplica,
     hurryUntilTick: 0,
     votes: new Map(),

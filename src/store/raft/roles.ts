@@ -127,7 +127,7 @@ function reset(state: RaftState, term: Term): void {
     state.timeoutNowSent = false;
   }
   state.leader = noReplica;
-  state.leaderLateness = 0;
+  state.othersLateness = 0;
   state.electionElapsed = 0;
   state.heartbeatElapsed = 0;
   state.awaitedTicks = 0;

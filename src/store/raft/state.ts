@@ -53,9 +53,13 @@ export interface RaftState {
    * leader.
    */
   electionTimeout: number;
-  /** How late this replica runs, and the leader according to its last heartbeat. */
+  /** How late this replica runs. */
   readonly lateness: Lateness;
-  leaderLateness: number;
+  /**
+   * How late the leader runs according to its last heartbeat, or another replica has been since then. For a leader:
+   * since it began to check its quorum.
+   */
+  othersLateness: number;
   /** The last leader whose death was reported, and the tick until which its followers hurry to replace it. */
   deadLeader: ReplicaId;
   hurryUntilTick: number;

@@ -113,6 +113,7 @@ function tickLeader(state: RaftState): void {
 
 /** Starts the time in which a quorum must send something (dissertation §6.2). */
 function beginQuorumCheck(state: RaftState): void {
+  state.othersLateness = 0;
   state.electionElapsed = 0;
   for (const [peer, progress] of state.progress) progress.recentActive = peer === state.id;
 }
@@ -126,7 +127,7 @@ function isQuorumActive({ id, membership, progress }: RaftState): boolean {
 }
 
 /** Returns for how many ticks this replica waits for others in addition to an election timeout. */
-function additionalWait({ lateness, leaderLateness, timing, tick }: RaftState): number {
-  const usual = Math.max(lateness.usualAt(tick), leaderLateness);
+function additionalWait({ lateness, othersLateness, timing, tick }: RaftState): number {
+  const usual = Math.max(lateness.usualAt(tick), othersLateness);
   return Math.min(usual * delaysToWait, timing.electionTicks * waitElectionsMax);
 }

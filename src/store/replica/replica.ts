@@ -113,9 +113,9 @@ export class Replica {
     this.#checkRoom();
   }
 
-  /** Reports that the host ran this many ticks later than planned. */
-  ranLate(ticks: number): void {
-    this.#log.raft.ranLate(ticks);
+  /** Reports how many ticks later than planned the host ran, and how many the hosts of the others are behind. */
+  ranLate(ticks: number, othersTicks: number): void {
+    this.#log.raft.ranLate(ticks, othersTicks);
   }
 
   /**

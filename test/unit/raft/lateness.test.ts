@@ -36,6 +36,19 @@ test('one long pause does not count, and no delay counts for more than ten elect
   expect(late).toBeLessThan(120);
 });
 
+test('followers wait for a leader whose host is behind, until they hear it or ten election timeouts are over', () => {
+  const seeingLag = (ticks: number): Group => {
+    const group = lateLeader();
+    for (const replica of [2, 3]) group.host(replica).node.ranLate(0, ticks);
+    return group;
+  };
+  expect(ticksUntilReplaced(seeingLag(8))).toBeGreaterThanOrEqual(10 + 2 * 8);
+  expect(ticksUntilReplaced(seeingLag(1_000))).toBeLessThan(120);
+  const heard = seeingLag(8);
+  heard.tick(2);
+  expect(ticksUntilReplaced(heard)).toBeLessThan(20);
+});
+
 test('a late leader waits longer for its followers before it steps down', () => {
   const ticksAlone = (group: Group): number => {
     group.isolate(1);

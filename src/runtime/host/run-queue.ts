@@ -1,0 +1,59 @@
+/** The actors of a host that have inputs. They take turns, each for a share of its inputs. */
+import type { InputBody } from '../actor/input.ts';
+import { inputsPerShare, sliceMs } from '../actor/limits.ts';
+import type { Cell } from './cell.ts';
+import { noteConsumed } from './mailbox.ts';
+
+export class RunQueue {
+  readonly #step: (cell: Cell, input: InputBody) => void;
+  readonly #turnMs: () => number;
+  #cells: Cell[] = [];
+
+  /** `turnMs` returns how long the present turn has lasted. */
+  constructor(step: (cell: Cell, input: InputBody) => void, turnMs: () => number) {
+    this.#step = step;
+    this.#turnMs = turnMs;
+  }
+
+  get isEmpty(): boolean {
+    return this.#cells.length === 0;
+  }
+
+  add(cell: Cell): void {
+    if (cell.isRunnable) return;
+    cell.isRunnable = true;
+    this.#cells.push(cell);
+  }
+
+  /**
+   * Runs rounds, in which each actor has its share, until `budget` inputs are handled or the time of the turn is over.
+   * Returns what is left of the budget, or 0 in both of these cases.
+   */
+  drain(budget: number): number {
+    let left = budget;
+    while (this.#cells.length > 0 && left > 0) {
+      const cells = this.#cells;
+      this.#cells = [];
+      for (const cell of cells) left -= this.#runShare(cell);
+      if (this.#turnMs() >= sliceMs) return 0;
+    }
+    return Math.max(0, left);
+  }
+
+  /** Returns the number of handled inputs. */
+  #runShare(cell: Cell): number {
+    cell.isRunnable = false;
+    const endMs = cell.mailbox.length > 1 ? this.#turnMs() + sliceMs : Number.POSITIVE_INFINITY;
+    let handled = 0;
+    while (handled < inputsPerShare && cell.status === 'running') {
+      const queued = cell.mailbox.shift();
+      if (queued === undefined) return handled;
+      handled += 1;
+      if (queued.link !== null) noteConsumed(queued.link, queued.bytes);
+      this.#step(cell, queued.input);
+      if (cell.mailbox.length > 0 && this.#turnMs() >= endMs) break;
+    }
+    if (cell.status === 'running' && cell.mailbox.length > 0) this.add(cell);
+    return handled;
+  }
+}
