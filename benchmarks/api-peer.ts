@@ -3,14 +3,13 @@
  * All servers sync their disks. Clusters are started by the command and asked through their balancer.
  * KUBEBUILDER_ASSETS names the folder with the programs `etcd` and `kube-apiserver`. `npm run bench -- api-peer`.
  */
-import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ApiAddress } from './api-client.ts';
 import { measureRequests, type Throughput } from './api-load.ts';
 import { startByCommand } from './command-cluster.ts';
-import { startKubeApiservers } from './kube-apiserver.ts';
+import { realAssets, startKubeApiservers } from './kube-apiserver.ts';
 import { type Figure, median } from './statistics.ts';
 
 type Start = (folder: string) => Promise<ApiAddress & AsyncDisposable>;
@@ -21,11 +20,8 @@ const operations = ['create', 'get', 'patch', 'update', 'list', 'delete'];
 const connections = [1, 16, 64];
 
 export async function benchApiPeer(): Promise<Figure[]> {
-  const assets = process.env['KUBEBUILDER_ASSETS'] ?? '';
-  if (!['etcd', 'kube-apiserver'].every((program) => existsSync(join(assets, program)))) {
-    process.stdout.write('skipped: set KUBEBUILDER_ASSETS to a folder with etcd and kube-apiserver\n');
-    return [];
-  }
+  const assets = realAssets();
+  if (assets === null) return [];
   const pairs = [1, 3].map((masters) => ({ masters, results: [] as Throughput[], peerResults: [] as Throughput[] }));
   for (let round = 0; round < rounds; round += 1) {
     for (const { masters, results, peerResults } of pairs) {

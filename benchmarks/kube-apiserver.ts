@@ -2,6 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { get } from 'node:https';
 import { join } from 'node:path';
@@ -10,7 +11,15 @@ import { freePort } from '../test/free-port.ts';
 import type { ApiAddress } from './api-client.ts';
 
 const startMs = 60_000;
+/** As often as envtest asks. */
 const lookEveryMs = 100;
+
+/** Further flags of the programs, and their environment variables. */
+export interface ProgramSettings {
+  readonly etcd?: Readonly<Record<string, string>>;
+  readonly server?: Readonly<Record<string, string>>;
+  readonly env?: NodeJS.ProcessEnv;
+}
 
 /**
  * Starts `count` of each of the programs `etcd` and `kube-apiserver` of the folder `assets`. Their files are written to
@@ -20,6 +29,7 @@ export async function startKubeApiservers(
   assets: string,
   folder: string,
   count: number,
+  { etcd = {}, server = {}, env = {} }: ProgramSettings = {},
 ): Promise<ApiAddress & AsyncDisposable> {
   const members: { name: string; client: string; peer: string; port: number }[] = [];
   for (let index = 0; index < count; index += 1) {
@@ -32,7 +42,7 @@ export async function startKubeApiservers(
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   await writeFile(key, privateKey.export({ type: 'sec1', format: 'pem' }), { mode: 0o600 });
   const etcds = members.map(({ name, client, peer }) =>
-    run(join(assets, 'etcd'), {
+    run(join(assets, 'etcd'), env, {
       name,
       'data-dir': join(folder, `${name}-etcd`),
       'listen-client-urls': client,
@@ -40,10 +50,11 @@ export async function startKubeApiservers(
       'listen-peer-urls': peer,
       'initial-advertise-peer-urls': peer,
       'initial-cluster': members.map((member) => `${member.name}=${member.peer}`).join(),
+      ...etcd,
     }),
   );
   const servers = members.map(({ name, client, port }) =>
-    run(join(assets, 'kube-apiserver'), {
+    run(join(assets, 'kube-apiserver'), env, {
       'etcd-servers': client,
       'cert-dir': join(folder, name),
       'bind-address': '127.0.0.1',
@@ -56,7 +67,8 @@ export async function startKubeApiservers(
       'service-account-issuer': 'https://kubernetes.default.svc',
       'service-account-key-file': key,
       'service-account-signing-key-file': key,
-      'service-cluster-ip-range': '10.96.0.0/16',
+      'service-cluster-ip-range': '10.0.0.0/24',
+      ...server,
     }),
   );
   const stop = async (): Promise<void> => void (await Promise.all([...servers, ...etcds].map(kill)));
@@ -71,13 +83,21 @@ export async function startKubeApiservers(
   return { ...(addresses[0] as ApiAddress), [Symbol.asyncDispose]: stop };
 }
 
-function run(program: string, flags: Readonly<Record<string, string>>): ChildProcess {
+function run(program: string, env: NodeJS.ProcessEnv, flags: Readonly<Record<string, string>>): ChildProcess {
   const words = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-  return spawn(program, words, { stdio: 'ignore', env: {} });
+  return spawn(program, words, { stdio: 'ignore', env });
 }
 
 async function kill(child: ChildProcess): Promise<void> {
   if (child.kill('SIGKILL')) await once(child, 'exit');
+}
+
+/** Returns the folder with the real programs, or null after it has said how to name one. */
+export function realAssets(): string | null {
+  const assets = process.env['KUBEBUILDER_ASSETS'] ?? '';
+  if (['etcd', 'kube-apiserver'].every((program) => existsSync(join(assets, program)))) return assets;
+  process.stdout.write('skipped: set KUBEBUILDER_ASSETS to a folder with etcd and kube-apiserver\n');
+  return null;
 }
 
 function isReady({ url, token }: ApiAddress): Promise<boolean> {

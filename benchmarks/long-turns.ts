@@ -4,6 +4,7 @@
  */
 import { get } from 'node:https';
 import { Cluster } from '../actors/cluster/index.ts';
+import { definition, fields } from './large-objects.ts';
 import type { Figure } from './statistics.ts';
 
 const definitions = 200;
@@ -11,21 +12,6 @@ const objects = 10_000;
 const rules = 1_000;
 const protobuf = 'application/com.github.proto-openapi.spec.v2@v1.0+protobuf';
 const table = 'application/json;as=Table;v=v1;g=meta.k8s.io';
-
-function fields(count: number, schema: (index: number) => object): object {
-  return Object.fromEntries(Array.from({ length: count }, (_, index) => [`field${index}`, schema(index)]));
-}
-
-function definition(group: string, properties: object): never {
-  const openAPIV3Schema = { type: 'object', properties: { spec: { type: 'object', properties } } };
-  const versions = [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema } }];
-  return {
-    apiVersion: 'apiextensions.k8s.io/v1',
-    kind: 'CustomResourceDefinition',
-    metadata: { name: `things.${group}` },
-    spec: { group, scope: 'Namespaced', names: { plural: 'things', kind: 'Thing' }, versions },
-  } as never;
-}
 
 async function repeat(count: number, run: (index: number) => Promise<unknown>): Promise<void> {
   for (let done = 0; done < count; done += 10) {

@@ -8,13 +8,16 @@ import { benchContention } from './contention.ts';
 import { benchCounts } from './counts.ts';
 import { benchDefinitionCount, benchDefinitions } from './definitions.ts';
 import { benchDowntime } from './downtime.ts';
+import { benchElections } from './elections.ts';
+import { benchEnvtest } from './envtest.ts';
 import { benchEtcd } from './etcd.ts';
 import { benchFailover } from './failover.ts';
+import { benchGrowth } from './growth.ts';
 import { benchHolders } from './holders.ts';
 import { benchHunt } from './hunt.ts';
 import { benchIdle } from './idle.ts';
 import { benchLongTurns } from './long-turns.ts';
-import { benchMemory } from './memory.ts';
+import { benchDemoMemory, benchMemory } from './memory.ts';
 import { benchMessages } from './messages.ts';
 import { benchNames } from './names.ts';
 import { benchPods, benchPodsAgain } from './pods.ts';
@@ -35,12 +38,14 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
   'startup-command': () => benchStartupOfCommand(),
   failover: () => benchFailover(),
   downtime: benchDowntime,
+  elections: benchElections,
   api: () => benchApi(3, 'balancer'),
   'api-one-master': () => benchApi(1, 'balancer'),
   'api-direct': () => benchApi(1, 'master-0/gateway'),
   'api-on-etcd': benchApiOnEtcd,
   'api-command': () => benchApiOfCommand(1),
   'api-peer': benchApiPeer,
+  envtest: benchEnvtest,
   containers: benchContainers,
   contention: benchContention,
   etcd: benchEtcd,
@@ -49,9 +54,11 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
   definitions: benchDefinitions,
   'definition-count': benchDefinitionCount,
   'long-turns': benchLongTurns,
+  growth: benchGrowth,
   simulation: benchSimulation,
   hunt: benchHunt,
   memory: () => benchMemory(),
+  'memory-demo': () => benchDemoMemory(),
   holders: async () => benchHolders(),
   pods: () => benchPods(100, 1_000),
   'pods-again': () => benchPodsAgain(100, 1_000),

@@ -66,6 +66,14 @@ function podsComeAndGone(): Figure[] {
   ];
 }
 
+/** Measures the most memory of `npm start`. `npm run bench -- memory-demo`. */
+export async function benchDemoMemory(rounds = 3): Promise<Figure[]> {
+  const atExit = `process.on('exit', () => console.log(process.resourceUsage().maxRSS));`;
+  const demo = `process.argv.splice(2, 0, 'demo', '--once'); await import('./command.js');`;
+  const peakMb = (): number => Number(run(`${atExit} ${demo}`).trim().split('\n').at(-1)) / 1024;
+  return [{ name: 'the demo, at most', value: median(Array.from({ length: rounds }, peakMb)), unit: 'MB' }];
+}
+
 export async function benchMemory(rounds = 3): Promise<Figure[]> {
   const measure = (masters: number, nodes: number, objects = 0): number =>
     median(Array.from({ length: rounds }, () => rssMb(masters, nodes, objects)));
