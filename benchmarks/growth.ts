@@ -56,8 +56,8 @@ function deployment(replicas: number, env: readonly object[]): never {
 
 async function updateOfList(cluster: Cluster, size: number): Promise<number> {
   const env = (value: string): object[] => Array.from({ length: size }, (_, index) => ({ name: `V${index}`, value }));
-  await cluster.apply(deployment(0, env('first')));
-  return processorMsOf(() => cluster.apply(deployment(0, env('second'))));
+  await cluster.api.create(deployment(0, env('first')));
+  return processorMsOf(() => cluster.api.update(deployment(0, env('second'))));
 }
 
 async function whyOfDeployment(cluster: Cluster, size: number): Promise<number> {

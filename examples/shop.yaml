@@ -164,7 +164,7 @@ metadata:
   namespace: shop
   labels: { app: frontend }
 spec:
-  replicas: 3
+  replicas: 2
   selector:
     matchLabels: { app: frontend }
   template:
@@ -200,7 +200,7 @@ metadata:
   namespace: shop
   labels: { app: catalog }
 spec:
-  replicas: 2
+  replicas: 1
   selector:
     matchLabels: { app: catalog }
   template:
@@ -229,7 +229,7 @@ metadata:
   namespace: shop
   labels: { app: checkout }
 spec:
-  replicas: 2
+  replicas: 1
   selector:
     matchLabels: { app: checkout }
   template:

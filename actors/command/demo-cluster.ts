@@ -4,6 +4,7 @@
  */
 
 import { once } from 'node:events';
+import { setFlagsFromString } from 'node:v8';
 import { exportLine } from '../../src/base/shell-word.ts';
 import type { DemoRequest } from '../../src/tools/cli/demo-command.ts';
 import { obstacleToContainers } from '../io/linux/node-namespaces.ts';
@@ -27,6 +28,8 @@ export async function showDemo(
   const { masters, nodes, runtime, registryMirrors, etcd } = request;
   const obstacle = runtime === 'containers' ? obstacleToContainers() : null;
   if (obstacle !== null) throw new CommandError(obstacle);
+  // The demo has many threads and little work. With small heaps, it needs a fifth less memory.
+  setFlagsFromString('--optimize-for-size');
   beginRespawn();
   const place = await findPlace(home, firstName).catch((error: Error) => {
     terminal.warn(`other commands cannot find this cluster: ${error.message}`);

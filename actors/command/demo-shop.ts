@@ -27,7 +27,7 @@ export interface PodFacts {
 
 export const namespace = 'shop';
 /** The number of frontend pods after the shop was scaled. */
-export const replicasAfter = 4;
+export const replicasAfter = 3;
 /** Images from docker.io can take minutes. */
 const patienceMs = { worker: 60_000, containers: 900_000 } as const;
 /** The reasons of events that tell why a pod does not start. */

@@ -42,17 +42,17 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
       await cluster.waitFor(`deployment/${name}`, 'Available', { namespace });
     const deployments = await kubectl.ok(`-n ${namespace} get deployments`);
     expect(deployments).toMatch(/^NAME +READY +UP-TO-DATE +AVAILABLE +AGE\n/);
-    expect(deployments).toMatch(/\nfrontend +3\/3 +3 +3 +\d+s/);
+    expect(deployments).toMatch(/\nfrontend +2\/2 +2 +2 +\d+s/);
     expect(await kubectl.ok(`-n ${namespace} get pods -o wide`)).toMatch(
       /NOMINATED NODE +READINESS GATES\ncatalog-\w+-\w+ +1\/1 +Running +0 +\d+s +[\d.]+ +node-\d/,
     );
     expect(await kubectl.ok('get nodes')).toMatch(/\nnode-0 +Ready +<none> +[\dms]+ +v1\.36\.0\n/);
-    expect(await kubectl.ok(`-n ${namespace} get deployment frontend -o jsonpath={.status.readyReplicas}`)).toBe('3');
+    expect(await kubectl.ok(`-n ${namespace} get deployment frontend -o jsonpath={.status.readyReplicas}`)).toBe('2');
     const yaml = await kubectl.ok(`-n ${namespace} get deployment frontend -o yaml`);
     expect(yaml).toContain('maxSurge: 25%');
     const described = await kubectl.ok(`-n ${namespace} describe deployment frontend`);
     expect(described).toContain('ScalingReplicaSet');
-    expect(described).toMatch(/Replicas: +3 desired \| 3 updated \| 3 total \| 3 available \| 0 unavailable/);
+    expect(described).toMatch(/Replicas: +2 desired \| 2 updated \| 2 total \| 2 available \| 0 unavailable/);
     const pod = 'pod/orders-0';
     await cluster.waitFor(pod, 'Ready', { namespace });
     const description = await kubectl.ok(`-n ${namespace} describe ${pod}`);
