@@ -60,21 +60,21 @@ export const ofFaults: readonly ListedDifference[] = [
   {
     title: 'Faults that an object already has',
     reason:
-      'They do not refuse a change. In Kubernetes, a pod cannot be changed after a Binding has named an invalid node.',
+      'They do not refuse a change. In Kubernetes, a pod cannot be changed after a Binding has given it an invalid node or annotation.',
     matches: ({ real }, earlier) =>
-      String(real).startsWith('spec.nodeName: Invalid') &&
+      /^(spec\.nodeName|metadata\.annotations): Invalid/.test(real) &&
       earlier.some(({ request, ours }) => request.path.endsWith('/binding') && ours.code === 201),
   },
   {
     title: 'Malformed requests',
     reason:
-      'Kubernetes answers 500 for some errors of the client. Here they get 400, so that clients do not retry, or 403 for a RuntimeClass whose name fits into no path.',
+      'Kubernetes answers 500 for some errors of the client. Here they get 400, so that clients do not retry, or 403 or 422 for a RuntimeClass whose name fits into no path.',
     matches: ({ place, responses: { real, ours } }) =>
-      place === 'code' &&
       real.code === 500 &&
-      (ours.code === 403
-        ? real.body.message.startsWith('invalid resource name') && /RuntimeClass ".*" not found/.test(ours.body.message)
-        : ours.code === 400 &&
+      (/^(invalid resource name|resource name may not be empty)/.test(real.body.message)
+        ? /RuntimeClass ".*" not found|spec\.runtimeClassName: Invalid/.test(ours.body.message)
+        : place === 'code' &&
+          ours.code === 400 &&
           /typed patch object|merge key|unknown patch type|merging lists|invalid patch format|^invalid resource version|cannot be handled as a/.test(
             ours.body.message,
           )),
@@ -127,9 +127,13 @@ export const ofFaults: readonly ListedDifference[] = [
   },
   {
     title: 'The QoS class of a new pod',
-    reason: 'It is always computed. Kubernetes believes the class that a client sends in the status.',
+    reason:
+      'It is always computed. Kubernetes believes the class that a client sends in the status, and ignores the containers beside empty resources of the pod.',
     matches: ({ request, place, real, responses }) =>
-      place === '.status.qosClass' && responses.real.code === 201 && sentText(request).includes(`"qosClass":"${real}"`),
+      place === '.status.qosClass' &&
+      responses.real.code === 201 &&
+      (sentText(request).includes(`"qosClass":"${real}"`) ||
+        (real === 'BestEffort' && JSON.stringify(responses.real.body.spec.resources) === '{}')),
   },
   {
     title: 'The Service of a webhook',

@@ -81,6 +81,8 @@ export const ofGo: readonly ListedDifference[] = [
             (!isCustom(request.path) && sentText(request).includes(':[]')))) ||
         (request.method !== 'POST' && isAboutEmptyInItem(difference)) ||
         forbidsEmpty(difference) ||
+        (/Pod Overhead set without/.test(difference.responses.real.body?.message) &&
+          sentText(request).includes('"overhead":{}')) ||
         (/fields are allowed at the root/.test(real) && sentText(request).includes('"enum":[]'))
       );
     },

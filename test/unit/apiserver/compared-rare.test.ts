@@ -55,9 +55,33 @@ test('the port for health checks cannot be a node port of the same Service', () 
   expect(harness.create(services, { ...named, spec }).body.message).toContain('HealthCheck NodePort 30001');
 });
 
-test('a dry run counts no node port below one', () => {
-  const spec = { type: 'LoadBalancer', externalTrafficPolicy: 'Local', ports: [{ port: 80, nodePort: -1 }] };
-  expect(harness.create(services, { ...named, spec }, dryRun).body.spec.healthCheckNodePort).toBe(1);
+test('neither can it be one that the Service already has', () => {
+  harness.create(services, { ...named, spec: { type: 'NodePort', ports: [{ port: 80, nodePort: 30_001 }] } });
+  const spec = { type: 'LoadBalancer', externalTrafficPolicy: 'Local', healthCheckNodePort: 30_001 };
+  expect(harness.patch(`${services}/a`, 'merge', { spec }).body.message).toContain('HealthCheck NodePort 30001');
+});
+
+test.each([
+  [-1, 1],
+  [2 ** 31 - 1, -(2 ** 31)],
+])('a dry run counts on from the node port %i with %i', (nodePort, next) => {
+  const spec = {
+    type: 'NodePort',
+    ports: [
+      { name: 'a', port: 80, nodePort },
+      { name: 'b', port: 81 },
+    ],
+  };
+  expect(harness.create(services, { ...named, spec }, dryRun).body.spec.ports[1].nodePort).toBe(next);
+});
+
+test('a change of the group of a data source is refused only as a change', () => {
+  const path = 'core/v1/default/persistentvolumeclaims';
+  const dataSourceRef = { apiGroup: 'example.com', kind: 'Backup', name: 'a' };
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1' } }, dataSourceRef };
+  harness.create(path, { ...named, spec });
+  const changed = { dataSource: { apiGroup: '*' }, dataSourceRef: { apiGroup: '*' } };
+  expect(fieldsOf(harness.patch(`${path}/a`, 'merge', { spec: changed }))).toEqual(['spec']);
 });
 
 test('a write to finalize can set any generateName that fits into a path', () => {
@@ -80,4 +104,48 @@ test('an empty value in the parameters of a DeviceClass counts as a generation',
   const spec = (parameters: Tree): Tree => ({ config: [{ opaque: { driver: 'gpu.example.com', parameters } }] });
   harness.create(path, { ...named, spec: spec({}) });
   expect(harness.patch(`${path}/a`, 'merge', { spec: spec({ a: [] }) }).body.metadata.generation).toBe(2);
+});
+
+test('a wrong name of the Service of a StatefulSet is reported only for a new one', () => {
+  const path = 'apps/v1/default/statefulsets';
+  const labels = { app: 'web' };
+  const spec = { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } };
+  expect(fieldsOf(harness.create(path, { ...named, spec: { ...spec, serviceName: '..' } }))).toEqual([
+    'spec.serviceName',
+  ]);
+  harness.create(path, { ...named, spec });
+  expect(fieldsOf(harness.patch(`${path}/a`, 'merge', { spec: { serviceName: '..' } }))).toEqual(['spec']);
+});
+
+test('a fraction of an extended resource is one error', () => {
+  harness.create('core/v1/-/nodes', { ...named, status: { capacity: { cpu: '1' } } });
+  const status = { capacity: { 'example.com/gpu': '0.5' } };
+  const answer = harness.patch('core/v1/-/nodes/a/status', 'merge', { status });
+  expect(fieldsOf(answer)).toEqual(['status.capacity.example.com/gpu']);
+});
+
+test('a review tells that it has understood a part of a selector', () => {
+  const requirements = ['In', 'Other'].map((operator) => ({ key: 'a', operator, values: ['b'] }));
+  const spec = { user: 'a', resourceAttributes: { verb: 'list', labelSelector: { requirements } } };
+  const { body } = harness.create('authorization.k8s.io/v1/-/subjectaccessreviews', { spec });
+  expect(body.status.evaluationError).toContain('labelSelector partially ignored');
+});
+
+test('a token cannot be bound to a name that fits into no path', () => {
+  harness.create('core/v1/default/serviceaccounts', named);
+  const spec = { boundObjectRef: { apiVersion: 'v1', kind: 'Pod', name: '..' } };
+  const { body } = harness.create('core/v1/default/serviceaccounts/a/token', { spec });
+  expect(body.message).toBe(`Name parameter invalid: "..": may not be '..'`);
+});
+
+test('a resize takes generateName, and cannot change the uid', () => {
+  harness.create(pods, { ...named, spec: { containers } });
+  const resize = (metadata: Tree): Answer => harness.patch(`${pods}/a/resize`, 'merge', { metadata });
+  expect(resize({ generateName: 'b-' }).body.metadata.generateName).toBe('b-');
+  expect(fieldsOf(resize({ uid: 'other' }))).toEqual(['metadata.uid']);
+});
+
+test('a pod without a name is refused for its priority under its generateName', () => {
+  const spec = { containers, priorityClassName: 'other' };
+  expect(harness.create(pods, { metadata: { generateName: 'a-' }, spec }).body.details.name).toBe('a-');
 });

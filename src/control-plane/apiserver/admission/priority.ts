@@ -22,7 +22,7 @@ export function setPriority(environment: AdmissionEnvironment, pod: Pod): void {
   const spec = pod.spec as Mutable<PodSpec>;
   const name = spec.priorityClassName ?? '';
   const found = name === '' ? defaultClass(environment) : classOf(environment, name);
-  const pods = nameOf(pod);
+  const pods = refusedName({ name: '', object: pod });
   if (name !== '' && found === undefined) {
     throw forbidden(podName, pods, `no PriorityClass with name ${name} was found`);
   }

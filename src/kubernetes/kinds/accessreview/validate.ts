@@ -97,17 +97,22 @@ function validateSelector(attributes: ReviewedResource, name: 'fieldSelector' | 
 /** Returns a message for each selector of a valid review that cannot restrict it, because it is not understood. */
 export function ignoredSelectors({ fieldSelector = {}, labelSelector = {} }: ReviewedResource): readonly string[] {
   const isOfValue = (operator: string): boolean => operator === 'In' || operator === 'NotIn';
-  const isUnderstood = {
-    fieldSelector:
-      isParsed(parseFieldSelector, fieldSelector) &&
-      (fieldSelector.requirements ?? []).every(({ operator, values }) => isOfValue(operator) && values?.length === 1),
-    labelSelector:
-      isParsed(parseLabelSelector, labelSelector) &&
-      (labelSelector.requirements ?? []).every(({ operator }) => /^(In|NotIn|Exists|DoesNotExist)$/.test(operator)),
+  const understood = {
+    fieldSelector: [
+      ...(isParsed(parseFieldSelector, fieldSelector) ? [] : [false]),
+      ...(fieldSelector.requirements ?? []).map(({ operator, values }) => isOfValue(operator) && values?.length === 1),
+    ],
+    labelSelector: [
+      ...(isParsed(parseLabelSelector, labelSelector) ? [] : [false]),
+      ...(labelSelector.requirements ?? []).map(({ operator }) => /^(In|NotIn|Exists|DoesNotExist)$/.test(operator)),
+    ],
   };
-  return Object.entries(isUnderstood).flatMap(([name, isFine]) =>
-    isFine ? [] : `spec.resourceAttributes.${name} ignored due to parse error`,
-  );
+  return Object.entries(understood)
+    .filter(([, parts]) => parts.includes(false))
+    .map(
+      ([name, parts]) =>
+        `spec.resourceAttributes.${name} ${parts.includes(true) ? 'partially ' : ''}ignored due to parse error`,
+    );
 }
 
 function isParsed(parse: (text: string) => unknown, { rawSelector = '' }: SelectorAttributes): boolean {

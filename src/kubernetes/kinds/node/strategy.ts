@@ -126,6 +126,8 @@ function offerExtendedResources(node: Node, old: Node): void {
   for (const name of new Set([...Object.keys(before), ...Object.keys(status.capacity)])) {
     const amount = status.capacity[name];
     if (!isExtendedResource(name) || amount === before[name] || allocatable[name] !== offered[name]) continue;
+    // A wrong amount is one error, not two.
+    if (amount !== undefined && checkedResourceAmount('', name, amount).length > 0) continue;
     if (amount === undefined) delete allocatable[name];
     else allocatable[name] = amount;
     status.allocatable = allocatable;

@@ -34,7 +34,7 @@ export const persistentVolumeClaimStrategy: RestStrategy<PersistentVolumeClaim> 
   prepareForUpdate({ spec }, old, _wallMs, features) {
     if (spec !== undefined) completeDataSources(spec, old.spec, features);
   },
-  validate: ({ spec }) => (spec === undefined ? [required('spec')] : validateClaimSpec(spec, 'spec')),
+  validateCreate: ({ spec }) => (spec === undefined ? [required('spec')] : validateClaimSpec(spec, 'spec')),
   validateUpdate: validateClaimUpdate,
   validateStatusUpdate: validateClaimStatus,
 };
@@ -94,7 +94,9 @@ export function validateClaimSpec(spec: PersistentVolumeClaimSpec, path: string)
  * remains above the present capacity. The other fields cannot change.
  */
 function validateClaimUpdate(next: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
-  const errors: FieldError[] = [];
+  // The groups of data sources were not always checked, and are not once a claim has one.
+  const hasGroup = (old.spec.dataSource?.apiGroup ?? old.spec.dataSourceRef?.apiGroup) !== undefined;
+  const errors = validateClaimSpec(next.spec, 'spec').filter(({ field }) => !hasGroup || !field.endsWith('.apiGroup'));
   const isBound = old.status?.phase === 'Bound';
   if (!equalSemantic(fixedPart(next.spec, old.spec, isBound), fixedPart(old.spec, old.spec, isBound))) {
     const detail =

@@ -81,16 +81,15 @@ function validateStatefulSet({ spec }: StatefulSet): FieldError[] {
     errors.push(...checkedChoice(path, retention?.[name], ['Retain', 'Delete']));
   }
   errors.push(...checkedNonNegative('spec.ordinals.start', spec.ordinals?.start));
-  errors.push(...optionalName('spec.serviceName', spec.serviceName, checkLabel));
   return errors.concat(validateTemplateOwner({ ...spec, template: withoutHostname(withClaims(spec)) }, 'statefulset'));
 }
 
-/**
- * Validates the claim templates of a new StatefulSet. They are not validated in updates, because they cannot change.
- */
-function validateClaimTemplates({ spec }: StatefulSet): FieldError[] {
-  return (spec.volumeClaimTemplates ?? []).flatMap((claim, index) =>
-    validateClaimSpec(claim.spec ?? {}, child(at('spec.volumeClaimTemplates', index), 'spec')),
+/** Validates the fields that are not validated in updates, because they cannot change. */
+function validateFixedFields({ spec }: StatefulSet): FieldError[] {
+  return optionalName('spec.serviceName', spec.serviceName, checkLabel).concat(
+    (spec.volumeClaimTemplates ?? []).flatMap((claim, index) =>
+      validateClaimSpec(claim.spec ?? {}, child(at('spec.volumeClaimTemplates', index), 'spec')),
+    ),
   );
 }
 
@@ -162,7 +161,7 @@ export const statefulSetStrategy: RestStrategy<StatefulSet> = {
     (statefulSet as { status: StatefulSet['status'] }).status = { replicas: 0, availableReplicas: 0 };
   },
   validate: validateStatefulSet,
-  validateCreate: validateClaimTemplates,
+  validateCreate: validateFixedFields,
   validateUpdate: validateStatefulSetUpdate,
   validateStatusUpdate: ({ status }, old) => [
     ...validateReplicaCounts(status, ['currentReplicas', 'updatedReplicas']),

@@ -163,7 +163,8 @@ function allocatePorts(environment: ObjectEnvironment, request: AllocationReques
     if (reason !== undefined) throw refused(reason);
     const nodePort = asked || (isDryRun ? dryRunPort(added) : freePort(environment, nodePorts(spec)));
     added.add(nodePort);
-    return nodePort;
+    // The count of a dry run can leave the range of the field.
+    return nodePort | 0;
   };
   for (const [index, port] of ports.entries()) {
     if (!port.nodePort && !needsNodePorts(spec)) continue;
@@ -177,6 +178,7 @@ function allocatePorts(environment: ObjectEnvironment, request: AllocationReques
   // The port for health checks cannot change. The validation reports an attempt.
   if (!needsHealthPort(spec) || (old !== null && needsHealthPort(old) && spec.healthCheckNodePort)) return;
   const asked = spec.healthCheckNodePort;
+  if (asked && held.has(asked)) added.add(asked);
   spec.healthCheckNodePort = take(asked, (reason) =>
     internalError(`failed to allocate requested HealthCheck NodePort ${asked}: ${reason}`),
   );

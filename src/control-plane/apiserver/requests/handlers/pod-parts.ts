@@ -158,9 +158,12 @@ function* decidePart(
   const entries = entriesAfter(environment, served, old, sent, ownership, 'object');
   const wanted = yield* mutated(environment, call, { operation: 'UPDATE', object: sent, oldObject: old });
   take(pod.spec, (wanted as Pod).spec);
-  // Kubernetes restores all other metadata, and refuses a change of this one.
-  const { deletionGracePeriodSeconds } = wanted.metadata;
-  if (deletionGracePeriodSeconds !== undefined) Object.assign(object.metadata, { deletionGracePeriodSeconds });
+  // Kubernetes restores all other metadata. Of these fields, the validation lets only the first change.
+  for (const name of ['generateName', 'uid', 'deletionGracePeriodSeconds'] as const) {
+    const value = wanted.metadata[name];
+    if (value === undefined) Reflect.deleteProperty(object.metadata, name);
+    else Object.assign(object.metadata, { [name]: value });
+  }
   served.strategy.setDefaults(object);
   served.strategy.prepareForUpdate(object, old, environment.stamp.wallMs);
   const refused = refusal?.(old as Pod, environment.features) ?? null;

@@ -9,6 +9,7 @@ import { timestampSeconds } from '../../../../base/time.ts';
 import { type FieldError, invalid } from '../../../../kubernetes/api/field-error.ts';
 import { parseApiVersion } from '../../../../kubernetes/api/group-version.ts';
 import type { Mutable } from '../../../../kubernetes/api/json/json.ts';
+import { checkPathSegment } from '../../../../kubernetes/api/names.ts';
 import {
   type AnyObject,
   type KubeObject,
@@ -150,6 +151,9 @@ function bound(
 ): AnyObject {
   const { name = '', uid = '' } = reference;
   if (name === '') throw badRequest('Name parameter required.');
+  const complaints = checkPathSegment(name);
+  if (complaints.length > 0)
+    throw badRequest(`Name parameter invalid: ${JSON.stringify(name)}: ${complaints.join(';')}`);
   const served = environment.catalog.mustServe({ group: '', version: 'v1', resource });
   const object = environment.cache.get(served.stored, namespace, name)?.object;
   if (object === undefined) throw notFound(served.info, name);
