@@ -12,6 +12,11 @@ import { freePort } from '../free-port.ts';
 import { has } from '../needs.ts';
 
 const host = '127.0.0.1';
+/** Wine reports some resets as the end of the data. */
+const resets = has('linux') ? ['ECONNRESET'] : ['ECONNRESET', ''];
+/** Resolves with the data of a connection, or with the code of its error. */
+const endOf = (socket: Socket): Promise<string> =>
+  text(socket).catch(({ code }: NodeJS.ErrnoException) => String(code));
 const closing: (() => void)[] = [];
 
 afterEach(() => {
@@ -160,10 +165,9 @@ test('thousands of connections that nobody answers hold up no other address, and
   const clients = Array.from({ length: 1_000 }, () => open(address));
   await Promise.all(clients.map((client) => once(client, 'connect')));
   expect(await text(open({ host, port: second }))).toBe('hello');
-  // Wine reports some resets as the end of the data.
-  const ended = Promise.all(clients.map((client) => once(client.resume(), 'end').catch(() => {})));
+  const ends = Promise.all(clients.map(endOf));
   port.close();
-  await ended;
+  expect((await ends).filter((end) => !resets.includes(end))).toEqual([]);
 });
 
 test('datagrams find their endpoint and their answers the client, and a refusal leads to the next one', async () => {
@@ -187,9 +191,7 @@ test('who is outside of the sources is reset, and its datagrams lead nowhere', a
   const greeting = await backend((socket) => socket.end('hello'));
   const { address, until, set } = await forwarding([greeting], { sources: ['10.0.0.0/8'] });
   await until('listening');
-  const refusal = await text(open(address)).catch(({ code }: NodeJS.ErrnoException) => code);
-  // Wine reports some resets as the end of the data.
-  expect(has('linux') ? ['ECONNRESET'] : ['ECONNRESET', '']).toContain(refusal);
+  expect(resets).toContain(await endOf(open(address)));
   set({ sources: ['127.0.0.0/8'] });
   expect(await text(open(address))).toBe('hello');
 });

@@ -7,7 +7,9 @@ import { untilBeat } from '../../../base/beats.ts';
 import type { WatchItem } from '../../../kubernetes/protocol/store.ts';
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { StreamReader } from '../../../runtime/actor/exchanges.ts';
+import type { Flow } from '../../../runtime/actor/flow.ts';
 import type { FlowEnd, FlowRunner } from '../../../runtime/actor/flow-runner.ts';
+import { inSlices } from '../../../runtime/actor/sliced-work.ts';
 import { readStore, type StoreFeed } from '../objects/cache/store-feed.ts';
 import { followRetryMs, requestTimeoutMs, storeLostMs, storeProbeMs, storeRetryMs } from '../objects/limits.ts';
 import { bootstrapSignal, rightsSignal } from '../objects/storage/await-bootstrap.ts';
@@ -59,11 +61,10 @@ export class Cacher {
     cache.unsync();
     this.#isRead = false;
     const ended = this.#hub.endAll();
-    const { effects } = this.#runner.start(readStore(this.#environment), synchronizeTimeoutMs, (end) => {
+    const { effects } = this.#runner.start(fillCache(this.#environment), synchronizeTimeoutMs, (end) => {
       if (end.type !== 'returned') return [{ type: 'timer', key: 'resync', afterMs: resyncMs }];
-      cache.replace(end.result.keyValues, end.result.revision);
       this.#isRead = true;
-      this.#target = end.result.current;
+      this.#target = end.result;
       return [
         ...this.#feed.follow(this.#reader),
         ...this.#announce(),
@@ -175,6 +176,16 @@ export class Cacher {
       end.type === 'returned' ? [] : this.#publishAddress(),
     ).effects;
   }
+}
+
+/** Reads the store into the cache. Returns the revision that the store had. */
+function* fillCache(environment: RequestEnvironment): Flow<number> {
+  const { cache } = environment;
+  const { keyValues, revision, current } = yield* readStore(environment);
+  // Requests that are under way must not see a part of the objects. Before the first time, there are none.
+  if (cache.revision === 0) yield* inSlices(cache.replaceInSlices(keyValues, revision));
+  else cache.replace(keyValues, revision);
+  return current;
 }
 
 function retryBootstrap(end: Exclude<FlowEnd<void>, { readonly type: 'returned' }>): readonly Effect[] {

@@ -6,10 +6,13 @@
  * a read that must not be stale only has to wait until this revision is high enough. Invariant: `revision` never
  * decreases, and neither do the revisions of events.
  */
+
 import { assert } from '../../../../base/assert.ts';
 import { ownBytes } from '../../../../base/bytes.ts';
 import { OrderedMap } from '../../../../base/ordered-map.ts';
 import { RingBuffer } from '../../../../base/ring-buffer.ts';
+import type { Sliced } from '../../../../base/slices.ts';
+import { atOnce } from '../../../../base/slices.ts';
 import type { CustomResourceDefinition } from '../../../../kubernetes/kinds/customresourcedefinition/types.ts';
 import type { Event } from '../../../../store/mvcc/event.ts';
 import { prefixRange } from '../../../../store/mvcc/key-range.ts';
@@ -46,6 +49,9 @@ interface ResourceState {
   /** The revision of the last change. */
   changedAt: number;
 }
+
+/** Bytes are copied about this many times as fast as they are decoded. */
+const copiesPerDecoding = 8;
 
 export class WatchCache {
   readonly #catalog: Catalog;
@@ -85,13 +91,17 @@ export class WatchCache {
 
   /** Replaces all contents by the state of the store at `revision`. The history begins there. */
   replace(keyValues: readonly KeyValue[], revision: number): void {
+    atOnce(this.replaceInSlices(keyValues, revision));
+  }
+
+  /** Does the same as `replace`. Between its slices, the cache has only a part of the objects. */
+  *replaceInSlices(keyValues: readonly KeyValue[], revision: number): Sliced<void> {
     assert(revision >= this.#revision, 'the cache does not go back', { revision, before: this.#revision });
     this.#resources.clear();
     this.#allocations.clear();
     this.#unclaimed = new OrderedMap();
-    this.#revision = revision;
     this.#floor = revision;
-    this.#replaceDefinitions(keyValues);
+    yield* this.#replaceDefinitions(keyValues);
     const { definitions } = this.#catalog;
     for (const keyValue of keyValues) {
       const owner = this.#catalog.ownerOf(keyValue.key);
@@ -99,11 +109,13 @@ export class WatchCache {
       else if (owner.stored !== definitions) {
         this.#state(owner.stored).entries.set(keyValue.key, new CacheEntry(owner, keyValue));
       }
+      yield keyValue.value.length / copiesPerDecoding;
     }
+    this.#revision = revision;
   }
 
   /** Takes the definitions first, because they decide which kinds the other keys belong to. */
-  #replaceDefinitions(keyValues: readonly KeyValue[]): void {
+  *#replaceDefinitions(keyValues: readonly KeyValue[]): Sliced<void> {
     const { definitions } = this.#catalog;
     const present = new Set<string>();
     for (const keyValue of keyValues) {
@@ -114,6 +126,7 @@ export class WatchCache {
       const entry = new CacheEntry(owner, keyValue);
       this.#state(definitions).entries.set(keyValue.key, entry);
       this.#define(owner.name, entry, this.#floor);
+      yield keyValue.value.length;
     }
     for (const { definition } of this.#catalog.customs()) {
       const name = definition.metadata.name ?? '';
