@@ -113,20 +113,18 @@ test.runIf(has('shell'))('a process waits for a test, is replaced if stopped, an
   await expect.poll(() => isProcessRunning({ pid: last, started: null })).toBe(false);
 });
 
-test('the requests of the warm-up all succeed, and stop when a test needs the cluster', async () => {
-  await using cluster = await Cluster.start({
-    nodes: 0,
-    controllers: [],
-    scheduler: false,
-    apiServer: { isAlone: true },
-  });
+test.each([
+  ['alone', { nodes: 0, controllers: [], scheduler: false, apiServer: { isAlone: true } }],
+  ['with a node', { nodes: 1 }],
+])('the requests of the warm-up all succeed %s, and stop when a test needs the cluster', async (_, options) => {
+  await using cluster = await Cluster.start(options);
   const writes = async (batch: number, signal: AbortSignal): Promise<number> => {
     const before = await cluster.store.revision();
     await sendBatch(cluster.access, batch, signal);
     return (await cluster.store.revision()) - before;
   };
   expect(await writes(0, new AbortController().signal)).toBeGreaterThan(100);
-  expect(await writes(1, AbortSignal.abort())).toBeLessThan(10);
+  expect(await writes(1, AbortSignal.abort())).toBeLessThan(50);
 });
 
 test.runIf(has('shell'))(

@@ -33,3 +33,13 @@ test('deleted objects count as much as new ones', () => {
   expect(cache.historySince(stored, count)).toBeUndefined();
   expect(cache.historySince(stored, 2 * count - historyEventsMin)).toHaveLength(historyEventsMin);
 });
+
+test('a cache that is filled in slices has its revision only when it has all objects', () => {
+  const catalog = new Catalog(builtInRegistry());
+  const cache = new WatchCache(catalog);
+  const { stored } = catalog.mustServe({ group: '', version: 'v1', resource: 'configmaps' });
+  const keyValues = [1, 2, 3].map((index) => eventOf('put', index, index).keyValue);
+  const seen = Array.from(cache.replaceInSlices(keyValues, 7), () => [cache.count(stored), cache.revision].join());
+  expect(seen).toEqual(['1,0', '2,0', '3,0']);
+  expect(cache.revision).toBe(7);
+});

@@ -16,9 +16,11 @@ const merge = 'application/merge-patch+json';
 const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const pods = '/api/v1/namespaces/default/pods';
 
-/** Returns the requests that install a CRD. Its objects can be created as soon as its version is discovered. */
+/** Returns the requests that install a service account and a CRD, whose objects are served soon afterwards. */
 export function installation(batch: number): readonly WarmUpRequest[] {
+  const account = { metadata: { name: pluralOf(batch) }, automountServiceAccountToken: false };
   return [
+    { method: 'POST', path: '/api/v1/namespaces/default/serviceaccounts', body: account },
     { method: 'POST', path: definitions, body: definition(batch) },
     { method: 'GET', path: `${definitions}/${pluralOf(batch)}.${group}` },
     { method: 'GET', path: '/apis' },
@@ -56,8 +58,8 @@ export function lives(batch: number, index: number): readonly WarmUpRequest[] {
       contentType: 'application/apply-patch+yaml',
       body: applied,
     },
-    { method: 'POST', path: pods, ...podAsProtobuf(name, 'web:1') },
-    { method: 'PUT', path: pod, ...podAsProtobuf(name, 'web:2') },
+    { method: 'POST', path: pods, ...podAsProtobuf(name, 'web:1', pluralOf(batch)) },
+    { method: 'PUT', path: pod, ...podAsProtobuf(name, 'web:2', pluralOf(batch)) },
     {
       method: 'PATCH',
       path: `${pod}/status`,
@@ -122,11 +124,12 @@ function definition(batch: number): object {
 }
 
 /** Go clients send built-in kinds as protobuf. The numbers are those of `k8s.io/api/core/v1/generated.proto`. */
-function podAsProtobuf(name: string, image: string): Pick<WarmUpRequest, 'contentType' | 'body'> {
+function podAsProtobuf(name: string, image: string, account: string): Pick<WarmUpRequest, 'contentType' | 'body'> {
   const pair = (first: string, second: string): Uint8Array =>
     new ProtobufWriter().text(1, first).text(2, second).finish();
   const metadata = new ProtobufWriter().text(1, name).bytes(11, pair('app', name)).finish();
-  const spec = new ProtobufWriter().bytes(2, pair('web', image)).finish();
+  // No scheduler has this name, so the pod also stays as it is in a cluster with nodes.
+  const spec = new ProtobufWriter().bytes(2, pair('web', image)).text(8, account).text(19, 'nobody').finish();
   const pod = new ProtobufWriter().bytes(1, metadata).bytes(2, spec).finish();
   const envelope = new ProtobufWriter().bytes(1, pair('v1', 'Pod')).bytes(2, pod).finish();
   return { contentType: 'application/vnd.kubernetes.protobuf', body: concatBytes([utf8('k8s\0'), envelope]) };
