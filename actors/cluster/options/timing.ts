@@ -61,8 +61,7 @@ export interface TimingProfile {
 export const timingProfiles: Readonly<Record<ProfileName, TimingProfile>> = {
   fast: {
     tickMs: 10,
-    // The leases of the controllers are renewed every 500 ms. One idle heartbeat lies between two renewals.
-    raft: { heartbeatTicks: 4, idleHeartbeatTicks: 28, electionTicks: 20, expectedDelayTicks: 5 },
+    raft: { heartbeatTicks: 4, idleHeartbeatTicks: 16, electionTicks: 20, expectedDelayTicks: 5 },
     roleLeaseSeconds: 2,
     nodeGraceMs: 4_000,
     nodeStartupGraceMs: 8_000,

@@ -1,6 +1,6 @@
 /**
  * Rare heartbeats for an idle group. A lost leader harms nobody until somebody waits for it. So a leader whose
- * followers have everything sends few heartbeats, and its followers are more patient. A follower with
+ * followers have everything sends few heartbeats, and its followers are patient in proportion. A follower with
  * unanswered requests is patient only as long as in a busy group, counted from the first of them. A leader returns to
  * usual heartbeats if requests are not completed within the time of one, or if its last heartbeat was not answered.
  * Then it also notices in the usual time that it has lost its quorum.
@@ -10,15 +10,7 @@ import { isLatestRoundConfirmed } from './reads.ts';
 import type { RaftState } from './state.ts';
 import type { RaftTiming } from './timing.ts';
 
-/** However rare the heartbeats of an idle group are, it notices a lost leader at most so many times later. */
-const idlePatienceMax = 4;
-
-/** Returns how many times longer an idle group waits for a heartbeat or its answer than a busy one. */
-export function idlePatience(timing: RaftTiming): number {
-  return Math.min(idleFactor(timing), idlePatienceMax);
-}
-
-/** Returns how many times longer the time between heartbeats is in an idle group. */
+/** Returns how many times longer an idle group waits than a busy one. */
 export function idleFactor({ heartbeatTicks, idleHeartbeatTicks = heartbeatTicks }: RaftTiming): number {
   return idleHeartbeatTicks / heartbeatTicks;
 }
@@ -54,7 +46,7 @@ export function awaitLeader(state: RaftState, isWaiting: boolean): void {
  * than that for a new leader.
  */
 export function followerPatience({ timing, tick, askedTick, electionElapsed }: RaftState, usual: number): number {
-  const longest = usual * idlePatience(timing);
+  const longest = usual * idleFactor(timing);
   if (askedTick === null) return longest;
   // The leader of a busy group would have sent its last heartbeat up to this time before the first request.
   const silentBefore = electionElapsed - (tick - askedTick) - timing.heartbeatTicks;

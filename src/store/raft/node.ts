@@ -74,6 +74,8 @@ export class RaftNode {
     assert(options.id > noReplica, 'identifier of a replica', { id: options.id });
     assert(timing.heartbeatTicks > 0 && timing.heartbeatTicks < timing.electionTicks, 'timing', { ...timing });
     assert(Number.isInteger(idleFactor(timing)), 'idle heartbeats are a multiple', { ...timing });
+    // Otherwise followers would vote for a replica that returns, between two heartbeats of their leader.
+    assert((timing.idleHeartbeatTicks ?? 0) < timing.electionTicks, 'an idle leader is heard in time', { ...timing });
     checkLimits(limits);
     checkMembership(options.membership);
     const log = new RaftLog(options.log, hardState.commit, options.applied, options.membership);

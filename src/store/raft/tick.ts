@@ -5,15 +5,7 @@
 
 import { assert } from '../../base/assert.ts';
 import { isPromotable, maybeCampaign } from './election.ts';
-import {
-  countAwaited,
-  followerPatience,
-  idleFactor,
-  idlePatience,
-  isPressed,
-  pressIfUnanswered,
-  ticksToPressure,
-} from './idling.ts';
+import { countAwaited, followerPatience, idleFactor, isPressed, pressIfUnanswered, ticksToPressure } from './idling.ts';
 import { noReplica } from './message.ts';
 import { quorumValue } from './quorum.ts';
 import { beat } from './replication.ts';
@@ -56,7 +48,7 @@ function electionWait(state: RaftState): number {
   const { role, leader, timing, electionTimeout } = state;
   if (role === 'leader') {
     const usual = timing.electionTicks + additionalWait(state);
-    return isPressed(state) ? usual : usual * idlePatience(timing);
+    return isPressed(state) ? usual : usual * idleFactor(timing);
   }
   if (electionTimeout < timing.electionTicks) return electionTimeout;
   if (leader === noReplica) return electionTimeout + additionalWait(state);

@@ -56,7 +56,7 @@ test('without an election timeout, it leaves room for five heartbeats', () => {
   const raftWith = (timing: TimingOptions) => checkOptions({ timing }).timing.raft;
   expect(raftWith({})).toEqual({
     heartbeatTicks: 4,
-    idleHeartbeatTicks: 28,
+    idleHeartbeatTicks: 16,
     electionTicks: 20,
     expectedDelayTicks: 5,
   });

@@ -50,17 +50,6 @@ test('a lost leader is replaced in the usual time after the first request, and w
   expect(ticks).toBeLessThan(160);
 });
 
-test('still fewer heartbeats do not delay the replacement of a lost leader', () => {
-  const ticksToSuccessor = (idleHeartbeatTicks: number): number => {
-    const group = new Group([1, 2, 3], { timing: { ...timing, idleHeartbeatTicks } });
-    group.elect(1);
-    group.tick(10 * idleHeartbeatTicks);
-    group.isolate(1);
-    return ticksUntil(group, () => group.leaders().some((leader) => leader !== 1));
-  };
-  expect(ticksToSuccessor(28)).toBe(ticksToSuccessor(16));
-});
-
 test('a follower whose request was answered is patient again', () => {
   const group = idleGroup();
   group.isolate(1);
