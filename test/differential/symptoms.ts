@@ -1,5 +1,6 @@
 /** Recognizes the requests and responses that the listed differences refer to. */
 
+import { formatQuantity, parseQuantity } from '../../src/kubernetes/api/quantity.ts';
 import type { Difference } from './compare.ts';
 import type { Exchange, TreePath } from './request.ts';
 import { allPaths, edited, isBranch, patchTypes, type Request, type Response, type Tree, valueAt } from './request.ts';
@@ -83,14 +84,25 @@ function sortFinalizers(object: Tree): void {
 }
 
 /** Returns whether a difference is about the owner of a list in whose items the request has an empty list or map. */
-export function isAboutEmptyInItem({ request, place }: Difference): boolean {
+export function isAboutEmptyInItem(difference: Difference): boolean {
+  return isAboutValueInItem(difference, (value) => /^(\[\]|\{\})$/.test(JSON.stringify(value)));
+}
+
+/** Returns the same for a quantity that is not in its canonical form. */
+export function isAboutQuantityInItem(difference: Difference): boolean {
+  return isAboutValueInItem(difference, (value) => {
+    const quantity = typeof value === 'string' ? parseQuantity(value) : undefined;
+    return quantity !== undefined && formatQuantity(quantity) !== value;
+  });
+}
+
+function isAboutValueInItem({ request, place }: Difference, isWanted: (value: Tree) => boolean): boolean {
   const sent = sentTree(request);
-  const isEmpty = (inner: TreePath): boolean => /^(\[\]|\{\})$/.test(JSON.stringify(valueAt(sent, inner)));
   const isInItem = (inner: TreePath): boolean => inner.slice(0, -1).some((key) => typeof key === 'number');
   const isBelow = (inner: TreePath): boolean =>
     /\.time$|^isChanged$/.test(place) || inner.some((key) => place.endsWith(`f:${key}`));
   if (isCustom(request.path) || !/\.managedFields|^isChanged$/.test(place)) return false;
-  return allPaths(sent).some((inner) => isInItem(inner) && isEmpty(inner) && isBelow(inner));
+  return allPaths(sent).some((inner) => isInItem(inner) && isWanted(valueAt(sent, inner)) && isBelow(inner));
 }
 
 /** Returns whether only the real server breaks a rule with an optional `oldSelf` that has formats or open fields. */

@@ -2,7 +2,15 @@
 
 import { causes } from '../compare.ts';
 import { dropNulls, isAboutAppliedNull, isOwnerOfNull, needsNull } from '../nulls.ts';
-import { forbidsEmpty, isAboutEmptyInItem, isCustom, isPatch, sentText, sortRandomLists } from '../symptoms.ts';
+import {
+  forbidsEmpty,
+  isAboutEmptyInItem,
+  isAboutQuantityInItem,
+  isCustom,
+  isPatch,
+  sentText,
+  sortRandomLists,
+} from '../symptoms.ts';
 import type { ListedDifference } from './entry.ts';
 
 export const ofGo: readonly ListedDifference[] = [
@@ -91,6 +99,15 @@ export const ofGo: readonly ListedDifference[] = [
     title: 'Keys in storage errors',
     reason: 'The error about a wrong uid names the key of the object, which has the API group here.',
     rewrites: [[/(Code: 4, Key: )[^,]+/g, '$1<key>']],
+  },
+  {
+    title: 'Another spelling of a quantity',
+    reason:
+      'It is no change. In a list with one owner as a whole, Kubernetes compares its structs, so `1000m` in place of `1` takes the list over.',
+    matches: (difference) =>
+      difference.request.method !== 'POST' &&
+      !isPatch(difference.request, 'apply') &&
+      isAboutQuantityInItem(difference),
   },
   {
     title: 'Errors of the CEL compiler',
