@@ -188,8 +188,12 @@ export class KindStrategy {
     const check = (next: AnyObject): FieldError[] => this.#behaviour.validateServed?.(next, old, this.#features) ?? [];
     const own = old === null ? check(stored) : ratchetedErrors(check(stored), stored, old, () => check(old));
     const aliases = new Map(Object.entries(this.#behaviour.errorAliases ?? {}));
-    const known = new Set(found.map(formatFieldError));
-    return [...found, ...own.filter((error) => !known.has(formatFieldError(error)))].map((error) => ({
+    // The rules of this version for names replace those of the storage version.
+    const isReplaced = ({ field }: FieldError): boolean =>
+      /^metadata\.(name|generateName)$/.test(field) && own.some((error) => error.field === field);
+    const kept = found.filter((error) => !isReplaced(error));
+    const known = new Set(kept.map(formatFieldError));
+    return [...kept, ...own.filter((error) => !known.has(formatFieldError(error)))].map((error) => ({
       ...error,
       field: aliases.get(error.field) ?? error.field,
     }));

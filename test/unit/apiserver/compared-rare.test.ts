@@ -149,3 +149,10 @@ test('a pod without a name is refused for its priority under its generateName', 
   const spec = { containers, priorityClassName: 'other' };
   expect(harness.create(pods, { metadata: { generateName: 'a-' }, spec }).body.details.name).toBe('a-');
 });
+
+test('the name of an event of events.k8s.io is checked only as a subdomain', () => {
+  const texts = { type: 'Normal', reason: 'a', action: 'a', reportingController: 'a', reportingInstance: 'a' };
+  const event = { metadata: { name: 'a/b' }, eventTime: '2020-01-01T00:00:00.000000Z', ...texts };
+  const { causes } = harness.create('events.k8s.io/v1/default/events', event).body.details;
+  expect(causes.map(({ message }: Tree) => message)).toEqual([expect.stringContaining('RFC 1123 subdomain')]);
+});
