@@ -156,3 +156,18 @@ test('the name of an event of events.k8s.io is checked only as a subdomain', () 
   const { causes } = harness.create('events.k8s.io/v1/default/events', event).body.details;
   expect(causes.map(({ message }: Tree) => message)).toEqual([expect.stringContaining('RFC 1123 subdomain')]);
 });
+
+test('a field of a scalar is a missing key', () => {
+  const size = {
+    'x-kubernetes-int-or-string': true,
+    default: 1,
+    'x-kubernetes-validations': [{ rule: 'self.a == 1' }],
+  };
+  const schema = { openAPIV3Schema: { type: 'object', properties: { size } } };
+  const versions = [{ name: 'v1', served: true, storage: true, schema }];
+  const { body } = harness.create('apiextensions.k8s.io/v1/-/customresourcedefinitions', {
+    metadata: { name: 'kites.example.com' },
+    spec: { group: 'example.com', scope: 'Cluster', names: { plural: 'kites', kind: 'Kite' }, versions },
+  });
+  expect(body.message).toContain('no such key: a evaluating rule');
+});

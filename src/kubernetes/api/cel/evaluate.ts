@@ -226,8 +226,10 @@ function memberOf(target: CelValue, key: CelValue): CelValue | undefined {
   if (isMap(target)) return readable(target.get(mapKey(key)));
   if (target instanceof Thing && typeof key === 'string') return target.member(key);
   const items = listItems(target);
+  // A scalar has no members, so each one is missing.
+  if (items === undefined) return undefined;
   const index = mapKey(key);
-  if (items === undefined || typeof index !== 'bigint') throw noOverload();
+  if (typeof index !== 'bigint') throw noOverload();
   return readable(items[Number(index)]);
 }
 
