@@ -45,10 +45,10 @@ export async function sendBatch({ url, authority, token }: Access, batch: number
   try {
     for (const request of installation(batch)) await send(request);
     while (!signal.aborted && !(await send({ method: 'GET', path: collectionOf(batch) }, 404))) await delay(1);
-    for (const path of watchedPaths(batch))
-      open(session, token, { method: 'GET', path })
-        .on('error', () => {})
-        .resume();
+    for (const path of watchedPaths(batch)) {
+      const events = open(session, token, { method: 'GET', path });
+      events.on('error', () => {}).resume();
+    }
     for (let index = 0; index < livesPerBatch && !signal.aborted; index += 1) {
       for (const request of lives(batch, index)) await send(request);
     }

@@ -6,6 +6,9 @@ import { folderInUse } from './folder.ts';
 import type { Call, ToCommand } from './messages.ts';
 import { Relay } from './relay.ts';
 
+/** The process listens only when it is warm, and then answers within milliseconds. */
+const answerMs = 500;
+
 /** Resolves with the exit code of the command, or with null if no waiting process has run it. */
 export async function handOver(): Promise<number | null> {
   // If an error is a problem for the start, too, the start reports it.
@@ -21,5 +24,5 @@ export async function handOver(): Promise<number | null> {
 async function takeWaiting(): Promise<Taken<ToCommand, never> | null> {
   const folder = folderInUse();
   const call: Call = { argv: process.argv, folder: process.cwd(), variables: process.env };
-  return folder === null ? null : take(folder, ownFingerprint(), call);
+  return folder === null ? null : take(folder, ownFingerprint(), call, answerMs);
 }

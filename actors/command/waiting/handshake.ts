@@ -7,12 +7,11 @@
  *     gives up after a time <---   'accepted'
  *     'confirmed'          ---->   begins. If the connection closes instead, it ends
  */
+
 import { createServer } from 'node:net';
+import { isProcessRunning } from '../../cluster/folder/process-identity.ts';
 import { Channel, connectIn } from './channel.ts';
 import { announce, livingPidFilesIn, type OwnPidFile, pidFilesIn, socketOf, stopWaiting } from './pid-files.ts';
-
-/** A waiting process answers within milliseconds, unless it is stopped or frozen. */
-const answerMs = 500;
 
 const leave = (): never => process.exit(0);
 
@@ -21,11 +20,15 @@ export interface Taken<Incoming, Outgoing> {
   readonly pid: number;
 }
 
-/** Takes the process that waits in a folder with this key. Resolves with null if there is none, or if it refuses. */
+/**
+ * Takes the process that waits in a folder with this key. Resolves with null if there is none, if it refuses, or if it
+ * does not answer within `answerMs`, for example because it is stopped.
+ */
 export async function take<Incoming, Outgoing>(
   folder: string,
   key: string,
   request: object,
+  answerMs: number,
 ): Promise<Taken<Incoming, Outgoing> | null> {
   const pidFile = livingPidFilesIn(folder).find((each) => each.key === key);
   const channel = pidFile === undefined ? null : await connectIn(folder, socketOf(pidFile));
@@ -51,12 +54,11 @@ export class Offer {
   constructor(key: string, waitMs: number) {
     const folder = process.cwd();
     this.#pidFile = announce(folder, key, waitMs, leave);
-    const [first] = livingPidFilesIn(folder)
+    const rivals = pidFilesIn(folder)
       .filter((each) => each.key === key)
       .toSorted((left, right) => left.endsAtMs - right.endsAtMs || left.process.pid - right.process.pid);
-    for (const each of pidFilesIn(folder)) {
-      if (each.key === key && each.name !== first?.name) stopWaiting(folder, each);
-    }
+    const first = rivals.find((each) => isProcessRunning(each.process));
+    for (const each of rivals) if (each !== first) stopWaiting(folder, each);
     if (first?.name !== this.#pidFile.name) leave();
   }
 
