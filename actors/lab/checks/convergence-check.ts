@@ -6,7 +6,7 @@ import { builtInRegistry, type ResourceInfo } from '../../../src/kubernetes/kind
 import { runtimeOf } from '../../../src/kubernetes/protocol/runtime.ts';
 import { memberOf } from '../../../src/runtime/actor/address.ts';
 import { everyKey, type KeyRange, prefixRange, singleKey } from '../../../src/store/mvcc/key-range.ts';
-import type { KeyValue, Revision } from '../../../src/store/mvcc/key-value.ts';
+import type { KeyValue, LeaseId, Revision } from '../../../src/store/mvcc/key-value.ts';
 import { ClusterState } from '../../../src/tools/lab/checks/cluster-state.ts';
 import {
   canJudgeObjects,
@@ -22,6 +22,7 @@ import { type Finding, unknownFinding } from '../../../src/tools/lab/stress/verd
 import { WorkloadInvariant } from '../../../src/tools/lab/stress/workload-invariant.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { buildRequest } from '../../cluster/api/build-request.ts';
+import { StoreRequestError } from '../../cluster/api/store-client.ts';
 import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { attempt } from '../attempt.ts';
@@ -45,6 +46,8 @@ const pauseShare = 0.25;
 /** Short faults may still be there when the clients end. */
 const coreWithinMs = 5_000;
 const answerWithinMs = 2_000;
+/** Only the leader can answer that this lease does not exist. */
+const absentLease = Number.MAX_SAFE_INTEGER as LeaseId;
 /** Watch caches are compared for these resources, and for those that have changed. */
 const usualResources: ReadonlySet<string> = new Set(['configmaps', 'pods']);
 
@@ -190,7 +193,7 @@ export class ConvergenceCheck {
     return Array.from(faults, ([id, text]) => ({ claim: 'pods', id, text }));
   }
 
-  /** Each replica commits a write that changes nothing, and has the same keys and leases. */
+  /** Each replica commits a write that changes nothing, passes on a renewal, and has the same keys and leases. */
   async #storeDebts({ masters }: Core, keyValues: readonly KeyValue[], revision: Revision): Promise<readonly Debt[]> {
     const { store } = this.#cluster;
     const hasReplicas = partsOf(this.#cluster).options.etcd === null;
@@ -200,6 +203,9 @@ export class ConvergenceCheck {
       const read = await attempt(async () => {
         const nothing = { type: 'deleteRange', range: singleKey('\0no such key'), previous: false } as const;
         await store.transaction({ compares: [], success: [nothing], failure: [] }, options);
+        await store.request({ type: 'leaseKeepAlive', id: absentLease }, 'leaseKept', options).catch((error) => {
+          if (!(error instanceof StoreRequestError && error.code === 'leaseNotFound')) throw error;
+        });
         if (hasReplicas) digests.add((await store.request({ type: 'hash', revision }, 'hash', options)).digest);
         return new Set((await store.request({ type: 'leaseList' }, 'leases', options)).ids);
       });
