@@ -52,19 +52,24 @@ export function isOwnerOfNull({ request, place, responses }: Difference, earlier
     return allPaths(sent).some((path) => valueAt(sent, path)?.length === 0 && isNullIfUnset(request, namesIn(path)));
   }
   const state = lastState(request, earlier);
-  const isNull = (names: readonly string[], trees: readonly Tree[]): boolean =>
-    isNullIfUnset(request, names) && trees.some((tree) => isUnset(tree, names));
+  const wasNull = (names: readonly string[]): boolean => isNullIfUnset(request, names) && isUnset(state, names);
   if (real.code === 409) {
     const names = (field = ''): string[] =>
       field
         .replace(/\[[^\]]*\]/g, '')
         .split('.')
         .slice(1);
-    return real.body.details?.causes?.some(({ field }: Tree) => isNull(names(field), [state])) === true;
+    return real.body.details?.causes?.some(({ field }: Tree) => wasNull(names(field))) === true;
   }
   if (!/\.managedFields\[.*\.f:\w+$/.test(place)) return false;
   const names = [...place.matchAll(/\.f:(\w+)/g)].map(([, name = '']) => name);
-  return isNull(names, state === undefined ? [real.body] : [real.body, state]);
+  const itemOf = (list: Tree, key: string): Tree =>
+    list?.find?.((item: Tree) => Object.entries(JSON.parse(key)).every(([name, value]) => item[name] === value));
+  const steps = [...place.matchAll(/\.f:(\w+)|\.k:(\{.*?\})(?=\.f:)/g)];
+  const valueIn = (object: Tree): Tree =>
+    steps.reduce((tree, [, name = '', key]) => (key === undefined ? tree?.[name] : itemOf(tree, key)), object);
+  const trees = state === undefined ? [real.body] : [real.body, state];
+  return isNullIfUnset(request, names) && trees.some((tree) => isUnset(valueIn(tree), []));
 }
 
 /** Returns whether a JSON patch needs a field that the real server has as null. */
