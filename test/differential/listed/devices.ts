@@ -34,7 +34,7 @@ export function isRewordedDeviceError({ request, place, real, ours, responses }:
 
 const keptField = /requests\W.*\.tolerations|\.distinctAttribute/;
 const droppedLate =
-  /"(sharedCounters|consumesCounters|taints|bind[si]\w+|perDevice\w+|allowMultiple\w+|requestPolicy|allNodes|nodeSelector)"/;
+  /"(sharedCounters|consumesCounters|taints|bind[si]\w+|perDevice\w+|allowMultiple\w+|requestPolicy|allNodes|nodeSelector)"|"devices":\[.*"nodeName".*\]/;
 
 export function isAboutGatedDeviceField({ request, place, real, ours }: Difference): boolean {
   if (!request.path.startsWith(group)) return false;
