@@ -157,6 +157,10 @@ export function validateVolumeSources<T extends object>(
     ];
   };
   const errors = validate(type);
+  // Kubernetes makes this check also for a surplus source of a pod.
+  if (!holder.isPersistent && others.includes('iscsi')) {
+    errors.push(...validateInterfaceName((volume as Sources)['iscsi'] ?? {}, child(path, 'iscsi'), holder));
+  }
   for (const other of others) {
     // Kubernetes accepts this one as the second source of a PersistentVolume.
     if (holder.isPersistent && other === 'flexVolume') errors.push(...validate(other));
@@ -252,8 +256,9 @@ function validateEndpointsNamespace({ endpointsNamespace: name }: Source, path: 
   return optionalName(place, name, checkLabel);
 }
 
-function validateIscsi(source: Source, path: string, { name, isPersistent }: Holder): FieldError[] {
-  const { targetPortal = '', iqn, lun, initiatorName, secretRef } = source;
+function validateIscsi(source: Source, path: string, holder: Holder): FieldError[] {
+  const { isPersistent } = holder;
+  const { iqn, lun, initiatorName, secretRef } = source;
   const check: NameCheck = (text) => {
     if (/^(eui.[a-zA-Z\d]{16}|naa.[a-zA-Z\d]{32}|iqn\.\d{4}-\d\d\.[a-zA-Z\d.-]+:[^,;*&$|\s]+)$/.test(text)) return [];
     const hint = isPersistent || /^(iqn|eui|naa)/.test(text) ? '' : ' starting with iqn, eui, or naa';
@@ -270,13 +275,18 @@ function validateIscsi(source: Source, path: string, { name, isPersistent }: Hol
     errors.push(...requiredText(child(path, 'secretRef.name'), secretRef.name));
   if (initiatorName === undefined) return errors;
   errors.push(...checkedName(child(path, 'initiatorname'), initiatorName, check));
-  if (`${name}:${targetPortal}`.length <= 64) return errors;
+  return errors.concat(validateInterfaceName(source, path, holder));
+}
+
+function validateInterfaceName(source: Source, path: string, { name, isPersistent }: Holder): FieldError[] {
+  const { targetPortal = '', initiatorName } = source;
+  if (initiatorName === undefined || `${name}:${targetPortal}`.length <= 64) return [];
   const detail =
     'Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.';
   const [place, value] = isPersistent
     ? [child(path, 'targetportal'), targetPortal]
     : [path.replace(/iscsi$/, 'name'), name];
-  return [...errors, invalid(place, value, detail)];
+  return [invalid(place, value, detail)];
 }
 
 function validateQuobyteRegistry({ registry = '' }: Source, path: string): FieldError[] {

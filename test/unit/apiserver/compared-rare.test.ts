@@ -171,3 +171,9 @@ test('a field of a scalar is a missing key', () => {
   });
   expect(body.message).toContain('no such key: a evaluating rule');
 });
+
+test('the length of the name of an iSCSI interface is also checked in a surplus source', () => {
+  const volumes = [{ name: 'a', emptyDir: {}, iscsi: { targetPortal: 'x'.repeat(64), initiatorName: 'a' } }];
+  const answer = harness.create(pods, { ...named, spec: { containers, volumes } });
+  expect(fieldsOf(answer)).toEqual(['spec.volumes[0].name', 'spec.volumes[0].iscsi']);
+});
