@@ -6,6 +6,9 @@ import type { Difference } from './compare.ts';
 import { allPaths, type Exchange, isBranch, type Request, type Tree, type TreePath, valueAt } from './request.ts';
 import { isCustom, isPatch, lastState, sentTree } from './symptoms.ts';
 
+/** Our objects in which an empty list stood for a null of the real server. */
+const withEmptyList = new WeakSet<object>();
+
 /** Returns the field that `names` lead to in the kind of a request. Items of lists have no names. */
 function fieldAt({ path }: Request, names: readonly string[]): FieldSchema | undefined {
   const [, group = '', version = '', resource = ''] =
@@ -48,10 +51,11 @@ function namesIn(path: TreePath): string[] {
 export function isOwnerOfNull({ request, place, responses }: Difference, earlier: readonly Exchange[]): boolean {
   const { real } = responses;
   const sent = sentTree(request);
+  const state = lastState(request, earlier);
   if (place === 'isChanged') {
+    if (real.isChanged === false && withEmptyList.has(state) && !withEmptyList.has(responses.ours.body)) return true;
     return allPaths(sent).some((path) => valueAt(sent, path)?.length === 0 && isNullIfUnset(request, namesIn(path)));
   }
-  const state = lastState(request, earlier);
   const wasNull = (names: readonly string[]): boolean => isNullIfUnset(request, names) && isUnset(state, names);
   if (real.code === 409) {
     const names = (field = ''): string[] =>
@@ -85,7 +89,7 @@ export function needsNull({ request, responses }: Difference, earlier: readonly 
 }
 
 /** Removes the fields that are null in `real` from both trees, and from their managedFields. */
-export function dropNulls(real: Tree, ours: Tree): void {
+export function dropNulls(real: Tree, ours: Tree, whole: Tree = ours): void {
   if (!isBranch(real)) return;
   for (const tree of [real, ours]) {
     for (const { fieldsV1 } of tree?.metadata?.managedFields ?? []) dropOwnedNulls(fieldsV1, real);
@@ -94,8 +98,9 @@ export function dropNulls(real: Tree, ours: Tree): void {
     }
   }
   for (const [name, value] of Object.entries(real)) {
-    if (value !== null || Array.isArray(real)) dropNulls(value, ours?.[name]);
+    if (value !== null || Array.isArray(real)) dropNulls(value, ours?.[name], whole);
     else {
+      if (ours?.[name]?.length === 0) withEmptyList.add(whole);
       delete real[name];
       if (ours?.[name] === null || ours?.[name]?.length === 0) delete ours[name];
     }
