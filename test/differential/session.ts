@@ -65,16 +65,18 @@ export class Session {
     );
   }
 
-  /** Returns whether an object stays, because rules refuse the removal of its finalizers. So does its definition. */
+  /** Returns whether an object stays, because rules refuse the removal of its finalizers. */
   async #remove(path: string, isStuck: boolean): Promise<boolean> {
     const options = { gracePeriodSeconds: 0, propagationPolicy: 'Background' };
     const { code, body } = await this.#exchange({ method: 'DELETE', path }, options);
     if (code === 404 || body?.status === 'Success') return isStuck;
-    // The finalizer of a CRD stays, so that the server removes its objects.
-    const finalizers = body?.metadata?.finalizers?.filter((name: string) => name.startsWith('customresourcecleanup.'));
+    // The finalizer of a CRD stays, so that the server removes its objects. If it cannot, the CRD would hold one of the
+    // real server's five workers for ever, and later ones would wait.
+    const isKept = (name: string): boolean => !isStuck && name.startsWith('customresourcecleanup.');
+    const finalizers = body?.metadata?.finalizers?.filter(isKept);
     const patch = { method: 'PATCH', path, headers: { 'Content-Type': patchTypes.merge } } as const;
     const patched = await this.#exchange(patch, { metadata: { finalizers: finalizers ?? null } });
-    if (patched.code === 422 || (isStuck && body?.kind === 'CustomResourceDefinition')) return true;
+    if (patched.code === 422) return true;
     if (body?.kind === 'Namespace') {
       await this.#exchange({ method: 'PUT', path: `${path}/finalize` }, { metadata: { name: body.metadata.name } });
     }
