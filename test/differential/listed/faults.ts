@@ -1,6 +1,7 @@
 /** Faults and accidents of kube-apiserver that Threemaster does not repeat. */
 
 import { isInitialEnd } from '../built-in/watches.ts';
+import { causes } from '../compare.ts';
 import { isBranch, noAnswer, type Tree } from '../request.ts';
 import { isCustom, isIdleScale, isPatch, isPrunedApply, lastState, sentText, sentTree } from '../symptoms.ts';
 import type { ListedDifference } from './entry.ts';
@@ -175,8 +176,14 @@ export const ofFaults: readonly ListedDifference[] = [
       [/(webhookClientConfig\.service\.name)space/g, '$1'],
       [/may not be more than -1 bytes/g, 'value is too long'],
     ],
-    matches: ({ real, responses: { ours } }) =>
-      (/uncorrelatable/.test(real) && /map-type: Unsupported/.test(ours.body.message)) ||
-      (/validations: Internal error: .*failed to (convert to declType|construct type)/.test(real) && ours.code === 422),
+    matches({ real, ours, responses }) {
+      if (/uncorrelatable/.test(real) && /map-type: Unsupported/.test(responses.ours.body.message)) return true;
+      // The internal error takes the place of the errors in the same rules.
+      const isInternal = (cause: string): boolean =>
+        /validations: Internal error: .*failed to (convert to declType|construct type)/.test(cause);
+      const replaces = (cause: string): boolean =>
+        isInternal(cause) && String(ours).startsWith(`${cause.split(': ')[0]}[`);
+      return responses.ours.code === 422 && (isInternal(real) || causes(responses.real).some(replaces));
+    },
   },
 ];

@@ -1,5 +1,7 @@
 /** Requests that the comparison with kube-apiserver meets only in long runs, with the answers that it gives. */
 import { beforeEach, expect, test } from 'vitest';
+import { RuleChecker } from '../../../src/kubernetes/kinds/structural/rules.ts';
+import { structuralSchema } from '../../../src/kubernetes/kinds/structural/schema.ts';
 import { type Answer, Harness, type Tree } from './harness.ts';
 
 const pods = 'core/v1/default/pods';
@@ -176,4 +178,20 @@ test('the length of the name of an iSCSI interface is also checked in a surplus 
   const volumes = [{ name: 'a', emptyDir: {}, iscsi: { targetPortal: 'x'.repeat(64), initiatorName: 'a' } }];
   const answer = harness.create(pods, { ...named, spec: { containers, volumes } });
   expect(fieldsOf(answer)).toEqual(['spec.volumes[0].name', 'spec.volumes[0].iscsi']);
+});
+
+test('a scalar differs from a mistyped one on the right side of a comparison', () => {
+  const items = { type: 'object', properties: { day: { type: 'string', format: 'date' } } };
+  const rules = [{ rule: 'self[0] == self[1]', message: 'differ' }];
+  const days = { type: 'array', maxItems: 2, items, 'x-kubernetes-validations': rules };
+  const schema = structuralSchema({ type: 'object', properties: { days } });
+  const errors = new RuleChecker().check({ days: [{ day: '2020-01-02' }, { day: [] }] }, schema);
+  expect(errors.map(({ body }) => body)).toEqual(['Invalid value: differ']);
+});
+
+test('a resize that adds a container is also refused for its labels', () => {
+  harness.create(pods, { ...named, spec: { containers } });
+  const spec = { containers: [...containers, { name: 'other', image: 'web:1' }] };
+  const answer = harness.patch(`${pods}/a/resize`, 'merge', { metadata: { labels: { app: 'not valid' } }, spec });
+  expect(fieldsOf(answer)).toEqual(['metadata.labels', 'spec.containers']);
 });

@@ -197,6 +197,8 @@ export function typeName(value: CelValue): string {
 }
 
 export function equalValues(left: CelValue, right: CelValue): boolean {
+  // In Kubernetes, the left side decides, and a scalar only differs from an unreadable value.
+  if (right instanceof Unreadable && !isMap(readable(left)) && listItems(left) === undefined) return false;
   if (readable(left) === readable(right) && (left === null || typeof left !== 'object')) return true;
   // A bigint and a number are never identical in JavaScript.
   if (numberIn(left) !== undefined) return compareValues(left, right) === 0;

@@ -10,6 +10,7 @@ import { validateMetadataUpdate } from '../../../../kubernetes/kinds/object-meta
 import type { Container, Pod, PodSpec } from '../../../../kubernetes/kinds/pod/types.ts';
 import { refusalOfResize, validateResize } from '../../../../kubernetes/kinds/pod/validate-resize.ts';
 import { validateEphemeralContainersUpdate } from '../../../../kubernetes/kinds/pod/validate-update.ts';
+import { allMetadata } from '../../../../kubernetes/kinds/rest-strategy.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { admitted, mutated } from '../../admission/dynamic-admission.ts';
 import { admitPodResize } from '../../admission/resize.ts';
@@ -29,6 +30,8 @@ import { checkUid, checkVersion } from './sent-version.ts';
 import { answerChanged, checkName, targetOf } from './update.ts';
 
 interface Part {
+  /** Returns whether `wanted` is so wrong that all of it is taken, so that the validation reports its other faults. */
+  readonly takesAll?: (spec: PodSpec, wanted: PodSpec) => boolean;
   /** Copies the part from `wanted` to `spec`, which is changed. */
   readonly take: (spec: Mutable<PodSpec>, wanted: PodSpec) => void;
   readonly validate: (pod: Pod, old: Pod) => FieldError[];
@@ -53,14 +56,11 @@ export const ephemeralContainers: Part = {
 };
 
 export const containerResources: Part = {
+  takesAll: (spec, wanted) =>
+    (['containers', 'initContainers'] as const).some(
+      (list) => (spec[list] ?? []).length !== (wanted[list] ?? []).length,
+    ),
   take(spec, wanted) {
-    const lists = ['containers', 'initContainers'] as const;
-    if (lists.some((list) => (spec[list] ?? []).length !== (wanted[list] ?? []).length)) {
-      // The validation refuses this, and reports the other faults of the client's pod, too.
-      for (const name of Object.keys(spec)) delete spec[name as keyof PodSpec];
-      Object.assign(spec, { containers: [] }, wanted);
-      return;
-    }
     spec.containers = resized(spec.containers, wanted.containers ?? []);
     const initContainers = resized(spec.initContainers ?? [], wanted.initContainers ?? []);
     if (initContainers.length === 0) delete spec.initContainers;
@@ -145,7 +145,7 @@ function* decidePart(
   call: Call,
   current: CacheEntry,
   sent: AnyObject,
-  { take, validate, refusal }: Part,
+  { takesAll, take, validate, refusal }: Part,
   ownership: Ownership,
 ): Flow<Decision> {
   const { served } = call;
@@ -157,9 +157,12 @@ function* decidePart(
   // As in Kubernetes, the writer also owns the changes outside of the part, which are dropped.
   const entries = entriesAfter(environment, served, old, sent, ownership, 'object');
   const wanted = yield* mutated(environment, call, { operation: 'UPDATE', object: sent, oldObject: old });
-  take(pod.spec, (wanted as Pod).spec);
+  const { spec } = wanted as Pod;
+  const isWhole = takesAll?.(pod.spec, spec) === true;
+  if (isWhole) Object.assign(pod, { spec: { ...spec, containers: spec.containers ?? [] } });
+  else take(pod.spec, spec);
   // Kubernetes restores all other metadata. Of these fields, the validation lets only the first change.
-  for (const name of ['generateName', 'uid', 'deletionGracePeriodSeconds'] as const) {
+  for (const name of isWhole ? allMetadata : (['generateName', 'uid', 'deletionGracePeriodSeconds'] as const)) {
     const value = wanted.metadata[name];
     if (value === undefined) Reflect.deleteProperty(object.metadata, name);
     else Object.assign(object.metadata, { [name]: value });
