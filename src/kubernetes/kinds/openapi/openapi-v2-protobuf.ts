@@ -35,7 +35,10 @@ function* mapBytes(
     entries.push(entry);
     yield entry.length;
   }
-  return concatBytes(entries);
+  // Each copy of the whole takes a slice.
+  const bytes = concatBytes(entries);
+  yield bytes.length;
+  return bytes;
 }
 
 /** Writes an entry of a map. In this format, maps are lists of names and values. */
