@@ -17,10 +17,12 @@ export async function benchChurn(): Promise<Figure[]> {
 }
 
 export async function benchSimulatedChurn(): Promise<Figure[]> {
-  await using cluster = await Cluster.start({ masters: 3, nodes: 3, simulated: { seed: 1 } });
+  // Simulated disks are in memory, too. With short segments, they stay small.
+  const store = { segmentBytesMax: megabyte };
+  await using cluster = await Cluster.start({ masters: 3, nodes: 3, store, simulated: { seed: 1 } });
   setFlagsFromString('--expose-gc');
   const collectGarbage = runInNewContext('gc') as () => void;
-  return await churn(cluster, { minutes: 120, everyMinutes: 15 }, () => {
+  return await churn(cluster, { minutes: 150, everyMinutes: 30 }, () => {
     // The first collection only marks the buffers that the second one frees.
     collectGarbage();
     collectGarbage();
