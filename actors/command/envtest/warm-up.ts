@@ -7,14 +7,8 @@ import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:h
 import { cpus } from 'node:os';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
-import {
-  collectionOf,
-  installation,
-  lives,
-  type WarmUpRequest,
-  watchedPaths,
-} from '../../../src/tools/cli/envtest/warm-up-requests.ts';
 import type { Access } from '../../cluster/folder/access.ts';
+import { collectionOf, installation, lives, type WarmUpRequest, watchedPaths } from './warm-up-requests.ts';
 
 /** Each batch has a CRD of its own, and about 130 requests. V8 has optimized most of their code after these batches. */
 export const batches = 20;

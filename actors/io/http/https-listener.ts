@@ -253,7 +253,7 @@ class HttpsListener {
   }
 }
 
-/** `response.end` would leave room for trailers, and end the stream with a second write that the client has to await. */
+/** `response.end` would leave room for trailers, and end the stream with a second write that the client awaits. */
 function respondAtOnce(stream: ServerHttp2Stream, headers: OutgoingHttpHeaders, body: Uint8Array): void {
   if (stream.closed || stream.destroyed) return;
   stream.respond(headers);

@@ -266,9 +266,7 @@ export class Host implements Kernel {
   // --- The turn
   // -------------------------------------------------------------------------------------------------------
 
-  /**
-   * Handles waiting inputs, up to the limits of a turn, and sends the results. Requests another turn if inputs are left.
-   */
+  /** Handles waiting inputs, up to the limits of a turn, and sends the results. The rest gets another turn. */
   turn(): void {
     this.#stamp = this.#clock.now();
     let budget = inputsPerTurn;

@@ -1,6 +1,6 @@
-/** The requests that tests of operators typically send. A process that waits for a test runs them to optimize its code. */
-import { concatBytes, utf8 } from '../../../base/bytes.ts';
-import { ProtobufWriter } from '../../../kubernetes/api/protobuf-writer.ts';
+/** The requests that tests of operators typically send. A process that waits for a test warms up with them. */
+import { concatBytes, utf8 } from '../../../src/base/bytes.ts';
+import { ProtobufWriter } from '../../../src/kubernetes/api/protobuf-writer.ts';
 
 export interface WarmUpRequest {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
