@@ -30,21 +30,29 @@ export function* retryCreations(
   const repeated = writes.filter((write, index) => isUnknown(write, first[index] as ApiAnswer));
   if (repeated.length === 0) return first;
   const answers = new Map(writes.map((write, index) => [write, first[index] as ApiAnswer]));
-  let open = repeated;
-  for (let attempt = 0; open.length > 0 && attempt < repeatsMax; attempt += 1) {
-    yield* sleep(repeatPauseMs);
-    const next = yield* send(open);
-    assert(next.length === open.length, 'each write has an answer', { writes: open.length, answers: next.length });
-    for (const [index, write] of open.entries()) answers.set(write, next[index] as ApiAnswer);
-    open = open.filter((write) => tellsNothing(answers.get(write) as ApiAnswer));
-  }
+  yield* repeat(repeated, answers, send);
   const refused = repeated.filter((write) => isRefusal(answers.get(write) as ApiAnswer));
-  const found = refused.length === 0 ? [] : yield* send(refused.map(questionFor));
+  const questions = refused.map(questionFor);
+  const firstFound = questions.length === 0 ? [] : yield* send(questions);
+  const found = new Map(questions.map((question, index) => [question, firstFound[index] as ApiAnswer]));
+  yield* repeat(questions, found, send);
   for (const [index, write] of refused.entries()) {
-    const answer = found[index];
+    const answer = found.get(questions[index] as ApiCall);
     if (answer?.type === 'done' && haveSameOwner(answer.object, write.body as KubeObject)) answers.set(write, answer);
   }
   return writes.map((write) => answers.get(write) as ApiAnswer);
+}
+
+/** Sends the calls again whose answers tell nothing, and replaces these answers. */
+function* repeat(calls: readonly ApiCall[], answers: Map<ApiCall, ApiAnswer>, send: Sender): Flow<void> {
+  for (let attempt = 0; attempt < repeatsMax; attempt += 1) {
+    const open = calls.filter((call) => tellsNothing(answers.get(call) as ApiAnswer));
+    if (open.length === 0) return;
+    yield* sleep(repeatPauseMs);
+    const next = yield* send(open);
+    assert(next.length === open.length, 'each call has an answer', { calls: open.length, answers: next.length });
+    for (const [index, call] of open.entries()) answers.set(call, next[index] as ApiAnswer);
+  }
 }
 
 /** A creation whose name the API server chooses cannot be repeated: it would create a second object. */

@@ -78,6 +78,12 @@ test('one that happened is found, with the revision that its answer would have t
   expect(sent).toEqual(['create web-x7k2p', 'get web-x7k2p']);
 });
 
+test('the question for an object that exists is repeated, too', () => {
+  const { answers, sent } = settle([pod], [lost], [[alreadyThere], [lost], [timedOut], [done]]);
+  expect(answers).toEqual([done]);
+  expect(sent).toEqual(['create web-x7k2p', 'get web-x7k2p', 'get web-x7k2p', 'get web-x7k2p']);
+});
+
 test("another owner's object of that name, and one that is gone again, are a conflict", () => {
   const foreign: ApiAnswer = { type: 'done', object: podOf('set-2'), revision: 7 };
   expect(settle([pod], [lost], [[alreadyThere], [foreign]]).answers).toEqual([alreadyThere]);
