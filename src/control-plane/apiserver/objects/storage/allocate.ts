@@ -158,22 +158,36 @@ function allocatePorts(environment: ObjectEnvironment, request: AllocationReques
   const ports = (spec.ports ?? []) as readonly Mutable<ServicePort>[];
   const held = new Set(nodePorts(old ?? {}));
   const added = new Set<number>();
+  const own = new Set(nodePorts(spec));
+  let highest = 0;
   const take = (asked: number | undefined, refused: (reason: string) => Error): number => {
     const reason = asked ? complaintOfPort(environment, asked, added, isDryRun) : undefined;
     if (reason !== undefined) throw refused(reason);
-    const nodePort = asked || (isDryRun ? dryRunPort(added) : freePort(environment, nodePorts(spec)));
+    // A dry run counts on from its highest port, or from the end of the usual range, as in Kubernetes.
+    const nodePort = asked || (isDryRun ? 1 + (added.size === 0 ? 32_767 : highest) : freePort(environment, own));
     added.add(nodePort);
+    own.add(nodePort);
+    highest = Math.max(highest, nodePort);
     // The count of a dry run can leave the range of the field.
     return nodePort | 0;
   };
+  // By their numbers: the first ports that ask for a node port, and the first ones that have got one.
+  const asking = new Map(
+    ports
+      .filter(({ nodePort }) => nodePort)
+      .map((port) => [port.port, port] as const)
+      .reverse(),
+  );
+  const served = new Map<number, ServicePort>();
   for (const [index, port] of ports.entries()) {
     if (!port.nodePort && !needsNodePorts(spec)) continue;
-    const first = old === null ? ports.find((each) => each.port === port.port && each.nodePort) : undefined;
+    const first = old === null ? (served.get(port.port) ?? asking.get(port.port)) : undefined;
     const asked = port.nodePort || first?.nodePort || 0;
     const isShared = added.has(asked) && (old !== null || (first !== port && first?.nodePort === asked));
     const refused = (reason: string): Error =>
       refusal(object, [invalid(`spec.ports[${index}].nodePort`, asked, reason)]);
     port.nodePort = isShared || held.has(asked) ? asked : take(asked, refused);
+    if (!served.has(port.port)) served.set(port.port, port);
   }
   // The port for health checks cannot change. The validation reports an attempt.
   if (!needsHealthPort(spec) || (old !== null && needsHealthPort(old) && spec.healthCheckNodePort)) return;
@@ -199,13 +213,8 @@ function complaintOfPort(
   return `provided port is not in the valid range. The range of valid ports is ${min}-${max}`;
 }
 
-/** A dry run counts on from its highest port, or from the end of the usual range, as in Kubernetes. */
-function dryRunPort(added: ReadonlySet<number>): number {
-  return 1 + (added.size === 0 ? 32_767 : [...added].reduce((highest, port) => Math.max(highest, port), 0));
-}
-
-function freePort(environment: ObjectEnvironment, own: readonly number[]): number {
-  const isFree = (port: number): boolean => !own.includes(port) && !environment.cache.isAllocated(nodePortKey(port));
+function freePort(environment: ObjectEnvironment, own: ReadonlySet<number>): number {
+  const isFree = (port: number): boolean => !own.has(port) && !environment.cache.isAllocated(nodePortKey(port));
   const nodePort = freeValue(environment, nodePortBand(environment.settings), isFree);
   if (nodePort === undefined) throw internalError('failed to allocate a nodePort: range is full');
   return nodePort;
