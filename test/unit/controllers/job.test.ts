@@ -5,6 +5,7 @@ import type { Plan } from '../../../src/control-plane/controllers/plan.ts';
 import { ttlAfterFinishedController } from '../../../src/control-plane/controllers/ttlafterfinished/controller.ts';
 import { formatIndexes, parseIndexes, withIndexes } from '../../../src/kubernetes/kinds/job/indexes.ts';
 import type { Job, JobSpec, JobStatus } from '../../../src/kubernetes/kinds/job/types.ts';
+import { validateJobStatusUpdate } from '../../../src/kubernetes/kinds/job/validate-status.ts';
 import type { Pod, PodStatus } from '../../../src/kubernetes/kinds/pod/types.ts';
 import { caches, context, createdOf, events, nowMs, type PodOptions, pod, statusOf, told } from './builders.ts';
 
@@ -320,6 +321,15 @@ test('a suspended job without completions ends if one pod has succeeded', () => 
   const queue: Job = { ...job(), spec: { parallelism, template, selector: { matchLabels: labels }, suspend: true } };
   const plan = reconcile({ ...queue, status: { ...queue.status, succeeded: 1 } }, [owned('b')]);
   expect(status(plan)?.conditions).toMatchObject([{ type: 'SuccessCriteriaMet', reason: 'CompletionsReached' }]);
+});
+
+test('a suspended job that has lost its start time gets one when it ends, because the API demands that', () => {
+  const conditions = [condition('Suspended', 'JobSuspended')];
+  const suspended = job({ suspend: true, completions: 1 });
+  const ending: Job = { ...suspended, status: { conditions, succeeded: 1 } };
+  const ended = status(reconcile(ending, []));
+  expect(ended).toMatchObject({ startTime: at(0), completionTime: at(0) });
+  expect(validateJobStatusUpdate({ ...ending, status: ended }, ending)).toEqual([]);
 });
 
 test('a job that fails when it is resumed keeps its start time', () => {

@@ -66,10 +66,11 @@ function terminal({ type, reason, message }: JobTarget): {
 
 /**
  * Returns the start time of a Job. A suspended Job has none, because its deadline begins again when it is resumed. A
- * Job that finishes keeps the one it has.
+ * Job that finishes must have one, even if it is suspended, unless it never had anything to do.
  */
 function startTimeOf({ spec, status }: Job, target: JobTarget | null, now: string): string | undefined {
-  if (spec.suspend === true) return target === null ? undefined : status?.startTime;
+  if (spec.suspend === true && target === null) return undefined;
+  if (spec.suspend === true && spec.completions === 0) return status?.startTime;
   const isResumed = target === null && isConditionTrue(status?.conditions, 'Suspended');
   return isResumed ? now : (status?.startTime ?? now);
 }
