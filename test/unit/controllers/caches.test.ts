@@ -48,7 +48,7 @@ test('the cache of a custom kind comes and goes with its CRD, and no other CRD i
     changes$: () => NEVER,
   } as unknown as ApiConnection;
   const controller = namespaceController([], []);
-  const watch = vi.spyOn(controller.forEach, 'watch');
+  const watch = vi.spyOn(controller.dynamic, 'watches');
   const caches = new ControllerCaches(controller as unknown as AnyController, api);
   const { indexer } = informers.get('customresourcedefinitions');
   const define = (plural: string, isServed: boolean) => {
