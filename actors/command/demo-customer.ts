@@ -36,7 +36,7 @@ export class Customer {
 
   async #buy(): Promise<void> {
     for (let turn = 0; !this.#isLeaving; turn += 1) {
-      const failure = await purchase(new URL(`/buy?product=${products[turn % products.length]}`, this.#shop));
+      const failure = await failureOf('POST', new URL(`/buy?product=${products[turn % products.length]}`, this.#shop));
       if (failure === null) this.#made += 1;
       else this.#failures.push(failure);
       await delay(pauseMs);
@@ -44,11 +44,23 @@ export class Customer {
   }
 }
 
-/** Returns the reason of a failure, or null. */
-async function purchase(url: URL): Promise<string | null> {
+/** Resolves when all parts of the shop answer. Proxies learn of a pod a moment after it has become ready. */
+export async function untilOpen(shop: string): Promise<void> {
+  const endMs = performance.now() + patienceMs;
+  for (const path of ['/prices', '/sold']) {
+    const ask = (): Promise<string | null> => failureOf('GET', new URL(path, shop));
+    for (let failure = await ask(); failure !== null; failure = await ask()) {
+      if (performance.now() > endMs) throw new Error(`${path} of the shop does not answer: ${failure}`);
+      await delay(pauseMs);
+    }
+  }
+}
+
+/** Sends a request. Returns the reason of a failure, or null. */
+async function failureOf(method: string, url: URL): Promise<string | null> {
   try {
     const response = await directFetch(url, {
-      method: 'POST',
+      method,
       // With a kept connection, all purchases would go to the same pod.
       headers: { connection: 'close' },
       signal: AbortSignal.timeout(patienceMs),

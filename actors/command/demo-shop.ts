@@ -1,9 +1,10 @@
 /** The shop of the demo: Deployments in the namespace `shop`, and a Service for its page. */
+
 import { readFile } from 'node:fs/promises';
 import { distinct, filter, map, type Subscription } from 'rxjs';
 import type { AnyObject } from '../../src/kubernetes/api/object-meta.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { Customer } from './demo-customer.ts';
+import { Customer, untilOpen } from './demo-customer.ts';
 
 export interface ShopOptions {
   /** How the pods run. */
@@ -59,6 +60,7 @@ export async function startShop(cluster: Cluster, { manifest, runtime, print }: 
 export async function openShop(cluster: Cluster): Promise<Shop> {
   const { address, port } = await cluster.publish('frontend', { namespace });
   const url = `http://${address}:${port}`;
+  await untilOpen(url);
   return { url, customer: new Customer(url) };
 }
 
