@@ -193,6 +193,7 @@ export {
 export { type WaitCondition, type WaitOptions, WaitTimeoutError } from './api/waits.ts';
 export type { WhyOptions } from './api/why.ts';
 export { Cluster } from './cluster.ts';
+export type { ClusterMembers } from './cluster-members.ts';
 export type { Dashboard, DashboardOptions } from './dashboard/dashboard.ts';
 export type { ClusterEvent, Leadership, LogEntry, ObservedMessage } from './events.ts';
 export type { SlownessOptions } from './fabric/faults.ts';
