@@ -68,7 +68,11 @@ function podsComeAndGone(): Figure[] {
 
 /** Measures the most memory of `npm start`. `npm run bench -- memory-demo`. */
 export async function benchDemoMemory(rounds = 3): Promise<Figure[]> {
-  const atExit = `process.on('exit', () => console.log(process.resourceUsage().maxRSS));`;
+  // The peak that the system reports would include that of this process, from before the start of the program.
+  const atExit = `
+    let most = 0;
+    setInterval(() => (most = Math.max(most, process.memoryUsage.rss())), 20).unref();
+    process.on('exit', () => console.log(most / 1024));`;
   const demo = `process.argv.splice(2, 0, 'demo', '--once'); await import('./command.js');`;
   const peakMb = (): number => Number(run(`${atExit} ${demo}`).trim().split('\n').at(-1)) / 1024;
   return [{ name: 'the demo, at most', value: median(Array.from({ length: rounds }, peakMb)), unit: 'MB' }];
