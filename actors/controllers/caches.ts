@@ -80,8 +80,13 @@ export class ControllerCaches {
       this.#begun$.next(this.#changes$(name, informer));
     }
     const { dynamic } = this.#controller;
-    for (const group of new Set(changes.map(({ object }) => dynamic?.groupOf(cache, object)))) {
-      if (group !== undefined) this.choose(group);
+    if (dynamic === undefined) return;
+    let chosen: Set<string> | undefined;
+    for (const { object } of changes) {
+      const group = dynamic.groupOf(cache, object);
+      if (group === undefined || chosen?.has(group) === true) continue;
+      chosen = (chosen ?? new Set<string>()).add(group);
+      this.choose(group);
     }
   }
 

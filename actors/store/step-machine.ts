@@ -338,7 +338,7 @@ function setTimer({ tickMs }: StoreArgs, running: Running, nowMs: MonotonicMs, e
   const atMs = running.lastTickMs + tickMs * (isBusy ? 1 : running.replica.quietTicks() + 1);
   if (atMs >= running.timerAtMs) return;
   running.timerAtMs = atMs;
-  effects.push({ type: 'timer', key: 'tick', afterMs: Math.max(0, atMs - nowMs) });
+  effects.push({ type: 'timer', key: 'tick', afterMs: Math.max(0, atMs - nowMs), tellsLag: true });
 }
 
 function compact({ replica, retention }: Running, nowMs: MonotonicMs): void {

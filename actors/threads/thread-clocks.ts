@@ -28,7 +28,7 @@ export class ThreadClocks {
   giveBack({ thread }: ClockShare): void {
     // The timer of the ended thread never fires. Without this call, other threads would take that for a pause of the
     // process.
-    new ProcessClock(this.#memory, thread).isAwake();
+    new ProcessClock(this.#memory, thread).rests();
     this.#taken.delete(thread);
   }
 }

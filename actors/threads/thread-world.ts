@@ -10,7 +10,6 @@ import { Host, type HostOptions } from '../../src/runtime/host/host.ts';
 import type { HostEvent, HostWorld } from '../../src/runtime/host/host-world.ts';
 import { ProcessClock, processClockMemory } from '../../src/runtime/host/process-clock.ts';
 import { type ProcessorFault, restMs } from '../../src/runtime/host/slow-processor.ts';
-import { ThreadLag } from '../../src/runtime/host/thread-lag.ts';
 import { type ClockShare, type ThreadControl, type ThreadEvent, threadStates } from './thread-control.ts';
 
 export interface ThreadWorldOptions extends Omit<HostOptions, 'world'> {
@@ -40,10 +39,10 @@ export class ThreadWorld implements HostWorld {
   readonly sharesHeap = false;
   readonly #report: (event: ThreadEvent) => void;
   readonly #state: Int32Array | undefined;
+  readonly #share: ClockShare;
   readonly #clock: ProcessClock;
   readonly #ports = new Map<string, MessagePort>();
-  readonly #lag = new ThreadLag();
-  readonly #peerLags = new Map<string, ThreadLag>();
+  readonly #peerClocks = new Map<string, ProcessClock>();
   #slowProcessors: readonly ProcessorFault[] = [];
   #immediate: NodeJS.Immediate | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -57,8 +56,8 @@ export class ThreadWorld implements HostWorld {
   constructor(options: ThreadWorldOptions) {
     this.#report = options.report;
     this.#state = options.state;
-    const { memory, thread } = options.clock ?? { memory: processClockMemory(), thread: 0 };
-    this.#clock = new ProcessClock(memory, thread);
+    this.#share = options.clock ?? { memory: processClockMemory(), thread: 0 };
+    this.#clock = new ProcessClock(this.#share.memory, this.#share.thread);
     this.host = new Host({ ...options, world: this });
   }
 
@@ -71,7 +70,7 @@ export class ThreadWorld implements HostWorld {
   }
 
   lagMs(peer: string): number {
-    return this.#peerLags.get(peer)?.at(trueMs()) ?? 0;
+    return this.#peerClocks.get(peer)?.lagMs(trueMs()) ?? 0;
   }
 
   wake(): void {
@@ -113,18 +112,18 @@ export class ThreadWorld implements HostWorld {
   connect(peer: string, paths: readonly string[], port: MessagePort): void {
     this.#ports.get(peer)?.close();
     this.#ports.set(peer, port);
-    this.#peerLags.delete(peer);
+    this.#peerClocks.delete(peer);
     this.host.connect(peer, paths);
-    port.postMessage(this.#lag.memory);
-    port.on('message', (message: Uint8Array | SharedArrayBuffer) => {
+    port.postMessage(this.#share);
+    port.on('message', (message: Uint8Array | ClockShare) => {
       if (this.#ports.get(peer) !== port) return;
       if (ArrayBuffer.isView(message)) this.host.receive(peer, message);
-      else this.#peerLags.set(peer, new ThreadLag(message));
+      else this.#peerClocks.set(peer, new ProcessClock(message.memory, message.thread));
     });
     port.on('close', () => {
       if (this.#ports.get(peer) !== port) return;
       this.#ports.delete(peer);
-      this.#peerLags.delete(peer);
+      this.#peerClocks.delete(peer);
       this.host.disconnected(peer);
     });
   }
@@ -178,23 +177,21 @@ export class ThreadWorld implements HostWorld {
   }
 
   #turn(): void {
-    this.#clock.isAwake();
     this.#standStill();
     this.#rest();
     this.#turnAtMs = trueMs();
-    this.#lag.turnBegins(this.#turnAtMs);
+    this.#clock.turnBegins(this.#turnAtMs);
     this.host.turn();
-    const nextTurnMs = this.#immediate !== undefined ? trueMs() : this.#timer !== undefined ? this.#alarmMs : null;
-    this.#lag.turnEnds(this.#turnAtMs, trueMs(), nextTurnMs);
+    const alarmMs = this.#timer === undefined ? null : this.#alarmMs;
+    this.#clock.turnEnds(trueMs(), { beganMs: this.#turnAtMs, alarmMs, hasWork: this.#immediate !== undefined });
     this.#turnAtMs = 0;
-    if (this.#timer !== undefined) this.#clock.sleepUntil(this.#alarmMs);
   }
 
   /** Blocks while the thread is paused. */
   #standStill(): void {
     const state = this.#state;
     if (state === undefined || Atomics.load(state, 0) === threadStates.running) return;
-    this.#lag.rests();
+    this.#clock.rests();
     while (Atomics.load(state, 0) === threadStates.paused) Atomics.wait(state, 0, threadStates.paused);
     this.endIfKilled();
     this.host.continues();
@@ -205,7 +202,7 @@ export class ThreadWorld implements HostWorld {
     const state = this.#state;
     if (state === undefined || this.#slowProcessors.length === 0) return;
     for (let ms = restMs(this.#slowProcessors, trueMs()); ms > 0; ms = restMs(this.#slowProcessors, trueMs())) {
-      this.#lag.rests();
+      this.#clock.rests();
       Atomics.wait(state, 0, threadStates.running, ms);
       this.#standStill();
     }

@@ -3,8 +3,9 @@
  * timers fire together, and their messages travel together. This saves most of the cost of small tasks, which is to
  * wake threads up.
  */
+import { assert } from './assert.ts';
 
-/** The interval at which the leaders of the profile `fast` renew their leases. Nothing else is more frequent. */
+/** The interval at which the leaders of the profile `fast` renew their leases. Raft's heartbeats have their own ticks. */
 const commonBeatMs = 500;
 
 /**
@@ -12,5 +13,6 @@ const commonBeatMs = 500;
  * delay that is shorter than the beat stays as it is.
  */
 export function untilBeat(delayMs: number, nowMs: number, beatMs = commonBeatMs): number {
+  assert(beatMs > 0, 'a beat has a length', { beatMs });
   return delayMs < beatMs ? delayMs : Math.round((nowMs + delayMs) / beatMs) * beatMs - nowMs;
 }

@@ -97,7 +97,7 @@ test('a timer tells that a watched thread is behind if it is blocked, but not if
   const lagMs = async (): Promise<number> => {
     timers += 1;
     const key = `look-${timers}`;
-    probe.perform({ type: 'timer', key, afterMs: 1 });
+    probe.perform({ type: 'timer', key, afterMs: 1, tellsLag: true });
     return (await probe.waitFor('timer', (input) => input.key === key)).watchedLagMs;
   };
   probe.perform({ type: 'watch', path: 'w/test' });

@@ -34,8 +34,8 @@ export type Effect =
   | { readonly type: 'end'; readonly stream: StreamId; readonly reason: StreamEndReason }
   | { readonly type: 'watch'; readonly path: string }
   | { readonly type: 'unwatch'; readonly path: string }
-  /** Fires once after `afterMs`. Setting a timer with the same key again moves it. */
-  | { readonly type: 'timer'; readonly key: string; readonly afterMs: number }
+  /** Fires once after `afterMs`. Setting a timer with the same key again moves it. For `tellsLag` see its input. */
+  | { readonly type: 'timer'; readonly key: string; readonly afterMs: number; readonly tellsLag?: boolean }
   | { readonly type: 'cancelTimer'; readonly key: string }
   /** A command for the port of that name, such as a disk or a listener. The result arrives as an `io` input. */
   | { readonly type: 'io'; readonly port: string; readonly command: unknown }

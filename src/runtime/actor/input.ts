@@ -52,7 +52,7 @@ export type InputBody<P extends Protocol = AnyProtocol, Events extends PortEvent
   | { readonly type: 'watched'; readonly path: string; readonly incarnation: number; readonly status: ActorStatus }
   /**
    * `lateMs`: how late the timer fired. `watchedLagMs`: how far the threads of watched actors are behind with their
-   * work, at most. Pauses of threads do not count.
+   * work, at most; 0 unless the timer was set with `tellsLag`. Pauses of threads do not count.
    */
   | { readonly type: 'timer'; readonly key: string; readonly lateMs: number; readonly watchedLagMs: number }
   /** An event of one of this actor's ports, such as a completed write or an HTTP request. */

@@ -57,7 +57,7 @@ export function perform(tables: EffectTables, cell: Cell, effect: Effect): void 
     case 'unwatch':
       return watches.unwatch(cell, effect.path);
     case 'timer':
-      return setTimer(host, cell, effect.key, effect.afterMs);
+      return setTimer(host, cell, effect);
     case 'cancelTimer':
       cell.timers.get(effect.key)?.cancel();
       cell.timers.delete(effect.key);
@@ -99,7 +99,7 @@ function tell(host: EffectHost, cell: Cell, { to, body, overflow }: Extract<Effe
   if (offer !== 'taken') host.addDeadLetter(offer === 'replaced' ? 'displaced' : 'mailboxFull', to, path, body.type);
 }
 
-function setTimer(host: EffectHost, cell: Cell, key: string, afterMs: number): void {
+function setTimer(host: EffectHost, cell: Cell, { key, afterMs, tellsLag }: Extract<Effect, { type: 'timer' }>): void {
   assert(afterMs >= 0, 'a timer is set for later');
   cell.timers.get(key)?.cancel();
   const dueMs = host.stamp.monotonicMs + afterMs;
@@ -107,7 +107,8 @@ function setTimer(host: EffectHost, cell: Cell, key: string, afterMs: number): v
     const timer = cell.timers.get(key);
     if (timer?.cancel !== cancel) return;
     timer.hasFired = true;
-    host.deliver(cell, { type: 'timer', key, lateMs: host.lateBy(dueMs), watchedLagMs: host.watchedLagMs(cell) });
+    const watchedLagMs = tellsLag === true ? host.watchedLagMs(cell) : 0;
+    host.deliver(cell, { type: 'timer', key, lateMs: host.lateBy(dueMs), watchedLagMs });
   });
   cell.timers.set(key, { cancel, hasFired: false });
 }

@@ -33,7 +33,7 @@ export interface HostWorld {
   now(): ClockReading;
   /** Returns how long the present turn has lasted. */
   turnMs(): number;
-  /** Returns how far another thread is behind with its work; see thread-lag.ts. */
+  /** Returns how far another thread is behind with its work; see process-clock.ts. */
   lagMs(peer: string): number;
   /** Requests a turn after the event loop has done its I/O. Several calls before that turn result in one turn. */
   wake(): void;

@@ -8,10 +8,14 @@
  * thread ran for a while although a timer was due, the process stood still, and the clock leaves this time out.
  * Otherwise there was just nothing to do.
  *
+ * The same notes show how far a thread is behind with its work: because it is in a long turn, or because it waits for a
+ * processor. Such a thread is silent, but it will go on. A thread that is paused on purpose does not lag.
+ *
  * The notes are integers in shared memory, which are read and written atomically. Milliseconds are compared by their
  * difference, so they can overflow. There is no lock, because a thread can be killed at any moment.
  */
 import { assert } from '../../base/assert.ts';
+import { sliceMs } from '../actor/limits.ts';
 
 /** The shortest standstill. On a busy machine, threads are delayed by shorter times, and no deadline is this short. */
 const standstillMinMs = 50;
@@ -20,12 +24,27 @@ const wakingMs = 20;
 /** The largest number of threads. A process cannot have as many. */
 const threadsMax = 16_384;
 
-/** Cells of the shared memory. The due times of the threads follow. */
-const cell = { leftOutMs: 0, ranAtMs: 1, stoppedAtMs: 2, threads: 3, firstThread: 4 } as const;
+/** Cells of the shared memory. A row for each thread follows. */
+const cell = { leftOutMs: 0, ranAtMs: 1, stoppedAtMs: 2, threads: 3, firstRow: 4 } as const;
+/**
+ * Cells of a row, in true time: when the timer of the thread is due, unless the thread is in a turn, and since when it
+ * has had work, or when it will.
+ */
+const column = { dueMs: 0, workMs: 1 } as const;
+const columns = 2;
+const never = 0;
+
+interface EndedTurn {
+  readonly beganMs: number;
+  /** When the timer of the thread is due; null if there is none. */
+  readonly alarmMs: number | null;
+  /** Whether the next turn follows at once. */
+  readonly hasWork: boolean;
+}
 
 /** Creates the memory that the clocks of a process share. */
 export function processClockMemory(): SharedArrayBuffer {
-  return new SharedArrayBuffer((cell.firstThread + threadsMax) * Int32Array.BYTES_PER_ELEMENT);
+  return new SharedArrayBuffer(rowOf(threadsMax) * Int32Array.BYTES_PER_ELEMENT);
 }
 
 /** The clock of one thread. True time comes from a clock that is the same for all threads. */
@@ -33,7 +52,7 @@ export class ProcessClock {
   readonly #cells: Int32Array;
   /** `leftOutMs` and `ranAtMs` as one value, for atomic changes of both. */
   readonly #pairs: BigInt64Array;
-  readonly #own: number;
+  readonly #row: number;
   /**
    * The time that this thread knows to be left out since the clock was created, and the cell value from which it was
    * computed.
@@ -47,7 +66,7 @@ export class ProcessClock {
     assert(thread >= 0 && thread < threadsMax, 'threads have numbers within the memory', { thread, threadsMax });
     this.#cells = new Int32Array(memory);
     this.#pairs = new BigInt64Array(memory);
-    this.#own = cell.firstThread + thread;
+    this.#row = rowOf(thread);
     for (;;) {
       const threads = Atomics.load(this.#cells, cell.threads);
       if (threads > thread || Atomics.compareExchange(this.#cells, cell.threads, threads, thread + 1) === threads)
@@ -70,14 +89,28 @@ export class ProcessClock {
     return this.#lastMs;
   }
 
-  /** Notes that this thread sleeps until its timer is due, in true time. */
-  sleepUntil(trueMs: number): void {
-    Atomics.store(this.#cells, this.#own, trueMs | 0 || 1);
+  /** Returns how far this thread is behind with its work at this true time. */
+  lagMs(trueMs: number): number {
+    const workMs = Atomics.load(this.#cells, this.#row + column.workMs);
+    return workMs === never ? 0 : Math.max(0, (trueMs - workMs) | 0);
   }
 
-  /** Notes that this thread runs or has ended, so that its timer is ignored. */
-  isAwake(): void {
-    Atomics.store(this.#cells, this.#own, 0);
+  turnBegins(trueMs: number): void {
+    this.#note(column.dueMs, null);
+    if (this.lagMs(trueMs) === 0) this.#note(column.workMs, trueMs);
+  }
+
+  /** After a long turn, timers are still overdue, so the lag lasts through the next one. */
+  turnEnds(trueMs: number, { beganMs, alarmMs, hasWork }: EndedTurn): void {
+    const nextMs = hasWork ? trueMs : alarmMs;
+    this.#note(column.workMs, nextMs !== null && trueMs - beganMs >= sliceMs ? Math.min(beganMs, nextMs) : nextMs);
+    this.#note(column.dueMs, alarmMs);
+  }
+
+  /** Notes that this thread does nothing on purpose, or has ended. */
+  rests(): void {
+    this.#note(column.dueMs, null);
+    this.#note(column.workMs, null);
   }
 
   /** Stops the time of all threads until `goOn`. Call it when you stop the threads yourself. */
@@ -91,6 +124,10 @@ export class ProcessClock {
     Atomics.store(this.#cells, cell.ranAtMs, trueMs | 0);
     Atomics.add(this.#cells, cell.leftOutMs, Math.max(0, ((trueMs | 0) - stoppedAtMs) | 0));
     Atomics.store(this.#cells, cell.stoppedAtMs, 0);
+  }
+
+  #note(place: number, trueMs: number | null): void {
+    Atomics.store(this.#cells, this.#row + place, trueMs === null ? never : trueMs | 0 || 1);
   }
 
   /**
@@ -115,13 +152,17 @@ export class ProcessClock {
   #wasSomebodyDue(nowMs: number, silentMs: number): boolean {
     const threads = Atomics.load(this.#cells, cell.threads);
     for (let thread = 0; thread < threads; thread += 1) {
-      const dueMs = Atomics.load(this.#cells, cell.firstThread + thread);
-      if (dueMs === 0) continue;
+      const dueMs = Atomics.load(this.#cells, rowOf(thread) + column.dueMs);
+      if (dueMs === never) continue;
       const lateMs = (nowMs - dueMs) | 0;
       if (lateMs > standstillMinMs && lateMs <= silentMs + wakingMs) return true;
     }
     return false;
   }
+}
+
+function rowOf(thread: number): number {
+  return cell.firstRow + thread * columns;
 }
 
 function joined(leftOutMs: number, ranAtMs: number): bigint {

@@ -12,9 +12,9 @@ beforeEach(() => {
 /** A turn at a true time, after which the thread sleeps; returns what its clock says. */
 function turn(thread, atMs, nextMs) {
   const clock = clocks[thread];
-  clock.isAwake();
+  clock.turnBegins(atMs);
   const nowMs = clock.read(atMs);
-  if (nextMs !== undefined) clock.sleepUntil(nextMs);
+  clock.turnEnds(atMs, { beganMs: atMs, alarmMs: nextMs ?? null, hasWork: false });
   return nowMs;
 }
 
@@ -48,8 +48,8 @@ test('a thread that stands still alone loses its own time, and takes none from t
   expect(turn(1, 1_200, 1_300)).toBe(1_200);
   expect(turn(0, 1_250)).toBe(1_250);
   // One that was ended while it slept will never be late.
-  clocks[0].sleepUntil(1_260);
-  clocks[0].isAwake();
+  turn(0, 1_250, 1_260);
+  clocks[0].rests();
   expect(turn(1, 1_400)).toBe(1_400);
 });
 
@@ -73,4 +73,33 @@ test('a standstill is found on a machine that has run for a month, too', () => {
   const trueMs = 30 * 24 * 3_600_000;
   turn(0, trueMs, trueMs + 50);
   expect(turn(1, trueMs + 1_000) - trueMs).toBe(0);
+});
+
+test('a long turn is no standstill', () => {
+  turn(0, 1_000, 1_050);
+  clocks[0].turnBegins(1_050);
+  clocks[0].read(1_050);
+  expect(turn(1, 1_400)).toBe(1_400);
+});
+
+// The second clock has run for so long that its milliseconds overflow.
+test.each([1_000, 2 ** 31 - 50])('a thread lags in a turn and when its timer is overdue, from %d ms on', (startMs) => {
+  const [other, own] = clocks;
+  const seenAt = (ms: number): number => own.lagMs(startMs + ms);
+  const ends = (beganMs: number, ms: number, alarmMs: number): void =>
+    own.turnEnds(startMs + ms, { beganMs: startMs + beganMs, alarmMs: startMs + alarmMs, hasWork: false });
+  expect(seenAt(0)).toBe(0);
+  own.turnBegins(startMs);
+  ends(0, 1, 100);
+  expect([seenAt(50), seenAt(130)]).toEqual([0, 30]);
+  own.turnBegins(startMs + 130);
+  expect([seenAt(400), other.lagMs(startMs + 400)]).toEqual([300, 0]);
+  // The heartbeat that became due in this long turn is sent in the next one.
+  ends(130, 400, 400);
+  own.turnBegins(startMs + 401);
+  expect(seenAt(402)).toBe(272);
+  ends(401, 403, 500);
+  expect(seenAt(404)).toBe(0);
+  own.rests();
+  expect(seenAt(9_000)).toBe(0);
 });

@@ -23,3 +23,7 @@ test('work that began at different times soon happens together, and keeps its in
   const beats = [1_000, 2_000, 3_000, 4_000, 5_000];
   expect(times).toEqual([beats, beats, beats]);
 });
+
+test('a beat without a length is a bug, instead of a delay that is not a number', () => {
+  expect(() => untilBeat(1_000, 0, 0)).toThrow('a beat has a length');
+});
