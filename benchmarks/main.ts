@@ -2,7 +2,7 @@
 import { cpus } from 'node:os';
 import { benchApi, benchApiOfCommand, benchApiOnEtcd } from './api.ts';
 import { benchApiPeer } from './api-peer.ts';
-import { benchChurn, benchSimulatedChurn } from './churn.ts';
+import { benchChurn } from './churn.ts';
 import { benchContainers } from './containers.ts';
 import { benchContention } from './contention.ts';
 import { benchCounts } from './counts.ts';
@@ -70,7 +70,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
 };
 
 /** These take so long that they run only if they are named. */
-const onRequest: typeof benchmarks = { churn: benchChurn, 'churn-simulated': benchSimulatedChurn };
+const onRequest: typeof benchmarks = { churn: benchChurn };
 
 const all = { ...benchmarks, ...onRequest };
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(benchmarks);
