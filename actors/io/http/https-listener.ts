@@ -48,8 +48,15 @@ export function openHttpsListener(emit: Emit): Port<ListenerCommand> {
 const sessionMemoryMb = 4_096;
 /** The maximum size of a request's headers, as in Kubernetes. The URL of an exec contains the whole command. */
 const headerBytesMax = 1024 * 1024;
+/**
+ * An idle connection with HTTP/1.1 is closed after this time, as in Kubernetes. A request that arrives just then is
+ * reset, and with the five seconds of Node.js that happens to clients that only pause.
+ */
+const idleMs = 90_000;
 /** The time for which a stopping server still serves everything. */
 const lingerMs = 50;
+/** HTTP/1.1 has no flow control, so TLS would encrypt a large answer in one turn. */
+const pieceBytes = 1024 * 1024;
 
 class HttpsListener {
   readonly #emit: Emit;
@@ -122,8 +129,8 @@ class HttpsListener {
         maxSessionMemory: sessionMemoryMb,
       }),
     );
-    // Node.js has no option for this if the server also supports HTTP/2.
-    Object.assign(server, { maxHeaderSize: headerBytesMax });
+    // Node.js has no options for these if the server also supports HTTP/2.
+    Object.assign(server, { maxHeaderSize: headerBytesMax, keepAliveTimeout: idleMs });
     this.#server = server;
     this.#sockets = new OpenSockets(server, () => this.#goOnDraining());
     server.on('sessionError', () => {});
@@ -233,7 +240,7 @@ class HttpsListener {
       return respondAtOnce(response.stream, Object.assign(all, { ':status': status }), body);
     // The sessions of HTTP/2 are closed instead.
     response.writeHead(status, this.#isDraining ? Object.assign(all, { connection: 'close' }) : all);
-    response.end(body);
+    endInPieces(response, body);
   }
 
   #begin(exchange: number, status: number, headers: HttpHeaders): void {
@@ -251,6 +258,13 @@ class HttpsListener {
     if (response === undefined || response.destroyed) return;
     response.write(bytes, () => this.#emit({ type: 'written', exchange }));
   }
+}
+
+function endInPieces(response: Http2ServerResponse, body: Uint8Array): void {
+  if (body.length <= pieceBytes) return void response.end(body);
+  response.write(body.subarray(0, pieceBytes), (error) => {
+    if (!(error instanceof Error)) setImmediate(endInPieces, response, body.subarray(pieceBytes));
+  });
 }
 
 /** `response.end` would leave room for trailers, and end the stream with a second write that the client awaits. */

@@ -1,8 +1,8 @@
 /** The HTTPS listener of a master, on a real socket of this machine. */
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { connect } from 'node:http2';
 import { Agent, request } from 'node:https';
-import { text } from 'node:stream/consumers';
+import { buffer, text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { openHttpsListener } from '../../../actors/io/http/https-listener.ts';
 import { selfSigned } from '../../../actors/programs/self-signed.ts';
@@ -40,8 +40,6 @@ test.each(['/api/v1/pods', '/api/v1/namespaces/a/pods/web/proxy/'])(
     agent.destroy();
     listener.close();
   },
-  // Node itself would close such a connection after 5 s.
-  3_000,
 );
 
 test('a page of a pod that has not changed comes without a body, whatever encoding it names', async () => {
@@ -93,4 +91,28 @@ test.each(['HTTP/1.1', 'HTTP/2'])('a URL can contain a long command, with %s', a
     listener.handle({ type: 'listen', host, port, certificate, key, authority: certificate, bodyBytesMax: 1_000 });
   });
   expect(length).toBe(path.length);
+});
+
+test('a large answer over HTTP/1.1 arrives whole, and its connection stays open for 90 s', async () => {
+  const port = await freePort();
+  const body = Buffer.from(Uint32Array.from({ length: 700_001 }, (_, index) => index).buffer);
+  const listening = new EventEmitter();
+  const listener = openHttpsListener((event) => {
+    const told = event as ListenerEvent;
+    if (told.type === 'listening') listening.emit('listening');
+    if (told.type === 'request')
+      listener.handle({ type: 'respond', exchange: told.exchange, status: 200, headers: {}, body });
+  });
+  listener.handle({ type: 'listen', host, port, certificate, key, authority: certificate, bodyBytesMax: 1_000 });
+  await once(listening, 'listening');
+  const agent = new Agent({ keepAlive: true, maxSockets: 1, rejectUnauthorized: false });
+  const read = async (method: string): Promise<Buffer> => {
+    const [answer] = await once(request({ host, port, method, agent }).end(), 'response');
+    expect(answer.headers['keep-alive']).toBe('timeout=90');
+    return buffer(answer);
+  };
+  const answers = await Promise.all(['GET', 'HEAD', 'GET'].map(read));
+  agent.destroy();
+  listener.close();
+  expect(answers.map((answer) => answer.equals(body) || answer.length)).toEqual([true, 0, true]);
 });
