@@ -19,12 +19,11 @@ export async function benchElections(): Promise<Figure[]> {
   const leaders = new Set<string>();
   const subscription = cluster.leadership$.subscribe(({ term }) => leaders.add(String(term)));
   const ended = new AbortController();
-  const counts = { rounds: 0, failures: 0 };
+  const counts = { rounds: 0 };
+  const failures: string[] = [];
   const working = (async () => {
     for (; !ended.signal.aborted; counts.rounds += 1) {
-      await work(cluster, client, counts.rounds).catch(() => {
-        counts.failures += 1;
-      });
+      await work(cluster, client, counts.rounds).catch((error: Error) => failures.push(error.message));
     }
   })();
   const busy: ChildProcess[] = [];
@@ -42,7 +41,7 @@ export async function benchElections(): Promise<Figure[]> {
   }
   await working;
   subscription.unsubscribe();
-  const note = `${counts.rounds} rounds of work, of which ${counts.failures} failed`;
+  const note = [`${counts.rounds} rounds of work, of which ${failures.length} failed`, ...failures].join('; ');
   return [{ name: `elections in ${(loads.length * phaseMs) / 1_000} s`, value: leaders.size - 1, unit: '', note }];
 }
 
