@@ -17,6 +17,12 @@ export class ProtobufWriter {
     return this;
   }
 
+  /** Writes what comes before a message of `length` bytes. The caller appends the message to the result of `finish`. */
+  head(number: number, length: number): this {
+    this.#tag(number, wireTypes.bytes).uint32(length);
+    return this;
+  }
+
   texts(number: number, values: readonly string[]): this {
     for (const value of values) this.text(number, value);
     return this;

@@ -4,6 +4,7 @@
  */
 
 import type { WallMs } from '../../base/brand.ts';
+import type { Sliced } from '../../base/slices.ts';
 import type { FieldError } from '../api/field-error.ts';
 import type { AnyObject, KubeObject, ObjectMeta } from '../api/object-meta.ts';
 import type { SelectableFields } from '../api/selectors/field-selector.ts';
@@ -103,6 +104,8 @@ export interface RestStrategy<T extends KubeObject> {
   prepareForStatusUpdate?(object: T, old: T, write: StatusWrite, features: Features): void;
   /** Called for new and for changed objects. */
   validate?(object: T, features: Features): FieldError[];
+  /** Takes the place of `validate` if that can take long. `old` is absent for new objects. */
+  validateInSlices?(object: T, old?: T): Sliced<FieldError[]>;
   /** Called for new objects, in addition to `validate`. */
   validateCreate?(object: T, features: Features): FieldError[];
   /** Called for changed objects, in addition to `validate`. `warnings` receives those for the client. */

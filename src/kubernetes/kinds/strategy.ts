@@ -11,6 +11,7 @@
  */
 
 import type { WallMs } from '../../base/brand.ts';
+import { atOnce, type Sliced } from '../../base/slices.ts';
 import type { FieldError } from '../api/field-error.ts';
 import { formatFieldError } from '../api/field-error.ts';
 import { apiVersionOf } from '../api/group-version.ts';
@@ -148,8 +149,19 @@ export class KindStrategy {
     this.#behaviour.prepareForStatusUpdate?.(object, old, write, this.#features);
   }
 
-  validateCreate(object: AnyObject): FieldError[] {
-    const errors = this.#validate(object).concat(this.#behaviour.validateCreate?.(object, this.#features) ?? []);
+  /**
+   * Returns the long part of the validation, if the kind has one. A caller that can pause passes its result as `sliced`
+   * to `validateCreate` or `validateUpdate`. Otherwise these do it at once.
+   */
+  validateInSlices(object: AnyObject, old?: AnyObject): Sliced<FieldError[]> | undefined {
+    return this.#behaviour.validateInSlices?.(object, old);
+  }
+
+  validateCreate(object: AnyObject, sliced = this.#atOnce(object)): FieldError[] {
+    const errors = this.#validate(object).concat(
+      sliced,
+      this.#behaviour.validateCreate?.(object, this.#features) ?? [],
+    );
     if (errors.length > 0 && this.#behaviour.checksMetadataLast === true) return errors;
     const all = this.#validateMetadata(object, 'create').concat(errors);
     // Whatever names a kind allows, they must fit into a path.
@@ -157,9 +169,15 @@ export class KindStrategy {
   }
 
   /** Returns the errors that the change causes. Faults that `old` already has do not count. */
-  validateUpdate(object: AnyObject, old: AnyObject, warnings?: Set<string>): FieldError[] {
+  validateUpdate(
+    object: AnyObject,
+    old: AnyObject,
+    warnings?: Set<string>,
+    sliced = this.#atOnce(object, old),
+  ): FieldError[] {
     return this.#changed(object, old, 'update', (next) => [
       ...this.#validate(next),
+      ...(next === object ? sliced : this.#atOnce(next, old)),
       ...(this.#behaviour.validateUpdate?.(next, old, this.#features, warnings) ?? []),
     ]);
   }
@@ -197,6 +215,11 @@ export class KindStrategy {
       ...error,
       field: aliases.get(error.field) ?? error.field,
     }));
+  }
+
+  #atOnce(object: AnyObject, old?: AnyObject): FieldError[] {
+    const work = this.validateInSlices(object, old);
+    return work === undefined ? [] : atOnce(work);
   }
 
   #validate(object: AnyObject): FieldError[] {

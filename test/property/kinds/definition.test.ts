@@ -1,6 +1,8 @@
 /** Every CustomResourceDefinition is either accepted or refused with errors. Accepted ones work. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { atOnce } from '../../../src/base/slices.ts';
 import { cloneJson, type Json, type JsonObject } from '../../../src/kubernetes/api/json/json.ts';
 import type { AnyObject } from '../../../src/kubernetes/api/object-meta.ts';
 import { StatusError } from '../../../src/kubernetes/api/status.ts';
@@ -115,7 +117,7 @@ test('an object of any definition is decoded and validated or refused, and what 
       const tree = { apiVersion: 'example.com/v1', kind: 'Thing', metadata: { name: 'x' }, a, b: a };
       const { object } = decodeCustom(cloneJson(tree), version, builtInSchemas, 'Warn');
       // The default of a schema that is refused may be what no client could send.
-      if (validateSchema(version.schemaTree(), 's').length === 0) {
+      if (atOnce(validateSchema(version.schemaTree(), 's')).length === 0) {
         const again = decodeCustom(cloneJson(object) as unknown as Json, version, builtInSchemas, 'Warn');
         expect(again.warnings).toEqual([]);
         expect(JSON.stringify(again.object)).toBe(JSON.stringify(object));

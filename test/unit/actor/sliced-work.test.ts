@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { utf8Text } from '../../../src/base/bytes.ts';
-import { atOnce, sliceBytes } from '../../../src/base/slices.ts';
+import { atOnce, sliceBytes, slicedConcat } from '../../../src/base/slices.ts';
 import { jsonText } from '../../../src/kubernetes/api/json/json-text.ts';
 import { slicedJson } from '../../../src/kubernetes/api/json/sliced-json.ts';
 import { inSlices, SlicedWork } from '../../../src/runtime/actor/sliced-work.ts';
@@ -33,4 +33,12 @@ test('each flow that waits for work gets its error', () => {
 test('JSON that is written in slices has the same text', () => {
   const isSame = (tree, depth: number) => utf8Text(atOnce(slicedJson(tree, depth))) === jsonText(tree);
   fc.assert(fc.property(fc.jsonValue(), fc.nat(4), isSame), { seed: 1, numRuns: 300 });
+});
+
+test('megabytes are joined in slices, and a usual list at once', () => {
+  const joining = (count: number) =>
+    slicedConcat(Array.from({ length: count }, (_, index) => new Uint8Array(sliceBytes).fill(index)));
+  expect([[...inSlices(joining(8))].length, [...inSlices(joining(40))].length]).toEqual([0, 2]);
+  const joined = atOnce(joining(3));
+  expect([joined.length, joined[sliceBytes - 1], joined[sliceBytes], joined.at(-1)]).toEqual([3 * sliceBytes, 0, 1, 2]);
 });

@@ -1,6 +1,6 @@
 /** Validation rules of CustomResourceDefinitions through an API server, as in the conformance tests of Kubernetes. */
 import { expect, test } from 'vitest';
-import { Harness } from './harness.ts';
+import { Harness, resourceRequest } from './harness.ts';
 
 const numbers = (maxItems: number) => ({ type: 'array', maxItems, items: { type: 'integer' } });
 const rules = (...all: readonly string[]) => ({ 'x-kubernetes-validations': all.map((rule) => ({ rule })) });
@@ -88,4 +88,18 @@ test('what is wrong with the metadata hides nothing of what is wrong with the re
   const { message } = server.patch(`${path}/one`, 'apply', body, { parameters: { fieldManager: 'me' } }).body;
   expect(message).toContain('metadata.labels: Invalid value');
   expect(message).toContain('spec: Unsupported value: "b": supported values: "a"');
+});
+
+test.each(['create', 'update'] as const)('others are served while the %s of a CRD compiles many rules', (verb) => {
+  const definitions = 'apiextensions.k8s.io/v1/-/customresourcedefinitions';
+  const own = `${definitions}/widgets.example.com`;
+  const { server } = defined(growing);
+  const { body } = server.get(own);
+  const many = Array.from({ length: 1_000 }, (_, index) => `self >= 0 && self <= ${index} + 100`);
+  body.spec.versions[0].schema.openAPIV3Schema.properties.spec = { type: 'integer', ...rules(...many, 'self = 42') };
+  const long = server.begin(resourceRequest(verb, verb === 'create' ? definitions : own, { body }));
+  expect(server.get(own).status).toBe(200);
+  const servedAtMs = server.universe.nowMs;
+  expect(server.finish(long).body.message).toMatch(/validations\[1000\].*Syntax error/);
+  expect(server.universe.nowMs - servedAtMs).toBeGreaterThan(2);
 });

@@ -1,13 +1,15 @@
 /** Structural schemas, and the errors for other schemas. */
+
 import { expect, test } from 'vitest';
+import { atOnce } from '../../../src/base/slices.ts';
 import { formatFieldError } from '../../../src/kubernetes/api/field-error.ts';
 import type { JsonObject } from '../../../src/kubernetes/api/json/json.ts';
 import type { CustomResourceDefinition } from '../../../src/kubernetes/kinds/customresourcedefinition/types.ts';
-import { validateDefinitionUpdate } from '../../../src/kubernetes/kinds/customresourcedefinition/validate.ts';
+import { validateDefinition } from '../../../src/kubernetes/kinds/customresourcedefinition/validate.ts';
 import { validateSchema } from '../../../src/kubernetes/kinds/customresourcedefinition/validate-schema.ts';
 
 function complaints(schema: JsonObject): readonly string[] {
-  return validateSchema(schema, 's').map(formatFieldError);
+  return atOnce(validateSchema(schema, 's')).map(formatFieldError);
 }
 
 /** A schema with one field. */
@@ -150,6 +152,6 @@ test('a schema that was accepted once does not stand in the way of other changes
     };
   };
   const old = definition('self.gone == 1', []);
-  expect(validateDefinitionUpdate(definition('self.gone == 1', ['c']), old)).toEqual([]);
-  expect(validateDefinitionUpdate(definition('self.gone == 2', ['c']), old)).toHaveLength(1);
+  expect(atOnce(validateDefinition(definition('self.gone == 1', ['c']), old))).toEqual([]);
+  expect(atOnce(validateDefinition(definition('self.gone == 2', ['c']), old))).toHaveLength(1);
 });

@@ -3,8 +3,10 @@
  * and compilation_test.go contain some of these rules), because they decide which rules a CustomResourceDefinition can
  * have.
  */
+
 import { describe, expect, test } from 'vitest';
 import { must } from '../../../src/base/assert.ts';
+import { atOnce } from '../../../src/base/slices.ts';
 import { compileExpression } from '../../../src/kubernetes/api/cel/compile.ts';
 import { formatFieldError } from '../../../src/kubernetes/api/field-error.ts';
 import type { JsonObject } from '../../../src/kubernetes/api/json/json.ts';
@@ -72,7 +74,8 @@ describe('a definition', () => {
     ...schema,
     'x-kubernetes-validations': [{ rule, ...more }],
   });
-  const complaints = (schema: JsonObject): readonly string[] => validateSchema(schema, 's').map(formatFieldError);
+  const complaints = (schema: JsonObject): readonly string[] =>
+    atOnce(validateSchema(schema, 's')).map(formatFieldError);
   const nested = listOf(listOf(text));
 
   test('with a rule over lists in lists that nothing bounds is refused', () => {

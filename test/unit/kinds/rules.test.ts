@@ -2,7 +2,9 @@
  * Validation rules: the language, the messages, the time of their evaluation, and the limits that prevent them from
  * blocking a thread.
  */
+
 import { describe, expect, test } from 'vitest';
+import { atOnce } from '../../../src/base/slices.ts';
 import { formatFieldError } from '../../../src/kubernetes/api/field-error.ts';
 import type { Json, JsonObject } from '../../../src/kubernetes/api/json/json.ts';
 import { validateSchema } from '../../../src/kubernetes/kinds/customresourcedefinition/validate-schema.ts';
@@ -64,7 +66,7 @@ describe('expressions that hold', () => {
     'self.list.map(x, x + "!") == ["a!", "b!"] && self.list.join(",") == "a,b"',
     'size(self.list) == 2',
   ])('%s', (expression) => {
-    expect(validateSchema(rule(expression), '')).toEqual([]);
+    expect(atOnce(validateSchema(rule(expression), ''))).toEqual([]);
     expect(complaints(rule(expression), value)).toEqual([]);
   });
 });
@@ -111,7 +113,7 @@ test.each([
   ['self.name == 1', "found no matching overload for '_==_' applied to '(string, int)'"],
   ['has(self)', 'invalid argument to has() macro'],
 ])('a definition with the rule %s is refused', (expression, want) => {
-  const [error] = validateSchema(rule(expression), 's');
+  const [error] = atOnce(validateSchema(rule(expression), 's'));
   expect(error?.field).toBe('s.x-kubernetes-validations[0].rule');
   expect(error?.body).toContain(want);
 });
@@ -119,7 +121,7 @@ test.each([
 test('a rule about the old object is refused where there is no telling which it was', () => {
   const item = { type: 'object', properties: fields, 'x-kubernetes-validations': [{ rule: 'self == oldSelf' }] };
   const schema = { type: 'object', properties: { list: { type: 'array', items: item } } };
-  expect(validateSchema(schema, 's').map(formatFieldError).join()).toContain(
+  expect(atOnce(validateSchema(schema, 's')).map(formatFieldError).join()).toContain(
     'oldSelf cannot be used on the uncorrelatable portion of the schema',
   );
 });

@@ -1,7 +1,8 @@
 /** Writes a large tree as JSON in slices. */
 
-import { concatBytes, utf8 } from '../../../base/bytes.ts';
+import { utf8 } from '../../../base/bytes.ts';
 import type { Sliced } from '../../../base/slices.ts';
+import { slicedConcat } from '../../../base/slices.ts';
 import type { Json } from './json.ts';
 import { isJsonObject } from './json.ts';
 import { jsonText } from './json-text.ts';
@@ -10,7 +11,7 @@ import { jsonText } from './json-text.ts';
 export function* slicedJson(tree: Json, depth: number): Sliced<Uint8Array> {
   const parts: Uint8Array[] = [];
   yield* write('', tree, depth, parts);
-  return concatBytes(parts);
+  return yield* slicedConcat(parts);
 }
 
 function* write(before: string, tree: Json, depth: number, parts: Uint8Array[]): Sliced<void> {

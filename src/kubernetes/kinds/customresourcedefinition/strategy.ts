@@ -10,7 +10,7 @@ import {
   type DefinitionNames,
   storageVersionOf,
 } from './types.ts';
-import { validateDefinition, validateDefinitionUpdate, validateStoredVersions } from './validate.ts';
+import { validateDefinition, validateStoredVersions } from './validate.ts';
 
 export const customResourceDefinitionStrategy: RestStrategy<CustomResourceDefinition> = {
   hasGeneration: true,
@@ -37,8 +37,7 @@ export const customResourceDefinitionStrategy: RestStrategy<CustomResourceDefini
     noteStorageVersion(definition);
   },
   prepareForUpdate: noteStorageVersion,
-  validateCreate: (definition) => validateDefinition(definition),
-  validateUpdate: validateDefinitionUpdate,
+  validateInSlices: validateDefinition,
   validateStatusUpdate: validateStoredVersions,
 };
 

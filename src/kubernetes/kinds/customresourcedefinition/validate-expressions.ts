@@ -5,6 +5,7 @@
  * Models apiextensions-apiserver pkg/apis/apiextensions/validation.
  */
 
+import type { Sliced } from '../../../base/slices.ts';
 import { times } from '../../api/cel/call-costs.ts';
 import type { Variables } from '../../api/cel/check.ts';
 import { type CelProgram, compileExpression } from '../../api/cel/compile.ts';
@@ -26,34 +27,41 @@ interface SchemaPosition {
   readonly known: readonly FieldError[];
 }
 
+/** Compiling a character of a rule takes as long as decoding this many bytes. */
+const bytesPerCharacter = 32;
+
 const untyped =
   'internal error: failed to construct type information for x-kubernetes-validations rules: ' +
   'unable to convert structural schema to CEL declarations';
 
 /** Returns the errors in the rules of an object's schema. Nodes that contain one of the `known` errors are skipped. */
-export function validateExpressions(tree: JsonObject, path: string, known: readonly FieldError[]): FieldError[] {
+export function* validateExpressions(
+  tree: JsonObject,
+  path: string,
+  known: readonly FieldError[],
+): Sliced<FieldError[]> {
   const schema = structuralSchema(tree);
   if (!schema.hasRules) return [];
   const walk = new Walk();
-  walk.visit(tree, schema, { path, occurrences: 1, uncorrelated: undefined, known }, true);
+  yield* walk.visit(tree, schema, { path, occurrences: 1, uncorrelated: undefined, known }, true);
   return [...walk.errors, ...walk.costs.total(path)];
 }
 
 class Walk {
   readonly errors: FieldError[] = [];
   readonly costs = new RuleCosts();
-  visit(tree: JsonObject, schema: StructuralSchema, place: SchemaPosition, isRoot: boolean): void {
+  *visit(tree: JsonObject, schema: StructuralSchema, place: SchemaPosition, isRoot: boolean): Sliced<void> {
     if (!schema.hasRules) return;
     const { path, uncorrelated, known } = place;
     const occurrences = times(place.occurrences, occurrencesWithin(schema));
     const properties = fieldOf(tree, 'properties');
     for (const [name, inner] of schema.properties) {
       const own = isJsonObject(properties) ? fieldOf(properties, name) : undefined;
-      this.#enter(own, inner, { occurrences, uncorrelated, known, path: at(child(path, 'properties'), name) });
+      yield* this.#enter(own, inner, { occurrences, uncorrelated, known, path: at(child(path, 'properties'), name) });
     }
     if (typeof schema.additionalProperties === 'object') {
       const inner = { occurrences, uncorrelated, known, path: child(path, 'additionalProperties') };
-      this.#enter(fieldOf(tree, 'additionalProperties'), schema.additionalProperties, inner);
+      yield* this.#enter(fieldOf(tree, 'additionalProperties'), schema.additionalProperties, inner);
     }
     if (schema.items !== undefined) {
       // The items of a list without keys cannot be matched with their old values.
@@ -61,17 +69,21 @@ class Walk {
       // The errors of a list type belong to the list, even if they name a keyword of its items.
       const ofList = new Set(validateListType(tree, path).map(formatFieldError));
       const ofItems = known.filter((error) => !ofList.has(formatFieldError(error)));
-      this.#enter(fieldOf(tree, 'items'), schema.items, { ...inner, known: ofItems, path: child(path, 'items') });
+      yield* this.#enter(fieldOf(tree, 'items'), schema.items, {
+        ...inner,
+        known: ofItems,
+        path: child(path, 'items'),
+      });
     }
     if (schema.rules.length === 0 || known.some(({ field }) => field.startsWith(`${path}.`))) return;
-    this.#rules(tree, schema, place, isRoot);
+    yield* this.#rules(tree, schema, place, isRoot);
   }
 
-  #enter(tree: unknown, schema: StructuralSchema, place: SchemaPosition): void {
-    if (isJsonObject(tree)) this.visit(tree, schema, place, schema.isEmbeddedResource);
+  *#enter(tree: unknown, schema: StructuralSchema, place: SchemaPosition): Sliced<void> {
+    if (isJsonObject(tree)) yield* this.visit(tree, schema, place, schema.isEmbeddedResource);
   }
 
-  #rules(tree: JsonObject, schema: StructuralSchema, place: SchemaPosition, isRoot: boolean): void {
+  *#rules(tree: JsonObject, schema: StructuralSchema, place: SchemaPosition, isRoot: boolean): Sliced<void> {
     const self = celTypeOf(schema, isRoot);
     if (self === undefined) {
       this.errors.push(internalFault(child(place.path, 'x-kubernetes-validations'), untyped));
@@ -81,6 +93,7 @@ class Walk {
     for (const [index, rule] of schema.rules.entries()) {
       const path = at(child(place.path, 'x-kubernetes-validations'), index);
       this.#rule(rule, sent[index] as JsonObject, { ...place, path }, self);
+      yield (rule.rule.length + rule.messageExpression.length) * bytesPerCharacter;
     }
   }
 

@@ -3,8 +3,11 @@
  * checked only in a structural schema, and expressions only if the defaults are valid, too.
  * Models apiextensions-apiserver pkg/apis/apiextensions/validation validateCustomResourceDefinitionValidation.
  */
+
+import type { Sliced } from '../../../base/slices.ts';
 import { child, type FieldError, forbiddenField, invalid } from '../../api/field-error.ts';
 import type { JsonObject } from '../../api/json/json.ts';
+import { jsonText } from '../../api/json/json-text.ts';
 import { isSet } from './schema-tree.ts';
 import { validateDefaults } from './validate-default.ts';
 import { validateExpressions } from './validate-expressions.ts';
@@ -18,19 +21,25 @@ const rootKeywords =
   'XValidations';
 
 /** Returns all errors in the schema at `path`, which must be the schema of a whole object. */
-export function validateSchema(tree: JsonObject, path: string, hasStatus = false): FieldError[] {
+export function* validateSchema(tree: JsonObject, path: string, hasStatus = false): Sliced<FieldError[]> {
+  // Each walk over the whole tree counts.
+  const { length } = jsonText(tree);
   const root = hasStatus ? validateRootWithStatus(tree, path) : [];
   if (tree['nullable'] === true)
     root.push(forbiddenField(child(path, 'nullable'), 'nullable cannot be true at the root'));
   const keywords = validateKeywords(tree, path);
+  yield length;
   const unsupported = unsupportedKeyword(tree);
   if (unsupported !== undefined) {
     const errors = [...root, ...keywords];
     return errors.length > 0 ? errors : [invalid(path, '', `OpenAPIV3Schema '${unsupported}' is not supported`)];
   }
   const structure = validateStructure(tree, path);
+  yield length;
   const basics = structure.length > 0 ? structure : validateDefaults(tree, path);
-  return [...root, ...basics, ...keywords, ...(basics.length > 0 ? [] : validateExpressions(tree, path, keywords))];
+  yield length;
+  const expressions = basics.length > 0 ? [] : yield* validateExpressions(tree, path, keywords);
+  return [...root, ...basics, ...keywords, ...expressions];
 }
 
 /** A write to the status is validated against its own schema alone, so nothing else may restrict the status. */

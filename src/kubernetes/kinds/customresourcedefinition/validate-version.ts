@@ -3,6 +3,7 @@
  * Kubernetes, errors in parts that all versions share are reported once, at the top of the spec.
  */
 
+import type { Sliced } from '../../../base/slices.ts';
 import { at, child, duplicate, type FieldError, invalid, required, tooMany } from '../../api/field-error.ts';
 import { equalJson, equalSemantic } from '../../api/json/json.ts';
 import { checkDns1035Label } from '../../api/names.ts';
@@ -23,7 +24,7 @@ const notSelectable =
  * Schemas that are equal to those in `old` are not validated again. Otherwise, a server with new rules could prevent
  * changes of other fields.
  */
-export function validateVersions(spec: DefinitionSpec, old?: DefinitionSpec): FieldError[] {
+export function* validateVersions(spec: DefinitionSpec, old?: DefinitionSpec): Sliced<FieldError[]> {
   const { versions } = spec;
   const errors = versions.flatMap((version, index) => validateVersion(version, at(versionsPath, index)));
   const names = versions.map(({ name }) => name);
@@ -35,12 +36,7 @@ export function validateVersions(spec: DefinitionSpec, old?: DefinitionSpec): Fi
   const [first = ''] = names;
   if (first !== '') errors.push(...validateLabel('spec.version', first));
   return errors.concat(
-    onceIfShared(versions, 'schema', (version, path, sharing) => {
-      const tree = version.schema?.openAPIV3Schema;
-      if (tree === undefined || (old !== undefined && hasSchema(old, version))) return [];
-      const hasStatus = sharing.some(({ subresources }) => subresources?.status !== undefined);
-      return validateSchema(tree, child(path, 'openAPIV3Schema'), hasStatus);
-    }),
+    yield* validateSchemas(versions, old),
     onceIfShared(versions, 'subresources', validateSubresources),
     onceIfShared(versions, 'additionalPrinterColumns', validateColumns),
     onceIfShared(versions, 'selectableFields', (version, path) => {
@@ -53,6 +49,18 @@ export function validateVersions(spec: DefinitionSpec, old?: DefinitionSpec): Fi
       return [invalid(path, '', `may only be set when ${detail}`)];
     }),
   );
+}
+
+function* validateSchemas(versions: readonly DefinitionVersion[], old?: DefinitionSpec): Sliced<FieldError[]> {
+  const checks = onceIfShared(versions, 'schema', (version, path, sharing) => {
+    const tree = version.schema?.openAPIV3Schema;
+    if (tree === undefined || (old !== undefined && hasSchema(old, version))) return [];
+    const hasStatus = sharing.some(({ subresources }) => subresources?.status !== undefined);
+    return [validateSchema(tree, child(path, 'openAPIV3Schema'), hasStatus)];
+  });
+  const errors: FieldError[][] = [];
+  for (const check of checks) errors.push(yield* check);
+  return errors.flat();
 }
 
 /** Checks a name of a definition. All its faults are one error. */
@@ -90,11 +98,11 @@ function isShared(versions: readonly DefinitionVersion[], field: SharedField): b
 }
 
 /** `validate` also receives all versions that have the same value. */
-function onceIfShared(
+function onceIfShared<Result>(
   versions: readonly DefinitionVersion[],
   field: SharedField,
-  validate: (version: DefinitionVersion, path: string, sharing: readonly DefinitionVersion[]) => FieldError[],
-): FieldError[] {
+  validate: (version: DefinitionVersion, path: string, sharing: readonly DefinitionVersion[]) => Result[],
+): Result[] {
   const [first] = versions;
   if (first !== undefined && isShared(versions, field)) {
     return validate(first, field === 'schema' ? 'spec.validation' : `spec.${field}`, versions);

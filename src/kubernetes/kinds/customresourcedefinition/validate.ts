@@ -3,6 +3,7 @@
  * Models apiextensions-apiserver pkg/apis/apiextensions/validation/validation.go ValidateCustomResourceDefinition and
  * ValidateCustomResourceDefinitionUpdate.
  */
+import type { Sliced } from '../../../base/slices.ts';
 import { at, child, type FieldError, forbiddenField, invalid, notSupported, required } from '../../api/field-error.ts';
 import { checkDns1035Label, checkSubdomain } from '../../api/names.ts';
 import { annotationsOf, nameOf } from '../../api/object-meta.ts';
@@ -23,22 +24,25 @@ const conversionStrategies: readonly string[] = ['None', 'Webhook'];
 const reviewVersions: readonly string[] = ['v1', 'v1beta1'];
 
 /** `old` is the definition before an update. Schemas that it already has remain valid. */
-export function validateDefinition(definition: CustomResourceDefinition, old?: CustomResourceDefinition): FieldError[] {
+export function* validateDefinition(
+  definition: CustomResourceDefinition,
+  old?: CustomResourceDefinition,
+): Sliced<FieldError[]> {
   const { spec } = definition;
-  const errors = validateSpec(spec, old?.spec);
+  const errors = yield* validateSpec(spec, old?.spec);
   const wanted = `${spec.names.plural}.${spec.group}`;
   if (nameOf(definition) !== wanted) {
     errors.unshift(invalid('metadata.name', nameOf(definition), 'must be spec.names.plural+"."+spec.group'));
   }
-  return errors.concat(validateStoredVersions(definition), validateApproval(definition));
+  return errors.concat(
+    validateStoredVersions(definition),
+    validateApproval(definition),
+    old === undefined ? [] : validateImmutable(definition, old),
+  );
 }
 
-export function validateDefinitionUpdate(
-  definition: CustomResourceDefinition,
-  old: CustomResourceDefinition,
-): FieldError[] {
+function validateImmutable(definition: CustomResourceDefinition, old: CustomResourceDefinition): FieldError[] {
   const errors = [
-    ...validateDefinition(definition, old),
     ...checkedImmutable('spec.group', definition.spec.group, old.spec.group),
     ...checkedImmutable('spec.names.plural', definition.spec.names.plural, old.spec.names.plural),
   ];
@@ -71,7 +75,7 @@ function stillStored(name: string): string {
   );
 }
 
-function validateSpec(spec: DefinitionSpec, old: DefinitionSpec | undefined): FieldError[] {
+function* validateSpec(spec: DefinitionSpec, old: DefinitionSpec | undefined): Sliced<FieldError[]> {
   const errors: FieldError[] = [];
   const { group, scope, names } = spec;
   if (group === '') errors.push(required('spec.group'));
@@ -81,7 +85,7 @@ function validateSpec(spec: DefinitionSpec, old: DefinitionSpec | undefined): Fi
   else if (scope !== 'Cluster' && scope !== 'Namespaced') {
     errors.push(notSupported('spec.scope', scope, ['Cluster', 'Namespaced']));
   }
-  errors.push(...validateVersions(spec, old));
+  errors.push(...(yield* validateVersions(spec, old)));
   for (const field of ['plural', 'singular', 'kind', 'listKind'] as const) {
     if ((names[field] ?? '') === '') errors.push(required(`spec.names.${field}`));
   }

@@ -3,8 +3,9 @@
  * field of their own are encoded as text in JSON, which is also valid YAML. The field numbers are those of `openapi.v2`
  * in gnostic's OpenAPIv2.proto.
  */
-import { concatBytes } from '../../../base/bytes.ts';
+
 import type { Sliced } from '../../../base/slices.ts';
+import { lengthOfParts, slicedConcat } from '../../../base/slices.ts';
 import { entriesOf, isJsonObject, itemsOf, type Json, type JsonObject } from '../../api/json/json.ts';
 import { jsonText } from '../../api/json/json-text.ts';
 import { ProtobufWriter } from '../../api/protobuf-writer.ts';
@@ -17,16 +18,23 @@ export function* openapiV2Bytes({ swagger, info, paths, definitions }: JsonObjec
   document.message(2, (out) => {
     if (isJsonObject(info)) out.text(1, textOf(info['title'])).text(2, textOf(info['version']));
   });
-  document.bytes(8, yield* mapBytes(2, paths, writePath));
-  document.bytes(9, yield* mapBytes(1, definitions, writeSchema));
-  return document.finish();
+  const parts = [
+    document.finish(),
+    ...fieldParts(8, yield* mapParts(2, paths, writePath)),
+    ...fieldParts(9, yield* mapParts(1, definitions, writeSchema)),
+  ];
+  return yield* slicedConcat(parts);
 }
 
-function* mapBytes(
+function fieldParts(number: number, parts: readonly Uint8Array[]): readonly Uint8Array[] {
+  return [new ProtobufWriter().head(number, lengthOfParts(parts)).finish(), ...parts];
+}
+
+function* mapParts(
   number: number,
   map: Json | undefined,
   write: (out: ProtobufWriter, value: Json) => void,
-): Sliced<Uint8Array> {
+): Sliced<readonly Uint8Array[]> {
   const entries: Uint8Array[] = [];
   for (const [name, value] of entriesOf(map)) {
     const out = new ProtobufWriter();
@@ -35,10 +43,7 @@ function* mapBytes(
     entries.push(entry);
     yield entry.length;
   }
-  // Each copy of the whole takes a slice.
-  const bytes = concatBytes(entries);
-  yield bytes.length;
-  return bytes;
+  return entries;
 }
 
 /** Writes an entry of a map. In this format, maps are lists of names and values. */

@@ -2,8 +2,9 @@
  * Renders objects for clients: the whole object, a table for kubectl, or only the metadata, in the requested version.
  */
 
-import { concatBytes, utf8 } from '../../../../base/bytes.ts';
+import { utf8 } from '../../../../base/bytes.ts';
 import type { Sliced } from '../../../../base/slices.ts';
+import { copied, slicedConcat } from '../../../../base/slices.ts';
 import { apiVersionOf, type GroupVersionKind } from '../../../../kubernetes/api/group-version.ts';
 import type { JsonObject } from '../../../../kubernetes/api/json/json.ts';
 import { jsonText } from '../../../../kubernetes/api/json/json-text.ts';
@@ -95,10 +96,10 @@ export function* renderedList(
     const item = rendered(environment, form, bytes);
     if (isForClient && served.custom === null && output === 'object') parts.push(opening, withoutType(item));
     else parts.push(item);
-    if (isDecoded) yield bytes.length;
+    yield isDecoded ? bytes.length : copied(bytes.length);
   }
   parts.push(listTail);
-  return concatBytes(parts);
+  return yield* slicedConcat(parts);
 }
 
 function* renderedTable(
@@ -114,7 +115,7 @@ function* renderedTable(
     parts.push(utf8(`${index > 0 ? ',' : ''}${jsonText(row)}`));
     yield bytes.length;
   }
-  return concatBytes([...parts, utf8(']}')]);
+  return yield* slicedConcat([...parts, utf8(']}')]);
 }
 
 export function eventFrame(

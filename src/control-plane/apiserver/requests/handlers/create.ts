@@ -18,6 +18,7 @@ import { dropSystemFields } from '../../../../kubernetes/kinds/object-meta-rules
 import { warningsOf } from '../../../../kubernetes/kinds/warnings/warnings.ts';
 import type { Fence } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
+import { inSlices } from '../../../../runtime/actor/sliced-work.ts';
 import { complaintsOfAdminAccess } from '../../admission/admin-access.ts';
 import { admitNew, checkNew, completeNew } from '../../admission/admit.ts';
 import { admitted, mutated } from '../../admission/dynamic-admission.ts';
@@ -168,7 +169,12 @@ function* prepared(
   });
   const chosen = allocate(environment, { stored: served.stored, object, old: null, isDryRun });
   yield* completeNew(environment, served, object);
-  const errors = [...(yield* complaintsOfAdminAccess(environment, served, object)), ...strategy.validateCreate(object)];
+  const work = strategy.validateInSlices(object);
+  const sliced = work === undefined ? [] : yield* inSlices(work);
+  const errors = [
+    ...(yield* complaintsOfAdminAccess(environment, served, object)),
+    ...strategy.validateCreate(object, sliced),
+  ];
   if (served.isConverted) errors.push(...served.strategy.validateServed(object, null, errors.splice(0)));
   if (errors.length === 0) errors.push(...(yield* complaintsOfParameters(environment, served, call, object, null)));
   if (errors.length > 0) throw invalidObject(info, object.metadata.name ?? '', errors);

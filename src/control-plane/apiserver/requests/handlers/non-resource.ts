@@ -7,7 +7,7 @@ import type { WallMs } from '../../../../base/brand.ts';
 import { utf8 } from '../../../../base/bytes.ts';
 import { RunningHash } from '../../../../base/hash.ts';
 import type { Sliced } from '../../../../base/slices.ts';
-import { sliceBytes } from '../../../../base/slices.ts';
+import { copied, sliceBytes } from '../../../../base/slices.ts';
 import { httpDate } from '../../../../base/time.ts';
 import { trimRight } from '../../../../base/trim-right.ts';
 import { parseApiVersion } from '../../../../kubernetes/api/group-version.ts';
@@ -66,8 +66,6 @@ const protobufTypes = {
 /** The formats of documents: JSON, two versions of aggregated discovery, and protobuf. */
 type DocumentForm = DiscoveryForm | 'protobuf';
 
-/** Hashing is much faster than the work for which a slice is measured. */
-const hashedBytes = 16 * sliceBytes;
 const yearMs = 365 * 24 * 3_600_000;
 
 interface Document {
@@ -136,9 +134,10 @@ export class NonResourcePaths {
   *#make(path: string, form: DocumentForm): Sliced<Document> {
     const bytes = isOpenapi(path) ? yield* this.#openapiBytes(path, form) : this.#bytes(path, form);
     const hash = new RunningHash();
-    for (let start = 0; start < bytes.length; start += hashedBytes) {
-      if (start > 0) yield sliceBytes;
-      hash.addBytes(bytes.subarray(start, start + hashedBytes));
+    for (let start = 0; start < bytes.length; start += sliceBytes) {
+      const part = bytes.subarray(start, start + sliceBytes);
+      hash.addBytes(part);
+      yield copied(part.length);
     }
     return { bytes, contentType: contentTypeOf(path, form), etag: `"${hash.digest()}"` };
   }

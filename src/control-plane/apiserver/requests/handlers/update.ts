@@ -23,6 +23,7 @@ import type { Decoded } from '../../../../kubernetes/kinds/decoding/decode.ts';
 import type { StatusWrite } from '../../../../kubernetes/kinds/rest-strategy.ts';
 import { warningsOf } from '../../../../kubernetes/kinds/warnings/warnings.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
+import { inSlices } from '../../../../runtime/actor/sliced-work.ts';
 import { authorizeRequest } from '../../access/authorization.ts';
 import { checkChange, completeChange } from '../../admission/admit.ts';
 import { complaintsOfStatus } from '../../admission/claim-permissions.ts';
@@ -182,7 +183,9 @@ export function* decideUpdate(
     allocate(environment, { stored, object: next, old, isDryRun });
     completeChange(environment, served, next, old);
     strategy.prepareForUpdate(next, old, wallMs);
-    refuseInvalid(served, next, old, strategy.validateUpdate(next, old, warnings));
+    const work = strategy.validateInSlices(next, old);
+    const sliced = work === undefined ? [] : yield* inSlices(work);
+    refuseInvalid(served, next, old, strategy.validateUpdate(next, old, warnings, sliced));
     const complaints = yield* complaintsOfParameters(environment, served, call, next, old);
     if (complaints.length > 0) refuseInvalid(served, next, old, complaints);
   } else {
