@@ -5,7 +5,7 @@
  */
 import { expect, test } from 'vitest';
 import type { Scenario, ScenarioResult } from './scenario.ts';
-import { clusterScenario, mastersScenario, workloadsScenario } from './scenarios/trials.ts';
+import { clusterScenario, mastersScenario, workloadsScenario } from './scenarios/scenarios.ts';
 import { runSeeds } from './seeds.ts';
 
 async function expectNoFailure(scenario: Scenario, from: number, count: number): Promise<readonly ScenarioResult[]> {

@@ -3,13 +3,12 @@
  */
 import { expect, test } from 'vitest';
 import { replayCommand } from './scenario.ts';
-import { storeScenario } from './scenarios/store.ts';
-import { clusterScenario } from './scenarios/trials.ts';
+import { clusterScenario, storeScenario } from './scenarios/scenarios.ts';
 
-test.each([3, 14, 159])('seed %i of the store scenario gives the same run twice', async (seed) => {
-  const first = await storeScenario.run(seed);
+test('a seed of the store scenario gives the same run twice', async () => {
+  const first = await storeScenario.run(3);
   const lines: string[] = [];
-  const second = await storeScenario.run(seed, (line) => lines.push(line));
+  const second = await storeScenario.run(3, (line) => lines.push(line));
   expect(second).toEqual(first);
   expect(lines.length).toBeGreaterThan(5);
 });

@@ -2,6 +2,7 @@
  * The type of simulated scenarios. A scenario receives a seed and returns a verdict with all injected faults and
  * reached marks. The test suite and `npm run sim` run the same scenarios.
  */
+import type { Trial } from '../../src/tools/lab/engine/trial.ts';
 import { tallyText } from './tally.ts';
 
 export interface ScenarioResult {
@@ -30,7 +31,8 @@ export interface Scenario {
   readonly name: string;
   /** Marks that a run over many seeds must reach. */
   readonly expectedMarks: readonly string[];
-  run(seed: number, trace?: Trace): ScenarioResult | Promise<ScenarioResult>;
+  trial(seed: number): Trial;
+  run(seed: number, trace?: Trace): Promise<ScenarioResult>;
 }
 
 /** The one command that replays a seed. */

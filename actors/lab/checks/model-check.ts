@@ -33,7 +33,7 @@ import type { Sight } from '../../../src/tools/lab/stress/verdict.ts';
 interface Exchange {
   readonly client: string;
   readonly server: string;
-  readonly judge: (body: never) => string | null;
+  readonly judge: (body: never, serverThread: string) => string | null;
   /** Judges the news that the question has not arrived. */
   readonly judgeLoss?: () => string | null;
 }
@@ -130,28 +130,30 @@ export class ModelCheck {
       case operation.ask:
       case operation.subscribe: {
         const exchanges = envelope[0] === operation.ask ? this.#asks : this.#streams;
-        const judges = isStore(to) ? this.#storeJudges(envelope[6], isNew) : this.#apiJudges(to, envelope[6], isNew);
+        const judges = isStore(to)
+          ? this.#storeJudges(to, envelope[6], isNew)
+          : this.#apiJudges(to, envelope[6], isNew);
         if (judges === null) exchanges.delete(`${thread} ${envelope[4]}`);
         else exchanges.set(`${thread} ${envelope[4]}`, { client: from, server: to, ...judges });
         return;
       }
       case operation.reply:
-        this.#judge(this.#asks.get(`${peer} ${envelope[1]}`), from, envelope[2]);
+        this.#judge(this.#asks.get(`${peer} ${envelope[1]}`), thread, from, envelope[2]);
         return void this.#asks.delete(`${peer} ${envelope[1]}`);
       case operation.askFailed:
         if (sendFailures[envelope[2]].definite)
           this.#note(from, this.#asks.get(`${peer} ${envelope[1]}`)?.judgeLoss?.() ?? null);
         return void this.#asks.delete(`${peer} ${envelope[1]}`);
       case operation.item:
-        return this.#judge(this.#streams.get(`${peer} ${envelope[1]}`), from, envelope[3]);
+        return this.#judge(this.#streams.get(`${peer} ${envelope[1]}`), thread, from, envelope[3]);
       case operation.ended:
         return void this.#streams.delete(`${peer} ${envelope[1]}`);
     }
   }
 
-  #judge(exchange: Exchange | undefined, from: string, body: unknown): void {
+  #judge(exchange: Exchange | undefined, thread: string, from: string, body: unknown): void {
     if (exchange?.server === from)
-      this.#note(from, exchange.judge(body as never), `; its client is ${exchange.client}`);
+      this.#note(from, exchange.judge(body as never, thread), `; its client is ${exchange.client}`);
   }
 
   /** Stories name an object by its resource, namespace and name. */
@@ -161,16 +163,19 @@ export class ModelCheck {
     this.#claim.note(`${culprit} ${fault}${rest}`, { names, message: this.#universe.messages.last });
   }
 
-  #storeJudges({ type, request }: Body, isNew: boolean): Judges | null {
+  #storeJudges(server: string, { type, request }: Body, isNew: boolean): Judges | null {
     const { log } = this;
     const known = log.revision;
     if (type === 'watch') return { judge: storeWatchJudge(log, (request as WatchRequest).options, isNew) };
     if (type !== 'request') return null;
     const settle = this.#ledger.asked(request as StoreRequest, this.#universe.nowMs);
-    return {
-      judge: (reply: StoreReply) => settle(reply) ?? storeReplyFault(log, request as StoreRequest, reply, known),
-      judgeLoss: () => settle(null),
+    const renewalFault = this.#raft.renewing();
+    const judge = (reply: StoreReply, thread: string): string | null => {
+      const [replica] = reply.type === 'leaseKept' ? this.#exposed<Replica>(thread, server, 'replica') : [];
+      const fault = settle(reply) ?? storeReplyFault(log, request as StoreRequest, reply, known);
+      return fault ?? (replica === undefined ? null : renewalFault(replica.status().term));
     };
+    return { judge, judgeLoss: () => settle(null) };
   }
 
   #apiJudges(server: string, body: Body, isNew: boolean): Judges | null {

@@ -21,7 +21,7 @@ const builtIn: readonly TestOptions[] = [
     threadsPerMaster: 1,
     // Leases take seconds to end.
     seconds: 10,
-    workloads: paced(['registers', 'transfers', 'locks', 'elections', 'leases', 'replicas']),
+    workloads: paced(['registers', 'transfers', 'locks', 'elections', 'leases', 'replicas', 'ranges']),
   },
   { ...bareCluster, workloads: paced(['objects', 'counters', 'pages', 'finalizers', 'races', 'watchers', 'reads']) },
   // Nodes take seconds to count as dead.

@@ -1,4 +1,5 @@
 /** The built-in workloads, and the clusters in which `score` and `fuzz` run them. */
+
 import type { WorkloadContext } from './workload.ts';
 import { Workload } from './workload.ts';
 import { Apps } from './workloads/apps.ts';
@@ -16,6 +17,7 @@ import { Pages } from './workloads/pages.ts';
 import { Placements } from './workloads/placements.ts';
 import { Quotas } from './workloads/quotas.ts';
 import { Races } from './workloads/races.ts';
+import { Ranges } from './workloads/ranges.ts';
 import { Reads } from './workloads/reads.ts';
 import { Replicas } from './workloads/replicas.ts';
 import { Rollouts } from './workloads/rollouts.ts';
@@ -61,14 +63,15 @@ export const catalog = {
   apps: row(Apps, 2, 4, { rate: 3 }),
   service: row(Service, 1, 25, { rate: 20 }),
   reads: row(Reads, 2, 10, { rate: 6 }),
+  ranges: row(Ranges, 2, 10, { rate: 6 }),
   masters: row(Masters, 3, 2, { rate: 2 }),
   handovers: row(Handovers, 1, 1, { rate: 0.7 }),
 };
 
 export type WorkloadName = keyof typeof catalog;
 
-/** These change the nodes or the masters under the other workloads, or need a node without faults. */
-const apart: ReadonlySet<string> = new Set(['apps', 'service', 'masters', 'handovers']);
+/** These change the nodes or the masters under the other workloads, need a node without faults, or only read. */
+const apart: ReadonlySet<string> = new Set(['apps', 'service', 'ranges', 'masters', 'handovers']);
 const together = Object.keys(catalog).filter((name) => !apart.has(name)) as readonly WorkloadName[];
 
 /** With the defaults, a short run would never make a snapshot or send one. */

@@ -64,15 +64,6 @@ export class SimulatedDisk {
     if (faults.isFull !== isFull) this.#tellSpace();
   }
 
-  /** Changes one durable byte. A second call undoes the change. */
-  damage(name: string, at: number): void {
-    const file = must(this.#files.get(name), 'a file to damage');
-    const bytes = concatBytes(file.durable);
-    assert(at < bytes.length, 'a byte of the file', { at, length: bytes.length });
-    bytes[at] = (bytes[at] as number) ^ 0x55;
-    file.durable = [bytes];
-  }
-
   /** Returns the current content of a file for a program, or null if there is no such file. */
   read(name: string): Uint8Array | null {
     return this.#read(name);

@@ -139,30 +139,26 @@ export class Universe implements ThreadEnvironment {
   }
 
   /**
-   * Ends a thread at once, like kill -9. The links to it close a little later. Unless `keepsPageCache` is set, its
-   * machine crashes, too, and its disks lose unsynced data.
+   * Ends a thread at once, like kill -9. The links to it close a little later. Its machine crashes, too, and
+   * its disks lose unsynced data.
    */
-  killThread(name: string, { keepsPageCache = false }: { readonly keepsPageCache?: boolean } = {}): void {
+  killThread(name: string): void {
     const thread = this.#threads.get(name);
     if (thread === undefined) return;
     this.#threads.delete(name);
     thread.isAlive = false;
-    for (const [path, disk] of this.#disks) {
-      if (thread.host.cellAt(path) === undefined) continue;
-      if (keepsPageCache) disk.abandon();
-      else disk.crash();
-    }
+    for (const [path, disk] of this.#disks) if (thread.host.cellAt(path) !== undefined) disk.crash();
     for (const peer of thread.linkedPeers()) {
       const link = thread.linkId(peer);
       this.schedule(this.random.fraction() * 3, () => this.#threads.get(peer)?.linkClosed(name, link));
     }
   }
 
-  /** Ends one actor at once. Its disk keeps the durable data. */
+  /** Ends one actor at once. Its machine goes on, so unsynced data stays in the page cache until a later crash. */
   killActor(thread: string, path: string): void {
     const known = this.#threads.get(thread);
     if (known?.host.cellAt(path) === undefined) return;
-    this.#disks.get(path)?.crash();
+    this.#disks.get(path)?.abandon();
     known.host.kill(path);
   }
 

@@ -4,7 +4,7 @@ import { ClusterState } from '../../../src/tools/lab/checks/cluster-state.ts';
 import { objectDebts } from '../../../src/tools/lab/checks/convergence.ts';
 
 function object(apiVersion: string, kind: string, name: string, spec: object, status: object = {}): object {
-  const namespace = ['Pod', 'Job', 'Service'].includes(kind) ? 'default' : undefined;
+  const namespace = ['Pod', 'Job', 'CronJob', 'Service'].includes(kind) ? 'default' : undefined;
   return { apiVersion, kind, metadata: { name, namespace, uid: name, labels: { app: name[0] } }, spec, status };
 }
 
@@ -18,7 +18,7 @@ const job = (spec: object, status: object): object =>
 
 function debtsOf(component: string, ...objects: readonly object[]): string {
   const nodes = new Map(['n1', 'n2'].map((name) => [name, 'live'] as const));
-  const facts = { components: new Set([component]), nodes, hasSimulatedContainers: true, wallMs: 0 };
+  const facts = { components: new Set([component]), nodes, hasSimulatedContainers: true, wallMs: 10_000 };
   return objectDebts(new ClusterState(objects as never, facts), new Set())
     .map(({ text }) => text)
     .join();
@@ -52,6 +52,15 @@ test('a finished Job must go after a short time to live', () => {
   const debts = (ttlSecondsAfterFinished: number): string =>
     debtsOf('ttl-after-finished-controller', job({ ttlSecondsAfterFinished }, complete));
   expect([debts(1), debts(600)]).toEqual(['Job default/work outlives its time to live', '']);
+});
+
+test('a CronJob with a short schedule must start Jobs, and must forget those that are gone', () => {
+  const debts = (spec: object, status?: object): string =>
+    debtsOf('cronjob-controller', object('batch/v1', 'CronJob', 'tick', { schedule: '@every 2s', ...spec }, status));
+  const [old, recent] = [1, 9].map((second) => ({ lastScheduleTime: `1970-01-01T00:00:0${second}Z` }));
+  expect(debts({}, old)).toBe('CronJob default/tick starts no Job');
+  expect([debts({}, recent), debts({ suspend: true }, old), debts({ schedule: '@daily' }, old)]).toEqual(['', '', '']);
+  expect(debts({}, { ...recent, active: [{ name: 'tick-0', uid: 'gone' }] })).toContain('counts tick-0 as active');
 });
 
 test('a disk must leave a node on which no pod uses it', () => {

@@ -115,3 +115,12 @@ test('a replica that has forgotten its term or an acknowledged entry is found', 
   expect(model.restarted({ ...status, lastIndex: 2 } as never)).toContain('has acknowledged 3');
   expect(model.restarted({ ...status, term: 1 } as never)).toContain('has answered in term 2');
 });
+
+test('a renewal is wrong in a term that had a successor when the renewal was sent', () => {
+  const model = new RaftModel();
+  model.sent(append(2, 1) as never, () => status as never);
+  const early = model.renewing();
+  model.sent(append(3, 1, { from: 3 }) as never, () => status as never);
+  const late = model.renewing();
+  expect([early(2), late(3), late(2)]).toEqual([null, null, 'renews a lease in term 2, although term 3 had a leader']);
+});

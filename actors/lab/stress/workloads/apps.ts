@@ -1,11 +1,12 @@
 /**
  * Uses a cluster as people do, in a namespace of its own: creates, changes and deletes Deployments, StatefulSets,
- * DaemonSets, Jobs and their pods, and labels, taints and drains nodes. It does not wait for results. The general
- * checks judge the final state, and the workload judges the history.
+ * DaemonSets, Jobs, CronJobs and their pods, and labels, taints and drains nodes. It does not wait for results. The
+ * general checks judge the final state, and the workload judges the history.
  */
 
 import { Random } from '../../../../src/base/random.ts';
 import { registryPrefix } from '../../../../src/control-plane/apiserver/objects/storage/storage-prefix.ts';
+import type { KubeObject } from '../../../../src/kubernetes/api/object-meta.ts';
 import { controllerOf, isBeingDeleted, nameOf, uidOf } from '../../../../src/kubernetes/api/object-meta.ts';
 import type { Node } from '../../../../src/kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../../../src/kubernetes/kinds/pod/types.ts';
@@ -25,7 +26,7 @@ import {
 } from '../../../../src/tools/lab/stress/app-manifests.ts';
 import { manifest, podSpec, serviceSpec } from '../../../../src/tools/lab/stress/manifests.ts';
 import type { Attempt } from '../../attempt.ts';
-import { attempt } from '../../attempt.ts';
+import { attempt, unlessAbsent } from '../../attempt.ts';
 import { HistoryInvariants } from '../history-invariants.ts';
 import { Workload } from '../workload.ts';
 
@@ -191,9 +192,14 @@ export class Apps extends Workload {
     });
   }
 
-  /** Removes all obstacles for modest pods. Is repeated, because a request with an unknown result can still arrive. */
+  /**
+   * Removes all obstacles for modest pods, and suspends the CronJobs. Is repeated, because a request with an unknown
+   * result can still arrive.
+   */
   async #restore(labels: object): Promise<void> {
     await this.#api.apply(manifest('ConfigMap', { name: lateConfigMap }), this.#place);
+    for (const cronJob of await this.#api.list<KubeObject>('cronjobs', this.#place))
+      await unlessAbsent(this.#api.patch(`cronjob/${nameOf(cronJob)}`, { spec: { suspend: true } }, this.#place));
     for (const node of this.#changedNodes) {
       await this.#api.patch(`node/${node}`, { metadata: { labels }, spec: { unschedulable: null } });
       await this.#taint(node, []);

@@ -7,13 +7,9 @@
 import type { Observable, Subscription } from 'rxjs';
 import type { Random } from '../../../../src/base/random.ts';
 import type { KubeObject } from '../../../../src/kubernetes/api/object-meta.ts';
-import { prefixRange } from '../../../../src/store/mvcc/key-range.ts';
-import type { Revision } from '../../../../src/store/mvcc/key-value.ts';
-import { rangeQuery } from '../../../../src/store/mvcc/transaction.ts';
 import { keyOf, prefixOf, type Selection, versionsFault, versionsOf } from '../../../../src/tools/lab/checks/view.ts';
 import { buildRequest } from '../../../cluster/api/build-request.ts';
 import type { ApiEvent } from '../../../cluster/api/retry-watcher.ts';
-import { storePath } from '../../../cluster/topology/names.ts';
 import type { Attempt } from '../../attempt.ts';
 import { attempt } from '../../attempt.ts';
 import { selectedAt } from '../../checks/stored-state.ts';
@@ -40,7 +36,7 @@ export class Reads extends Workload {
 
   async operate(_client: number, random: Random): Promise<Attempt<unknown>> {
     await this.request(this.#lists, () => this.#write(random));
-    return this.request(this.#lists, () => (random.chance(0.2) ? this.#readStore(random) : this.#read(random)));
+    return this.request(this.#lists, () => this.#read(random));
   }
 
   override async judge(): Promise<void> {
@@ -65,11 +61,12 @@ export class Reads extends Workload {
     const selectors = [{}, { labelSelector: 'half=a' }, { fieldSelector: `metadata.name!=${this.prefix}-1` }];
     const ofPods = resource.resource === 'pods' ? [{ fieldSelector: 'spec.nodeName=node-0' }] : [];
     const selection = { resource, namespace: random.pick(['', 'default']), ...random.pick([...selectors, ...ofPods]) };
+    const old = Math.max(1, this.#revision - random.integer(0, revisionsBack));
     const at = random.pick([
       {},
       { resourceVersion: '0' },
       { resourceVersion: `${this.#revision}`, resourceVersionMatch: 'NotOlderThan' },
-      { resourceVersion: `${this.#oldRevision(random)}`, resourceVersionMatch: 'Exact' },
+      { resourceVersion: `${old}`, resourceVersionMatch: 'Exact' },
     ]);
     const limit = random.pick([{}, {}, { limit: `${random.integer(2, 5)}` }]);
     const reader = new Reader(this, selection, random);
@@ -82,23 +79,6 @@ export class Reads extends Workload {
     if (random.chance(0.4)) this.#follow(selection, versions, reader.watch(version, [3, 30, 300], [20, 200, 600]));
     const { name = '', namespace = '' } = items[0]?.metadata ?? {};
     if (name !== '') await reader.anyServer().request(buildRequest('get', resource, { namespace }, { name }));
-  }
-
-  /** Reads and watches the keys of ConfigMaps at one replica, from an old revision. */
-  async #readStore(random: Random): Promise<void> {
-    const { store } = this.cluster;
-    const range = prefixRange(prefixOf(configMaps));
-    const revision = this.#oldRevision(random) as Revision;
-    const options = { replica: storePath(random.pick(this.cluster.masters())) };
-    const query = rangeQuery(range, { revision, limit: random.integer(0, 4) });
-    const watch = store.watch(range, revision, options).subscribe({ error: () => {} });
-    await store
-      .request({ type: 'range', query, serializable: random.chance(0.5) }, 'range', options)
-      .finally(() => watch.unsubscribe());
-  }
-
-  #oldRevision(random: Random): number {
-    return Math.max(1, this.#revision - random.integer(0, revisionsBack));
   }
 
   #follow(selection: Selection, versions: Follower['versions'], events$: Observable<ApiEvent>): void {

@@ -27,6 +27,18 @@ export class RaftModel {
   /** Commit indexes up to this one need no further proof. */
   #proven = 0;
 
+  /** The newest term that has had a leader. */
+  #term = 0;
+
+  /**
+   * Takes a renewal of a lease. Returns the judge of the term in which a replica acknowledges it. A leader must ask a
+   * majority first. A wrong answer rarely shows otherwise, because a new leader gives each lease its full time.
+   */
+  renewing(): (term: number) => string | null {
+    const newest = this.#term;
+    return (term) => (term < newest ? `renews a lease in term ${term}, although term ${newest} had a leader` : null);
+  }
+
   /** Returns how a message breaks a rule, or null. `statusOf` returns the state of its sender. */
   sent(message: Message, statusOf: () => StoreStatus): string | null {
     const { from, to, term } = message;
@@ -63,6 +75,7 @@ export class RaftModel {
     const known = this.#reigns.get(term);
     const reign = known ?? { leader: from, matches: new Map(), inherited: 0, commit: 0, membership: null };
     this.#reigns.set(term, reign);
+    this.#term = Math.max(this.#term, term);
     if (reign.leader !== from) return `is the second leader of term ${term}`;
     if (known === undefined && this.#vote(from, from, term) !== null) return `leads term ${term} without its own vote`;
     if (message.type === 'heartbeat') return null;

@@ -1,4 +1,5 @@
-/** What the controllers owe to ReplicaSets, Deployments, StatefulSets, DaemonSets and Jobs, and to their status. */
+/** What the controllers owe to ReplicaSets, Deployments, StatefulSets, DaemonSets, Jobs and CronJobs. */
+import { parseTimestamp } from '../../../base/time.ts';
 import { equalSemantic } from '../../../kubernetes/api/json/json.ts';
 import {
   controllerOf,
@@ -13,6 +14,7 @@ import {
 } from '../../../kubernetes/api/object-meta.ts';
 import { compileLabelSelector, matchesLabels } from '../../../kubernetes/api/selectors/label-selector.ts';
 import { isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
+import type { CronJob } from '../../../kubernetes/kinds/cronjob/types.ts';
 import type { DaemonSet } from '../../../kubernetes/kinds/daemonset/strategy.ts';
 import type { Deployment } from '../../../kubernetes/kinds/deployment/strategy.ts';
 import type { Event } from '../../../kubernetes/kinds/event/types.ts';
@@ -36,6 +38,7 @@ export const workloadRules: readonly Rule[] = [
   workloadRule('apps/StatefulSet', 'statefulset-controller', statefulSetFault),
   workloadRule('apps/DaemonSet', 'daemonset-controller', daemonSetFault),
   workloadRule('batch/Job', 'job-controller', jobFault),
+  { kind: 'batch/CronJob', component: 'cronjob-controller', check: cronJobFault },
   { kind: 'Pod', component: 'job-controller', check: trackingFault },
   { kind: 'batch/Job', component: 'ttl-after-finished-controller', check: expiryFault },
 ];
@@ -186,9 +189,33 @@ function jobFault({ spec, status = {} }: Job, pods: readonly Pod[]): string | nu
   return isWaiting || active === wanted ? countFault(status, { active }) : `has ${active} pods instead of ${wanted}`;
 }
 
+/** Only a schedule of a few seconds is awaited. Any Job with the name of the present minute keeps back the next one. */
+function cronJobFault(cronJob: CronJob, state: ClusterState): string | null {
+  const { spec, status = {}, metadata } = cronJob;
+  if (isBeingDeleted(cronJob) || isBeingDeleted(state.get('Namespace', namespaceOf(cronJob)) ?? cronJob)) return null;
+  const jobs = state.controlled<Job>(cronJob, 'batch/Job');
+  const { successfulJobsHistoryLimit = 3, failedJobsHistoryLimit = 1 } = spec;
+  const kept = (type: string): number => jobs.filter((job) => hasCondition(job, type) && !isBeingDeleted(job)).length;
+  if (kept('Complete') > successfulJobsHistoryLimit || kept('Failed') > failedJobsHistoryLimit) return 'keeps old Jobs';
+  const gone = status.active?.find(({ uid }) => jobs.every((job) => uidOf(job) !== uid || hasFinished(job)));
+  if (gone !== undefined) return `counts ${gone.name} as active`;
+  const mayBeRefused = state.beside(cronJob, 'ResourceQuota').length > 0 || spec.startingDeadlineSeconds !== undefined;
+  const hasJob = state.beside(cronJob, 'batch/Job').some((job) => nameOf(job).startsWith(`${nameOf(cronJob)}-`));
+  if (spec.suspend || !/^@every [1-4]s$/.test(spec.schedule) || hasJob || mayBeRefused) return null;
+  const lastMs = parseTimestamp(status.lastScheduleTime ?? metadata.creationTimestamp ?? '') ?? 0;
+  return lastMs < state.facts.wallMs - shortSeconds * 1_000 ? 'starts no Job' : null;
+}
+
+function hasCondition({ status }: Job, type: string): boolean {
+  return isConditionTrue(status?.conditions, type);
+}
+
+function hasFinished(job: Job): boolean {
+  return hasCondition(job, 'Complete') || hasCondition(job, 'Failed');
+}
+
 function expiryFault(job: Job): string | null {
-  const hasFinished = ['Complete', 'Failed'].some((type) => isConditionTrue(job.status?.conditions, type));
-  const isDue = hasFinished && (job.spec.ttlSecondsAfterFinished ?? Infinity) <= shortSeconds;
+  const isDue = hasFinished(job) && (job.spec.ttlSecondsAfterFinished ?? Infinity) <= shortSeconds;
   return isDue && !isBeingDeleted(job) ? 'outlives its time to live' : null;
 }
 

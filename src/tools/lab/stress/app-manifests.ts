@@ -11,7 +11,7 @@ import { hostname, roomOn } from '../checks/pod-rules.ts';
 import type { Kind } from './manifests.ts';
 import { imagePatch, manifest, podSpec, quickProbe, serviceSpec, shareOf } from './manifests.ts';
 
-export const appKinds = ['Deployment', 'Deployment', 'StatefulSet', 'DaemonSet', 'Job'] as const;
+export const appKinds = ['Deployment', 'Deployment', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob'] as const;
 export type AppKind = (typeof appKinds)[number];
 
 /** The label of the pods that any node can run. They must be ready in the end. */
@@ -47,6 +47,7 @@ export function drawApp(kind: AppKind, name: string, around: AppContext, random:
   const selector = { matchLabels: { app: name } };
   const object = (its: Kind, spec: object): NewObject => manifest(its, { name }, { spec });
   if (kind === 'Job') return [object(kind, drawJob(name, random))];
+  if (kind === 'CronJob') return [object(kind, drawCronJob(name, random))];
   const demands = random.chance(0.5) && kind !== 'StatefulSet' ? drawDemands(name, around, random) : null;
   const delays = ['start-latency-ms', 'ready-delay-ms', 'stop-latency-ms'];
   const annotations = {
@@ -93,8 +94,9 @@ export function drawChange(kind: AppKind, random: Random): object {
     StatefulSet: { updateStrategy: { rollingUpdate: { partition: random.integer(0, 2) } } },
     DaemonSet: null,
     Job: { suspend: random.chance(0.5) },
+    CronJob: { suspend: random.chance(0.3) },
   }[kind];
-  return kind === 'Job' || (spec !== null && random.chance(0.2)) ? { spec } : image;
+  return kind.endsWith('Job') || (spec !== null && random.chance(0.2)) ? { spec } : image;
 }
 
 /** Returns a pod that needs just more CPU than a node has left, and one that needs exactly that. They end soon. */
@@ -162,6 +164,13 @@ function drawClaims(random: Random): object {
     volumeClaimTemplates: [{ metadata: { name: 'disk' }, spec: diskSpec }],
     persistentVolumeClaimRetentionPolicy: { whenDeleted: random.pick(policies), whenScaled: random.pick(policies) },
   };
+}
+
+/** The name of a Job has the minute of its start. So the next one can only start when the former one is deleted. */
+function drawCronJob(name: string, random: Random): object {
+  const history = { successfulJobsHistoryLimit: random.pick([0, 0, 1]), failedJobsHistoryLimit: 0 };
+  const concurrencyPolicy = random.pick(['Allow', 'Forbid', 'Replace']);
+  return { schedule: '@every 2s', concurrencyPolicy, ...history, jobTemplate: { spec: drawJob(name, random) } };
 }
 
 /** Most Jobs succeed. Some fail each time, and give up after the second pod or restart. Some run until a deadline. */
