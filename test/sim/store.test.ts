@@ -1,7 +1,13 @@
 /** Goal: the replicated store keeps its guarantees with all types of faults. Method: seeds of the store scenario. */
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { runTrial } from '../../actors/lab/engine/run-trial.ts';
+import { bareCluster, paced } from '../../actors/lab/stress/catalog.ts';
+import { stress } from '../../actors/lab/stress.ts';
 import type { BugName } from '../../src/base/bugs.ts';
+import type { DiskCommand } from '../../src/runtime/ports/disk.ts';
+import { SimulatedDisk } from '../../src/runtime/sim/simulated-disk.ts';
+import { segmentFile } from '../../src/store/replica/disk-plan.ts';
+import { decodeSegmentLengths, segmentLengthsFile } from '../../src/store/replica/segment-lengths.ts';
 import { storeScenario } from './scenarios/scenarios.ts';
 import { runSeeds } from './seeds.ts';
 
@@ -27,4 +33,25 @@ test.for<[BugName, RegExp]>([
     ({ text } = (await runTrial({ ...trial, options: { ...trial.options, bugs: [bug], endsEarly: true } })).verdict);
   }
   expect(text).toMatch(violation);
+});
+
+// Otherwise a crash between the two writes would look like a loss of data.
+test('the lengths of the segments are recorded after the bytes that they count', async () => {
+  const { open } = SimulatedDisk.prototype;
+  const excesses: number[] = [];
+  const spy = vi.spyOn(SimulatedDisk.prototype, 'open').mockImplementation(function watched(this: SimulatedDisk, emit) {
+    const port = open.call(this, emit);
+    const written = new Map<string, number>();
+    const handle = (command: DiskCommand): void => {
+      port.handle(command);
+      if (command.type !== 'create' && command.type !== 'append') return;
+      written.set(command.file, (written.get(command.file) ?? 0) + command.bytes.length);
+      for (const [sequence, bytes] of decodeSegmentLengths(command.file === segmentLengthsFile ? command.bytes : null))
+        excesses.push(bytes - (written.get(segmentFile(sequence)) ?? 0));
+    };
+    return { ...port, handle };
+  });
+  onTestFinished(() => spy.mockRestore());
+  await stress({ ...bareCluster, simulated: { seed: 1 }, seconds: 1, workloads: paced(['registers']) });
+  expect(Math.max(...excesses)).toBe(0);
 });

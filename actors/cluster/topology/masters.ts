@@ -74,7 +74,8 @@ function storeThread(blueprint: BlueprintOptions, master: string): ThreadDesign 
     timing: raft,
     tickMs,
     folder: join(dataFolder, master),
-    isDurable: options.dataDirectory !== null,
+    // Simulated disks lose what is not synced.
+    isDurable: options.dataDirectory !== null || options.simulatedSeed !== null,
     // Only at the first start. The user has not agreed to lose data through later damage.
     cutsDamage: options.cutDamagedLog && start === 'first',
     retentionMs: options.store.historyMs ?? historyMs,

@@ -49,6 +49,7 @@ export class ModelCheck {
   failure: string | null = null;
   readonly #universe: Universe;
   readonly #claim: Claim;
+  readonly #confirmsReads: boolean;
   readonly #api = new ApiModel(this.log, this.objects);
   readonly #changes$ = new Subject<Event>();
   readonly #ledger = new StoreLedger();
@@ -64,7 +65,9 @@ export class ModelCheck {
   readonly #asks = new Map<string, Exchange>();
   readonly #streams = new Map<string, Exchange>();
 
-  constructor(universe: Universe, claim: Claim) {
+  /** `confirmsReads` is false if leaders trust their leases. */
+  constructor(universe: Universe, claim: Claim, confirmsReads: boolean) {
+    this.#confirmsReads = confirmsReads;
     this.#universe = universe;
     this.#claim = claim;
     for (const { thread, path } of this.#actors()) this.#follow(thread, path);
@@ -169,11 +172,12 @@ export class ModelCheck {
     if (type === 'watch') return { judge: storeWatchJudge(log, (request as WatchRequest).options, isNew) };
     if (type !== 'request') return null;
     const settle = this.#ledger.asked(request as StoreRequest, this.#universe.nowMs);
-    const renewalFault = this.#raft.renewing();
+    const leaderFault = this.#confirmsReads && needsLeader(request as StoreRequest) ? this.#raft.asked() : null;
     const judge = (reply: StoreReply, thread: string): string | null => {
-      const [replica] = reply.type === 'leaseKept' ? this.#exposed<Replica>(thread, server, 'replica') : [];
       const fault = settle(reply) ?? storeReplyFault(log, request as StoreRequest, reply, known);
-      return fault ?? (replica === undefined ? null : renewalFault(replica.status().term));
+      if (fault !== null || leaderFault === null || reply.type === 'failed') return fault;
+      const [replica] = this.#exposed<Replica>(thread, server, 'replica');
+      return replica === undefined ? null : leaderFault(replica.status());
     };
     return { judge, judgeLoss: () => settle(null) };
   }
@@ -194,4 +198,8 @@ export class ModelCheck {
     };
     return { judge };
   }
+}
+
+function needsLeader(request: StoreRequest): boolean {
+  return request.type === 'range' ? !request.serializable : ['readRevision', 'leaseKeepAlive'].includes(request.type);
 }

@@ -208,13 +208,13 @@ export class StressRun {
       prepareOutputFile(historyFile);
       writeFileSync(historyFile, '');
     }
-    const { fabric } = partsOf(cluster);
+    const { fabric, options } = partsOf(cluster);
     const isSimulated = fabric instanceof SimulatedFabric;
     const history = { isSimulated, startMs: cluster.nowMs(), file: historyFile, keepsAll: keepHistory };
     // The name is unique: no other run on this cluster begins at the same revision.
     this.#startRevision = await cluster.store.revision();
     const run = `stress-${this.#startRevision}`;
-    if (isSimulated) this.#model = new ModelCheck(fabric.universe, this.#agreement);
+    if (isSimulated) this.#model = new ModelCheck(fabric.universe, this.#agreement, options.timing.raft.settings?.readMode !== 'lease');
     const onViolation = (finding: Finding): void => this.#violated(finding);
     const hasConverged = async () => (await this.#convergence(false)).every(({ outcome }) => outcome === 'holds');
     const shared = { cluster, seed: this.#seed, history, model: this.#model, signal: this.#over.signal, onViolation };

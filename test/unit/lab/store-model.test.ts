@@ -116,11 +116,13 @@ test('a replica that has forgotten its term or an acknowledged entry is found', 
   expect(model.restarted({ ...status, term: 1 } as never)).toContain('has answered in term 2');
 });
 
-test('a renewal is wrong in a term that had a successor when the renewal was sent', () => {
+test('a read is wrong if its leader has not asked a follower since, or had a successor before', () => {
   const model = new RaftModel();
-  model.sent(append(2, 1) as never, () => status as never);
-  const early = model.renewing();
-  model.sent(append(3, 1, { from: 3 }) as never, () => status as never);
-  const late = model.renewing();
-  expect([early(2), late(3), late(2)]).toEqual([null, null, 'renews a lease in term 2, although term 3 had a leader']);
+  const leader = { ...status, role: 'leader' } as never;
+  model.sent(append(2, 1) as never, () => leader);
+  const early = model.asked();
+  expect(early(leader)).toBe('answers without a confirmation that it still leads');
+  for (const message of [acknowledge(2, 1), append(3, 1, { from: 3 })]) model.sent(message as never, () => leader);
+  expect(early(leader)).toBeNull();
+  expect(model.asked()(leader)).toBe('answers in term 2, although term 3 had a leader before the request');
 });

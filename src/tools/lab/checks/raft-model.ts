@@ -29,20 +29,28 @@ export class RaftModel {
 
   /** The newest term that has had a leader. */
   #term = 0;
+  /** The number of answers to appends and heartbeats. */
+  #answers = 0;
 
   /**
-   * Takes a renewal of a lease. Returns the judge of the term in which a replica acknowledges it. A leader must ask a
-   * majority first. A wrong answer rarely shows otherwise, because a new leader gives each lease its full time.
+   * Takes a linearizable read or the renewal of a lease. Returns the judge of the replica that answers it. A leader must
+   * ask its followers first (section 6.4). Otherwise it may have a successor, which only a rare partition would show.
    */
-  renewing(): (term: number) => string | null {
-    const newest = this.#term;
-    return (term) => (term < newest ? `renews a lease in term ${term}, although term ${newest} had a leader` : null);
+  asked(): (status: StoreStatus) => string | null {
+    const [newest, answers] = [this.#term, this.#answers];
+    return ({ term, role, membership }) => {
+      if (term < newest) return `answers in term ${term}, although term ${newest} had a leader before the request`;
+      // One of two voters may have got its vote after the request.
+      const mustAsk = role === 'leader' && membership.voters.length > 2;
+      return mustAsk && answers === this.#answers ? 'answers without a confirmation that it still leads' : null;
+    };
   }
 
   /** Returns how a message breaks a rule, or null. `statusOf` returns the state of its sender. */
   sent(message: Message, statusOf: () => StoreStatus): string | null {
     const { from, to, term } = message;
     if (message.type === 'append' || message.type === 'heartbeat') return this.#lead(message, statusOf);
+    if (message.type === 'appendReply' || message.type === 'heartbeatReply') this.#answers += 1;
     if ('commit' in message) this.#proven = Math.max(this.#proven, message.commit);
     const isAcknowledgement = message.type === 'appendReply' && message.rejection === null;
     if (!isAcknowledgement && !(message.type === 'voteReply' && message.granted)) return null;
