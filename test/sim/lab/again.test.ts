@@ -103,10 +103,9 @@ test('a changed run has a cluster at a moment, too, also while a fault begins', 
 });
 
 test('a story can end at a moment', () => {
-  const [put] = run
-    .before(run.violation)
-    .messages.filter(({ type }) => type === 'put')
-    .toReversed();
+  const puts = run.before(run.violation).messages.filter(({ type }) => type === 'put');
+  // A write that was refused is sent again.
+  const put = puts.findLast(({ names }) => puts.filter((other) => other.names[0] === names[0]).length === 1);
   const seat = put?.names[0] ?? '';
   const { messages } = run.until(`${seat} created`);
   expect(messages.at(0)).toEqual(put);
