@@ -103,12 +103,12 @@ test('a changed run has a cluster at a moment, too, also while a fault begins', 
 });
 
 test('a story can end at a moment', () => {
-  const puts = run.before(run.violation).messages.filter(({ type }) => type === 'put');
-  // A write that was refused is sent again.
-  const put = puts.findLast(({ names }) => puts.filter((other) => other.names[0] === names[0]).length === 1);
+  const put = run.before(run.violation).messages.findLast(({ type }) => type === 'put');
   const seat = put?.names[0] ?? '';
   const { messages } = run.until(`${seat} created`);
-  expect(messages.at(0)).toEqual(put);
+  // An earlier attempt may have been refused.
+  expect(messages.at(0)).toMatchObject({ type: 'put', names: put?.names });
+  expect(messages).toContainEqual(put);
   // The answer tells of the key first, unless a watch is faster.
   const answer = run.about(seat).messages.find(({ answers }) => answers === put?.number);
   expect(messages.map(({ type }) => type)).toContain('append');
