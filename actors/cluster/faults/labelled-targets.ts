@@ -1,9 +1,11 @@
 /** Nodes and pods that faults choose by their labels. */
+
 import type { Random } from '../../../src/base/random.ts';
 import { nameOf, type StringMap } from '../../../src/kubernetes/api/object-meta.ts';
 import { formatLabelSelector } from '../../../src/kubernetes/api/selectors/label-selector.ts';
 import { isNotFound } from '../../../src/kubernetes/api/status-errors.ts';
-import { choosePods, describePods, type PodChoice } from '../../../src/tools/lab/faults/pod-targets.ts';
+import { describePods, type PodChoice } from '../../../src/tools/lab/faults/pod-targets.ts';
+import { takeShare } from '../../../src/tools/lab/faults/targets.ts';
 import type { ApiClient } from '../api/api-client.ts';
 
 /** Resolves with the labels of each node. */
@@ -23,7 +25,7 @@ export async function deletePods(
   const found = await api.list('pods', { namespace, ...selector });
   const alive = found.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   if (alive.length === 0) throw new Error(`there are no ${describePods(choice)}`);
-  const chosen = choosePods(alive, choice, random);
+  const chosen = takeShare(alive, choice.share, alive.length, random);
   const deleted = chosen.map(async (pod) => {
     const body = { gracePeriodSeconds: 0, preconditions: { uid: pod.metadata.uid ?? '' } };
     await api.delete(`pod/${nameOf(pod)}`, { namespace, body }).catch((error: unknown) => {

@@ -183,13 +183,10 @@ export class ConvergenceCheck {
     const outcome = await fabric.drive(bridge.ask(runtimeOf(node), { type: 'list', request: null }, answerWithinMs));
     if (outcome.type !== 'reply') return [debt('pods', `the runtime of ${node} does not answer`, outcome.failure.code)];
     const changes = this.#sources.model?.log.between(0, Infinity, '/registry/pods/') ?? [];
-    const deleted = changes.flatMap(({ type, previous }) => (type === 'delete' && previous ? [previous] : []));
-    const faults = containerFaults(
-      node,
-      outcome.reply.containers,
-      state,
-      deleted.map((each) => this.#objects.of(each) as Pod),
+    const deleted = changes.flatMap(({ type, previous }) =>
+      type === 'delete' && previous ? [this.#objects.of(previous) as Pod] : [],
     );
+    const faults = containerFaults(node, outcome.reply.containers, state, deleted);
     return Array.from(faults, ([id, text]) => ({ claim: 'pods', id, text }));
   }
 

@@ -70,16 +70,8 @@ export async function fuzz(module: string | URL | null, options: FuzzOptions = {
     module: [module, either('a path, a URL or null', pathOrUrl, exactly(null))],
     options: [options, fuzzOptions],
   });
-  const {
-    minutesMax = 5,
-    minutes = minutesMax,
-    runsMax,
-    failuresMax = Infinity,
-    seed = 1,
-    folder = '',
-    bugs = [],
-    signal,
-  } = options;
+  const { minutesMax = 5, minutes = minutesMax, runsMax, failuresMax = Infinity, signal } = options;
+  const { seed = 1, folder = '', bugs = [] } = options;
   prepareOutputFolder(folder);
   const path = module === null ? null : pathOfModule(module);
   const fuzzer = new Fuzzer(await generatorFor(path, bugs, new Random(seed, 'hunt')));

@@ -75,15 +75,15 @@ export async function generatorFor(
   if (given !== null && 'controller' in given) return new ControllerGenerator({ module, options: planted }, random);
   // The search chooses the faults itself.
   const common = { ...planted, faults: null, endsEarly: true };
-  const setups =
-    given === null
-      ? builtIn.map((options) => ({
-          module,
-          options: { ...options, ...common },
-          ...sizeOf(options),
-          ...(options.masters !== 1 && { masters: null }),
-        }))
-      : [{ module, options: common, ...sizeOf(given) }];
+  if (given !== null) return new WorkloadGenerator([{ module, options: common, ...sizeOf(given) }], random);
+  const setups = builtIn.map((options) => {
+    return {
+      module,
+      options: { ...options, ...common },
+      ...sizeOf(options),
+      masters: options.masters === 1 ? 1 : null,
+    };
+  });
   return new WorkloadGenerator(setups, random);
 }
 

@@ -3,17 +3,19 @@
  * knows the revision up to which it is complete, so a check never has to guess whether a change is still missing.
  */
 
-import { Observable, type Subscriber, Subscription } from 'rxjs';
+import { concat, defer, EMPTY, finalize, map, mergeMap, type Observable, repeat, retry, throwError, timer } from 'rxjs';
 import { text } from '../../../src/base/argument-checks.ts';
 import { utf8Text } from '../../../src/base/bytes.ts';
 import type { WatchItem } from '../../../src/kubernetes/protocol/store.ts';
 import type { Event } from '../../../src/store/mvcc/event.ts';
+import type { KeyRange } from '../../../src/store/mvcc/key-range.ts';
 import { prefixRange } from '../../../src/store/mvcc/key-range.ts';
 import type { Revision } from '../../../src/store/mvcc/key-value.ts';
 import { StoreRequestError } from '../../cluster/api/store-client.ts';
 import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { checkArguments, runningCluster } from '../lab-calls.ts';
+import { schedulerOf } from './clock.ts';
 
 /** A change of a key, or an existing key at the beginning. */
 export interface KeyChange {
@@ -36,7 +38,15 @@ const pollMs = 10;
  */
 export function keys$(cluster: Cluster, prefix: string): Observable<KeyChange> {
   checkArguments({ cluster: [cluster, runningCluster], prefix: [prefix, text()] });
-  return new Observable((subscriber) => new Feed(cluster, prefix, subscriber).subscription);
+  const readers = runningOf(cluster).faults.historyReaders;
+  return defer(() => {
+    const feed = new Feed(cluster, prefixRange(prefix));
+    readers.add(feed);
+    return concat(feed.existing(), feed.changes()).pipe(
+      map(keyChangeOf),
+      finalize(() => readers.delete(feed)),
+    );
+  });
 }
 
 /**
@@ -51,84 +61,57 @@ export async function feedsCaughtUp(cluster: Cluster): Promise<void> {
 }
 
 class Feed {
-  readonly subscription = new Subscription();
   /** The feed is complete up to this revision. */
   through = 0;
   readonly #cluster: Cluster;
-  readonly #prefix: string;
-  readonly #subscriber: Subscriber<KeyChange>;
-  #stream = new Subscription();
-  #cancelTimer = (): void => {};
+  readonly #range: KeyRange;
   /** Chooses the replica to ask, a different one for each attempt. */
-  #turn = 0;
+  #turn = -1;
 
-  constructor(cluster: Cluster, prefix: string, subscriber: Subscriber<KeyChange>) {
+  constructor(cluster: Cluster, range: KeyRange) {
     this.#cluster = cluster;
-    this.#prefix = prefix;
-    this.#subscriber = subscriber;
-    const feeds = runningOf(cluster).faults.historyReaders.add(this);
-    this.subscription.add(() => {
-      feeds.delete(this);
-      this.#cancelTimer();
-      this.#stream.unsubscribe();
-    });
-    void this.#begin();
+    this.#range = range;
   }
 
-  async #begin(): Promise<void> {
-    try {
-      const { keyValues, revision } = await this.#cluster.store.range(prefixRange(this.#prefix));
-      if (this.subscription.closed) return;
-      for (const keyValue of keyValues.toSorted((left, right) => left.modRevision - right.modRevision))
-        this.#tell({ type: 'put', keyValue, previous: null });
-      this.through = revision;
-      this.#open();
-    } catch (error) {
-      if (!(error instanceof StoreRequestError)) return this.#subscriber.error(error);
-      this.#soon(() => void this.#begin());
-    }
+  existing(): Observable<Event> {
+    return defer(() => this.#cluster.store.range(this.#range)).pipe(
+      retry({ delay: (error) => (error instanceof StoreRequestError ? this.#soon() : throwError(() => error)) }),
+      mergeMap(({ keyValues, revision }) => {
+        this.through = revision;
+        const ordered = keyValues.toSorted((left, right) => left.modRevision - right.modRevision);
+        return ordered.map((keyValue): Event => ({ type: 'put', keyValue, previous: null }));
+      }),
+    );
   }
 
-  #open(): void {
+  changes(): Observable<Event> {
+    const again = { delay: (): Observable<unknown> => this.#soon() };
+    return defer(() => this.#watch()).pipe(
+      retry(again),
+      repeat(again),
+      mergeMap((item) => this.#take(item)),
+    );
+  }
+
+  #watch(): Observable<WatchItem> {
     const masters = this.#cluster.masters();
-    const master = masters[this.#turn % masters.length] ?? '';
     this.#turn += 1;
-    const startRevision = (this.through + 1) as Revision;
-    const options = { range: prefixRange(this.#prefix), startRevision, previous: true };
-    const again = (): void => this.#soon(() => this.#open());
-    this.#stream = partsOf(this.#cluster)
-      .bridge.stream(storePath(master), { type: 'watch', request: { options, progressMs } })
-      .subscribe({ next: (item) => this.#take(item), error: again, complete: again });
+    const replica = storePath(masters[this.#turn % masters.length] ?? '');
+    const options = { range: this.#range, startRevision: (this.through + 1) as Revision, previous: true };
+    const { bridge } = partsOf(this.#cluster);
+    return bridge.isClosed ? EMPTY : bridge.stream(replica, { type: 'watch', request: { options, progressMs } });
   }
 
-  #soon(run: () => void): void {
-    const { bridge, fabric } = partsOf(this.#cluster);
-    if (this.subscription.closed) return;
-    // The cluster has stopped, so there are no more changes.
-    if (bridge.isClosed) return this.#subscriber.complete();
-    this.#cancelTimer = fabric.after(reopenMs, run);
+  /** Emits when the next attempt is due. Completes without that if the cluster has stopped. */
+  #soon(): Observable<unknown> {
+    return partsOf(this.#cluster).bridge.isClosed ? EMPTY : timer(reopenMs, schedulerOf(this.#cluster));
   }
 
-  #take(item: WatchItem): void {
-    switch (item.type) {
-      case 'watching':
-        return;
-      case 'events':
-        for (const event of item.events) this.#tell(event);
-        this.through = item.throughRevision;
-        return;
-      case 'progress':
-        this.through = item.revision;
-        return;
-      case 'compacted':
-        this.#subscriber.error(
-          new Error(`changes up to revision ${item.compactRevision} were compacted before the feed received them`),
-        );
-    }
-  }
-
-  #tell(event: Event): void {
-    this.#subscriber.next(keyChangeOf(event));
+  #take(item: WatchItem): readonly Event[] {
+    if (item.type === 'compacted')
+      throw new Error(`changes up to revision ${item.compactRevision} were compacted before the feed received them`);
+    if (item.type !== 'watching') this.through = item.type === 'events' ? item.throughRevision : item.revision;
+    return item.type === 'events' ? item.events : [];
   }
 }
 

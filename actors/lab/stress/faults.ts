@@ -19,14 +19,11 @@ export async function runFaults(
   cluster: Cluster,
   signal: AbortSignal,
 ): Promise<unknown> {
-  const asked = typeof faults === 'function' ? faults(cluster, signal) : planned(faults, cluster, signal);
+  const asked =
+    typeof faults === 'function' ? faults(cluster, signal) : faults && cluster.faults.run(faults, { signal });
   if (placed === null) return asked;
   const [report, more] = await Promise.all([asked, cluster.faults.run(placed, { signal })]);
   return typeof faults === 'object' ? joined(report as FaultReport, more) : (report ?? more);
-}
-
-async function planned(plan: FaultPlan | undefined, cluster: Cluster, signal: AbortSignal): Promise<unknown> {
-  return plan === undefined ? undefined : cluster.faults.run(plan, { signal });
 }
 
 function joined(report: FaultReport, more: FaultReport): FaultReport {

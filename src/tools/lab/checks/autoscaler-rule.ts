@@ -1,7 +1,6 @@
 /** What the autoscaler owes to a Deployment or a StatefulSet whose simulated pods use a constant amount of CPU. */
 
-import { annotationsOf, isBeingDeleted, labelsOf, nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
-import { compileLabelSelector, matchesLabels } from '../../../kubernetes/api/selectors/label-selector.ts';
+import { annotationsOf, isBeingDeleted, nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Deployment } from '../../../kubernetes/kinds/deployment/strategy.ts';
 import type {
   HorizontalPodAutoscaler,
@@ -34,9 +33,7 @@ function autoscalerFault(autoscaler: HorizontalPodAutoscaler, state: ClusterStat
   const rivals = state.beside<HorizontalPodAutoscaler>(autoscaler, 'autoscaling/HorizontalPodAutoscaler');
   if (rivals.some((other) => other !== autoscaler && other.spec.scaleTargetRef.name === nameOf(target))) return null;
   if (replicas < minReplicas || replicas > maxReplicas) return `leaves ${nameOf(target)} at ${replicas} replicas`;
-  const pods = state
-    .beside<Pod>(target, 'Pod')
-    .filter((pod) => matchesLabels(compileLabelSelector(selector), labelsOf(pod)));
+  const pods = state.selectedBy(target, selector);
   const isMeasured = (pod: Pod): boolean =>
     isActive(pod) && isReady(pod) && state.healthOf(pod.spec.nodeName) === 'live' && !pod.spec.initContainers;
   const [metric, ...others] = metrics;

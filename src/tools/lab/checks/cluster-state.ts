@@ -4,11 +4,13 @@ import {
   controllerOf,
   isBeingDeleted,
   type KubeObject,
+  labelsOf,
   namespaceOf,
   objectKey,
   ownerReferencesOf,
   uidOf,
 } from '../../../kubernetes/api/object-meta.ts';
+import { compileLabelSelector, matchesLabels } from '../../../kubernetes/api/selectors/label-selector.ts';
 import { isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { addTo } from '../collections.ts';
@@ -57,6 +59,12 @@ export class ClusterState {
   /** Returns the objects of a kind in the namespace of an object. */
   beside<T extends KubeObject>(object: KubeObject, kind: string): readonly T[] {
     return this.all<T>(kind).filter((each) => namespaceOf(each) === namespaceOf(object));
+  }
+
+  /** Returns the pods in the namespace of an object that its selector matches. */
+  selectedBy(object: KubeObject, selector: Parameters<typeof compileLabelSelector>[0]): readonly Pod[] {
+    const compiled = compileLabelSelector(selector);
+    return this.beside<Pod>(object, 'Pod').filter((pod) => matchesLabels(compiled, labelsOf(pod)));
   }
 
   /** `key` is `namespace/name`, or only the name. */

@@ -6,18 +6,12 @@ import {
   hasFinalizer,
   isBeingDeleted,
   type KubeObject,
-  labelsOf,
   nameOf,
   namespaceOf,
   objectKey,
   ownerReferencesOf,
   uidOf,
 } from '../../../kubernetes/api/object-meta.ts';
-import {
-  compileLabelSelector,
-  labelSelectorOfMap,
-  matchesLabels,
-} from '../../../kubernetes/api/selectors/label-selector.ts';
 import type { Endpoints } from '../../../kubernetes/kinds/endpoints/types.ts';
 import type { EndpointSlice } from '../../../kubernetes/kinds/endpointslice/types.ts';
 import type { PersistentVolume } from '../../../kubernetes/kinds/persistentvolume/types.ts';
@@ -122,22 +116,14 @@ function sliceFault(service: Service, state: ClusterState): string | null {
   const isOutdated = ({ targetRef, addresses }: (typeof all)[number]): boolean =>
     addresses[0] !== (state.withUid(targetRef?.uid) as Pod | undefined)?.status?.podIP;
   const ready = all.filter((endpoint) => endpoint.conditions?.ready || isOutdated(endpoint));
-  return readyFault(
-    service,
-    ready.map((each) => (isOutdated(each) ? {} : each)),
-    'EndpointSlices',
-    state,
-  );
+  const listed = ready.map((each) => (isOutdated(each) ? {} : each));
+  return readyFault(service, listed, 'EndpointSlices', state);
 }
 
 function endpointsFault(service: Service, state: ClusterState): string | null {
   const subsets = state.get<Endpoints>('Endpoints', objectKey(service))?.subsets ?? [];
-  return readyFault(
-    service,
-    subsets.flatMap(({ addresses = [] }) => addresses),
-    'Endpoints',
-    state,
-  );
+  const listed = subsets.flatMap(({ addresses = [] }) => addresses);
+  return readyFault(service, listed, 'Endpoints', state);
 }
 
 /** Compares the ready endpoints of a usual Service with its pods. */
@@ -150,9 +136,7 @@ function readyFault(
   const { selector, type, ipFamilies = [], publishNotReadyAddresses, ports = [] } = service.spec ?? {};
   if (!selector || type === 'ExternalName' || publishNotReadyAddresses || isBeingDeleted(service)) return null;
   if (ipFamilies.join() !== 'IPv4' || ports.some(({ targetPort }) => typeof targetPort === 'string')) return null;
-  const pods = state
-    .beside<Pod>(service, 'Pod')
-    .filter((pod) => matchesLabels(labelSelectorOfMap(selector), labelsOf(pod)));
+  const pods = state.selectedBy(service, { matchLabels: selector });
   if (pods.length > endpointsMax || pods.some(({ spec }) => spec.nodeName && !state.get('Node', spec.nodeName)))
     return null;
   const ready = pods.filter((pod) => isActive(pod) && isReady(pod) && pod.status?.podIP);
@@ -164,8 +148,7 @@ function readyFault(
 
 /** A budget whose pods have no known number, or lose their controller, keeps its old status. */
 function budgetFault(budget: PodDisruptionBudget, state: ClusterState): string | null {
-  const selector = compileLabelSelector(budget.spec?.selector);
-  const pods = state.beside<Pod>(budget, 'Pod').filter((pod) => matchesLabels(selector, labelsOf(pod)));
+  const pods = state.selectedBy(budget, budget.spec?.selector);
   const isCounted = (pod: Pod): boolean =>
     ['ReplicaSet', 'StatefulSet'].includes(state.withUid(ownerReferencesOf(pod)[0]?.uid)?.kind ?? '');
   const { disruptedPods = {}, conditions = [] } = budget.status ?? {};

@@ -74,10 +74,7 @@ function hasRightNeighbours(node: Node, pod: Pod, state: ClusterState): boolean 
   const attractions = affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
   const spreads = topologySpreadConstraints.filter((each) => each.whenUnsatisfiable === 'DoNotSchedule');
   const countOn = (its: Node, { labelSelector }: Pick<PodAffinityTerm, 'labelSelector'>): number =>
-    state
-      .podsOn(nameOf(its))
-      .filter((each) => isActive(each) && namespaceOf(each) === namespaceOf(pod))
-      .filter((each) => matchesLabels(compileLabelSelector(labelSelector), labelsOf(each))).length;
+    state.selectedBy(pod, labelSelector).filter((each) => isActive(each) && each.spec.nodeName === nameOf(its)).length;
   const isPlain = (rule: { readonly topologyKey: string }, fields: number): boolean =>
     rule.topologyKey === hostname && Object.keys(rule).length === fields && priority === 0;
   const hasFewest = (rule: (typeof spreads)[number]): boolean =>

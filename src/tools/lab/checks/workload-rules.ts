@@ -12,7 +12,6 @@ import {
   namespaceOf,
   uidOf,
 } from '../../../kubernetes/api/object-meta.ts';
-import { compileLabelSelector, matchesLabels } from '../../../kubernetes/api/selectors/label-selector.ts';
 import { isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
 import type { CronJob } from '../../../kubernetes/kinds/cronjob/types.ts';
 import type { DaemonSet } from '../../../kubernetes/kinds/daemonset/strategy.ts';
@@ -72,10 +71,9 @@ function replicaSetFault(set: ReplicaSet, pods: readonly Pod[], state: ClusterSt
   const { replicas = 1, minReadySeconds = 0 } = set.spec;
   const active = pods.filter(isActive);
   if (pods.filter(hasEnded).length > replicas + failuresAwaited) return null;
-  const selector = compileLabelSelector(set.spec.selector);
+  const selected = new Set(state.selectedBy(set, set.spec.selector));
   const isMisplaced = (pod: Pod): boolean =>
-    (controllerOf(pod) === undefined || active.includes(pod)) &&
-    active.includes(pod) !== matchesLabels(selector, labelsOf(pod));
+    (controllerOf(pod) === undefined || active.includes(pod)) && active.includes(pod) !== selected.has(pod);
   const misplaced = state.beside<Pod>(set, 'Pod').filter(isActive).find(isMisplaced);
   if (misplaced !== undefined)
     return `does not ${active.includes(misplaced) ? 'release' : 'adopt'} ${nameOf(misplaced)}`;

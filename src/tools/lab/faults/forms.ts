@@ -33,21 +33,12 @@ const positiveForm = new RegExp(`^(?=.*[1-9])${unitPattern}$`);
 const anyForm = new RegExp(`^${unitPattern}$`);
 const signedForm = new RegExp(`^-?${unitPattern}$`);
 
-function durationForm(expected: string, pattern: RegExp, min: number | 'aboveZero'): Form<number> {
-  const lowest = min === 'aboveZero' ? { exclusiveMinimum: 0 } : { minimum: min };
+function durationForm(expected: string, pattern: RegExp, lowest: Partial<Bounds>): Form<number> {
+  const { schema, read } = numberForm(expected, { ...lowest, maximum: daysMs });
   return {
     expected,
-    schema: {
-      anyOf: [
-        { type: 'number', ...lowest, maximum: daysMs },
-        { type: 'string', pattern: pattern.source },
-      ],
-    },
-    read: (value) => {
-      if (typeof value === 'string') return pattern.test(value) ? msOf(value) : undefined;
-      const isInside = typeof value === 'number' && (min === 'aboveZero' ? value > 0 : value >= min) && value <= daysMs;
-      return isInside ? value : undefined;
-    },
+    schema: { anyOf: [schema, { type: 'string', pattern: pattern.source }] },
+    read: (value) => (typeof value === 'string' && pattern.test(value) ? msOf(value) : read(value)),
   };
 }
 
@@ -58,10 +49,10 @@ function msOf(text: string): number {
 
 export const duration = defined(
   'duration',
-  durationForm('a duration such as 500ms, 3s or 1m', positiveForm, 'aboveZero'),
+  durationForm('a duration such as 500ms, 3s or 1m', positiveForm, { exclusiveMinimum: 0 }),
 );
-const moment = defined('time', durationForm('a time such as 0s, 500ms or 3s', anyForm, 0));
-export const offset = durationForm('a duration such as 500ms or -30s', signedForm, -daysMs);
+const moment = defined('time', durationForm('a time such as 0s, 500ms or 3s', anyForm, { minimum: 0 }));
+export const offset = durationForm('a duration such as 500ms or -30s', signedForm, { minimum: -daysMs });
 
 /** One duration, or a list of the shortest and the longest. */
 export const durations: Form<readonly [number, number]> = {
@@ -78,38 +69,30 @@ export const durations: Form<readonly [number, number]> = {
   },
 };
 
-function numberForm(expected: string, schema: object, isTaken: (value: number) => boolean): Form<number> {
+interface Bounds {
+  readonly type?: 'integer';
+  readonly minimum?: number;
+  readonly exclusiveMinimum?: number;
+  readonly maximum: number;
+}
+
+function numberForm(expected: string, bounds: Bounds): Form<number> {
+  const { type, minimum = -Infinity, exclusiveMinimum = -Infinity, maximum } = bounds;
+  const isInside = (value: number): boolean =>
+    value >= minimum && value > exclusiveMinimum && value <= maximum && (type === undefined || Number.isInteger(value));
   return {
     expected,
-    schema: { type: 'number', ...schema },
-    read: (value) => (typeof value === 'number' && isTaken(value) ? value : undefined),
+    schema: { type: 'number', ...bounds },
+    read: (value) => (typeof value === 'number' && isInside(value) ? value : undefined),
   };
 }
 
-export const chance = numberForm(
-  'a probability above 0, up to 1',
-  { exclusiveMinimum: 0, maximum: 1 },
-  (value) => value > 0 && value <= 1,
-);
-
-export const rate = numberForm(
-  'a rate from 0.1 to 10, such as 1.05',
-  { minimum: 0.1, maximum: 10 },
-  (value) => value >= 0.1 && value <= 10,
-);
-
-const seed = numberForm(
-  'a whole number from 0',
-  { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER },
-  (value) => Number.isSafeInteger(value) && value >= 0,
-);
+export const chance = numberForm('a probability above 0, up to 1', { exclusiveMinimum: 0, maximum: 1 });
+export const rate = numberForm('a rate from 0.1 to 10, such as 1.05', { minimum: 0.1, maximum: 10 });
+const seed = numberForm('a whole number from 0', { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 
 export function count(max: number): Form<number> {
-  return numberForm(
-    `a whole number from 1 to ${max}`,
-    { type: 'integer', minimum: 1, maximum: max },
-    (value) => Number.isInteger(value) && value >= 1 && value <= max,
-  );
+  return numberForm(`a whole number from 1 to ${max}`, { type: 'integer', minimum: 1, maximum: max });
 }
 
 export const flag: Form<boolean> = {
@@ -124,17 +107,12 @@ const text: Form<string> = {
   read: (value) => (typeof value === 'string' && value !== '' ? value : undefined),
 };
 
-export const history: Form<'history'> = {
-  expected: 'the word history',
-  schema: { enum: ['history'] },
-  read: (value) => (value === 'history' ? value : undefined),
-};
+function wordForm<Word>(expected: string, words: readonly Word[]): Form<Word> {
+  return { expected, schema: { enum: words }, read: (value) => words.find((word) => word === value) };
+}
 
-const happening: Form<(typeof faultMoments)[number]> = {
-  expected: `one of ${faultMoments.join(', ')}`,
-  schema: { enum: faultMoments },
-  read: (value) => faultMoments.find((each) => each === value),
-};
+export const history = wordForm('the word history', ['history']);
+const happening = wordForm(`one of ${faultMoments.join(', ')}`, faultMoments);
 
 /** One text or a list of texts, each of which names a choice. */
 function choicesForm<Choice extends object>(
@@ -190,5 +168,13 @@ export const timingFields = {
   every: duration,
   within: duration,
 };
+
+/** No step has both fields of such a pair. */
+export const exclusiveFields = [
+  ['when', 'after'],
+  ['when', 'message'],
+  ['after', 'message'],
+  ['every', 'within'],
+];
 
 export const planFields = { name: text, description: text, seed, timeout: duration, patience: duration };

@@ -24,16 +24,7 @@ export function namedTargets({ steps }: PlannedFaults): readonly NamedTarget[] {
 }
 
 function choicesOf(action: PlannedAction): readonly TargetChoice[] {
-  switch (action.type) {
-    case 'addMasters':
-    case 'compact':
-    case 'deletePods':
-      return [];
-    case 'partition':
-      return action.groups.flat();
-    case 'links':
-      return [...action.targets, ...(action.to ?? [])];
-    default:
-      return action.targets;
-  }
+  if (action.type === 'partition') return action.groups.flat();
+  if (action.type === 'links') return [...action.targets, ...(action.to ?? [])];
+  return 'targets' in action ? action.targets : [];
 }

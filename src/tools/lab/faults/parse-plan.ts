@@ -2,7 +2,7 @@
 
 import type { PlannedAction } from './actions.ts';
 import type { Form } from './forms.ts';
-import { planFields, timingFields } from './forms.ts';
+import { exclusiveFields, planFields, timingFields } from './forms.ts';
 import { type FaultName, faultKinds, faultNames } from './kinds.ts';
 import { planFaultsMax } from './limits.ts';
 import type { FaultMoment } from './plan.ts';
@@ -119,12 +119,7 @@ function timingOf(
   names: readonly unknown[],
 ): Omit<PlannedStep, 'index' | 'fault' | 'action'> {
   const { at = 0, when, after, times, every, within } = values;
-  const excluded = [
-    ['when', 'after'],
-    ['when', 'message'],
-    ['after', 'message'],
-    ['every', 'within'],
-  ].find((pair) => pair.every((name) => values[name] !== undefined));
+  const excluded = exclusiveFields.find((pair) => pair.every((name) => values[name] !== undefined));
   if (excluded !== undefined) throw new FaultPlanError(path, `${excluded.join(' or ')}`, 'both');
   const repeats = every ?? within;
   if (times === undefined && repeats !== undefined) throw new FaultPlanError(`${path}.times`, 'how often', 'nothing');

@@ -1,8 +1,7 @@
 /** The pods that a fault deletes: parses the texts of a plan, and chooses pods when the fault begins. */
-import type { Random } from '../../../base/random.ts';
 import { formatLabelSelector, type LabelSelector } from '../../../kubernetes/api/selectors/label-selector.ts';
 import { readSelector } from './selector.ts';
-import { type Share, takeShare } from './targets.ts';
+import { type Share } from './targets.ts';
 
 /** Some pods of a namespace. Without labels, all its pods can be chosen. */
 export interface PodChoice {
@@ -26,11 +25,6 @@ export function readPodChoice(text: string): PodChoice | undefined {
   if (labels === undefined) return undefined;
   if (one !== undefined) return { share: one === 'every' ? 1 : 'one', labels, namespace };
   return { share: majority === undefined ? Number(percent) / 100 : 'majority', labels, namespace };
-}
-
-/** Chooses among the pods that match the choice. */
-export function choosePods<Pod>(pods: readonly Pod[], { share }: PodChoice, random: Random): readonly Pod[] {
-  return takeShare(pods, share, pods.length, random);
 }
 
 /** Says which pods a choice is about: `pods with app=web in shop`. */

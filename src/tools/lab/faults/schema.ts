@@ -1,5 +1,5 @@
 /** The JSON schema of a fault plan, for editors and other programs. It comes from the same tables as the parser. */
-import { definitions, planFields, timingFields } from './forms.ts';
+import { definitions, exclusiveFields, planFields, timingFields } from './forms.ts';
 import type { FaultKind, Fields } from './kinds.ts';
 import { faultKinds } from './kinds.ts';
 
@@ -8,18 +8,8 @@ const timing = {
   properties: schemasOf(timingFields),
   dependentRequired: { every: ['times'], within: ['times'] },
   allOf: [
-    { not: { required: ['when', 'after'] } },
-    { not: { required: ['when', 'message'] } },
-    { not: { required: ['after', 'message'] } },
-    { not: { required: ['every', 'within'] } },
-    {
-      anyOf: [
-        { not: { required: ['times'] } },
-        { required: ['every'] },
-        { required: ['within'] },
-        { required: ['when'] },
-      ],
-    },
+    ...exclusiveFields.map((required) => ({ not: { required } })),
+    { anyOf: [{ not: { required: ['times'] } }, ...['every', 'within', 'when'].map((name) => ({ required: [name] }))] },
   ],
 };
 

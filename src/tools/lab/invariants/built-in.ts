@@ -2,6 +2,7 @@
  * Claims that must hold in every cluster under any faults. Each function returns a checker that remembers what it has
  * seen; see `each`.
  */
+import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 
 /** A report of a replica that it leads. */
 export interface Leading {
@@ -9,19 +10,10 @@ export interface Leading {
   readonly term: number;
 }
 
-/** The fields of a pod that the checkers read. */
-interface ObservedPod {
-  readonly metadata: { readonly name?: string; readonly uid?: string };
-  readonly spec?: { readonly nodeName?: string };
-  readonly status?: {
-    readonly containerStatuses?: readonly { readonly state?: { readonly running?: object } }[];
-  };
-}
-
 export interface PodChange {
   readonly type: 'put' | 'delete';
   /** For a deletion: the last state of the object. */
-  readonly object: ObservedPod;
+  readonly object: Pod;
 }
 
 /** The number of remembered terms and pods. Older ones cannot appear again. */

@@ -10,6 +10,7 @@
  * Sources: Wing and Gong 1993, Lowe 2017 (remembered sets), Horn and Kroening 2015 (one search per key). The structure
  * follows porcupine.
  */
+import { addTo } from '../collections.ts';
 
 /** A sequential object. States are immutable values: `step` must not change the given state. */
 export interface Model<State, Call> {
@@ -147,13 +148,9 @@ class Search<State, Call> {
 
   /** Returns false if the same set of operations has led to the same state before. */
   #remember(state: State): boolean {
-    const alike = this.#seen.get(this.#hash);
-    if (alike === undefined) {
-      this.#seen.set(this.#hash, [{ ordered: this.#ordered.slice(), state }]);
-      return true;
-    }
+    const alike = this.#seen.get(this.#hash) ?? [];
     const isKnown = alike.some((one) => this.#model.equal(one.state, state) && sameBits(one.ordered, this.#ordered));
-    if (!isKnown) alike.push({ ordered: this.#ordered.slice(), state });
+    if (!isKnown) addTo(this.#seen, this.#hash, { ordered: this.#ordered.slice(), state });
     return !isKnown;
   }
 

@@ -51,7 +51,6 @@ export function parseHistory(text: string): HistoryRecord[] {
   return text.split('\n').flatMap((line, index) => {
     const trimmed = line.trim();
     if (trimmed === '' || trimmed.startsWith('#')) return [];
-    const fault = (reason: string): SyntaxError => new SyntaxError(`line ${index + 1}: ${reason}`);
     let record: HistoryRecord;
     try {
       record = JSON.parse(trimmed) as HistoryRecord;
@@ -59,7 +58,7 @@ export function parseHistory(text: string): HistoryRecord[] {
       throw new SyntaxError(`line ${index + 1} is not JSON`, { cause });
     }
     const reason = faultOf(record);
-    if (reason !== null) throw fault(reason);
+    if (reason !== null) throw new SyntaxError(`line ${index + 1}: ${reason}`);
     return [record];
   });
 }

@@ -39,33 +39,24 @@ export function runningStatus(faults: readonly FaultProgress[], startMs: WallMs,
 /** Returns the conditions of a plan that has ended. `Succeeded` is True only if every fault happened. */
 export function finishedStatus({ faults, isAborted }: Ended, nowMs: WallMs): FaultPlanStatus {
   const prevented = faults.find((fault) => fault.prevented !== null);
-  const reason = isAborted ? 'Aborted' : 'Completed';
-  const lastTransitionTime = timestampSeconds(nowMs);
-  const succeeded: Condition =
-    prevented === undefined && !isAborted
-      ? { type: 'Succeeded', status: 'True', reason: 'EveryFaultHappened', lastTransitionTime }
-      : {
-          type: 'Succeeded',
-          status: 'False',
-          reason: isAborted ? 'Aborted' : 'FaultPrevented',
-          message: prevented === undefined ? '' : `step ${prevented.step}, ${prevented.fault}: ${prevented.prevented}`,
-          lastTransitionTime,
-        };
-  return {
-    completionTime: lastTransitionTime,
-    conditions: [{ type: 'Finished', status: 'True', reason, lastTransitionTime }, succeeded],
-  };
+  const message = prevented === undefined ? '' : `step ${prevented.step}, ${prevented.fault}: ${prevented.prevented}`;
+  if (isAborted) return endedStatus(nowMs, { reason: 'Aborted' }, { status: 'False', reason: 'Aborted', message });
+  const failed = prevented && ({ status: 'False', reason: 'FaultPrevented', message } as const);
+  return endedStatus(nowMs, { reason: 'Completed' }, failed ?? { status: 'True', reason: 'EveryFaultHappened' });
 }
 
 /** Returns the conditions of a plan that could not begin. */
 export function refusedStatus(message: string, nowMs: WallMs): FaultPlanStatus {
+  return endedStatus(nowMs, { reason: 'Refused', message }, { status: 'False', reason: 'Refused', message });
+}
+
+function endedStatus(nowMs: WallMs, finished: Partial<Condition>, succeeded: Omit<Condition, 'type'>): FaultPlanStatus {
   const lastTransitionTime = timestampSeconds(nowMs);
-  const refused = { reason: 'Refused', message, lastTransitionTime };
   return {
     completionTime: lastTransitionTime,
     conditions: [
-      { type: 'Finished', status: 'True', ...refused },
-      { type: 'Succeeded', status: 'False', ...refused },
+      { type: 'Finished', status: 'True', ...finished, lastTransitionTime },
+      { type: 'Succeeded', ...succeeded, lastTransitionTime },
     ],
   };
 }

@@ -1,7 +1,8 @@
 /** The pods that a fault plan deletes. */
 import { expect, test } from 'vitest';
 import { Random } from '../../../../src/base/random.ts';
-import { choosePods, describePods, readPodChoice } from '../../../../src/tools/lab/faults/pod-targets.ts';
+import { describePods, readPodChoice } from '../../../../src/tools/lab/faults/pod-targets.ts';
+import { takeShare } from '../../../../src/tools/lab/faults/targets.ts';
 
 test.each<readonly [text: string, count: number, description: string]>([
   ['random pod', 1, 'pods in default'],
@@ -11,7 +12,7 @@ test.each<readonly [text: string, count: number, description: string]>([
 ])('%s are %i of 10 %s', (text, count, description) => {
   const choice = readPodChoice(text) ?? expect.unreachable();
   const pods = Array.from({ length: 10 }, (_, index) => `web-${index}`);
-  const chosen = choosePods(pods, choice, new Random(1));
+  const chosen = takeShare(pods, choice.share, pods.length, new Random(1));
   expect(new Set(chosen).size).toBe(count);
   expect(pods).toEqual(expect.arrayContaining([...chosen]));
   expect(describePods(choice)).toBe(description);
