@@ -142,7 +142,9 @@ function drawFeature(name: string, random: Random): PodParts {
 function drawDemands(name: string, { prefix, node }: AppContext, random: Random): PodParts {
   const requests = shareOf(node, random.pick(['cpu', 'cpu', 'memory'] as const), random.pick([0.4, 0.55]));
   const container = { resources: { requests } };
-  const term = { labelSelector: { matchLabels: { app: name } }, topologyKey: hostname };
+  // A later app can have the same name, and its modest pods must not be repelled by the orphans of this one.
+  const matchExpressions = [{ key: modestLabel, operator: 'DoesNotExist' }];
+  const term = { labelSelector: { matchLabels: { app: name }, matchExpressions }, topologyKey: hostname };
   const attracted = { ...term, labelSelector: { matchLabels: { [attractiveLabel]: '' } } };
   return random.pick([
     { container },
