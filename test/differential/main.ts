@@ -93,9 +93,9 @@ async function report(seed: number, { requests, difference }: Finding): Promise<
   let smallest = counts.has(wanted) ? undefined : await comparison.find(requests, wanted);
   if (!counts.has(wanted) && smallest === undefined) {
     unrepeated += 1;
-    console.log(
-      `did not repeat, seed ${seed}: ${JSON.stringify([difference.place, difference.real, difference.ours])}`,
-    );
+    const { request, place, real, ours, responses } = difference;
+    const values = JSON.stringify([place, real, ours, summary(responses.real), summary(responses.ours)]);
+    console.log(`did not repeat, seed ${seed}: ${request.method} ${request.path} ${values}`);
   } else counts.set(wanted, (counts.get(wanted) ?? 0) + 1);
   if (smallest === undefined) return;
   const shows = async (smaller: Case): Promise<boolean> => {

@@ -56,6 +56,8 @@ export function isOwnerOfNull({ request, place, responses }: Difference, earlier
     if (real.isChanged === false && withEmptyList.has(state) && !withEmptyList.has(responses.ours.body)) return true;
     return allPaths(sent).some((path) => valueAt(sent, path)?.length === 0 && isNullIfUnset(request, namesIn(path)));
   }
+  if (place.endsWith('.time') && isPatch(request, 'apply') && withEmptyList.has(state))
+    return withEmptyList.has(responses.ours.body);
   const wasNull = (names: readonly string[]): boolean => isNullIfUnset(request, names) && isUnset(state, names);
   if (real.code === 409) {
     const names = (field = ''): string[] =>
@@ -134,13 +136,14 @@ export function isAboutAppliedNull({ request, place, real, responses }: Differen
     const value = valueAt(sent, path);
     const isReference = /^(dataSource(Ref)?|resource|parameters)$/.test(String(path.at(-1)));
     if (isReference) return isBranch(value) && value.apiGroup === undefined;
-    if (/^status\.(at|de)tachError$/.test(path.join('.'))) return JSON.stringify(value) === '{}';
+    if (/^status\.(at|de)tachError$/.test(path.join('.'))) return /^(\{\}|null)$/.test(JSON.stringify(value));
     return request.path.includes('/jobs/') && path.join('.') === 'status.conditions';
   };
   if (!isPatch(request, 'apply') || isCustom(request.path) || !allPaths(sent).some(hasNull)) return false;
   if (responses.real.code === 409) return wholesWithNull.test(String(responses.real.body.message));
   if (place === 'isChanged') return real === true;
   if (/^\.status\.(at|de)tachError$/.test(place)) return JSON.stringify(real) === '{}';
+  if (/\.f:(at|de)tachError$/.test(place)) return real === true;
   return (
     place.includes('.managedFields') && (place.endsWith('.time') || (real === undefined && wholesWithNull.test(place)))
   );

@@ -37,6 +37,10 @@ const pollMs = 200;
 const quietMs = 1_300;
 /** States that differ count as final if they last this long. The real namespace controller waits five seconds. */
 const patienceMs = 15_000;
+/** Neither counts while a controller has not seen a change, unless that lasts this long. */
+const behindMs = 120_000;
+/** The controllers of these kinds tell which generation they have seen. */
+const observedKinds = /^(DaemonSet|Deployment|PodDisruptionBudget|ReplicaSet|ReplicationController|StatefulSet) /;
 
 export interface StateDifference {
   readonly place: string;
@@ -134,7 +138,8 @@ export class ScenarioRun {
       const states = await Promise.all(this.#servers.map((server) => this.#observe(server)));
       if (!isDeepStrictEqual(states, last)) [last, changedAtMs] = [states, performance.now()];
       const differences = compareStates('', states[0], states[1]);
-      if (performance.now() - changedAtMs > (differences.length === 0 ? quietMs : patienceMs)) return differences;
+      const waitMs = states.some(isBehind) ? behindMs : differences.length === 0 ? quietMs : patienceMs;
+      if (performance.now() - changedAtMs > waitMs) return differences;
       await delay(pollMs);
     }
   }
@@ -158,6 +163,14 @@ export class ScenarioRun {
     const objects = (await Promise.all(lists)).flat().filter(({ metadata }) => metadata.name !== 'kube-root-ca.crt');
     return namespace.kind === 'Namespace' ? [namespace, ...objects] : objects;
   }
+}
+
+/** In a comparable state, `observedGeneration` is the number of generations that a controller has not seen. */
+function isBehind(state: Record<string, Tree>): boolean {
+  return Object.entries(state).some(
+    ([name, { metadata, status }]) =>
+      observedKinds.test(name) && metadata.deletionTimestamp === undefined && status?.observedGeneration !== 0,
+  );
 }
 
 function compareStates(place: string, real: Tree, ours: Tree): StateDifference[] {

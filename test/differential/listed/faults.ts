@@ -1,7 +1,6 @@
 /** Faults and accidents of kube-apiserver that Threemaster does not repeat. */
 
 import { isInitialEnd } from '../built-in/watches.ts';
-import { causes } from '../compare.ts';
 import { isBranch, noAnswer, type Tree } from '../request.ts';
 import { isCustom, isIdleScale, isPatch, isPrunedApply, lastState, sentText, sentTree } from '../symptoms.ts';
 import type { ListedDifference } from './entry.ts';
@@ -61,10 +60,18 @@ export const ofFaults: readonly ListedDifference[] = [
   {
     title: 'Faults that an object already has',
     reason:
-      'They do not refuse a change. In Kubernetes, a pod cannot be changed after a Binding has given it an invalid node or annotation.',
-    matches: ({ real }, earlier) =>
-      /^(spec\.nodeName|metadata\.annotations): Invalid/.test(real) &&
-      earlier.some(({ request, ours }) => request.path.endsWith('/binding') && ours.code === 201),
+      'They do not refuse a change. In Kubernetes, a pod cannot be changed after a Binding has given it an invalid node or annotation, and neither can an object after a write to its status has given it an invalid generateName or finalizer.',
+    matches({ request, real }, earlier) {
+      const { generateName, finalizers = [] } = lastState(request, earlier)?.metadata ?? {};
+      const [, field, value] =
+        /^metadata\.(generateName|finalizers)(?:\[\d+\])?: Invalid value: "([^"]*)"/.exec(real) ?? [];
+      const hasWritten = (part: RegExp): boolean =>
+        earlier.some((last) => part.test(last.request.path) && last.ours.code < 300);
+      if (field === undefined)
+        return /^(spec\.nodeName|metadata\.annotations): Invalid/.test(real) && hasWritten(/\/binding$/);
+      const isFormer = field === 'finalizers' ? finalizers.includes(value) : generateName === value;
+      return isFormer && hasWritten(/\/(status|finalize)$/);
+    },
   },
   {
     title: 'Malformed requests',
@@ -176,14 +183,7 @@ export const ofFaults: readonly ListedDifference[] = [
       [/(webhookClientConfig\.service\.name)space/g, '$1'],
       [/may not be more than -1 bytes/g, 'value is too long'],
     ],
-    matches({ real, ours, responses }) {
-      if (/uncorrelatable/.test(real) && /map-type: Unsupported/.test(responses.ours.body.message)) return true;
-      // The internal error takes the place of the errors in the same rules.
-      const isInternal = (cause: string): boolean =>
-        /validations: Internal error: .*failed to (convert to declType|construct type)/.test(cause);
-      const replaces = (cause: string): boolean =>
-        isInternal(cause) && String(ours).startsWith(`${cause.split(': ')[0]}[`);
-      return responses.ours.code === 422 && (isInternal(real) || causes(responses.real).some(replaces));
-    },
+    matches: ({ real, responses }) =>
+      /uncorrelatable/.test(real) && /map-type: Unsupported/.test(responses.ours.body.message),
   },
 ];

@@ -2,6 +2,7 @@
 
 import { causes } from '../compare.ts';
 import { dropNulls, isAboutAppliedNull, isOwnerOfNull, needsNull } from '../nulls.ts';
+import type { Response } from '../request.ts';
 import {
   forbidsEmpty,
   isAboutEmptyInItem,
@@ -12,6 +13,9 @@ import {
   sortRandomLists,
 } from '../symptoms.ts';
 import type { ListedDifference } from './entry.ts';
+
+/** An error about the cost of a whole schema names this many rules at most. */
+const namedRulesMax = 4;
 
 export const ofGo: readonly ListedDifference[] = [
   {
@@ -64,9 +68,12 @@ export const ofGo: readonly ListedDifference[] = [
   {
     title: 'Random orders',
     reason:
-      'In Kubernetes, hash maps decide the order of conflicts, of the rules in a review and of the finalizers of a deleted namespace, the binding that a review names, and the indexes in errors about the volumes for the claims of a StatefulSet.',
+      'In Kubernetes, hash maps decide the order of conflicts, of the rules in a review and of the finalizers of a deleted namespace, the binding that a review names, which of several equally expensive CEL rules an error names, and the indexes in errors about the volumes for the claims of a StatefulSet.',
     matches({ request, place, real, ours, responses }) {
       if (place === '.status.reason') return [real, ours].every((text) => String(text).startsWith('RBAC: allowed'));
+      const isNamedRule = (cause: string): boolean => cause.includes(': Forbidden: contributed to estimated rule cost');
+      const named = [responses.real, responses.ours].map((response) => causes(response).filter(isNamedRule).length);
+      if (place === 'cause' && isNamedRule(real ?? ours)) return named.every((count) => count === namedRulesMax);
       const withoutIndex = (text: string): string => text.replace(/^(spec\.template\.spec\.volumes)\[\d\]/, '$1');
       const other = causes(real === undefined ? responses.real : responses.ours).map(withoutIndex);
       return place === 'cause' && request.path.includes('/statefulsets') && other.includes(withoutIndex(real ?? ours));
@@ -124,13 +131,14 @@ export const ofGo: readonly ListedDifference[] = [
   {
     title: 'Unknown fields',
     reason:
-      'They are named in the order of the client. Kubernetes drops them without a warning below items and additionalProperties of a schema.',
+      'They are named in the order of the client. Kubernetes drops them without a warning below items and additionalProperties of a schema. After a strategic patch, it leaves the keys of maps out of their paths.',
     adjust(real, ours, request) {
       const sorted = (text: string): string =>
         text
           .split(/, (?=unknown field)|: (?=unknown field)/)
           .sort()
           .join(', ');
+      if (isPatch(request, 'strategic') && request.path.includes('/resourceslices/')) dropKeysOfMaps(ours);
       for (const { body } of isPatch(request, 'json') ? [real, ours] : []) {
         for (const cause of body?.details?.causes ?? []) cause.message &&= sorted(cause.message);
       }
@@ -138,3 +146,10 @@ export const ofGo: readonly ListedDifference[] = [
     matches: ({ place, ours }) => place === 'warning' && /openAPIV3Schema.*\.(items|additionalProperties)\./.test(ours),
   },
 ];
+
+/** Only devices have maps of structs. */
+function dropKeysOfMaps(response: Response): void {
+  const keyed =
+    /(unknown field \\*"spec\.\S*?\.(?:attributes|capacity|counters))\.[^"]*?((?:\.requestPolicy[.\w]*)?\.\w+\\*")/g;
+  Object.assign(response, JSON.parse(JSON.stringify(response).replace(keyed, '$1$2')));
+}

@@ -35,6 +35,10 @@ test.each([
   ['.spec.ports[?(@.port>1)].name', ['b']],
   ['.spec.ports[?(@.name)].port', [1, 2]],
   ['..port', [1, 2]],
+  ['.spec.*[0].name', []],
+  ['.status.*[0].type', ['Ready']],
+  ['.metadata[*]', []],
+  ['.spec[?(@[0].name)]', []],
 ])('%s', (path, want) => {
   const parsed = parseJsonPath(path);
   expect(parsed === undefined ? undefined : findAll(parsed, object)).toEqual(want);

@@ -184,7 +184,8 @@ function itemType(node: Node, variables: Variables): StaticType {
   const isOptional = node.op === '[?]' || owner.name === 'optional_type';
   const list = owner.name === 'optional_type' ? (owner.inner[0] ?? dyn) : owner;
   const signatures = ['(list<A>, int) A', '(map<A, B>, A) B'].map(parseSignature);
-  const found = list.name === 'dyn' ? dyn : applied(node, '_[_]', signatures, [list, index]);
+  const found =
+    list.name === 'dyn' ? dyn : applied(node, node.op === '[?]' ? '_[?_]' : '_[_]', signatures, [list, index]);
   return isOptional ? optionalOf(found) : found;
 }
 

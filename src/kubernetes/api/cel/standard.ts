@@ -97,6 +97,7 @@ export const standardFunctions: FunctionTable = {
     ['(double) int', wholeOf],
     ['(string) int', (text: string) => inRange(parsedWhole(text, /^-?\d+$/, 'int'))],
     ['(google.protobuf.Timestamp) int', ({ nanos }: Timestamp) => nanos / nanosPerSecond],
+    ['(google.protobuf.Duration) int', ({ nanos }: Duration) => nanos],
   ],
   uint: [
     ['(uint) uint', (value: Uint) => value],

@@ -111,8 +111,8 @@ function fractionOf(nanos: bigint): string {
   return nanos === 0n ? '' : `.${String(nanos).padStart(9, '0').replace(/0+$/, '')}`;
 }
 
-function must<T>(value: T | undefined, type: string): T {
-  if (value === undefined) throw new EvaluationError(`type conversion error from 'string' to '${type}'`);
+function must<T>(value: T | undefined, type: string, source = 'string'): T {
+  if (value === undefined) throw new EvaluationError(`type conversion error from '${source}' to '${type}'`);
   return value;
 }
 
@@ -163,6 +163,8 @@ export const timeFunctions: FunctionTable = {
   duration: [
     ['(google.protobuf.Duration) google.protobuf.Duration', (duration: Duration) => duration],
     ['(string) google.protobuf.Duration', (text: string) => must(parseDuration(text), 'google.protobuf.Duration')],
+    // Kubernetes compiles this conversion, but cannot evaluate it.
+    ['(int) google.protobuf.Duration', () => must<Duration>(undefined, 'google.protobuf.Duration', 'int')],
   ],
   getFullYear: field((date) => date.getUTCFullYear()),
   getMonth: field((date) => date.getUTCMonth()),

@@ -40,11 +40,11 @@ export function parseJsonPath(text: string): JsonPath | undefined {
   return steps;
 }
 
-/** Returns all values at the path, in document order. */
+/** Returns all values at the path, in document order. There are none if a step does not fit one of its values. */
 export function findAll(path: JsonPath, root: Json): readonly Json[] {
   let values: readonly Json[] = [root];
   for (const step of path) {
-    if (values.length === 0) return values;
+    if (values.length === 0 || !values.every((value) => fits(step, value))) return [];
     values = values.flatMap((value) => follow(step, value));
   }
   return values;
@@ -116,7 +116,7 @@ function bracketEnd(text: string): number {
 }
 
 function bracketStep(inside: string): Step | undefined {
-  if (inside === '*') return { type: 'wildcard' };
+  if (inside === '*') return { type: 'slice', from: undefined, to: undefined, by: 1 };
   if (/^-?\d+$/.test(inside)) return { type: 'index', index: Number(inside) };
   const slice = /^(-?\d*):(-?\d*)(?::(\d+))?$/.exec(inside);
   if (slice !== null) {
@@ -161,6 +161,13 @@ function quotedText(text: string): string | undefined {
   return match === null ? undefined : (match[1] ?? match[2] ?? '').replace(/\\(.)/g, '$1');
 }
 
+/** Steps in brackets need a list, and an index needs its item. Only a filter does not skip null. */
+function fits(step: Step, value: Json): boolean {
+  if (step.type === 'filter') return Array.isArray(value);
+  if (value === null || (step.type !== 'index' && step.type !== 'slice')) return true;
+  return Array.isArray(value) && (step.type === 'slice' || value.at(step.index) !== undefined);
+}
+
 function follow(step: Step, value: Json): readonly Json[] {
   switch (step.type) {
     case 'field': {
@@ -178,9 +185,7 @@ function follow(step: Step, value: Json): readonly Json[] {
         ? value.slice(step.from, step.to).filter((_item, index) => index % step.by === 0)
         : [];
     case 'filter':
-      return typeof value === 'object' && value !== null
-        ? Object.values(value).filter((item) => holds(step, item))
-        : [];
+      return Array.isArray(value) ? value.filter((item) => holds(step, item)) : [];
     case 'descend':
       return descendants(value);
   }

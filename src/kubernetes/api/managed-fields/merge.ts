@@ -51,7 +51,9 @@ function mergeMaps(shape: MapShape, live: JsonObject, configuration: JsonObject)
 function mergeLists(shape: ListShape, live: readonly Json[], configuration: readonly Json[]): Json[] {
   const wanted = configuration.map((item) => ({ item, element: itemElement(shape, item) }));
   const present = live.map((item) => ({ item, element: itemElement(shape, item) }));
-  const byElement = new Map(present.toReversed().map(({ element, item }) => [element, item]));
+  // Items with equal keys are replaced, not merged.
+  const byElement = new Map<string, Json>();
+  for (const { element, item } of present) byElement.set(element, byElement.has(element) ? null : item);
   const wantedElements = new Set(wanted.map(({ element }) => element));
   const merged: Json[] = [];
   let next = 0;

@@ -12,7 +12,7 @@ import { type CelProgram, compileExpression } from '../../api/cel/compile.ts';
 import { optionalOf, type StaticType } from '../../api/cel/types.ts';
 import { at, child, type FieldError, formatFieldError, internalFault, invalid } from '../../api/field-error.ts';
 import { fieldOf, isJsonObject, type JsonObject } from '../../api/json/json.ts';
-import { celTypeOf, requestBytesMax, type SizedType } from '../structural/cel-types.ts';
+import { celTypeOf, hasCelType, requestBytesMax, type SizedType } from '../structural/cel-types.ts';
 import { type StructuralSchema, structuralSchema, type ValidationRule } from '../structural/schema.ts';
 import { occurrencesWithin, RuleCosts } from './rule-costs.ts';
 import { validateListType } from './validate-list-type.ts';
@@ -25,6 +25,10 @@ interface SchemaPosition {
   readonly uncorrelated: string | undefined;
   /** The errors in keywords. One at or below a node keeps its rules from being checked. */
   readonly known: readonly FieldError[];
+  /** True below a node with rules. There, a node takes its type from its parent. */
+  readonly isBelowRules: boolean;
+  /** Why the parent has no type for this node. */
+  readonly typeFault: string | undefined;
 }
 
 /** Compiling a character of a rule takes as long as decoding this many bytes. */
@@ -33,6 +37,7 @@ const bytesPerCharacter = 32;
 const untyped =
   'internal error: failed to construct type information for x-kubernetes-validations rules: ' +
   'unable to convert structural schema to CEL declarations';
+const misplaced = 'failed to convert to declType for CEL validation rules';
 
 /** Returns the errors in the rules of an object's schema. Nodes that contain one of the `known` errors are skipped. */
 export function* validateExpressions(
@@ -43,7 +48,8 @@ export function* validateExpressions(
   const schema = structuralSchema(tree);
   if (!schema.hasRules) return [];
   const walk = new Walk();
-  yield* walk.visit(tree, schema, { path, occurrences: 1, uncorrelated: undefined, known }, true);
+  const root = { path, occurrences: 1, uncorrelated: undefined, known, isBelowRules: false, typeFault: undefined };
+  yield* walk.visit(tree, schema, root, true);
   return [...walk.errors, ...walk.costs.total(path)];
 }
 
@@ -54,18 +60,27 @@ class Walk {
     if (!schema.hasRules) return;
     const { path, uncorrelated, known } = place;
     const occurrences = times(place.occurrences, occurrencesWithin(schema));
+    const isBelowRules = place.isBelowRules || schema.rules.length > 0;
+    const typeFault = place.typeFault ?? (isBelowRules && !hasCelType(schema) ? untyped : undefined);
+    const below = { occurrences, uncorrelated, known, isBelowRules, typeFault };
+    const faultOfMembers = (container: 'array' | 'object'): string | undefined =>
+      typeFault ?? (isBelowRules && (schema.isIntOrString || schema.type !== container) ? misplaced : undefined);
     const properties = fieldOf(tree, 'properties');
     for (const [name, inner] of schema.properties) {
       const own = isJsonObject(properties) ? fieldOf(properties, name) : undefined;
-      yield* this.#enter(own, inner, { occurrences, uncorrelated, known, path: at(child(path, 'properties'), name) });
+      yield* this.#enter(own, inner, { ...below, path: at(child(path, 'properties'), name) });
     }
     if (typeof schema.additionalProperties === 'object') {
-      const inner = { occurrences, uncorrelated, known, path: child(path, 'additionalProperties') };
+      const inner = { ...below, typeFault: faultOfMembers('object'), path: child(path, 'additionalProperties') };
       yield* this.#enter(fieldOf(tree, 'additionalProperties'), schema.additionalProperties, inner);
     }
     if (schema.items !== undefined) {
       // The items of a list without keys cannot be matched with their old values.
-      const inner = { occurrences, uncorrelated: uncorrelated ?? (schema.listType === 'map' ? undefined : path) };
+      const inner = {
+        ...below,
+        typeFault: faultOfMembers('array'),
+        uncorrelated: uncorrelated ?? (schema.listType === 'map' ? undefined : path),
+      };
       // The errors of a list type belong to the list, even if they name a keyword of its items.
       const ofList = new Set(validateListType(tree, path).map(formatFieldError));
       const ofItems = known.filter((error) => !ofList.has(formatFieldError(error)));
@@ -85,8 +100,8 @@ class Walk {
 
   *#rules(tree: JsonObject, schema: StructuralSchema, place: SchemaPosition, isRoot: boolean): Sliced<void> {
     const self = celTypeOf(schema, isRoot);
-    if (self === undefined) {
-      this.errors.push(internalFault(child(place.path, 'x-kubernetes-validations'), untyped));
+    if (self === undefined || place.typeFault !== undefined) {
+      this.errors.push(internalFault(child(place.path, 'x-kubernetes-validations'), place.typeFault ?? untyped));
       return;
     }
     const sent = fieldOf(tree, 'x-kubernetes-validations') as readonly JsonObject[];
@@ -146,7 +161,7 @@ class Walk {
 export function uncompiledRules(schema: StructuralSchema, path: string): FieldError[] {
   const self = celTypeOf(schema, schema.isEmbeddedResource);
   if (self === undefined) {
-    const detail = 'rule compiler initialization error: failed to convert to declType for CEL validation rules';
+    const detail = `rule compiler initialization error: ${misplaced}`;
     return schema.rules.length === 0 ? [] : [invalid(path, schema.type ?? '', detail)];
   }
   return schema.rules.flatMap((rule) => {

@@ -77,7 +77,10 @@ function validateChoices({ reclaimPolicy, volumeBindingMode }: StorageClass): Fi
 function validateTopologies(terms: readonly TopologySelectorTerm[]): FieldError[] {
   const repeated = repeatsIn(
     terms.map(({ matchLabelExpressions = [] }) =>
-      JSON.stringify(matchLabelExpressions.map(({ key, values = [] }) => [key, [...new Set(values)].sort()]).sort()),
+      // Of expressions with the same key, the last one counts.
+      JSON.stringify(
+        [...new Map(matchLabelExpressions.map(({ key, values = [] }) => [key, [...new Set(values)].sort()]))].sort(),
+      ),
     ),
   );
   return terms.flatMap(({ matchLabelExpressions = [] }, index) => {

@@ -69,6 +69,15 @@ export function celTypeOf(schema: StructuralSchema, isRoot: boolean): SizedType 
   return type === undefined ? undefined : simpleTypes[type];
 }
 
+/** Returns whether `celTypeOf` has a result, without visiting the fields of objects. */
+export function hasCelType({ type, items, additionalProperties, isIntOrString }: StructuralSchema): boolean {
+  if (isIntOrString) return true;
+  if (type === 'array') return items !== undefined && hasCelType(items);
+  return type === 'object' && typeof additionalProperties === 'object'
+    ? hasCelType(additionalProperties)
+    : type !== undefined;
+}
+
 function objectTypeOf(schema: StructuralSchema, isRoot: boolean): SizedType {
   const fields = new Map<string, StaticType>();
   let bytes = 2;

@@ -12,6 +12,8 @@ import { StatusError } from '../../../../kubernetes/api/status.ts';
 import { badRequest, conflict } from '../../../../kubernetes/api/status-errors.ts';
 import { writeOptions } from '../../../../kubernetes/http/options.ts';
 import type { Binding } from '../../../../kubernetes/kinds/binding/types.ts';
+import { withCondition } from '../../../../kubernetes/kinds/condition.ts';
+import { Features } from '../../../../kubernetes/kinds/features/features.ts';
 import type { Pod, PodSpec } from '../../../../kubernetes/kinds/pod/types.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { admitted, mutated } from '../../admission/dynamic-admission.ts';
@@ -87,15 +89,13 @@ function bind(call: Call, current: CacheEntry, binding: Binding, { stamp, featur
     if (name === 'labels' && !features.isEnabled('PodTopologyLabelsAdmission')) continue;
     if (Object.keys(added).length > 0) metadata[name] = { ...metadata[name], ...added };
   }
-  const bound: Pod = { ...pod, metadata, spec, status: scheduledStatus(pod, stamp.wallMs) };
+  const bound: Pod = { ...pod, metadata, spec, status: scheduledStatus(pod, stamp.wallMs, features) };
   return { type: 'write', object: bound };
 }
 
-function scheduledStatus(pod: Pod, wallMs: WallMs): NonNullable<Pod['status']> {
-  // The pod is bound, so it does not need a nominated node any more.
+function scheduledStatus(pod: Pod, wallMs: WallMs, features: Features): NonNullable<Pod['status']> {
   const status: Mutable<NonNullable<Pod['status']>> = { ...pod.status };
-  delete status.nominatedNodeName;
-  const others = (status.conditions ?? []).filter(({ type }) => type !== 'PodScheduled');
+  if (features.isEnabled('ClearingNominatedNodeNameAfterBinding')) delete status.nominatedNodeName;
   const scheduled = { type: 'PodScheduled', status: 'True' as const, lastTransitionTime: timestampSeconds(wallMs) };
-  return { ...status, conditions: [...others, scheduled] } as NonNullable<Pod['status']>;
+  return { ...status, conditions: withCondition(status.conditions, scheduled) };
 }

@@ -1,0 +1,77 @@
+/** Rare combinations of fields and of requests, with the answers that kube-apiserver gives. */
+import { beforeEach, expect, test } from 'vitest';
+import { formatFieldError } from '../../../src/kubernetes/api/field-error.ts';
+import type { JsonObject } from '../../../src/kubernetes/api/json/json.ts';
+import { validateSchema } from '../../../src/kubernetes/kinds/customresourcedefinition/validate-schema.ts';
+import { type Answer, Harness, type Tree } from './harness.ts';
+
+const pods = 'core/v1/default/pods';
+const containers = [{ name: 'main', image: 'web:1' }];
+const named = { metadata: { name: 'a' } };
+const applied = { parameters: { fieldManager: 'first', force: 'true' } };
+
+let harness: Harness;
+
+beforeEach(() => {
+  harness = new Harness();
+});
+
+const fieldsOf = ({ body }: Answer): string[] => body.details?.causes?.map(({ field }: Tree) => field) ?? [];
+const rule = (text: string): JsonObject => ({ 'x-kubernetes-validations': [{ rule: text }] });
+const errorsOfField = (field: JsonObject, root: JsonObject = {}): string[] =>
+  validateSchema({ type: 'object', properties: { f: field }, ...root }, 's').map(formatFieldError);
+
+const ruled = { type: 'integer', ...rule('self > 0') };
+
+test.each<[JsonObject, string]>([
+  [{ type: 'array', items: ruled, 'x-kubernetes-int-or-string': true }, 'failed to convert to declType'],
+  [{ type: 'string', additionalProperties: ruled }, 'failed to convert to declType'],
+  [{ 'x-kubernetes-preserve-unknown-fields': true, properties: { a: ruled } }, 'failed to construct type'],
+])('below other rules, a rule in %j has no type', (field, detail) => {
+  expect(errorsOfField(field)).toEqual([]);
+  expect(errorsOfField(field, rule('true'))).toEqual([expect.stringContaining(detail)]);
+});
+
+test('rules convert between durations and integers, and name an optional index', () => {
+  expect(errorsOfField({ type: 'string', format: 'duration', ...rule('int(self) > 0') })).toEqual([]);
+  expect(errorsOfField({ type: 'integer', ...rule("duration(self) > duration('1s')") })).toEqual([]);
+  expect(errorsOfField({ type: 'integer', ...rule('self[?1].hasValue()') }).join()).toContain("for '_[?_]' applied");
+});
+
+test('topologies are equal if they only differ in a repeated key', () => {
+  const zone = { key: 'zone', values: ['a'] };
+  const allowedTopologies = [{ matchLabelExpressions: [zone, zone] }, { matchLabelExpressions: [zone] }];
+  const answer = harness.create('storage.k8s.io/v1/-/storageclasses', {
+    ...named,
+    provisioner: 'a',
+    allowedTopologies,
+  });
+  expect(fieldsOf(answer)).toContain('allowedTopologies[1].matchLabelExpressions');
+});
+
+test('an apply replaces items with equal keys', () => {
+  const templates = 'core/v1/default/podtemplates';
+  const withVariables = (...env: Tree[]): Tree => ({
+    apiVersion: 'v1',
+    kind: 'PodTemplate',
+    ...named,
+    template: { spec: { containers: [{ ...containers[0], env }] } },
+  });
+  harness.create(templates, withVariables({ name: 'A', value: '1' }, { name: 'A', value: '2' }));
+  const { body } = harness.patch(`${templates}/a`, 'apply', withVariables({ name: 'A' }), applied);
+  expect(body.template.spec.containers[0].env).toEqual([{ name: 'A' }]);
+});
+
+test.each([
+  [34, 'other'],
+  [36, undefined],
+])('in 1.%i, a binding leaves the nominated node %s, and the conditions in their order', (minor, nominated) => {
+  harness = new Harness({ settings: { flags: { emulatedVersion: `1.${minor}` } } });
+  harness.create(pods, { ...named, spec: { containers } });
+  const conditions = ['PodScheduled', 'Ready'].map((type) => ({ type, status: 'False' }));
+  harness.patch(`${pods}/a/status`, 'merge', { status: { nominatedNodeName: 'other', conditions } });
+  harness.create(`${pods}/a/binding`, { apiVersion: 'v1', kind: 'Binding', ...named, target: { name: 'node' } });
+  const { status } = harness.get(`${pods}/a`).body;
+  expect(status.nominatedNodeName).toBe(nominated);
+  expect(status.conditions).toMatchObject([{ type: 'PodScheduled', status: 'True' }, { type: 'Ready' }]);
+});
