@@ -42,6 +42,8 @@ export const ofGo: readonly ListedDifference[] = [
       [/^(patch: )?Invalid value: "(\{|map\[).*": (?=strict decoding error)/gs, 'Invalid value: <patch>: '],
       [/^Invalid value: "(\{|map\[).*/gs, 'Invalid value: <patch>'],
     ],
+    matches: ({ place, real, ours }) =>
+      place.endsWith('.cells[2]') && String(real).startsWith('&LabelSelector{') && ours !== '<unset>',
   },
   {
     title: 'Several faults',

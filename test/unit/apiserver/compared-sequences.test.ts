@@ -1,7 +1,10 @@
 /** Rare combinations of fields and of requests, with the answers that kube-apiserver gives. */
 import { beforeEach, expect, test } from 'vitest';
+import { atOnce } from '../../../src/base/slices.ts';
 import { formatFieldError } from '../../../src/kubernetes/api/field-error.ts';
 import type { JsonObject } from '../../../src/kubernetes/api/json/json.ts';
+import { validateRequest } from '../../../src/kubernetes/kinds/certificatesigningrequest/validate.ts';
+import { cellsByResource } from '../../../src/kubernetes/kinds/columns/cells.ts';
 import { validateSchema } from '../../../src/kubernetes/kinds/customresourcedefinition/validate-schema.ts';
 import { type Answer, Harness, type Tree } from './harness.ts';
 
@@ -19,7 +22,7 @@ beforeEach(() => {
 const fieldsOf = ({ body }: Answer): string[] => body.details?.causes?.map(({ field }: Tree) => field) ?? [];
 const rule = (text: string): JsonObject => ({ 'x-kubernetes-validations': [{ rule: text }] });
 const errorsOfField = (field: JsonObject, root: JsonObject = {}): string[] =>
-  validateSchema({ type: 'object', properties: { f: field }, ...root }, 's').map(formatFieldError);
+  atOnce(validateSchema({ type: 'object', properties: { f: field }, ...root }, 's')).map(formatFieldError);
 
 const ruled = { type: 'integer', ...rule('self > 0') };
 
@@ -74,4 +77,73 @@ test.each([
   const { status } = harness.get(`${pods}/a`).body;
   expect(status.nominatedNodeName).toBe(nominated);
   expect(status.conditions).toMatchObject([{ type: 'PodScheduled', status: 'True' }, { type: 'Ready' }]);
+});
+
+test('a PersistentVolume of a deprecated type gets a warning', () => {
+  const spec = { capacity: { storage: '1' }, accessModes: ['ReadWriteOnce'], cephfs: { monitors: ['a'] } };
+  const { warnings } = harness.create(
+    'core/v1/-/persistentvolumes',
+    { ...named, spec },
+    { parameters: { fieldValidation: 'Warn' } },
+  );
+  expect(warnings).toEqual(['spec.cephfs: deprecated in v1.28, non-functional in v1.31+']);
+});
+
+test.each([
+  [64, 10, 201],
+  [65, 10, 422],
+])('%i queues with a hand of %i get %i', (queues, handSize, status) => {
+  const spec = { type: 'Limited', limited: { limitResponse: { type: 'Queue', queuing: { queues, handSize } } } };
+  const levels = 'flowcontrol.apiserver.k8s.io/v1/-/prioritylevelconfigurations';
+  expect(harness.create(levels, { ...named, spec }).status).toBe(status);
+});
+
+const lastState = { terminated: { exitCode: 1, finishedAt: '2020-01-01T00:00:00Z' } };
+const external = { metric: { name: 'a' }, target: { type: 'Value', value: '1' } };
+
+test.each<[string, Tree, string, RegExp]>([
+  [
+    '/pods',
+    { spec: { containers }, status: { containerStatuses: [{ restartCount: -1, lastState }] } },
+    'Restarts',
+    /^-1 \(/,
+  ],
+  [
+    '/nodes',
+    { status: { conditions: ['True', 'False'].map((status) => ({ type: 'Ready', status })) } },
+    'Status',
+    /^NotReady$/,
+  ],
+  [
+    'autoscaling/horizontalpodautoscalers',
+    {
+      spec: { metrics: [{ type: 'External', external }] },
+      status: { currentMetrics: [{ external: { current: {} } }] },
+    },
+    'Targets',
+    /^<nil>\/1$/,
+  ],
+  [
+    'admissionregistration.k8s.io/validatingadmissionpolicybindings',
+    { spec: { paramRef: { selector: { matchLabels: { a: 'b' } } } } },
+    'ParamRef',
+    /^a=b$/,
+  ],
+])('a rare cell of %s', (resource, object, column, wanted) => {
+  expect(cellsByResource.get(resource)?.({ ...named, ...object }, 0 as never)[column]).toMatch(wanted);
+});
+
+test('each verdict that contradicts an earlier one is an error', () => {
+  const conditions = ['Denied', 'Approved', 'Denied'].map((type) => ({ type, status: 'True' }));
+  const errors = validateRequest({ status: { conditions } } as Tree).filter(
+    ({ field }) => field === 'status.conditions',
+  );
+  expect(errors.map(({ body }) => /"(\w+)"/.exec(body)?.[1])).toEqual(['Approved', 'Denied']);
+});
+
+test('a strategic patch also orders a list that it replaces', () => {
+  harness.create(pods, { ...named, spec: { containers: [{ ...containers[0], args: ['a', 'a', 'b'] }] } });
+  const container = { name: 'main', args: ['a', 'b', 'a'], '$setElementOrder/args': ['a', 'b', 'a'] };
+  const { body } = harness.patch(`${pods}/a`, 'strategic', { spec: { containers: [container] } });
+  expect(body.spec.containers[0].args).toEqual(['a', 'a', 'b']);
 });

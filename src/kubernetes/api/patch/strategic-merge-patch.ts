@@ -63,8 +63,9 @@ function mergeValue(before: Json | undefined, change: Json, field: PatchField, n
   }
   if (Array.isArray(change)) checkOrder(change, field, name, orderOf(patch, name));
   if (!Array.isArray(change) || !Array.isArray(before)) return newValue(change);
-  if (!field.strategies.includes('merge')) return cloneJson(change);
-  return mergeLists(before, change, field, name, orderOf(patch, name));
+  const order = orderOf(patch, name);
+  if (field.strategies.includes('merge')) return mergeLists(before, change, field, name, order);
+  return order === undefined ? cloneJson(change) : orderMerged(change.map(cloneJson), order, before, field.mergeKey);
 }
 
 /** Throws StatusError BadRequest unless the items of a list with an order have their keys, and are in that order. */

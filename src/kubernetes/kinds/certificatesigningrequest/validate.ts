@@ -116,9 +116,10 @@ function validateConditions(
     else if (!allowed.includes(status)) errors.push(notSupported(child(place, 'status'), status, allowed));
     if (repeatedTypes.has(index)) errors.push(duplicate(child(place, 'type'), type));
   }
-  if (types.includes('Approved') && types.includes('Denied')) {
-    const detail = 'Approved and Denied conditions are mutually exclusive';
-    errors.push(invalid(path, types[Math.max(types.indexOf('Approved'), types.indexOf('Denied'))], detail));
+  if (!types.includes('Approved') || !types.includes('Denied')) return errors;
+  const later = types.slice(Math.max(types.indexOf('Approved'), types.indexOf('Denied')));
+  for (const type of later.filter((each) => each === 'Approved' || each === 'Denied')) {
+    errors.push(invalid(path, type, 'Approved and Denied conditions are mutually exclusive'));
   }
   return errors;
 }

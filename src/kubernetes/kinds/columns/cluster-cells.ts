@@ -5,7 +5,6 @@ import { joinHostPort } from '../../../base/host-port.ts';
 import { ageSince } from '../../api/human-duration.ts';
 import { type AnyObject, labelsOf } from '../../api/object-meta.ts';
 import type { TableCell } from '../../api/table.ts';
-import { findCondition } from '../condition.ts';
 import type { ConfigMap } from '../configmap/strategy.ts';
 import type { EndpointSlice } from '../endpointslice/types.ts';
 import type { Event } from '../event/types.ts';
@@ -27,7 +26,7 @@ const roleLabel = 'kubernetes.io/role';
 
 export function nodeCells(node: Node): Row {
   const { spec, status } = node;
-  const ready = findCondition(status?.conditions, 'Ready');
+  const ready = status?.conditions?.findLast(({ type }) => type === 'Ready');
   const words = [ready === undefined ? 'Unknown' : ready.status === 'True' ? 'Ready' : 'NotReady'];
   if (spec?.unschedulable === true) words.push('SchedulingDisabled');
   const info = status?.nodeInfo;

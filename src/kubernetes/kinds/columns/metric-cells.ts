@@ -87,7 +87,7 @@ function metricText(metric: Metric, status: Metric | undefined): string {
     case 'ContainerResource':
       return resourceText(metric.containerResource, status?.containerResource);
     case 'Pods':
-      return `${status?.pods?.current?.averageValue ?? unknown}/${metric.pods?.target?.averageValue ?? ''}`;
+      return `${amountText(status?.pods, 'averageValue')}/${metric.pods?.target?.averageValue ?? ''}`;
     case 'Object':
       return valueText(metric.object, status?.object);
     case 'External':
@@ -101,7 +101,7 @@ function resourceText(source: Source | undefined, status: Source | undefined): s
   const { target = {}, name = '' } = source ?? {};
   const current = status?.current;
   if (target.averageValue !== undefined) {
-    return `${name}: ${current?.averageValue ?? unknown}/${target.averageValue}`;
+    return `${name}: ${amountText(status, 'averageValue')}/${target.averageValue}`;
   }
   return `${name}: ${shareText(current?.averageUtilization, unknown)}/${shareText(target.averageUtilization, '<auto>')}`;
 }
@@ -109,7 +109,11 @@ function resourceText(source: Source | undefined, status: Source | undefined): s
 function valueText(source: Source | undefined, status: Source | undefined): string {
   const { averageValue, value = '' } = source?.target ?? {};
   if (averageValue !== undefined) return `${status?.current?.averageValue ?? unknown}/${averageValue} (avg)`;
-  return `${status?.current?.value ?? unknown}/${value}`;
+  return `${amountText(status, 'value')}/${value}`;
+}
+
+function amountText(status: Source | undefined, field: 'value' | 'averageValue'): string {
+  return status === undefined ? unknown : (status.current?.[field] ?? '<nil>');
 }
 
 function shareText(share: number | undefined, absent: string): string {

@@ -100,7 +100,7 @@ function countRestarts(status: ContainerStatus, summary: Summary): void {
 }
 
 function restartsText({ restarts, lastRestart }: Summary, wallMs: WallMs): string {
-  return restarts > 0 && lastRestart !== undefined
+  return restarts !== 0 && lastRestart !== undefined
     ? `${restarts} (${ageSince(lastRestart, wallMs)} ago)`
     : String(restarts);
 }

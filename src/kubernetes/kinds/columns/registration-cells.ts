@@ -2,8 +2,11 @@
  * Table cells of kinds that extend the API or control access to it.
  * Models kubernetes pkg/printers/internalversion/printers.go and the printer of kube-aggregator.
  */
+
 import { humanDuration } from '../../api/human-duration.ts';
 import type { AnyObject } from '../../api/object-meta.ts';
+import type { LabelSelectorSpec } from '../../api/selectors/label-selector.ts';
+import { compileLabelSelector, formatLabelSelector } from '../../api/selectors/label-selector.ts';
 import type { TableCell } from '../../api/table.ts';
 import { type Condition, findCondition } from '../condition.ts';
 
@@ -64,15 +67,16 @@ export function admissionPolicyCells(field: 'validations' | 'mutations'): (polic
 interface AdmissionBinding extends AnyObject {
   readonly spec?: {
     readonly policyName?: string;
-    readonly paramRef?: { readonly namespace?: string; readonly name?: string };
+    readonly paramRef?: { readonly namespace?: string; readonly name?: string; readonly selector?: LabelSelectorSpec };
   };
 }
 
 export function admissionBindingCells({ spec }: AdmissionBinding): Row {
-  const { namespace = '', name = '' } = spec?.paramRef ?? {};
+  const { namespace = '', name = '', selector } = spec?.paramRef ?? {};
+  const selected = selector === undefined ? unset : formatLabelSelector(compileLabelSelector(selector)) || none;
   return {
     PolicyName: spec?.policyName ?? '',
-    ParamRef: name === '' ? unset : `${namespace || '*'}/${name}`,
+    ParamRef: name === '' ? selected : `${namespace || '*'}/${name}`,
   };
 }
 

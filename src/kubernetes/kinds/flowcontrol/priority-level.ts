@@ -95,15 +95,9 @@ function validateQueuing(queuing: QueuingConfiguration, path: string): FieldErro
   if (queues > queuesMax) errors.push(invalid(child(path, 'queues'), queues, `must not be greater than ${queuesMax}`));
   const place = child(path, 'handSize');
   if (handSize > queues) return [...errors, invalid(place, handSize, `should not be greater than queues (${queues})`)];
-  const bits = entropyBits(queues, handSize);
+  // A hash must have enough bits to deal a hand of queues.
+  const bits = queues > 0 ? Math.ceil(Math.log2(queues) * handSize) : 0;
   if (bits <= hashBitsMax) return errors;
   const need = `required entropy bits of deckSize ${queues} and handSize ${handSize}`;
   return [...errors, invalid(place, handSize, `${need} should not be greater than ${hashBitsMax}`)];
-}
-
-/** Returns how many bits are needed to choose a hand from a deck. Models apiserver pkg/util/shufflesharding. */
-function entropyBits(deck: number, hand: number): number {
-  let bits = 0;
-  for (let card = 0; card < hand && bits <= hashBitsMax; card += 1) bits += Math.log2(deck - card);
-  return Math.ceil(bits);
 }

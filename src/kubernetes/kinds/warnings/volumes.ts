@@ -28,10 +28,7 @@ interface Entry {
 export function volumeWarnings(volumes: readonly Volume[], path: string): readonly string[] {
   const types = volumes.flatMap((volume, index) => {
     const place = at(path, index);
-    const found = Object.keys(volume).flatMap((type) => {
-      const text = Object.hasOwn(deprecated, type) ? deprecated[type] : undefined;
-      return text === undefined ? [] : [`${child(place, shownNames[type] ?? type)}: ${text}`];
-    });
+    const found = sourceWarnings(Object.keys(volume), place);
     const claim = volume.ephemeral?.volumeClaimTemplate;
     return [...found, ...claimWarnings(claim?.spec, child(place, 'ephemeral.volumeClaimTemplate.spec'))];
   });
@@ -107,4 +104,12 @@ function overlaps(volume: string, kind: string, entries: readonly Entry[]): read
 
 function shown({ path, source }: Entry): string {
   return source === '' ? JSON.stringify(path) : `${JSON.stringify(path)} (${source})`;
+}
+
+/** Returns a warning for each of `fields` that is a deprecated type of volume. */
+export function sourceWarnings(fields: readonly string[], path: string): readonly string[] {
+  return fields.flatMap((type) => {
+    const text = Object.hasOwn(deprecated, type) ? deprecated[type] : undefined;
+    return text === undefined ? [] : [`${child(path, shownNames[type] ?? type)}: ${text}`];
+  });
 }

@@ -25,6 +25,7 @@ import { labelWarnings } from './node-labels.ts';
 import { podWarnings, termWarnings } from './pods.ts';
 import { quotaWarnings } from './quotas.ts';
 import { endpointSliceWarnings, endpointsWarnings, networkPolicyWarnings, serviceWarnings } from './services.ts';
+import { sourceWarnings } from './volumes.ts';
 
 /** `old` is null for a new object. Both objects have their defaults. */
 type Warn<T extends KubeObject> = (object: T, old: T | null, features: Features) => readonly string[];
@@ -185,5 +186,10 @@ function volumeWarnings(volume: PersistentVolume): readonly string[] {
     ),
     ...(policy === 'Recycle' ? [recycling] : []),
     ...termWarnings(terms, 'spec.nodeAffinity.required.nodeSelectorTerms'),
+    // Kubernetes warns of these two only in pods.
+    ...sourceWarnings(
+      Object.keys(volume.spec ?? {}).filter((field) => field !== 'flocker' && field !== 'quobyte'),
+      'spec',
+    ),
   ];
 }
