@@ -6,19 +6,14 @@
  * period, which is right after a full collection. Node.js 24 tells that of threads; older versions give no details.
  */
 import { getHeapStatistics, type HeapInfo } from 'node:v8';
-import type { Worker } from 'node:worker_threads';
 import { Cluster } from '../actors/cluster/index.ts';
 import type { Figure } from './statistics.ts';
+import { followWorkers, type MeasurableWorker } from './threads.ts';
 
 const configMapsPerSecond = 3;
 const minutes = 120;
 const periodMinutes = 10;
 const megabyte = 1024 * 1024;
-
-interface MeasurableWorker extends Worker {
-  readonly threadName?: string;
-  getHeapStatistics?(): Promise<HeapInfo>;
-}
 
 /** The memory of the process at one moment. */
 interface Sample {
@@ -27,8 +22,7 @@ interface Sample {
 }
 
 export async function benchChurn(): Promise<Figure[]> {
-  const workers = new Set<MeasurableWorker>();
-  process.on('worker', (worker) => workers.add(worker.once('exit', () => workers.delete(worker))));
+  const workers = followWorkers();
   await using cluster = await Cluster.start({ masters: 3, nodes: 3 });
   const figures: Figure[] = [];
   const samples: Sample[] = [];

@@ -24,6 +24,7 @@ import { type Figure, median, processorMsOf } from './statistics.ts';
 
 const operators = ['forgotten-child', 'missed-event', 'reused-name', 'stale-cache'];
 const roundsUsual = 20;
+const ratedRuns = 40;
 /** A hunt is given up after this processor time. */
 const huntMaxMs = 30_000;
 /** A random search is given up when it has needed this many times as long as the hunt. */
@@ -57,6 +58,21 @@ export async function benchHunt(): Promise<Figure[]> {
     for (const name of operators.filter(isChosen)) figures.push(await compared(name, await compiled(name, folder)));
   } finally {
     rmSync(folder, { recursive: true });
+  }
+  return figures;
+}
+
+/** Measures the runs of a hunt without a module for each second of CPU time: the first ones, and those after them. */
+export async function benchHuntRate(): Promise<Figure[]> {
+  const nextRun = hunting(null, new Random(1, 'rate'));
+  const figures: Figure[] = [];
+  for (const name of [`the first ${ratedRuns} runs`, `the next ${ratedRuns} runs`]) {
+    let messages = 0;
+    const processorMs = await processorMsOf(async () => {
+      for (let run = 0; run < ratedRuns; run += 1) messages += (await nextRun()).coverage?.messages ?? 0;
+    });
+    const note = `${Math.round(messages / ratedRuns)} messages a run, ${Math.round((1_000 * processorMs) / messages)} µs each`;
+    figures.push({ name, value: (1_000 * ratedRuns) / processorMs, unit: 'runs a second of CPU time', note });
   }
   return figures;
 }

@@ -1,11 +1,15 @@
 /**
  * Measures how long the thread of a master does nothing else while it works on something large. A probe asks the store
  * for its status all the time, and the figure is its longest wait. The sizes are ten times the usual ones.
+ *
+ * The probe shares its thread with the client that reads the large answer, and it also waits for the start of a new
+ * master. So a note tells the most CPU time that the first master itself had during one probe.
  */
 import { get } from 'node:https';
 import { Cluster } from '../actors/cluster/index.ts';
 import { definition, fields } from './large-objects.ts';
 import type { Figure } from './statistics.ts';
+import { followWorkers, type MeasurableWorker } from './threads.ts';
 
 const definitions = 200;
 const objects = 10_000;
@@ -30,24 +34,38 @@ function read({ access }: Cluster, path: string, accept = 'application/json'): P
 }
 
 /** A wait counts at most with the CPU time that the process had in it, so that other programs do not add to it. */
-async function longestWait(cluster: Cluster, name: string, work: () => Promise<unknown>): Promise<Figure> {
+async function longestWait(
+  cluster: Cluster,
+  master: MeasurableWorker | undefined,
+  name: string,
+  work: () => Promise<unknown>,
+): Promise<Figure> {
   const state = { isWorking: true };
   const done = work().finally(() => {
     state.isWorking = false;
   });
   let longestMs = 0;
+  let ownMs = 0;
   while (state.isWorking) {
+    const ownBeforeMs = await processorMsOfThread(master);
     const [startMs, before] = [performance.now(), process.cpuUsage()];
     await cluster.storeStatuses();
     const { user, system } = process.cpuUsage(before);
     longestMs = Math.max(longestMs, Math.min(performance.now() - startMs, (user + system) / 1_000));
+    ownMs = Math.max(ownMs, (await processorMsOfThread(master)) - ownBeforeMs);
     await cluster.sleep(2);
   }
   await done;
-  return { name, value: longestMs, unit: 'ms' };
+  return { name, value: longestMs, unit: 'ms', ...(ownMs > 0 ? { note: `${ownMs.toFixed(0)} ms of the master` } : {}) };
+}
+
+async function processorMsOfThread(worker: MeasurableWorker | undefined): Promise<number> {
+  const { user = 0, system = 0 } = (await worker?.cpuUsage?.()) ?? {};
+  return (user + system) / 1_000;
 }
 
 export async function benchLongTurns(): Promise<Figure[]> {
+  const workers = followWorkers();
   const store = { historyMs: 3_600_000, snapshotEveryBytes: 2 ** 40, snapshotEveryEntries: 2 ** 40 };
   await using cluster = await Cluster.start({
     nodes: 0,
@@ -83,7 +101,8 @@ export async function benchLongTurns(): Promise<Figure[]> {
     'a compaction of the history': () => cluster.faults.run({ steps: [{ compact: 'history' }] }),
     'a new master gets a snapshot': () => cluster.addMaster({ learner: true }),
   };
+  const master = [...workers].find(({ threadName }) => threadName?.startsWith('master-0'));
   const figures: Figure[] = [];
-  for (const [name, work] of Object.entries(works)) figures.push(await longestWait(cluster, name, work));
+  for (const [name, work] of Object.entries(works)) figures.push(await longestWait(cluster, master, name, work));
   return figures;
 }

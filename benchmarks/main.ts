@@ -14,7 +14,7 @@ import { benchEtcd } from './etcd.ts';
 import { benchFailover } from './failover.ts';
 import { benchGrowth } from './growth.ts';
 import { benchHolders } from './holders.ts';
-import { benchHunt } from './hunt.ts';
+import { benchHunt, benchHuntRate } from './hunt.ts';
 import { benchIdle } from './idle.ts';
 import { benchLongTurns } from './long-turns.ts';
 import { benchDemoMemory, benchMemory } from './memory.ts';
@@ -57,6 +57,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
   growth: benchGrowth,
   simulation: benchSimulation,
   hunt: benchHunt,
+  'hunt-rate': benchHuntRate,
   memory: () => benchMemory(),
   'memory-demo': () => benchDemoMemory(),
   holders: async () => benchHolders(),

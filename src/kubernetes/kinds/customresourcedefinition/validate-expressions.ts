@@ -31,8 +31,8 @@ interface SchemaPosition {
   readonly typeFault: string | undefined;
 }
 
-/** Compiling a character of a rule takes as long as decoding this many bytes. */
-const bytesPerCharacter = 32;
+/** Compiling a character of a rule takes as long as decoding this many bytes, while the code is cold. */
+const bytesPerCharacter = 64;
 
 const untyped =
   'internal error: failed to construct type information for x-kubernetes-validations rules: ' +
