@@ -5,7 +5,7 @@
  */
 import { assert } from './assert.ts';
 
-/** The interval at which the leaders of the profile `fast` renew their leases. Raft's heartbeats have their own ticks. */
+/** The interval at which the leaders of the profile `fast` renew their leases. Raft has ticks of its own. */
 const commonBeatMs = 500;
 
 /**
