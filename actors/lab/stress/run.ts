@@ -214,7 +214,8 @@ export class StressRun {
     // The name is unique: no other run on this cluster begins at the same revision.
     this.#startRevision = await cluster.store.revision();
     const run = `stress-${this.#startRevision}`;
-    if (isSimulated) this.#model = new ModelCheck(fabric.universe, this.#agreement, options.timing.raft.settings?.readMode !== 'lease');
+    const confirmsReads = options.timing.raft.settings?.readMode !== 'lease';
+    if (isSimulated) this.#model = new ModelCheck(fabric.universe, this.#agreement, confirmsReads);
     const onViolation = (finding: Finding): void => this.#violated(finding);
     const hasConverged = async () => (await this.#convergence(false)).every(({ outcome }) => outcome === 'holds');
     const shared = { cluster, seed: this.#seed, history, model: this.#model, signal: this.#over.signal, onViolation };

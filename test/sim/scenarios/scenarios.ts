@@ -11,13 +11,14 @@ import { Random } from '../../../src/base/random.ts';
 import type { ApiRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
 import { operation } from '../../../src/runtime/host/envelope.ts';
 import type { SentMessage } from '../../../src/runtime/host/inspector.ts';
+import { raftMessageOf } from '../../../src/tools/lab/engine/flood.ts';
 import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 import { undecidedOf, violationsOf } from '../../../src/tools/lab/engine/violation.ts';
 import type { FaultStep } from '../../../src/tools/lab/faults/plan.ts';
 import type { FaultReport } from '../../../src/tools/lab/faults/report.ts';
-import { CoverageRecorder } from '../../../src/tools/lab/fuzz/coverage.ts';
 import type { FaultChoice } from '../../../src/tools/lab/fuzz/draw-faults.ts';
 import { drawChoice, drawLasting, drawSteps, faultChoices } from '../../../src/tools/lab/fuzz/draw-faults.ts';
+import { rareMessage } from '../../../src/tools/lab/fuzz/rare-situations.ts';
 import type { Scenario, ScenarioResult, Trace } from '../scenario.ts';
 import { Tally } from '../tally.ts';
 
@@ -141,9 +142,7 @@ async function run(scenario: string, trial: Trial, trace: Trace = () => {}): Pro
       for (const mark of marksOf(message)) marks.add(mark);
     });
   };
-  const coverage = new CoverageRecorder(new Random(0));
-  const { verdict, trace: traceHash } = await runTrial(trial, { onCluster, inspect: (next) => coverage.around(next) });
-  for (const situation of coverage.coverage().rare) marks.add(situation);
+  const { verdict, trace: traceHash } = await runTrial(trial, { onCluster });
   trace(verdict.text);
   const found = [...violationsOf(verdict), ...undecidedOf(verdict)];
   const [violation] = found;
@@ -167,8 +166,10 @@ async function run(scenario: string, trial: Trial, trace: Trace = () => {}): Pro
   };
 }
 
-/** Names the writes of workloads and of volumes, the errors of stores and API servers, and evictions. */
+/** Names the writes of workloads and of volumes, rare messages, errors of stores and API servers, and evictions. */
 function marksOf({ envelope }: SentMessage): readonly string[] {
+  const rare = rareMessage(envelope, raftMessageOf(envelope));
+  if (rare !== null) return [rare];
   const reply = (envelope[0] === operation.reply && envelope[2]) || {};
   const { status, error } = reply as { status?: unknown; error?: { code: string } };
   if (typeof status === 'number' && status >= 500) return [`status ${status}`];

@@ -33,8 +33,8 @@ export class RaftModel {
   #answers = 0;
 
   /**
-   * Takes a linearizable read or the renewal of a lease. Returns the judge of the replica that answers it. A leader must
-   * ask its followers first (section 6.4). Otherwise it may have a successor, which only a rare partition would show.
+   * Takes a linearizable read or the renewal of a lease. Returns the judge of the replica that answers it. A leader
+   * must first ask its followers (section 6.4). Otherwise it may have a successor, which only a rare partition shows.
    */
   asked(): (status: StoreStatus) => string | null {
     const [newest, answers] = [this.#term, this.#answers];
