@@ -4,7 +4,7 @@ import { readStrictYaml } from '../../src/kubernetes/api/yaml/yaml-text.ts';
 import type { DesignsRequest } from '../../src/tools/cli/lab-commands.ts';
 import type { LabSetup } from '../../src/tools/cli/lab-setup.ts';
 import { progressLine } from '../../src/tools/cli/progress-line.ts';
-import type { DesignRegions } from '../../src/tools/lab/designs/places.ts';
+import type { DesignRegions } from '../../src/tools/lab/regions.ts';
 import { masterName } from '../cluster/folder/member-list.ts';
 import { readTextFile } from '../io/text-file.ts';
 import { compare } from '../lab/measurements/compare.ts';

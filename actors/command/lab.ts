@@ -3,10 +3,11 @@
 import type { FailoverRequest, LabRequest, StressRequest } from '../../src/tools/cli/lab-commands.ts';
 import type { LabSetup } from '../../src/tools/cli/lab-setup.ts';
 import { progressLine } from '../../src/tools/cli/progress-line.ts';
-import type { Regions } from '../../src/tools/lab/failover/regions.ts';
+import { distribute } from '../../src/tools/lab/regions.ts';
 import type { ClusterOptions } from '../cluster/options/options.ts';
 import { prepareOutputFile } from '../io/output-file.ts';
 import { compare } from '../lab/measurements/compare.ts';
+import { memberNames } from '../lab/measurements/layout.ts';
 import { type ComparisonOptions, measureFailover, type Setup } from '../lab/measurements/measure-failover.ts';
 import type { WorkloadName } from '../lab/stress/catalog.ts';
 import type { StressProgress } from '../lab/stress/options.ts';
@@ -87,23 +88,12 @@ async function runFailovers(request: FailoverRequest, terminal: Terminal): Promi
 }
 
 function setupOf(setup: LabSetup, cluster: ClusterOptions): Setup {
-  const { name, masters, learners, profile, timing, raft } = setup;
+  const { name, masters, learners, profile, timing, raft, regions, roundTripMs } = setup;
+  const members = distribute(memberNames(masters, nodes), regions);
   return {
     name,
     cluster: { ...cluster, masters, learners, nodes, profile, timing, ...raft },
     links: delayedLinks(setup),
-    ...(setup.regions.length === 0 ? {} : { regions: regionsOf(setup) }),
+    ...(regions.length === 0 ? {} : { regions: { members, roundTripMs } }),
   };
-}
-
-/** Distributes masters and nodes among the regions in turn. */
-function regionsOf({ masters, regions, roundTripMs }: LabSetup): Regions {
-  const inTurn = (region: string) => (_: string, index: number) => regions[index % regions.length] === region;
-  const everybody = [membersOf('master', masters), membersOf('node', nodes)];
-  const members = regions.map((name) => [name, everybody.flatMap((names) => names.filter(inTurn(name)))]);
-  return { members: Object.fromEntries(members), roundTripMs };
-}
-
-function membersOf(what: 'master' | 'node', count: number): readonly string[] {
-  return Array.from({ length: count }, (_, index) => `${what}-${index}`);
 }

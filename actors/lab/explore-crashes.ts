@@ -15,13 +15,10 @@ import type { ProgramReport } from '../../src/tools/lab/programs/program-report.
 import { type CrashModuleOptions, type CrashOptions, completeOptions, givenCrashOptions } from './crashes/options.ts';
 import { explore } from './engine/explore.ts';
 import { checkSavable, testOf, writeFailure } from './engine/failure-file.ts';
-import type { TrialResult } from './engine/run-trial.ts';
-import { runTrial } from './engine/run-trial.ts';
+import { runTrial, type TrialResult } from './engine/run-trial.ts';
 import { exploreProgram } from './explore-program.ts';
 import { checkArguments } from './lab-calls.ts';
 import type { ProgramCrashOptions, ProgramModuleOptions } from './programs/options.ts';
-
-const pairsMaxUsual = 500;
 
 /**
  * Resolves with the report. Rejects with ClusterOptionsError for invalid options of the cluster, and with RangeError
@@ -36,66 +33,50 @@ export async function exploreCrashes(
   options: CrashOptions | CrashModuleOptions | ProgramCrashOptions | ProgramModuleOptions,
 ): Promise<CrashReport | ProgramReport> {
   checkArguments({ options: [options, object()] });
-  if ('program' in options) return exploreProgram(options);
-  return exploreController(options);
+  return 'program' in options ? exploreProgram(options) : exploreController(options);
 }
 
-type ControllerResult = NonNullable<TrialResult['controller']>;
+type Points = readonly CrashPoint[];
+type ControllerResult = TrialResult & NonNullable<TrialResult['controller']> & { readonly trial: Trial };
 
 async function exploreController(given: CrashOptions | CrashModuleOptions): Promise<CrashReport> {
   checkArguments({ options: [given, givenCrashOptions] });
   const { failureFile } = given;
   if (failureFile !== undefined) checkSavable(failureFile, given);
-  const options = await completeOptions('module' in given ? given.module : null, given);
-  const seed = options.cluster?.simulated?.seed ?? 1;
-  const warnings = new Set<string>();
-  const explored = await exploreWith(options, seed, (warning) => warnings.add(`warning: ${warning}`));
-  const report = { ...explored, text: [explored.text, ...warnings].join('\n') };
-  const [shortest] = report.failures;
-  if (failureFile === undefined || shortest === undefined || !('module' in given)) return report;
-  // The file needs the trace of a run with a new instance of the module.
-  const trial: Trial = { seed, subject: 'controller', ...testOf(given), steps: crashGrammar.stepsOf(shortest.points) };
-  const { verdict, trace } = await runTrial(trial);
-  const [violation] = violationsOf(verdict);
-  if (violation === undefined) return report;
-  return { ...report, text: `${report.text}\n${replayAdvice(writeFailure(failureFile, { trial, trace, violation }))}` };
-}
-
-async function exploreWith(options: CrashOptions, seed: number, warn: (text: string) => void): Promise<CrashReport> {
-  const { faultsPerRun = 1, pairsMax = pairsMaxUsual, only, onProgress } = options;
-  const runOne = async (points: readonly CrashPoint[]): Promise<ControllerResult> => {
-    const trial: Trial = {
-      seed,
-      subject: 'controller',
-      module: null,
-      options: { ...options },
-      steps: crashGrammar.stepsOf(points),
-    };
-    const { controller, verdict } = await runTrial(trial);
-    if (verdict.warning !== undefined) warn(verdict.warning);
-    const run = { point: points[0] ?? null, points, isHit: true, steps: [], wrong: verdict.text };
-    // A flood of messages ends a run before the controller is judged.
-    return controller ?? { run, requests: { requests: [], watches: [] } };
-  };
-  if (only !== undefined) return crashReport([(await runOne(crashGrammar.parse(only))).run], seed);
-  const plain = await runOne([]);
-  const pairs = (singles: readonly ControllerResult[]): readonly (readonly CrashPoint[])[] =>
+  const test = testOf(given as CrashModuleOptions);
+  const { cluster, faultsPerRun = 1, pairsMax = 500, only, onProgress } = await completeOptions(test.module, given);
+  const seed = cluster?.simulated?.seed ?? 1;
+  const runWith = (points: Points): Promise<ControllerResult> => runController({ seed, ...test }, points);
+  const first = await runWith(only === undefined ? [] : crashGrammar.parse(only));
+  const pairs = (singles: readonly ControllerResult[]): readonly Points[] =>
     singles.flatMap(({ run: { points, isHit }, requests }) =>
-      isHit ? pointsAfter(points, plain.requests, requests).map((second) => [...points, second]) : [],
+      isHit ? pointsAfter(points, first.requests, requests).map((second) => [...points, second]) : [],
     );
   const { results, omitted } = await explore({
-    run: runOne,
+    run: runWith,
     hasFailed: ({ run }) => run.wrong !== null,
     // A scenario that fails without faults says nothing about crashes.
-    singles: plain.run.wrong === null ? crashPoints(plain.requests).map((point) => [point]) : [],
+    singles: only === undefined && first.run.wrong === null ? crashPoints(first.requests).map((point) => [point]) : [],
     pairs: faultsPerRun === 2 ? pairs : null,
     choose: (all, done) =>
       done === 0 || all.length <= pairsMax ? all : new Random(seed, 'pairs').shuffle(all).slice(0, pairsMax),
     onProgress,
   });
-  return crashReport(
-    [plain, ...results].map(({ run }) => run),
-    seed,
-    omitted,
-  );
+  const byRun = new Map([first, ...results].map((result) => [result.run, result]));
+  const report = crashReport([...byRun.keys()], seed, omitted);
+  const warnings = [...byRun.values()].flatMap(({ verdict: { warning } }) => (warning ? [`warning: ${warning}`] : []));
+  const lines = [report.text, ...new Set(warnings)];
+  const shortest = report.failures[0] && byRun.get(report.failures[0]);
+  const violation = shortest && violationsOf(shortest.verdict)[0];
+  if (failureFile !== undefined && shortest !== undefined && violation !== undefined)
+    lines.push(replayAdvice(writeFailure(failureFile, { violation, ...shortest })));
+  return { ...report, text: lines.join('\n') };
+}
+
+async function runController(test: Omit<Trial, 'subject' | 'steps'>, points: Points): Promise<ControllerResult> {
+  const trial: Trial = { ...test, subject: 'controller', steps: crashGrammar.stepsOf(points) };
+  const result = await runTrial(trial);
+  // A flood of messages ends a run before the controller is judged.
+  const run = { point: points[0] ?? null, points, isHit: true, steps: [], wrong: result.verdict.text };
+  return { trial, ...result, ...(result.controller ?? { run, requests: { requests: [], watches: [] } }) };
 }

@@ -4,9 +4,10 @@
  * repeats the scenario with faults, each time in a new cluster.
  */
 
+import { callWith } from '../../src/tools/lab/crashes/crash-report.ts';
 import { type Failure, replayAdvice } from '../../src/tools/lab/engine/failure.ts';
 import { requestFaults, type Trial } from '../../src/tools/lab/engine/trial.ts';
-import { chooseFaults, choosePairs, chooseStaleServers } from '../../src/tools/lab/programs/choose-faults.ts';
+import { chooseFaults, choosePairs } from '../../src/tools/lab/programs/choose-faults.ts';
 import { comparisonWith } from '../../src/tools/lab/programs/end-state.ts';
 import { obstacleTo, type ProgramFault, programGrammar } from '../../src/tools/lab/programs/program-fault.ts';
 import { type ProgramReport, type ProgramResult, programReport } from '../../src/tools/lab/programs/program-report.ts';
@@ -15,45 +16,39 @@ import { ClusterOptionsError } from '../cluster/options/options.ts';
 import { system } from '../system/system.ts';
 import { explore } from './engine/explore.ts';
 import { checkSavable, testOf, writeFailure } from './engine/failure-file.ts';
-import { runTrial } from './engine/run-trial.ts';
+import { runWork } from './engine/run-trial.ts';
 import { search } from './engine/search.ts';
 import { checkArguments } from './lab-calls.ts';
-import type { ProgramCrashOptions, ProgramModuleOptions } from './programs/options.ts';
-import { programOptions } from './programs/options.ts';
-import type { ProgramSetup } from './programs/program-subject.ts';
+import { type ProgramCrashOptions, type ProgramModuleOptions, programOptions } from './programs/options.ts';
+import { ProgramRun } from './programs/program-run.ts';
+import type { ProgramSetup } from './programs/run-context.ts';
 import { readStep } from './programs/scenario.ts';
 import { withModule } from './test-module.ts';
 
 type Faults = readonly ProgramFault[];
 type Given = ProgramCrashOptions | ProgramModuleOptions;
+/** Returns the call or the command that repeats some faults. */
+type Advice = (faults: string) => string;
 
 /** A failure counts if it happens twice in this number of runs. */
 const runsForFailure = 3;
 
 /**
  * Resolves with the report. Rejects with ClusterOptionsError if the program cannot be run or fails without faults, and
- * with RangeError for an invalid `only`. `advice` returns the call or the command that repeats some faults.
+ * with RangeError for an invalid `only`.
  */
-export async function exploreProgram(
-  given: Given,
-  advice = (faults: string): string => `exploreCrashes({ ..., only: '${faults}' })`,
-): Promise<ProgramReport> {
+export async function exploreProgram(given: Given, advice: Advice = callWith): Promise<ProgramReport> {
   const options = await completeOptions(given);
   const { failureFile } = options;
-  if (failureFile !== undefined) checkSavable(failureFile, given);
-  const test = failureFile === undefined ? null : await savedTest(given);
-  const { baseline, results, omitted } = await exploreWith(options, false);
-  const report = programReport(baseline, results, omitted, advice);
-  const [first] = report.failures;
-  if (failureFile === undefined || test === null || first === undefined) return report;
-  const trial: Trial = {
-    seed: null,
-    subject: 'program',
-    ...test,
-    steps: programGrammar.stepsOf(programGrammar.parse(first.faults)),
-  };
-  const violation = { claim: `program: it survives '${first.faults}'`, text: first.errors.join('; '), atMs: null };
-  const file = writeFailure(failureFile, { trial, trace: null, violation: { ...violation, names: [] } });
+  if (failureFile === undefined) return exploreWith(options, advice, false);
+  checkSavable(failureFile, given);
+  const test = await savedTest(given);
+  const report = await exploreWith(options, advice, false);
+  if (report.failures[0] === undefined) return report;
+  const { faults, errors } = report.failures[0];
+  const trial: Trial = { seed: null, subject: 'program', ...test, steps: [{ request: faults }] };
+  const violation = { claim: `program: it survives '${faults}'`, text: errors.join('; '), atMs: null, names: [] };
+  const file = writeFailure(failureFile, { trial, trace: null, violation });
   return { ...report, text: `${report.text}\n${replayAdvice(file)}` };
 }
 
@@ -61,10 +56,7 @@ export async function exploreProgram(
 export async function replayProgram(failure: Failure, again: string, signal: AbortSignal): Promise<ProgramReport> {
   const { module } = failure;
   const given = { ...failure.options, ...(module && { module }), only: requestFaults(failure).join(', then '), signal };
-  const { baseline, results, omitted } = await exploreWith(await completeOptions(given as unknown as Given), true);
-  const report = programReport(baseline, results, omitted, () => again);
-  const counts = results.map(({ failed, runs }) => `It failed again in ${failed} of ${runs} runs.`);
-  return { ...report, text: [report.text, ...counts].join('\n') };
+  return exploreWith(await completeOptions(given as unknown as Given), () => again, true);
 }
 
 async function completeOptions(given: Given): Promise<ProgramCrashOptions> {
@@ -81,42 +73,42 @@ async function savedTest({ signal: _signal, ...given }: Given): Promise<Pick<Tri
   return testOf({ ...given, scenario: await texts(given.scenario), prepare: await texts(given.prepare) } as object);
 }
 
-async function exploreWith(
-  options: ProgramCrashOptions,
-  isReplay: boolean,
-): Promise<{ baseline: ProgramResult; results: readonly ProgramResult[]; omitted: number }> {
+async function exploreWith(options: ProgramCrashOptions, advice: Advice, isReplay: boolean): Promise<ProgramReport> {
   const { only, signal, runsMax = 100, minutesMax = 10, minutes = minutesMax, faultsPerRun = 1, onProgress } = options;
   const endMs = performance.now() + minutes * 60_000;
   const first = await firstSetup(options);
   const obstacle = (fault: ProgramFault): string | null =>
     obstacleTo(fault, first.replicas, first.cluster.masters ?? 1, system.hasSignals);
   const chosen = only === undefined ? null : programGrammar.parse(only);
-  const impossible = chosen?.find((fault) => obstacle(fault) !== null);
+  const impossible = chosen?.find(obstacle);
   if (impossible !== undefined)
     throw new ClusterOptionsError(`'${programGrammar.text([impossible])}' ${obstacle(impossible)}`);
-  const { baseline, setup } = await learn(first, options.check !== undefined);
-  const { record } = baseline;
-  const possible = (all: readonly Faults[]): readonly Faults[] =>
-    all.filter((faults) => faults.every((fault) => obstacle(fault) === null));
+  const baseline = await runWithoutFaults(first);
+  const paced = { ...first, busyMs: baseline.busyMs };
+  const setup = options.check === undefined ? await withComparison(paced, baseline) : paced;
+  const possible = (all: readonly Faults[]): readonly Faults[] => all.filter((faults) => !faults.some(obstacle));
   const pairs = (results: readonly ProgramResult[]): readonly Faults[] => {
-    const singles = results.flatMap((result) =>
-      result.isTriggered ? programGrammar.parse(result.faults).map((fault) => ({ fault, record: result.record })) : [],
+    const singles = results.flatMap(({ isHit, faults, record }) =>
+      isHit ? programGrammar.parse(faults).map((fault) => ({ fault, record })) : [],
     );
-    return possible([...chooseStaleServers(record).map((fault) => [fault]), ...choosePairs(singles)]);
+    return possible(choosePairs(singles));
   };
   // Without a check, the objects are all that can go wrong.
-  const isTestable = record.writes.length > 0 || options.check !== undefined;
+  const isTestable = baseline.record.writes.length > 0 || options.check !== undefined;
+  const singles = chosen === null ? chooseFaults(baseline.record).map((fault) => [fault]) : [chosen];
   const explored = await explore({
     run: (faults: Faults) => runRepeatedly(setup, faults, isReplay),
     hasFailed: ({ failed }) => failed > 0,
-    singles: isTestable ? possible(chosen === null ? chooseFaults(record).map((fault) => [fault]) : [chosen]) : [],
+    singles: isTestable ? possible(singles) : [],
     pairs: faultsPerRun === 2 && chosen === null ? pairs : null,
     choose: (all, done) => all.slice(0, Math.max(0, runsMax - done)),
     // A failure that was being repeated at the signal is still reported.
     isOver: () => signal?.aborted === true || (chosen === null && performance.now() >= endMs),
     onProgress,
   });
-  return { baseline, ...explored };
+  const report = programReport(baseline, { ...explored, isAborted: baseline.failed > 0 }, advice);
+  const counts = explored.results.map(({ failed, runs }) => `It failed again in ${failed} of ${runs} runs.`);
+  return isReplay ? { ...report, text: [report.text, ...counts].join('\n') } : report;
 }
 
 /** Returns the setup of the first run, which gives each step all the time that the program may take. */
@@ -131,27 +123,21 @@ async function firstSetup(options: ProgramCrashOptions): Promise<ProgramSetup> {
   const certificates = await makeCertificates();
   const cluster = { ...options.cluster, masters: options.cluster?.masters ?? (replicas === 1 ? 1 : 3) };
   const busyMs = [0, ...scenario.map(() => settleMs)];
-  const judge: ProgramSetup['judge'] = (_changes, started) =>
-    Promise.resolve(started)
-      .then(check)
-      .then(() => []);
+  const judge: ProgramSetup['judge'] = async (_changes, started) => {
+    await check?.(started);
+    return [];
+  };
   return { program, replicas, scenario, prepare, quietMs, settleMs, signal, certificates, cluster, busyMs, judge };
 }
 
-/** Runs the scenario without faults, to learn how long its steps take and, without a check, how it should end. */
-async function learn(
-  first: ProgramSetup,
-  hasCheck: boolean,
-): Promise<{ baseline: ProgramResult; setup: ProgramSetup }> {
-  const baseline = await runWithoutFaults(first);
-  const paced = { ...first, busyMs: baseline.busyMs };
-  if (hasCheck) return { baseline, setup: paced };
+/** Runs the scenario without faults a second time. Returns a setup whose runs must end as these two. */
+async function withComparison(setup: ProgramSetup, baseline: ProgramResult): Promise<ProgramSetup> {
   const judging = (other: ProgramResult): ProgramSetup => {
     const compare = comparisonWith(baseline.changes, other.changes);
-    return { ...paced, judge: async (changes) => compare(changes) };
+    return { ...setup, judge: async (changes) => compare(changes) };
   };
   // The second run gets time to catch up, because each difference that remains is ignored from now on.
-  return { baseline, setup: judging(await runWithoutFaults({ ...judging(baseline), isLenient: true })) };
+  return judging(await runWithoutFaults({ ...judging(baseline), isLenient: true }));
 }
 
 async function runWithoutFaults(setup: ProgramSetup): Promise<ProgramResult> {
@@ -181,13 +167,6 @@ async function runRepeatedly(setup: ProgramSetup, faults: Faults, isReplay: bool
   return shown === undefined ? null : { ...shown, failed: failures().length, runs: runs.length };
 }
 
-async function runOnce(setup: ProgramSetup, faults: Faults): Promise<ProgramResult> {
-  const trial: Trial = {
-    seed: null,
-    subject: 'program',
-    module: null,
-    options: { ...setup },
-    steps: programGrammar.stepsOf(faults),
-  };
-  return (await runTrial(trial)).program as ProgramResult;
+function runOnce(setup: ProgramSetup, faults: Faults): Promise<ProgramResult> {
+  return runWork(setup.cluster, (cluster) => new ProgramRun(setup, cluster, faults).run());
 }

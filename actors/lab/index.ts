@@ -4,7 +4,6 @@ export type { BugName } from '../../src/base/bugs.ts';
 export { type CrashPoint, type CrashType } from '../../src/tools/lab/crashes/crash-point.ts';
 export type { CrashReport, CrashRun } from '../../src/tools/lab/crashes/crash-report.ts';
 export type { DesignRow, Figure, LatencyFigures } from '../../src/tools/lab/designs/figures.ts';
-export type { DesignRegions } from '../../src/tools/lab/designs/places.ts';
 export { DesignReport } from '../../src/tools/lab/designs/report.ts';
 export type {
   DesignFault,
@@ -13,10 +12,8 @@ export type {
   MasterSite,
   Operation,
 } from '../../src/tools/lab/designs/run.ts';
-export type { Regions } from '../../src/tools/lab/failover/regions.ts';
-export { FailoverReport } from '../../src/tools/lab/failover/report.ts';
-export type { FailoverRow, FailoverSetup, TrafficRow } from '../../src/tools/lab/failover/results.ts';
-export type { FailoverFault, FailoverPhase, FailoverRound } from '../../src/tools/lab/failover/round.ts';
+export { FailoverReport, type FailoverRow, type TrafficRow } from '../../src/tools/lab/failover/report.ts';
+export type { FailoverFault, FailoverPhase, FailoverRound, FailoverSetup } from '../../src/tools/lab/failover/round.ts';
 export type { FuzzFailure, FuzzProgress, FuzzReport } from '../../src/tools/lab/fuzz/report.ts';
 export {
   always,
@@ -38,6 +35,7 @@ export {
 } from '../../src/tools/lab/linearizability/history.ts';
 export type { FailoverTimes, UnleasedWrite } from '../../src/tools/lab/programs/election.ts';
 export type { ProgramFailover, ProgramFailure, ProgramReport } from '../../src/tools/lab/programs/program-report.ts';
+export type { DesignRegions, Regions } from '../../src/tools/lab/regions.ts';
 export type { RunChange } from '../../src/tools/lab/replay/changed-trial.ts';
 export type { BugScore, ControlFailure, ScoreReport, Sighting } from '../../src/tools/lab/score/score-report.ts';
 export type { Distribution } from '../../src/tools/lab/statistics.ts';

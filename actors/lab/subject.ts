@@ -2,11 +2,8 @@
 
 import type { RecordedRequests } from '../../src/tools/lab/crashes/crash-point.ts';
 import type { CrashRun } from '../../src/tools/lab/crashes/crash-report.ts';
-import type { Trial } from '../../src/tools/lab/engine/trial.ts';
 import type { FaultPlan } from '../../src/tools/lab/faults/plan.ts';
-import type { ProgramResult } from '../../src/tools/lab/programs/program-report.ts';
 import type { StressVerdict } from '../../src/tools/lab/stress/verdict.ts';
-import { bareVerdict } from '../../src/tools/lab/stress/verdict.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterOptions } from '../cluster/options/options.ts';
 
@@ -29,22 +26,4 @@ export interface SubjectResult {
   readonly verdict: StressVerdict;
   /** What a controller did. Absent for other subjects. */
   readonly controller?: { readonly run: CrashRun; readonly requests: RecordedRequests };
-  /** What a program did. Absent for other subjects. */
-  readonly program?: ProgramResult;
-  /** The result of a measurement. Absent for other subjects. */
-  readonly measured?: unknown;
-}
-
-/** The options of a trial that measures a cluster, and judges nothing. */
-export interface MeasurementSetup {
-  readonly cluster: ClusterOptions;
-  readonly measure: (cluster: Cluster) => Promise<unknown>;
-}
-
-export async function measurementSubject({ options, seed }: Trial): Promise<TrialSubject> {
-  const { cluster, measure } = options as unknown as MeasurementSetup;
-  return {
-    cluster,
-    run: async (started) => ({ measured: await measure(started), verdict: bareVerdict([], seed ?? 0, 0) }),
-  };
 }

@@ -11,8 +11,9 @@ import { buildSync } from 'esbuild';
 import { afterAll, expect, test } from 'vitest';
 import { makeCertificates } from '../../actors/cluster/folder/certificates.ts';
 import { exploreCrashes, replay } from '../../actors/lab/index.ts';
-import { ProgramProcess } from '../../actors/lab/programs/program-process.ts';
-import { ProgramProxy } from '../../actors/lab/programs/program-proxy.ts';
+import { openProxy } from '../../actors/lab/programs/program-proxy.ts';
+import { Replica } from '../../actors/lab/programs/replica.ts';
+import type { RunContext } from '../../actors/lab/programs/run-context.ts';
 import { CommandLine } from './command.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'lab-operator-'));
@@ -171,8 +172,9 @@ test('a program that cannot be run is an error, and so is a scenario without ste
 test('a program ends together with the processes that it has started', async () => {
   const file = join(folder, 'pid');
   const script = `sleep 1000 & echo $! > ${file}; wait`;
-  const child = await ProgramProcess.prepare({ program: ['sh', '-c', script], kubeconfig: '', onExit: () => {} });
-  await child.start();
+  const setup = { program: ['sh', '-c', script], replicas: 1, certificates: await makeCertificates() };
+  const context = { setup, cluster: { access: {} }, error: null } as unknown as RunContext;
+  const child = await Replica.start(context, 1, async () => {});
   await expect.poll(() => readFileSync(file, 'utf8')).toMatch(/^\d+\n$/);
   const isThere = () => spawnSync('kill', ['-0', readFileSync(file, 'utf8').trim()]).status === 0;
   expect(isThere()).toBe(true);
@@ -183,8 +185,8 @@ test('a program ends together with the processes that it has started', async () 
 test('the proxy of a program answers nobody else', async () => {
   const certificates = await makeCertificates();
   const access = { url: 'https://127.0.0.1:1', token: 'secret', authority: certificates.authority };
-  const taken: string[] = [];
-  const proxy = await ProgramProxy.open({ access, certificates, take: async ({ target }) => void taken.push(target) });
+  const taken: unknown[] = [];
+  const proxy = await openProxy(access, certificates, async (exchange) => void taken.push(exchange));
   const [, url = ''] = /server: (\S+)/.exec(proxy.kubeconfig) ?? [];
   expect(proxy.kubeconfig).not.toContain('secret');
   const status = await new Promise((resolve, reject) => {

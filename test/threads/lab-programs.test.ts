@@ -16,7 +16,7 @@ const printed = [
   [/^OK after/, /\nstale-api .* \d+\nnone +nobody/, /^OK after/, /^\[\]\n$/],
   [/message \d+/, /VIOLATED +cluster: nobody has two seats/, /^without master-0, master-[12] leads\n/, /killed/],
   [/\n3 voters [^]*\n3 \+ learner /, /\nkill +3 masters +\d+/, /\nkill +near [^]*\nkill +far /],
-  [/^The program survives/, /^The controller came through/, /^node-0\n$/],
+  [/^The program survives/, /^The controller survives/, /^node-0\n$/],
 ];
 const programsOf = (page: string): string[] =>
   [...readFileSync(page, 'utf8').matchAll(/```ts\n(.*?)```/gs)].map(([, code = '']) => code);

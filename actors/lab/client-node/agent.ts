@@ -3,47 +3,32 @@
  * of `node:http` for a connection. The agent returns one end of a pair of streams, and an HTTP server without a port is
  * at the other end.
  */
-import { Agent, createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+
+import { Agent, createServer, type IncomingMessage, type OutgoingHttpHeaders, type ServerResponse } from 'node:http';
 import { type Duplex, duplexPair } from 'node:stream';
-import { concatBytes } from '../../../src/base/bytes.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
-import { exchange } from './exchange.ts';
+import { headersOf } from '../../io/http/incoming-request.ts';
+import { type AnswerTaker, exchange } from './exchange.ts';
 
 export function apiAgent(api: ApiClient): Agent {
-  const server = createServer((request, response) => void serve(api, request, response));
-  const connect = (): Duplex => {
+  const server = createServer((request, response) => serve(api, request, response));
+  const createConnection = (): Duplex => {
     const [client, served] = duplexPair();
     server.emit('connection', served);
     // client-node calls setKeepAlive on every connection. There is nothing to keep alive here.
     return Object.assign(client, { setKeepAlive: () => client });
   };
-  return new (class extends Agent {
-    override createConnection(): Duplex {
-      return connect();
-    }
-  })();
+  return Object.assign(new Agent(), { createConnection });
 }
 
-async function serve(api: ApiClient, request: IncomingMessage, response: ServerResponse): Promise<void> {
-  const parts: Uint8Array[] = [];
-  for await (const part of request) parts.push(part as Uint8Array);
-  const headers = Object.fromEntries(
-    Object.entries(request.headers).map(([name, value]) => [name, [value ?? ''].flat().join(', ')]),
-  );
-  const { method = 'GET', url: target = '/' } = request;
-  const leave = exchange(
-    api,
-    { method, target, headers, body: concatBytes(parts) },
-    {
-      head: (status, answered) => {
-        for (const [name, value] of Object.entries(answered)) response.setHeader(name, value);
-        response.writeHead(status);
-        // The client of a watch waits for the headers, and the first event may come much later.
-        response.flushHeaders();
-      },
-      write: (bytes) => response.write(bytes),
-      end: () => response.end(),
-    },
-  );
-  response.on('close', leave);
+function serve(api: ApiClient, request: IncomingMessage, response: ServerResponse): void {
+  const question = { method: request.method ?? 'GET', target: request.url ?? '/', headers: headersOf(request) };
+  const answer: AnswerTaker = {
+    // The client of a watch waits for the headers, and the first event may come much later.
+    head: (status, headers) => response.writeHead(status, headers as OutgoingHttpHeaders).flushHeaders(),
+    write: (bytes) => response.write(bytes),
+    end: () => response.end(),
+  };
+  const subscription = exchange(api, { ...question, body: request }, answer);
+  response.on('close', () => subscription.unsubscribe());
 }

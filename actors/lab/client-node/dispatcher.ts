@@ -3,16 +3,14 @@
  * request to a dispatcher. The methods that take the answer have different names in undici 7 and 8.
  */
 
-import { concatBytes } from '../../../src/base/bytes.ts';
+import { Subscription } from 'rxjs';
 import type { HttpHeaders } from '../../../src/runtime/ports/listener-port.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
-import { type AnswerTaker, exchange } from './exchange.ts';
+import { type AnswerTaker, exchange, type Question } from './exchange.ts';
 
-interface FetchRequest {
+interface FetchRequest extends Pick<Question, 'method' | 'body'> {
   readonly path: string;
-  readonly method: string;
-  readonly headers: Readonly<Record<string, string>> | null;
-  readonly body: AsyncIterable<Uint8Array> | null;
+  readonly headers: Question['headers'] | null;
 }
 
 interface Undici7Handler {
@@ -44,29 +42,16 @@ export interface ApiDispatcher {
 
 export function apiDispatcher(api: ApiClient): ApiDispatcher {
   return {
-    dispatch: (request, handler) => {
-      let leave = (): void => {};
-      let hasLeft = false;
-      const answer = answerTo(handler, () => {
-        hasLeft = true;
-        leave();
-      });
-      void bytesOf(request.body).then((body) => {
-        if (hasLeft) return;
-        const headers = Object.fromEntries(
-          Object.entries(request.headers ?? {}).map(([name, value]) => [name.toLowerCase(), value]),
-        );
-        leave = exchange(api, { method: request.method, target: request.path, headers, body }, answer);
-      });
+    dispatch: ({ method, path: target, headers: given, body }, handler) => {
+      const headers = Object.fromEntries(
+        Object.entries(given ?? {}).map(([name, value]) => [name.toLowerCase(), value]),
+      );
+      const asking = new Subscription();
+      const answer = answerTo(handler, () => asking.unsubscribe());
+      asking.add(exchange(api, { method, target, headers, body }, answer));
       return true;
     },
   };
-}
-
-async function bytesOf(body: AsyncIterable<Uint8Array> | null): Promise<Uint8Array> {
-  const parts: Uint8Array[] = [];
-  if (body !== null) for await (const part of body) parts.push(part);
-  return concatBytes(parts);
 }
 
 /** `leave` is called when the client cancels the request. */

@@ -1,13 +1,21 @@
 /** One HTTP request to a cluster and its answer, without a socket. The request is translated as in a gateway. */
 
+import { catchError, concat, concatMap, defer, EMPTY, from, type Observable, type Subscription, tap } from 'rxjs';
+import { concatBytes } from '../../../src/base/bytes.ts';
 import { errorResponse } from '../../../src/control-plane/apiserver/objects/calls/answer.ts';
 import { responseHeaders } from '../../../src/control-plane/apiserver/requests/gateway/response-headers.ts';
+import type { Translation } from '../../../src/control-plane/apiserver/requests/gateway/translate.ts';
 import { translateRequest } from '../../../src/control-plane/apiserver/requests/gateway/translate.ts';
 import { StatusError } from '../../../src/kubernetes/api/status.ts';
 import { serviceUnavailable } from '../../../src/kubernetes/api/status-errors.ts';
-import type { ApiResponse, ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
+import type { ApiResponse, ApiStreamItem } from '../../../src/kubernetes/protocol/apiserver.ts';
 import type { HttpHeaders, HttpRequest } from '../../../src/runtime/ports/listener-port.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
+
+/** A request whose body may still be on its way. */
+export interface Question extends Pick<HttpRequest, 'method' | 'target' | 'headers'> {
+  readonly body: AsyncIterable<Uint8Array> | null;
+}
 
 /** Takes an answer: the head once, then the body, then the end. */
 export interface AnswerTaker {
@@ -16,53 +24,47 @@ export interface AnswerTaker {
   readonly end: () => void;
 }
 
-/**
- * Sends a request to the API servers. Returns a function that cancels the request. After the cancellation, nothing more
- * is delivered.
- */
-export function exchange(
-  api: ApiClient,
-  http: Pick<HttpRequest, 'method' | 'target' | 'headers' | 'body'>,
-  answer: AnswerTaker,
-): () => void {
-  const certificate = { user: 'kubernetes-admin', groups: ['system:masters'] };
-  const translation = translateRequest({ ...http, certificate });
-  if (translation.type === 'open') return follow(api, translation.request, answer);
-  let hasLeft = false;
-  const respond = (response: ApiResponse): void => {
-    if (!hasLeft) respondWith(response, answer);
-  };
-  if (translation.type === 'refuse') respond(translation.response);
-  else void api.send(translation.request).catch(responseOf).then(respond);
-  return () => {
-    hasLeft = true;
-  };
+const certificate = { user: 'kubernetes-admin', groups: ['system:masters'] };
+
+/** Sends a request to the API servers. After the end of the subscription, nothing more is delivered. */
+export function exchange(api: ApiClient, question: Question, answer: AnswerTaker): Subscription {
+  return from(bytesOf(question.body))
+    .pipe(concatMap((body) => answerTo(api, translateRequest({ ...question, body, certificate }))))
+    .subscribe({
+      next: (item) =>
+        item.type === 'head' ? answer.head(item.status, responseHeaders(item)) : answer.write(item.bytes),
+      complete: answer.end,
+    });
 }
 
-/** Without an API server that answers, the client gets the status that a load balancer would send. */
-function responseOf(error: unknown): ApiResponse {
-  return errorResponse(error instanceof StatusError ? error : serviceUnavailable(String(error), 1));
+async function bytesOf(body: Question['body']): Promise<Uint8Array> {
+  const parts: Uint8Array[] = [];
+  for await (const part of body ?? []) parts.push(part);
+  return concatBytes(parts);
 }
 
-function follow(api: ApiClient, request: ResourceRequest, answer: AnswerTaker): () => void {
+function answerTo(api: ApiClient, translation: Translation): Observable<ApiStreamItem> {
+  if (translation.type === 'refuse') return from(itemsOf(translation.response));
   let hasBegun = false;
-  const subscription = api.open(request).subscribe({
-    next: (item) => {
-      if (item.type === 'chunk') return answer.write(item.bytes);
-      hasBegun = true;
-      answer.head(item.status, responseHeaders(item));
-    },
-    error: (error: unknown) => (hasBegun ? answer.end() : respondWith(responseOf(error), answer)),
-    complete: () => {
-      if (hasBegun) answer.end();
-      else respondWith(errorResponse(serviceUnavailable('no API server is running', 1)), answer);
-    },
-  });
-  return () => subscription.unsubscribe();
+  // Without an API server that answers, the client gets the status that a load balancer would send.
+  const unanswered = (error: unknown) =>
+    hasBegun
+      ? EMPTY
+      : itemsOf(errorResponse(error instanceof StatusError ? error : serviceUnavailable(String(error), 1)));
+  const items$ =
+    translation.type === 'open'
+      ? api.open(translation.request)
+      : from(api.send(translation.request)).pipe(concatMap(itemsOf));
+  const end$ = defer(() => unanswered('no API server is running'));
+  return concat(items$, end$).pipe(
+    tap(() => (hasBegun = true)),
+    catchError(unanswered),
+  );
 }
 
-function respondWith(response: ApiResponse, answer: AnswerTaker): void {
-  answer.head(response.status, responseHeaders(response));
-  answer.write(response.bytes);
-  answer.end();
+function itemsOf({ bytes, ...head }: ApiResponse): readonly ApiStreamItem[] {
+  return [
+    { ...head, type: 'head' },
+    { type: 'chunk', bytes },
+  ];
 }

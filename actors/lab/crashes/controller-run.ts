@@ -1,20 +1,25 @@
 /**
  * Runs a controller through one scenario. Records its requests, crashes it at one point, and restarts it after a crash
- * or a failure.
+ * or a failure. Nothing has an effect after the end of a life of the controller: requests are not answered, and watches
+ * deliver nothing. Its code that still runs in this process is then as harmless as a killed process.
  */
 
 import { AsyncResource } from 'node:async_hooks';
-import type { ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
-import type { CrashPoint, CrashType, RecordedRequests } from '../../../src/tools/lab/crashes/crash-point.ts';
+import { Observable, Subscription } from 'rxjs';
+import { must } from '../../../src/base/assert.ts';
+import { errorResponse } from '../../../src/control-plane/apiserver/objects/calls/answer.ts';
+import { conflict, internalError, timeout } from '../../../src/kubernetes/api/status-errors.ts';
+import type { ApiRequest, ApiResponse } from '../../../src/kubernetes/protocol/apiserver.ts';
+import type { CrashPoint, CrashType } from '../../../src/tools/lab/crashes/crash-point.ts';
 import { describeRequest, requestText } from '../../../src/tools/lab/programs/injection-point.ts';
 import { controllerPath } from '../../../src/tools/lab/replay/places.ts';
+import { errorText } from '../../../src/tools/lab/texts.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
-import { ProgramClient } from '../../cluster/api/program-client.ts';
+import type { ProgramClient } from '../../cluster/api/program-client.ts';
 import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
 import { type ClientNodeConfig, kubeConfigFor } from '../client-node/kube-config.ts';
 import type { SubjectContext } from '../subject.ts';
 import { asTimerOwner } from '../timers/timer-scope.ts';
-import { ControllerLife } from './controller-life.ts';
 import { StaleReads } from './stale-reads.ts';
 
 export interface ControllerContext {
@@ -41,6 +46,8 @@ export type Controller = (context: ControllerContext) => unknown;
 const downMs = 1_000;
 /** A controller that fails this often is not restarted any more. */
 const failuresMax = 10;
+/** The delay of a late watch. */
+const watchLagMs = 1_000;
 
 const troubles: Readonly<Record<CrashType, string>> = {
   crashBefore: 'crash: the request was not sent',
@@ -54,9 +61,7 @@ const troubles: Readonly<Record<CrashType, string>> = {
 
 export class ControllerRun {
   readonly steps: string[] = [];
-  readonly #requests: string[] = [];
-  readonly #behind: number[] = [];
-  readonly #watches: string[] = [];
+  readonly asked = { requests: [] as string[], behind: [] as number[], watches: [] as string[] };
   readonly #cluster: Cluster;
   readonly #controller: Controller;
   readonly #points: readonly CrashPoint[];
@@ -64,7 +69,8 @@ export class ControllerRun {
   readonly #client: ProgramClient;
   readonly #tell: SubjectContext['tell'];
   readonly #scope = new AsyncResource('ControllerRun');
-  #life: ControllerLife | null = null;
+  /** Is closed at the end of the present life. Null before the first one, and after the run. */
+  #life: Subscription | null = null;
   #activeMs = 0;
   #failures = 0;
   #isDown = false;
@@ -77,10 +83,6 @@ export class ControllerRun {
     this.#controller = controller;
     this.#points = points;
     this.#staleReads = new StaleReads(cluster, this.#client.api);
-  }
-
-  get requests(): RecordedRequests {
-    return { requests: this.#requests, behind: this.#behind, watches: this.#watches };
   }
 
   /** Whether all planned faults of the run have happened. */
@@ -96,25 +98,23 @@ export class ControllerRun {
   start(): void {
     this.#isDown = false;
     this.#activeMs = this.#cluster.nowMs();
-    const life: ControllerLife = new ControllerLife({
-      fabric: partsOf(this.#cluster).fabric,
-      onRequest: (request) => this.#noteRequest(request),
-      onWatch: (resource) => this.#noteWatch(resource),
-      onCrash: () => this.#startAgain(),
-      staleReads: this.#staleReads,
-    });
+    const [life, ended] = [new Subscription(), new AbortController()];
+    const { signal } = ended;
+    life.add(() => ended.abort());
     this.#life = life;
-    const api = this.#client.api.behind(life);
+    const ifAlive = <T>(promise: Promise<T>): Promise<T> => promise.then((value) => (life.closed ? never() : value));
+    const api = this.#client.api.behind({
+      call: (request, send) => (life.closed ? never() : ifAlive(this.#answer(request, send))),
+      watch: (resource, items$) => this.#watch(life, resource, items$),
+    });
     const context: ControllerContext = {
       api,
       kubeConfig: (KubeConfig) => kubeConfigFor({ api }, KubeConfig),
-      sleep: (durationMs) => life.ifAlive(this.#cluster.sleep(durationMs)),
-      signal: life.signal,
+      sleep: (durationMs) => ifAlive(this.#cluster.sleep(durationMs)),
+      signal,
     };
-    const onError = (error: unknown): void => {
-      if (!life.signal.aborted) this.fail(error);
-    };
-    const owner = { whenRunning: () => this.#client.whenRunning(), onError, signal: life.signal };
+    const onError = (error: unknown): void => (life.closed ? undefined : this.fail(error));
+    const owner = { whenRunning: () => this.#client.whenRunning(), onError, signal };
     asTimerOwner(owner, async () => this.#controller(context)).catch(onError);
   }
 
@@ -122,20 +122,20 @@ export class ControllerRun {
   fail(error: unknown): void {
     if (this.#isDown || this.#life === null) return;
     this.#failures += 1;
-    this.#note(`failed: ${error instanceof Error ? error.message : String(error)}`);
+    this.#note(`failed: ${errorText(error)}`);
     if (this.#failures < failuresMax) return this.#startAgain();
     this.#note(`left down after ${failuresMax} failures`);
-    this.#life.end();
+    this.#life.unsubscribe();
   }
 
   end(): void {
-    this.#life?.end();
+    this.#life?.unsubscribe();
     this.#life = null;
     this.#staleReads.close();
   }
 
   #startAgain(): void {
-    this.#life?.end();
+    this.#life?.unsubscribe();
     this.#isDown = true;
     const start = (): void => {
       if (this.#life === null) return;
@@ -146,27 +146,49 @@ export class ControllerRun {
     partsOf(this.#cluster).fabric.after(downMs, () => this.#scope.runInAsyncScope(start));
   }
 
-  #noteRequest(request: ResourceRequest): CrashPoint | null {
+  async #answer(request: ApiRequest, send: () => Promise<ApiResponse>): Promise<ApiResponse> {
+    if (request.type !== 'resource') return send();
     this.#activeMs = this.#cluster.nowMs();
-    this.#requests.push(request.verb);
-    const behind = this.#staleReads.behind(request);
-    this.#behind.push(behind);
-    const number = this.#requests.length;
-    const text = requestText(describeRequest(request, request.body));
+    const [number, text] = [this.asked.requests.push(request.verb), requestText(describeRequest(request))];
+    const revisions = this.#staleReads.revisionsFor(request);
+    this.asked.behind.push(revisions.length);
     this.steps.push(`${String(number).padStart(3)}  ${text}`);
-    return this.#troubleAt(`request ${number} (${text})`, (point) => {
-      return point.number === number && point.type !== 'lateWatch' && (point.behind ?? 0) <= behind;
-    });
+    const isHere = (point: CrashPoint): boolean =>
+      point.number === number && point.type !== 'lateWatch' && (point.behind ?? 0) <= revisions.length;
+    const { type, behind = 0 } = this.#troubleAt(`request ${number} (${text})`, isHere) ?? {};
+    if (type === 'staleRead') return this.#staleReads.answer(request, must(revisions.at(-behind), 'an old revision'));
+    if (type === 'conflict') return errorResponse(conflict(request, request.name));
+    if (type === 'refusal') return errorResponse(internalError('the lab refused this request'));
+    const response = type === 'crashBefore' ? never() : await send();
+    if (type === 'crashBefore' || type === 'crashAfter') this.#startAgain();
+    return type === 'lostAnswer' ? errorResponse(timeout('the lab lost the answer to this request')) : response;
   }
 
-  #noteWatch(resource: string): CrashPoint | null {
-    this.#watches.push(resource);
-    this.steps.push(`     watch ${resource}`);
-    const { length } = this.#watches;
-    return this.#troubleAt(
-      `watch ${length} (${resource})`,
-      ({ type, number }) => type === 'lateWatch' && number === length,
-    );
+  #watch<Item extends { readonly type: string }>(life: Subscription, resource: string, items$: Observable<Item>) {
+    return new Observable<Item>((subscriber) => {
+      if (life.closed) return;
+      const number = this.asked.watches.push(resource);
+      this.steps.push(`     watch ${resource}`);
+      const isHere = (point: CrashPoint): boolean => point.type === 'lateWatch' && point.number === number;
+      const isLate = this.#troubleAt(`watch ${number} (${resource})`, isHere) !== null;
+      // The initial state is not delayed. It ends with the first bookmark, or for client-node, which lists first, with
+      // the head of the answer.
+      let isNews = false;
+      const pass = (run: () => void): void => {
+        if (isLate && isNews) partsOf(this.#cluster).fabric.after(watchLagMs, () => !life.closed && run());
+        else run();
+      };
+      const subscription = items$.subscribe({
+        next: (item) => {
+          pass(() => subscriber.next(item));
+          isNews ||= item.type === 'BOOKMARK' || item.type === 'head';
+        },
+        error: (error: unknown) => pass(() => subscriber.error(error)),
+        complete: () => pass(() => subscriber.complete()),
+      });
+      life.add(subscription);
+      return subscription;
+    });
   }
 
   #troubleAt(place: string, isHere: (point: CrashPoint) => boolean): CrashPoint | null {
@@ -182,4 +204,8 @@ export class ControllerRun {
     this.#tell(controllerPath, `${context}${text}`);
     this.steps.push(`     ${text}`);
   }
+}
+
+function never(): Promise<never> {
+  return new Promise(() => {});
 }

@@ -4,16 +4,14 @@ import { crashGrammar } from '../../../src/tools/lab/crashes/crash-point.ts';
 import type { CrashRun } from '../../../src/tools/lab/crashes/crash-report.ts';
 import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 import { controllerPath } from '../../../src/tools/lab/replay/places.ts';
-import type { StressVerdict } from '../../../src/tools/lab/stress/verdict.ts';
-import { bareVerdict } from '../../../src/tools/lab/stress/verdict.ts';
+import { bareVerdict, type StressVerdict } from '../../../src/tools/lab/stress/verdict.ts';
 import { WorkloadInvariant } from '../../../src/tools/lab/stress/workload-invariant.ts';
-import { Cluster } from '../../cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { attempt, poll } from '../attempt.ts';
 import type { TrialSubject } from '../subject.ts';
 import { withTimers } from '../timers/with-timers.ts';
 import { ControllerRun } from './controller-run.ts';
-import type { CrashOptions } from './options.ts';
-import { completeOptions } from './options.ts';
+import { type CrashOptions, completeOptions } from './options.ts';
 import { inTurn, whileTakingUncaught } from './uncaught.ts';
 
 /** A controller without requests for this time is done. It is longer than the delay of a late watch. */
@@ -32,7 +30,7 @@ export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
     failing?.catch(() => {});
     const controller = new ControllerRun(cluster, options.controller, points, tell);
     const wrong = await inTurn(() => runScenario(options, cluster, controller));
-    const { requests, isHit, steps } = controller;
+    const { asked: requests, isHit, steps } = controller;
     const run: CrashRun = { point: points[0] ?? null, points, isHit, steps, wrong };
     const verdict = crashVerdict(run, seed ?? 0, cluster.nowMs());
     over.abort();

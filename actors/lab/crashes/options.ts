@@ -1,8 +1,8 @@
 /** The options of `exploreCrashes` for a controller in simulation. */
 
-import type { Check } from '../../../src/base/argument-checks.ts';
 import {
   anything,
+  type Check,
   callback,
   exactFields,
   fields,
@@ -13,8 +13,7 @@ import {
 import type { BugName } from '../../../src/base/bugs.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
-import type { Fields } from '../lab-calls.ts';
-import { bugs, checkArguments, explorationFields, file } from '../lab-calls.ts';
+import { bugs, checkArguments, explorationFields, type Fields, file } from '../lab-calls.ts';
 import { type ModuleForm, type TestModule, withModule } from '../test-module.ts';
 import type { Controller } from './controller-run.ts';
 
@@ -37,21 +36,18 @@ export interface CrashOptions {
   readonly fakeTimers?: boolean;
   /** Runs only these faults, in the form of the report, such as `crash after request 3`. */
   readonly only?: string;
-  /** With 2, a controller that has survived every single fault is also tested with pairs of faults. Default: 1. */
+  /** With 2, pairs of faults follow if every single fault is survived. Default: 1. */
   readonly faultsPerRun?: 1 | 2;
   /** The largest number of pairs. If there are more, the seed chooses. Default: 500. */
   readonly pairsMax?: number;
   /**
-   * How long the controller may take to reach the right state after the scenario, in the time of the cluster. Default:
-   * 10,000.
+   * How long it may take to reach the right state, in the time of the cluster: a controller after the scenario, and a
+   * program after each step. Default: 10,000.
    */
   readonly settleMs?: number;
-  /**
-   * If the controller fails, a file is written here, with which `replay` and `threemaster lab replay` repeat the
-   * shortest failure. Options with functions must then come from a `module`.
-   */
+  /** Gets the first failure, for `threemaster lab replay`. Options with functions must then come from a `module`. */
   readonly failureFile?: string;
-  /** Is called before each run except the first. It must not throw. */
+  /** Is called before each tested fault. It must not throw. */
   readonly onProgress?: (progress: CrashProgress) => void;
 }
 

@@ -15,7 +15,8 @@ import type { ApiResponse, ResourceRequest } from '../../../src/kubernetes/proto
 import type { WatchItem } from '../../../src/kubernetes/protocol/store.ts';
 import { prefixRange } from '../../../src/store/mvcc/key-range.ts';
 import type { Revision } from '../../../src/store/mvcc/key-value.ts';
-import { ApiClient } from '../../cluster/api/api-client.ts';
+import { exactlyAt, oldestAllowed } from '../../../src/tools/lab/programs/injection-point.ts';
+import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { type Cluster, partsOf } from '../../cluster/cluster.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 
@@ -59,58 +60,33 @@ export class StaleReads {
     this.#watching.unsubscribe();
   }
 
-  /** Returns how many changes may be missing in the answer to a request. */
-  behind(request: ResourceRequest): number {
-    return this.#missing(request).length;
+  /** Returns the revisions of the older states that the answer to a request may show, the oldest first. */
+  revisionsFor(request: ResourceRequest): readonly number[] {
+    const oldest = oldestAllowed(request);
+    if (oldest === null) return [];
+    const { namespace, name } = request;
+    const prefix = `${storagePrefix(request)}${namespace === '' ? '' : `${namespace}/`}`;
+    const sinceMs = this.#cluster.nowMs() - behindMsMax;
+    const mayBeMissing = ({ key, revision, atMs }: Change): boolean =>
+      (name === '' ? key.startsWith(prefix) : key === prefix + name) && revision > oldest && atMs >= sinceMs;
+    const missing = this.#changes.filter(mayBeMissing).slice(-behindMax);
+    return missing.map(({ revision }) => revision - 1);
   }
 
-  /** Resolves with the answer without the last changes. */
-  async answer(request: ResourceRequest, behind: number): Promise<ApiResponse> {
-    const first = this.#missing(request)[behind - 1];
-    if (first === undefined) return this.#api.send(request);
-    const { name, parameters } = request;
-    const at = { resourceVersion: String(first.revision - 1), resourceVersionMatch: 'Exact', limit: '0' };
-    const named: Record<string, string> = name === '' ? {} : { fieldSelector: `metadata.name=${name}` };
-    const listed = await this.#api.send({
-      ...request,
-      verb: 'list',
-      name: '',
-      parameters: { ...parameters, ...named, ...at },
-    });
+  /** Resolves with the answer as of a revision. */
+  async answer(request: ResourceRequest, revision: number): Promise<ApiResponse> {
+    const named: Record<string, string> = request.name === '' ? {} : { fieldSelector: `metadata.name=${request.name}` };
+    const parameters = { ...request.parameters, ...named, ...exactlyAt(revision), limit: '0' };
+    const listed = await this.#api.send({ ...request, verb: 'list', name: '', parameters });
     return request.verb === 'list' || listed.status !== 200 ? listed : singleOf(listed, request);
   }
 
   #note(item: WatchItem): void {
     if (item.type !== 'events') return;
     const atMs = this.#cluster.nowMs();
-    for (const { keyValue } of item.events) {
+    for (const { keyValue } of item.events)
       this.#changes.push({ key: keyValue.key, revision: keyValue.modRevision, atMs });
-    }
   }
-
-  /** Returns the changes that may be missing in an answer, the last one first. */
-  #missing(request: ResourceRequest): readonly Change[] {
-    const oldest = oldestAllowed(request);
-    if (oldest === null) return [];
-    const { namespace, name } = request;
-    const prefix = `${storagePrefix(request)}${namespace === '' ? '' : `${namespace}/`}`;
-    const sinceMs = this.#cluster.nowMs() - behindMsMax;
-    const isMissing = ({ key, revision, atMs }: Change): boolean =>
-      (name === '' ? key.startsWith(prefix) : key === prefix + name) && revision > oldest && atMs >= sinceMs;
-    return this.#changes.filter(isMissing).slice(-behindMax).toReversed();
-  }
-}
-
-/**
- * Returns the oldest revision that the answer may have, or null if the answer must have the newest or an exact
- * revision.
- */
-function oldestAllowed({ verb, subresource, parameters }: ResourceRequest): number | null {
-  const { resourceVersion = '', resourceVersionMatch, continue: page = '' } = parameters;
-  const isRead = (verb === 'get' || verb === 'list') && subresource === '';
-  return isRead && resourceVersion !== '' && resourceVersionMatch !== 'Exact' && page === ''
-    ? Number(resourceVersion)
-    : null;
 }
 
 /** Converts the answer of a list with one object or none into the answer of a get. */

@@ -4,15 +4,14 @@ import type { Inspector } from '../../../src/runtime/host/inspector.ts';
 import { FloodMeter } from '../../../src/tools/lab/engine/flood.ts';
 import { MessageInterceptor } from '../../../src/tools/lab/engine/interceptor.ts';
 import type { RecordedDelays } from '../../../src/tools/lab/engine/recorded-delays.ts';
-import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
-import { clusterFaults } from '../../../src/tools/lab/engine/trial.ts';
+import type { TrialPlan } from '../../../src/tools/lab/engine/trial.ts';
+import { clusterFaults, type Trial } from '../../../src/tools/lab/engine/trial.ts';
 import { bareVerdict, findingOf } from '../../../src/tools/lab/stress/verdict.ts';
 import { Cluster, partsOf, startInspected } from '../../cluster/cluster.ts';
+import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { controllerSubject } from '../crashes/controller-subject.ts';
-import { programSubject } from '../programs/program-subject.ts';
 import { workloadsSubject } from '../stress/workloads-subject.ts';
 import type { SubjectResult, TrialSubject } from '../subject.ts';
-import { measurementSubject } from '../subject.ts';
 
 export interface TrialResult extends SubjectResult {
   /** The digest of all messages between threads. Null on real threads. */
@@ -29,17 +28,28 @@ export interface TrialObserver {
   readonly tell?: (atMs: number, about: string, text: string) => void;
 }
 
-const subjects: Readonly<Record<Trial['subject'], (trial: Trial) => Promise<TrialSubject>>> = {
-  workloads: workloadsSubject,
-  controller: controllerSubject,
-  program: programSubject,
-  measurement: measurementSubject,
-};
-
 /** Rejects with ClusterOptionsError for invalid options, and with FaultPlanError for an invalid plan. */
 export async function runTrial(trial: Trial, observer: TrialObserver = {}): Promise<TrialResult> {
+  const subject = await (trial.subject === 'controller' ? controllerSubject : workloadsSubject)(trial);
+  return runSubject(subject, trial, observer);
+}
+
+/**
+ * Runs a subject that has a result of its own in place of a verdict: a program, or a measurement. Rejects like `work`,
+ * and if the cluster floods itself with messages.
+ */
+export async function runWork<Result>(
+  cluster: ClusterOptions,
+  work: (cluster: Cluster) => Promise<Result>,
+): Promise<Result> {
+  const run = async (started: Cluster) => ({ value: await work(started), verdict: bareVerdict([], 0, 0) });
+  const result = await runSubject({ cluster, run }, { seed: cluster.simulated?.seed ?? null, steps: [] }, {});
+  if (!('value' in result)) throw new Error(result.verdict.text);
+  return result.value as Result;
+}
+
+async function runSubject(subject: TrialSubject, trial: TrialPlan, observer: TrialObserver): Promise<TrialResult> {
   const { seed } = trial;
-  const subject = await subjects[trial.subject](trial);
   const interceptor = new MessageInterceptor(trial, observer.delays ?? null);
   const inspector = observer.inspect?.(interceptor) ?? interceptor;
   const cluster = await (seed === null

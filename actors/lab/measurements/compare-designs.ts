@@ -1,9 +1,9 @@
 /** Compares any number of designs of a cluster under the same load and the same faults, in simulation. */
 
 import { availableParallelism } from 'node:os';
-import type { Check } from '../../../src/base/argument-checks.ts';
 import {
   anything,
+  type Check,
   callback,
   exactFields,
   listOf,
@@ -13,28 +13,35 @@ import {
   wholeNumber,
 } from '../../../src/base/argument-checks.ts';
 import type { FaultRule } from '../../../src/runtime/host/faults.ts';
-import { type DesignRegions, onlyRegion, placeDesign, type SiteLayout } from '../../../src/tools/lab/designs/places.ts';
 import { DesignReport } from '../../../src/tools/lab/designs/report.ts';
 import type { DesignRun } from '../../../src/tools/lab/designs/run.ts';
-import { regionNames } from '../../../src/tools/lab/failover/regions.ts';
 import { namedTargets } from '../../../src/tools/lab/faults/named-targets.ts';
 import { parseFaultPlan } from '../../../src/tools/lab/faults/parse-plan.ts';
 import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
 import { FaultPlanError } from '../../../src/tools/lab/faults/plan-error.ts';
-import type { Recording } from '../../../src/tools/lab/picture/recording.ts';
+import { type DesignRegions, placeDesign, regionNames } from '../../../src/tools/lab/regions.ts';
 import { clusterOptions } from '../../../src/tools/options/table.ts';
 import { signal } from '../../cluster/cluster-calls.ts';
 import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
 import { WorkerPool } from '../../io/worker-pool.ts';
 import { functionIn } from '../engine/failure-file.ts';
+import { runWork } from '../engine/run-trial.ts';
 import { runEach } from '../engine/search.ts';
 import { rethrowTyped } from '../engine/trial-pool.ts';
-import type { Fields } from '../lab-calls.ts';
-import { checkArguments, clusterFields, finite, links, members, positive, roundTripMs, seed } from '../lab-calls.ts';
+import {
+  checkArguments,
+  clusterFields,
+  type Fields,
+  finite,
+  links,
+  members,
+  positive,
+  roundTripMs,
+  seed,
+} from '../lab-calls.ts';
 import type { OwnWorkload } from '../stress/workloads/own.ts';
-import { type Measurement, measureDesign } from './measure-design.ts';
-import type { DesignLoad } from './region-clients.ts';
-import { memberNames, picturesOf, runMeasurement } from './run-measurement.ts';
+import { memberNames } from './layout.ts';
+import { type DesignTask, type Measurement, measureDesign } from './measure-design.ts';
 
 /** The options of a cluster. It has no nodes by default. */
 export interface Design extends Omit<ClusterOptions, 'simulated'> {
@@ -81,8 +88,8 @@ export interface DesignProgress {
 /** The designs whose first run has a picture in the report. Each picture can take megabytes. */
 const picturesMax = 12;
 
-/** Writes a key of its own. */
-const put: OwnWorkload = ({ cluster, client }) => cluster.store.put(`lab/${client}`, 'x');
+/** The name of the only region if there are none. */
+const onlyRegion = 'here';
 
 const validDesigns: Check = recordOf(
   exactFields(
@@ -120,92 +127,73 @@ export async function compareDesigns(
   options: DesignOptions = {},
 ): Promise<DesignReport> {
   checkArguments({ designs: [designs, validDesigns], options: [options, designOptions] });
-  const { seeds = 10, firstSeed = 1, onProgress, signal, ...given } = options;
-  const names = Object.keys(designs);
-  if (names.length === 0)
+  const { seeds = 10, firstSeed = 1, onProgress, signal } = options;
+  const plans = Object.entries(designs).map(([name, design]) => planOf(name, design, options));
+  if (plans.length === 0)
     throw new ClusterOptionsError("there must be at least one design, such as { '3 masters': { masters: 3 } }");
-  for (const [name, design] of Object.entries(designs)) planOf(name, design, given);
   const tasks = Array.from({ length: seeds }, (_, index) =>
-    Object.entries(designs).map(([name, design], place): DesignTask => {
-      const isRecorded = index === 0 && place < picturesMax;
-      return { name, design, options: given, seed: firstSeed + index, isRecorded };
-    }),
+    plans.map((plan, place) => ({ ...plan, seed: firstSeed + index, isDrawn: index === 0 && place < picturesMax })),
   ).flat();
   // Functions cannot go to another thread.
-  const threads = functionIn({ designs, given }, '') === null ? availableParallelism() : 1;
+  const threads = functionIn(plans, '') === null ? availableParallelism() : 1;
   const pool = new WorkerPool('#workers/lab', threads);
-  const recordings = new Map<string, Recording>();
-  const run = async (task: DesignTask): Promise<DesignRun> => {
-    const measured = await (threads === 1
+  const pictures = new Map<string, string>();
+  let done = 0;
+  const measure = async (task: DesignTask): Promise<DesignRun> => {
+    const { run, picture } = await (threads === 1
       ? runDesign(task)
       : pool.run<DesignTask, Measurement>('runDesign', task).catch(rethrowTyped));
-    if (measured.recording !== null) recordings.set(task.name, measured.recording);
-    return { design: task.name, ...measured.run };
-  };
-  let done = 0;
-  const onResult = (_task: DesignTask, last: DesignRun): void => {
+    if (picture !== null) pictures.set(task.design, picture);
     done += 1;
-    onProgress?.({ done, runs: tasks.length, last });
+    onProgress?.({ done, runs: tasks.length, last: run });
+    return run;
   };
   // The runs that have begun are finished, so that the report has them.
   const isOver = (): boolean => signal?.aborted === true;
-  const runs = await runEach(tasks, run, { threads, onResult, isOver }).finally(() => pool.close());
-  return new DesignReport(names, runs, picturesOf(recordings));
-}
-
-interface DesignTask {
-  readonly name: string;
-  readonly design: Design;
-  readonly options: DesignOptions;
-  readonly seed: number;
-  readonly isRecorded: boolean;
+  const runs = await runEach(tasks, measure, { threads, isOver }).finally(() => pool.close());
+  return new DesignReport(Object.keys(designs), runs, pictures);
 }
 
 /** Measures one design with one seed, on any thread. */
-export async function runDesign({ name, design, options, seed, isRecorded }: DesignTask): Promise<Measurement> {
-  const { cluster: wanted, places, load } = planOf(name, design, options);
-  return runMeasurement({ ...wanted, simulated: { seed } }, (cluster) =>
-    measureDesign(cluster, places, load, { seed, isRecorded }),
-  );
+export function runDesign(task: DesignTask): Promise<Measurement> {
+  return runWork({ ...task.cluster, simulated: { seed: task.seed } }, (cluster) => measureDesign(cluster, task));
 }
 
-interface PlannedDesign {
-  readonly cluster: ClusterOptions;
-  readonly places: SiteLayout;
-  readonly load: DesignLoad;
-}
-
-function planOf(name: string, design: Design, options: DesignOptions): PlannedDesign {
+function planOf(name: string, design: Design, options: DesignOptions): Omit<DesignTask, 'seed' | 'isDrawn'> {
   if ('simulated' in design)
-    throw new ClusterOptionsError(
-      `the design ${name} cannot have the option simulated: all designs get the same seeds`,
-    );
+    throw new ClusterOptionsError(`the design ${name} cannot have the option simulated: all get the same seeds`);
   const { links = [], faults: own, sites, ...given } = design;
+  const { workload, rate = 10, timeoutMs = 2_000, seconds = 10 } = options;
   const cluster = { masters: 3, nodes: 0, ...checkAgainstTable(given) };
-  const places = placeDesign(options.regions ?? null, ...memberNames(cluster.masters, cluster.nodes), sites);
-  if (typeof places === 'string') throw new ClusterOptionsError(places);
+  const regions = placeDesign(options.regions, memberNames(cluster.masters, cluster.nodes), sites);
+  if (typeof regions === 'string') throw new ClusterOptionsError(regions);
+  const known = regionNames(regions);
   const faults = [options.faults, own].filter((plan) => plan !== undefined);
   for (const { path, name: site, isSite } of faults.flatMap((plan) => namedTargets(parseFaultPlan(plan)))) {
-    if (isSite && !places.sites.has(site))
-      throw new FaultPlanError(path, `a site among the regions [${[...places.sites.keys()].join(', ')}]`, site);
+    if (isSite && !known.includes(site))
+      throw new FaultPlanError(path, `a site among the regions [${known.join(', ')}]`, site);
   }
-  return { cluster, places: { ...places, links: [...places.links, ...links] }, load: { ...loadOf(options), faults } };
+  const clients = clientsIn(known.length === 0 ? [onlyRegion] : known, options.clients);
+  return {
+    design: name,
+    cluster,
+    regions,
+    links,
+    faults,
+    workload,
+    clients,
+    rate,
+    timeoutMs,
+    lastedMs: seconds * 1_000,
+  };
 }
 
-function loadOf({
-  regions,
-  workload = put,
-  clients,
-  rate = 10,
-  timeoutMs = 2_000,
-  seconds = 10,
-}: DesignOptions): Omit<DesignLoad, 'faults'> {
-  const known = regions === undefined ? [onlyRegion] : regionNames(regions);
-  const wanted = clients ?? Object.fromEntries(known.map((region) => [region, 10]));
-  for (const region of Object.keys(wanted)) {
-    if (!known.includes(region))
-      throw new ClusterOptionsError(`clients names the region ${region}; there is ${known.join(', ')}`);
-  }
-  if (Object.keys(wanted).length === 0) throw new ClusterOptionsError('clients must name at least one region');
-  return { workload, clients: wanted, rate, timeoutMs, durationMs: seconds * 1_000 };
+/** Returns the region of each client. */
+function clientsIn(known: readonly string[], given: DesignOptions['clients']): readonly string[] {
+  const counts = given === undefined ? known.map((region) => [region, 10] as const) : Object.entries(given);
+  if (counts.length === 0) throw new ClusterOptionsError('clients must name at least one region');
+  return counts.flatMap(([region, length]) => {
+    if (known.includes(region)) return Array.from({ length }, () => region);
+    throw new ClusterOptionsError(`clients names the region ${region}; there is ${known.join(', ')}`);
+  });
 }

@@ -2,20 +2,28 @@
 
 import { filter } from 'rxjs';
 import { Random } from '../../../src/base/random.ts';
-import type { SiteLayout } from '../../../src/tools/lab/designs/places.ts';
-import { masterSites } from '../../../src/tools/lab/designs/places.ts';
-import type { DesignFault, DesignRun } from '../../../src/tools/lab/designs/run.ts';
-import { needlessElections } from '../../../src/tools/lab/designs/run.ts';
+import { memberOf } from '../../../src/runtime/actor/address.ts';
+import {
+  type DesignFault,
+  type DesignRun,
+  type FailedOperation,
+  gapsOf,
+  masterSites,
+  needlessElections,
+  type Operation,
+} from '../../../src/tools/lab/designs/run.ts';
+import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
 import type { FaultReport } from '../../../src/tools/lab/faults/report.ts';
-import type { Recording } from '../../../src/tools/lab/picture/recording.ts';
-import type { Cluster } from '../../cluster/cluster.ts';
-import { runningOf } from '../../cluster/cluster.ts';
-import { RunRecorder } from '../../cluster/recording/run-recorder.ts';
+import { delayBetween } from '../../../src/tools/lab/regions.ts';
+import { isStore } from '../../../src/tools/lab/replay/places.ts';
+import { type Cluster, clientOf, runningOf } from '../../cluster/cluster.ts';
+import { pictureOnPage, RunRecorder } from '../../cluster/recording/run-recorder.ts';
 import { storePath } from '../../cluster/topology/names.ts';
-import { attempt, poll } from '../attempt.ts';
+import { type Attempt, attempt, poll } from '../attempt.ts';
 import { handOver } from '../hand-over.ts';
-import { type DesignLoad, runRegionClients } from './region-clients.ts';
-import { placeMembers } from './run-measurement.ts';
+import { runClient } from '../stress/clients.ts';
+import type { OwnWorkload } from '../stress/workloads/own.ts';
+import { type Layout, placeMembers } from './layout.ts';
 
 const pollMs = 20;
 const leadMs = 30_000;
@@ -25,41 +33,48 @@ const idleMs = 1_000;
 /** How long writes are tried after a master was killed. Far masters need several seconds for an election. */
 const survivalMs = 15_000;
 
+/** Writes a key of its own. */
+const put: OwnWorkload = ({ cluster, client }) => cluster.store.put(`lab/${client}`, 'x');
+
+export interface DesignTask extends Layout, Pick<DesignRun, 'design' | 'seed' | 'lastedMs'> {
+  readonly workload: OwnWorkload | undefined;
+  /** The region of each client. */
+  readonly clients: readonly string[];
+  /** Operations a second of each client. */
+  readonly rate: number;
+  readonly timeoutMs: number;
+  readonly faults: readonly FaultPlan[];
+  readonly isDrawn: boolean;
+}
+
 export interface Measurement {
-  readonly run: Omit<DesignRun, 'design'>;
-  /** The time of the load, if it was to be recorded. */
-  readonly recording: Recording | null;
+  readonly run: DesignRun;
+  /** The HTML of the time of the load, if it was to be drawn. */
+  readonly picture: string | null;
 }
 
 /** The cluster must have just started. Its masters are killed at the end. */
-export async function measureDesign(
-  cluster: Cluster,
-  places: SiteLayout,
-  load: DesignLoad,
-  { seed, isRecorded }: { readonly seed: number; readonly isRecorded: boolean },
-): Promise<Measurement> {
+export async function measureDesign(cluster: Cluster, task: DesignTask): Promise<Measurement> {
+  const { design, seed, lastedMs } = task;
   const [first = ''] = cluster.masters();
   await leadBy(cluster, first);
   // With slow links, each write would also have a share of the heartbeats.
   const messagesPerWrite = await countMessages(cluster, first);
   const statuses = await cluster.storeStatuses();
   const voters = statuses.filter(({ id, membership }) => membership.voters.includes(id)).map(({ name }) => name);
-  const sites = masterSites(places, cluster.masters(), voters);
+  const sites = masterSites(task.regions, cluster.masters(), voters);
   const electedMs: number[] = [];
   const elections = cluster.leadership$
     .pipe(filter(({ term }) => statuses.every((status) => term > status.term)))
     .subscribe(() => electedMs.push(cluster.nowMs() - startMs));
-  await placeMembers(cluster, places);
-  const recorder = isRecorded ? new RunRecorder(runningOf(cluster)) : null;
+  await placeMembers(cluster, task);
+  const recorder = task.isDrawn ? new RunRecorder(runningOf(cluster)) : null;
   const over = new AbortController();
   const startMs = cluster.nowMs();
-  const failing = load.faults.map((plan) => cluster.faults.run(plan, { signal: over.signal }));
+  const failing = task.faults.map((plan) => cluster.faults.run(plan, { signal: over.signal }));
   // A wrong plan is refused at once, and its error must not wait for the end of the load.
   const refused = Promise.all(failing).then(() => new Promise<never>(() => {}));
-  const measured = await Promise.race([
-    runRegionClients(cluster, places, load, new Random(seed, 'clients'), over.signal),
-    refused,
-  ]);
+  const { operations, failures } = await Promise.race([runClients(cluster, task, over.signal), refused]);
   recorder?.close();
   over.abort();
   elections.unsubscribe();
@@ -67,9 +82,43 @@ export async function measureDesign(
   // A design can be unable to keep a leader on its links. That is a result.
   const isUnusable = (await attempt(() => cluster.ready())).type !== 'done' && !(await canWrite(cluster));
   const survives = isUnusable ? 0 : await killOneByOne(cluster);
+  const withoutServiceMs = gapsOf({ operations, lastedMs }).reduce((most, [from, to]) => Math.max(most, to - from), 0);
+  const load = { lastedMs, operations, failed: failures.length, failures, withoutServiceMs };
   const counts = { messagesPerWrite, survives, needlessElections: needlessElections(electedMs, faults) };
-  const run = { seed, ...measured, ...counts, isUnusable, sites, faults };
-  return { run, recording: recorder?.recording() ?? null };
+  const run = { design, seed, ...load, ...counts, isUnusable, sites, faults };
+  return { run, picture: recorder && pictureOnPage(recorder.recording()) };
+}
+
+/**
+ * Runs the clients until the time is over and all have their answers. Each uses the nearest master that answers, and
+ * its messages travel as long as those between the regions. Rejects with an error that no cluster causes.
+ */
+async function runClients(
+  whole: Cluster,
+  { clients, regions, seed, lastedMs, rate, timeoutMs, workload = put }: DesignTask,
+  signal: AbortSignal,
+): Promise<Required<Pick<DesignRun, 'operations' | 'failures'>>> {
+  const [startMs, source] = [whole.nowMs(), new Random(seed, 'clients')];
+  const operations = Object.fromEntries(clients.map((region): [string, Operation[]] => [region, []]));
+  const failures: FailedOperation[] = [];
+  const pace = { endMs: startMs + lastedMs, rate: rate * clients.length };
+  const work = async (region: string, client: number): Promise<void> => {
+    const delayMs = (path: string): number => delayBetween(regions, region, memberOf(path));
+    const opened = runningOf(whole).openClient({ place: { delayMs, number: client, timeoutMs } });
+    const [cluster, random] = [clientOf(whole, opened.client), source.fork(`client ${client}`)];
+    const operate = async (): Promise<Attempt<unknown>> => {
+      const beganMs = cluster.nowMs();
+      const outcome = await attempt(() => workload({ cluster, client, random, signal, record: (_call, run) => run() }));
+      if (outcome.type === 'failed') throw outcome.error;
+      const operation = { atMs: beganMs - startMs, ms: cluster.nowMs() - beganMs };
+      if (outcome.type === 'done') operations[region]?.push(operation);
+      else failures.push({ ...operation, isUnclear: outcome.type === 'unclear' });
+      return outcome;
+    };
+    await runClient(cluster, operate, pace, { client, clients: clients.length }).finally(opened.close);
+  };
+  await Promise.all(clients.map(work));
+  return { operations, failures };
 }
 
 /** Waits until a given master leads the store. The place of the leader decides how long writes take. */
@@ -81,7 +130,6 @@ async function leadBy(cluster: Cluster, master: string): Promise<void> {
 /** Resolves with the number of messages between stores for each write, without those that are always sent. */
 async function countMessages(cluster: Cluster, leader: string): Promise<number> {
   let count = 0;
-  const isStore = (path: string): boolean => path.endsWith('/store');
   const counting = cluster.messages$.subscribe(({ from, to }) => {
     if (isStore(from) && isStore(to)) count += 1;
   });

@@ -1,22 +1,26 @@
 /** Experiments that measure what happens in clusters when the leading master fails. */
-
-import type { Check } from '../../../src/base/argument-checks.ts';
-import { callback, exactFields, listOf, oneOf, options, text, wholeNumber } from '../../../src/base/argument-checks.ts';
+import {
+  type Check,
+  callback,
+  exactFields,
+  listOf,
+  oneOf,
+  options,
+  text,
+  wholeNumber,
+} from '../../../src/base/argument-checks.ts';
 import type { FaultRule } from '../../../src/runtime/host/faults.ts';
-import type { SiteLayout } from '../../../src/tools/lab/designs/places.ts';
-import { type Regions, regionLinks } from '../../../src/tools/lab/failover/regions.ts';
 import { FailoverReport } from '../../../src/tools/lab/failover/report.ts';
-import type { FailoverSetup } from '../../../src/tools/lab/failover/results.ts';
-import type { FailoverFault, FailoverRound } from '../../../src/tools/lab/failover/round.ts';
-import type { Recording } from '../../../src/tools/lab/picture/recording.ts';
+import type { FailoverFault, FailoverRound, FailoverSetup } from '../../../src/tools/lab/failover/round.ts';
+import { noRegions, type Regions, regionsProblem } from '../../../src/tools/lab/regions.ts';
 import { clusterOptions } from '../../../src/tools/options/table.ts';
 import { signal } from '../../cluster/cluster-calls.ts';
 import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
 import { timingOf } from '../../cluster/options/timing.ts';
-import type { Fields } from '../lab-calls.ts';
-import { checkArguments, clusterFields, clusterOf, links, members, roundTripMs } from '../lab-calls.ts';
+import { runWork } from '../engine/run-trial.ts';
+import { checkArguments, clusterFields, clusterOf, type Fields, links, members, roundTripMs } from '../lab-calls.ts';
+import { type Layout, memberNames, placeMembers } from './layout.ts';
 import { measureRound } from './measure-round.ts';
-import { memberNames, picturesOf, placeMembers, runMeasurement } from './run-measurement.ts';
 import { openService } from './traffic.ts';
 
 export interface FailoverProgress {
@@ -55,8 +59,6 @@ export interface Setup {
   /** The regions of masters and nodes, and the delays between them. */
   readonly regions?: Regions;
 }
-
-const usualNodes = 2;
 
 const comparisonFields: Fields<ComparisonOptions> = {
   faults: listOf(oneOf('kill', 'pause', 'partition')),
@@ -104,38 +106,34 @@ export async function compareFailovers(
 
 async function measure(setups: readonly Setup[], options: ComparisonOptions): Promise<FailoverReport> {
   const { faults = ['kill', 'pause', 'partition'], rounds = 10, onProgress, signal } = options;
-  if (setups.some(({ cluster }) => cluster.nodes === 0))
-    throw new ClusterOptionsError('at least one node is needed, for the Service that is measured');
-  const measured: FailoverRound[] = [];
-  const total = setups.length * faults.length * rounds;
   // Checks all set-ups before the first one is measured.
-  for (const { cluster } of setups) checkAgainstTable(cluster);
-  const planned = setups.map((setup) => ({ ...setup, places: placesOf(setup) }));
-  const recordings = new Map<string, Recording>();
-  for (const { name, cluster: wanted, places } of planned) {
-    await runMeasurement({ nodes: usualNodes, ...wanted }, async (cluster) => {
-      await placeMembers(cluster, places);
+  const layouts = setups.map((setup) => [setup.name, layoutOf(setup)] as const);
+  const [measured, pictures] = [[] as FailoverRound[], new Map<string, string>()];
+  for (const [name, layout] of layouts) {
+    await runWork(layout.cluster, async (cluster) => {
+      await placeMembers(cluster, layout);
       await openService(cluster);
       for (const fault of faults) {
-        for (let round = 1; round <= rounds; round += 1) {
-          if (signal?.aborted === true) return;
-          const { recording, ...times } = await measureRound(cluster, fault, round);
-          if (recording !== null) recordings.set(`${fault} ${name}`, recording);
+        for (let round = 1; round <= rounds && signal?.aborted !== true; round += 1) {
+          const { picture, ...times } = await measureRound(cluster, fault, round);
+          if (picture !== null) pictures.set(`${fault} ${name}`, picture);
           const last = { setup: name, ...times };
           measured.push(last);
-          onProgress?.({ done: measured.length, rounds: total, last });
+          onProgress?.({ done: measured.length, rounds: setups.length * faults.length * rounds, last });
         }
       }
     });
   }
-  return new FailoverReport(setups.map(describe), measured, picturesOf(recordings));
+  return new FailoverReport(setups.map(describe), measured, pictures);
 }
 
-function placesOf({ links = [], regions, cluster }: Setup): Pick<SiteLayout, 'sites' | 'links'> {
-  const members = memberNames(cluster.masters ?? 1, cluster.nodes ?? usualNodes).flat();
-  const between = regions === undefined ? [] : regionLinks(regions, members);
-  if (typeof between === 'string') throw new ClusterOptionsError(between);
-  return { sites: new Map(Object.entries(regions?.members ?? {})), links: [...links, ...between] };
+function layoutOf({ cluster: given, links = [], regions = noRegions }: Setup): Layout {
+  const cluster = { masters: 1, nodes: 2, ...checkAgainstTable(given) };
+  if (cluster.nodes === 0)
+    throw new ClusterOptionsError('at least one node is needed, for the Service that is measured');
+  const problem = regionsProblem(regions, memberNames(cluster.masters, cluster.nodes).flat());
+  if (problem !== null) throw new ClusterOptionsError(problem);
+  return { cluster, regions, links };
 }
 
 function describe({ name, cluster }: Setup): FailoverSetup {

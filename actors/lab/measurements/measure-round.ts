@@ -3,15 +3,12 @@
 import { defer, filter, firstValueFrom, map, type Observable, ReplaySubject, repeat, retry } from 'rxjs';
 import { utf8Text } from '../../../src/base/bytes.ts';
 import { registryPrefix } from '../../../src/control-plane/apiserver/objects/storage/storage-prefix.ts';
-import { withPhases } from '../../../src/tools/lab/failover/page.ts';
-import type { FailoverFault, FailoverRound } from '../../../src/tools/lab/failover/round.ts';
-import type { Recording } from '../../../src/tools/lab/picture/recording.ts';
+import { type FailoverFault, type FailoverRound, withPhases } from '../../../src/tools/lab/failover/round.ts';
 import { manifest, replicatedSpec } from '../../../src/tools/lab/stress/manifests.ts';
 import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
 import { withinTime } from '../../cluster/fabric/deadline.ts';
-import { RunRecorder } from '../../cluster/recording/run-recorder.ts';
-import type { ReplicaView } from '../../cluster/reports/leadership.ts';
-import { replicaViews } from '../../cluster/reports/leadership.ts';
+import { pictureOnPage, RunRecorder } from '../../cluster/recording/run-recorder.ts';
+import { type ReplicaView, replicaViews } from '../../cluster/reports/leadership.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { attempt } from '../attempt.ts';
 import { sendTraffic } from './traffic.ts';
@@ -33,7 +30,7 @@ export async function measureRound(
   cluster: Cluster,
   fault: FailoverFault,
   round: number,
-): Promise<Omit<FailoverRound, 'setup'> & { readonly recording: Recording | null }> {
+): Promise<Omit<FailoverRound, 'setup'> & { readonly picture: string | null }> {
   const [recorder, recordedFromMs] = [round === 1 ? new RunRecorder(runningOf(cluster)) : null, cluster.nowMs()];
   if (recorder !== null) await cluster.sleep(leadInMs);
   const statuses = await cluster.storeStatuses();
@@ -52,8 +49,9 @@ export async function measureRound(
   const over = new AbortController();
   const traffic = sendTraffic(cluster, over.signal);
   const [name, survivors, faultAtMs] = [`failover-${fault}-${round}`, isLone ? [victim] : others, cluster.nowMs()];
-  await inject(cluster, fault, victim);
-  const outage = isLone ? loneOutage(cluster, fault, victim) : Promise.resolve();
+  const undo = await inject(cluster, fault, victim);
+  // A supervisor restarts a dead process at once.
+  const outage = isLone && (fault === 'kill' ? undo() : cluster.sleep(loneOutageMs).then(undo));
   const within = (phase: Promise<unknown>): Promise<number | null> => {
     const ended = phase.then(() => cluster.nowMs() - faultAtMs);
     return withinTime<number | null>(partsOf(cluster).fabric, ended, limitMs, null);
@@ -73,35 +71,23 @@ export async function measureRound(
 
   await outage;
   recorder?.close();
-  if (!isLone) await undo(cluster, fault, victim);
+  if (!isLone) await undo();
   over.abort();
   const requests = await traffic;
   watching.unsubscribe();
   await attempt(() => cluster.api.delete(`replicaset/${name}`));
   await cluster.ready();
   const phases = { noticed, elected, written, controlled, scheduled };
-  const recording = recorder && withPhases(recorder.recording(), faultAtMs - recordedFromMs, phases);
-  return { fault, round, phases, traffic: requests, recording };
+  const picture = recorder && pictureOnPage(withPhases(recorder.recording(), faultAtMs - recordedFromMs, phases));
+  return { fault, round, phases, traffic: requests, picture };
 }
 
-function inject(cluster: Cluster, fault: FailoverFault, victim: string): Promise<void> {
-  if (fault === 'kill') return cluster.kill(victim);
-  if (fault === 'pause') return cluster.pause(victim);
-  return cluster.partition(
-    [victim],
-    [...cluster.masters(), ...cluster.nodes()].filter((name) => name !== victim),
-  );
-}
-
-function undo(cluster: Cluster, fault: FailoverFault, victim: string): Promise<void> {
-  if (fault === 'kill') return cluster.restart(victim);
-  return fault === 'pause' ? cluster.resume(victim) : cluster.partition();
-}
-
-async function loneOutage(cluster: Cluster, fault: FailoverFault, victim: string): Promise<void> {
-  // A supervisor restarts a dead process at once.
-  if (fault !== 'kill') await cluster.sleep(loneOutageMs);
-  await undo(cluster, fault, victim);
+/** Resolves with a function that ends the fault. */
+async function inject(cluster: Cluster, fault: FailoverFault, victim: string): Promise<() => Promise<void>> {
+  const others = [...cluster.masters(), ...cluster.nodes()].filter((name) => name !== victim);
+  await (fault === 'partition' ? cluster.partition([victim], others) : cluster[fault](victim));
+  if (fault === 'partition') return () => cluster.partition();
+  return () => (fault === 'kill' ? cluster.restart(victim) : cluster.resume(victim));
 }
 
 /** Tries one of the masters after another until an attempt succeeds, or until the signal is aborted. */

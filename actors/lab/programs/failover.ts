@@ -1,99 +1,73 @@
 /** One failover fault of a program with two replicas, from its beginning until the former leader must have stopped. */
 
-import { type Election, type FailoverTimes } from '../../../src/tools/lab/programs/election.ts';
+import type { FailoverTimes } from '../../../src/tools/lab/programs/election.ts';
 import type { FailoverFault } from '../../../src/tools/lab/programs/program-fault.ts';
-import type { Trace } from '../../../src/tools/lab/programs/trace.ts';
 import { secondsText } from '../../../src/tools/lab/texts.ts';
-import type { Cluster } from '../../cluster/cluster.ts';
 import type { ProgramGate } from './program-gate.ts';
 import type { Replica } from './replica.ts';
+import { type RunContext, until } from './run-context.ts';
 
-export interface FailoverOptions {
-  readonly cluster: Cluster;
-  readonly gate: ProgramGate;
-  readonly election: Election;
-  readonly trace: Trace;
-  readonly fault: FailoverFault;
-  /** The replica that leads when the fault begins, and its number. */
-  readonly replica: Replica;
-  readonly number: number;
-  /** How long a replica may take to react. */
-  readonly settleMs: number;
-  /** Resolves with true as soon as the condition holds, or with false after the time. */
-  readonly until: (condition: () => boolean, timeoutMs: number) => Promise<boolean>;
-  readonly rest: () => Promise<void>;
-}
+/**
+ * Ends a fault when the program has got over it. `rest` waits until the cluster is at rest. Rejects if the other
+ * replica does not take over.
+ */
+export type FinishFailover = (rest: () => Promise<void>) => Promise<FailoverTimes>;
 
-export class Failover {
-  /** Resolves when the fault has begun. */
-  readonly begun: Promise<void>;
-  readonly #options: FailoverOptions;
-  readonly #begunMs: number;
-  #firstWriteMs: number | null = null;
-  #master: string | null = null;
-
-  constructor(options: FailoverOptions) {
-    this.#options = options;
-    this.#begunMs = options.cluster.nowMs();
-    this.begun = options.fault.action === 'fail over masters' ? this.#killMaster() : this.#stopLeader();
-  }
-
-  /** Takes note that the cluster has accepted a write of a replica. */
-  written(replica: number): void {
-    const { cluster, gate, election } = this.#options;
-    if (replica === election.leader && replica !== gate.disruptions.cutOff)
-      this.#firstWriteMs ??= Math.round(cluster.nowMs() - this.#begunMs);
-  }
-
-  /** Ends the fault when the program has got over it. Rejects if the other replica does not take over. */
-  async finish(): Promise<FailoverTimes> {
-    const { cluster, election, trace, fault, number, settleMs, until, rest } = this.#options;
-    await this.begun;
-    const hasMoved = (): boolean => election.leader !== null && election.leader !== number;
+/** Resolves when the fault has begun. `leader` is the replica that leads. */
+export async function beginFailover(
+  context: RunContext,
+  gate: ProgramGate,
+  fault: FailoverFault,
+  leader: Replica,
+): Promise<FinishFailover> {
+  const { cluster, election, trace } = context;
+  const { settleMs } = context.setup;
+  const begunMs = cluster.nowMs();
+  const master = fault.action === 'fail over masters' ? (await cluster.leader()).name : null;
+  const undo = await (master === null ? stopLeader(context, gate, fault, leader) : killMaster(context, master));
+  const since = (atMs: number | undefined): number | null => (atMs === undefined ? null : Math.round(atMs - begunMs));
+  const firstWriteMs = (): number | null => since(gate.leaderWritesMs.find((atMs) => atMs > begunMs));
+  const hasMoved = (): boolean => election.leader !== null && election.leader !== leader.number;
+  return async (rest) => {
     // An elector can see the last renewal one period late, and the expiry one more.
     const timeoutMs = 3 * election.durationMs + settleMs;
-    if (this.#master !== null) await cluster.waitForNewLeader(this.#master);
-    else if (!(await until(hasMoved, timeoutMs)))
+    if (master !== null) await cluster.waitForNewLeader(master);
+    else if (!(await until(context, hasMoved, timeoutMs)))
       throw new Error(`the other replica has not taken the Lease ${election.lease} in ${secondsText(timeoutMs)}`);
     // The write at which the fault began is still to be done.
-    if ('point' in fault) await until(() => this.#firstWriteMs !== null, settleMs);
+    if ('point' in fault) await until(context, () => firstWriteMs() !== null, settleMs);
     await rest();
-    const takeoverMs = hasMoved() ? Math.round(election.acquiredMs - this.#begunMs) : null;
-    const times = { takeoverMs, firstWriteMs: this.#firstWriteMs };
-    if (this.#master === null) this.#releaseLeader();
-    else await cluster.restart(this.#master);
-    await until(() => cluster.nowMs() > (election.deadlineMs(number) ?? 0), timeoutMs);
-    if (election.deadlineMs(number) !== null) trace.note(`replica ${number} must have noticed its loss by now`);
+    const times = { takeoverMs: hasMoved() ? since(election.acquiredMs) : null, firstWriteMs: firstWriteMs() };
+    await undo();
+    const deadlineMs = (): number | null => election.deadlineMs(leader.number);
+    await until(context, () => cluster.nowMs() > (deadlineMs() ?? 0), timeoutMs);
+    if (deadlineMs() !== null) trace.note(`replica ${leader.number} must have noticed its loss by now`);
     return times;
-  }
+  };
+}
 
-  async #killMaster(): Promise<void> {
-    const { cluster, trace } = this.#options;
-    this.#master = (await cluster.leader()).name;
-    trace.note(`${this.#master}, which leads the masters, was killed`);
-    await cluster.kill(this.#master);
-  }
+async function killMaster({ cluster, trace }: RunContext, master: string): Promise<() => Promise<void>> {
+  trace.note(`${master}, which leads the masters, was killed`);
+  await cluster.kill(master);
+  return () => cluster.restart(master);
+}
 
-  async #stopLeader(): Promise<void> {
-    const { gate, trace, fault, replica, number } = this.#options;
-    const states = { 'pause leader': 'paused', 'cut off leader': 'cut off', 'kill leader': 'killed' };
-    trace.note(`replica ${number} was ${states[fault.action as keyof typeof states]}`);
-    gate.disrupt({ cutOff: number });
-    replica.staysDown = true;
-    if (fault.action === 'pause leader') replica.signal('SIGSTOP');
-    if (fault.action === 'kill leader') replica.crash();
-  }
-
-  #releaseLeader(): void {
-    const { cluster, gate, election, trace, fault, replica, number } = this.#options;
-    if (fault.action === 'pause leader') {
-      replica.signal('SIGCONT');
-      election.resumed(number, cluster.nowMs());
+function stopLeader(context: RunContext, gate: ProgramGate, { action }: FailoverFault, leader: Replica): () => void {
+  const { cluster, election, trace } = context;
+  const [isPaused, isKilled] = [action === 'pause leader', action === 'kill leader'];
+  trace.note(`replica ${leader.number} was ${isPaused ? 'paused' : isKilled ? 'killed' : 'cut off'}`);
+  leader.isCutOff = true;
+  gate.update();
+  if (isPaused) leader.signal('SIGSTOP');
+  if (isKilled) leader.crash();
+  return () => {
+    if (isPaused) {
+      leader.signal('SIGCONT');
+      election.resumed(leader.number, cluster.nowMs());
     }
-    if (!replica.isDown)
-      trace.note(`replica ${number} ${fault.action === 'pause leader' ? 'runs' : 'is connected'} again`);
-    gate.disrupt({ cutOff: null });
-    replica.staysDown = false;
-    replica.restart();
-  }
+    if (leader.state !== 'down') trace.note(`replica ${leader.number} ${isPaused ? 'runs' : 'is connected'} again`);
+    leader.isCutOff = false;
+    gate.update();
+    leader.restart();
+  };
 }

@@ -1,17 +1,24 @@
 /** The options of the test of a program. */
-
-import type { Check } from '../../../src/base/argument-checks.ts';
-import { accepting, anything, exactFields, listOf, numberFrom, text } from '../../../src/base/argument-checks.ts';
+import {
+  accepting,
+  anything,
+  type Check,
+  exactFields,
+  listOf,
+  numberFrom,
+  text,
+} from '../../../src/base/argument-checks.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { signal } from '../../cluster/cluster-calls.ts';
 import type { Manifest } from '../../cluster/options/manifest.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
-import type { Fields } from '../lab-calls.ts';
-import { explorationFields, file, positive } from '../lab-calls.ts';
+import type { CrashOptions } from '../crashes/options.ts';
+import { explorationFields, type Fields, file, positive } from '../lab-calls.ts';
 import type { TestModule } from '../test-module.ts';
 import type { ScenarioStep } from './scenario.ts';
 
-export interface ProgramCrashOptions {
+export interface ProgramCrashOptions
+  extends Pick<CrashOptions, 'only' | 'faultsPerRun' | 'settleMs' | 'failureFile' | 'onProgress'> {
   /** A program and its arguments. It finds its cluster through the variable KUBECONFIG. */
   readonly program: readonly string[];
   /**
@@ -30,10 +37,6 @@ export interface ProgramCrashOptions {
   readonly prepare?: ((cluster: Cluster) => unknown) | readonly Manifest[];
   /** Throws if the final state of the cluster is wrong. Default: it must be as without faults. */
   readonly check?: (cluster: Cluster) => unknown;
-  /** Runs only these faults, in the form of the report. */
-  readonly only?: string;
-  /** With 2, a program that has survived every single fault is also tested with pairs of faults. Default: 1. */
-  readonly faultsPerRun?: 1 | 2;
   /** The largest number of tested faults and pairs. Default: 100. */
   readonly runsMax?: number;
   /** No further run begins after this time. Default: 10. */
@@ -42,14 +45,8 @@ export interface ProgramCrashOptions {
   readonly minutesMax?: number;
   /** The cluster is at rest when nobody has changed anything for this time. Default: 700. */
   readonly quietMs?: number;
-  /** How long the program may take to reach the right state after a step. Default: 10,000. */
-  readonly settleMs?: number;
-  /** Gets the first failure, for `threemaster lab replay`. Options with functions must then come from a `module`. */
-  readonly failureFile?: string;
   /** Ends the test. The report has the faults that were tested until then. */
   readonly signal?: AbortSignal;
-  /** Is called before each tested fault. It must not throw. */
-  readonly onProgress?: (progress: { readonly done: number; readonly points: number }) => void;
 }
 
 /** The module exports further options by default. Those beside it take precedence. */

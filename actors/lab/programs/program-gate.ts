@@ -6,124 +6,112 @@
 import { buffer } from 'node:stream/consumers';
 import { utf8Text } from '../../../src/base/bytes.ts';
 import { forbiddenField } from '../../../src/kubernetes/api/field-error.ts';
-import { isJsonObject, type JsonObject } from '../../../src/kubernetes/api/json/json.ts';
-import { readJson } from '../../../src/kubernetes/api/json/json-text.ts';
-import type { Query } from '../../../src/kubernetes/api/request.ts';
-import { StatusError } from '../../../src/kubernetes/api/status.ts';
+import type { StatusError } from '../../../src/kubernetes/api/status.ts';
 import { expired, invalidObject } from '../../../src/kubernetes/api/status-errors.ts';
-import { parseTarget } from '../../../src/kubernetes/http/path.ts';
-import { flagOf, valueOf } from '../../../src/kubernetes/http/query.ts';
+import { flagOf } from '../../../src/kubernetes/http/query.ts';
 import type { Lease } from '../../../src/kubernetes/kinds/lease/strategy.ts';
-import type { Election } from '../../../src/tools/lab/programs/election.ts';
+import type { ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
 import {
   describeRequest,
+  exactlyAt,
   type InjectionPoint,
-  isWrite,
+  oldestAllowed,
   PointCounter,
   type ProgramRequest,
   pointText,
   requestText,
 } from '../../../src/tools/lab/programs/injection-point.ts';
-import { isRestless, lagOf, metadataOf, type ObjectHistory } from '../../../src/tools/lab/programs/object-history.ts';
+import { isRestless } from '../../../src/tools/lab/programs/object-history.ts';
 import type { ProgramFault } from '../../../src/tools/lab/programs/program-fault.ts';
-import type { Trace, TraceEntry } from '../../../src/tools/lab/programs/trace.ts';
-import type { ProxiedExchange } from './proxied-exchange.ts';
+import type { TraceEntry } from '../../../src/tools/lab/programs/trace.ts';
+import { type Document, documentOf, isWrite } from '../../../src/tools/lab/replay/messages/api-messages.ts';
+import { type ProxiedExchange, refuse } from './proxied-exchange.ts';
+import type { Replica } from './replica.ts';
+import type { RunContext } from './run-context.ts';
 
-export type RequestFault = Extract<ProgramFault, { readonly point: InjectionPoint }>;
+export type FaultAtRequest = Extract<ProgramFault, { readonly point: InjectionPoint }>;
 
-/** What is wrong between the replicas and the cluster. Replicas have numbers from 1. */
-export interface Disruptions {
-  /** The resources whose watch events are dropped. */
-  readonly dropped: readonly string[];
-  /** The cache of an API server that is behind. Without a resource, all are stale. */
-  readonly stale: { readonly revision: number; readonly resource: string | null } | null;
-  /** A replica whose writes wait, except for those of Leases and Events. */
-  readonly delayed: number | null;
-  /** A replica whose requests and watch events wait. */
-  readonly cutOff: number | null;
-}
-
-export interface GateOptions {
-  readonly history: ObjectHistory;
-  readonly trace: Trace;
-  /** Null for a single replica. */
-  readonly election: Election | null;
-  readonly faults: readonly RequestFault[];
-  readonly nowMs: () => number;
-  /** Is called at each request that shows that a replica is at work, or that it waits for a Lease. */
-  readonly onRequest: (replica: number, request: ProgramRequest) => void;
-  /** Is called when the cluster has accepted a write. */
-  readonly onWritten: (replica: number) => void;
-  /** Is called when the request of a fault has come, before or after the cluster gets it. */
-  readonly onFault: (fault: RequestFault, replica: number) => Promise<void>;
-}
+/** Is called when the request of a fault has come, before or after the cluster gets it. */
+type OnFault = (fault: FaultAtRequest, replica: Replica) => Promise<void>;
 
 /** A request for a resource. */
 interface Call {
   readonly exchange: ProxiedExchange;
-  readonly replica: number;
+  readonly replica: Replica;
+  readonly asked: ResourceRequest;
   readonly request: ProgramRequest;
-  readonly query: Query;
 }
+
+/** A program that repeats a request more often is polling. That does not keep the cluster from its rest. */
+const repetitionsMax = 3;
 
 export class ProgramGate {
   /** The requests that have changed something. */
   readonly writes: InjectionPoint[] = [];
+  /** When the cluster has accepted each write of a leader. */
+  readonly leaderWritesMs: number[] = [];
   readonly watched = new Set<string>();
-  /** The leases that the program has asked for, as `namespace/name`, and whether it has written them. */
-  readonly leases = new Map<string, boolean>();
-  readonly #options: GateOptions;
+  /** Whether a replica has asked for more than a Lease. */
+  hasWorked = false;
+  /** Resources whose changes the program has missed. It has to list them before it can watch them again. */
+  readonly missed = new Set<string>();
+  /** The resources whose watch events are dropped. */
+  readonly dropped = new Set<string>();
+  /** The cache of an API server that is behind. Without a resource, all are stale. */
+  stale: { readonly revision: number; readonly resource: string | null } | null = null;
+  /** The number of a replica whose writes wait, except for those of Leases and Events. */
+  delayed: number | null = null;
+  readonly #context: RunContext;
+  readonly #faults: readonly FaultAtRequest[];
+  readonly #onFault: OnFault;
   readonly #counter = new PointCounter();
   readonly #watches = new Set<Call>();
-  /** Resources whose changes the program has missed. It has to list them before it can watch them again. */
-  readonly #missed = new Set<string>();
   /** The requests that wait. */
   readonly #waiting: (() => void)[] = [];
-  #disruptions: Disruptions = { dropped: [], stale: null, delayed: null, cutOff: null };
 
-  constructor(options: GateOptions) {
-    this.#options = options;
+  constructor(context: RunContext, faults: readonly ProgramFault[], onFault: OnFault) {
+    this.#context = context;
+    this.#faults = faults.filter((fault) => 'point' in fault);
+    this.#onFault = onFault;
   }
 
-  /** Whether the program still has to list a resource whose changes it has missed. */
-  get isBehind(): boolean {
-    return this.#missed.size > 0;
-  }
-
-  get disruptions(): Disruptions {
-    return this.#disruptions;
-  }
-
-  /** Begins or ends disruptions. After dropped events, the program has to list their resource. */
-  disrupt(change: Partial<Disruptions>): void {
-    const ended = new Set(this.#disruptions.dropped.filter((resource) => change.dropped?.includes(resource) === false));
-    this.#disruptions = { ...this.#disruptions, ...change };
-    for (const watch of this.#watches) {
-      if (ended.has(watch.request.resource)) {
-        this.#missed.add(watch.request.resource);
-        watch.exchange.end();
-      } else watch.exchange.hold(this.#isHeld(watch));
-    }
+  /** Holds back or releases requests and watches. Must be called when a disruption has begun or ended. */
+  update(): void {
+    for (const watch of this.#watches) watch.exchange.hold(this.#isHeld(watch));
     for (const proceed of this.#waiting.splice(0)) proceed();
   }
 
+  /** Ends the watches whose events were dropped, so that the program has to list their resource. */
+  endDropping(resource: string): void {
+    this.dropped.delete(resource);
+    for (const { exchange } of [...this.#watches].filter(({ request }) => request.resource === resource)) {
+      this.missed.add(resource);
+      exchange.response.end();
+    }
+  }
+
   /** Forwards a request or answers it. Rejects if a connection breaks. */
-  async take(exchange: ProxiedExchange, replica: number): Promise<void> {
-    const parsed = parsedTargetOf(exchange);
-    if (parsed === null || parsed.info.type === 'nonResource') return this.#pass({ exchange, replica });
-    const { info, query } = parsed;
-    const body = { encoding: exchange.contentType, bytes: exchange.body };
-    const request = { step: this.#options.history.step, ...describeRequest(info, body) };
-    const { verb, resource } = request;
-    const call: Call = { exchange, replica, request, query };
-    if (resource === 'leases') return this.#lease(call);
+  async take(exchange: ProxiedExchange, replica: Replica): Promise<void> {
+    const { asked } = exchange;
     // Reviews ask who a user is and what it may do. Even a former leader records an event, which says that it stops.
-    if (resource === 'events' || resource.endsWith('reviews')) return this.#pass(call);
-    const isWork = !isRestless(info.resource);
-    if (isWork && verb !== 'get') this.#options.onRequest(replica, request);
+    if (asked === null || asked.resource === 'events' || asked.resource.endsWith('reviews'))
+      return this.#pass({ exchange, replica });
+    const request = { step: this.#context.history.step, ...describeRequest(asked) };
+    const call: Call = { exchange, replica, asked, request };
+    if (request.resource === 'leases') return this.#lease(call);
+    const isWork = !isRestless(asked.resource);
+    if (isWork && request.verb !== 'get') this.#noteWork(call);
     if (isWrite(request)) return this.#write(call, isWork ? this.#counter.next(request) : null);
-    if (verb === 'watch') return this.#watch(call);
-    return isWork && verb === 'list' ? this.#list(call) : this.#pass(call);
+    if (request.verb === 'watch') return this.#watch(call);
+    return isWork && request.verb === 'list' ? this.#list(call) : this.#pass(call);
+  }
+
+  #noteWork({ replica, request }: Call): void {
+    this.hasWorked = true;
+    if (replica.state === 'starting') replica.state = 'working';
+    const count = (replica.repetitions.get(requestText(request)) ?? 0) + 1;
+    replica.repetitions.set(requestText(request), count);
+    if (count <= repetitionsMax) this.#context.activeMs = this.#context.cluster.nowMs();
   }
 
   async #pass(call: Pick<Call, 'exchange' | 'replica'>): Promise<void> {
@@ -133,8 +121,7 @@ export class ProgramGate {
 
   /** Waits while a request is held up. Rejects if the replica has given it up by then. */
   async #untilConnected({ exchange, replica }: Pick<Call, 'exchange' | 'replica'>, isWork = false): Promise<void> {
-    const isHeld = (): boolean =>
-      this.#disruptions.cutOff === replica || (isWork && this.#disruptions.delayed === replica);
+    const isHeld = (): boolean => replica.isCutOff || (isWork && this.delayed === replica.number);
     if (!isHeld()) return;
     while (isHeld()) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     if (exchange.isAbandoned) throw Object.assign(new Error('the program has gone'), { code: 'ECONNRESET' });
@@ -143,109 +130,97 @@ export class ProgramGate {
   /** `point` is null for the writes of restless resources. */
   async #write(call: Call, point: InjectionPoint | null): Promise<void> {
     const { exchange, replica, request } = call;
-    const { history, election, faults, nowMs, onFault, onWritten } = this.#options;
+    const { cluster, history, election } = this.#context;
     const entry = this.#trace(call);
-    const sent = election?.writeBegun(replica, requestText(request), nowMs());
-    const fault = faults.find((each) => point !== null && pointText(each.point) === pointText(point));
-    if (fault?.type === 'crashBefore') return onFault(fault, replica);
-    if (fault?.type === 'failover') await onFault(fault, replica);
-    const { cutOff, delayed } = this.#disruptions;
-    entry.annotation = cutOff === replica || delayed === replica ? 'held up' : '';
+    const sent = election.writeBegun(replica.number, requestText(request), cluster.nowMs());
+    const fault = this.#faults.find((each) => point !== null && pointText(each.point) === pointText(point));
+    if (fault?.type === 'crashBefore') return this.#onFault(fault, replica);
+    if (fault?.type === 'failover') await this.#onFault(fault, replica);
+    if (replica.isCutOff || this.delayed === replica.number) entry.annotation = 'held up';
     await this.#untilConnected(call, true);
-    sent?.(nowMs());
+    sent(cluster.nowMs());
     const outcome = entry.annotation === '' ? entry : this.#trace(call, ' arrives');
     const { revision } = history;
     const answer = await exchange.send();
     const body = await buffer(answer);
     const { statusCode = 0, statusMessage = '' } = answer;
     if (statusCode >= 400) outcome.annotation = `${statusCode} ${statusMessage}`.trim();
-    else if (point !== null && hasChanged(request, parsedBody(body), revision)) this.writes.push(point);
-    else outcome.isIdle = outcome === entry && (election?.deadlineMs(replica) ?? null) === null;
-    if (statusCode < 400) onWritten(replica);
-    if (fault === undefined || fault.type === 'failover') return exchange.answer(answer, body);
-    await onFault(fault, replica);
+    else if (point !== null && hasChanged(request, documentOf(utf8Text(body)), revision)) this.writes.push(point);
+    else outcome.isIdle = outcome === entry && election.deadlineMs(replica.number) === null;
+    const isLeader = replica.number === election.leader && !replica.isCutOff;
+    if (statusCode < 400 && isLeader) this.leaderWritesMs.push(cluster.nowMs());
+    if (fault === undefined || fault.type === 'failover') return exchange.pass(answer, body);
+    await this.#onFault(fault, replica);
     exchange.cut();
   }
 
   async #lease(call: Call): Promise<void> {
     const { exchange, replica, request } = call;
-    const { election, trace, nowMs, onRequest } = this.#options;
-    const { object: lease, verb } = request;
-    election?.asked(replica, lease);
-    onRequest(replica, request);
-    if (verb === 'get' && !this.leases.has(lease)) this.leases.set(lease, false);
-    if (verb === 'watch') return this.#watch(call);
-    if (!isWrite(request)) return this.#pass(call);
+    const { setup, cluster, election, trace } = this.#context;
+    const [{ object: lease, verb }, { number, leases }] = [request, replica];
+    election.asked(number, lease);
+    // Waiting for the Lease is all that a second replica has to do.
+    if (setup.replicas > 1 && replica.state === 'starting') replica.state = 'working';
+    if (verb === 'get' && !leases.has(lease)) leases.set(lease, false);
+    if (!isWrite(request)) return verb === 'watch' ? this.#watch(call) : this.#pass(call);
     await this.#untilConnected(call);
     // Clients that prefer protobuf accept JSON, too.
-    const answer = await exchange.send(exchange.target, { accept: 'application/json' });
+    const answer = await exchange.send(undefined, { accept: 'application/json' });
     const body = await buffer(answer);
     if ((answer.statusCode ?? 500) < 400) {
-      this.leases.set(lease, true);
-      const { spec = {} } = (verb === 'delete' ? {} : parsedBody(body)) as Pick<Lease, 'spec'>;
+      leases.set(lease, true);
+      const { spec = {} } = (verb === 'delete' ? {} : documentOf(utf8Text(body))) as Pick<Lease, 'spec'>;
       const record = { holder: spec.holderIdentity ?? '', durationMs: (spec.leaseDurationSeconds ?? 15) * 1_000 };
-      const former = election?.leader;
-      election?.leaseWritten(replica, lease, record, nowMs());
-      if (former !== replica && election?.leader === replica) trace.note(`replica ${replica} holds the Lease ${lease}`);
+      const former = election.leader;
+      election.leaseWritten(number, lease, record, cluster.nowMs());
+      if (former !== number && election.leader === number) trace.note(`replica ${number} holds the Lease ${lease}`);
     }
-    exchange.answer(answer, body);
+    exchange.pass(answer, body);
   }
 
   async #list(call: Call): Promise<void> {
-    const { exchange, request, query } = call;
-    const { history } = this.#options;
+    const { exchange, asked, request } = call;
     await this.#untilConnected(call);
     const entry = this.#trace(call);
     const stale = this.#staleRevision(request.resource);
-    const isStale = stale !== null && allowsOldState(query, stale);
-    if (isStale) {
-      const lag = lagOf(history.at(stale, request.resource), history.at(Number.POSITIVE_INFINITY, request.resource));
-      if (lag.length > 0) entry.annotation = `old, ${lag.join(', ')}`;
+    if (stale === null || stale < (oldestAllowed(asked) ?? Infinity)) {
+      exchange.pass(await exchange.send());
+      return void this.missed.delete(request.resource);
     }
-    const answer = await exchange.send(isStale ? targetAt(exchange.target, stale) : exchange.target);
-    if (!isStale) this.#missed.delete(request.resource);
-    exchange.pass(answer);
+    const lag = this.#context.history.lagAt(stale, request.resource);
+    if (lag.length > 0) entry.annotation = `old, ${lag.join(', ')}`;
+    exchange.pass(await exchange.send({ ...asked.parameters, ...exactlyAt(stale) }));
   }
 
   async #watch(call: Call): Promise<void> {
-    const { exchange, request, query } = call;
+    const { exchange, asked, request } = call;
     await this.#untilConnected(call);
     if (!isRestless(request.resource)) this.watched.add(request.resource);
     // Many clusters do not have this feature. Without it, clients list first, also from a stale cache.
-    if (flagOf(query, 'sendInitialEvents')) return exchange.refuse(noInitialEvents());
-    if (this.#missed.has(request.resource)) return exchange.refuse(expired('too old resource version'));
-    const answer = await exchange.send();
-    this.#watches.add(call);
-    exchange.onEnd(() => this.#watches.delete(call));
+    if (flagOf(asked, 'sendInitialEvents')) return refuse(exchange.response, noInitialEvents());
+    if (this.missed.has(request.resource)) return refuse(exchange.response, expired('too old resource version'));
+    exchange.pass(await exchange.send());
     exchange.hold(this.#isHeld(call));
-    exchange.pass(answer);
+    this.#watches.add(call);
+    exchange.response.once('close', () => this.#watches.delete(call));
   }
 
   #isHeld({ replica, request: { resource } }: Call): boolean {
-    const { dropped, cutOff } = this.#disruptions;
-    if (replica === cutOff || isRestless(resource)) return replica === cutOff;
-    return dropped.includes(resource) || this.#staleRevision(resource) !== null;
+    if (replica.isCutOff) return true;
+    return !isRestless(resource) && (this.dropped.has(resource) || this.#staleRevision(resource) !== null);
   }
 
   /** Returns the revision of the stale cache of a resource, or null if it is current. */
   #staleRevision(resource: string): number | null {
-    const { stale } = this.#disruptions;
+    const { stale } = this;
     return stale !== null && (stale.resource ?? resource) === resource ? stale.revision : null;
   }
 
   #trace({ replica, request }: Call, suffix = ''): TraceEntry {
-    const { trace, election } = this.#options;
-    return trace.request(`${election === null ? '' : `replica ${replica}: `}${requestText(request)}${suffix}`);
-  }
-}
-
-function parsedTargetOf({ method, target }: ProxiedExchange): ReturnType<typeof parseTarget> | null {
-  try {
-    return parseTarget(method, target);
-  } catch (error) {
-    // The API server will refuse it.
-    if (error instanceof StatusError) return null;
-    throw error;
+    const { setup, trace } = this.#context;
+    return trace.request(
+      `${setup.replicas === 1 ? '' : `replica ${replica.number}: `}${requestText(request)}${suffix}`,
+    );
   }
 }
 
@@ -253,44 +228,15 @@ function parsedTargetOf({ method, target }: ProxiedExchange): ReturnType<typeof 
  * Whether an accepted write has changed anything after `revision`. The answer to a deletion has the version from before
  * it, and so has that to the removal of the last finalizer.
  */
-function hasChanged({ verb }: ProgramRequest, answer: JsonObject, revision: number): boolean {
-  const { items } = answer;
+function hasChanged({ verb }: ProgramRequest, { items, metadata = {} }: Document, revision: number): boolean {
   if (verb.startsWith('delete')) return !Array.isArray(items) || items.length > 0;
-  const { resourceVersion = Infinity, deletionTimestamp, deletionGracePeriodSeconds, finalizers } = metadataOf(answer);
-  const isFree = !Array.isArray(finalizers) || finalizers.length === 0;
-  return (
-    Number(resourceVersion) > revision || (deletionTimestamp !== undefined && !deletionGracePeriodSeconds && isFree)
-  );
-}
-
-/** Whether a list may be answered from a cache with this revision. Without a version, it must be current. */
-function allowsOldState(query: Query, revision: number): boolean {
-  const version = valueOf(query, 'resourceVersion');
-  const isExact = valueOf(query, 'resourceVersionMatch') === 'Exact';
-  return version !== '' && !isExact && valueOf(query, 'continue') === '' && Number(version) <= revision;
-}
-
-/** Returns the target of a list that shows the state at a revision. */
-function targetAt(target: string, revision: number): string {
-  const [path = '', query = ''] = target.split('?', 2);
-  const parameters = new URLSearchParams(query);
-  parameters.set('resourceVersion', String(revision));
-  parameters.set('resourceVersionMatch', 'Exact');
-  return `${path}?${parameters}`;
+  const { resourceVersion = Infinity, deletionTimestamp, deletionGracePeriodSeconds, finalizers = [] } = metadata;
+  const isGone = deletionTimestamp !== undefined && !deletionGracePeriodSeconds && finalizers.length === 0;
+  return isGone || Number(resourceVersion) > revision;
 }
 
 function noInitialEvents(): StatusError {
   const reason = 'sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled';
   const kind = { group: 'meta.k8s.io', kind: 'ListOptions' };
   return invalidObject(kind, '', [forbiddenField('sendInitialEvents', reason)]);
-}
-
-/** Returns the object in an answer. It is empty if the answer is not JSON. */
-function parsedBody(body: Uint8Array): JsonObject {
-  try {
-    const object = readJson(utf8Text(body));
-    return isJsonObject(object) ? object : {};
-  } catch {
-    return {};
-  }
 }

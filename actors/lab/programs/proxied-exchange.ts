@@ -1,40 +1,34 @@
 /** A request of a program, which a proxy can forward to the cluster, answer itself, or leave without an answer. */
-import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
-import { type Agent, request as openRequest } from 'node:https';
-import { utf8 } from '../../../src/base/bytes.ts';
+
+import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
+import { errorResponse } from '../../../src/control-plane/apiserver/objects/calls/answer.ts';
+import { translateRequest } from '../../../src/control-plane/apiserver/requests/gateway/translate.ts';
 import type { StatusError } from '../../../src/kubernetes/api/status.ts';
 import { endToEndHeaders } from '../../../src/kubernetes/http/forwarding.ts';
+import type { ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
+import { headersOf } from '../../io/http/incoming-request.ts';
 
-export interface Upstream {
-  readonly url: string;
-  readonly agent: Agent;
-  /** The bearer token for the cluster. It replaces the one of the program. */
-  readonly token: string;
-}
+/** Opens the same request to the cluster, with this path and query, and with some other headers. */
+export type Forward = (request: IncomingMessage, target: string, changed: OutgoingHttpHeaders) => ClientRequest;
 
 export class ProxiedExchange {
-  readonly method: string;
-  /** Path and query. */
-  readonly target: string;
-  readonly body: Uint8Array;
+  /** The request as an API server reads it. Null if it is not for a resource, or if the server will refuse it. */
+  readonly asked: ResourceRequest | null;
+  readonly response: ServerResponse;
   readonly #request: IncomingMessage;
-  readonly #response: ServerResponse;
-  readonly #upstream: Upstream;
+  readonly #body: Uint8Array;
+  readonly #forward: Forward;
   /** The answer whose body flows to the program. */
   #passed: IncomingMessage | null = null;
-  #isHeld = false;
 
-  constructor(request: IncomingMessage, response: ServerResponse, body: Uint8Array, upstream: Upstream) {
-    this.method = request.method ?? 'GET';
-    this.target = request.url ?? '/';
-    this.body = body;
+  constructor(request: IncomingMessage, response: ServerResponse, body: Uint8Array, forward: Forward) {
+    const { method = 'GET', url: target = '/' } = request;
+    const read = translateRequest({ method, target, headers: headersOf(request), body, certificate: null });
+    this.asked = read.type !== 'refuse' && read.request.type === 'resource' ? read.request : null;
+    this.response = response;
     this.#request = request;
-    this.#response = response;
-    this.#upstream = upstream;
-  }
-
-  get contentType(): string {
-    return this.#request.headers['content-type'] ?? '';
+    this.#body = body;
+    this.#forward = forward;
   }
 
   /** Whether the program has closed its connection. */
@@ -42,77 +36,40 @@ export class ProxiedExchange {
     return this.#request.socket.destroyed;
   }
 
-  /** Calls `run` when the program has got the whole answer, or has gone. */
-  onEnd(run: () => void): void {
-    this.#response.once('close', run);
+  /** Sends the request to the cluster, with other parameters or headers if given. Resolves with the answer's head. */
+  send(parameters?: Readonly<Record<string, string>>, headers: OutgoingHttpHeaders = {}): Promise<IncomingMessage> {
+    const { method, url = '/' } = this.#request;
+    const target = parameters === undefined ? url : `${url.split('?')[0]}?${new URLSearchParams(parameters)}`;
+    const length = this.#body.length === 0 ? {} : { 'content-length': this.#body.length };
+    const upstream = this.#forward(this.#request, target, { ...length, ...headers });
+    // A program that has gone no longer needs its watches. A write that is on its way continues.
+    if (method === 'GET') this.response.once('close', () => upstream.destroy());
+    return new Promise((resolve, reject) => upstream.on('response', resolve).on('error', reject).end(this.#body));
   }
 
-  /** Sends the request to the cluster, with another target or headers if given. Resolves with the answer's head. */
-  send(target = this.target, changed: OutgoingHttpHeaders = {}): Promise<IncomingMessage> {
-    return new Promise((resolve, reject) => {
-      const { url, agent } = this.#upstream;
-      const length = this.body.length === 0 ? {} : { 'content-length': this.body.length };
-      const headers = { ...forwardedHeaders(this.#request, this.#upstream.token), ...length, ...changed };
-      const upstream = openRequest(new URL(target, url), { agent, method: this.method, headers }, resolve);
-      upstream.on('error', reject);
-      // A program that has gone no longer needs its watches. A write that is on its way continues.
-      if (this.method === 'GET') this.onEnd(() => upstream.destroy());
-      upstream.end(this.body);
-    });
-  }
-
-  /** Gives the program an answer as it arrives. */
-  pass(answer: IncomingMessage): void {
-    this.#begin(answer);
+  /** Gives the program an answer as it arrives, or with a body that has been read. */
+  pass(answer: IncomingMessage, body?: Uint8Array): void {
+    this.response.writeHead(answer.statusCode ?? 502, endToEndHeaders(answer.rawHeaders));
+    if (body !== undefined) return void this.response.end(body);
+    // The client of a watch waits for the headers, and the first event may come much later.
+    this.response.flushHeaders();
     this.#passed = answer.on('error', () => this.cut());
-    if (!this.#isHeld) answer.pipe(this.#response);
+    answer.pipe(this.response);
   }
 
   /** Holds back the body of a passed answer, or lets it flow again. */
   hold(isHeld: boolean): void {
-    if (isHeld === this.#isHeld || this.#response.writableEnded) return;
-    this.#isHeld = isHeld;
-    if (isHeld) this.#passed?.unpipe(this.#response);
-    else this.#passed?.pipe(this.#response);
-  }
-
-  /** Ends an answer that is held back. The program does not get the rest. */
-  end(): void {
-    this.#response.end();
-  }
-
-  /** Gives the program an answer whose body has been read. */
-  answer(head: IncomingMessage, body: Uint8Array): void {
-    this.#begin(head);
-    this.#response.end(body);
-  }
-
-  refuse({ status }: StatusError): void {
-    const bytes = utf8(`${JSON.stringify(status)}\n`);
-    this.#response.writeHead(status.code ?? 500, {
-      'content-type': 'application/json',
-      'content-length': bytes.length,
-    });
-    this.#response.end(bytes);
+    this.#passed?.unpipe(this.response);
+    if (!isHeld && !this.response.writableEnded) this.#passed?.pipe(this.response);
   }
 
   /** Breaks the connection. */
   cut(): void {
     this.#request.socket.destroy();
   }
-
-  #begin(answer: IncomingMessage): void {
-    this.#response.writeHead(answer.statusCode ?? 502, endToEndHeaders(answer.rawHeaders));
-    // The client of a watch waits for the headers, and the first event may come much later.
-    this.#response.flushHeaders();
-  }
 }
 
-/** Headers that the proxy sets itself. Some answers are read here, so they are not compressed on the way. */
-const own: ReadonlySet<string> = new Set(['accept-encoding', 'authorization', 'content-length', 'host']);
-
-/** Returns the headers of a request for the cluster. */
-export function forwardedHeaders({ rawHeaders }: IncomingMessage, token: string): OutgoingHttpHeaders {
-  const passed = Object.entries(endToEndHeaders(rawHeaders)).filter(([name]) => !own.has(name));
-  return { ...Object.fromEntries(passed), authorization: `Bearer ${token}` };
+export function refuse(response: ServerResponse, error: StatusError): void {
+  const { status, contentType, bytes } = errorResponse(error);
+  response.writeHead(status, { 'content-type': contentType, 'content-length': bytes.length }).end(bytes);
 }

@@ -2,13 +2,17 @@
  * The steps of a scenario. A step is a manifest as for `kubectl apply`. An object with `$patch: delete` is deleted,
  * which is how Kubernetes writes a deletion in its patches.
  */
+
+import { object } from '../../../src/base/argument-checks.ts';
 import type { AnyObject } from '../../../src/kubernetes/api/object-meta.ts';
-import { isNotFound } from '../../../src/kubernetes/api/status-errors.ts';
 import type { ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
+import { isWrite } from '../../../src/tools/lab/replay/messages/api-messages.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import type { ApiGate } from '../../cluster/api/api-gate.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { type Manifest, readManifest } from '../../cluster/options/manifest.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { unlessAbsent } from '../attempt.ts';
 
 /** A manifest, or a function that changes objects. Functions must do the same in each run. */
 export type ScenarioStep = Manifest | ((context: { readonly api: ApiClient }) => unknown);
@@ -40,12 +44,21 @@ function isDeletion(object: AnyObject): boolean {
 async function remove(api: ApiClient, { apiVersion, kind, metadata }: AnyObject): Promise<void> {
   const { name, namespace } = metadata;
   const [version = '', group = ''] = String(apiVersion).split('/').toReversed();
-  const reference = `${kind}.${version}.${group}/${name}`;
-  try {
-    await api.delete(reference, namespace === undefined ? {} : { namespace });
-  } catch (error) {
-    // With a fault, the program can have deleted it already.
-    if (!isNotFound(error)) throw error;
+  // With a fault, the program can have deleted it already.
+  await unlessAbsent(api.delete(`${kind}.${version}.${group}/${name}`, namespace === undefined ? {} : { namespace }));
+}
+
+/** Creates what a program needs before it starts. */
+export async function prepareCluster(
+  cluster: Cluster,
+  prepare: ((cluster: Cluster) => unknown) | readonly Manifest[],
+): Promise<void> {
+  if (typeof prepare === 'function') return void (await prepare(cluster));
+  for (const manifest of prepare) {
+    for (const { object } of await cluster.apply(manifest)) {
+      if (object.kind !== 'CustomResourceDefinition') continue;
+      await cluster.waitFor(`customresourcedefinition/${object.metadata.name}`, 'Established');
+    }
   }
 }
 
@@ -54,8 +67,7 @@ export function gateOfScenario(onWrite: (request: ResourceRequest) => void): Api
   return {
     call: async (request, send) => {
       const response = await send();
-      const isWrite = request.type === 'resource' && !['get', 'list', 'watch'].includes(request.verb);
-      if (isWrite && response.status < 400) onWrite(request);
+      if (request.type === 'resource' && isWrite(request) && response.status < 400) onWrite(request);
       return response;
     },
     watch: (_resource, items$) => items$,

@@ -1,8 +1,7 @@
 /** Repeats a failed simulated run from its file, with all messages, and runs it with changes. */
-
-import type { Check } from '../../../src/base/argument-checks.ts';
 import {
   accepting,
+  type Check,
   callback,
   either,
   exactFields,
@@ -13,26 +12,39 @@ import {
   wholeNumber,
 } from '../../../src/base/argument-checks.ts';
 import { FailureFileError } from '../../../src/tools/lab/engine/failure.ts';
-import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
-import { type RunViolation, violationsOf } from '../../../src/tools/lab/engine/violation.ts';
+import { hasViolation, type RunViolation, violationsOf } from '../../../src/tools/lab/engine/violation.ts';
 import { htmlPage } from '../../../src/tools/lab/page/html.ts';
 import { withoutChecks } from '../../../src/tools/lab/picture/recording.ts';
 import { changedTrial, placeOfChange, type RunChange } from '../../../src/tools/lab/replay/changed-trial.ts';
 import { type Comparison, comparisonOf } from '../../../src/tools/lab/replay/comparison.ts';
 import { type FoundMoment, findMoment } from '../../../src/tools/lab/replay/moment.ts';
 import { storyHtml } from '../../../src/tools/lab/replay/page.ts';
+import {
+  changesToTry,
+  type Preventing,
+  type Prevention,
+  preventionOf,
+} from '../../../src/tools/lab/replay/preventions.ts';
 import type { RunMessage } from '../../../src/tools/lab/replay/run-message.ts';
 import { type Story, storyAbout, storyOf, storyUntil } from '../../../src/tools/lab/replay/story.ts';
+import { Subject } from '../../../src/tools/lab/replay/subject.ts';
 import type { StressVerdict } from '../../../src/tools/lab/stress/verdict.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { pictureOnPage } from '../../cluster/recording/run-recorder.ts';
 import { readFailure } from '../engine/failure-file.ts';
 import type { RecordedTrial, RunLog, TrialTask } from '../engine/recorded-trial.ts';
+import { runEach } from '../engine/search.ts';
 import { TrialPool } from '../engine/trial-pool.ts';
 import { checkArguments, positive } from '../lab-calls.ts';
 import { clusterAt } from './cluster-at.ts';
-import { findPreventions, type Prevention, type PreventionOptions } from './preventions.ts';
+
+export interface PreventionOptions {
+  /** The largest number of runs. Default: 40. */
+  readonly runsMax?: number;
+  /** Is called after each run. It must not throw. */
+  readonly onProgress?: (progress: { readonly done: number; readonly runs: number }) => void;
+}
 
 const preventionOptions: Check = options({ runsMax: numberFrom(0), onProgress: callback });
 
@@ -147,8 +159,7 @@ export class Run implements Disposable {
   async change(...changes: readonly RunChange[]): Promise<Run> {
     checkArguments({ changes: [changes, listOf(runChange)] });
     for (const change of changes) this.#check(placeOfChange(change));
-    const trial = changedTrial(this.#task.trial, changes, this.messages);
-    const task: TrialTask = { trial, delays: this.#log.delays, record: 'messages' };
+    const task: TrialTask = { ...this.#changed(changes), record: 'messages' };
     return new Run(this.#pool, task, await this.#pool.run(task), null);
   }
 
@@ -168,14 +179,26 @@ export class Run implements Disposable {
     const { violation } = this;
     if (violation === null) return { changes: [], runs: 0, text: this.#withoutViolation() };
     const story = this.before(violation);
-    const { delays } = this.#log;
-    const changed = (changes: readonly RunChange[]): Trial => changedTrial(this.#task.trial, changes, this.messages);
-    return findPreventions({ pool: this.#pool, changed, violation, story, delays }, options);
+    const tries = changesToTry(story).slice(0, options.runsMax ?? 40);
+    let done = 0;
+    const tryOne = async (changes: Preventing['changes']): Promise<readonly Preventing[]> => {
+      const { verdict, trace } = await this.#pool.run(this.#changed(changes));
+      done += 1;
+      options.onProgress?.({ done, runs: tries.length });
+      // A changed run that does not end prevents nothing.
+      return trace === null || hasViolation(verdict, violation) ? [] : [{ changes, isOk: verdict.ok }];
+    };
+    const found = await runEach(tries, tryOne, { threads: this.#pool.threads });
+    return preventionOf(found.flat(), story, new Subject(violation.names, story.messages), tries.length);
   }
 
   /** Ends the threads for changed runs. They also end by themselves when they are idle. */
   [Symbol.dispose](): void {
     this.#pool[Symbol.dispose]();
+  }
+
+  #changed(changes: readonly RunChange[]): TrialTask {
+    return { trial: changedTrial(this.#task.trial, changes, this.messages), delays: this.#log.delays };
   }
 
   #withoutViolation(): string {
@@ -184,7 +207,7 @@ export class Run implements Disposable {
 
   #find(moment: string): FoundMoment {
     const found = findMoment(this.#log, String(moment));
-    if (found.type === 'missing') throw new ClusterOptionsError(found.reason);
+    if (typeof found === 'string') throw new ClusterOptionsError(found);
     return found;
   }
 

@@ -21,3 +21,8 @@ export function distributionOf(samples: readonly number[]): Distribution | null 
   const at = (q: number): number => quantile(samples, q);
   return { count: samples.length, min: at(0), median: at(0.5), p90: at(0.9), p99: at(0.99), max: at(1) };
 }
+
+/** Rounds to one decimal, which is enough for pixels and milliseconds. */
+export function rounded(value: number): number {
+  return Math.round(value * 10) / 10;
+}

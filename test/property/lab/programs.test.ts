@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { comparisonWith } from '../../../src/tools/lab/programs/end-state.ts';
-import { ObjectHistory } from '../../../src/tools/lab/programs/object-history.ts';
+import { ObjectHistory, objectsAfter } from '../../../src/tools/lab/programs/object-history.ts';
 import { failoverActions, type ProgramFault, programGrammar } from '../../../src/tools/lab/programs/program-fault.ts';
 
 const step = fc.nat(20);
@@ -53,9 +53,10 @@ function endOf(changes: readonly { key: string; size: number | null }[], run: nu
     const own = isRandom ? `c-x${run}` : key;
     const uid = `${run}0000000-0000-0000-0000-${String(index).padStart(12, '0')}`;
     const metadata = { name: own, namespace: 'default', uid, creationTimestamp: `2026-01-0${run}T00:00:00Z` };
-    const object = size === null ? null : { apiVersion: 'v1', kind: 'Secret', metadata, data: { size, run: uid } };
+    const object = { apiVersion: 'v1', kind: 'Secret', metadata, data: { size, run: uid } };
     const at = `/registry/secrets/default/${own}`;
-    history.take({ key: at, object, former: history.objects.get(at)?.object ?? null, revision: index + 1 });
+    const former = objectsAfter(history.changes).find((each) => each.key === at)?.object ?? null;
+    if (size !== null || former !== null) history.take(at, index + 1, former, size === null ? null : object);
   }
   return history.changes;
 }

@@ -36,7 +36,7 @@ test.for([
   const again = await explore(example, example.wrong, found);
   expect(again.failures).toEqual([report.failures[0]]);
 
-  expect((await explore(example, example.right)).text).toMatch(/^The controller came through/);
+  expect((await explore(example, example.right)).text).toMatch(/^The controller survives/);
 });
 
 test('a controller that fails is started again, and one that always fails is left down', async () => {
@@ -87,7 +87,7 @@ test('an operator that survives every single fault is found by two: a crash, and
   const found = 'crash after request 5, then stale answer to request 6 by 2';
   const { failures } = await explore(reusedName, wrong, found);
   expect(failures).toMatchObject([{ isHit: true, wrong: 'the orders of the shop are lost' }]);
-  expect((await explore(reusedName, right, found)).text).toMatch(/^The controller came through: 1 of 1 points hit/);
+  expect((await explore(reusedName, right, found)).text).toMatch(/^The controller survives.*1 of 1 faults happened/s);
 });
 
 test('pairs of faults are tried when single ones are survived, and the shortest is shown', async () => {

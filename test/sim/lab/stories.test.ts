@@ -41,5 +41,5 @@ test.for<BugName>([
   'old-owner',
 ])('without %s, the same test has no message with a remark', async (bug) => {
   const { log } = await pool.run({ trial: testFor(bug, 1, false), record: 'messages' });
-  expect(brokenPromises({ messages: log?.messages ?? [], matters: () => true }).flat()).toEqual([]);
+  expect(brokenPromises({ messages: log?.messages ?? [] }).flat()).toEqual([]);
 });

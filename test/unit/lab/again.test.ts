@@ -8,7 +8,7 @@ import { changedTrial } from '../../../src/tools/lab/replay/changed-trial.ts';
 import { Lateness } from '../../../src/tools/lab/replay/lateness.ts';
 import { messageText } from '../../../src/tools/lab/replay/lines.ts';
 import { findMoment } from '../../../src/tools/lab/replay/moment.ts';
-import { preventionText } from '../../../src/tools/lab/replay/prevention-text.ts';
+import { changesToTry, preventionOf } from '../../../src/tools/lab/replay/preventions.ts';
 import { withMasterNames } from '../../../src/tools/lab/replay/replica-names.ts';
 import { mention, type RunMessage } from '../../../src/tools/lab/replay/run-message.ts';
 import { storyOf } from '../../../src/tools/lab/replay/story.ts';
@@ -89,15 +89,21 @@ test('the three likeliest preventions are told: passing runs, then messages with
     { changes: [{ first: 4 }], isOk: true },
     { changes: [{ lose: 5 }], isOk: true },
   ];
-  expect(preventionText(found, story, subject, 12).split('\n')).toEqual([
+  expect(preventionOf(found, story, subject, 12).text.split('\n')).toEqual([
     'It passes if message 2 arrives at once (master-0/store > master-1/store: append seat/1).',
     'It passes if message 5 is lost (master-1/store > client: answer to put seat/2).',
     'It passes if message 4 arrives at once (client > master-1/store: put seat/2).',
     '6 of 12 tried changes prevent this violation. Some may only shift the timing.',
   ]);
-  expect(preventionText(found.slice(0, 1), story, subject, 12)).toBe(
+  expect(preventionOf(found.slice(0, 1), story, subject, 12).text).toBe(
     'It fails in another way if message 6 is lost (client > master-1/store: put seat/3).',
   );
+});
+
+test('a write is tried before a later read', () => {
+  const write = { ...mention('seat/1'), type: 'written', revision: 7, action: 'changed' } as const;
+  const told = [{ ...message(1, client, 'a', 'put'), parts: [write] }, message(2, client, 'a', 'get', 'seat/1')];
+  expect(changesToTry({ messages: told, remarks: [] })).toEqual([[{ first: 1 }], [{ first: 2 }]]);
 });
 
 test('a moment is a time, a message, a change of an object or an event of a member', () => {
@@ -121,9 +127,9 @@ test('a moment is a time, a message, a change of an object or an event of a memb
   expect(findMoment(record, 'master-0 killed')).toMatchObject({ atMs: 3.5, number: 3 });
   for (const moment of ['master-1 leads', 'master-1/store leads'])
     expect(findMoment(record, moment)).toMatchObject({ atMs: 4.5 });
-  expect(findMoment(record, '1 s')).toEqual({ type: 'missing', reason: 'this run ends at 0.0070 s, before 1.0000 s' });
+  expect(findMoment(record, '1 s')).toBe('this run ends at 0.0070 s, before 1.0000 s');
   for (const moment of ['pod/web deleted', 'deployment/web created', 'message 8', 'message x', 'noon', ''])
-    expect(findMoment(record, moment)).toMatchObject({ type: 'missing', reason: expect.stringContaining("'3.040 s'") });
+    expect(findMoment(record, moment)).toContain("'3.040 s'");
 });
 
 test('without names, a story is the chain of causes', () => {

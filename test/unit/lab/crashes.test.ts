@@ -77,9 +77,11 @@ test('a report shows the earliest failure, and names the others', () => {
       'The controller does not survive: crash after request 1',
       '    1  create pods default/web',
       'In the end: no pod',
-      "Again, with seed 7: exploreCrashes({ ..., only: 'crash after request 1' })",
-      'It does not survive these either: refusal of request 3.',
-      '2 of 3 points hit.',
+      "Again: exploreCrashes({ ..., only: 'crash after request 1' })",
+      'It does not survive these either:',
+      '  refusal of request 3: two pods',
+      'Seed 7.',
+      '2 of 3 faults happened.',
     ].join('\n'),
   );
 });
@@ -93,7 +95,7 @@ test('of two faults the earliest pair is shown, and what was left out is said', 
   const { text, omitted } = crashReport(runs, 1, 40);
   expect(text).toMatch(/^The controller does not survive: crash before request 2, then refusal of request 3\n/);
   expect(text).toContain("only: 'crash before request 2, then refusal of request 3'");
-  expect(text).toMatch(/2 of 2 points hit. 40 pairs were left out.$/);
+  expect(text).toMatch(/2 of 2 faults happened, 40 were left out.$/);
   expect(omitted).toBe(40);
 });
 

@@ -2,26 +2,27 @@
 import { expect, test } from 'vitest';
 import { labSetups } from '../../../src/tools/cli/lab-setup.ts';
 import { figureOf } from '../../../src/tools/lab/designs/figures.ts';
-import { masterSites, placeDesign, type SiteLayout } from '../../../src/tools/lab/designs/places.ts';
 import { DesignReport } from '../../../src/tools/lab/designs/report.ts';
-import { type DesignRun, needlessElections } from '../../../src/tools/lab/designs/run.ts';
+import { type DesignRun, masterSites, needlessElections } from '../../../src/tools/lab/designs/run.ts';
+import { delayBetween, placeDesign, type Regions, regionLinks } from '../../../src/tools/lab/regions.ts';
 
 const roundTripMs = { eu: { us: 80, asia: 200 }, us: { asia: 150 } };
 
 test('members are distributed over the regions in turn, except for those with a place', () => {
   const masters = ['master-0', 'master-1', 'master-2', 'master-3'];
-  const placed = placeDesign({ roundTripMs, members: { eu: ['master-0', 'master-1', 'master-9'] } }, masters, [
-    'node-0',
+  const placed = placeDesign({ roundTripMs, members: { eu: ['master-0', 'master-1', 'master-9'] } }, [
+    masters,
+    ['node-0'],
   ]);
   expect(placed).not.toBeTypeOf('string');
-  const { delayMs, links } = placed as SiteLayout;
-  const fromUs = ['master-0/store', 'master-1', 'master-2', 'master-3', 'node-0'].map((path) => delayMs('us', path));
+  const links = regionLinks(placed as Regions);
+  const fromUs = [...masters, 'node-0'].map((member) => delayBetween(placed as Regions, 'us', member));
   expect(fromUs).toEqual([40, 40, 40, 0, 40]);
   expect(links).toContainEqual({ from: 'master-3', to: 'master-1', delayMinMs: 40 });
   expect(links.some(({ from, to }) => from === 'master-0' && to === 'master-1')).toBe(false);
-  expect(placeDesign({ roundTripMs, members: { mars: [] } }, masters, [])).toContain('regions.members names mars');
-  expect(placeDesign({ roundTripMs: {} }, masters, [])).toContain('at least two regions');
-  expect(placeDesign({ roundTripMs: { eu: { us: 80 }, asia: {} } }, masters, [])).toContain('between eu and asia');
+  expect(placeDesign({ roundTripMs, members: { mars: [] } }, [masters, []])).toContain('regions.members names mars');
+  expect(placeDesign({ roundTripMs: {} }, [masters, []])).toContain('at least two regions');
+  expect(placeDesign({ roundTripMs: { eu: { us: 80 }, asia: {} } }, [masters, []])).toContain('between eu and asia');
 });
 
 function run(design: string, seed: number, ms: number): DesignRun {
@@ -62,7 +63,7 @@ test('the page has a line for each seed and region with operations, and the tabl
   const page = report.toHtml();
   expect(page.match(/<polyline/g)).toHaveLength(3);
   expect(page.match(/class="fault"/g)).toHaveLength(3);
-  expect(page).toContain('one&nbsp;&lt;b&gt;'.replace('&nbsp;', '\u00a0'));
+  expect(page).toContain('<td>one &lt;b&gt;');
   expect(page).not.toContain('<b>');
   expect(report.toCsv().split('\n')[1]).toBe('"one <b>",1,10,10,,,100,6,1,0,0,0');
 });
@@ -80,12 +81,12 @@ test('an outage is a gap in the line with a bar below it, and failures have mark
 test('a design has its own sites, of which those may fail that the majority does not need', () => {
   const masters = ['master-0', 'master-1', 'master-2'];
   const sitesOf = (...sites: string[]) =>
-    masterSites(placeDesign({ roundTripMs }, masters, [], sites) as SiteLayout, masters, masters);
+    masterSites(placeDesign({ roundTripMs }, [masters, []], sites) as Regions, masters, masters);
   expect(sitesOf('us', 'eu')).toEqual([
     { name: 'eu', masters: 1, mayFail: true },
     { name: 'us', masters: 2, mayFail: false },
   ]);
-  expect(placeDesign({ roundTripMs }, masters, [], ['mars'])).toContain('sites must be some of the regions');
+  expect(placeDesign({ roundTripMs }, [masters, []], ['mars'])).toContain('sites must be some of the regions');
 });
 
 test('each fault explains one election', () => {

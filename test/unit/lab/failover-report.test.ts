@@ -1,8 +1,7 @@
 /** The report about failovers, with rounds whose results are obvious. */
 import { expect, test } from 'vitest';
 import { FailoverReport } from '../../../src/tools/lab/failover/report.ts';
-import type { FailoverRound } from '../../../src/tools/lab/failover/round.ts';
-import { windowOf } from '../../../src/tools/lab/failover/windows.ts';
+import { type FailoverRound, windowOf } from '../../../src/tools/lab/failover/round.ts';
 
 const timings = { electionTimeoutMs: 300, roleLeaseMs: 2_000 };
 const setups = [
@@ -62,5 +61,5 @@ test.each([
   ['controlled', 'kill', 2_300, 2_300],
   ['scheduled', 'partition', 2_600, 2_900],
 ] as const)('%s after a %s is due between %i and %i ms', (phase, fault, fromMs, toMs) => {
-  expect(windowOf(phase, fault, timings)).toEqual({ fromMs, toMs });
+  expect(windowOf(phase, fault, timings)).toEqual([fromMs, toMs]);
 });

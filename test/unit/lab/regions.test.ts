@@ -1,15 +1,15 @@
 /** The delays between regions, as tables with obvious results. */
 import { expect, test } from 'vitest';
-import { type Regions, regionLinks } from '../../../src/tools/lab/failover/regions.ts';
+import { type Regions, regionLinks, regionsProblem } from '../../../src/tools/lab/regions.ts';
 
 const known = ['master-0', 'master-1', 'node-0'];
 const members = { eu: ['master-0', 'node-0'], us: ['master-1'] };
 
 test('each way between two regions takes half of the round trip, and nothing else is slower', () => {
-  expect(regionLinks({ members, roundTripMs: { us: { eu: 80 } } }, known)).toEqual([
+  expect(regionLinks({ members, roundTripMs: { us: { eu: 80 } } })).toEqual([
     { from: 'master-0', to: 'master-1', delayMinMs: 40 },
-    { from: 'master-1', to: 'master-0', delayMinMs: 40 },
     { from: 'node-0', to: 'master-1', delayMinMs: 40 },
+    { from: 'master-1', to: 'master-0', delayMinMs: 40 },
     { from: 'master-1', to: 'node-0', delayMinMs: 40 },
   ]);
 });
@@ -21,5 +21,5 @@ test.each<[Regions, string]>([
   [{ members, roundTripMs: { eu: { us: -1 } } }, 'between eu and us, 0 to 60000, not -1'],
   [{ members, roundTripMs: { eu: { us: 1, asia: 2 } } }, 'names asia, which has no members; the regions are eu, us'],
 ])('%j is wrong', (regions, problem) => {
-  expect(regionLinks(regions, known)).toContain(problem);
+  expect(regionsProblem(regions, known)).toContain(problem);
 });

@@ -1,7 +1,7 @@
-/** The report about a controller that was crashed at each of its requests, for programs and for people. */
+/** The report about a controller or a program that was tested with faults, for programs and for people. */
 import { type CrashPoint, crashGrammar } from './crash-point.ts';
 
-/** One run of the scenario. */
+/** One run of the scenario of a controller. */
 export interface CrashRun {
   /** The first fault of the run, or null for the run without faults. */
   readonly point: CrashPoint | null;
@@ -18,60 +18,94 @@ export interface CrashRun {
 export interface CrashReport {
   /** True if the outcome is `ok`. */
   readonly ok: boolean;
-  /** `ok` if the check passed in every run. `unknown` if it did, but no fault happened. */
+  /** `unknown` if no fault happened, or if a run of a program failed once but not again. */
   readonly outcome: 'ok' | 'violated' | 'unknown';
-  /** The number of runs in which all planned faults happened, and the number of all runs. */
+  /** The number of tested faults that happened, and the number of all tested faults. Pairs count as one. */
   readonly hit: number;
   readonly points: number;
-  /** The number of pairs of faults that were left out because there are too many. */
+  /** The number of faults that were left out because of a limit. */
   readonly omitted: number;
   /** The failed runs, the shortest first. */
   readonly failures: readonly CrashRun[];
   readonly text: string;
 }
 
+/** What is known of some faults. */
+export interface Tested extends Pick<CrashRun, 'isHit' | 'steps'> {
+  /** As text, for `only`. Empty for a run without faults. */
+  readonly faults: string;
+  /** What is wrong in the end. */
+  readonly errors: readonly string[];
+  /** True if a run ended wrong, but not again when it was repeated. */
+  readonly isUnsteady?: boolean;
+}
+
+export interface Explored<Result extends Tested> {
+  /** The first failure among them is told in full. */
+  readonly results: readonly Result[];
+  readonly omitted: number;
+  readonly isAborted?: boolean;
+}
+
+/** `advice` tells how to repeat a failure. `details` are further lines of the text. */
+export function summaryOf<Result extends Tested>(
+  subject: 'controller' | 'program',
+  { results, omitted, isAborted }: Explored<Result>,
+  advice: (failure: Result) => string,
+  details: readonly string[],
+): Omit<CrashReport, 'failures'> {
+  const [first, ...others] = results.filter(({ errors, isUnsteady }) => errors.length > 0 && !isUnsteady);
+  const unsteady = results.filter(({ isUnsteady }) => isUnsteady);
+  const faulty = results.filter(({ faults }) => faults !== '');
+  const [hit, points] = [faulty.filter(({ isHit }) => isHit).length, faulty.length];
+  const outcome = first !== undefined ? 'violated' : hit === 0 || unsteady.length > 0 ? 'unknown' : 'ok';
+  const isIdle = points + omitted === 0 && !isAborted;
+  const idle = isIdle ? `the ${subject} changes no object in this scenario` : 'no fault happened';
+  const doubt = hit > 0 ? 'Undecided: a run failed, but not when it was repeated.' : `Nothing was tested: ${idle}.`;
+  const failure = first?.faults ? `does not survive: ${first.faults}` : 'fails even if nothing goes wrong:';
+  // If only one thing was tested, somebody wants to know how it went.
+  const shown = first ?? (points === 1 ? faulty[0] : undefined);
+  const brief = ({ faults, errors }: Tested): string => `${faults}: ${errors[0]}`;
+  const text = [
+    { ok: `The ${subject} survives.`, violated: `The ${subject} ${failure}`, unknown: doubt }[outcome],
+    ...indented(shown?.steps ?? []),
+    ...(first === undefined ? [] : [`In the end: ${first.errors.join('\n            ')}`]),
+    ...(first?.faults ? [advice(first)] : []),
+    ...section('It does not survive these either:', others.map(brief)),
+    ...section('These ended wrong once, but not again:', unsteady.map(brief)),
+    ...details,
+    `${hit} of ${points} faults happened${omitted === 0 ? '' : `, ${omitted} were left out`}.`,
+  ].join('\n');
+  return { ok: outcome === 'ok', outcome, hit, points, omitted, text };
+}
+
 export function crashReport(runs: readonly CrashRun[], seed: number, omitted = 0): CrashReport {
-  const failures = runs.filter(({ wrong }) => wrong !== null).toSorted(byLength);
-  const faulty = runs.filter(({ point }) => point !== null);
-  const hit = faulty.filter(({ isHit }) => isHit).length;
-  const points = faulty.length;
-  const [shortest, ...others] = failures;
-  const left = omitted === 0 ? '' : ` ${omitted} pairs were left out.`;
-  const outcome = shortest !== undefined ? 'violated' : hit === 0 ? 'unknown' : 'ok';
-  const passed = hit === 0 ? 'Nothing was tested, because no fault happened' : 'The controller came through';
-  const text =
-    shortest === undefined
-      ? `${passed}: ${hit} of ${points} points hit (seed ${seed}).${left}`
-      : [...failureLines(shortest, seed), ...otherLines(others), `${hit} of ${points} points hit.${left}`].join('\n');
-  return { ok: outcome === 'ok', outcome, hit, points, omitted, failures, text };
-}
-
-/** Orders runs by their number of faults, then by how early the faults happen. */
-function byLength({ points: left }: CrashRun, { points: right }: CrashRun): number {
-  return (
-    left.length - right.length ||
-    numberOf(left.at(-1)) - numberOf(right.at(-1)) ||
-    numberOf(left[0]) - numberOf(right[0])
+  const numberOf = ({ points }: CrashRun, index: number): number => points.at(index)?.number ?? 0;
+  // Fewer faults come first, and then earlier ones.
+  const sorted = runs.toSorted(
+    (one, other) =>
+      one.points.length - other.points.length ||
+      numberOf(one, -1) - numberOf(other, -1) ||
+      numberOf(one, 0) - numberOf(other, 0),
   );
+  const results = sorted.map(({ points, wrong, ...run }): Tested => {
+    return { faults: crashGrammar.text(points), errors: wrong === null ? [] : [wrong], ...run };
+  });
+  const advice = ({ faults }: Tested): string => `Again: ${callWith(faults)}`;
+  const summary = summaryOf('controller', { results, omitted }, advice, [`Seed ${seed}.`]);
+  return { ...summary, failures: sorted.filter(({ wrong }) => wrong !== null) };
 }
 
-function numberOf(point: CrashPoint | undefined): number {
-  return point?.number ?? 0;
+/** Returns the call that repeats some faults. */
+export function callWith(faults: string): string {
+  return `exploreCrashes({ ..., only: '${faults}' })`;
 }
 
-function failureLines({ points, steps, wrong }: CrashRun, seed: number): readonly string[] {
-  const schedule = crashGrammar.text(points);
-  return [
-    schedule === ''
-      ? 'The controller fails even if nothing goes wrong:'
-      : `The controller does not survive: ${schedule}`,
-    ...steps.map((step) => `  ${step}`),
-    `In the end: ${wrong}`,
-    schedule === '' ? `Seed ${seed}.` : `Again, with seed ${seed}: exploreCrashes({ ..., only: '${schedule}' })`,
-  ];
+/** Returns lines below a title, or nothing without lines. */
+export function section(title: string, lines: readonly string[]): readonly string[] {
+  return lines.length === 0 ? [] : [title, ...indented(lines)];
 }
 
-function otherLines(others: readonly CrashRun[]): readonly string[] {
-  const names = others.flatMap(({ points }) => (points.length === 0 ? [] : [crashGrammar.text(points)]));
-  return names.length === 0 ? [] : [`It does not survive these either: ${names.join('; ')}.`];
+function indented(lines: readonly string[]): readonly string[] {
+  return lines.map((line) => `  ${line}`);
 }

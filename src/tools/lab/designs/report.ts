@@ -1,22 +1,21 @@
 /** The report of a comparison of designs: a row for each of them, as values, text, CSV, JSON, or an HTML page. */
 
-import { alignedColumns } from '../../../base/aligned-columns.ts';
-import type { PictureOf } from '../page/html.ts';
-import { countText, csvQuoted, csvText } from '../texts.ts';
+import type { Pictures } from '../page/html.ts';
+import { csvQuoted, csvText, tableText } from '../texts.ts';
 import { type DesignRow, rowOf } from './figures.ts';
 import { designsPage } from './page.ts';
-import type { DesignRun } from './run.ts';
-import { cellsOf, marginText, otherColumns } from './table.ts';
+import { type DesignRun } from './run.ts';
+import { designsTable, tableLegend } from './table.ts';
 
 export class DesignReport {
   readonly designs: readonly string[];
   /** One run for each design and seed. */
   readonly runs: readonly DesignRun[];
 
-  readonly #pictureOf: PictureOf;
+  readonly #pictures: Pictures;
 
-  constructor(designs: readonly string[], runs: readonly DesignRun[], pictureOf: PictureOf = () => null) {
-    this.#pictureOf = pictureOf;
+  constructor(designs: readonly string[], runs: readonly DesignRun[], pictures: Pictures = new Map()) {
+    this.#pictures = pictures;
     this.designs = designs;
     this.runs = runs;
   }
@@ -31,14 +30,7 @@ export class DesignReport {
 
   /** Returns a table for people. */
   toText(): string {
-    const rows = this.rows();
-    const regions = Object.keys(rows[0]?.latency ?? {});
-    const head = ['DESIGN', ...regions.map((region) => `LATENCY IN ${region.toUpperCase()}`), ...otherColumns(rows)];
-    const seeds = new Set(this.runs.map(({ seed }) => seed)).size;
-    return `Latency of operations: p50 / p99 in milliseconds, the median of ${countText(seeds, 'run')}.
-${marginText(seeds)}
-
-${alignedColumns([head, ...rows.map((row) => cellsOf(row))])}`;
+    return `${tableLegend(this.runs)}\n\n${tableText(designsTable(this.rows()))}`;
   }
 
   /** Returns one line for each design and seed. */
@@ -59,7 +51,7 @@ ${alignedColumns([head, ...rows.map((row) => cellsOf(row))])}`;
 
   /** Returns an HTML page with plots, which needs no other file. */
   toHtml(): string {
-    return designsPage(this.rows(), this.runs, this.#pictureOf);
+    return designsPage(this.rows(), this.runs, this.#pictures);
   }
 
   toJSON(): object {

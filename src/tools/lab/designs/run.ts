@@ -1,4 +1,5 @@
 /** The measurements of one design with one seed. */
+import type { Regions } from '../regions.ts';
 
 /** One operation of a client that succeeded. */
 export interface Operation {
@@ -65,10 +66,18 @@ export function needlessElections(electedMs: readonly number[], faults: readonly
   return left.length;
 }
 
-/** Returns the times in which no operation succeeded, if they are longer than `shortestMs`. */
-export function outagesOf({ operations, lastedMs }: DesignRun, shortestMs: number): readonly [number, number][] {
+/** Returns the number of masters in each site that has some, and whether the others have a majority without it. */
+export function masterSites(regions: Regions, masters: readonly string[], voters: readonly string[]): MasterSite[] {
+  return Object.entries(regions.members).flatMap(([name, members]) => {
+    const count = masters.filter((master) => members.includes(master)).length;
+    const left = voters.filter((voter) => !members.includes(voter)).length;
+    return count === 0 ? [] : [{ name, masters: count, mayFail: left > voters.length / 2 }];
+  });
+}
+
+/** Returns the times between the successes of all clients. */
+export function gapsOf({ operations, lastedMs }: Pick<DesignRun, 'operations' | 'lastedMs'>): [number, number][] {
   const ends = Object.values(operations).flatMap((own) => own.map(({ atMs, ms }) => Math.min(atMs + ms, lastedMs)));
   const moments = [0, ...ends.toSorted((one, other) => one - other), lastedMs];
-  const gaps = moments.slice(1).map((untilMs, index): [number, number] => [moments[index] ?? 0, untilMs]);
-  return gaps.filter(([fromMs, untilMs]) => untilMs - fromMs > shortestMs);
+  return moments.slice(1).map((untilMs, index) => [moments[index] ?? 0, untilMs]);
 }

@@ -1,6 +1,7 @@
 /** Draws the main figures side by side: a dot for each design, with the range of its margin. */
+
 import { escapeHtml, seriesColors } from '../page/html.ts';
-import { durationText } from '../page/time-scale.ts';
+import { durationText } from '../texts.ts';
 import type { DesignRow, Figure } from './figures.ts';
 
 const rowHeight = 26;

@@ -6,7 +6,7 @@ import type { Disturbance } from '../../../runtime/host/faults.ts';
 import type { Inspector, SentMessage } from '../../../runtime/host/inspector.ts';
 import { type MessageChange, messageOf } from './message-change.ts';
 import { DelayPlayer, type RecordedDelays } from './recorded-delays.ts';
-import type { Trial } from './trial.ts';
+import type { TrialPlan } from './trial.ts';
 import { messageChanges } from './trial.ts';
 
 export class MessageInterceptor implements Inspector {
@@ -19,7 +19,7 @@ export class MessageInterceptor implements Inspector {
   readonly #hurried = new Set<string>();
 
   /** Without `delays`, all delays are those that the simulation draws. */
-  constructor(trial: Trial, delays: RecordedDelays | null) {
+  constructor(trial: TrialPlan, delays: RecordedDelays | null) {
     this.#moments = new Map(trial.moments);
     this.#changes = new Map(messageChanges(trial).map((change) => [messageOf(change), change]));
     this.#delays = delays === null ? null : new DelayPlayer(delays);

@@ -14,7 +14,7 @@ export type TrialStep = FaultStep | MessageChange | RequestFault;
 export interface Trial {
   /** The seed of the simulation and of the plan. Null for a cluster on real threads. */
   readonly seed: number | null;
-  readonly subject: 'workloads' | 'controller' | 'program' | 'measurement';
+  readonly subject: 'workloads' | 'controller' | 'program';
   /** The file with further options, because they contain functions. Null if there is none. */
   readonly module: string | null;
   /**
@@ -28,8 +28,11 @@ export interface Trial {
   readonly moments?: readonly (readonly [message: number, atMs: number])[];
 }
 
+/** A trial without its subject. */
+export type TrialPlan = Pick<Trial, 'seed' | 'steps' | 'moments'>;
+
 /** Returns the faults of the cluster, or null if there are none. */
-export function clusterFaults({ seed, steps }: Trial): FaultPlan | null {
+export function clusterFaults({ seed, steps }: TrialPlan): FaultPlan | null {
   const faults = steps.filter((step): step is FaultStep => !isMessageChange(step) && !('request' in step));
   return faults.length === 0 ? null : { seed: seed ?? 1, steps: faults };
 }

@@ -1,65 +1,75 @@
-/**
- * The results of many failovers: distributions for each phase, as values, text, CSV, JSON, or an HTML page.
- */
+/** The results of many failovers: distributions for each phase, as values, text, CSV, JSON, or an HTML page. */
 
-import { alignedColumns } from '../../../base/aligned-columns.ts';
-import type { PictureOf } from '../page/html.ts';
-import { distributionOf } from '../statistics.ts';
-import { csvQuoted, csvText } from '../texts.ts';
-import { failoverPage } from './page.ts';
-import type { FailoverResults, FailoverRow, FailoverSetup, TrafficRow } from './results.ts';
-import { type FailoverFault, type FailoverRound, failoverPhaseNames } from './round.ts';
+import { groupBy } from '../collections.ts';
+import { escapeHtml, htmlPage, htmlTable, type Pictures } from '../page/html.ts';
+import { type Distribution, distributionOf } from '../statistics.ts';
+import { type Column, csvQuoted, csvText, durationText, tableOf, tableText } from '../texts.ts';
+import {
+  type FailoverFault,
+  type FailoverPhase,
+  type FailoverRound,
+  type FailoverSetup,
+  failoverPhaseNames,
+  failoverPhases,
+  windowOf,
+} from './round.ts';
 
-export class FailoverReport implements FailoverResults {
+/** The times of one phase for one set-up and one fault. */
+export interface FailoverRow extends Pick<FailoverRound, 'setup' | 'fault'> {
+  readonly phase: FailoverPhase;
+  /** Milliseconds since the fault. Null if the phase never ended within the limit. */
+  readonly times: Distribution | null;
+  /** The number of rounds in which the phase did not end within the limit. */
+  readonly missing: number;
+}
+
+/** The requests to a Service in all rounds with one set-up and one fault. */
+export type TrafficRow = Pick<FailoverRound, 'setup' | 'fault'> & FailoverRound['traffic'];
+
+/** The rounds with one set-up and one fault. */
+interface Series extends FailoverSetup, Pick<FailoverRound, 'fault'> {
+  readonly rounds: readonly FailoverRound[];
+}
+
+const faultTitles: Readonly<Record<FailoverFault, string>> = {
+  kill: 'The leading master is killed',
+  pause: 'The leading master is paused',
+  partition: 'The leading master is disconnected from the others',
+};
+
+export class FailoverReport {
   readonly setups: readonly FailoverSetup[];
   readonly rounds: readonly FailoverRound[];
+  readonly #pictures: Pictures;
 
-  readonly #pictureOf: PictureOf;
-
-  constructor(setups: readonly FailoverSetup[], rounds: readonly FailoverRound[], pictureOf: PictureOf = () => null) {
-    this.#pictureOf = pictureOf;
+  /** The name of a picture is a fault and a set-up, such as `kill 3 masters`. */
+  constructor(setups: readonly FailoverSetup[], rounds: readonly FailoverRound[], pictures: Pictures = new Map()) {
     this.setups = setups;
     this.rounds = rounds;
+    this.#pictures = pictures;
   }
 
   /** Returns the rows by fault, then set-up, then phase, in the order of measurement. */
   rows(): readonly FailoverRow[] {
-    return this.#cells().flatMap(({ setup, fault, rounds }) =>
-      failoverPhaseNames.map((phase) => {
-        const times = rounds.flatMap(({ phases }) => phases[phase] ?? []);
-        return { setup, fault, phase, times: distributionOf(times), missing: rounds.length - times.length };
-      }),
-    );
+    return this.#series().flatMap((series) => failoverPhaseNames.map((phase) => rowOf(series, phase)));
   }
 
   /** Returns the results of the requests to a Service. */
   traffic(): readonly TrafficRow[] {
-    return this.#cells().map(({ setup, fault, rounds }) => ({
-      setup,
-      fault,
-      sent: rounds.reduce((total, { traffic }) => total + traffic.sent, 0),
-      failed: rounds.reduce((total, { traffic }) => total + traffic.failed, 0),
-      longestGapMs: Math.max(...rounds.map(({ traffic }) => traffic.longestGapMs)),
-    }));
+    return this.#series().map(trafficOf);
   }
 
   /** Returns a table for people: medians, with p99 in brackets. */
   toText(): string {
-    const rows = this.rows();
-    const traffic = this.traffic();
-    const lines = this.#cells().map(({ setup, fault }) => {
-      const times = failoverPhaseNames.map((phase) => {
-        const found = rows.find((row) => row.setup === setup && row.fault === fault && row.phase === phase);
-        return found?.times ? `${found.times.median.toFixed(0)} (${found.times.p99.toFixed(0)})` : '-';
-      });
-      const { sent = 0, failed = 0 } = traffic.find((row) => row.setup === setup && row.fault === fault) ?? {};
-      return [fault, setup, ...times, `${failed} of ${sent}`];
-    });
-    const table = alignedColumns([
-      ['FAULT', 'SETUP', ...failoverPhaseNames.map((name) => name.toUpperCase()), 'REQUESTS LOST'],
-      ...lines,
+    const timesText = ({ times }: FailoverRow): string =>
+      times === null ? '-' : `${times.median.toFixed(0)} (${times.p99.toFixed(0)})`;
+    const table = tableOf(this.#series(), [
+      ['Fault', ({ fault }) => fault],
+      ['Setup', ({ name }) => name],
+      ...failoverPhaseNames.map((phase): Column<Series> => [phase, (series) => timesText(rowOf(series, phase))]),
+      ['Requests lost', (series) => `${trafficOf(series).failed} of ${trafficOf(series).sent}`],
     ]);
-    return `Milliseconds from the fault to each phase: median (p99)\n\n${table}`;
+    return `Milliseconds from the fault to each phase: median (p99)\n\n${tableText(table)}`;
   }
 
   /** Returns one line for each round. */
@@ -74,24 +84,67 @@ export class FailoverReport implements FailoverResults {
 
   /** Returns an HTML page with the picture of each first round, which needs no other file. */
   toHtml(): string {
-    return failoverPage(this, this.#pictureOf);
+    const byFault = groupBy(this.#series(), ({ fault }) => fault);
+    const traffic = tableOf(this.traffic(), [
+      ['Fault', ({ fault }) => faultTitles[fault]],
+      ['Set-up', ({ setup }) => setup],
+      ['Sent', ({ sent }) => String(sent)],
+      ['Failed', ({ failed }) => String(failed)],
+      ['Longest time without an answer', ({ longestGapMs }) => durationText(longestGapMs)],
+    ]);
+    return htmlPage(
+      'Failovers of the leading master',
+      `<p class="note">Time from the fault to the end of each phase. The expected times follow from the configured timings. Controllers and scheduler wait only if the lost master led them.</p>
+${Array.from(byFault, ([fault, all]) => faultSection(fault, all, this.#pictures)).join('\n')}
+<h2>Requests to a Service during the failovers</h2>
+${htmlTable(traffic)}`,
+    );
   }
 
   toJSON(): object {
     return { setups: this.setups, rows: this.rows(), traffic: this.traffic(), rounds: this.rounds };
   }
 
-  #cells(): readonly {
-    readonly setup: string;
-    readonly fault: FailoverFault;
-    readonly rounds: readonly FailoverRound[];
-  }[] {
-    const faults = [...new Set(this.rounds.map(({ fault }) => fault))];
-    return faults.flatMap((fault) =>
-      this.setups.flatMap(({ name: setup }) => {
-        const rounds = this.rounds.filter((round) => round.setup === setup && round.fault === fault);
-        return rounds.length === 0 ? [] : [{ setup, fault, rounds }];
-      }),
-    );
+  #series(): readonly Series[] {
+    return [...groupBy(this.rounds, ({ fault }) => fault)]
+      .flatMap(([fault, all]) =>
+        this.setups.map((setup) => ({ fault, rounds: all.filter((round) => round.setup === setup.name), ...setup })),
+      )
+      .filter(({ rounds }) => rounds.length > 0);
   }
+}
+
+function rowOf({ name: setup, fault, rounds }: Series, phase: FailoverPhase): FailoverRow {
+  const times = rounds.flatMap(({ phases }) => phases[phase] ?? []);
+  return { setup, fault, phase, times: distributionOf(times), missing: rounds.length - times.length };
+}
+
+function trafficOf({ name: setup, fault, rounds }: Series): TrafficRow {
+  const sumOf = (field: 'sent' | 'failed'): number => rounds.reduce((sum, { traffic }) => sum + traffic[field], 0);
+  const longestGapMs = Math.max(...rounds.map(({ traffic }) => traffic.longestGapMs));
+  return { setup, fault, sent: sumOf('sent'), failed: sumOf('failed'), longestGapMs };
+}
+
+function faultSection(fault: FailoverFault, all: readonly Series[], pictures: Pictures): string {
+  const rows = failoverPhaseNames.flatMap((phase) =>
+    all.map((series, index) => {
+      const { times, missing } = rowOf(series, phase);
+      const due = windowOf(phase, fault, series.timings);
+      const expected = due[1] === 0 ? 'at once' : [...new Set(due)].map(durationText).join(' to ');
+      return [
+        index === 0 ? failoverPhases[phase] : '',
+        series.name,
+        ...(['median', 'p90', 'p99', 'max'] as const).map((name) => (times === null ? '-' : durationText(times[name]))),
+        series.isLone ? '' : expected,
+        times === null || missing === 0 ? '' : String(missing),
+      ];
+    }),
+  );
+  const firstRounds = all.map(({ name }) => {
+    const picture = pictures.get(`${fault} ${name}`);
+    return picture === undefined ? '' : `<h3>The first round of ${escapeHtml(name)}</h3>\n${picture}`;
+  });
+  return `<h2>${faultTitles[fault]}</h2>
+${htmlTable([['Until', 'Set-up', 'Median', 'p90', 'p99', 'Longest', 'Expected', 'Did not happen'], ...rows])}
+${firstRounds.join('\n')}`;
 }

@@ -1,4 +1,6 @@
 /** The times of one failover. All times are milliseconds since the fault, in the time of the cluster. */
+import type { Recording } from '../picture/recording.ts';
+import { durationText } from '../texts.ts';
 
 /**
  * `kill` ends the leading master at once. `pause` pauses it, and `partition` disconnects it from all others. After a
@@ -35,4 +37,45 @@ export interface FailoverRound {
     /** The longest time without an answer. */
     readonly longestGapMs: number;
   };
+}
+
+export interface FailoverSetup {
+  readonly name: string;
+  readonly timings: {
+    /** A follower starts an election if it has heard nothing for this time, or for up to twice this time. */
+    readonly electionTimeoutMs: number;
+    /** How long the leader of the controllers or of the scheduler keeps its lease without renewal. */
+    readonly roleLeaseMs: number;
+  };
+  /** True for a set-up with one master. No other master can take over, so no window applies. */
+  readonly isLone: boolean;
+}
+
+/**
+ * Returns when a phase is due according to the timings. A time outside of this window has another cause.
+ *
+ * A kill is noticed at once, because the ports close. Other faults are noticed after the election timeout. A new leader
+ * of the store extends each lease by its full time and an election timeout (src/store/replica/lease-clock.ts). If the
+ * lost master led the controllers or the scheduler, another master can take over only after that.
+ */
+export function windowOf(
+  phase: FailoverPhase,
+  fault: FailoverFault,
+  { electionTimeoutMs, roleLeaseMs }: FailoverSetup['timings'],
+): readonly [fromMs: number, toMs: number] {
+  const noticedMs = fault === 'kill' ? 0 : electionTimeoutMs;
+  const heldMs = phase === 'controlled' || phase === 'scheduled' ? roleLeaseMs + electionTimeoutMs : 0;
+  return [noticedMs + heldMs, 2 * noticedMs + heldMs];
+}
+
+/** Gives each phase of a round a lane, in place of the clients that have measured it. */
+export function withPhases(recording: Recording, faultAtMs: number, phases: FailoverRound['phases']): Recording {
+  const clients = failoverPhaseNames.flatMap((name) => {
+    const tookMs = phases[name];
+    if (tookMs === null) return [];
+    const text = `${failoverPhases[name]} after ${durationText(tookMs)}`;
+    const operation = { atMs: faultAtMs, untilMs: faultAtMs + tookMs, text, result: 'done' } as const;
+    return [{ name: `until ${name}`, operations: [operation] }];
+  });
+  return { ...recording, clients };
 }

@@ -1,15 +1,10 @@
 /** Parts of HTML pages that need no script and no other file. The page uses the light or dark theme of the browser. */
+import type { Table } from '../texts.ts';
 
-const escapes: Readonly<Record<string, string>> = {
-  '&': '&amp;',
-  '<': '&lt;',
-  '>': '&gt;',
-  '"': '&quot;',
-  "'": '&#39;',
-};
+const escapes: Readonly<Record<string, string>> = { '&': 'amp', '<': 'lt', '>': 'gt', '"': 'quot', "'": '#39' };
 
 export function escapeHtml(text: string): string {
-  return text.replace(/[&<>"']/g, (character) => escapes[character] as string);
+  return text.replace(/[&<>"']/g, (character) => `&${escapes[character]};`);
 }
 
 /** Colours for series (Okabe and Ito) that people with any colour vision can distinguish, on white and on black. */
@@ -48,11 +43,11 @@ ${body}
 }
 
 /** Returns a table. All cells are plain text. */
-export function htmlTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
+export function htmlTable([head = [], ...rows]: Table): string {
   const cells = (tag: string, row: readonly string[]): string =>
     `<tr>${row.map((cell) => `<${tag}>${escapeHtml(cell)}</${tag}>`).join('')}</tr>`;
   return `<div class="wide"><table><thead>${cells('th', head)}</thead><tbody>${rows.map((row) => cells('td', row)).join('\n')}</tbody></table></div>`;
 }
 
-/** Returns the HTML of the picture of a run with a name, or null if it has none. */
-export type PictureOf = (name: string) => string | null;
+/** The HTML of the pictures of runs, by name. */
+export type Pictures = ReadonlyMap<string, string>;

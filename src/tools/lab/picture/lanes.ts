@@ -1,6 +1,9 @@
 /** Draws a run over time: a lane for each master with its role and term, a lane for each client, and the faults. */
+
+import { operation } from '../../../runtime/host/envelope.ts';
 import { escapeHtml } from '../page/html.ts';
-import { durationText } from '../page/time-scale.ts';
+import { rounded } from '../statistics.ts';
+import { durationText } from '../texts.ts';
 import type { ClientOperation, FaultArea, MasterState, Recording } from './recording.ts';
 
 export const lanesWidth = 820;
@@ -21,7 +24,7 @@ export function lanesHeight({ masters, clients }: Recording): number {
 /** Returns the horizontal position of a time. */
 export function positionOf({ fromMs = 0, lastedMs }: Recording, atMs: number): number {
   const share = Math.min(Math.max(0, (atMs - fromMs) / (lastedMs - fromMs)), 1);
-  return Math.round((labelWidth + (lanesWidth - labelWidth - 16) * share) * 10) / 10;
+  return rounded(labelWidth + (lanesWidth - labelWidth - 16) * share);
 }
 
 /** Returns the elements of the lanes, with a line of the class `cursor` at a moment. */

@@ -1,8 +1,8 @@
 /** Collects a recording from what happens in a cluster. It keeps a bounded number of messages and operations. */
 
-import type { FaultRule } from '../../../runtime/host/faults.ts';
-import { isCut } from '../../../runtime/host/faults.ts';
+import { type FaultRule, isCut } from '../../../runtime/host/faults.ts';
 import { countUpTo } from '../collections.ts';
+import { rounded } from '../statistics.ts';
 import type {
   ClientOperation,
   FaultArea,
@@ -132,8 +132,4 @@ export class RecordingBuilder {
     this.#items += 1;
     return this.#items <= itemsMax;
   }
-}
-
-function rounded(ms: number): number {
-  return Math.round(ms * 10) / 10;
 }

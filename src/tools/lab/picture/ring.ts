@@ -3,10 +3,10 @@
  * of logs.
  */
 
-import { countUpTo } from '../collections.ts';
+import { must } from '../../../base/assert.ts';
+import { countUpTo, groupBy } from '../collections.ts';
 import { escapeHtml } from '../page/html.ts';
-import type { LinkState, MasterState, RecordedMaster, Recording } from './recording.ts';
-import { stateAt } from './recording.ts';
+import { type LinkState, type MasterState, type RecordedMaster, type Recording, stateAt } from './recording.ts';
 
 export const ringSize = 380;
 const ringRadius = 118;
@@ -21,20 +21,10 @@ type Point = readonly [x: number, y: number];
 export function ringMarks({ masters, links, messages }: Recording, atMs: number): string {
   const states = masters.map((master) => stateAt(master.states, atMs));
   const present = masters.flatMap((_, index) => ((states[index]?.role ?? 'absent') === 'absent' ? [] : [index]));
-  const bySite = [...new Set(present.map((index) => masters[index]?.site))].map((site) => ({
-    site,
-    members: present.filter((index) => masters[index]?.site === site),
-  }));
-  const inOrder = bySite.flatMap(({ members }) => members);
-  const places = new Map(inOrder.map((master, index) => [master, placeInRing(index, present.length)]));
-  const sites = bySite.map(({ site, members }) =>
-    site === undefined
-      ? ''
-      : siteMarks(
-          site,
-          members.map((master) => places.get(master) as Point),
-        ),
-  );
+  const bySite = groupBy(present, (index) => masters[index]?.site);
+  const places = new Map([...bySite.values()].flat().map((master, at) => [master, placeInRing(at, present.length)]));
+  const placeOf = (master: number): Point => must(places.get(master), 'a present master has a place');
+  const sites = Array.from(bySite, ([site, own]) => (site === undefined ? '' : siteMarks(site, own.map(placeOf))));
   const { cut = [], disturbed = [] } = stateAt(links, atMs) ?? {};
   const has = (pairs: LinkState['cut'], from: number, to: number): boolean =>
     pairs.some(([one, other]) => one === from && other === to);

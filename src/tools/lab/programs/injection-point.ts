@@ -3,8 +3,12 @@
  * would differ, because real threads and processes never send all requests in the same order.
  */
 
+import { must } from '../../../base/assert.ts';
+import { parseBody } from '../../../kubernetes/api/body.ts';
+import type { KubeObject } from '../../../kubernetes/api/object-meta.ts';
+import { decodeProtobuf } from '../../../kubernetes/kinds/decoding/decode-protobuf.ts';
+import { builtInSchemas } from '../../../kubernetes/kinds/decoding/schema.ts';
 import type { ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
-import { nameInBody } from './name-in-body.ts';
 
 /** What a program asks for, without a number. */
 export interface ProgramRequest {
@@ -52,22 +56,41 @@ export class PointCounter {
   }
 }
 
-export function isWrite({ verb }: Pick<ProgramRequest, 'verb'>): boolean {
-  return !['get', 'list', 'watch'].includes(verb);
+/**
+ * Returns the oldest revision that the answer to a read may have. Null if it must have the newest or an exact one, as
+ * without a resourceVersion.
+ */
+export function oldestAllowed({ verb, subresource, parameters }: ResourceRequest): number | null {
+  const { resourceVersion = '', resourceVersionMatch, continue: page = '' } = parameters;
+  const isRead = (verb === 'get' || verb === 'list') && subresource === '';
+  const mayBeOld = resourceVersion !== '' && resourceVersionMatch !== 'Exact' && page === '';
+  return isRead && mayBeOld ? Number(resourceVersion) : null;
 }
 
-/** Describes a request to an API server. The name of a new object is in its body. */
-export function describeRequest(
-  {
-    verb,
-    resource,
-    subresource,
-    namespace,
-    name,
-  }: Pick<ResourceRequest, 'resource' | 'subresource' | 'namespace' | 'name'> & { verb: string },
-  body: { readonly encoding: string; readonly bytes: Uint8Array } | null,
-): Omit<ProgramRequest, 'step'> {
-  const own = name === '' && verb === 'create' && body !== null ? nameInBody(body.encoding, body.bytes) : name;
+/** Returns the parameters of a list that shows the state at a revision. */
+export function exactlyAt(revision: number): Readonly<Record<string, string>> {
+  return { resourceVersion: String(revision), resourceVersionMatch: 'Exact' };
+}
+
+export function describeRequest(request: ResourceRequest): Omit<ProgramRequest, 'step'> {
+  const { verb, resource, subresource, namespace, name } = request;
+  const own = name === '' && verb === 'create' ? nameInBody(request) : name;
   const joined = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('/');
   return { verb, resource: joined(resource, subresource), object: joined(namespace, own) };
+}
+
+/** Returns the name of a new object, or `web-*` for a name with a random end. Empty if there is none. */
+function nameInBody({ group, version, body }: ResourceRequest): string {
+  try {
+    const { encoding, bytes } = must(body, 'a creation has a body');
+    const object: unknown =
+      encoding === 'protobuf'
+        ? decodeProtobuf(bytes, { group, version, kind: '' }, builtInSchemas)
+        : parseBody(bytes, encoding);
+    const { name, generateName } = (object as KubeObject).metadata;
+    return String(name || (generateName ? `${generateName}*` : ''));
+  } catch {
+    // The API server will refuse the body.
+    return '';
+  }
 }

@@ -1,20 +1,9 @@
-/**
- * The history of all objects in one run: what was there at each revision, and which changes the steps of the scenario
- * brought. Changes of the status alone, and of metadata that only says when something happened, do not count.
- */
-import { assert } from '../../../base/assert.ts';
-import { equalJson, type Json, type JsonObject } from '../../../kubernetes/api/json/json.ts';
+/** The history of all objects in one run: what was there at each revision, and what each step of the scenario did. */
 
-/** A change of a key in the store. */
-export interface StoredChange {
-  /** `/registry/secrets/default/shop`. The group follows `/registry/` if there is one. */
-  readonly key: string;
-  /** Null for a deletion. */
-  readonly object: JsonObject | null;
-  /** The object before the change, or null. */
-  readonly former: JsonObject | null;
-  readonly revision: number;
-}
+import { assert, must } from '../../../base/assert.ts';
+import { equalJson } from '../../../kubernetes/api/json/json.ts';
+import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
+import { isBeingDeleted, uidOf } from '../../../kubernetes/api/object-meta.ts';
 
 /** An object at one moment. */
 export interface ObjectState {
@@ -24,33 +13,33 @@ export interface ObjectState {
   readonly resource: string;
   /** `default/shop`, as in a request. */
   readonly path: string;
-  readonly uid: string;
-  readonly isDeleting: boolean;
-  readonly object: JsonObject;
+  readonly object: AnyObject;
 }
 
-export interface ObjectChange {
+/** A change of a key in the store. It has the last state of the object, also if that is deleted. */
+export interface ObjectChange extends ObjectState {
   readonly step: number;
   readonly revision: number;
   readonly key: string;
-  readonly before: ObjectState | null;
-  readonly after: ObjectState | null;
+  /** Null for a creation. */
+  readonly former: AnyObject | null;
+  readonly isGone: boolean;
+}
+
+/** What happened in one step of the scenario. */
+export interface StepRecord {
+  /** The changes of the scenario's own objects that a program should react to, in order. */
+  readonly changes: readonly (Pick<ObjectChange, 'revision' | 'resource'> & { readonly isDeletion: boolean })[];
+  /** The resources of which any object has changed. */
+  readonly resources: readonly string[];
 }
 
 /** Resources that the cluster itself writes all the time, or that follow from others. */
-const restless: ReadonlySet<string> = new Set([
-  'apiservices',
-  'csinodes',
-  'endpoints',
-  'endpointslices',
-  'events',
-  'leases',
-  'nodes',
-]);
+const restless = ['apiservices', 'csinodes', 'endpoints', 'endpointslices', 'events', 'leases', 'nodes'];
 
 /** Whether a resource says nothing about the work of a program. */
 export function isRestless(resource: string): boolean {
-  return restless.has(resource);
+  return restless.includes(resource);
 }
 
 export class ObjectHistory {
@@ -58,107 +47,71 @@ export class ObjectHistory {
   step = -1;
   /** The revision of the last change. */
   revision = 0;
-  readonly #changes: ObjectChange[] = [];
-  readonly #objects = new Map<string, ObjectState>();
-
   /** All changes so far, except those of restless resources. */
-  get changes(): readonly ObjectChange[] {
-    return this.#changes;
-  }
+  readonly changes: ObjectChange[] = [];
 
-  /** The objects that exist now, by their keys. */
-  get objects(): ReadonlyMap<string, ObjectState> {
-    return this.#objects;
-  }
-
-  /** Takes a change, and returns it if it matters. */
-  take({ key, object, former, revision }: StoredChange): ObjectChange | null {
+  /** Takes a change of a key such as `/registry/secrets/default/shop`, and returns it if it matters. */
+  take(key: string, revision: number, former: AnyObject | null, next: AnyObject | null): ObjectChange | null {
     assert(revision >= this.revision, 'changes arrive in order', { revision });
     this.revision = revision;
-    const before = this.#objects.get(key) ?? (former === null ? null : stateOf(key, former));
-    const after = object === null ? null : stateOf(key, object);
-    if (isRestless((after ?? before)?.resource ?? '')) return null;
-    if (after === null) this.#objects.delete(key);
-    else this.#objects.set(key, after);
-    const change: ObjectChange = { step: this.step, revision, key, before, after };
-    this.#changes.push(change);
+    const state = stateOf(key, must(next ?? former, 'a change has an object'));
+    if (isRestless(state.resource)) return null;
+    const change: ObjectChange = { step: this.step, revision, key, former, isGone: next === null, ...state };
+    this.changes.push(change);
     return change;
   }
 
-  /** Returns the objects of a resource as they were at a revision. */
-  at(revision: number, resource: string): ReadonlyMap<string, ObjectState> {
-    const objects = new Map<string, ObjectState>();
-    for (const { key, after, before, revision: changed } of this.#changes) {
-      if (changed > revision) break;
-      if ((after ?? before)?.resource !== resource) continue;
-      if (after === null) objects.delete(key);
-      else objects.set(key, after);
-    }
-    return objects;
+  /** Returns how a list of a resource at a revision differs from the current one, such as `still has secret/shop`. */
+  lagAt(revision: number, resource: string): readonly string[] {
+    const changes = this.changes.filter((change) => change.resource === resource);
+    const [then, now] = [objectsAfter(changes.filter((change) => change.revision <= revision)), objectsAfter(changes)];
+    const old = then.flatMap(({ key, name, object }) => {
+      const current = now.find((each) => each.key === key)?.object;
+      const told = isBeingDeleted(object) ? `${name}, which is being deleted` : name;
+      if (current === undefined) return [`still has ${told}`];
+      if (uidOf(current) !== uidOf(object)) return [`still has the former ${told}`];
+      return isSignificant(object, current) ? [`has an old ${told}`] : [];
+    });
+    const missing = now.filter(({ key }) => !then.some((each) => each.key === key));
+    return [...old, ...missing.map(({ name }) => `lacks ${name}`)];
   }
 
-  /**
-   * Returns the changes of certain objects that a program should react to, by step: the first item has those of step 0.
-   * `isMeant` chooses the objects.
-   */
-  steps(isMeant: (state: ObjectState) => boolean): readonly (readonly ObjectChange[])[] {
-    const steps: ObjectChange[][] = Array.from({ length: this.step + 1 }, () => []);
-    for (const change of this.#changes) {
-      const state = change.after ?? change.before;
-      if (state !== null && isMeant(state) && isSignificant(change)) steps[change.step]?.push(change);
-    }
-    return steps;
+  /** Describes the steps so far, from step 0. `isOwn` chooses the objects that the scenario writes. */
+  steps(isOwn: (state: ObjectState) => boolean): readonly StepRecord[] {
+    return Array.from({ length: this.step + 1 }, (_, step) => {
+      const all = this.changes.filter((change) => change.step === step);
+      const changes = all
+        .filter((change) => isOwn(change) && (change.isGone || isSignificant(change.former, change.object)))
+        .map(({ revision, resource, isGone, object }) => {
+          return { revision, resource, isDeletion: isGone || isBeingDeleted(object) };
+        });
+      return { changes, resources: [...new Set(all.map(({ resource }) => resource))] };
+    });
   }
 }
 
-/** Returns how an old list differs from the current one, such as `still has secret/shop`. */
-export function lagOf(
-  then: ReadonlyMap<string, ObjectState>,
-  now: ReadonlyMap<string, ObjectState>,
-): readonly string[] {
-  const old = [...then].flatMap(([key, state]) => {
-    const current = now.get(key);
-    const deleting = state.isDeleting ? ', which is being deleted' : '';
-    if (current === undefined) return [`still has ${state.name}${deleting}`];
-    if (current.uid !== state.uid) return [`still has the former ${state.name}${deleting}`];
-    return isSignificant({ before: state, after: current }) ? [`has an old ${state.name}${deleting}`] : [];
-  });
-  return [...old, ...[...now].flatMap(([key, { name }]) => (then.has(key) ? [] : [`lacks ${name}`]))];
+/** Returns the objects that exist after some changes, each as its last change. */
+export function objectsAfter(changes: readonly ObjectChange[]): readonly ObjectChange[] {
+  return [...new Map(changes.map((change) => [change.key, change])).values()].filter(({ isGone }) => !isGone);
 }
 
-function isSignificant({ before, after }: Pick<ObjectChange, 'before' | 'after'>): boolean {
-  if (before === null || after === null) return before !== after;
-  if (before.uid !== after.uid || before.isDeleting !== after.isDeleting) return true;
-  return !equalJson(contentOf(before.object), contentOf(after.object));
+/** Changes of the status alone, and of most of the metadata, do not count. */
+function isSignificant(former: AnyObject | null, object: AnyObject): boolean {
+  if (former === null || uidOf(former) !== uidOf(object)) return true;
+  return isBeingDeleted(former) !== isBeingDeleted(object) || !equalJson(contentOf(former), contentOf(object));
 }
 
 /** Returns the fields of an object without its type, metadata and status: the wishes of the one who wrote it. */
-export function contentOf({
-  apiVersion: _version,
-  kind: _kind,
-  metadata: _metadata,
-  status: _status,
-  ...content
-}: JsonObject): JsonObject {
-  return content as JsonObject;
+export function contentOf(object: AnyObject): object {
+  const { apiVersion: _version, kind: _kind, metadata: _metadata, status: _status, ...content } = object;
+  return content;
 }
 
-export function metadataOf({ metadata }: JsonObject): Readonly<Record<string, Json | undefined>> {
-  return (metadata ?? {}) as JsonObject;
-}
-
-function stateOf(key: string, object: JsonObject): ObjectState {
-  const { name, namespace, uid, deletionTimestamp } = metadataOf(object);
-  const hasGroup = String(object['apiVersion']).includes('/');
-  const resource = key.split('/')[hasGroup ? 3 : 2] ?? '';
-  const short = `${String(object['kind']).toLowerCase()}/${String(name)}`;
-  const isElsewhere = namespace !== undefined && namespace !== 'default';
-  return {
-    name: isElsewhere ? `${short} in ${String(namespace)}` : short,
-    resource,
-    path: namespace === undefined ? String(name) : `${String(namespace)}/${String(name)}`,
-    uid: String(uid),
-    isDeleting: deletionTimestamp !== undefined,
-    object,
-  };
+function stateOf(key: string, object: AnyObject): ObjectState {
+  const { name = '', namespace } = object.metadata;
+  // The group follows `/registry/` if there is one.
+  const resource = key.split('/')[object.apiVersion.includes('/') ? 3 : 2] ?? '';
+  const place = namespace === undefined || namespace === 'default' ? '' : ` in ${namespace}`;
+  const path = namespace === undefined ? name : `${namespace}/${name}`;
+  return { name: `${object.kind.toLowerCase()}/${name}${place}`, resource, path, object };
 }

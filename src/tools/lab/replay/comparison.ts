@@ -1,4 +1,5 @@
 /** Compares two runs: the first message in which they differ, and what followed. */
+
 import { aligned, messageRow, seconds } from './lines.ts';
 import type { RunMessage, RunRecord } from './run-message.ts';
 import { Subject } from './subject.ts';
@@ -33,16 +34,8 @@ export function comparisonOf(one: ComparedRun, other: ComparedRun, names: readon
 }
 
 function isSame(one: RunMessage, other: RunMessage | undefined): boolean {
-  return (
-    other !== undefined &&
-    one.atMs === other.atMs &&
-    one.from === other.from &&
-    one.to === other.to &&
-    one.type === other.type &&
-    one.fault === other.fault &&
-    one.names.length === other.names.length &&
-    one.names.every((name, index) => name === other.names[index])
-  );
+  const fields = ['atMs', 'from', 'to', 'type', 'fault'] as const;
+  return fields.every((field) => one[field] === other?.[field]) && one.names.join() === other?.names.join();
 }
 
 function sideOf(title: string, run: ComparedRun, index: number, names: readonly string[]): readonly string[] {

@@ -1,6 +1,8 @@
 /** The lines of a story: one for each message, event and remark. */
+
+import { durationText, secondsText } from '../texts.ts';
 import { placeOf } from './places.ts';
-import { duration, type Remark } from './remarks/remark.ts';
+import type { Remark } from './remarks/remark.ts';
 import type { RunEvent, RunMessage } from './run-message.ts';
 import type { Subject } from './subject.ts';
 
@@ -10,7 +12,7 @@ export type Row = readonly [string, string, string, string, string];
 const partsShown = 2;
 
 export function seconds(ms: number): string {
-  return `${(ms / 1_000).toFixed(4)} s`;
+  return secondsText(ms, 4);
 }
 
 /** Returns what a message does, such as `put seat/91 = customer-398`. Parts about the subject are shown first. */
@@ -27,7 +29,7 @@ export function messageText(message: RunMessage, subject: Subject | null): strin
 }
 
 function faultText({ fault, lateMs }: RunMessage): string {
-  if (lateMs !== undefined) return `(${lateMs < 1 ? 'under 1 ms' : duration(lateMs)} late)`;
+  if (lateMs !== undefined) return `(${durationText(lateMs)} late)`;
   return fault === undefined ? '' : `(${fault})`;
 }
 

@@ -4,6 +4,8 @@
  */
 
 import type { MonotonicMs } from '../../../base/brand.ts';
+import type { ApiRequest, ApiResponse } from '../../../kubernetes/protocol/apiserver.ts';
+import { sendFailures } from '../../../runtime/actor/failure.ts';
 import type { InputBody } from '../../../runtime/actor/input.ts';
 import type { Body } from '../../../runtime/actor/protocol.ts';
 import type { OwnedEnvelope } from '../../../runtime/host/codec.ts';
@@ -17,12 +19,14 @@ import { expiries } from './expiries.ts';
 import { Lateness } from './lateness.ts';
 import { apiRequestIn, describe } from './messages/describe.ts';
 import { clientPath, isStore, pathOfTarget } from './places.ts';
-import { Repetitions } from './repetitions.ts';
 import { withMasterNames } from './replica-names.ts';
-import type { Part, RunEvent, RunMessage } from './run-message.ts';
+import type { RunEvent, RunMessage } from './run-message.ts';
 
 /** The port by which the program acts on the cluster. */
 const programPort = 'code';
+
+/** Statuses with which an API server says that it has done nothing. */
+const notDone: ReadonlySet<number> = new Set([429, 503]);
 
 type Question = Pick<RunMessage, 'number' | 'from' | 'to' | 'names'> & { readonly body: Body };
 
@@ -31,8 +35,9 @@ export class MessageLog extends Recorder {
   readonly #events: RunEvent[] = [];
   readonly #delays = new DelayRecorder();
   readonly #lateness = new Lateness();
-  readonly #repetitions = new Repetitions();
-  /** The numbers of messages that have not arrived, by their identity; see identityOf. */
+  /** The attempts at each write that may have taken effect. A client library sends the same object each time. */
+  readonly #attempts = new WeakMap<ApiRequest, readonly number[]>();
+  /** The numbers of messages that have not arrived, by their identity; see contentsOf. */
   readonly #onTheirWay = new Map<string, number[]>();
   readonly #numbers = new WeakMap<object, number>();
   /** The last message that each actor has handled, also by the names in it. */
@@ -71,7 +76,8 @@ export class MessageLog extends Recorder {
     const { number, atMs, thread, peer, to, envelope } = message;
     const question = this.#questionOf(message);
     const { type, parts, leadsTerm } = describe(message, question?.body ?? null);
-    const repeated = this.#repeatedBy(message, parts, question);
+    if (question !== null && hadNoEffect(envelope)) this.#forgetAttempt(question);
+    const repeats = parts[0]?.type === 'write' ? this.#addAttempt(message) : undefined;
     const client = this.clientOf(message);
     const from = client === undefined ? message.from : clientPath(client);
     const lateMs = this.#lateness.of(message, decided);
@@ -92,7 +98,7 @@ export class MessageLog extends Recorder {
       ...(question === null ? {} : isItem ? { watch: question.number } : { answers: question.number }),
       ...(fault === null ? {} : { fault }),
       ...(lateMs === 0 ? {} : { lateMs }),
-      ...(repeated === null ? {} : { repeats: repeated.number }),
+      ...(repeats === undefined ? {} : { repeats }),
     });
     if (envelope[0] === operation.ask || envelope[0] === operation.subscribe)
       this.#asked.set(`${thread} ${envelope[0]} ${envelope[4]}`, { number, from, to, names, body: envelope[6] });
@@ -100,19 +106,18 @@ export class MessageLog extends Recorder {
       this.#terms.set(from, leadsTerm);
       this.#events.push({ after: number - 1, atMs, about: from, text: `leads the store in term ${leadsTerm}` });
     }
-    const identity = decided.copies === 0 ? null : identityOf(thread, peer, envelope);
-    if (identity !== null)
-      for (let copy = 0; copy < decided.copies; copy += 1) addTo(this.#onTheirWay, identity, number);
+    const { identity } = contentsOf(thread, peer, envelope) ?? {};
+    for (let copy = 0; identity !== undefined && copy < decided.copies; copy += 1)
+      addTo(this.#onTheirWay, identity, number);
     return decided;
   }
 
   override arrived(thread: string, peer: string, messages: readonly OwnedEnvelope[]): void {
     for (const { envelope } of messages) {
-      const identity = identityOf(peer, thread, envelope);
-      const numbers = identity === null ? undefined : this.#onTheirWay.get(identity);
+      const { identity = '', body } = contentsOf(peer, thread, envelope) ?? {};
+      const numbers = this.#onTheirWay.get(identity);
       const number = numbers?.shift();
-      if (numbers?.length === 0) this.#onTheirWay.delete(identity ?? '');
-      const body = bodyOf(envelope);
+      if (numbers?.length === 0) this.#onTheirWay.delete(identity);
       if (number !== undefined && typeof body === 'object' && body !== null) this.#numbers.set(body, number);
     }
   }
@@ -159,53 +164,47 @@ export class MessageLog extends Recorder {
     return question;
   }
 
-  /** Returns the earlier attempt that a write repeats, or null. Must be called for each message. */
-  #repeatedBy({ number, envelope }: SentMessage, parts: readonly Part[], question: Question | null): RunMessage | null {
-    const answered = question === null ? null : apiRequestIn(question.to, question.body);
-    if (question !== null && answered !== null) this.#repetitions.answered(answered, question.number, envelope);
-    if (envelope[0] !== operation.ask || parts[0]?.type !== 'write') return null;
-    const request = apiRequestIn(envelope[1], envelope[6]);
-    const earlier = request === null ? null : this.#repetitions.add(request, number);
-    return earlier === null ? null : (this.messages[earlier - 1] ?? null);
+  /** Takes a write. Returns the last earlier attempt at it that may have taken effect. */
+  #addAttempt({ number, envelope }: SentMessage): number | undefined {
+    const request = envelope[0] === operation.ask ? apiRequestIn(envelope[1], envelope[6]) : null;
+    if (request === null) return undefined;
+    const earlier = this.#attempts.get(request) ?? [];
+    this.#attempts.set(request, [...earlier, number]);
+    return earlier.at(-1);
+  }
+
+  #forgetAttempt({ number, to, body }: Question): void {
+    const request = apiRequestIn(to, body);
+    if (request !== null)
+      this.#attempts.set(request, this.#attempts.get(request)?.filter((each) => each !== number) ?? []);
   }
 }
 
-function bodyOf(envelope: Envelope): unknown {
-  switch (envelope[0]) {
-    case operation.tell:
-      return envelope[4];
-    case operation.ask:
-    case operation.subscribe:
-      return envelope[6];
-    case operation.reply:
-      return envelope[2];
-    case operation.item:
-      return envelope[3];
-    default:
-      return null;
-  }
+function hadNoEffect(answer: Envelope): boolean {
+  if (answer[0] === operation.askFailed) return sendFailures[answer[2]].definite;
+  return answer[0] === operation.reply && notDone.has((answer[2] as ApiResponse | null)?.status ?? 0);
 }
 
-/** Returns a text that is the same when a message is sent and when it arrives, or null for messages between hosts. */
-function identityOf(sender: string, receiver: string, envelope: Envelope): string | null {
-  const way = `${sender} ${receiver} ${envelope[0]}`;
+/** Returns a text that is the same when a message is sent and when it arrives. Null for messages between hosts. */
+function contentsOf(from: string, to: string, envelope: Envelope): { identity: string; body: unknown } | null {
+  const way = `${from} ${to} ${envelope[0]}`;
   switch (envelope[0]) {
     case operation.tell:
-      return `${way} ${envelope[1]} ${envelope[2]} ${contentOf(envelope[4])}`;
+      return { identity: `${way} ${envelope[1]} ${envelope[2]} ${fingerprintOf(envelope[4])}`, body: envelope[4] };
     case operation.ask:
     case operation.subscribe:
-      return `${way} ${envelope[4]}`;
+      return { identity: `${way} ${envelope[4]}`, body: envelope[6] };
     case operation.reply:
-      return `${way} ${envelope[1]}`;
+      return { identity: `${way} ${envelope[1]}`, body: envelope[2] };
     case operation.item:
-      return `${way} ${envelope[1]} ${envelope[2]}`;
+      return { identity: `${way} ${envelope[1]} ${envelope[2]}`, body: envelope[3] };
     default:
       return null;
   }
 }
 
 /** Distinguishes messages that can be lost or overtake each other. */
-function contentOf({ type, message }: Body): string {
+function fingerprintOf({ type, message }: Body): string {
   const { message: inner } = (message ?? {}) as { readonly message?: Readonly<Record<string, unknown>> };
   if (inner === undefined) return type;
   const { type: kind, term, index, previousIndex, commit, readContext, entries } = inner;

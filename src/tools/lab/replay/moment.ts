@@ -1,4 +1,5 @@
 /** Moments of a run, as people name them. */
+
 import { parseDurationMs } from '../../../base/duration.ts';
 import { seconds } from './lines.ts';
 import { isStore, placeOf } from './places.ts';
@@ -12,43 +13,39 @@ export interface FoundMoment {
   readonly names: readonly string[];
 }
 
-export type MomentSearch =
-  | ({ readonly type: 'found' } & FoundMoment)
-  | { readonly type: 'missing'; readonly reason: string };
-
 const forms = "'3.040 s', 'message 4711', 'pod/web-1 deleted' (or created, changed) or 'master-0 killed'";
 
-/** Finds a time, a message, the first such change of a key or an object, or the first such event of a member. */
-export function findMoment(record: RunRecord, text: string): MomentSearch {
+/**
+ * Finds a time, a message, the first such change of a key or an object, or the first such event of a member. Returns a
+ * text with the reason if there is no such moment.
+ */
+export function findMoment(record: RunRecord, text: string): FoundMoment | string {
   const atMs = parseDurationMs(text.replace(' ', ''));
   if (atMs !== null) return ofTime(record, atMs);
   const [, name, what] = /^(\S+) (\S.*)$/.exec(text) ?? [];
-  if (name === undefined || what === undefined) return missing(`'${text}' is not a moment; use ${forms}`);
+  if (name === undefined || what === undefined) return `'${text}' is not a moment; use ${forms}`;
   const found = name === 'message' ? ofMessage(record, Number(what)) : ofChange(record, name, what);
-  return (
-    found ?? ofEvent(record, name, what) ?? missing(`this run has no moment '${text}'; moments look like ${forms}`)
-  );
+  return found ?? ofEvent(record, name, what) ?? `this run has no moment '${text}'; moments look like ${forms}`;
 }
 
-function ofTime({ messages }: RunRecord, atMs: number): MomentSearch {
+function ofTime({ messages }: RunRecord, atMs: number): FoundMoment | string {
   const number = messages.findIndex((message) => message.atMs > atMs);
-  if (number !== -1) return { type: 'found', atMs, number, names: [] };
-  return missing(`this run ends at ${seconds(messages.at(-1)?.atMs ?? 0)}, before ${seconds(atMs)}`);
+  if (number !== -1) return { atMs, number, names: [] };
+  return `this run ends at ${seconds(messages.at(-1)?.atMs ?? 0)}, before ${seconds(atMs)}`;
 }
 
-function ofMessage({ messages }: RunRecord, number: number): MomentSearch | null {
+function ofMessage({ messages }: RunRecord, number: number): FoundMoment | undefined {
   const message = messages[number - 1];
-  if (message === undefined) return null;
-  return { type: 'found', atMs: message.atMs, number, names: message.parts.map(({ name }) => name).filter(Boolean) };
+  return message && { atMs: message.atMs, number, names: message.parts.map(({ name }) => name).filter(Boolean) };
 }
 
 /** A change has happened when a store tells anybody of it. */
-function ofChange({ messages }: RunRecord, reference: string, action: string): MomentSearch | null {
+function ofChange({ messages }: RunRecord, reference: string, action: string): FoundMoment | null {
   for (const { from, parts, atMs, number } of messages) {
     const change = parts.find(
       (part) => 'action' in part && isStore(from) && isAction(part, action) && isReference(reference, part.name),
     );
-    if (change !== undefined) return { type: 'found', atMs, number, names: [change.name] };
+    if (change !== undefined) return { atMs, number, names: [change.name] };
   }
   return null;
 }
@@ -67,12 +64,8 @@ function isReference(reference: string, path: string): boolean {
   return segments.at(-1) === name && segments.slice(0, 2).some((segment) => plurals.has(segment));
 }
 
-function ofEvent({ events }: RunRecord, member: string, what: string): MomentSearch | null {
+function ofEvent({ events }: RunRecord, member: string, what: string): FoundMoment | undefined {
   const places = new Set([member, `${member}/store`]);
   const event = events.find(({ about, text }) => places.has(placeOf(about)) && text.startsWith(what));
-  return event === undefined ? null : { type: 'found', atMs: event.atMs, number: event.after, names: [] };
-}
-
-function missing(reason: string): MomentSearch {
-  return { type: 'missing', reason };
+  return event && { atMs: event.atMs, number: event.after, names: [] };
 }

@@ -103,6 +103,12 @@ export interface RunRecord {
   readonly events: readonly RunEvent[];
 }
 
+/** Puts events between the messages. */
+export function inOrder(messages: readonly RunMessage[], events: readonly RunEvent[]): (RunMessage | RunEvent)[] {
+  const placeOf = (each: RunMessage | RunEvent): number => ('number' in each ? each.number : each.after + 0.5);
+  return [...messages, ...events].toSorted((one, other) => placeOf(one) - placeOf(other));
+}
+
 /** What a message is, in a few words. */
 export interface Description extends Pick<RunMessage, 'type' | 'parts'> {
   /** The term of a message with which a leader leads. Absent for others. */

@@ -54,7 +54,7 @@ export function select(record: RunRecord, subject: Subject, ending: Ending): Sel
   const ranked = others.toReversed().toSorted((one, other) => rankOf(one, actors) - rankOf(other, actors));
   const limits = remarks.length === 0 ? limitsAlone : limitsWithRemarks;
   const context = ranked.filter((message, index) => index < limits[rankOf(message, actors)]);
-  const chosen = withAttempts(withQuestions([...needed, ...context], messages), messages.slice(0, end));
+  const chosen = completed([...needed, ...context], messages, end);
   const main = remarks.length === 0 ? ranked.filter((message) => rankOf(message, actors) === 0) : [];
   const leftOut = main.filter((message) => !chosen.includes(message)).length;
   return { messages: chosen.length > 0 ? chosen : causesOf(messages.slice(0, end)), remarks, end, leftOut };
@@ -88,11 +88,8 @@ function failures({ messages, events }: RunRecord, subject: Subject, end: number
     other.watch === undefined &&
     isTelling(other) &&
     isInner(other) === isInner(last);
-  const cites = messages
-    .slice(0, end)
-    .filter(isAlike)
-    .slice(-beforeFailureMax)
-    .map(({ number }) => number);
+  const alike = messages.slice(0, end).filter(isAlike);
+  const cites = alike.slice(-beforeFailureMax).map(({ number }) => number);
   return [{ about: last.number, cites, text: `${placeOf(failure.about)} failed when it handled this message.` }];
 }
 
@@ -127,12 +124,8 @@ function withoutRepetitions(messages: readonly RunMessage[], subject: Subject): 
   const repeated = new Set<number>();
   for (const { number, answers = 0, atMs, watch, to, type, parts } of messages.toReversed()) {
     if (!parts.some((part) => part.type === 'read' || part.type === 'event')) continue;
-    const content = [
-      to,
-      type,
-      watch === undefined ? '' : atMs,
-      ...parts.filter((part) => subject.has(part)).map(({ text }) => text),
-    ].join();
+    const texts = parts.filter((part) => subject.has(part)).map(({ text }) => text);
+    const content = [to, type, watch === undefined ? '' : atMs, ...texts].join();
     if (later.has(content)) repeated.add(number).add(answers);
     later.add(content);
   }
@@ -149,13 +142,10 @@ function rankOf(message: RunMessage, actors: ReadonlySet<string> | null): Rank {
   return actors?.has(asker) || (actors === null && isProgram(asker)) ? 0 : 1;
 }
 
-function withQuestions(chosen: readonly RunMessage[], messages: readonly RunMessage[]): readonly RunMessage[] {
-  const questions = chosen.flatMap(({ answers = 0 }) => messages[answers - 1] ?? []);
-  return [...new Set([...chosen, ...questions])].toSorted((one, other) => one.number - other.number);
-}
-
-/** Adds the other attempts at each repeated write, and their answers. */
-function withAttempts(chosen: readonly RunMessage[], messages: readonly RunMessage[]): readonly RunMessage[] {
+/** Adds the question of each answer, and the other attempts at each repeated write with their answers. */
+function completed(some: readonly RunMessage[], all: readonly RunMessage[], end: number): readonly RunMessage[] {
+  const chosen = some.flatMap((message) => [message, all[(message.answers ?? 0) - 1] ?? message]);
+  const messages = all.slice(0, end);
   const told = new Set(chosen.map(({ number }) => number));
   const repeating = messages.filter(({ repeats }) => repeats !== undefined);
   const attempts = new Set<number>();

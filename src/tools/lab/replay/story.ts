@@ -1,11 +1,12 @@
 /** Tells what happened to some keys or objects: the messages about them, and the faults and elections between. */
 
 import type { RunViolation } from '../engine/violation.ts';
+import { shortened } from '../texts.ts';
 import { aligned, eventRow, messageRow, remarkRow, seconds } from './lines.ts';
 import type { FoundMoment } from './moment.ts';
 import { controllerPath, isProgram, memberOf, placeOf } from './places.ts';
 import type { Remark } from './remarks/remark.ts';
-import type { Part, RunEvent, RunMessage, RunRecord } from './run-message.ts';
+import { inOrder, type Part, type RunEvent, type RunMessage, type RunRecord } from './run-message.ts';
 import { type Selection, select } from './selection.ts';
 import { Subject } from './subject.ts';
 
@@ -41,7 +42,7 @@ export function storyOf(record: RunRecord, violation: RunViolation): Story {
   const ending = { number, revision: isOfWrite ? Number(revision) : null };
   const head = `VIOLATED  ${claim}, ${atMs === null ? 'found at the end' : `at ${seconds(atMs)}`}`;
   // The messages show the content of a record better.
-  const detail = text.includes('{"') && names.length > 0 ? names.join(', ') : shortened(text);
+  const detail = text.includes('{"') && names.length > 0 ? names.join(', ') : shortened(text, detailMax);
   return tell(record, select(record, subject, ending), subject, [`${head}: ${detail}`, legend]);
 }
 
@@ -50,10 +51,6 @@ function answerToChange({ messages }: RunRecord, violation: string): number | un
   const revision = Number(/"revision":(\d+)/.exec(violation)?.[1]);
   const isAnswer = (part: Part): boolean => part.type === 'written' && part.revision === revision;
   return messages.findLast(({ parts }) => parts.some(isAnswer))?.number;
-}
-
-function shortened(text: string): string {
-  return text.length <= detailMax ? text : `${text.slice(0, text.lastIndexOf(' ', detailMax))} ...`;
 }
 
 /** Returns the messages about some names that led to a moment, with a line for each. */
@@ -76,12 +73,11 @@ function tell(record: RunRecord, selection: Selection, subject: Subject, head: r
   const { messages, remarks, leftOut } = selection;
   const note = leftOut > 0 ? [`(${leftOut} earlier messages are left out)`] : [];
   const events = eventsOf(record, selection);
-  const lines = [
-    ...messages.map((message) => ({ at: message.number, row: messageRow(message, subject) })),
-    ...remarks.map((remark) => ({ at: remark.about, row: remarkRow(remark) })),
-    ...events.map((event) => ({ at: event.after + 0.5, row: eventRow(withUnanswered(event, messages, record)) })),
-  ];
-  const rows = lines.toSorted((one, other) => one.at - other.at).map(({ row }) => row);
+  const rows = inOrder(messages, events).flatMap((each) =>
+    'number' in each
+      ? [messageRow(each, subject), ...remarks.filter(({ about }) => about === each.number).map(remarkRow)]
+      : [eventRow(withUnanswered(each, messages, record))],
+  );
   return { messages, events, remarks, text: [...head, ...note, ...aligned(rows)].join('\n') };
 }
 

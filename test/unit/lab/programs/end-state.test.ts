@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { JsonObject } from '../../../../src/kubernetes/api/json/json.ts';
 import { comparisonWith, isCompared } from '../../../../src/tools/lab/programs/end-state.ts';
-import { lagOf, ObjectHistory } from '../../../../src/tools/lab/programs/object-history.ts';
+import { ObjectHistory, objectsAfter } from '../../../../src/tools/lab/programs/object-history.ts';
 
 /** One change: the step, the name of a secret, and its new content. Null deletes it. */
 type Step = readonly [step: number, name: string, content: JsonObject | null, metadata?: JsonObject];
@@ -14,12 +14,12 @@ function historyOf(steps: readonly Step[]): ObjectHistory {
   for (const [index, [step, name, content, metadata]] of steps.entries()) {
     history.step = step;
     const key = `/registry/secrets/default/${name}`;
-    const present = history.objects.get(key);
+    const present = objectsAfter(history.changes).find((each) => each.key === key)?.object ?? null;
     uids += 1;
-    const uid = present?.uid ?? `00000000-0000-0000-0000-${String(uids).padStart(12, '0')}`;
+    const uid = present?.metadata.uid ?? `00000000-0000-0000-0000-${String(uids).padStart(12, '0')}`;
     const type = { apiVersion: 'v1', kind: 'Secret' };
     const object = content && { ...type, metadata: { name, namespace: 'default', uid, ...metadata }, ...content };
-    history.take({ key, object, former: present?.object ?? null, revision: index + 1 });
+    history.take(key, index + 1, present, object);
   }
   return history;
 }
@@ -147,9 +147,11 @@ test('an old list still has deleted objects, and lacks new ones', () => {
     [3, 'shop', {}],
     [3, 'page', {}],
   ]);
-  const lagAt = (revision: number) => lagOf(history.at(revision, 'secrets'), history.at(9, 'secrets'));
+  const lagAt = (revision: number) => history.lagAt(revision, 'secrets');
   expect(lagAt(2)).toEqual(['still has the former secret/shop, which is being deleted', 'lacks secret/page']);
   expect(lagAt(3)).toEqual(['lacks secret/shop', 'lacks secret/page']);
   expect(lagAt(5)).toEqual([]);
-  expect(history.steps(({ path }) => path === 'default/shop').map((changes) => changes.length)).toEqual([0, 1, 2, 1]);
+  expect(history.steps(({ path }) => path === 'default/shop').map(({ changes }) => changes.length)).toEqual([
+    0, 1, 2, 1,
+  ]);
 });

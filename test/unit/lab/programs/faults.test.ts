@@ -1,8 +1,13 @@
 /** The faults of a program: where they can happen, which come first, and how a report writes them. */
 import { expect, test } from 'vitest';
-import { chooseFaults, choosePairs, type RunRecord } from '../../../../src/tools/lab/programs/choose-faults.ts';
-import { PointCounter, type ProgramRequest, pointText } from '../../../../src/tools/lab/programs/injection-point.ts';
-import { nameInBody } from '../../../../src/tools/lab/programs/name-in-body.ts';
+import type { BodyEncoding, ResourceRequest } from '../../../../src/kubernetes/api/request.ts';
+import { chooseFaults, choosePairs, type ProgramRecord } from '../../../../src/tools/lab/programs/choose-faults.ts';
+import {
+  describeRequest,
+  PointCounter,
+  type ProgramRequest,
+  pointText,
+} from '../../../../src/tools/lab/programs/injection-point.ts';
 import { obstacleTo, type ProgramFault, programGrammar } from '../../../../src/tools/lab/programs/program-fault.ts';
 
 const faultText = (fault: ProgramFault): string => programGrammar.text([fault]);
@@ -12,14 +17,15 @@ const asked = (step: number, text: string): ProgramRequest => {
   return { step, verb, resource, object };
 };
 
-function recordOf(requests: readonly ProgramRequest[], steps: RunRecord['steps']): RunRecord {
+function recordOf(requests: readonly ProgramRequest[], steps: ProgramRecord['steps']): ProgramRecord {
   const counter = new PointCounter();
   return { replicas: 1, writes: requests.map((each) => counter.next(each)), watched: ['sites', 'secrets'], steps };
 }
 
-const nothing = { changes: [], resources: [], written: [] };
-const created = { changes: [{ isDeletion: false }], resources: ['sites', 'secrets'], written: ['sites'] };
-const deleted = { ...created, changes: [{ isDeletion: true }, { isDeletion: true }] };
+const nothing = { changes: [], resources: [] };
+const change = (isDeletion: boolean) => ({ revision: 1, resource: 'sites', isDeletion });
+const created = { changes: [change(false)], resources: ['sites', 'secrets'] };
+const deleted = { ...created, changes: [change(true), change(true)] };
 
 test('equal requests in one step are counted, and the next step begins anew', () => {
   const counter = new PointCounter();
@@ -123,6 +129,7 @@ test('the second fault of a pair comes later in the run', () => {
   expect(pairs).toContain(
     'crash after create secrets default/a in step 1, then lost answer to delete secrets default/a in step 2',
   );
+  expect(pairs[0]).toBe('old server after step 2 as of change 1 in step 2');
   expect(pairs.filter((text) => /^\S+ \S+ \S+ delete .*, then .*create/.test(text))).toEqual([]);
   expect(new Set(pairs).size).toBe(pairs.length);
 });
@@ -140,13 +147,16 @@ test.each([
 });
 
 test('the name of a new object is read from JSON and from protobuf', () => {
+  const creation = { verb: 'create', group: '', version: 'v1', resource: 'secrets', subresource: '', namespace: '' };
+  const nameInBody = (encoding: BodyEncoding, bytes: Uint8Array) =>
+    describeRequest({ ...creation, name: '', body: { encoding, patch: null, bytes } } as ResourceRequest).object;
   const json = (metadata: object) => Buffer.from(JSON.stringify({ metadata }));
-  expect(nameInBody('application/json', json({ name: 'shop' }))).toBe('shop');
-  expect(nameInBody('application/json', json({ generateName: 'shop-' }))).toBe('shop-*');
-  expect(nameInBody('application/json', Buffer.from('{'))).toBe('');
+  expect(nameInBody('json', json({ name: 'shop' }))).toBe('shop');
+  expect(nameInBody('json', json({ generateName: 'shop-' }))).toBe('shop-*');
+  expect(nameInBody('json', Buffer.from('{'))).toBe('');
   const field = (number: number, bytes: Uint8Array) => Buffer.from([(number << 3) | 2, bytes.length, ...bytes]);
   const metadata = Buffer.concat([field(1, Buffer.from('shop')), field(3, Buffer.from('default'))]);
   const typeMeta = field(1, Buffer.concat([field(1, Buffer.from('v1')), field(2, Buffer.from('Secret'))]));
   const body = Buffer.concat([Buffer.from('k8s\0'), typeMeta, field(2, field(1, metadata))]);
-  expect(nameInBody('application/vnd.kubernetes.protobuf', body)).toBe('shop');
+  expect(nameInBody('protobuf', body)).toBe('shop');
 });

@@ -16,9 +16,9 @@ const nothing = {
   writes: [],
   exits: [],
 };
-const passed: ProgramResult = { faults, isTriggered: true, failed: 0, runs: 1, ...nothing };
+const passed: ProgramResult = { faults, isHit: true, failed: 0, runs: 1, ...nothing };
 const reportOf = (results: readonly ProgramResult[], omitted = 0, exits: readonly string[] = []) =>
-  programReport({ exits, failed: 0 }, results, omitted, (only) => `again --only '${only}'`);
+  programReport({ exits }, { results, omitted }, (only) => `again --only '${only}'`);
 
 test('a report has the trace of a failure and the command that repeats it', () => {
   const trace = new Trace();
@@ -42,7 +42,7 @@ This happened in 2 of 2 runs. Again: again --only 'crash after create secrets de
 test.each<[string, readonly ProgramResult[], number, string]>([
   ['without a planned fault', [], 0, 'Nothing was tested: the program changes no object'],
   ['if all faults were left out', [], 4, 'Nothing was tested: no fault happened'],
-  ['if no fault happened', [{ ...passed, isTriggered: false }], 0, 'Nothing was tested: no fault happened'],
+  ['if no fault happened', [{ ...passed, isHit: false }], 0, 'Nothing was tested: no fault happened'],
   ['after a single failed run', [passed, { ...passed, errors: ['lost'], failed: 1, runs: 3 }], 0, 'Undecided'],
 ])('the outcome is unknown %s', (_name, results, omitted, headline) => {
   const report = reportOf(results, omitted);

@@ -8,11 +8,11 @@ import type {
   ApiStreamItem,
   ResourceRequest,
 } from '../../../../kubernetes/protocol/apiserver.ts';
-import type { Description } from '../run-message.ts';
-import { type Action, described, mention, type Part, shortUid } from '../run-message.ts';
+import { shortened } from '../../texts.ts';
+import { type Action, type Description, described, mention, type Part, shortUid } from '../run-message.ts';
 
 /** The fields that are told of any object, list, Status or event. */
-interface Document {
+export interface Document {
   readonly metadata?: ObjectMeta;
   readonly data?: unknown;
   readonly spec?: { readonly replicas?: number };
@@ -22,7 +22,6 @@ interface Document {
   readonly object?: Document;
 }
 
-const shownMax = 60;
 const actions: Readonly<Record<string, Action>> = { ADDED: 'created', MODIFIED: 'changed', DELETED: 'deleted' };
 
 export function ofApiRequest(request: ApiRequest): Description {
@@ -111,7 +110,7 @@ function isNewest({ parameters: { resourceVersion = '', continue: page = '' } }:
   return resourceVersion === '' && page === '';
 }
 
-function isWrite({ verb }: ResourceRequest): boolean {
+export function isWrite({ verb }: { readonly verb: string }): boolean {
   return verb !== 'get' && verb !== 'list' && verb !== 'watch';
 }
 
@@ -166,12 +165,8 @@ function listed(...texts: readonly string[]): string {
   return texts.filter((text) => text !== '').join(', ');
 }
 
-function shortened(text: string): string {
-  return text.length > shownMax ? `${text.slice(0, shownMax)}...` : text;
-}
-
 /** Returns an empty document for anything but a JSON object with a valid list of owners. Clients can send anything. */
-function documentOf(text: string): Document {
+export function documentOf(text: string): Document {
   if (!text.startsWith('{')) return {};
   try {
     const document = JSON.parse(text) as Document;

@@ -1,5 +1,4 @@
 /** Says in a few words what a message is, and what it says about keys, objects and leases. */
-
 import type { ApiRequest, ApiResponse, ApiStreamItem } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { WatchItem } from '../../../../kubernetes/protocol/store.ts';
 import type { Body } from '../../../../runtime/actor/protocol.ts';
@@ -8,14 +7,15 @@ import type { SentMessage } from '../../../../runtime/host/inspector.ts';
 import type { PeerMessage } from '../../../../store/replica/peer-message.ts';
 import type { StoreReply, StoreRequest } from '../../../../store/replica/store-request.ts';
 import { isApiServer, isStore } from '../places.ts';
-import type { Description } from '../run-message.ts';
-import { described } from '../run-message.ts';
+import { type Description, described } from '../run-message.ts';
 import { ofApiItem, ofApiRequest, ofApiResponse } from './api-messages.ts';
 import { ofPeerMessage } from './raft-messages.ts';
 import { ofStoreItem, ofStoreReply, ofStoreRequest } from './store-messages.ts';
 
 /** `asked` is the request to which an answer or an item belongs, or null. */
 export function describe({ from, to, envelope }: SentMessage, asked: Body | null): Description {
+  const ofApi = asked && apiRequestIn(from, asked);
+  const ofStore = asked !== null && isStore(from);
   switch (envelope[0]) {
     case operation.tell:
       return isStore(to) && envelope[4].type === 'peer'
@@ -23,13 +23,15 @@ export function describe({ from, to, envelope }: SentMessage, asked: Body | null
         : described(envelope[4].type);
     case operation.ask:
     case operation.subscribe:
-      return ofRequest(to, envelope[6]);
+      return describeRequestTo(to, envelope[6]) ?? described(envelope[6].type);
     case operation.reply:
-      return asked === null ? described('answer') : ofReply(from, envelope[2], asked);
+      if (ofApi !== null) return ofApiResponse(envelope[2] as ApiResponse, ofApi);
+      return ofStore ? ofStoreReply(envelope[2] as StoreReply, asked.request as StoreRequest) : described('answer');
     case operation.askFailed:
       return described(`failed: ${envelope[2]}`);
     case operation.item:
-      return asked === null ? described('item') : ofItem(from, envelope[3], asked);
+      if (ofApi !== null) return ofApiItem(envelope[3] as ApiStreamItem, ofApi);
+      return ofStore && asked.type === 'watch' ? ofStoreItem(envelope[3] as WatchItem) : described('item');
     default:
       return described(Object.entries(operation).find(([, code]) => code === envelope[0])?.[0] ?? '');
   }
@@ -40,22 +42,9 @@ export function apiRequestIn(server: string, { type, request }: Body): ApiReques
   return isApiServer(server) && (type === 'call' || type === 'open') ? (request as ApiRequest) : null;
 }
 
-function ofRequest(server: string, body: Body): Description {
+/** Returns null if the message is no request to an API server or a store. */
+export function describeRequestTo(server: string, body: Body): Description | null {
   const request = apiRequestIn(server, body);
   if (request !== null) return ofApiRequest(request);
-  return isStore(server) && body.type === 'request'
-    ? ofStoreRequest(body.request as StoreRequest)
-    : described(body.type);
-}
-
-function ofReply(server: string, body: unknown, asked: Body): Description {
-  const request = apiRequestIn(server, asked);
-  if (request !== null) return ofApiResponse(body as ApiResponse, request);
-  return isStore(server) ? ofStoreReply(body as StoreReply, asked.request as StoreRequest) : described('answer');
-}
-
-function ofItem(server: string, body: unknown, asked: Body): Description {
-  const request = apiRequestIn(server, asked);
-  if (request !== null) return ofApiItem(body as ApiStreamItem, request);
-  return isStore(server) && asked.type === 'watch' ? ofStoreItem(body as WatchItem) : described('item');
+  return isStore(server) && body.type === 'request' ? ofStoreRequest(body.request as StoreRequest) : null;
 }

@@ -1,6 +1,8 @@
 /** Remarks about leases that end at the wrong time. */
+
+import { durationText } from '../../texts.ts';
 import { isStore } from '../places.ts';
-import { byName, duration, type Evidence, type Remark, said } from './remark.ts';
+import { byName, type Evidence, type Remark, said } from './remark.ts';
 
 /** Each new leader gives a lease its whole time again, so a lease can last some times as long as it was asked for. */
 const overdueFactor = 5;
@@ -13,8 +15,8 @@ export function earlyEnds(evidence: Evidence): readonly Remark[] {
     const { number, atMs } = first.message;
     const last = renewals.get(first.name)?.findLast(({ message }) => message.number < number);
     if (last === undefined || atMs - last.message.atMs > last.ttlMs / 2) return [];
-    const since = duration(atMs - last.message.atMs);
-    const renewed = `${last.message.number} promised ${duration(last.ttlMs)} only ${since} ago`;
+    const since = durationText(atMs - last.message.atMs);
+    const renewed = `${last.message.number} promised ${durationText(last.ttlMs)} only ${since} ago`;
     return [
       { about: number, cites: [last.message.number], text: `Nobody asked to end ${first.name}, and ${renewed}.` },
     ];
@@ -28,7 +30,7 @@ export function overdueLeases(evidence: Evidence): readonly Remark[] {
     const ofLease = related.flatMap((name) => renewals.get(name) ?? []);
     const last = ofLease.findLast(({ message }) => message.number < number);
     if (last === undefined || atMs - last.message.atMs < last.ttlMs * overdueFactor) return [];
-    const renewed = `${duration(atMs - last.message.atMs)} ago, for ${duration(last.ttlMs)} (${last.message.number})`;
+    const renewed = `${durationText(atMs - last.message.atMs)} ago, for ${durationText(last.ttlMs)} (${last.message.number})`;
     const overdue = `The key still exists, although ${last.name} was last renewed ${renewed}`;
     const text = `${overdue}. No master has ended the lease.`;
     return [{ about: number, cites: [last.message.number], text }];

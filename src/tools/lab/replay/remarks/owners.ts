@@ -1,7 +1,9 @@
 /** Remarks about objects that outlive their owners. */
+
+import { durationText } from '../../texts.ts';
 import { isCollector, isStore, placeOf } from '../places.ts';
 import { shortUid } from '../run-message.ts';
-import { byName, duration, type Evidence, type Remark, type Said, said } from './remark.ts';
+import { byName, type Evidence, type Remark, type Said, said } from './remark.ts';
 
 /** The garbage collector needs milliseconds. The rest is time for elections and repeated requests. */
 const overdueMs = 10_000;
@@ -25,7 +27,7 @@ interface OwnerEnd {
 export function keptObjects(evidence: Evidence): readonly Remark[] {
   const owned = said(evidence, 'read').filter(({ uids }) => uids !== undefined && uids.owners.length > 0);
   if (owned.length === 0) return [];
-  const all = { ...evidence, matters: () => true };
+  const all = { messages: evidence.messages };
   const history = { writes: said(all, 'written'), events: said(all, 'event') };
   const deletions = byName(said(all, 'write').filter(({ isDeletion }) => isDeletion));
   const lastReads = [...byName(owned).values()].flatMap((reads) => reads.slice(-1));
@@ -48,7 +50,7 @@ function keptObject({ name, uids, message: read }: Said<'read'>, history: Histor
   const successor = collected.find((event) => event.name === deletion.name && event.revision > deletion.revision);
   const own = history.writes.find((write) => write.uids?.own === uids?.own);
   const sentences = [
-    `${placeOf(seen.message.to)} sees ${name} here, but has not deleted it ${duration(sinceMs)} later (${read.number}).`,
+    `${placeOf(seen.message.to)} sees ${name} here, but has not deleted it ${durationText(sinceMs)} later (${read.number}).`,
     `Its owner with ${shortUid(uid)} is deleted in ${deletion.message.number}.`,
     ...(successor === undefined ? [] : [`${successor.message.number} shows another object with the owner's name.`]),
   ];

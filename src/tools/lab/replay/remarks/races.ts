@@ -2,8 +2,7 @@
 
 import { isProgram, placeOf } from '../places.ts';
 import type { Part, RunEvent, RunMessage } from '../run-message.ts';
-import type { Evidence, Remark, Said } from './remark.ts';
-import { said } from './remark.ts';
+import { type Evidence, type Remark, type Said, said } from './remark.ts';
 
 type Sight = Said<'read' | 'written'>;
 
@@ -17,10 +16,10 @@ interface Knowledge {
 
 /** Returns a remark with both sides of the race, for the last such write that was sent up to the message `end`. */
 export function lastRace(evidence: Evidence, events: readonly RunEvent[], end: number): readonly Remark[] {
-  const all = { ...evidence, matters: () => true };
+  const all = { messages: evidence.messages };
   const writes = said(all, 'written').filter(({ message }) => isProgram(message.to));
   const sights = [...said(all, 'read'), ...writes].filter(({ message }) => isProgram(message.to));
-  const suspects = writes.filter((write) => evidence.matters(write) && (write.message.answers ?? 0) <= end);
+  const suspects = writes.filter((write) => evidence.matters?.(write) !== false && (write.message.answers ?? 0) <= end);
   for (const write of suspects.slice(-suspectsMax).toReversed()) {
     for (const known of knowledgeBefore(write, sights, evidence.messages)) {
       const missed = writes.findLast((other) => isMissed(other, known, write));

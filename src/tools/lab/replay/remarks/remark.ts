@@ -2,6 +2,7 @@
  * Remarks point at messages that contradict a promise of the cluster, or that deserve attention. They follow from the
  * messages alone.
  */
+
 import { groupBy } from '../../collections.ts';
 import type { Part, RunMessage } from '../run-message.ts';
 
@@ -16,8 +17,8 @@ export interface Remark {
 export interface Evidence {
   /** All messages of the run. */
   readonly messages: readonly RunMessage[];
-  /** Returns whether a part matters for the story. */
-  readonly matters: (part: Part) => boolean;
+  /** Returns whether a part matters for the story. Default: all do. */
+  readonly matters?: (part: Part) => boolean;
 }
 
 /** A part with its message. */
@@ -26,7 +27,9 @@ export type Said<Type extends Part['type']> = Part & { readonly type: Type; read
 /** Returns the parts of one type that matter, in the order of their messages. */
 export function said<Type extends Part['type']>({ messages, matters }: Evidence, type: Type): readonly Said<Type>[] {
   return messages.flatMap((message) =>
-    message.parts.filter((part) => part.type === type && matters(part)).map((part) => ({ ...part, message })),
+    message.parts
+      .filter((part) => part.type === type && (matters?.(part) ?? true))
+      .map((part) => ({ ...part, message })),
   ) as Said<Type>[];
 }
 
@@ -37,8 +40,4 @@ export function byName<Named extends { readonly name: string }>(all: readonly Na
 /** Returns the messages between a request and its answer. */
 export function whileAsked(messages: readonly RunMessage[], { number, answers = number }: RunMessage): RunMessage[] {
   return messages.slice(answers, number - 1);
-}
-
-export function duration(ms: number): string {
-  return ms < 1_000 ? `${Math.round(ms)} ms` : `${(ms / 1_000).toFixed(1)} s`;
 }

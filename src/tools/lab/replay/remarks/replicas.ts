@@ -1,4 +1,5 @@
 /** Remarks about the agreement between the stores of masters. */
+
 import { isStore, placeOf } from '../places.ts';
 import type { RunMessage } from '../run-message.ts';
 import { type Evidence, type Remark, type Said, said, whileAsked } from './remark.ts';
@@ -9,7 +10,7 @@ import { type Evidence, type Remark, type Said, said, whileAsked } from './remar
  */
 export function unconfirmedWrites(evidence: Evidence): readonly Remark[] {
   const { messages } = evidence;
-  const confirmations = said({ messages, matters: () => true }, 'confirmation');
+  const confirmations = said({ messages }, 'confirmation');
   const found = said(evidence, 'written').flatMap(({ name, message }) => {
     const { number, from } = message;
     const during = isStore(from) ? whileAsked(messages, message).filter((other) => other.from === from) : [];
@@ -35,7 +36,7 @@ function hasOtherLeader(messages: readonly RunMessage[], leader: string): boolea
 
 /** Finds masters that vote for two candidates in one term. A candidate votes for itself. */
 export function secondVotes({ messages }: Evidence): readonly Remark[] {
-  const all = { messages, matters: () => true };
+  const all = { messages };
   const candidacies = said(all, 'candidacy');
   const votes = said(all, 'vote');
   const chosen = ({ type, message }: Said<'candidacy' | 'vote'>): string =>

@@ -1,4 +1,5 @@
 /** Remarks about reads and writes. */
+
 import { isInner, isStore, placeOf } from '../places.ts';
 import type { RunMessage } from '../run-message.ts';
 import { byName, type Evidence, type Remark, type Said, said, whileAsked } from './remark.ts';
@@ -65,9 +66,7 @@ export function overwrites(evidence: Evidence): readonly Remark[] {
 /** Finds writes that were carried out although a key that they required, such as a lock, had been deleted. */
 export function brokenFences(evidence: Evidence): readonly Remark[] {
   const { messages } = evidence;
-  const deletions = byName(
-    said({ messages, matters: () => true }, 'written').filter(({ action }) => action === 'deleted'),
-  );
+  const deletions = byName(said({ messages }, 'written').filter(({ action }) => action === 'deleted'));
   return said(evidence, 'written').flatMap(({ name, revision, message: { number, answers = 0, type } }) => {
     const asked = messages[answers - 1]?.parts.find((part) => part.name === name);
     const fences = asked?.type === 'write' && type === 'answer' ? asked.fences : [];
@@ -95,15 +94,11 @@ export function circumstances(evidence: Evidence, answer: RunMessage): readonly 
 
 function unseenWrites(evidence: Evidence, { number, from, parts: [asked] }: RunMessage): readonly Remark[] {
   const reactsTo = asked?.type === 'write' ? asked.reactsTo : 0;
-  const later = said(evidence, 'written').filter(
-    ({ revision, message }) => message.to === from && message.number < number && revision > reactsTo,
-  );
+  const later = said(evidence, 'written')
+    .filter(({ revision, message }) => message.to === from && message.number < number && revision > reactsTo)
+    .slice(-alikeMax);
   if (reactsTo === 0 || later.length === 0) return [];
-  const revisions = later
-    .slice(-alikeMax)
-    .map(({ revision }) => revision)
-    .join(', ');
-  const older = `older than its own last writes (revision ${revisions})`;
+  const older = `older than its own last writes (revision ${later.map(({ revision }) => revision).join(', ')})`;
   const text = `${placeOf(from)} reacts here to revision ${reactsTo}, which is ${older}.`;
-  return [{ about: number, cites: later.slice(-alikeMax).map(({ message }) => message.number), text }];
+  return [{ about: number, cites: later.map(({ message }) => message.number), text }];
 }

@@ -1,4 +1,6 @@
 /** Remarks about watches that do not show what was written. */
+
+import { groupBy } from '../../collections.ts';
 import { isStore } from '../places.ts';
 import { byName, type Evidence, type Remark, type Said, said } from './remark.ts';
 
@@ -7,11 +9,9 @@ type Shown = Said<'event'>;
 
 /** Finds watches of the store that showed a key, and later went past a change of it. */
 export function missedChanges(evidence: Evidence): readonly Remark[] {
-  const events = said({ ...evidence, matters: () => true }, 'event').filter(({ message }) => isStore(message.from));
-  const watches = byName(events.map((event) => ({ name: String(event.message.watch), event })));
+  const events = said({ messages: evidence.messages }, 'event').filter(({ message }) => isStore(message.from));
   const changes = storedChanges(evidence);
-  const found = [...watches.values()].flatMap((watch) => {
-    const shown = watch.map(({ event }) => event);
+  const found = [...groupBy(events, ({ message }) => message.watch).values()].flatMap((shown) => {
     const ofKeys = byName(shown);
     return changes.flatMap((change) => missedIn(shown, ofKeys.get(change.name) ?? [], change));
   });

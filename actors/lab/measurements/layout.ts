@@ -1,0 +1,27 @@
+/** The cluster of a measurement, with the places of its members. */
+
+import type { FaultRule } from '../../../src/runtime/host/faults.ts';
+import { type Members, type Regions, regionLinks } from '../../../src/tools/lab/regions.ts';
+import { type Cluster, runningOf } from '../../cluster/cluster.ts';
+import { masterName } from '../../cluster/folder/member-list.ts';
+import type { ClusterOptions } from '../../cluster/options/options.ts';
+import { nodeName } from '../../cluster/topology/names.ts';
+
+export interface Layout {
+  readonly cluster: ClusterOptions;
+  readonly regions: Regions;
+  /** Links that are slow or lossy in addition to the delays between regions. */
+  readonly links: readonly FaultRule[];
+}
+
+/** Returns the names of the members of a cluster that has not started. */
+export function memberNames(masters: number, nodes: number): Members {
+  const namesOf = (length: number, nameOf: (index: number) => string) => Array.from({ length }, (_, at) => nameOf(at));
+  return [namesOf(masters, masterName), namesOf(nodes, nodeName)];
+}
+
+/** Puts the members into their sites, and delays the links between them. */
+export async function placeMembers(cluster: Cluster, { regions, links }: Layout): Promise<void> {
+  runningOf(cluster).faults.sites = new Map(Object.entries(regions.members));
+  await cluster.disturb(...regionLinks(regions), ...links);
+}
