@@ -8,7 +8,7 @@ import type { DesignRegions } from '../../src/tools/lab/regions.ts';
 import { masterName } from '../cluster/folder/member-list.ts';
 import { readTextFile } from '../io/text-file.ts';
 import { compare } from '../lab/measurements/compare.ts';
-import type { Design } from '../lab/measurements/compare-designs.ts';
+import type { Design } from '../lab/measurements/options.ts';
 import { CommandError } from './command-error.ts';
 import { faultPlanNamed } from './fault-plans.ts';
 import { writeReports } from './lab-reports.ts';

@@ -4,7 +4,7 @@
  * the same seed, and ends with the user's check. It can also try pairs of faults.
  */
 
-import { object } from '../../src/base/argument-checks.ts';
+import { fields, optional, pathOrUrl } from '../../src/base/argument-checks.ts';
 import { Random } from '../../src/base/random.ts';
 import { type CrashPoint, crashGrammar, crashPoints, pointsAfter } from '../../src/tools/lab/crashes/crash-point.ts';
 import { type CrashReport, crashReport } from '../../src/tools/lab/crashes/crash-report.ts';
@@ -12,13 +12,18 @@ import { replayAdvice } from '../../src/tools/lab/engine/failure.ts';
 import type { Trial } from '../../src/tools/lab/engine/trial.ts';
 import { violationsOf } from '../../src/tools/lab/engine/violation.ts';
 import type { ProgramReport } from '../../src/tools/lab/programs/program-report.ts';
-import { type CrashModuleOptions, type CrashOptions, completeOptions, givenCrashOptions } from './crashes/options.ts';
+import {
+  type CrashModuleOptions,
+  type CrashOptions,
+  completeOptions,
+  type ProgramCrashOptions,
+  type ProgramModuleOptions,
+} from './crashes/options.ts';
 import { explore } from './engine/explore.ts';
 import { checkSavable, testOf, writeFailure } from './engine/failure-file.ts';
 import { runTrial, type TrialResult } from './engine/run-trial.ts';
 import { exploreProgram } from './explore-program.ts';
 import { checkArguments } from './lab-calls.ts';
-import type { ProgramCrashOptions, ProgramModuleOptions } from './programs/options.ts';
 
 /**
  * Resolves with the report. Rejects with ClusterOptionsError for invalid options of the cluster, and with RangeError
@@ -32,7 +37,7 @@ export function exploreCrashes(options: CrashOptions): Promise<CrashReport>;
 export async function exploreCrashes(
   options: CrashOptions | CrashModuleOptions | ProgramCrashOptions | ProgramModuleOptions,
 ): Promise<CrashReport | ProgramReport> {
-  checkArguments({ options: [options, object()] });
+  checkArguments({ options: [options, fields({ module: optional(pathOrUrl) })] });
   return 'program' in options ? exploreProgram(options) : exploreController(options);
 }
 
@@ -40,11 +45,10 @@ type Points = readonly CrashPoint[];
 type ControllerResult = TrialResult & NonNullable<TrialResult['controller']> & { readonly trial: Trial };
 
 async function exploreController(given: CrashOptions | CrashModuleOptions): Promise<CrashReport> {
-  checkArguments({ options: [given, givenCrashOptions] });
-  const { failureFile } = given;
-  if (failureFile !== undefined) checkSavable(failureFile, given);
   const test = testOf(given as CrashModuleOptions);
-  const { cluster, faultsPerRun = 1, pairsMax = 500, only, onProgress } = await completeOptions(test.module, given);
+  const options = await completeOptions<CrashOptions>('controller', test.module, given);
+  const [{ cluster, faultsPerRun = 1, pairsMax = 500, only, onProgress }, { failureFile }] = [options, given];
+  if (failureFile !== undefined) checkSavable(failureFile, given);
   const seed = cluster?.simulated?.seed ?? 1;
   const runWith = (points: Points): Promise<ControllerResult> => runController({ seed, ...test }, points);
   const first = await runWith(only === undefined ? [] : crashGrammar.parse(only));

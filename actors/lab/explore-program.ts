@@ -14,16 +14,14 @@ import { type ProgramReport, type ProgramResult, programReport } from '../../src
 import { manifestText } from '../cluster/options/manifest.ts';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
 import { system } from '../system/system.ts';
+import { completeOptions, type ProgramCrashOptions, type ProgramModuleOptions } from './crashes/options.ts';
 import { explore } from './engine/explore.ts';
 import { checkSavable, testOf, writeFailure } from './engine/failure-file.ts';
 import { runWork } from './engine/run-trial.ts';
 import { search } from './engine/search.ts';
-import { checkArguments } from './lab-calls.ts';
-import { type ProgramCrashOptions, type ProgramModuleOptions, programOptions } from './programs/options.ts';
 import { ProgramRun } from './programs/program-run.ts';
 import type { ProgramSetup } from './programs/run-context.ts';
 import { readStep } from './programs/scenario.ts';
-import { withModule } from './test-module.ts';
 
 type Faults = readonly ProgramFault[];
 type Given = ProgramCrashOptions | ProgramModuleOptions;
@@ -38,7 +36,7 @@ const runsForFailure = 3;
  * with RangeError for an invalid `only`.
  */
 export async function exploreProgram(given: Given, advice: Advice = callWith): Promise<ProgramReport> {
-  const options = await completeOptions(given);
+  const options = await completeOptions<ProgramCrashOptions>('program', 'module' in given ? given.module : null, given);
   const { failureFile } = options;
   if (failureFile === undefined) return exploreWith(options, advice, false);
   checkSavable(failureFile, given);
@@ -54,16 +52,8 @@ export async function exploreProgram(given: Given, advice: Advice = callWith): P
 
 /** Runs the program of a failure file again, until it has failed twice or has run three times. */
 export async function replayProgram(failure: Failure, again: string, signal: AbortSignal): Promise<ProgramReport> {
-  const { module } = failure;
-  const given = { ...failure.options, ...(module && { module }), only: requestFaults(failure).join(', then '), signal };
-  return exploreWith(await completeOptions(given as unknown as Given), () => again, true);
-}
-
-async function completeOptions(given: Given): Promise<ProgramCrashOptions> {
-  const form = { needed: ['scenario', 'prepare', 'check'], example: '{ scenario, check }' };
-  const options = await withModule<ProgramCrashOptions>('module' in given ? given.module : null, given, form);
-  checkArguments({ options: [options, programOptions] });
-  return options;
+  const given = { ...failure.options, only: requestFaults(failure).join(', then '), signal };
+  return exploreWith(await completeOptions('program', failure.module, given), () => again, true);
 }
 
 /** Returns the test for a failure file, which has the manifests themselves and not their paths. */

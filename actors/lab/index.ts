@@ -44,7 +44,14 @@ export type { Finding, SlowMaster, StressVerdict, WorkloadFigures } from '../../
 export type { TimelineEntry } from '../../src/tools/lab/timeline/entry.ts';
 export { type ClientNodeConfig, kubeConfigFor } from './client-node/kube-config.ts';
 export type { Controller, ControllerContext } from './crashes/controller-run.ts';
-export type { CrashModuleOptions, CrashOptions, CrashProgress } from './crashes/options.ts';
+export type {
+  CrashModuleOptions,
+  CrashOptions,
+  CrashProgress,
+  ProgramCrashOptions,
+  ProgramModuleOptions,
+  ScenarioStep,
+} from './crashes/options.ts';
 export { exploreCrashes } from './explore-crashes.ts';
 export { type FuzzOptions, type FuzzOptions as HuntOptions, fuzz, fuzz as hunt } from './fuzz/fuzz.ts';
 export { builtInInvariants } from './invariants/built-in.ts';
@@ -52,17 +59,17 @@ export { type KeyChange, keys$ } from './invariants/feed.ts';
 export { leaders$, type ObjectsSeen, objects$ } from './invariants/streams.ts';
 export { type InvariantWatch, type Violation, watchInvariants } from './invariants/watch-invariants.ts';
 export { compare } from './measurements/compare.ts';
-export type { Design, DesignOptions, DesignProgress } from './measurements/compare-designs.ts';
-export {
-  type ComparisonOptions,
-  type FailoverOptions,
-  type FailoverProgress,
-  measureFailover,
-  type Setup,
-} from './measurements/measure-failover.ts';
+export { measureFailover } from './measurements/measure-failover.ts';
+export type {
+  ComparisonOptions,
+  Design,
+  DesignOptions,
+  DesignProgress,
+  FailoverOptions,
+  FailoverProgress,
+  Setup,
+} from './measurements/options.ts';
 export { type SweepValues, sweep } from './measurements/sweep.ts';
-export type { ProgramCrashOptions, ProgramModuleOptions } from './programs/options.ts';
-export type { ScenarioStep } from './programs/scenario.ts';
 export { Run, replay, replay as again } from './replay/replay.ts';
 export { type ScoreOptions, score } from './score/score.ts';
 export { shrink } from './shrink.ts';

@@ -1,16 +1,14 @@
 /** Records the events of a cluster, as text, as a picture, as a diagram, or for a trace viewer. */
 
 import { Subscription } from 'rxjs';
-import type { Check } from '../../src/base/argument-checks.ts';
-import { numberFrom, options, trueOrFalse } from '../../src/base/argument-checks.ts';
+import { type Check, numberFrom, options, trueOrFalse } from '../../src/base/argument-checks.ts';
 import { operation } from '../../src/runtime/host/envelope.ts';
 import { htmlPage } from '../../src/tools/lab/page/html.ts';
 import { pictureSvg } from '../../src/tools/lab/picture/picture.ts';
 import { type TimelineEntry, timelineText } from '../../src/tools/lab/timeline/entry.ts';
 import { mermaidOf } from '../../src/tools/lab/timeline/mermaid.ts';
 import { perfettoOf } from '../../src/tools/lab/timeline/perfetto.ts';
-import type { Cluster } from '../cluster/cluster.ts';
-import { partsOf, runningOf } from '../cluster/cluster.ts';
+import { type Cluster, partsOf, runningOf } from '../cluster/cluster.ts';
 import { pictureOnPage, RunRecorder } from '../cluster/recording/run-recorder.ts';
 import { eventFeed, type FeedEntry } from '../cluster/reports/event-feed.ts';
 import { checkArguments, runningCluster } from './lab-calls.ts';

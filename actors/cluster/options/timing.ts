@@ -107,7 +107,7 @@ const electionMsMax = 60_000;
 const secondsMax = 3_600;
 /** The minimum that etcd demands. With fewer heartbeats, one or two late ones would cause an election. */
 const heartbeatsPerElection = 5;
-const fields: Readonly<Record<keyof TimingOptions, Check>> = {
+export const timingFields: Readonly<Record<keyof TimingOptions, Check>> = {
   heartbeatMs: number,
   electionTimeoutMs: number,
   roleLeaseSeconds: number,
@@ -117,7 +117,7 @@ const fields: Readonly<Record<keyof TimingOptions, Check>> = {
 
 /** Returns the timings of a profile, some of them replaced, or the first error as one line. */
 export function timingOf(name: ProfileName, options: TimingOptions): TimingProfile | string {
-  const malformed = complaint('timing', exactFields({}, fields), options);
+  const malformed = complaint('timing', exactFields({}, timingFields), options);
   if (malformed !== null) return malformed;
   const profile = timingProfiles[name];
   const { tickMs, raft } = profile;

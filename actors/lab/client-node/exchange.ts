@@ -4,8 +4,7 @@ import { catchError, concat, concatMap, defer, EMPTY, from, type Observable, typ
 import { concatBytes } from '../../../src/base/bytes.ts';
 import { errorResponse } from '../../../src/control-plane/apiserver/objects/calls/answer.ts';
 import { responseHeaders } from '../../../src/control-plane/apiserver/requests/gateway/response-headers.ts';
-import type { Translation } from '../../../src/control-plane/apiserver/requests/gateway/translate.ts';
-import { translateRequest } from '../../../src/control-plane/apiserver/requests/gateway/translate.ts';
+import { type Translation, translateRequest } from '../../../src/control-plane/apiserver/requests/gateway/translate.ts';
 import { StatusError } from '../../../src/kubernetes/api/status.ts';
 import { serviceUnavailable } from '../../../src/kubernetes/api/status-errors.ts';
 import type { ApiResponse, ApiStreamItem } from '../../../src/kubernetes/protocol/apiserver.ts';

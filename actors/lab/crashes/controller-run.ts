@@ -10,7 +10,8 @@ import { must } from '../../../src/base/assert.ts';
 import { errorResponse } from '../../../src/control-plane/apiserver/objects/calls/answer.ts';
 import { conflict, internalError, timeout } from '../../../src/kubernetes/api/status-errors.ts';
 import type { ApiRequest, ApiResponse } from '../../../src/kubernetes/protocol/apiserver.ts';
-import type { CrashPoint, CrashType } from '../../../src/tools/lab/crashes/crash-point.ts';
+import type { CrashPoint } from '../../../src/tools/lab/crashes/crash-point.ts';
+import { crashKinds } from '../../../src/tools/lab/crashes/crash-point.ts';
 import { describeRequest, requestText } from '../../../src/tools/lab/programs/injection-point.ts';
 import { controllerPath } from '../../../src/tools/lab/replay/places.ts';
 import { errorText } from '../../../src/tools/lab/texts.ts';
@@ -48,16 +49,6 @@ const downMs = 1_000;
 const failuresMax = 10;
 /** The delay of a late watch. */
 const watchLagMs = 1_000;
-
-const troubles: Readonly<Record<CrashType, string>> = {
-  crashBefore: 'crash: the request was not sent',
-  crashAfter: 'crash: the request was done, its answer never seen',
-  refusal: 'refused without an effect',
-  conflict: 'refused, as if another client had changed the object',
-  lostAnswer: 'done, but the answer was a timeout',
-  staleRead: 'the answer is as things were before',
-  lateWatch: 'each change arrives a second late',
-};
 
 export class ControllerRun {
   readonly steps: string[] = [];
@@ -195,7 +186,8 @@ export class ControllerRun {
     const point = this.#points.find(isHere);
     if (point === undefined) return null;
     this.#hits += 1;
-    this.#note(troubles[point.type], `fault at ${place}: `);
+    const [, , told] = crashKinds[point.type];
+    this.#note(told, `fault at ${place}: `);
     return point;
   }
 

@@ -6,13 +6,14 @@ import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
 import { controllerPath } from '../../../src/tools/lab/replay/places.ts';
 import { bareVerdict, type StressVerdict } from '../../../src/tools/lab/stress/verdict.ts';
 import { WorkloadInvariant } from '../../../src/tools/lab/stress/workload-invariant.ts';
+import { errorText } from '../../../src/tools/lab/texts.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { attempt, poll } from '../attempt.ts';
+import { poll } from '../attempt.ts';
 import type { TrialSubject } from '../subject.ts';
 import { withTimers } from '../timers/with-timers.ts';
 import { ControllerRun } from './controller-run.ts';
 import { type CrashOptions, completeOptions } from './options.ts';
-import { inTurn, whileTakingUncaught } from './uncaught.ts';
+import { whileTakingUncaught } from './uncaught.ts';
 
 /** A controller without requests for this time is done. It is longer than the delay of a late watch. */
 const quietMs = 2_000;
@@ -20,8 +21,7 @@ const checkAgainMs = 1_000;
 
 /** Rejects with ClusterOptionsError for invalid options, and with RangeError for an invalid fault. */
 export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
-  const { module, seed } = trial;
-  const options = await completeOptions(module, trial.options);
+  const options = await completeOptions<CrashOptions>('controller', trial.module, trial.options);
   const points = crashGrammar.faultsOf(trial);
   const explore: TrialSubject['run'] = async (cluster, { faults, tell }) => {
     const over = new AbortController();
@@ -29,10 +29,14 @@ export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
     // Its error is thrown after the run, and is not the controller's.
     failing?.catch(() => {});
     const controller = new ControllerRun(cluster, options.controller, points, tell);
-    const wrong = await inTurn(() => runScenario(options, cluster, controller));
+    await options.prepare?.(cluster);
+    const play = (): Promise<string | null> => runScenario(options, cluster, controller);
+    const wrong = await whileTakingUncaught((error) => controller.fail(error), play);
+    // Must come before the stop of the cluster, which the controller would notice.
+    controller.end();
     const { asked: requests, isHit, steps } = controller;
     const run: CrashRun = { point: points[0] ?? null, points, isHit, steps, wrong };
-    const verdict = crashVerdict(run, seed ?? 0, cluster.nowMs());
+    const verdict = crashVerdict(run, trial.seed ?? 0, cluster.nowMs());
     over.abort();
     await failing;
     return { verdict, controller: { run, requests } };
@@ -43,44 +47,24 @@ export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
   };
 }
 
-/** Resolves with the error of the scenario or of the check, or null. */
+/** Resolves with the error of the scenario or of the check, or null. While the check fails, the controller gets time. */
 async function runScenario(options: CrashOptions, cluster: Cluster, controller: ControllerRun): Promise<string | null> {
-  await options.prepare?.(cluster);
-  const wrong = await whileTakingUncaught(
-    (error) => controller.fail(error),
-    async () => {
-      controller.start();
-      const failure = await failureOf('the scenario failed: ', () => options.scenario(cluster));
-      return failure ?? judge(options, cluster, controller);
-    },
-  );
-  // Must come before the stop of the cluster, which the controller would notice.
-  controller.end();
-  return wrong;
-}
-
-/**
- * Waits until the controller is done, and returns the error of the check, or null. While the check fails, the
- * controller gets more time.
- */
-function judge(
-  { check, settleMs = 10_000 }: CrashOptions,
-  cluster: Cluster,
-  controller: ControllerRun,
-): Promise<string | null> {
+  const { scenario, check, settleMs = 10_000 } = options;
+  const errorOf = (run: (cluster: Cluster) => unknown): Promise<string | null> =>
+    Promise.resolve(cluster)
+      .then(run)
+      .then(() => null, errorText);
+  controller.start();
+  const failure = await errorOf(scenario);
+  if (failure !== null) return `the scenario failed: ${failure}`;
   const deadlineMs = cluster.nowMs() + settleMs;
   const look = async (): Promise<string | null> => {
     while (controller.quietMs < quietMs && cluster.nowMs() < deadlineMs)
       // Rounds up to whole milliseconds. The clock has fractions, and a very short sleep would not advance it.
       await cluster.sleep(Math.ceil(quietMs - controller.quietMs));
-    return failureOf('', () => check(cluster));
+    return errorOf(check);
   };
   return poll(cluster, look, (wrong) => wrong === null, settleMs, checkAgainMs);
-}
-
-async function failureOf(prefix: string, run: () => unknown): Promise<string | null> {
-  const outcome = await attempt(async () => run());
-  return outcome.type === 'done' ? null : `${prefix}${outcome.error.message}`;
 }
 
 /** Returns one run in the form of a stress run, which `replay` can explain. `endMs` is the time of the last check. */

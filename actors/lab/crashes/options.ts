@@ -1,20 +1,25 @@
-/** The options of `exploreCrashes` for a controller in simulation. */
+/** The options of `exploreCrashes` for a controller in simulation and for a program, and their checks. */
 
 import {
+  accepting,
   anything,
-  type Check,
   callback,
+  either,
   exactFields,
-  fields,
-  pathOrUrl,
+  listOf,
+  numberFrom,
+  text,
   trueOrFalse,
   wholeNumber,
 } from '../../../src/base/argument-checks.ts';
 import type { BugName } from '../../../src/base/bugs.ts';
+import type { ApiClient } from '../../cluster/api/api-client.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { signal } from '../../cluster/cluster-calls.ts';
+import type { Manifest } from '../../cluster/options/manifest.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
-import { bugs, checkArguments, explorationFields, type Fields, file } from '../lab-calls.ts';
-import { type ModuleForm, type TestModule, withModule } from '../test-module.ts';
+import { bugs, checkArguments, clusterOf, type Fields, file, positive } from '../lab-calls.ts';
+import { type TestModule, withModule } from '../test-module.ts';
 import type { Controller } from './controller-run.ts';
 
 export interface CrashOptions {
@@ -60,25 +65,90 @@ export interface CrashProgress {
 /** The options that a module exports by default. Other options replace them. */
 export type CrashModuleOptions = TestModule & Partial<CrashOptions>;
 
-const crashModule: ModuleForm = { needed: ['controller'], example: '{ controller, scenario, check }' };
+/** A manifest, or a function that changes objects. Functions must do the same in each run. */
+export type ScenarioStep = Manifest | ((context: { readonly api: ApiClient }) => unknown);
 
-const crashFields: Fields<CrashOptions & TestModule> = {
-  controller: anything,
-  scenario: callback,
-  ...explorationFields,
-  module: pathOrUrl,
+export interface ProgramCrashOptions
+  extends Pick<CrashOptions, 'only' | 'faultsPerRun' | 'settleMs' | 'failureFile' | 'onProgress'> {
+  /** A program and its arguments. It finds its cluster through the variable KUBECONFIG. */
+  readonly program: readonly string[];
+  /**
+   * The changes in the cluster while the program runs. Each one is made when the cluster has come to rest after the one
+   * before.
+   */
+  readonly scenario: readonly ScenarioStep[];
+  /**
+   * With 2, the program runs twice and elects its leader with a Lease, and the faults are failovers. `{replica}` in an
+   * argument becomes 1 or 2. Default: 1.
+   */
+  readonly replicas?: 1 | 2;
+  /** The cluster of each run. It cannot be simulated. */
+  readonly cluster?: ClusterOptions;
+  /** Creates what the program needs before it starts, such as CRDs: a function, or manifests. */
+  readonly prepare?: ((cluster: Cluster) => unknown) | readonly Manifest[];
+  /** Throws if the final state of the cluster is wrong. Default: it must be as without faults. */
+  readonly check?: (cluster: Cluster) => unknown;
+  /** The largest number of tested faults and pairs. Default: 100. */
+  readonly runsMax?: number;
+  /** No further run begins after this time. Default: 10. */
+  readonly minutes?: number;
+  /** Another name for `minutes`. */
+  readonly minutesMax?: number;
+  /** The cluster is at rest when nobody has changed anything for this time. Default: 700. */
+  readonly quietMs?: number;
+  /** Ends the test. The report has the faults that were tested until then. */
+  readonly signal?: AbortSignal;
+}
+
+/** The module exports further options by default. Those beside it take precedence. */
+export type ProgramModuleOptions = TestModule & Pick<ProgramCrashOptions, 'program'> & Partial<ProgramCrashOptions>;
+
+const oneOrTwo = accepting('1 or 2', (value) => value === 1 || value === 2);
+
+const sharedFields = {
+  cluster: clusterOf,
+  only: text('faults in the form of the report'),
+  faultsPerRun: oneOrTwo,
+  settleMs: numberFrom(0),
+  failureFile: file,
+  onProgress: callback,
+};
+
+const controllerChecks = exactFields({ controller: callback, scenario: callback, check: callback }, {
+  ...sharedFields,
+  prepare: callback,
   bugs,
   fakeTimers: trueOrFalse,
   pairsMax: wholeNumber(1, 1_000_000),
-  failureFile: file,
+} satisfies Fields<Omit<CrashOptions, 'controller' | 'scenario' | 'check'>>);
+
+const programChecks = exactFields(
+  { program: listOf(text(), 'a list with a program and its arguments'), scenario: listOf(anything, 'a list of steps') },
+  {
+    ...sharedFields,
+    prepare: either('a function or a list of manifests', callback, listOf(anything)),
+    check: callback,
+    replicas: oneOrTwo,
+    runsMax: numberFrom(0),
+    minutes: positive,
+    minutesMax: positive,
+    quietMs: positive,
+    signal,
+  } satisfies Fields<Omit<ProgramCrashOptions, 'program' | 'scenario'>>,
+);
+
+const forms = {
+  controller: { checks: controllerChecks, needed: ['controller'], example: '{ controller, scenario, check }' },
+  program: { checks: programChecks, needed: ['scenario', 'prepare', 'check'], example: '{ scenario, check }' },
 };
 
-/** Before the options of a module are added, none is required. */
-export const givenCrashOptions: Check = exactFields({}, crashFields);
-/** Adds the options of the module, if there is one. Rejects with ClusterOptionsError. */
-export async function completeOptions(module: TestModule['module'] | null, given: object): Promise<CrashOptions> {
-  const options = await withModule<CrashOptions>(module, given, crashModule);
-  checkArguments({ options: [options, givenCrashOptions] });
-  checkArguments({ options: [options, fields({ controller: callback, scenario: callback, check: callback })] });
+/** Adds the options of the module, if there is one, and checks all. Rejects with ClusterOptionsError. */
+export async function completeOptions<Options extends CrashOptions | ProgramCrashOptions>(
+  subject: keyof typeof forms,
+  module: TestModule['module'] | null | undefined,
+  given: object,
+): Promise<Options> {
+  const options = await withModule<Options>(module, given, forms[subject]);
+  checkArguments({ options: [options, forms[subject].checks] });
   return options;
 }

@@ -1,25 +1,23 @@
 /** `compare`: failovers of two set-ups, or any number of designs under one load. */
+
 import type { DesignReport } from '../../../src/tools/lab/designs/report.ts';
 import type { FailoverReport } from '../../../src/tools/lab/failover/report.ts';
-import { compareDesigns, type Design, type DesignOptions } from './compare-designs.ts';
-import { type ComparisonOptions, compareFailovers, type Setup } from './measure-failover.ts';
+import { compareDesigns } from './compare-designs.ts';
+import { compareFailovers } from './measure-failover.ts';
+import type { ComparisonOptions, Design, DesignOptions, Setup } from './options.ts';
 
 /**
  * Makes the leading master fail in two set-ups. Simulated set-ups with the same seed get the same random numbers.
  * @example console.log((await compare({ three: { masters: 3 }, five: { masters: 5 } })).toText());
  */
 export function compare(one: Setup, other: Setup, options?: ComparisonOptions): Promise<FailoverReport>;
-/** Measures simulated clusters under the same load and the same faults, by name. See docs/lab.md. */
+/** Measures simulated clusters under the same load and the same faults, by name. See docs/masters.md. */
 export function compare(designs: Readonly<Record<string, Design>>, options?: DesignOptions): Promise<DesignReport>;
 export async function compare(
   first: Setup | Readonly<Record<string, Design>>,
   second: Setup | DesignOptions = {},
-  options?: ComparisonOptions,
+  options: ComparisonOptions = {},
 ): Promise<FailoverReport | DesignReport> {
-  if (isSetup(first)) return compareFailovers(first, second as Setup, options);
-  return compareDesigns(first, second as DesignOptions);
-}
-
-function isSetup(value: Setup | Readonly<Record<string, Design>>): value is Setup {
-  return typeof value?.name === 'string';
+  if (typeof first?.name === 'string') return compareFailovers(first as Setup, second as Setup, options);
+  return compareDesigns(first as Readonly<Record<string, Design>>, second as DesignOptions);
 }

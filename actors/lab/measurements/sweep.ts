@@ -1,11 +1,12 @@
 /** A sweep compares the designs that result from varying some settings of one. */
+
 import { anything, listOf, object, recordOf } from '../../../src/base/argument-checks.ts';
-import { DesignReport } from '../../../src/tools/lab/designs/report.ts';
+import type { DesignReport } from '../../../src/tools/lab/designs/report.ts';
 import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
-import type { TimingOptions } from '../../cluster/options/timing.ts';
+import { type TimingOptions, timingFields } from '../../cluster/options/timing.ts';
 import { checkArguments } from '../lab-calls.ts';
-import type { Design, DesignOptions } from './compare-designs.ts';
 import { compareDesigns } from './compare-designs.ts';
+import type { Design, DesignOptions } from './options.ts';
 
 /** The values of each setting: an option of the design, or a field of its `timing`. */
 export type SweepValues = {
@@ -13,13 +14,6 @@ export type SweepValues = {
 };
 
 const designsMax = 100;
-const timingNames: ReadonlySet<string> = new Set([
-  'heartbeatMs',
-  'electionTimeoutMs',
-  'roleLeaseSeconds',
-  'nodeGraceMs',
-  'evictionSeconds',
-] satisfies readonly (keyof TimingOptions)[]);
 
 /**
  * Measures a design with each combination of the values, as `compare` does. Rejects with ClusterOptionsError.
@@ -38,7 +32,7 @@ export async function sweep(base: Design, values: SweepValues, options: DesignOp
   for (const [setting, all] of settings) {
     designs = designs.flatMap(([names, design]) =>
       all.map((value) => {
-        const change = timingNames.has(setting)
+        const change = Object.hasOwn(timingFields, setting)
           ? { timing: { ...design.timing, [setting]: value } }
           : { [setting]: value };
         const text = typeof value === 'object' ? JSON.stringify(value) : String(value);

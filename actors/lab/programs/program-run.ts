@@ -1,8 +1,7 @@
 /** Runs a program through one scenario in a new cluster, with the faults of one run. */
 
 import { readJson } from '../../../src/kubernetes/api/json/json-text.ts';
-import type { AnyObject } from '../../../src/kubernetes/api/object-meta.ts';
-import { isBeingDeleted } from '../../../src/kubernetes/api/object-meta.ts';
+import { type AnyObject, isBeingDeleted } from '../../../src/kubernetes/api/object-meta.ts';
 import type { ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
 import { Election, type FailoverTimes } from '../../../src/tools/lab/programs/election.ts';
 import { type Difference, isCompared } from '../../../src/tools/lab/programs/end-state.ts';

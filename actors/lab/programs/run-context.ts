@@ -7,7 +7,7 @@ import type { Trace } from '../../../src/tools/lab/programs/trace.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterCertificates } from '../../cluster/folder/certificates.ts';
 import { poll } from '../attempt.ts';
-import type { ProgramCrashOptions } from './options.ts';
+import type { ProgramCrashOptions } from '../crashes/options.ts';
 import type { ReadStep } from './scenario.ts';
 
 /** The options of all runs, with their defaults, and with what the runs without faults have shown. */

@@ -3,19 +3,16 @@
  * which is how Kubernetes writes a deletion in its patches.
  */
 
-import { object } from '../../../src/base/argument-checks.ts';
 import type { AnyObject } from '../../../src/kubernetes/api/object-meta.ts';
 import type { ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
 import { isWrite } from '../../../src/tools/lab/replay/messages/api-messages.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import type { ApiGate } from '../../cluster/api/api-gate.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { type Manifest, readManifest } from '../../cluster/options/manifest.ts';
+import { readManifest } from '../../cluster/options/manifest.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { unlessAbsent } from '../attempt.ts';
-
-/** A manifest, or a function that changes objects. Functions must do the same in each run. */
-export type ScenarioStep = Manifest | ((context: { readonly api: ApiClient }) => unknown);
+import type { ProgramCrashOptions, ScenarioStep } from '../crashes/options.ts';
 
 export interface ReadStep {
   /** The objects that the step creates or changes. Unknown for functions. */
@@ -49,10 +46,7 @@ async function remove(api: ApiClient, { apiVersion, kind, metadata }: AnyObject)
 }
 
 /** Creates what a program needs before it starts. */
-export async function prepareCluster(
-  cluster: Cluster,
-  prepare: ((cluster: Cluster) => unknown) | readonly Manifest[],
-): Promise<void> {
+export async function prepareCluster(cluster: Cluster, prepare: ProgramCrashOptions['prepare'] = []): Promise<void> {
   if (typeof prepare === 'function') return void (await prepare(cluster));
   for (const manifest of prepare) {
     for (const { object } of await cluster.apply(manifest)) {

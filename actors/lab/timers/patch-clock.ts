@@ -3,8 +3,7 @@
 import { syncBuiltinESMExports } from 'node:module';
 import timerPromises from 'node:timers/promises';
 import { SimulatedTimer } from './simulated-timer.ts';
-import type { TimerScope } from './timer-scope.ts';
-import { timerScopes } from './timer-scope.ts';
+import { type TimerScope, timerScopes } from './timer-scope.ts';
 
 type Callback = (...args: unknown[]) => unknown;
 

@@ -1,14 +1,14 @@
 /** A timeout or an interval in the time of a simulated cluster, with the methods of Node's Timeout. */
 
-import type { TimerScope } from './timer-scope.ts';
-import { timerScopes } from './timer-scope.ts';
+import { Subscription } from 'rxjs';
+import { type TimerScope, timerScopes } from './timer-scope.ts';
 
 export class SimulatedTimer {
   readonly #scope: TimerScope;
   readonly #run: () => unknown;
   readonly #delayMs: number;
   readonly #repeats: boolean;
-  #cancel = (): void => {};
+  #pending = Subscription.EMPTY;
 
   constructor(scope: TimerScope, run: () => unknown, delayMs: unknown, repeats: boolean) {
     this.#scope = scope;
@@ -23,25 +23,22 @@ export class SimulatedTimer {
   refresh(): this {
     const { fabric, owner } = this.#scope;
     this.close();
-    let isCancelled = false;
-    const release = owner.isAwaited === true && !this.#repeats ? letTimePass(fabric) : null;
+    const [pending, waiting] = [new Subscription(), new Subscription()];
+    // Time passes while somebody waits.
+    if (owner.isAwaited === true && !this.#repeats) void fabric.drive(new Promise<void>((end) => waiting.add(end)));
+    const fire = (): unknown => (pending.closed ? undefined : this.#fire());
     const cancel = fabric.after(this.#delayMs, () => {
-      release?.();
-      owner
-        .whenRunning()
-        .then(() => (isCancelled ? undefined : this.#fire()))
-        .catch(owner.onError);
+      waiting.unsubscribe();
+      owner.whenRunning().then(fire).catch(owner.onError);
     });
-    this.#cancel = () => {
-      isCancelled = true;
-      release?.();
-      cancel();
-    };
+    pending.add(waiting);
+    pending.add(cancel);
+    this.#pending = pending;
     return this;
   }
 
   close(): this {
-    this.#cancel();
+    this.#pending.unsubscribe();
     return this;
   }
 
@@ -68,15 +65,4 @@ export class SimulatedTimer {
     if (this.#repeats) this.refresh();
     return timerScopes.run(this.#scope, this.#run);
   }
-}
-
-/** Time passes until the returned function is called. */
-function letTimePass(fabric: TimerScope['fabric']): () => void {
-  let release = (): void => {};
-  void fabric.drive(
-    new Promise<void>((resolve) => {
-      release = resolve;
-    }),
-  );
-  return release;
 }

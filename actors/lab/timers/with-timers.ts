@@ -1,8 +1,7 @@
 /** Gives the code of a test the timers and dates of its simulated cluster, or warns if it uses the real ones. */
 
-import type { StressVerdict } from '../../../src/tools/lab/stress/verdict.ts';
-import { withWarning } from '../../../src/tools/lab/stress/verdict.ts';
-import { Cluster, clientBehind, partsOf } from '../../cluster/cluster.ts';
+import { type StressVerdict, withWarning } from '../../../src/tools/lab/stress/verdict.ts';
+import { type Cluster, clientBehind, partsOf } from '../../cluster/cluster.ts';
 import { patchClock } from './patch-clock.ts';
 import { timerScopes } from './timer-scope.ts';
 

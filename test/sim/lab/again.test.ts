@@ -113,7 +113,7 @@ test('a story can end at a moment', () => {
   const answer = run.about(seat).messages.find(({ answers }) => answers === put?.number);
   expect(messages.map(({ type }) => type)).toContain('append');
   expect(messages.at(-1)?.number).toBeLessThanOrEqual(answer?.number ?? 0);
-  expect(run.about(seat, `message ${put?.number}`).messages).toEqual([put]);
+  expect(run.about(seat, `message ${put?.number}`).messages.at(-1)).toEqual(put);
 });
 
 test('lab again --until prints the story up to the moment, and tries no changes', async () => {

@@ -12,7 +12,6 @@ import {
   type OwnWorkload,
   sweep,
 } from '../../../actors/lab/index.ts';
-import { areDifferent } from '../../../src/tools/lab/designs/figures.ts';
 
 const roundTripMs = { eu: { us: 80, asia: 200 }, us: { asia: 150 } };
 /** With a function, the runs stay on this thread, which compiles the code only once. */
@@ -30,6 +29,10 @@ function rowOf(report: DesignReport, design: string): DesignRow {
   const row = report.rows().find((each) => each.design === design);
   if (row === undefined) throw new Error(`no row ${design}`);
   return row;
+}
+
+function areDifferent(one: Figure, other: Figure): boolean {
+  return Math.abs(one.median - other.median) > (one.margin ?? Infinity) + (other.margin ?? Infinity);
 }
 
 /** Returns the medians of all columns by name. */

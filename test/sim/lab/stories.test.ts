@@ -6,7 +6,7 @@ import { afterAll, expect, test } from 'vitest';
 import { TrialPool } from '../../../actors/lab/engine/trial-pool.ts';
 import { type BugName, bugNames } from '../../../src/base/bugs.ts';
 import { violationsOf } from '../../../src/tools/lab/engine/violation.ts';
-import { brokenPromises } from '../../../src/tools/lab/replay/remarks/rules.ts';
+import { rules } from '../../../src/tools/lab/replay/selection.ts';
 import { storyOf } from '../../../src/tools/lab/replay/story.ts';
 import { atSwitch, testFor } from './planted-runs.ts';
 
@@ -41,5 +41,5 @@ test.for<BugName>([
   'old-owner',
 ])('without %s, the same test has no message with a remark', async (bug) => {
   const { log } = await pool.run({ trial: testFor(bug, 1, false), record: 'messages' });
-  expect(brokenPromises({ messages: log?.messages ?? [] }).flat()).toEqual([]);
+  expect(rules.flatMap((rule) => rule({ messages: log?.messages ?? [] }))).toEqual([]);
 });

@@ -1,5 +1,4 @@
 /** Faults that can happen to one request or watch of a controller, and their text form. */
-
 import { FaultGrammar, ordinal } from '../engine/fault-grammar.ts';
 
 /**
@@ -38,19 +37,23 @@ export interface RecordedRequests {
   readonly watches: readonly string[];
 }
 
-const forms: Readonly<Record<CrashType, string>> = {
-  crashBefore: 'crash before request {number}',
-  crashAfter: 'crash after request {number}',
-  refusal: 'refusal of request {number}',
-  conflict: 'conflict at request {number}',
-  lostAnswer: 'lost answer to request {number}',
-  staleRead: 'stale answer to request {number} by {behind}',
-  lateWatch: 'late watch {number}',
+// For a read, a crash after the request has the same effect on the cluster as a crash before it.
+const writes = /^(?!get$|list$)/;
+
+/** For each type: its text form, the verbs of the requests that it is tried at, and its line in a report. */
+export const crashKinds: Readonly<Record<CrashType, readonly [form: string, verbs: RegExp | null, told: string]>> = {
+  crashBefore: ['crash before request {number}', /./, 'crash: the request was not sent'],
+  crashAfter: ['crash after request {number}', writes, 'crash: the request was done, its answer never seen'],
+  refusal: ['refusal of request {number}', /./, 'refused without an effect'],
+  lostAnswer: ['lost answer to request {number}', writes, 'done, but the answer was a timeout'],
+  conflict: ['conflict at request {number}', /^update$/, 'refused, as if another client had changed the object'],
+  staleRead: ['stale answer to request {number} by {behind}', null, 'the answer is as things were before'],
+  lateWatch: ['late watch {number}', null, 'each change arrives a second late'],
 };
 
 /** Reads and writes texts such as `crash after request 3, then stale answer to request 5 by 1`. */
 export const crashGrammar = new FaultGrammar<CrashPoint>(
-  Object.entries(forms).map(([type, form]) => [form, { type }]),
+  Object.entries(crashKinds).map(([type, [form]]) => [form, { type }]),
   { number: ordinal, behind: ordinal },
 );
 
@@ -84,8 +87,5 @@ export function pointsAfter(
 }
 
 function typesFor(verb: string): readonly CrashType[] {
-  // For a read, a crash after the request has the same effect on the cluster as a crash before it.
-  if (verb === 'get' || verb === 'list') return ['crashBefore', 'refusal'];
-  const ofWrites: readonly CrashType[] = ['crashBefore', 'crashAfter', 'refusal', 'lostAnswer'];
-  return verb === 'update' ? [...ofWrites, 'conflict'] : ofWrites;
+  return (Object.keys(crashKinds) as CrashType[]).filter((type) => crashKinds[type][1]?.test(verb));
 }

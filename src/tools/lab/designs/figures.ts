@@ -4,7 +4,7 @@
  */
 
 import { quantile } from '../statistics.ts';
-import type { DesignRun, MasterSite } from './run.ts';
+import { type DesignRun, type MasterSite } from './run.ts';
 
 export interface Figure {
   /** The median over all seeds. */
@@ -46,12 +46,6 @@ export function figureOf(values: readonly number[]): Figure {
   if (values.length < 2) return { median, margin: null };
   const largest = Math.max(...values.map((value) => Math.abs(value - median)));
   return { median, margin: largest * (1 + unseenSeeds / values.length) };
-}
-
-/** Returns whether two figures differ by more than chance. */
-export function areDifferent(one: Figure, other: Figure): boolean {
-  if (one.margin === null || other.margin === null) return false;
-  return Math.abs(one.median - other.median) > one.margin + other.margin;
 }
 
 /** Returns the row of one design. There must be at least one run. */

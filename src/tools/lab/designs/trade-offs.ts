@@ -2,7 +2,7 @@
 
 import { escapeHtml, seriesColors } from '../page/html.ts';
 import { durationText } from '../texts.ts';
-import type { DesignRow, Figure } from './figures.ts';
+import { type DesignRow, type Figure } from './figures.ts';
 
 const rowHeight = 26;
 const labelWidth = 240;

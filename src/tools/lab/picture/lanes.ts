@@ -1,6 +1,5 @@
 /** Draws a run over time: a lane for each master with its role and term, a lane for each client, and the faults. */
 
-import { operation } from '../../../runtime/host/envelope.ts';
 import { escapeHtml } from '../page/html.ts';
 import { rounded } from '../statistics.ts';
 import { durationText } from '../texts.ts';

@@ -2,8 +2,7 @@
 
 import { seriesColors } from '../page/html.ts';
 import { lanesHeight, lanesMarks, lanesWidth } from './lanes.ts';
-import type { Recording } from './recording.ts';
-import { tellingMoment } from './recording.ts';
+import { type Recording, tellingMoment } from './recording.ts';
 import { ringMarks, ringSize } from './ring.ts';
 
 const [blue, red, green, purple, amber] = seriesColors;

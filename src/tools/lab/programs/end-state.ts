@@ -4,10 +4,8 @@
  * not count, nor does anything that also differs between two runs without faults.
  */
 
-import { object } from '../../../base/argument-checks.ts';
 import { equalJson, isJsonObject, sortedJson } from '../../../kubernetes/api/json/json.ts';
-import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
-import { isBeingDeleted } from '../../../kubernetes/api/object-meta.ts';
+import { type AnyObject, isBeingDeleted } from '../../../kubernetes/api/object-meta.ts';
 import { redacted } from '../../../kubernetes/api/redaction.ts';
 import { addTo, groupBy } from '../collections.ts';
 import { shortened } from '../texts.ts';

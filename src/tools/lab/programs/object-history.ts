@@ -2,8 +2,7 @@
 
 import { assert, must } from '../../../base/assert.ts';
 import { equalJson } from '../../../kubernetes/api/json/json.ts';
-import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
-import { isBeingDeleted, uidOf } from '../../../kubernetes/api/object-meta.ts';
+import { type AnyObject, isBeingDeleted, uidOf } from '../../../kubernetes/api/object-meta.ts';
 
 /** An object at one moment. */
 export interface ObjectState {
@@ -35,11 +34,11 @@ export interface StepRecord {
 }
 
 /** Resources that the cluster itself writes all the time, or that follow from others. */
-const restless = ['apiservices', 'csinodes', 'endpoints', 'endpointslices', 'events', 'leases', 'nodes'];
+const restless = new Set(['apiservices', 'csinodes', 'endpoints', 'endpointslices', 'events', 'leases', 'nodes']);
 
 /** Whether a resource says nothing about the work of a program. */
 export function isRestless(resource: string): boolean {
-  return restless.includes(resource);
+  return restless.has(resource);
 }
 
 export class ObjectHistory {
@@ -103,8 +102,8 @@ function isSignificant(former: AnyObject | null, object: AnyObject): boolean {
 
 /** Returns the fields of an object without its type, metadata and status: the wishes of the one who wrote it. */
 export function contentOf(object: AnyObject): object {
-  const { apiVersion: _version, kind: _kind, metadata: _metadata, status: _status, ...content } = object;
-  return content;
+  const others = new Set(['apiVersion', 'kind', 'metadata', 'status']);
+  return Object.fromEntries(Object.entries(object).filter(([name]) => !others.has(name)));
 }
 
 function stateOf(key: string, object: AnyObject): ObjectState {

@@ -9,11 +9,7 @@ export interface TraceEntry {
   isIdle: boolean;
 }
 
-interface Line {
-  readonly text: string;
-  readonly isRequest: boolean;
-  times: number;
-}
+type Line = Pick<TraceEntry, 'text' | 'isRequest'> & { times: number };
 
 const linesMax = 60;
 const repeatedLinesMax = 6;

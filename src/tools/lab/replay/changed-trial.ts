@@ -1,9 +1,6 @@
 /** Adds changes to a trial that has run. */
-
-import type { MessageChange } from '../engine/message-change.ts';
-import { messageOf } from '../engine/message-change.ts';
-import type { Trial, TrialStep } from '../engine/trial.ts';
-import { clusterFaults } from '../engine/trial.ts';
+import { type MessageChange, messageOf } from '../engine/message-change.ts';
+import { clusterFaults, type Trial, type TrialStep } from '../engine/trial.ts';
 import type { RunMessage } from './run-message.ts';
 
 /** A change of a run: of a message, or a member that is killed. */

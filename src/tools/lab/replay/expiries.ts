@@ -2,6 +2,7 @@
  * Finds the leases of clients that have expired. The store sends no message for that, so it shows in an entry of the
  * log, or in a watch that sees a key of the lease go away.
  */
+
 import { isProgram } from './places.ts';
 import type { RunEvent, RunMessage } from './run-message.ts';
 
@@ -31,12 +32,8 @@ export function expiries(messages: readonly RunMessage[]): readonly RunEvent[] {
       if (held === undefined) continue;
       leases.delete(ended);
       if (isProgram(from) || type === 'end') continue;
-      events.push({
-        after: number - 1,
-        atMs,
-        about: held.client,
-        text: `loses ${lossText(ended, held)}: it has expired`,
-      });
+      const text = `loses ${lossText(ended, held)}: it has expired`;
+      events.push({ after: number - 1, atMs, about: held.client, text });
     }
   }
   return events;

@@ -107,8 +107,8 @@ export class MessageLog extends Recorder {
       this.#events.push({ after: number - 1, atMs, about: from, text: `leads the store in term ${leadsTerm}` });
     }
     const { identity } = contentsOf(thread, peer, envelope) ?? {};
-    for (let copy = 0; identity !== undefined && copy < decided.copies; copy += 1)
-      addTo(this.#onTheirWay, identity, number);
+    if (identity !== undefined)
+      for (let copy = 0; copy < decided.copies; copy += 1) addTo(this.#onTheirWay, identity, number);
     return decided;
   }
 

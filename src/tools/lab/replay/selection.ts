@@ -1,10 +1,13 @@
 /** Chooses the few messages of a run that explain a violation. */
 
 import { isInner, isProgram, isStore, placeOf } from './places.ts';
+import { earlyEnds, overdueLeases } from './remarks/leases.ts';
+import { keptObjects } from './remarks/owners.ts';
 import { lastRace } from './remarks/races.ts';
 import { type Evidence, type Remark, said, whileAsked } from './remarks/remark.ts';
-import { circumstances, namedWrite } from './remarks/requests.ts';
-import { brokenPromises } from './remarks/rules.ts';
+import { secondVotes, unconfirmedWrites } from './remarks/replicas.ts';
+import { brokenFences, circumstances, namedWrite, oldAnswers, overwrites } from './remarks/requests.ts';
+import { missedChanges, wrongEvents } from './remarks/watches.ts';
 import type { RunMessage, RunRecord } from './run-message.ts';
 import type { Subject } from './subject.ts';
 
@@ -38,6 +41,20 @@ const causesMax = 16;
 const beforeFailureMax = 8;
 const beforeFailureMs = 200;
 
+/** The promises of a cluster. Each returns its remarks in the order of their messages, and none in a correct cluster. */
+export const rules: readonly ((evidence: Evidence) => readonly Remark[])[] = [
+  secondVotes,
+  unconfirmedWrites,
+  oldAnswers,
+  overwrites,
+  brokenFences,
+  missedChanges,
+  wrongEvents,
+  earlyEnds,
+  overdueLeases,
+  keptObjects,
+];
+
 export function select(record: RunRecord, subject: Subject, ending: Ending): Selection {
   const { messages } = record;
   const evidence: Evidence = { messages, matters: (part) => subject.isVague || subject.has(part) };
@@ -64,8 +81,8 @@ export function select(record: RunRecord, subject: Subject, ending: Ending): Sel
 function remarksOf(evidence: Evidence, { number, revision }: Ending): Pick<Selection, 'remarks' | 'end'> {
   const write = said(evidence, 'written').findLast((each) => each.revision === revision)?.message;
   const end = write?.number ?? number;
-  const found = brokenPromises(evidence).map((remarks) =>
-    end === null ? remarks[0] : remarks.findLast(({ about }) => about <= end),
+  const found = rules.map((rule) =>
+    end === null ? rule(evidence)[0] : rule(evidence).findLast(({ about }) => about <= end),
   );
   const remarks = [
     ...found.filter((remark) => remark !== undefined),

@@ -1,4 +1,5 @@
 /** Decides which messages are about the keys, objects, values or actors that a violation or a user names. */
+
 import { controllerPath } from './places.ts';
 import type { Part, RunMessage } from './run-message.ts';
 

@@ -35,12 +35,10 @@ export function ofApiRequest(request: ApiRequest): Description {
   }
   const text = body?.encoding === 'json' && verb !== 'delete' ? utf8Text(body.bytes) : '';
   const object = documentOf(text);
-  const name = pathOf(request, object);
-  const basedOn = revisionOf(object);
+  const { name, revision: basedOn, related: holders } = aboutObject(request, object);
   const content =
     verb === 'patch' ? [isSecret(name) ? '' : shortened(text)] : subresource === '' ? contentOf(object, name) : [];
   const told = listed(name, ...content, basedOn === 0 ? '' : `based on revision ${basedOn}`);
-  const holders = ownersOf(object);
   const reactsTo = Math.max(0, ...(request.because?.revisions ?? []));
   const write = { type: 'write', isDeletion: verb === 'delete', basedOn, reactsTo, fences: [] } as const;
   return described(type, [{ ...write, name, related: holders, holders, text: told }]);
@@ -59,50 +57,50 @@ export function ofApiResponse({ status, bytes }: ApiResponse, request: ApiReques
 
 function partOfWrite(request: ResourceRequest, object: Document): Part {
   const { verb, subresource, parameters } = request;
-  const name = pathOf(request, object);
-  const revision = revisionOf(object);
-  const related = ownersOf(object);
+  const about = aboutObject(request, object);
+  const { name, revision, related } = about;
   // The answer to a deletion can be the last state of the object. The store's answer tells what was written.
   if (revision === 0 || verb.startsWith('delete') || parameters.dryRun !== undefined)
     return mention(name, 'done', related);
   const action = verb === 'create' && subresource === '' ? 'created' : 'changed';
   const text = listed(action === 'created' ? `created ${name}, ${uidOf(object)}` : 'written', `revision ${revision}`);
-  return { type: 'written', revision, action, name, related, text, ...uidsOf(object) };
+  return { type: 'written', action, text, ...about };
 }
 
 function partsOfRead(request: ResourceRequest, answer: Document): readonly Part[] {
-  const { labelSelector = '' } = request.parameters;
-  const partOf = (object: Document, text: string, related: readonly string[]): Part => {
-    const revision = revisionOf(object);
-    const name = pathOf(request, object);
-    const part = mention(name, listed(name, text, `revision ${revision}`), related);
-    return isNewest(request) && revision > 0 ? { ...part, type: 'read', revision, ...uidsOf(object) } : part;
+  const partOf = (object: Document, content?: string): Part => {
+    const about = aboutObject(request, object);
+    const { name, revision, related } = about;
+    const text = listed(name, content ?? (listed(...contentOf(object, name)) || uidOf(object)), `revision ${revision}`);
+    return isNewest(request) && revision > 0 ? { type: 'read', text, ...about } : mention(name, text, related);
   };
   const objects = request.verb === 'list' ? answer.items : [answer];
   // A list can also come as a table.
   if (!Array.isArray(objects)) return [];
-  if (objects.length === 0) return [partOf(answer, 'no objects', valuesIn(labelSelector))];
-  return objects.map((object: Document) =>
-    partOf(object, listed(...contentOf(object, pathOf(request, object))) || uidOf(object), ownersOf(object)),
-  );
+  if (objects.length > 0) return objects.map((object: Document) => partOf(object));
+  return [{ ...partOf(answer, 'no objects'), related: valuesIn(request.parameters['labelSelector'] ?? '') }];
 }
 
 export function ofApiItem(item: ApiStreamItem, request: ApiRequest): Description {
   if (item.type !== 'chunk' || request.type !== 'resource' || request.verb !== 'watch') return described('item');
   const events = utf8Text(item.bytes).trimEnd().split('\n').map(documentOf);
   const parts = events.flatMap(({ type = '', object = {} }): readonly Part[] => {
-    const action = actions[type];
+    const [action, about] = [actions[type], aboutObject(request, object)];
     if (action === undefined) return [];
-    const [name, revision] = [pathOf(request, object), revisionOf(object)];
-    const text = listed(
-      `${type} ${name}`,
-      action === 'changed' ? '' : uidOf(object),
-      replicasOf(object),
-      `revision ${revision}`,
-    );
-    return [{ type: 'event', revision, action, name, related: ownersOf(object), text, ...uidsOf(object) }];
+    const uid = action === 'changed' ? '' : uidOf(object);
+    const text = listed(`${type} ${about.name}`, uid, replicasOf(object), `revision ${about.revision}`);
+    return [{ type: 'event', action, text, ...about }];
   });
   return described(parts.length === 0 ? 'item' : 'events', parts);
+}
+
+/** Returns the path of an object, its revision or 0, its owners, and the uids. */
+function aboutObject(request: ResourceRequest, object: Document): Omit<Part, 'type' | 'text'> & { revision: number } {
+  const { resourceVersion, uid, ownerReferences } = object.metadata ?? {};
+  const owners = ownerReferences ?? [];
+  const uids = uid === undefined ? {} : { uids: { own: uid, owners: owners.map((owner) => owner.uid) } };
+  const related = owners.map(({ name }) => name);
+  return { name: pathOf(request, object), revision: Number(resourceVersion) || 0, related, ...uids };
 }
 
 /** Returns whether a read must get the newest state. */
@@ -140,25 +138,12 @@ function replicasOf({ spec }: Document): string {
   return spec?.replicas === undefined ? '' : `${spec.replicas} replicas`;
 }
 
-function ownersOf({ metadata }: Document): readonly string[] {
-  return metadata?.ownerReferences?.map(({ name }) => name) ?? [];
-}
-
 function valuesIn(selector: string): readonly string[] {
   return selector.match(/(?<==)[\w.-]+/g) ?? [];
 }
 
-function revisionOf({ metadata }: Document): number {
-  return Number(metadata?.resourceVersion ?? 0) || 0;
-}
-
 function uidOf({ metadata }: Document): string {
   return shortUid(metadata?.uid);
-}
-
-function uidsOf({ metadata }: Document): Pick<Part, 'uids'> {
-  if (metadata?.uid === undefined) return {};
-  return { uids: { own: metadata.uid, owners: metadata.ownerReferences?.map(({ uid }) => uid) ?? [] } };
 }
 
 function listed(...texts: readonly string[]): string {

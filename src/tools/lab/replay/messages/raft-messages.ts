@@ -3,8 +3,7 @@
 import type { Message, ProposedEntry } from '../../../../store/raft/message.ts';
 import { decodeBatch } from '../../../../store/replica/command-codec.ts';
 import type { PeerMessage } from '../../../../store/replica/peer-message.ts';
-import type { Description } from '../run-message.ts';
-import { described, mention, type Part } from '../run-message.ts';
+import { type Description, described, mention, type Part } from '../run-message.ts';
 import { leaseName, partsOfTransaction } from './store-messages.ts';
 
 const unnamed = { name: '', related: [] };

@@ -7,8 +7,7 @@ import type { KeyValue } from '../../../../store/mvcc/key-value.ts';
 import type { Compare, Operation, Transaction, TransactionResult } from '../../../../store/mvcc/transaction.ts';
 import type { StoreReply, StoreRequest } from '../../../../store/replica/store-request.ts';
 import { nameOfValue } from '../../stress/names.ts';
-import type { Description } from '../run-message.ts';
-import { described, mention, type Part } from '../run-message.ts';
+import { type Description, described, mention, type Part } from '../run-message.ts';
 
 const objectsPrefix = '/registry/';
 const leaseDigits = 7;
