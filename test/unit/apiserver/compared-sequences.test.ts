@@ -147,3 +147,16 @@ test('a strategic patch also orders a list that it replaces', () => {
   const { body } = harness.patch(`${pods}/a`, 'strategic', { spec: { containers: [container] } });
   expect(body.spec.containers[0].args).toEqual(['a', 'a', 'b']);
 });
+
+test('a rule below a node with an unknown type has no type', () => {
+  expect(errorsOfField({ type: 'null', items: ruled }, rule('true')).join()).toContain('failed to construct type');
+});
+
+test('a request is not checked if its whole claim is already used', () => {
+  const resources = { claims: [{ name: 'a' }, { name: 'a', request: 'not valid' }] };
+  const spec = {
+    resourceClaims: [{ name: 'a', resourceClaimName: 'a' }],
+    containers: [{ ...containers[0], resources }],
+  };
+  expect(fieldsOf(harness.create(pods, { ...named, spec }))).toEqual(['spec.containers[0].resources.claims[1]']);
+});

@@ -70,11 +70,11 @@ function validateUses(uses: Uses, path: string, names: ReadonlySet<string>): Fie
       continue;
     }
     const key = request === '' ? name : `${name}/${request}`;
-    if (request !== '') errors.push(...checkedName(child(place, 'request'), request, checkLabel));
+    if (request !== '' && !used.has(name)) errors.push(...checkedName(child(place, 'request'), request, checkLabel));
     if (used.has(name) || (request === '' && usedInPart.has(name))) errors.push(duplicate(place, name));
     else if (used.has(key)) errors.push(duplicate(place, key));
     used.add(key);
-    if (request !== '') usedInPart.add(name);
+    if (key.includes('/')) usedInPart.add(key.slice(0, key.indexOf('/')));
     if (names.has(name)) continue;
     const known = names.size === 0 ? ' which is empty' : `: ${[...names].sort().join(', ')}`;
     errors.push(notFoundValue(place, name, `must be one of the names in pod.spec.resourceClaims${known}`));

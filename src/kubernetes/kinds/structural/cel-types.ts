@@ -73,9 +73,8 @@ export function celTypeOf(schema: StructuralSchema, isRoot: boolean): SizedType 
 export function hasCelType({ type, items, additionalProperties, isIntOrString }: StructuralSchema): boolean {
   if (isIntOrString) return true;
   if (type === 'array') return items !== undefined && hasCelType(items);
-  return type === 'object' && typeof additionalProperties === 'object'
-    ? hasCelType(additionalProperties)
-    : type !== undefined;
+  if (type === 'object') return typeof additionalProperties !== 'object' || hasCelType(additionalProperties);
+  return type === 'string' || Object.hasOwn(simpleTypes, type ?? '');
 }
 
 function objectTypeOf(schema: StructuralSchema, isRoot: boolean): SizedType {
