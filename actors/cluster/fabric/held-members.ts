@@ -2,8 +2,10 @@
  * Kills and pauses that overlap. A member that is killed or paused twice returns when both faults have ended. If a part
  * has its own fault, the part stays down or paused when its member returns.
  */
+
 import { isWithin } from '../../../src/runtime/actor/address.ts';
 import type { Faults } from './faults.ts';
+import { wholeCluster } from './faults.ts';
 
 export class HeldMembers {
   readonly #faults: Faults;
@@ -12,6 +14,8 @@ export class HeldMembers {
   readonly #paused: string[] = [];
   /** The pauses that have ended, but are within one that has not. */
   readonly #ended = new Set<string>();
+  /** The actors that may have ended by themselves. While they are paused, nobody can tell. */
+  readonly #doubted = new Set<string>();
 
   constructor(faults: Faults) {
     this.#faults = faults;
@@ -22,6 +26,7 @@ export class HeldMembers {
     this.#killed.push(...former.#killed);
     this.#paused.push(...former.#paused);
     for (const name of former.#ended) this.#ended.add(name);
+    for (const path of former.#doubted) this.#doubted.add(path);
   }
 
   /** Kills a member or part until `endKill`. Throws if it is down already for another reason. */
@@ -57,6 +62,14 @@ export class HeldMembers {
       await this.#faults.resume(ended);
       await this.#pauseAgain(ended);
     }
+    for (const path of [...this.#doubted]) await this.revive(path);
+  }
+
+  /** Restarts an actor if it has ended by itself. For a paused actor, this happens at the end of the pause. */
+  async revive(path: string): Promise<void> {
+    if (this.#paused.some((held) => held === wholeCluster || isWithin(path, held))) return void this.#doubted.add(path);
+    this.#doubted.delete(path);
+    if (await this.#faults.hasEnded(path)) await this.#faults.restart(path);
   }
 
   async #startAgain(name: string): Promise<void> {

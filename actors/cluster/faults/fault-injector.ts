@@ -216,7 +216,7 @@ export class FaultInjector {
     const heal = await this.#disturbHosts({ disks: stores.map((of) => ({ of, slowerByMs, isFull, failure })) });
     return async (world) => {
       await heal(world);
-      for (const path of stores) if (await world.faults.hasEnded(path)) await world.faults.restart(path);
+      for (const path of stores) await world.held.revive(path);
     };
   }
 
