@@ -47,7 +47,7 @@ export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
   };
 }
 
-/** Resolves with the error of the scenario or of the check, or null. While the check fails, the controller gets time. */
+/** Resolves with the error of the scenario or of the check, or null. A check that fails is repeated. */
 async function runScenario(options: CrashOptions, cluster: Cluster, controller: ControllerRun): Promise<string | null> {
   const { scenario, check, settleMs = 10_000 } = options;
   const errorOf = (run: (cluster: Cluster) => unknown): Promise<string | null> =>

@@ -1,18 +1,12 @@
 /** The cluster of a measurement, with the places of its members. */
 
-import type { FaultRule } from '../../../src/runtime/host/faults.ts';
-import { type Members, type Regions, regionLinks } from '../../../src/tools/lab/regions.ts';
+import { type Members, regionLinks } from '../../../src/tools/lab/regions.ts';
 import { type Cluster, runningOf } from '../../cluster/cluster.ts';
 import { masterName } from '../../cluster/folder/member-list.ts';
-import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { nodeName } from '../../cluster/topology/names.ts';
+import type { Setup } from './options.ts';
 
-export interface Layout {
-  readonly cluster: ClusterOptions;
-  readonly regions: Regions;
-  /** Links that are slow or lossy in addition to the delays between regions. */
-  readonly links: readonly FaultRule[];
-}
+export type Layout = Required<Omit<Setup, 'name'>>;
 
 /** Returns the names of the members of a cluster that has not started. */
 export function memberNames(masters: number, nodes: number): Members {

@@ -9,7 +9,7 @@ export interface CrashRun {
   readonly points: readonly CrashPoint[];
   /** Whether all faults of the run happened. */
   readonly isHit: boolean;
-  /** The actions of the controller and the faults, one line each. */
+  /** The requests and the faults, one line each. */
   readonly steps: readonly string[];
   /** The error of the final check, or null. */
   readonly wrong: string | null;
@@ -32,7 +32,7 @@ export interface CrashReport {
 
 /** What is known of some faults. */
 export interface Tested extends Pick<CrashRun, 'isHit' | 'steps'> {
-  /** As text, for `only`. Empty for a run without faults. */
+  /** The faults as text, for `only`. Empty for a run without faults. */
   readonly faults: string;
   /** What is wrong in the end. */
   readonly errors: readonly string[];

@@ -6,13 +6,7 @@ import type { FailoverTimes, UnleasedWrite } from './election.ts';
 import type { ObjectChange } from './object-history.ts';
 
 /** The runs with the same faults. */
-export interface ProgramFailure {
-  /** The faults as text, for `only`. */
-  readonly faults: string;
-  /** What happened, one line each. */
-  readonly steps: readonly string[];
-  /** What is wrong in the end. */
-  readonly errors: readonly string[];
+export interface ProgramFailure extends Pick<Tested, 'faults' | 'steps' | 'errors'> {
   /** The same as `errors`. */
   readonly wrong: readonly string[];
   /** How many runs with these faults ended wrong, of how many. */
@@ -23,9 +17,7 @@ export interface ProgramFailure {
 }
 
 /** A run with two replicas. */
-export interface ProgramFailover {
-  /** The faults as text, for `only`. */
-  readonly faults: string;
+export interface ProgramFailover extends Pick<Tested, 'faults'> {
   /** One item for each fault that happened. */
   readonly times: readonly FailoverTimes[];
   /** The writes of replicas that did not hold the Lease. */

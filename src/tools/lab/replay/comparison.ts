@@ -1,7 +1,7 @@
 /** Compares two runs: the first message in which they differ, and what followed. */
 
-import { aligned, messageRow, seconds } from './lines.ts';
-import type { RunMessage, RunRecord } from './run-message.ts';
+import { aligned, rowOf, seconds } from './lines.ts';
+import { inOrder, type RunMessage, type RunRecord } from './run-message.ts';
 import { Subject } from './subject.ts';
 
 export interface Comparison {
@@ -44,9 +44,5 @@ function sideOf(title: string, run: ComparedRun, index: number, names: readonly 
   const about = later.filter((message) => subject.concerns(message)).slice(0, followingMax);
   const shown = first === undefined ? [] : [first, ...about];
   const events = run.events.filter(({ after }) => after >= index).slice(0, 2);
-  return [
-    `${title}: ${run.outcome}`,
-    ...aligned(shown.map((message) => messageRow(message, subject))),
-    ...events.map(({ after, about: member, text, atMs }) => `  after ${after}: ${member} ${text}, ${seconds(atMs)}`),
-  ];
+  return [`${title}: ${run.outcome}`, ...aligned(inOrder(shown, events).map((each) => rowOf(each, subject)))];
 }

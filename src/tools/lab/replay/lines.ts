@@ -44,13 +44,10 @@ export function briefText(message: RunMessage, subject: Subject, others: readonl
   return `${placeOf(message.from)} > ${placeOf(message.to)}: ${content}`;
 }
 
-export function messageRow(message: RunMessage, subject: Subject): Row {
-  const { number, from, to, atMs } = message;
-  return [String(number), seconds(atMs), placeOf(from), `> ${placeOf(to)}`, messageText(message, subject)];
-}
-
-export function eventRow({ about, text, atMs }: RunEvent): Row {
-  return ['', seconds(atMs), about.split(', ').map(placeOf).join(', '), '', text];
+export function rowOf(each: RunMessage | RunEvent, subject: Subject): Row {
+  const time = seconds(each.atMs);
+  if (!('number' in each)) return ['', time, each.about.split(', ').map(placeOf).join(', '), '', each.text];
+  return [String(each.number), time, placeOf(each.from), `> ${placeOf(each.to)}`, messageText(each, subject)];
 }
 
 export function remarkRow({ text }: Remark): Row {

@@ -12,8 +12,9 @@ import type { RunMessage, RunRecord } from './run-message.ts';
 import type { Subject } from './subject.ts';
 
 export interface Selection {
-  /** In order. */
+  /** The messages, in order. */
   readonly messages: readonly RunMessage[];
+  /** What is wrong or notable about some of them. */
   readonly remarks: readonly Remark[];
   /** The number of the last message before the end of the story. */
   readonly end: number;
@@ -41,7 +42,7 @@ const causesMax = 16;
 const beforeFailureMax = 8;
 const beforeFailureMs = 200;
 
-/** The promises of a cluster. Each returns its remarks in the order of their messages, and none in a correct cluster. */
+/** The promises of a cluster. Each returns its remarks in the order of their messages, and none if it is kept. */
 export const rules: readonly ((evidence: Evidence) => readonly Remark[])[] = [
   secondVotes,
   unconfirmedWrites,

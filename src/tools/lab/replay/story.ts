@@ -2,21 +2,16 @@
 
 import type { RunViolation } from '../engine/violation.ts';
 import { shortened } from '../texts.ts';
-import { aligned, eventRow, messageRow, remarkRow, seconds } from './lines.ts';
+import { aligned, remarkRow, rowOf, seconds } from './lines.ts';
 import type { FoundMoment } from './moment.ts';
 import { controllerPath, isProgram, memberOf, placeOf } from './places.ts';
-import type { Remark } from './remarks/remark.ts';
 import { inOrder, type Part, type RunEvent, type RunMessage, type RunRecord } from './run-message.ts';
 import { type Selection, select } from './selection.ts';
 import { Subject } from './subject.ts';
 
-export interface Story {
-  /** The messages, in order. */
-  readonly messages: readonly RunMessage[];
-  /** The faults and elections between them. */
+export interface Story extends Pick<Selection, 'messages' | 'remarks'> {
+  /** The faults and elections between the messages. */
   readonly events: readonly RunEvent[];
-  /** What is wrong or notable about some of the messages. */
-  readonly remarks: readonly Remark[];
   readonly text: string;
 }
 
@@ -73,11 +68,10 @@ function tell(record: RunRecord, selection: Selection, subject: Subject, head: r
   const { messages, remarks, leftOut } = selection;
   const note = leftOut > 0 ? [`(${leftOut} earlier messages are left out)`] : [];
   const events = eventsOf(record, selection);
-  const rows = inOrder(messages, events).flatMap((each) =>
-    'number' in each
-      ? [messageRow(each, subject), ...remarks.filter(({ about }) => about === each.number).map(remarkRow)]
-      : [eventRow(withUnanswered(each, messages, record))],
-  );
+  const rows = inOrder(messages, events).flatMap((each) => {
+    const own = remarks.filter(({ about }) => 'number' in each && about === each.number);
+    return [rowOf('number' in each ? each : withUnanswered(each, messages, record), subject), ...own.map(remarkRow)];
+  });
   return { messages, events, remarks, text: [...head, ...note, ...aligned(rows)].join('\n') };
 }
 

@@ -36,9 +36,8 @@ function hasOtherLeader(messages: readonly RunMessage[], leader: string): boolea
 
 /** Finds masters that vote for two candidates in one term. A candidate votes for itself. */
 export function secondVotes({ messages }: Evidence): readonly Remark[] {
-  const all = { messages };
-  const candidacies = said(all, 'candidacy');
-  const votes = said(all, 'vote');
+  const candidacies = said({ messages }, 'candidacy');
+  const votes = said({ messages }, 'vote');
   const chosen = ({ type, message }: Said<'candidacy' | 'vote'>): string =>
     type === 'vote' ? message.to : message.from;
   return votes.flatMap(({ term, message: { number, from, to } }) => {
