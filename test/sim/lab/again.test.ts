@@ -56,7 +56,7 @@ test('the story of a violation has the write without an answer, the kill, and th
 test('a run without a change is equal, and with the first write in time the customer has one seat', async () => {
   const same = await run.change();
   expect(run.compare(same)).toMatchObject({ differsAt: null });
-  const { changes, text } = await run.preventions();
+  const { changes, text } = await run.preventions({ runsMax: 12 });
   expect(text).toMatch(/It passes if message \d+ /);
   const other = await run.change(...(changes[0] ?? []));
   expect(other.verdict.text).not.toContain(run.violation?.names[0]);

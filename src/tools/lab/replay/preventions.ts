@@ -67,6 +67,12 @@ function bySuspicion({ messages, remarks }: Told): readonly RunMessage[] {
     if (answers !== undefined && cited.has(number)) cited.add(answers);
     if (repeats !== undefined) cited.add(number).add(repeats);
   }
+  // A client that gets no answer must guess, so the fate of such a write is notable.
+  const answered = new Set(messages.map(({ answers }) => answers));
+  for (const { number, from, parts } of messages) {
+    if (!isProgram(from) || parts[0]?.type !== 'write' || answered.has(number)) continue;
+    for (const other of messages) if (other.cause === number) cited.add(other.number);
+  }
   const isOfWrite = ({ type }: Part): boolean => type === 'write' || type === 'entry' || type === 'written';
   const rankOf = ({ number, parts }: RunMessage): number =>
     marked.has(number) ? 0 : cited.has(number) ? 1 : parts.some(isOfWrite) ? 2 : 3;
