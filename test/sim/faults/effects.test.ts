@@ -90,6 +90,22 @@ test.each(cases)('%j', async (action, measure, during, after) => {
   expect(await measure(view)).toEqual(after);
 });
 
+test.each(['cluster', 'master-0', 'master-0/store'])('a failing disk can end during a pause of %s', async (pause) => {
+  await using cluster = await Cluster.start({ simulated: { seed: 5 }, masters: 3, nodes: 0, controllers: [] });
+  const steps = [
+    { failingDisk: 'master-0', chance: 1, for: '2s' },
+    { at: '1500ms', pause, for: '1s' },
+  ];
+  const running = cluster.faults.run({ steps });
+  await cluster.sleep(100);
+  await cluster.store.put('key', 'value').catch(() => {});
+  await cluster.sleep(500);
+  expect(await serving({ cluster, leader: '' })).toBe(2);
+  await running;
+  await cluster.ready();
+  expect(await serving({ cluster, leader: '' })).toBe(3);
+});
+
 test('a cluster that is paused as a whole goes on as if no time had passed', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 5 }, masters: 3, nodes: 2 });
   await cluster.apply({
