@@ -166,6 +166,14 @@ const active = (...minutes: readonly string[]): CronJobStatus => ({
   active: minutes.map((minute) => ({ name: job(minute, null).metadata.name ?? '', uid: `uid-${minute}` })),
 });
 
+test('if the name of the due job is taken, the status is still written, and the next time is awaited', () => {
+  const failure = { write: { verb: 'create' }, status: { code: 409, reason: 'AlreadyExists' } };
+  const plan = reconcile(cronJob({}, active('12:00')), [job('12:00', 'Failed')], { failure });
+  expect(told(plan).flat()).toEqual(['update cronjobs/status report']);
+  expect(status(plan)).toEqual({ lastScheduleTime: '2026-01-01T12:00:00Z' });
+  expect(plan.requeueAfterMs).toBe(40_100);
+});
+
 test('with Forbid a job that runs is waited for, with Replace it is deleted first, with Allow it stays', () => {
   const running = [job('12:00', null)];
   const forbidden = reconcile(cronJob({ concurrencyPolicy: 'Forbid' }, active('12:00')), running);

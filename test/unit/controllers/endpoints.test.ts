@@ -40,3 +40,11 @@ test('a pod without any of the ports is left out, unless the Service has none', 
   expect(subsets([named])).toEqual(['named: 10.1.0.1']);
   expect(subsets([])).toEqual([': 10.1.0.0,10.1.0.1']);
 });
+
+test('a port without a name is written as it is stored, so that no update follows', () => {
+  const ports = [{ port: 80, targetPort: 80, protocol: 'TCP' }];
+  const service = { metadata: { name: 'web', namespace: 'default' }, spec: { selector: {}, ports } } as Service;
+  const pods = [{ ...pod('a'), status: { podIP: '10.1.0.1', podIPs: [{ ip: '10.1.0.1' }] } } as Pod];
+  const made = reconcileEndpoints({ service, pods, endpoints: null }).groups[0]?.[0]?.body as Endpoints;
+  expect(made.subsets?.[0]?.ports).toStrictEqual([{ port: 80, protocol: 'TCP' }]);
+});

@@ -101,6 +101,22 @@ export function completeChange(
   if (isAdmissionOn(environment, 'Priority')) keepPriority(next as Pod, old as Pod);
 }
 
+/**
+ * Keeps the status of a pod that has ended, if a part of the cluster itself reports another phase. Kubelets patch
+ * without a condition, so a late write of a killed one can meet a write of its successor.
+ */
+export function keepFinalStatus(
+  { stored }: ServedResource,
+  call: Call | undefined,
+  next: AnyObject,
+  old: AnyObject,
+): void {
+  if (stored.info.group !== '' || stored.info.resource !== 'pods' || call === undefined) return;
+  const [phase, former] = [next, old].map((pod) => (pod as Pod).status?.phase);
+  const hasEnded = former === 'Succeeded' || former === 'Failed';
+  if (hasEnded && phase !== former && isSystemComponent(call.request)) Object.assign(next, { status: old.status });
+}
+
 /** Judges a changed object after its validation. Throws StatusError Forbidden. Not for changes of the status. */
 export function checkChange(
   environment: AdmissionEnvironment,

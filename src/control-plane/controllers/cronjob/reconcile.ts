@@ -59,6 +59,8 @@ export function reconcileCronJob({ cronJob, jobs }: CronJobObserved, context: Re
   const waitMs = nextMs === undefined ? undefined : nextMs - wallMs + scheduleSlackMs;
   const dueMs = dueTime(draft, calendar, wallMs);
   if (dueMs === undefined || !mayStart(draft, dueMs, wallMs)) return finish(draft, [], waitMs);
+  // An orphan can have the name, or an earlier Job of this minute. Further failures would keep the status back.
+  if (context.failure?.status.reason === 'AlreadyExists') return finish(draft, [], waitMs);
   if (spec.concurrencyPolicy === 'Replace') replaceActive(draft, jobs);
   const job = jobFor(cronJob, dueMs);
   if (context.failure?.write.verb === 'create') {

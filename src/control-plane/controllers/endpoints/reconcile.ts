@@ -97,7 +97,9 @@ function subsetsOf(service: Service, pods: readonly Pod[]): readonly EndpointSub
   )) {
     const hasPort = groups.map(({ ports }) => ports.some((each) => JSON.stringify(each) === text));
     const subset = subsets.get(hasPort.join()) ?? { members: groups.filter((_, index) => hasPort[index]), ports: [] };
-    subset.ports.push(port);
+    // Unlike EndpointSlices, Endpoints are stored without an empty name.
+    const { name, ...unnamed } = port;
+    subset.ports.push(name ? port : unnamed);
     subsets.set(hasPort.join(), subset);
   }
   return [...subsets.values()].map(({ members, ports }) => subsetOf(members, ports));

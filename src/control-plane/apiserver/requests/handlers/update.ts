@@ -25,7 +25,7 @@ import { warningsOf } from '../../../../kubernetes/kinds/warnings/warnings.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { inSlices } from '../../../../runtime/actor/sliced-work.ts';
 import { authorizeRequest } from '../../access/authorization.ts';
-import { checkChange, completeChange } from '../../admission/admit.ts';
+import { checkChange, completeChange, keepFinalStatus } from '../../admission/admit.ts';
 import { complaintsOfStatus } from '../../admission/claim-permissions.ts';
 import { admitted, mutated } from '../../admission/dynamic-admission.ts';
 import { complaintsOfParameters } from '../../admission/parameter-permissions.ts';
@@ -190,6 +190,7 @@ export function* decideUpdate(
     if (complaints.length > 0) refuseInvalid(served, next, old, complaints);
   } else {
     const write: StatusWrite = { part, wallMs, warnings };
+    keepFinalStatus(served, call, next, old);
     strategy.prepareForStatusUpdate(next, old, write);
     const complaints = yield* complaintsOfStatus(environment, served, call, next, old);
     refuseInvalid(served, next, old, [...complaints, ...strategy.validateStatusUpdate(next, old, write)]);
