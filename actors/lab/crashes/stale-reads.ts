@@ -14,17 +14,13 @@ import { notFound } from '../../../src/kubernetes/api/status-errors.ts';
 import type { ApiResponse, ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
 import type { WatchItem } from '../../../src/kubernetes/protocol/store.ts';
 import { prefixRange } from '../../../src/store/mvcc/key-range.ts';
-import type { Revision } from '../../../src/store/mvcc/key-value.ts';
+import type { KeyValue, Revision } from '../../../src/store/mvcc/key-value.ts';
 import { exactlyAt, oldestAllowed } from '../../../src/tools/lab/programs/injection-point.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { type Cluster, partsOf } from '../../cluster/cluster.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 
-interface Change {
-  readonly key: string;
-  readonly revision: number;
-  readonly atMs: number;
-}
+type Change = Pick<KeyValue, 'key' | 'modRevision'> & { readonly atMs: number };
 
 /**
  * The largest number of missing changes. A cache that is further behind has lost the store, and its server is not
@@ -67,10 +63,10 @@ export class StaleReads {
     const { namespace, name } = request;
     const prefix = `${storagePrefix(request)}${namespace === '' ? '' : `${namespace}/`}`;
     const sinceMs = this.#cluster.nowMs() - behindMsMax;
-    const mayBeMissing = ({ key, revision, atMs }: Change): boolean =>
-      (name === '' ? key.startsWith(prefix) : key === prefix + name) && revision > oldest && atMs >= sinceMs;
+    const mayBeMissing = ({ key, modRevision, atMs }: Change): boolean =>
+      (name === '' ? key.startsWith(prefix) : key === prefix + name) && modRevision > oldest && atMs >= sinceMs;
     const missing = this.#changes.filter(mayBeMissing).slice(-behindMax);
-    return missing.map(({ revision }) => revision - 1);
+    return missing.map(({ modRevision }) => modRevision - 1);
   }
 
   /** Resolves with the answer as of a revision. */
@@ -83,9 +79,7 @@ export class StaleReads {
 
   #note(item: WatchItem): void {
     if (item.type !== 'events') return;
-    const atMs = this.#cluster.nowMs();
-    for (const { keyValue } of item.events)
-      this.#changes.push({ key: keyValue.key, revision: keyValue.modRevision, atMs });
+    for (const { keyValue } of item.events) this.#changes.push({ atMs: this.#cluster.nowMs(), ...keyValue });
   }
 }
 

@@ -2,9 +2,12 @@
 
 import type { DesignReport } from '../../../src/tools/lab/designs/report.ts';
 import type { FailoverReport } from '../../../src/tools/lab/failover/report.ts';
+import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
+import { checkArguments } from '../lab-calls.ts';
 import { compareDesigns } from './compare-designs.ts';
-import { compareFailovers } from './measure-failover.ts';
+import { measureSetups } from './measure-failover.ts';
 import type { ComparisonOptions, Design, DesignOptions, Setup } from './options.ts';
+import { comparisonOptions, validSetup } from './options.ts';
 
 /**
  * Makes the leading master fail in two set-ups. Simulated set-ups with the same seed get the same random numbers.
@@ -18,6 +21,10 @@ export async function compare(
   second: Setup | DesignOptions = {},
   options: ComparisonOptions = {},
 ): Promise<FailoverReport | DesignReport> {
-  if (typeof first?.name === 'string') return compareFailovers(first as Setup, second as Setup, options);
-  return compareDesigns(first as Readonly<Record<string, Design>>, second as DesignOptions);
+  if (typeof first?.name !== 'string') return compareDesigns(first as Record<string, Design>, second as DesignOptions);
+  checkArguments({ one: [first, validSetup], other: [second, validSetup], options: [options, comparisonOptions] });
+  const setups = [first, second] as Setup[];
+  if (setups.every(({ name }) => name === first.name))
+    throw new ClusterOptionsError(`two set-ups need different names; both are called ${first.name}`);
+  return measureSetups(setups, options);
 }

@@ -57,7 +57,9 @@ export interface Measurement {
 export async function measureDesign(cluster: Cluster, task: DesignTask): Promise<Measurement> {
   const { design, seed, lastedMs } = task;
   const [first = ''] = cluster.masters();
-  await leadBy(cluster, first);
+  // The place of the leader decides how long writes take.
+  if (!(await poll(cluster, () => handOver(cluster, first), Boolean, leadMs, pollMs * 10)))
+    throw new Error(`${first} did not become the leader within ${leadMs / 1_000} s`);
   // With slow links, each write would also have a share of the heartbeats.
   const messagesPerWrite = await countMessages(cluster, first);
   const statuses = await cluster.storeStatuses();
@@ -119,12 +121,6 @@ async function runClients(
   };
   await Promise.all(clients.map(work));
   return { operations, failures };
-}
-
-/** Waits until a given master leads the store. The place of the leader decides how long writes take. */
-async function leadBy(cluster: Cluster, master: string): Promise<void> {
-  const isLeader = await poll(cluster, () => handOver(cluster, master), Boolean, leadMs, pollMs * 10);
-  if (!isLeader) throw new Error(`${master} did not become the leader within ${leadMs / 1_000} s`);
 }
 
 /** Resolves with the number of messages between stores for each write, without those that are always sent. */

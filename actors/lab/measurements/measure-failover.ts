@@ -10,14 +10,7 @@ import { runWork } from '../engine/run-trial.ts';
 import { checkArguments } from '../lab-calls.ts';
 import { type Layout, memberNames, placeMembers } from './layout.ts';
 import { measureRound } from './measure-round.ts';
-import {
-  type ComparisonOptions,
-  comparisonOptions,
-  type FailoverOptions,
-  failoverOptions,
-  type Setup,
-  validSetup,
-} from './options.ts';
+import { type ComparisonOptions, type FailoverOptions, failoverOptions, type Setup } from './options.ts';
 import { openService } from './traffic.ts';
 
 /**
@@ -32,18 +25,11 @@ export async function measureFailover(given: FailoverOptions = {}): Promise<Fail
     name: countText(count, 'master'),
     cluster: { ...cluster, masters: count },
   }));
-  return measure(setups, options);
+  return measureSetups(setups, options);
 }
 
-/** Makes the leading master fail in two set-ups. Simulated set-ups with the same seed get the same random numbers. */
-export async function compareFailovers(one: Setup, other: Setup, options: ComparisonOptions): Promise<FailoverReport> {
-  checkArguments({ one: [one, validSetup], other: [other, validSetup], options: [options, comparisonOptions] });
-  if (one.name === other.name)
-    throw new ClusterOptionsError(`two set-ups need different names; both are called ${one.name}`);
-  return measure([one, other], options);
-}
-
-async function measure(setups: readonly Setup[], options: ComparisonOptions): Promise<FailoverReport> {
+/** Simulated set-ups with the same seed get the same random numbers. */
+export async function measureSetups(setups: readonly Setup[], options: ComparisonOptions): Promise<FailoverReport> {
   const { faults = ['kill', 'pause', 'partition'], rounds = 10, onProgress, signal } = options;
   // Checks all set-ups before the first one is measured.
   const layouts = setups.map((setup) => [setup.name, layoutOf(setup)] as const);

@@ -28,17 +28,15 @@ export async function sweep(base: Design, values: SweepValues, options: DesignOp
   const count = settings.reduce((product, [, { length }]) => product * length, Math.min(1, settings.length));
   if (count === 0 || count > designsMax)
     throw new ClusterOptionsError(`a sweep needs 1 to ${designsMax} combinations of values, not ${count}`);
-  let designs: readonly (readonly [names: readonly string[], design: Design])[] = [[[], base]];
-  for (const [setting, all] of settings) {
-    designs = designs.flatMap(([names, design]) =>
-      all.map((value) => {
-        const change = Object.hasOwn(timingFields, setting)
-          ? { timing: { ...design.timing, [setting]: value } }
-          : { [setting]: value };
-        const text = typeof value === 'object' ? JSON.stringify(value) : String(value);
-        return [[...names, `${setting}=${text}`], { ...design, ...change }] as const;
-      }),
-    );
-  }
-  return compareDesigns(Object.fromEntries(designs.map(([names, design]) => [names.join(','), design])), options);
+  let designs: readonly (readonly [name: string, design: Design])[] = [['', base]];
+  for (const [setting, all] of settings)
+    designs = designs.flatMap(([name, design]) => all.map((value) => variantOf(name, design, setting, value)));
+  return compareDesigns(Object.fromEntries(designs), options);
+}
+
+function variantOf(name: string, design: Design, setting: string, value: unknown): readonly [string, Design] {
+  const own = { [setting]: value };
+  const change = Object.hasOwn(timingFields, setting) ? { timing: { ...design.timing, ...own } } : own;
+  const text = `${setting}=${typeof value === 'object' ? JSON.stringify(value) : String(value)}`;
+  return [name === '' ? text : `${name},${text}`, { ...design, ...change }];
 }

@@ -158,7 +158,10 @@ export class Run implements Disposable {
    */
   async change(...changes: readonly RunChange[]): Promise<Run> {
     checkArguments({ changes: [changes, listOf(runChange)] });
-    for (const change of changes) this.#check(placeOfChange(change));
+    const { length } = this.messages;
+    const unknown = changes.map(placeOfChange).find((number) => number < 1 || number > length);
+    if (unknown !== undefined)
+      throw new ClusterOptionsError(`there is no message ${unknown}: this run has messages 1 to ${length}`);
     const task: TrialTask = { ...this.#changed(changes), record: 'messages' };
     return new Run(this.#pool, task, await this.#pool.run(task), null);
   }
@@ -209,11 +212,5 @@ export class Run implements Disposable {
     const found = findMoment(this.#log, String(moment));
     if (typeof found === 'string') throw new ClusterOptionsError(found);
     return found;
-  }
-
-  #check(number: number): void {
-    const { length } = this.messages;
-    if (Number.isInteger(number) && number >= 1 && number <= length) return;
-    throw new ClusterOptionsError(`there is no message ${String(number)}: this run has messages 1 to ${length}`);
   }
 }

@@ -14,38 +14,29 @@ export interface LatencySummary {
 }
 
 export class Latencies {
+  count = 0;
+  /** The number of latencies in each class. Empty classes are holes. */
   readonly #counts: number[] = [];
-  #count = 0;
   #maxMs = 0;
-
-  get count(): number {
-    return this.#count;
-  }
 
   add(ms: number): void {
     const index = ms <= smallestMs ? 0 : Math.ceil(Math.log(ms / smallestMs) / growth);
-    while (this.#counts.length <= index) this.#counts.push(0);
     this.#counts[index] = (this.#counts[index] ?? 0) + 1;
-    this.#count += 1;
+    this.count += 1;
     this.#maxMs = Math.max(this.#maxMs, ms);
   }
 
+  summary(): LatencySummary {
+    return { count: this.count, p50Ms: this.#quantileMs(0.5), p99Ms: this.#quantileMs(0.99), maxMs: this.#maxMs };
+  }
+
   /** Returns the quantile for a share from 0 to 1, or 0 without latencies. */
-  quantileMs(share: number): number {
-    let left = Math.max(1, Math.ceil(this.#count * share));
-    for (const [index, count] of this.#counts.entries()) {
+  #quantileMs(share: number): number {
+    let left = Math.max(1, Math.ceil(this.count * share));
+    for (const [index, count = 0] of this.#counts.entries()) {
       left -= count;
       if (left <= 0) return Math.min(this.#maxMs, smallestMs * Math.exp(index * growth));
     }
     return this.#maxMs;
-  }
-
-  summary(): LatencySummary {
-    return {
-      count: this.#count,
-      p50Ms: this.quantileMs(0.5),
-      p99Ms: this.quantileMs(0.99),
-      maxMs: this.#maxMs,
-    };
   }
 }

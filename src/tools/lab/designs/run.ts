@@ -1,4 +1,5 @@
 /** The measurements of one design with one seed. */
+import type { InjectedFault } from '../faults/report.ts';
 import type { Regions } from '../regions.ts';
 
 /** One operation of a client that succeeded. */
@@ -22,12 +23,7 @@ export interface MasterSite {
 }
 
 /** A fault during the load. The times count from the start of the load. */
-export interface DesignFault {
-  readonly fault: string;
-  readonly targets: readonly string[];
-  readonly fromMs: number;
-  readonly untilMs: number;
-}
+export type DesignFault = Pick<InjectedFault, 'targets' | 'fromMs' | 'untilMs'> & { readonly fault: string };
 
 export interface DesignRun {
   readonly design: string;

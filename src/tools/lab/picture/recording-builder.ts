@@ -1,7 +1,7 @@
 /** Collects a recording from what happens in a cluster. It keeps a bounded number of messages and operations. */
 
 import { type FaultRule, isCut } from '../../../runtime/host/faults.ts';
-import { countUpTo } from '../collections.ts';
+import { addTo, countUpTo } from '../collections.ts';
 import { rounded } from '../statistics.ts';
 import type {
   ClientOperation,
@@ -68,10 +68,8 @@ export class RecordingBuilder {
   /** Clients beyond the first ones share a lane. */
   noteOperation(client: string, operation: ClientOperation): void {
     const name = this.#clients.has(client) || this.#clients.size < clientsMax ? client : 'other clients';
-    const operations = this.#clients.get(name) ?? [];
-    this.#clients.set(name, operations);
-    if (this.#hasRoom())
-      operations.push({ ...operation, atMs: rounded(operation.atMs), untilMs: rounded(operation.untilMs) });
+    const times = { atMs: rounded(operation.atMs), untilMs: rounded(operation.untilMs) };
+    if (this.#hasRoom()) addTo(this.#clients, name, { ...operation, ...times });
   }
 
   /** Takes the rules that hold for links from now on. */

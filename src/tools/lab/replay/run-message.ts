@@ -2,11 +2,6 @@
 
 const uidShown = 4;
 
-interface Fence {
-  readonly name: string;
-  readonly since: number;
-}
-
 export interface RunMessage {
   /** Counts all messages of the run, from 1. Equal runs have equal numbers. */
   readonly number: number;
@@ -60,8 +55,8 @@ type Fact =
       readonly reactsTo: number;
       /** The lease of the key, or the names of the owners of the object. */
       readonly holders: readonly string[];
-      /** The keys that must still exist. */
-      readonly fences: readonly Fence[];
+      /** The keys that must still exist, each since a revision. */
+      readonly fences: readonly { readonly name: string; readonly since: number }[];
     }
   /** The answer that a write is done. */
   | { readonly type: 'written'; readonly revision: number; readonly action: Action }
