@@ -62,7 +62,7 @@ export class HeldMembers {
       await this.#faults.resume(ended);
       await this.#pauseAgain(ended);
     }
-    for (const path of [...this.#doubted]) await this.revive(path);
+    for (const path of this.#doubted) await this.revive(path);
   }
 
   /** Restarts an actor if it has ended by itself. For a paused actor, this happens at the end of the pause. */

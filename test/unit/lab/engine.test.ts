@@ -1,7 +1,6 @@
 /** The loop of all searches, and the files of failures. */
 import { expect, test } from 'vitest';
 import { runEach, search } from '../../../actors/lab/engine/search.ts';
-import { type Failure, failureText, parseFailure } from '../../../src/tools/lab/engine/failure.ts';
 import { listed } from '../../../src/tools/lab/engine/generator.ts';
 import { faultNames } from '../../../src/tools/lab/faults/kinds.ts';
 import { describeKinds, planOfTyped } from '../../../src/tools/lab/faults/typed-fault.ts';
@@ -37,20 +36,6 @@ test('a search ends at its limits, and at the first error', async () => {
   await expect(
     search(listed([1, 2]), (trial) => Promise.reject(new Error(`${trial}`)), { threads: 2 }),
   ).rejects.toThrow('1');
-});
-
-test('a file with the former fields is read as a trial', () => {
-  const kill = { kill: 'leader', for: '1s' };
-  const common = { version: '1', violated: [], seed: 3, module: null, options: {}, moments: [], trace: 'a' };
-  const read = (fields: object) => parseFailure(failureText({ ...common, ...fields } as unknown as Failure), 'f', '1');
-  expect(read({ placed: { seed: 3, steps: [kill] }, changes: [] })).toMatchObject({
-    subject: 'workloads',
-    steps: [kill],
-  });
-  expect(read({ placed: null, changes: [], crashes: 'late watch 1, then refusal of request 2' })).toMatchObject({
-    subject: 'controller',
-    steps: [{ request: 'late watch 1' }, { request: 'refusal of request 2' }],
-  });
 });
 
 test('each kind of fault can be typed', () => {

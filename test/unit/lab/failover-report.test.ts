@@ -58,7 +58,7 @@ test('JSON holds the rounds and what follows from them', () => {
 test.each([
   ['noticed', 'kill', 0, 0],
   ['elected', 'pause', 300, 600],
-  ['controlled', 'kill', 2_300, 2_300],
+  ['controlled', 'kill', 0, 0],
   ['scheduled', 'partition', 2_600, 2_900],
 ] as const)('%s after a %s is due between %i and %i ms', (phase, fault, fromMs, toMs) => {
   expect(windowOf(phase, fault, timings)).toEqual([fromMs, toMs]);

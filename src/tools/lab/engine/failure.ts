@@ -4,8 +4,6 @@
 
 import { RunningHash } from '../../../base/hash.ts';
 import { quoted } from '../../../base/shell-word.ts';
-import type { FaultPlan } from '../faults/plan.ts';
-import type { MessageChange } from './message-change.ts';
 import type { Trial } from './trial.ts';
 
 export interface Failure extends Trial {
@@ -15,13 +13,6 @@ export interface Failure extends Trial {
   readonly violated: readonly string[];
   /** The digest of all messages between threads. */
   readonly trace: string;
-}
-
-/** Files of earlier commits have the steps in three fields. */
-interface FormerSteps {
-  readonly placed: FaultPlan | null;
-  readonly changes: readonly MessageChange[];
-  readonly crashes?: string;
 }
 
 /** The file is not usable. The message says why, and what to do. */
@@ -56,13 +47,7 @@ export function parseFailure(text: string, file: string, version: string): Failu
     throw new FailureFileError(
       `${file} was changed after it was written, so it does not describe the failed run: use the original file`,
     );
-  return 'placed' in failure ? withSteps(failure as Failure & FormerSteps) : failure;
-}
-
-function withSteps({ placed, changes, crashes, ...failure }: Failure & FormerSteps): Failure {
-  const requests = crashes === undefined || crashes === '' ? [] : crashes.split(', then ');
-  const steps = [...(placed?.steps ?? []), ...changes, ...requests.map((request) => ({ request }))];
-  return { ...failure, subject: crashes === undefined ? 'workloads' : 'controller', steps };
+  return failure;
 }
 
 function objectOf(text: string, file: string): Failure & { readonly checksum?: unknown } {

@@ -54,18 +54,18 @@ export interface FailoverSetup {
 /**
  * Returns when a phase is due according to the timings. A time outside of this window has another cause.
  *
- * A kill is noticed at once, because the ports close. Other faults are noticed after the election timeout. A new leader
- * of the store extends each lease by its full time and an election timeout (src/store/replica/lease-clock.ts). If the
- * lost master led the controllers or the scheduler, another master can take over only after that.
+ * A kill is noticed at once, because the ports close, and all roles move. Other faults are noticed after the election
+ * timeout. A new leader of the store extends each lease by its full time and an election timeout
+ * (src/store/replica/lease-clock.ts). Only then can another master take over the controllers or the scheduler.
  */
 export function windowOf(
   phase: FailoverPhase,
   fault: FailoverFault,
   { electionTimeoutMs, roleLeaseMs }: FailoverSetup['timings'],
 ): readonly [fromMs: number, toMs: number] {
-  const noticedMs = fault === 'kill' ? 0 : electionTimeoutMs;
+  if (fault === 'kill') return [0, 0];
   const heldMs = phase === 'controlled' || phase === 'scheduled' ? roleLeaseMs + electionTimeoutMs : 0;
-  return [noticedMs + heldMs, 2 * noticedMs + heldMs];
+  return [electionTimeoutMs + heldMs, 2 * electionTimeoutMs + heldMs];
 }
 
 /** Gives each phase of a round a lane, in place of the clients that have measured it. */

@@ -13,7 +13,6 @@ import { type Envelope, operation } from '../../../runtime/host/envelope.ts';
 import type { Disturbance } from '../../../runtime/host/faults.ts';
 import type { SentMessage } from '../../../runtime/host/inspector.ts';
 import { addTo } from '../collections.ts';
-import { DelayRecorder, type RecordedDelays } from '../engine/recorded-delays.ts';
 import { Recorder } from '../engine/recorder.ts';
 import { expiries } from './expiries.ts';
 import { Lateness } from './lateness.ts';
@@ -32,8 +31,8 @@ type Question = Pick<RunMessage, 'number' | 'from' | 'to' | 'names'> & { readonl
 
 export class MessageLog extends Recorder {
   readonly messages: RunMessage[] = [];
+  readonly delays = new Map<string, (readonly [atMs: number, delayMs: number])[]>();
   readonly #events: RunEvent[] = [];
-  readonly #delays = new DelayRecorder();
   readonly #lateness = new Lateness();
   /** The attempts at each write that may have taken effect. A client library sends the same object each time. */
   readonly #attempts = new WeakMap<ApiRequest, readonly number[]>();
@@ -52,10 +51,6 @@ export class MessageLog extends Recorder {
   /** The faults, elections and expiries, in order. */
   get events(): readonly RunEvent[] {
     return [...this.#events, ...expiries(this.messages)].toSorted((one, other) => one.after - other.after);
-  }
-
-  get delays(): RecordedDelays {
-    return this.#delays.delays();
   }
 
   /** Adds an event of the cluster. */
@@ -135,13 +130,13 @@ export class MessageLog extends Recorder {
 
   override latencyMs(from: string, to: string, nowMs: MonotonicMs, drawnMs: number): number {
     const delayMs = super.latencyMs(from, to, nowMs, drawnMs);
-    this.#delays.add(`${from} ${to}`, nowMs, delayMs);
+    addTo(this.delays, `${from} ${to}`, [nowMs, delayMs]);
     return delayMs;
   }
 
   override turnDelayMs(thread: string, nowMs: MonotonicMs, drawnMs: number): number {
     const delayMs = super.turnDelayMs(thread, nowMs, drawnMs);
-    this.#delays.add(thread, nowMs, delayMs);
+    addTo(this.delays, thread, [nowMs, delayMs]);
     return delayMs;
   }
 
