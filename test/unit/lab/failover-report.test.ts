@@ -46,7 +46,7 @@ test('a CSV file has a line a round and quotes what needs it', () => {
 test('the page asks nobody for anything, and takes names as text', () => {
   const page = report.toHtml();
   expect(page).toContain('a, &quot;quoted&quot; &lt;b&gt;');
-  expect(page).toContain('<td>2 s</td><td>2.3 s</td>');
+  expect(page).toContain('<td>2 s</td><td>at once</td>');
   expect(page).not.toMatch(/<b>|<script|https?:|src=|@import|NaN|undefined/);
 });
 
