@@ -66,6 +66,14 @@ const cases: readonly (readonly [string, string, string, object, (object: Tree) 
       },
       ({ spec }) => spec.attachRequired,
     ],
+    [
+      'an autoscaler with a null in its status',
+      'autoscaling/v2/default/horizontalpodautoscalers',
+      '/registry/autoscaling/horizontalpodautoscalers/default/a',
+      { spec: { scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'a' }, maxReplicas: 2 } },
+      ({ spec }) => delete spec.minReplicas,
+      ({ spec, status }) => [spec.minReplicas, status.currentMetrics],
+    ],
   ];
 
 test.each(cases)('%s has new defaults, and can be labelled', (_, path, key, rest, change, read) => {
