@@ -3,7 +3,7 @@
  * worker-fabric.ts with real worker threads, and simulated-fabric.ts. The rest of this folder works with both.
  *
  * To start an actor on its own thread: call `startThread`, `link` the thread with the threads that it talks to, then
- * call `startActors`. `Assembly` does all of this, and restarts the actor after a crash.
+ * call `startActors`. `Launcher` does all of this, and restarts the actor after a crash.
  */
 import type { Observable } from 'rxjs';
 import type { WallMs } from '../../../src/base/brand.ts';
@@ -93,10 +93,10 @@ export interface Fabric {
   /** Resolves after `durationMs` of the fabric's time. */
   sleep(durationMs: number): Promise<void>;
   /**
-   * Calls `run` after `delayMs` of the fabric's time. The returned function cancels the call. `errand` describes the
+   * Calls `run` after `delayMs` of the fabric's time. The returned function cancels the call. `task` describes the
    * task for forks of the cluster. Tasks without it belong to the program, and forks do not repeat them.
    */
-  after(delayMs: number, run: () => void, errand?: ScheduledTask): () => void;
+  after(delayMs: number, run: () => void, task?: ScheduledTask): () => void;
   /**
    * Calls `run` when the message with this number has been sent, unless the returned function is called before. Returns
    * null on real threads, where messages have no numbers.

@@ -211,12 +211,12 @@ export class SimulatedFabric implements Fabric {
     );
   }
 
-  after(delayMs: number, run: () => void, errand?: ScheduledTask): () => void {
+  after(delayMs: number, run: () => void, task?: ScheduledTask): () => void {
     const runInTime = (): void => {
       this.#mustDrain = true;
       run();
     };
-    return this.#outside.wait(delayMs, runInTime, errand);
+    return this.#outside.wait(delayMs, runInTime, task);
   }
 
   afterMessage(number: number, run: () => void): () => void {
@@ -249,11 +249,11 @@ export class SimulatedFabric implements Fabric {
    * Repeats another simulation with the same seed. Returns whether this simulation has reached the same state. `run` is
    * called when a delayed task is due.
    */
-  follow(history: History<SimulatedWorld, ScheduledTask>, run: (errand: ScheduledTask) => void): boolean {
+  follow(history: History<SimulatedWorld, ScheduledTask>, run: (task: ScheduledTask) => void): boolean {
     this.#isFollowing = true;
-    const isSame = this.#outside.follow(history, (errand) => {
+    const isSame = this.#outside.follow(history, (task) => {
       this.#mustDrain = true;
-      run(errand);
+      run(task);
     });
     this.#isFollowing = false;
     return isSame;

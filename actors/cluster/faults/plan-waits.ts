@@ -30,13 +30,13 @@ export class PlanWaits {
 
   /** Calls `run` at the given time, or when all waits are ended. The returned function cancels this. */
   begin(name: string, untilMs: number, run: () => void): () => void {
-    const errand = { type: 'faultPlan', plan: this.#plan, wait: name } as const;
+    const task = { type: 'faultPlan', plan: this.#plan, wait: name } as const;
     const end = (): void => {
       this.#open.delete(name);
       run();
     };
     const delayMs = untilMs - this.#fabric.trueMs();
-    const cancel = this.#planned.delete(name) ? () => {} : this.#fabric.after(delayMs, end, errand);
+    const cancel = this.#planned.delete(name) ? () => {} : this.#fabric.after(delayMs, end, task);
     this.#open.set(name, { end, cancel });
     return () => {
       cancel();

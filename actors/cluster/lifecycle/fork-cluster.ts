@@ -80,7 +80,7 @@ function copy(
   const bridge = new Bridge(bridgePath);
   const modules = new Map(importedModules);
   const fabric = simulatedFabric(from.simulatedRoles, firstSeed, bridge, events, modules, inspector);
-  if (!fabric.follow(history, (errand) => cluster?.run(errand))) {
+  if (!fabric.follow(history, (task) => cluster?.run(task))) {
     throw new ForkError(
       'diverged',
       'the same seed and the same calls have led to another state: something in the cluster does not follow from them, such as an actor or a scheduler plugin of your own that uses Math.random, the time of day or a variable of its module',

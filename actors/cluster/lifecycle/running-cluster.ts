@@ -231,19 +231,19 @@ export class RunningCluster {
   }
 
   /** Runs a delayed task that the original of this fork had planned. */
-  run(errand: ScheduledTask): void {
-    switch (errand.type) {
+  run(task: ScheduledTask): void {
+    switch (task.type) {
       case 'finishMasters':
         return this.masters.finish();
       case 'lookAfterNodeGroups':
         return this.#nodeGroups.look();
       case 'faultPlan':
-        return this.faultPlans.goOn(errand.plan, errand.wait);
+        return this.faultPlans.goOn(task.plan, task.wait);
       case 'startThread':
-        return this.parts.supervisor.startAgain(errand.thread);
+        return this.parts.supervisor.startAgain(task.thread);
       case 'resume':
         // The member may have been removed since.
-        void this.faults.resume(errand.member).catch(() => {});
+        void this.faults.resume(task.member).catch(() => {});
     }
   }
 

@@ -15,42 +15,42 @@ import type { Universe } from './universe.ts';
  * A call from outside. It must use only the universe that it gets as an argument, because it is repeated in other
  * universes.
  */
-export type Act<World, Errand = unknown> = (world: World, outside: Outside<World, Errand>) => void;
+export type Act<World, Task = unknown> = (world: World, outside: Outside<World, Task>) => void;
 
-interface RecordedAct<World, Errand> {
+interface RecordedAct<World, Task> {
   readonly moment: number;
-  readonly act: Act<World, Errand>;
+  readonly act: Act<World, Task>;
 }
 
 /** All calls that led a universe to its current state. */
-export interface History<World, Errand = unknown> {
-  readonly acts: readonly RecordedAct<World, Errand>[];
+export interface History<World, Task = unknown> {
+  readonly acts: readonly RecordedAct<World, Task>[];
   readonly moment: number;
   readonly steps: number;
   readonly trace: string;
   /** The answers of code outside, in order. */
   readonly answers: readonly Answer[];
   readonly lastWait: number;
-  /** The errands of open waits, by number. */
-  readonly waits: ReadonlyMap<number, Errand>;
+  /** The tasks of open waits, by number. */
+  readonly waits: ReadonlyMap<number, Task>;
 }
 
 type Answer =
   | { readonly type: 'returned'; readonly value: unknown }
   | { readonly type: 'threw'; readonly error: unknown };
 
-interface Wait<Errand> {
+interface Wait<Task> {
   /** Null: only the code outside that waits knows what to do. */
-  readonly errand: Errand | null;
+  readonly task: Task | null;
   readonly run: () => void;
 }
 
-/** `Errand`: what to do after a wait, as data, so that another universe can do it. */
-export class Outside<World, Errand = unknown> {
+/** `Task`: what to do after a wait, as data, so that another universe can do it. */
+export class Outside<World, Task = unknown> {
   readonly #universe: Universe;
   readonly #world: World;
   /** Null if there were too many calls. */
-  #acts: RecordedAct<World, Errand>[] | null = [];
+  #acts: RecordedAct<World, Task>[] | null = [];
   /** The number of calls of another universe that were repeated here. Null if no universe is repeated any more. */
   #followed: number | null = null;
   #answers: Answer[] = [];
@@ -58,7 +58,7 @@ export class Outside<World, Errand = unknown> {
   #repeated = 0;
   #moment = 0;
   #lastWait = 0;
-  readonly #waits = new Map<number, Wait<Errand>>();
+  readonly #waits = new Map<number, Wait<Task>>();
 
   constructor(universe: Universe, world: World) {
     this.#universe = universe;
@@ -66,7 +66,7 @@ export class Outside<World, Errand = unknown> {
   }
 
   /** Executes a call and records it. Throws the error of the call. */
-  perform(act: Act<World, Errand>): void {
+  perform(act: Act<World, Task>): void {
     assert(this.#followed === null, 'nobody else acts on a universe that follows another');
     this.#acts?.push({ moment: this.#moment, act });
     this.#forgetTooMuch();
@@ -102,12 +102,12 @@ export class Outside<World, Errand = unknown> {
 
   /**
    * Calls `run` after `delayMs` of virtual time, unless the returned function is called before. A repetition can take
-   * over a wait that has an `errand`.
+   * over a wait that has an `task`.
    */
-  wait(delayMs: number, run: () => void, errand: Errand | null = null): () => void {
+  wait(delayMs: number, run: () => void, task: Task | null = null): () => void {
     this.#lastWait += 1;
     const number = this.#lastWait;
-    this.#waits.set(number, { errand, run });
+    this.#waits.set(number, { task, run });
     this.perform((_, outside) => outside.#schedule(delayMs, number));
     return () => this.#waits.delete(number);
   }
@@ -119,10 +119,10 @@ export class Outside<World, Errand = unknown> {
   }
 
   /** Returns the record for a repetition in another universe, or null if there were too many calls. */
-  history(): History<World, Errand> | null {
+  history(): History<World, Task> | null {
     if (this.#acts === null) return null;
-    const waits = new Map<number, Errand>();
-    for (const [number, { errand }] of this.#waits) if (errand !== null) waits.set(number, errand);
+    const waits = new Map<number, Task>();
+    for (const [number, { task }] of this.#waits) if (task !== null) waits.set(number, task);
     return {
       acts: this.#acts,
       moment: this.#moment,
@@ -135,9 +135,9 @@ export class Outside<World, Errand = unknown> {
 
   /**
    * Repeats all calls to another universe with the same seed. Returns whether this universe has reached the same state.
-   * There must have been no calls here before. `run` is called for the errands of open waits.
+   * There must have been no calls here before. `run` is called for the tasks of open waits.
    */
-  follow(history: History<World, Errand>, run: (errand: Errand) => void): boolean {
+  follow(history: History<World, Task>, run: (task: Task) => void): boolean {
     assert(this.#moment === 0, 'a universe follows from its beginning', { moment: this.#moment });
     this.#acts = [...history.acts];
     this.#answers = [...history.answers];
@@ -146,7 +146,7 @@ export class Outside<World, Errand = unknown> {
     while (this.#moment < history.moment && this.step());
     const isComplete = this.#followed === this.#acts.length && this.#moment === history.moment;
     this.#followed = null;
-    for (const [number, errand] of history.waits) this.#waits.set(number, { errand, run: () => run(errand) });
+    for (const [number, task] of history.waits) this.#waits.set(number, { task, run: () => run(task) });
     this.#lastWait = history.lastWait;
     const { steps, trace } = this.#state();
     return isComplete && steps === history.steps && trace === history.trace;

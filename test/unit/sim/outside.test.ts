@@ -39,7 +39,7 @@ function lived(): World {
   world.act('second');
   world.outside.wait(5, () => world.act('after 5'));
   const cancel = world.outside.wait(6, () => world.act('never'));
-  world.outside.wait(20, () => world.act('later'), 'errand');
+  world.outside.wait(20, () => world.act('later'), 'task');
   while (world.universe.nowMs < 5) world.outside.step();
   cancel();
   world.outside.step();
@@ -52,12 +52,12 @@ test('a universe that follows another has the same history, and what is still wa
   const history = original.outside.history();
   if (history === null) throw new Error('it was short');
   const follower = new World();
-  const errands: string[] = [];
-  expect(follower.outside.follow(history, (name) => errands.push(name))).toBe(true);
+  const tasks: string[] = [];
+  expect(follower.outside.follow(history, (name) => tasks.push(name))).toBe(true);
   expect(follower.log).toEqual(original.log);
   expect(follower.log).toContain('after 5 at 5');
   follower.outside.step();
-  expect(errands).toEqual(['errand']);
+  expect(tasks).toEqual(['task']);
   expect(follower.universe.nowMs).toBe(20);
   expect(original.universe.nowMs).toBe(6);
 });
