@@ -102,7 +102,7 @@ export class Outside<World, Task = unknown> {
 
   /**
    * Calls `run` after `delayMs` of virtual time, unless the returned function is called before. A repetition can take
-   * over a wait that has an `task`.
+   * over a wait that has a `task`.
    */
   wait(delayMs: number, run: () => void, task: Task | null = null): () => void {
     this.#lastWait += 1;
