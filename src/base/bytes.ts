@@ -57,6 +57,12 @@ function binaryPart(bytes: Uint8Array): string {
   return String.fromCharCode.apply(null, bytes as unknown as number[]);
 }
 
+export function lengthOfParts(parts: readonly Uint8Array[]): number {
+  let length = 0;
+  for (const part of parts) length += part.length;
+  return length;
+}
+
 /** Returns a new array with the concatenated `parts`. */
 export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   return concatIn(parts, newBytes);
@@ -64,9 +70,7 @@ export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
 
 /** Returns an array from `allocate` with the concatenated `parts`. */
 export function concatIn(parts: readonly Uint8Array[], allocate: Allocate): Uint8Array {
-  let length = 0;
-  for (const part of parts) length += part.length;
-  const result = allocate(length);
+  const result = allocate(lengthOfParts(parts));
   let offset = 0;
   for (const part of parts) {
     result.set(part, offset);

@@ -1,4 +1,5 @@
 /** Long computations that can pause, so that their thread also does other work. */
+import { lengthOfParts } from './bytes.ts';
 
 /** Yields the bytes that it has processed since it last yielded. */
 export type Sliced<Result> = Generator<number, Result, void>;
@@ -21,10 +22,6 @@ export function* slicedConcat(parts: readonly Uint8Array[]): Sliced<Uint8Array> 
     yield copied(part.length);
   }
   return result;
-}
-
-export function lengthOfParts(parts: readonly Uint8Array[]): number {
-  return parts.reduce((length, part) => length + part.length, 0);
 }
 
 /** Runs a computation without a pause. */

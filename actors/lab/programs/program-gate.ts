@@ -109,8 +109,9 @@ export class ProgramGate {
   #noteWork({ replica, request }: Call): void {
     this.hasWorked = true;
     if (replica.state === 'starting') replica.state = 'working';
-    const count = (replica.repetitions.get(requestText(request)) ?? 0) + 1;
-    replica.repetitions.set(requestText(request), count);
+    const text = requestText(request);
+    const count = (replica.repetitions.get(text) ?? 0) + 1;
+    replica.repetitions.set(text, count);
     if (count <= repetitionsMax) this.#context.activeMs = this.#context.cluster.nowMs();
   }
 

@@ -64,11 +64,6 @@ export class SimulatedDisk {
     if (faults.isFull !== isFull) this.#tellSpace();
   }
 
-  /** Returns the current content of a file for a program, or null if there is no such file. */
-  read(name: string): Uint8Array | null {
-    return this.#read(name);
-  }
-
   /** Returns the current content of all files, by name. */
   contents(): ReadonlyMap<string, Uint8Array> {
     return new Map([...this.#files.keys()].map((name) => [name, must(this.#read(name), 'a listed file')]));

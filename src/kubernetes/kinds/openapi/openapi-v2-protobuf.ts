@@ -4,8 +4,9 @@
  * in gnostic's OpenAPIv2.proto.
  */
 
+import { lengthOfParts } from '../../../base/bytes.ts';
 import type { Sliced } from '../../../base/slices.ts';
-import { lengthOfParts, slicedConcat } from '../../../base/slices.ts';
+import { slicedConcat } from '../../../base/slices.ts';
 import { entriesOf, isJsonObject, itemsOf, type Json, type JsonObject } from '../../api/json/json.ts';
 import { jsonText } from '../../api/json/json-text.ts';
 import { ProtobufWriter } from '../../api/protobuf-writer.ts';
