@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
+import { text } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
 
 export interface ApiAddress {
@@ -25,8 +26,8 @@ export class ApiClient implements Disposable {
     const sent = request(new URL(path, url), { method, headers, agent: this.#agent });
     const [response] = (await once(sent.end(JSON.stringify(body)), 'response')) as [IncomingMessage];
     if ((response.statusCode ?? 0) < 300) return response;
-    response.resume();
-    throw new Error(`${method} ${path} was answered with ${response.statusCode}`);
+    const status = await text(response);
+    throw new Error(`${method} ${path} was answered with ${response.statusCode}: ${status}`);
   }
 
   /** Resolves when the whole answer has arrived. */
