@@ -9,7 +9,7 @@ import type { RequestId, StreamId } from './input.ts';
 import type { Body } from './protocol.ts';
 import type { Supervision } from './supervision.ts';
 
-/** The treatment of a tell if the window of its link is full. `reject` makes it a dead letter. */
+/** The treatment of a tell if the window and the backlog of its link are full. `reject` makes it a dead letter. */
 export type Overflow = 'reject' | 'dropOldest' | { readonly coalesce: string };
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';

@@ -5,9 +5,11 @@ export const linkWindowMessages = 8_192;
 export const linkWindowBytes = 16 * 1024 * 1024;
 
 /**
- * Tells that can wait at the sender while the window of a link is used up, for overflow policies that let them wait.
+ * Tells, asks and subscriptions that can wait at the sender while the window of a link is used up, and their bytes.
+ * They have to wait, because a single large reply can use up the window.
  */
-export const linkWaitingTellsMax = 1_024;
+export const linkBacklogMessagesMax = 1_024;
+export const linkBacklogBytesMax = 16 * 1024 * 1024;
 
 /** Inputs that can wait for one actor. The windows of the links keep the number far below this limit. */
 export const mailboxInputsMax = 131_072;

@@ -73,16 +73,20 @@ export class AskTable {
     this.#forget(askId);
   }
 
-  receiveAsk(peer: string, envelope: AskEnvelope, arrival: Arrival): void {
+  /** Returns whether the ask was delivered. Otherwise it has its answer already. */
+  receiveAsk(peer: string, envelope: AskEnvelope, arrival: Arrival): boolean {
     const [, to, from, incarnation, askId, timeoutMs, body] = envelope;
     const cell = this.#kernel.cellAt(to);
     if (cell === undefined) {
       this.#kernel.addDeadLetter('noSuchActor', to, from, body.type);
       this.#kernel.send(peer, to, from, [operation.askFailed, askId, 'noSuchActor']);
-      return;
+      return false;
     }
     const refusal = this.#faults.refusalOf(to, body.request);
-    if (refusal !== undefined) return void this.#kernel.send(peer, to, from, [operation.reply, askId, refusal.reply]);
+    if (refusal !== undefined) {
+      this.#kernel.send(peer, to, from, [operation.reply, askId, refusal.reply]);
+      return false;
+    }
     this.#lastRequest += 1;
     const request = this.#lastRequest;
     this.#requests.set(request, { cell, peer, from, askId });
@@ -95,6 +99,7 @@ export class AskTable {
       { type: 'ask', from: address, request, timeoutMs, body: body as Ask<AnyProtocol> },
       arrival,
     );
+    return true;
   }
 
   reply(cell: Cell, request: number, body: unknown): void {

@@ -8,7 +8,7 @@ import type { AnyProtocol, Tell } from '../actor/protocol.ts';
 import type { AskTable } from './ask-table.ts';
 import { type Envelope, operation } from './envelope.ts';
 import type { Arrival, Kernel } from './kernel.ts';
-import type { InboundLink } from './mailbox.ts';
+import { type InboundLink, noteConsumed } from './mailbox.ts';
 import type { StreamTable } from './stream-table.ts';
 import type { Transport } from './transport.ts';
 import type { WatchTable } from './watch-table.ts';
@@ -30,8 +30,8 @@ export function dispatchEnvelope(tables: Dispatch, link: InboundLink, envelope: 
     case operation.tell:
       return deliverTell(kernel, arrival, envelope);
     case operation.ask:
-      if (kernel.cellAt(envelope[1]) === undefined) consume(arrival);
-      return asks.receiveAsk(peer, envelope, arrival);
+      if (!asks.receiveAsk(peer, envelope, arrival)) consume(arrival);
+      return;
     case operation.reply:
       if (!asks.receiveReply(envelope[1], envelope[2], arrival)) discard(kernel, arrival, 'reply');
       return;
@@ -54,6 +54,7 @@ export function dispatchEnvelope(tables: Dispatch, link: InboundLink, envelope: 
       consume(arrival);
       return streams.receiveEnded(envelope[1], envelope[2], envelope[3]);
     case operation.cancel:
+      consume(arrival);
       return asks.receiveCancel(peer, envelope[1]);
     case operation.watch:
       return watches.receiveWatch(peer, envelope[1]);
@@ -92,7 +93,6 @@ function discard(kernel: Kernel, arrival: Arrival, type: string): void {
   kernel.addDeadLetter(type === 'reply' ? 'lateReply' : 'earlierIncarnation', kernel.thread, arrival.link.peer, type);
 }
 
-function consume(arrival: Arrival): void {
-  arrival.link.messages += 1;
-  arrival.link.bytes += arrival.bytes;
+function consume({ link, bytes }: Arrival): void {
+  noteConsumed(link, bytes);
 }

@@ -79,8 +79,8 @@ export function bodyTypeOf(envelope: Envelope): string {
 
 /**
  * Returns whether an envelope can be sent although the window is used up. Control envelopes are few, and some of them
- * refill the window.
+ * refill the window. A cancellation is none, because it must not overtake its ask.
  */
 export function isControl(envelope: Envelope): boolean {
-  return envelope[0] >= operation.watch || envelope[0] === operation.cancel;
+  return envelope[0] >= operation.watch;
 }

@@ -3,12 +3,12 @@
  * port has no limit. It applies the overflow policies of waiting messages, and puts the messages of a turn into one
  * batch.
  *
- * Invariant: messages in transit <= linkWindowMessages and bytes in transit <= linkWindowBytes, except for one message
- * that is larger than the window.
+ * Invariant: messages in transit <= linkWindowMessages, and bytes in transit < linkWindowBytes without the last message.
+ * So a message only waits while the window is full, and a receiver that consumes a full window always refills it.
  */
 import { assert } from '../../base/assert.ts';
 import type { Overflow } from '../actor/effect.ts';
-import { linkWaitingTellsMax, linkWindowBytes, linkWindowMessages } from '../actor/limits.ts';
+import { linkBacklogBytesMax, linkBacklogMessagesMax, linkWindowBytes, linkWindowMessages } from '../actor/limits.ts';
 
 /** A message that is encoded or copied. `length` is its size in the window, in bytes. */
 export interface Parcel {
@@ -18,7 +18,7 @@ export interface Parcel {
 interface Waiting {
   readonly parcel: Parcel;
   /** Null for replies and stream items, whose number is already limited by asks and credit. */
-  readonly overflow: Exclude<Overflow, 'reject'> | null;
+  readonly overflow: Overflow | null;
 }
 
 export type Offer = 'taken' | 'rejected' | 'replaced';
@@ -27,7 +27,8 @@ export type Offer = 'taken' | 'rejected' | 'replaced';
 export class OutboundLink {
   #batch: Parcel[] = [];
   #waiting: Waiting[] = [];
-  #waitingTells = 0;
+  /** The waiting messages that have an overflow policy. */
+  readonly #backlog = { messages: 0, bytes: 0 };
   #messagesInFlight = 0;
   #bytesInFlight = 0;
 
@@ -36,8 +37,8 @@ export class OutboundLink {
   }
 
   /** Returns whether an envelope can join the present batch: no other one waits, and there is credit. */
-  mayGo(parcel: Parcel): boolean {
-    return this.#waiting.length === 0 && this.#hasCredit(parcel);
+  mayGo(): boolean {
+    return this.#waiting.length === 0 && this.#hasCredit();
   }
 
   /** Adds an envelope that needs no credit. */
@@ -47,25 +48,25 @@ export class OutboundLink {
 
   /** Adds an envelope that must not be dropped, such as a reply or a stream item. It waits for credit. */
   addBounded(parcel: Parcel): void {
-    if (this.mayGo(parcel)) this.#send(parcel);
+    if (this.mayGo()) this.#send(parcel);
     else this.#waiting.push({ parcel, overflow: null });
   }
 
   /**
-   * Offers a tell or an ask. `rejected` means that it was not accepted. `replaced` means that it was accepted, and an
-   * older message was dropped.
+   * Offers a tell, an ask or a subscription. `rejected` means that it was not accepted. `replaced` means that it was
+   * accepted, and an older message was dropped.
    */
   offer(parcel: Parcel, overflow: Overflow): Offer {
-    if (this.mayGo(parcel)) {
+    if (this.mayGo()) {
       this.#send(parcel);
       return 'taken';
     }
-    if (overflow === 'reject') return 'rejected';
     const victim = this.#victim(overflow);
-    if (victim === -1 && this.#waitingTells >= linkWaitingTellsMax) return 'rejected';
-    if (victim === -1) this.#waitingTells += 1;
-    else this.#waiting.splice(victim, 1);
-    this.#waiting.push({ parcel, overflow });
+    if (victim === -1 && this.#isBacklogFull()) return 'rejected';
+    if (victim !== -1) for (const dropped of this.#waiting.splice(victim, 1)) this.#count(dropped, -1);
+    const waiting: Waiting = { parcel, overflow };
+    this.#waiting.push(waiting);
+    this.#count(waiting, 1);
     return victim === -1 ? 'taken' : 'replaced';
   }
 
@@ -76,13 +77,13 @@ export class OutboundLink {
     assert(this.#messagesInFlight >= 0 && this.#bytesInFlight >= 0, 'more was consumed than sent', { messages, bytes });
     let sent = 0;
     for (const waiting of this.#waiting) {
-      if (!this.#hasCredit(waiting.parcel)) break;
+      if (!this.#hasCredit()) break;
       this.#send(waiting.parcel);
-      if (waiting.overflow !== null) this.#waitingTells -= 1;
+      this.#count(waiting, -1);
       sent += 1;
     }
     this.#waiting.splice(0, sent);
-    assert(this.#waitingTells >= 0 && this.#waitingTells <= this.#waiting.length, 'waiting tells are counted');
+    assert(this.#backlog.messages >= 0 && this.#backlog.messages <= this.#waiting.length, 'the backlog is counted');
   }
 
   /** Returns everything that can be sent now, or null if there is nothing. */
@@ -93,19 +94,28 @@ export class OutboundLink {
     return batch;
   }
 
-  #victim(overflow: Exclude<Overflow, 'reject'>): number {
-    if (overflow === 'dropOldest') {
-      if (this.#waitingTells < linkWaitingTellsMax) return -1;
-      return this.#waiting.findIndex((waiting) => waiting.overflow === 'dropOldest');
-    }
+  /** Returns the index of the waiting message that gives way to one with the policy `overflow`, or -1. */
+  #victim(overflow: Overflow): number {
+    if (overflow === 'reject') return -1;
+    if (overflow === 'dropOldest')
+      return this.#isBacklogFull() ? this.#waiting.findIndex((waiting) => waiting.overflow === 'dropOldest') : -1;
     return this.#waiting.findIndex(
-      ({ overflow: other }) => other !== null && other !== 'dropOldest' && other.coalesce === overflow.coalesce,
+      ({ overflow: other }) => typeof other === 'object' && other?.coalesce === overflow.coalesce,
     );
   }
 
-  #hasCredit(parcel: Parcel): boolean {
-    if (this.#messagesInFlight === 0) return true;
-    return this.#messagesInFlight < linkWindowMessages && this.#bytesInFlight + parcel.length <= linkWindowBytes;
+  #count({ parcel, overflow }: Waiting, sign: 1 | -1): void {
+    if (overflow === null) return;
+    this.#backlog.messages += sign;
+    this.#backlog.bytes += sign * parcel.length;
+  }
+
+  #isBacklogFull(): boolean {
+    return this.#backlog.messages >= linkBacklogMessagesMax || this.#backlog.bytes >= linkBacklogBytesMax;
+  }
+
+  #hasCredit(): boolean {
+    return this.#messagesInFlight < linkWindowMessages && this.#bytesInFlight < linkWindowBytes;
   }
 
   #send(parcel: Parcel): void {

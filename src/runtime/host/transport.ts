@@ -172,10 +172,9 @@ export class Transport {
   #pack(packing: Packing, peer: string, envelope: Envelope): Parcel {
     if (envelope[0] !== operation.item) return packing.pack(envelope);
     const body = envelope[3];
-    if (this.#lastItem?.peer === peer && this.#lastItem.body === body) {
-      const repeated = packing.packRepeated(envelope, this.#lastItem.parcel);
-      if (this.#links.get(peer)?.outbound.mayGo(repeated) === true) return repeated;
-    }
+    const last = this.#lastItem;
+    if (last?.peer === peer && last.body === body && this.#links.get(peer)?.outbound.mayGo() === true)
+      return packing.packRepeated(envelope, last.parcel);
     const parcel = packing.pack(envelope);
     this.#lastItem = { peer, body, parcel };
     return parcel;

@@ -3,31 +3,8 @@ import { expect, test } from 'vitest';
 import { must } from '../../../src/base/assert.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import type { Input } from '../../../src/runtime/actor/input.ts';
-import {
-  inputsPerTurn,
-  linkWindowMessages,
-  livenessPingMs,
-  livenessTimeoutMs,
-  stopGraceMs,
-} from '../../../src/runtime/actor/limits.ts';
-import { startPair } from './scripted-actor.ts';
-
-const nothing = (): readonly Effect[] => [];
-const echo = (input: Input): readonly Effect[] =>
-  input.type === 'ask'
-    ? [{ type: 'reply', request: input.request, body: (input.body as { request: unknown }).request }]
-    : [];
-const onStart =
-  (...effects: Effect[]) =>
-  (input: Input): readonly Effect[] =>
-    input.type === 'started' ? effects : [];
-const askTwo = (id: number, request: unknown = id): Effect => ({
-  type: 'ask',
-  to: 'b/two',
-  id,
-  body: { type: 'echo', request },
-  timeoutMs: 100,
-});
+import { inputsPerTurn, livenessPingMs, livenessTimeoutMs, stopGraceMs } from '../../../src/runtime/actor/limits.ts';
+import { askTwo, echo, nothing, onStart, startPair } from './scripted-actor.ts';
 
 test('an ask is answered with its reply', () => {
   const { universe, scripted } = startPair(onStart(askTwo(7, { n: 1, bytes: new Uint8Array([1, 2]) })), echo);
@@ -366,33 +343,6 @@ test('a timer fires once, not early, and one that is set again or cancelled does
     ['kept', 30],
     ['moved', 60],
   ]);
-});
-
-test('a spent window rejects asks, and lets tells wait by their policy', () => {
-  const flood: Effect[] = Array.from({ length: linkWindowMessages }, (_, n) => ({
-    type: 'send',
-    to: 'b/two',
-    body: { type: 'note', message: n },
-  }));
-  const { universe, scripted } = startPair(
-    onStart(
-      ...flood,
-      askTwo(1),
-      { type: 'send', to: 'b/two', body: { type: 'key', message: 'old' }, overflow: { coalesce: 'x' } },
-      { type: 'send', to: 'b/two', body: { type: 'key', message: 'new' }, overflow: { coalesce: 'x' } },
-      { type: 'send', to: 'b/two', body: { type: 'note', message: 'rejected' } },
-    ),
-    nothing,
-  );
-  universe.pauseThread('b');
-  universe.runFor(10);
-  expect(scripted.of('a/one', 'askFailed').map((input) => input.failure.code)).toEqual(['mailboxFull']);
-  expect(universe.thread('a')?.host.deadLetters.counts()).toEqual({ mailboxFull: 2, displaced: 1 });
-  universe.resumeThread('b');
-  universe.runFor(50);
-  const bodies = scripted.of('b/two', 'tell').map((input) => input.body as unknown as { message: unknown });
-  expect(bodies).toHaveLength(linkWindowMessages + 1);
-  expect(bodies.at(-1)?.message).toBe('new');
 });
 
 test('tells may be lost, repeated and overtaken under faults; asks are never repeated', () => {

@@ -57,3 +57,20 @@ export function startPair(one: Script['step'], two: Script['step'], seed = 1): P
   universe.thread('a')?.host.start({ path: 'a/one', role: 'scripted', args: null, incarnation: 1 });
   return { universe, scripted };
 }
+
+export const nothing = (): readonly Effect[] => [];
+export const echo = (input: Input): readonly Effect[] =>
+  input.type === 'ask'
+    ? [{ type: 'reply', request: input.request, body: (input.body as { request: unknown }).request }]
+    : [];
+export const onStart =
+  (...effects: Effect[]) =>
+  (input: Input): readonly Effect[] =>
+    input.type === 'started' ? effects : [];
+export const askTwo = (id: number, request: unknown = id): Effect => ({
+  type: 'ask',
+  to: 'b/two',
+  id,
+  body: { type: 'echo', request },
+  timeoutMs: 100,
+});
