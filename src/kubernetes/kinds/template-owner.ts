@@ -4,6 +4,8 @@
  */
 
 import { child, type FieldError, invalid, required } from '../api/field-error.ts';
+import type { Mutable } from '../api/json/json.ts';
+import type { ObjectMeta } from '../api/object-meta.ts';
 import {
   compileLabelSelector,
   type LabelSelector,
@@ -89,4 +91,18 @@ function validateSelector(selector: LabelSelectorSpec | undefined, kind: OwnerKi
     errors.push(invalid('spec.selector', selector, `empty selector is invalid for ${shownKind}`));
   }
   return errors;
+}
+
+/**
+ * Gives a Job or ReplicationController without labels those of its template. It is the same object, so that a Job also
+ * gets the labels that `generateSelector` adds.
+ */
+export function inheritLabels(owner: {
+  readonly metadata: ObjectMeta;
+  readonly spec?: { readonly template?: PodTemplateSpec };
+}): void {
+  const labels = owner.spec?.template?.metadata?.labels;
+  if (labels !== undefined && Object.keys(owner.metadata.labels ?? {}).length === 0) {
+    (owner.metadata as Mutable<ObjectMeta>).labels = labels;
+  }
 }

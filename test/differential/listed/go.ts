@@ -1,5 +1,6 @@
 /** What follows from the types, the libraries and the hash maps of Go. */
 
+import type { Difference } from '../compare.ts';
 import { causes } from '../compare.ts';
 import { dropNulls, isAboutAppliedNull, isOwnerOfNull, needsNull } from '../nulls.ts';
 import type { Response } from '../request.ts';
@@ -73,9 +74,7 @@ export const ofGo: readonly ListedDifference[] = [
       'In Kubernetes, hash maps decide the order of conflicts, of the rules in a review and of the finalizers of a deleted namespace, the binding that a review names, which of several equally expensive CEL rules an error names, and the indexes in errors about the volumes for the claims of a StatefulSet.',
     matches({ request, place, real, ours, responses }) {
       if (place === '.status.reason') return [real, ours].every((text) => String(text).startsWith('RBAC: allowed'));
-      const isNamedRule = (cause: string): boolean => cause.includes(': Forbidden: contributed to estimated rule cost');
-      const named = [responses.real, responses.ours].map((response) => causes(response).filter(isNamedRule).length);
-      if (place === 'cause' && isNamedRule(real ?? ours)) return named.every((count) => count === namedRulesMax);
+      if (place === 'cause' && isNamedRule(real ?? ours)) return namesEqualRules(responses);
       const withoutIndex = (text: string): string => text.replace(/^(spec\.template\.spec\.volumes)\[\d\]/, '$1');
       const other = causes(real === undefined ? responses.real : responses.ours).map(withoutIndex);
       return place === 'cause' && request.path.includes('/statefulsets') && other.includes(withoutIndex(real ?? ours));
@@ -123,7 +122,7 @@ export const ofGo: readonly ListedDifference[] = [
     reason:
       'Only the first error of an expression is reported, and syntax errors and object types have other words. A missing overload is not named.',
     rewrites: [
-      [/selfType\d+[\w.@-]*?(?=\.\(|[,')])/g, 'object'],
+      [/selfType\d+[\w.@-]*?(?=\.\(|[,')\n])/g, 'object'],
       [/\nERROR: <input>.*/gs, ''],
       [/Syntax error: .*/g, 'Syntax error'],
       [/(undeclared reference to|found no matching overload for) 'sign'.*/g, 'no method sign'],
@@ -148,6 +147,22 @@ export const ofGo: readonly ListedDifference[] = [
     matches: ({ place, ours }) => place === 'warning' && /openAPIV3Schema.*\.(items|additionalProperties)\./.test(ours),
   },
 ];
+
+function isNamedRule(cause: string): boolean {
+  return cause.includes(': Forbidden: contributed to estimated rule cost');
+}
+
+/** Returns whether the rules that only one server names are the last of its list, and exceed their limit equally. */
+function namesEqualRules({ real, ours }: Difference['responses']): boolean {
+  const [ofReal = [], ofOurs = []] = [real, ours].map((response) => causes(response).filter(isNamedRule));
+  if (ofReal.length !== namedRulesMax || ofOurs.length !== namedRulesMax) return false;
+  const excess = (named = ''): string | undefined =>
+    causes(real)
+      .find((cause) => cause.startsWith(`${named.split(': ')[0]}: Forbidden: estimated`))
+      ?.match(/by factor of .*?x /)?.[0];
+  const ofOne = [...ofReal, ...ofOurs].filter((named) => !ofReal.includes(named) || !ofOurs.includes(named));
+  return [...ofOne, ofReal.at(-1), ofOurs.at(-1)].every((named) => excess(named) === excess(ofOne[0]));
+}
 
 /** Only devices have maps of structs. */
 function dropKeysOfMaps(response: Response): void {

@@ -112,3 +112,10 @@ test('a column of text shows null as <no value>', () => {
   harness.create(kites, { ...kite, spec: null });
   expect(harness.list(kites, { output: 'table' }).body.rows[0].cells).toEqual(['a', '<no value>']);
 });
+
+test('rules are not evaluated for an object without a name', () => {
+  define({ type: 'object', 'x-kubernetes-validations': [{ rule: 'false' }] });
+  const { message } = harness.create(kites, { ...kite, metadata: {}, spec: {} }).body;
+  expect(message).toContain('some validation rules were not checked');
+  expect(message).not.toContain('failed rule');
+});

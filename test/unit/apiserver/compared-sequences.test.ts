@@ -1,12 +1,13 @@
 /** Rare combinations of fields and of requests, with the answers that kube-apiserver gives. */
 import { beforeEach, expect, test } from 'vitest';
 import { atOnce } from '../../../src/base/slices.ts';
+import { responseHeaders } from '../../../src/control-plane/apiserver/requests/gateway/response-headers.ts';
 import { formatFieldError } from '../../../src/kubernetes/api/field-error.ts';
 import type { JsonObject } from '../../../src/kubernetes/api/json/json.ts';
 import { validateRequest } from '../../../src/kubernetes/kinds/certificatesigningrequest/validate.ts';
 import { cellsByResource } from '../../../src/kubernetes/kinds/columns/cells.ts';
 import { validateSchema } from '../../../src/kubernetes/kinds/customresourcedefinition/validate-schema.ts';
-import { type Answer, Harness, type Tree } from './harness.ts';
+import { type Answer, Harness, resourceRequest, type Tree } from './harness.ts';
 
 const pods = 'core/v1/default/pods';
 const containers = [{ name: 'main', image: 'web:1' }];
@@ -159,4 +160,32 @@ test('a request is not checked if its whole claim is already used', () => {
     containers: [{ ...containers[0], resources }],
   };
   expect(fieldsOf(harness.create(pods, { ...named, spec }))).toEqual(['spec.containers[0].resources.claims[1]']);
+});
+
+test.each([
+  ['batch/v1/default/jobs', 'Never'],
+  ['core/v1/default/replicationcontrollers', 'Always'],
+])('a write to the status in %s that has no labels leaves those of the template', (path, restartPolicy) => {
+  const template = { metadata: { labels: { app: 'web' } }, spec: { containers, restartPolicy } };
+  harness.create(path, { ...named, spec: { template } });
+  const { body } = harness.call(resourceRequest('update', `${path}/a/status`, { body: named }));
+  expect(body.metadata.labels).toMatchObject({ app: 'web' });
+});
+
+test('an empty list gets no owner at the first apply', () => {
+  const path = 'storage.k8s.io/v1/-/csinodes/a';
+  const node = { apiVersion: 'storage.k8s.io/v1', kind: 'CSINode', ...named };
+  const { metadata } = harness.patch(path, 'apply', { ...node, spec: { drivers: [] } }, applied).body;
+  expect(harness.patch(path, 'apply', node, { parameters: { fieldManager: 'second' } }).body.metadata).toEqual(
+    metadata,
+  );
+});
+
+test.each([
+  [99, 41, 99],
+  [99, 64, 64],
+  [50, 300, 16],
+])('of %i warnings with %i characters, %i are sent', (count, length, sent) => {
+  const warnings = Array.from({ length: count }, (_, index) => String(index).padEnd(length, 'x'));
+  expect(responseHeaders({ contentType: '', headers: {}, warnings })['warning']).toHaveLength(sent);
 });

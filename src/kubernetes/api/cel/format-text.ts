@@ -1,100 +1,130 @@
-/** The function `format`: `"%s is %.2f".format([a, b])`. Models google/cel-go ext/formatting.go. */
-import { utf8, utf8Text } from '../../../base/bytes.ts';
-import { formatDuration, formatTimestamp } from './times.ts';
-import {
-  type CelValue,
-  Duration,
-  EvaluationError,
-  isMap,
-  listItems,
-  numberIn,
-  Thing,
-  Timestamp,
-  TypeValue,
-  typeName,
-} from './values.ts';
+/**
+ * The function `format`: `"%s is %.2f".format([a, b])`. Models google/cel-go ext/formatting.go, as version 2 of the
+ * library of strings has it. Numbers are written as in the locale en_US.
+ */
+import { utf8 } from '../../../base/bytes.ts';
+import { fixedText, scientificText } from './number-texts.ts';
+import { textOf } from './standard.ts';
+import { type CelValue, EvaluationError, isMap, listItems, numberIn, readable, typeName } from './values.ts';
 
 const decimalsDefault = 6;
-const decimalsMax = 100;
+const decimalsMax = 255;
 
-export function formatText(template: string, list: CelValue): string {
-  const values = listItems(list) ?? [];
+const integers = ['int', 'uint'];
+const times = ['google.protobuf.Timestamp', 'google.protobuf.Duration'];
+const hex = {
+  types: [...integers, 'string', 'bytes'],
+  complaint: 'only integers, byte buffers, and strings can be formatted as hex',
+};
+
+/** The types that each clause takes. Strings stand for the doubles that have no literal. */
+const clauses = {
+  s: {
+    types: [...integers, ...times, 'double', 'bool', 'string', 'bytes', 'list', 'map', 'type', 'null_type'],
+    complaint:
+      'string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps',
+  },
+  d: { types: integers, complaint: 'decimal clause can only be used on integers' },
+  f: { types: ['double', 'string'], complaint: 'fixed-point clause can only be used on doubles' },
+  e: { types: ['double', 'string'], complaint: 'scientific clause can only be used on doubles' },
+  b: { types: [...integers, 'bool'], complaint: 'only integers and bools can be formatted as binary' },
+  o: { types: integers, complaint: 'octal clause can only be used on integers' },
+  x: hex,
+  X: hex,
+};
+
+export type ClauseLetter = keyof typeof clauses;
+
+/** Returns whether a clause takes values of a type. */
+export function clauseTakes(letter: ClauseLetter, type: string): boolean {
+  return clauses[letter].types.includes(type);
+}
+
+/** Returns the error for a value that a clause does not take. */
+export function clauseComplaint(letter: ClauseLetter, type: string): string {
+  return `error during formatting: ${clauses[letter].complaint}, was given ${type}`;
+}
+
+/** Replaces each clause with the text for its argument. Throws EvaluationError for a malformed or surplus clause. */
+export function replaceClauses<T>(
+  template: string,
+  args: readonly T[],
+  write: (argument: T, letter: ClauseLetter, precision: number) => string,
+): string {
   let used = 0;
-  return template.replace(/%(?:%|(?:\.(\d+))?(.?))/gs, (clause, decimals: string | undefined, letter = '') => {
+  return template.replace(/%(?:%|(?:\.(\d*))?(.?))/gs, (clause, digits: string | undefined, letter: string) => {
     if (clause === '%%') return '%';
-    const value = values[used];
-    if (value === undefined) throw new EvaluationError(`index ${used} out of range`);
+    if (clause === '%') throw new EvaluationError('unexpected end of string');
+    if (used >= args.length) throw new EvaluationError(`index ${used} out of range`);
+    const problem = clauseProblem(digits, letter);
+    if (problem !== undefined) throw new EvaluationError(`could not parse formatting clause: ${problem}`);
     used += 1;
-    return formatted(value, letter, decimals === undefined ? decimalsDefault : Number(decimals));
+    return write(args[used - 1] as T, letter as ClauseLetter, Number(digits ?? decimalsDefault));
   });
 }
 
-function formatted(value: CelValue, letter: string, decimals: number): string {
-  const number = numberIn(value);
-  if (decimals > decimalsMax) {
-    throw new EvaluationError(
-      `error during formatting: precision ${decimals} exceeds maximum allowed precision ${decimalsMax}`,
-    );
-  }
-  switch (letter) {
-    case 's':
-      return shown(value);
-    case 'd':
-      if (typeof number === 'bigint' || (typeof number === 'number' && !Number.isFinite(number))) return shown(value);
-      break;
-    case 'f':
-    case 'e':
-      if (number === undefined) break;
-      return letter === 'f' ? Number(number).toFixed(decimals) : exponential(Number(number), decimals);
-    case 'x':
-    case 'X':
-    case 'o':
-    case 'b':
-      return based(value, letter);
-    default:
-      throw new EvaluationError(`could not parse formatting clause: unrecognized formatting clause "${letter}"`);
-  }
-  throw new EvaluationError(`error during formatting: no such conversion of ${typeName(value)} by %${letter}`);
+function clauseProblem(digits: string | undefined, letter: string): string | undefined {
+  const start = 'error while parsing precision:';
+  if (letter === '') return `${start} could not find end of precision specifier`;
+  if (digits === '')
+    return `${start} error while converting precision to integer: strconv.Atoi: parsing "": invalid syntax`;
+  if (Number(digits) > decimalsMax)
+    return `${start} precision ${digits} exceeds maximum allowed precision ${decimalsMax}`;
+  return Object.hasOwn(clauses, letter) ? undefined : `unrecognized formatting clause "${letter}"`;
 }
 
-/** Formats a number such as `3.14×10⁰⁰`, with at least two digits in the exponent. */
-function exponential(value: number, decimals: number): string {
-  const [mantissa = '', exponent = '0'] = value.toExponential(decimals).split('e');
-  const digits = exponent.replace(/^[+-]/, '').padStart(2, '0');
-  return `${mantissa}×10${exponent.startsWith('-') ? '⁻' : ''}${digits.replace(/\d/g, (digit) => '⁰¹²³⁴⁵⁶⁷⁸⁹'.charAt(Number(digit)))}`;
+export function formatText(template: string, list: CelValue): string {
+  return replaceClauses(template, listItems(list) ?? [], formatted);
 }
 
-function based(value: CelValue, letter: string): string {
-  const number = typeof value === 'boolean' && letter === 'b' ? BigInt(value) : numberIn(value);
-  if (typeof number === 'bigint') {
-    const text = number.toString({ o: 8, b: 2 }[letter] ?? 16);
-    return letter === 'X' ? text.toUpperCase() : text;
+function formatted(value: CelValue, letter: ClauseLetter, precision: number): string {
+  const isDouble = letter === 'f' || letter === 'e';
+  const isOtherText = isDouble && typeof value === 'string' && !/^(NaN|-?Infinity)$/.test(value);
+  if (isOtherText || !clauseTakes(letter, typeName(readable(value)))) {
+    throw new EvaluationError(clauseComplaint(letter, typeName(value)));
   }
-  const isHex = letter === 'x' || letter === 'X';
-  if (!isHex || (typeof value !== 'string' && !(value instanceof Uint8Array))) {
-    throw new EvaluationError(`error during formatting: no such conversion of ${typeName(value)} by %${letter}`);
-  }
-  const bytes = typeof value === 'string' ? utf8(value) : value;
-  const text = Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
-  return letter === 'X' ? text.toUpperCase() : text;
+  if (letter === 's') return shown(value);
+  if (letter === 'f') return fixedText(Number(value), precision);
+  // Kubernetes takes the precision of this clause as its width.
+  if (letter === 'e') return scientificText(Number(value), decimalsDefault).padStart(precision);
+  const digits = inBase(value, { d: 10, b: 2, o: 8, x: 16, X: 16 }[letter]);
+  return letter === 'X' ? digits.toUpperCase() : digits;
+}
+
+function inBase(value: CelValue, base: number): string {
+  const number = typeof value === 'boolean' ? BigInt(value) : numberIn(value);
+  if (number !== undefined) return number.toString(base);
+  const bytes = typeof value === 'string' ? utf8(value) : (value as Uint8Array);
+  return Array.from(bytes, (byte) => byte.toString(base).padStart(2, '0')).join('');
 }
 
 function shown(value: CelValue): string {
-  if (value === null) return 'null';
-  if (typeof value !== 'object') return String(value);
-  const number = numberIn(value);
-  if (number !== undefined) return String(number);
-  if (value instanceof Timestamp) return formatTimestamp(value);
-  if (value instanceof Duration) return formatDuration(value);
-  if (value instanceof TypeValue) return value.name;
-  if (value instanceof Thing) return value.identity;
-  if (value instanceof Uint8Array) return utf8Text(value);
   if (isMap(value)) {
-    const pairs = [...value].map(([key, inner]) => `${shown(key)}: ${shown(inner)}`);
-    return `{${pairs.sort().join(', ')}}`;
+    const pairs = [...value].map(([key, inner]) => [literal(key), literal(inner)] as const);
+    pairs.sort(([left], [right]) => (left < right ? -1 : 1));
+    return `{${pairs.map((pair) => pair.join(':')).join(', ')}}`;
   }
   const items = listItems(value);
-  if (items === undefined)
-    throw new EvaluationError(`error during formatting: no such conversion of ${typeName(value)}`);
-  return `[${items.map(shown).join(', ')}]`;
+  return items === undefined ? textOf(value) : `[${items.map(literal).join(', ')}]`;
+}
+
+/** Writes a member of a list or map as an expression. */
+function literal(value: CelValue): string {
+  const type = typeName(readable(value));
+  if (!clauseTakes('s', type)) throw new EvaluationError(`error during formatting: no formatting function for ${type}`);
+  if (typeof value === 'number') {
+    return Number.isFinite(value) ? fixedText(value, decimalsDefault).replaceAll(',', '') : `"${textOf(value)}"`;
+  }
+  if (times.includes(type)) return `${type.replace(/.*\./, '').toLowerCase()}("${textOf(value)}")`;
+  if (type !== 'string' && type !== 'bytes') return shown(value);
+  return `${type === 'bytes' ? 'b' : ''}"${textOf(value).replace(/["\\]|[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu, escaped)}"`;
+}
+
+/** Escapes a character as `%q` of Go does. */
+function escaped(character: string): string {
+  const known = '\u0007\b\f\n\r\t\v\\"'.indexOf(character);
+  if (known >= 0) return `\\${'abfnrtv\\"'.charAt(known)}`;
+  const code = character.codePointAt(0) ?? 0;
+  const [letter, width] = code < 0x80 ? ['x', 2] : code < 0x1_00_00 ? ['u', 4] : ['U', 8];
+  return `\\${letter}${code.toString(16).padStart(width, '0')}`;
 }

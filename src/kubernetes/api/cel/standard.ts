@@ -2,9 +2,11 @@
  * The functions of the language itself: sizes, conversions and optional values.
  * Models google/cel-go common/stdlib and cel/library.go OptionalTypes.
  */
+
 import { utf8, utf8TextStrict } from '../../../base/bytes.ts';
 import { findMatches, goPattern, type Pattern } from '../go-pattern.ts';
 import type { FunctionTable } from './function-table.ts';
+import { shortestText } from './number-texts.ts';
 import { formatDuration, formatTimestamp } from './times.ts';
 import {
   type CelValue,
@@ -22,7 +24,7 @@ import {
 } from './values.ts';
 
 const matchesMax = 1_000;
-/** The maximum length of a 64-bit integer with its sign. */
+/** The maximum length of a 64-bit integer. */
 const digitsMax = 20;
 
 /** Counts characters. Some of them are two UTF-16 units. */
@@ -42,14 +44,34 @@ function wholeOf(value: number): bigint {
 }
 
 function parsedWhole(text: string, pattern: RegExp, type: string): bigint {
-  if (text.length > digitsMax || !pattern.test(text)) throw conversionError('string', type);
-  return BigInt(text);
+  const digits = text.replace(/^[+-]?0*/, '');
+  const value = digits.length <= digitsMax && pattern.test(text) ? BigInt(text) : undefined;
+  const wrapped = type === 'int' ? BigInt.asIntN(64, value ?? 0n) : BigInt.asUintN(64, value ?? 0n);
+  if (value !== wrapped) throw conversionError('string', type);
+  return value;
+}
+
+function unsignedOf(value: number): Uint {
+  return new Uint(Number.isFinite(value) && value >= 0 ? BigInt(Math.trunc(value)) : -1n);
 }
 
 function parsedDouble(text: string): number {
-  const value = Number(text);
-  if (text.trim() !== text || text === '' || Number.isNaN(value)) throw conversionError('string', 'double');
+  if (/^nan$/i.test(text)) return Number.NaN;
+  if (/^[+-]?inf(inity)?$/i.test(text)) return Number(text.replace(/\w+/, 'Infinity'));
+  const plain = text.replace(/(?<=\d)_(?=\d)/g, '');
+  const value = /^[\d.e+-]+$/i.test(plain) ? Number(plain) : Number.NaN;
+  if (!Number.isFinite(value)) throw conversionError('string', 'double');
   return value;
+}
+
+/** Converts a value that is no list or map to a string. */
+export function textOf(value: CelValue): string {
+  if (typeof value === 'number') return shortestText(value);
+  if (value instanceof Uint) return String(value.value);
+  if (value instanceof Uint8Array) return textOfBytes(value);
+  if (value instanceof Timestamp) return formatTimestamp(value);
+  if (value instanceof Duration) return formatDuration(value);
+  return value instanceof TypeValue ? value.name : String(value);
 }
 
 const yes: ReadonlySet<string> = new Set(['1', 't', 'T', 'true', 'TRUE', 'True']);
@@ -95,14 +117,17 @@ export const standardFunctions: FunctionTable = {
     ['(int) int', (value: bigint) => value],
     ['(uint) int', ({ value }: Uint) => inRange(value)],
     ['(double) int', wholeOf],
-    ['(string) int', (text: string) => inRange(parsedWhole(text, /^-?\d+$/, 'int'))],
-    ['(google.protobuf.Timestamp) int', ({ nanos }: Timestamp) => nanos / nanosPerSecond],
+    ['(string) int', (text: string) => parsedWhole(text, /^[+-]?\d+$/, 'int')],
+    [
+      '(google.protobuf.Timestamp) int',
+      ({ nanos }: Timestamp) => nanos / nanosPerSecond - BigInt(nanos % nanosPerSecond < 0n),
+    ],
     ['(google.protobuf.Duration) int', ({ nanos }: Duration) => nanos],
   ],
   uint: [
     ['(uint) uint', (value: Uint) => value],
     ['(int) uint', (value: bigint) => new Uint(value)],
-    ['(double) uint', (value: number) => new Uint(wholeOf(value))],
+    ['(double) uint', unsignedOf],
     ['(string) uint', (text: string) => new Uint(parsedWhole(text, /^\d+$/, 'uint'))],
   ],
   double: [
@@ -115,13 +140,9 @@ export const standardFunctions: FunctionTable = {
     ['(bool) bool', (value: boolean) => value],
     ['(string) bool', parsedBool],
   ],
-  string: [
-    ...['string', 'bool', 'int', 'double'].map((type) => [`(${type}) string`, String] as const),
-    ['(uint) string', ({ value }: Uint) => String(value)],
-    ['(bytes) string', textOfBytes],
-    ['(google.protobuf.Timestamp) string', (value: Timestamp) => formatTimestamp(value)],
-    ['(google.protobuf.Duration) string', (value: Duration) => formatDuration(value)],
-  ],
+  string: 'string bool int double uint bytes google.protobuf.Timestamp google.protobuf.Duration'
+    .split(' ')
+    .map((type) => [`(${type}) string`, textOf] as const),
   bytes: [
     ['(bytes) bytes', (value: Uint8Array) => value],
     ['(string) bytes', (text: string) => utf8(text)],

@@ -36,11 +36,11 @@ function indexOf(text: string, part: string, from = 0n): bigint {
   return found === -1 ? -1n : lengthOf(text.slice(0, found));
 }
 
-function lastIndexOf(text: string, part: string, from = lengthOf(text)): bigint {
+function lastIndexOf(text: string, part: string, from?: bigint): bigint {
   const characters = [...text];
-  if (part === '') return from;
-  if (from > BigInt(characters.length)) return -1n;
-  const start = characters.slice(0, place(from, characters.length)).join('').length;
+  if (part === '') return from ?? BigInt(characters.length);
+  if (from !== undefined && from >= BigInt(characters.length)) return -1n;
+  const start = characters.slice(0, from === undefined ? undefined : place(from, characters.length)).join('').length;
   const found = text.lastIndexOf(part, start);
   return found === -1 ? -1n : lengthOf(text.slice(0, found));
 }

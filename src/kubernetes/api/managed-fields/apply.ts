@@ -6,7 +6,7 @@
  * pkg/util/managedfields/internal/{skipnonapplied,lastapplied}.go.
  */
 
-import { equalJson, type Json, type JsonObject } from '../json/json.ts';
+import { equalJson, isJsonObject, type Json, type JsonObject } from '../json/json.ts';
 import { compareObjects } from './compare.ts';
 import { differenceOf, type FieldSet, intersectionOf, isEmptySet, noFields, pathsOf, unionOf } from './field-set.ts';
 import { type FieldManager, type Managers, managerId, withoutIdle } from './managers.ts';
@@ -94,7 +94,15 @@ function withFormerOwners(
 ): Managers {
   if (live === null || managers.size > 0 || shape.type !== 'map') return managers;
   const before = versions.empty(writer.apiVersion);
-  return updateManagers(managers, { before, after: live }, { ...writer, name: beforeFirstApply }, versions);
+  const after = versions.dropsEmptyLists === true ? withoutEmptyLists(live) : live;
+  return updateManagers(managers, { before, after }, { ...writer, name: beforeFirstApply }, versions);
+}
+
+function withoutEmptyLists(object: JsonObject): JsonObject {
+  const kept = Object.entries(object).filter(([, value]) => !Array.isArray(value) || value.length > 0);
+  return Object.fromEntries(
+    kept.map(([name, value]) => [name, isJsonObject(value) ? withoutEmptyLists(value) : value]),
+  );
 }
 
 function conflictsOf(

@@ -23,6 +23,8 @@ export interface Versions {
   convert(object: JsonObject, apiVersion: string): JsonObject;
   /** The fields that a write takes from managers in other versions. Default: those that the writer tracks. */
   readonly trackedElsewhere?: TrackedFields;
+  /** True if Kubernetes stores the kind as a struct, in which an empty list is the same as none. */
+  readonly dropsEmptyLists?: boolean;
 }
 
 /** The writer, and the part of the object that it writes. */

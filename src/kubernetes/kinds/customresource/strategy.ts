@@ -6,7 +6,8 @@
 import { type FieldError, invalid } from '../../api/field-error.ts';
 import { fieldOf, type JsonObject, type Mutable } from '../../api/json/json.ts';
 import type { AnyObject } from '../../api/object-meta.ts';
-import { treeOf } from '../../api/object-tree.ts';
+import { objectOf, treeOf } from '../../api/object-tree.ts';
+import { validateMetadata } from '../object-meta-rules.ts';
 import { allMetadata, type RestStrategy } from '../rest-strategy.ts';
 import { validateEmbedded } from '../structural/embedded.ts';
 import { validateListTypes } from '../structural/list-types.ts';
@@ -77,7 +78,7 @@ function validateStatus(
 /** An object that already has duplicates in any list can have more of them. */
 function withListsAndRules(
   found: readonly FieldError[],
-  { schema, rules }: CustomVersion,
+  { info, schema, rules }: CustomVersion,
   tree: JsonObject,
   former: JsonObject | undefined,
   warnings: Set<string> | undefined,
@@ -86,7 +87,9 @@ function withListsAndRules(
   const isKnown = duplicates.length > 0 && former !== undefined && validateListTypes(former, schema).length > 0;
   const errors = found.concat(isKnown ? [] : duplicates);
   if (!schema.hasRules) return errors;
-  if (errors.some(({ reason }) => structural.has(reason))) return [...errors, invalid('<nil>', null, unchecked)];
+  const ofMetadata = validateMetadata(objectOf(tree), info.isNamespaced, () => []);
+  if ([...errors, ...ofMetadata].some(({ reason }) => structural.has(reason)))
+    return [...errors, invalid('<nil>', null, unchecked)];
   return errors.concat(rules.check(tree, schema, former, '', { warnings }));
 }
 

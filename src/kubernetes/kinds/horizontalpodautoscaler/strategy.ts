@@ -15,12 +15,14 @@ const defaultPeriodSeconds = 15;
 const hundredPercent = { type: 'Percent', value: 100, periodSeconds: defaultPeriodSeconds };
 
 export const horizontalPodAutoscalerStrategy: RestStrategy<HorizontalPodAutoscaler> = {
-  setDefaults({ metadata, spec, apiVersion }) {
+  setDefaults({ metadata, spec, status, apiVersion }) {
     if (spec === undefined) return;
     setDefault(spec, 'minReplicas', 1);
     // autoscaling/v1 does not have the other fields. Their defaults are set when the object is stored.
     if (apiVersion === 'autoscaling/v1') return;
     dropNotes(metadata);
+    // Kubernetes shows this null, and decoding drops it.
+    if (status !== undefined) (status as Mutable<typeof status>).currentMetrics ??= null;
     if ((spec.metrics ?? []).length === 0) {
       const target = { type: 'Utilization', averageUtilization: defaultUtilization };
       (spec as Mutable<typeof spec>).metrics = [{ type: 'Resource', resource: { name: 'cpu', target } }];
@@ -38,11 +40,6 @@ export const horizontalPodAutoscalerStrategy: RestStrategy<HorizontalPodAutoscal
   },
   prepareForCreate(autoscaler) {
     (autoscaler as Mutable<HorizontalPodAutoscaler>).status = { desiredReplicas: 0, currentMetrics: null };
-  },
-  prepareForStatusUpdate({ status }, old) {
-    // Decoding drops the null. That alone must not count as a change.
-    if (status !== undefined && old.status?.currentMetrics === null)
-      Object.assign(status, { currentMetrics: null, ...status });
   },
   validate: ({ spec }, features) => validateAutoscaler(spec ?? {}, features.isEnabled('HPAScaleToZero') ? 0 : 1),
   validateStatusUpdate: ({ status }) => checkedCounts('status', status, ['currentReplicas', 'desiredReplicas']),

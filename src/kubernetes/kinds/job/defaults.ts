@@ -9,6 +9,7 @@ import { checkLabelValue } from '../../api/names.ts';
 import { nameOf, type ObjectMeta, type StringMap, uidOf } from '../../api/object-meta.ts';
 import { Features } from '../features/features.ts';
 import { setPodTemplateDefaults } from '../pod/defaults.ts';
+import { inheritLabels } from '../template-owner.ts';
 import type { Job, JobSpec } from './types.ts';
 
 const uidLabel = 'batch.kubernetes.io/controller-uid';
@@ -20,11 +21,7 @@ const formerNameLabel = 'job-name';
 export function setJobDefaults(job: Job, features: Features): void {
   const { spec } = job;
   if (spec === undefined) return;
-  const labels = spec.template?.metadata?.labels;
-  if (labels !== undefined && Object.keys(job.metadata.labels ?? {}).length === 0) {
-    // The same object, so that the Job also gets the labels that `generateSelector` adds.
-    (job.metadata as Mutable<ObjectMeta>).labels = labels;
-  }
+  inheritLabels(job);
   if (spec.completions === undefined && spec.parallelism === undefined) setDefault(spec, 'completions', 1);
   setDefault(spec, 'parallelism', 1);
   setDefault(spec, 'backoffLimit', spec.backoffLimitPerIndex === undefined ? 6 : 2 ** 31 - 1);

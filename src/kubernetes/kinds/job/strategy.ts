@@ -1,6 +1,8 @@
 /** The rules for creating and changing Jobs. Models kubernetes pkg/registry/batch/job/strategy.go. */
+
 import { quoted } from '../../api/json/json.ts';
 import type { RestStrategy } from '../rest-strategy.ts';
+import { inheritLabels } from '../template-owner.ts';
 import { generateSelector, setJobDefaults } from './defaults.ts';
 import type { Job } from './types.ts';
 import { validateJob, validateJobCreate, validateJobUpdate } from './validate.ts';
@@ -15,6 +17,7 @@ export const jobStrategy: RestStrategy<Job> = {
   prepareForCreate(job) {
     if (job.spec.manualSelector !== true) generateSelector(job);
   },
+  prepareForStatusUpdate: inheritLabels,
   validate: validateJob,
   validateCreate: validateJobCreate,
   validateUpdate: validateJobUpdate,

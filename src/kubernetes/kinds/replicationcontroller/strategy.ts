@@ -5,7 +5,7 @@
 
 import { type FieldError, required } from '../../api/field-error.ts';
 import { type Mutable, setDefault } from '../../api/json/json.ts';
-import type { KubeObject, ObjectMeta, StringMap } from '../../api/object-meta.ts';
+import type { KubeObject, StringMap } from '../../api/object-meta.ts';
 import { labelSelectorOfMap } from '../../api/selectors/label-selector.ts';
 import { checkedNonNegative } from '../field-checks.ts';
 import { setPodTemplateDefaults } from '../pod/defaults.ts';
@@ -13,7 +13,7 @@ import type { PodTemplateSpec } from '../pod/types.ts';
 import { validateLastingTemplate } from '../pod/validate.ts';
 import type { ReplicaSetStatus } from '../replicaset/strategy.ts';
 import type { RestStrategy } from '../rest-strategy.ts';
-import { validateMatch, validateReplicaCounts } from '../template-owner.ts';
+import { inheritLabels, validateMatch, validateReplicaCounts } from '../template-owner.ts';
 
 /** ReplicationController: the predecessor of the ReplicaSet. Its selector has no expressions. */
 export interface ReplicationController extends KubeObject {
@@ -34,18 +34,17 @@ export const replicationControllerStrategy: RestStrategy<ReplicationController> 
     const { spec } = controller;
     if (spec === undefined) return;
     const labels = spec.template?.metadata?.labels;
-    if (labels !== undefined && Object.keys(labels).length > 0) {
-      if (Object.keys(spec.selector ?? {}).length === 0) (spec as Mutable<typeof spec>).selector = { ...labels };
-      if (Object.keys(controller.metadata.labels ?? {}).length === 0) {
-        (controller.metadata as Mutable<ObjectMeta>).labels = { ...labels };
-      }
+    if (labels !== undefined && Object.keys(labels).length > 0 && Object.keys(spec.selector ?? {}).length === 0) {
+      (spec as Mutable<typeof spec>).selector = { ...labels };
     }
+    inheritLabels(controller);
     setDefault(spec, 'replicas', 1);
     setPodTemplateDefaults(spec.template, features);
   },
   prepareForCreate(controller) {
     (controller as Mutable<ReplicationController>).status = { replicas: 0 };
   },
+  prepareForStatusUpdate: inheritLabels,
   validate: ({ spec }) => validateSpec(spec),
   validateStatusUpdate: ({ status }) => validateReplicaCounts(status, ['fullyLabeledReplicas']),
 };

@@ -122,6 +122,7 @@ export function versionsOf({ catalog, shapes }: ObjectEnvironment, served: Serve
     return found?.stored === served.stored ? found : undefined;
   };
   return {
+    dropsEmptyLists: true,
     shape: (apiVersion) => {
       const found = find(apiVersion);
       return found === undefined ? undefined : shapes.kind(found.info);

@@ -8,8 +8,6 @@
  */
 
 import { equalBytes, utf8, utf8Text } from '../../../../base/bytes.ts';
-import type { JsonObject } from '../../../../kubernetes/api/json/json.ts';
-import { equalSemantic } from '../../../../kubernetes/api/json/json.ts';
 import { readJson } from '../../../../kubernetes/api/json/json-text.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
 import { decodeObject } from '../../../../kubernetes/kinds/decoding/decode.ts';
@@ -46,12 +44,8 @@ export function withPresentDefaults(environment: ObjectEnvironment, keyValue: Ke
   const stored = environment.catalog.ownerOf(keyValue.key)?.stored;
   if (stored === undefined || stored.custom !== null) return keyValue;
   try {
-    const text = utf8Text(keyValue.value);
-    const { object } = decodeObject(readJson(text), stored.info, environment.schemas, 'Ignore');
+    const { object } = decodeObject(readJson(utf8Text(keyValue.value)), stored.info, environment.schemas, 'Ignore');
     stored.strategy.setDefaults(object);
-    // Decoding drops nulls, but this version stores one in the status of autoscalers, as Kubernetes does.
-    const { status } = text.includes(':null') ? (readJson(text) as JsonObject) : {};
-    if (status !== undefined && equalSemantic(status, object.status)) Object.assign(object, { status });
     const value = storedBytes(object);
     return equalBytes(value, keyValue.value) ? keyValue : { ...keyValue, value };
   } catch (error: unknown) {

@@ -25,10 +25,18 @@ export function responseHeaders(
 }
 
 /**
- * Shortens long warnings, because clients reject an answer whose headers are too long. Models apiserver
- * pkg/endpoints/filters/warning.go.
+ * Shortens long warnings and drops late ones, because clients reject an answer whose headers are too long. Models
+ * apiserver pkg/endpoints/filters/warning.go.
  */
 function shortened(warnings: readonly string[]): readonly string[] {
-  const length = warnings.reduce((sum, text) => sum + text.length, 0);
-  return length <= warningsLengthMax ? warnings : warnings.map((text) => text.slice(0, warningLengthMax));
+  if (warnings.reduce((sum, text) => sum + text.length, 0) <= warningsLengthMax) return warnings;
+  const kept: string[] = [];
+  let length = 0;
+  for (const text of warnings) {
+    if (length >= warningsLengthMax) break;
+    const start = text.slice(0, warningLengthMax);
+    kept.push(start);
+    length += start.length;
+  }
+  return kept;
 }

@@ -1,0 +1,35 @@
+/**
+ * Checks a call of `format` whose template and list are literals, when an expression is compiled.
+ * Models stringFormatValidator of google/cel-go ext/formatting.go.
+ */
+import { type ClauseLetter, clauseComplaint, clauseTakes, replaceClauses } from './format-text.ts';
+import { CompileError, invocationOf, type Node } from './syntax.ts';
+import type { StaticType } from './types.ts';
+import { EvaluationError } from './values.ts';
+
+/** Throws CompileError. `typeOf` returns the type of a part of the call. */
+export function checkFormat(call: Node, typeOf: (node: Node) => StaticType): void {
+  const { receiver, args } = invocationOf(call);
+  if (receiver?.op !== 'value' || typeof receiver.args !== 'string' || args[0]?.op !== 'list') return;
+  const given = args[0].args as readonly Node[];
+  const check = (node: Node, letter: ClauseLetter): void => {
+    const { name } = typeOf(node);
+    if (name !== 'dyn' && !clauseTakes(letter, name)) throw new CompileError(clauseComplaint(letter, name), node.pos);
+    if (node.op === 'list' || node.op === 'map') for (const inner of (node.args as Node[]).flat()) check(inner, letter);
+  };
+  let used = 0;
+  try {
+    replaceClauses(receiver.args, given, (node, letter) => {
+      check(node, letter);
+      used += 1;
+      return '';
+    });
+  } catch (error: unknown) {
+    throw error instanceof EvaluationError ? new CompileError(error.message, call.pos) : error;
+  }
+  if (used === given.length) return;
+  throw new CompileError(
+    `too many arguments supplied to string.format (expected ${used}, got ${given.length})`,
+    call.pos,
+  );
+}
