@@ -17,9 +17,10 @@ const chosenByServer: readonly (readonly [RegExp, string])[] = [
   [/(?!2020-|0001-)\b\d{4}-\d\d-\d\dT[\d:.]+Z/g, '<time>'],
   [/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g, '<uid>'],
   [/\b10\.0\.0\.(?!1\b|0\b)\d+/g, '<cluster IP>'],
+  // A long run reaches revisions that look like node ports.
+  [/(ResourceVersion in [a-z ]+[:(] ?|ResourceVersion: |current: )\d+/g, '$1<revision>'],
   [/\b(?!3000\d)3[0-2]\d{3}\b/g, '<node port>'],
   [/(generated-|x{58}(?!x{5}))[a-z\d]{5}/g, '$1<suffix>'],
-  [/(ResourceVersion in [a-z ]+[:(] ?|ResourceVersion: |current: )\d+/g, '$1<revision>'],
   [/"(resourceVersion|continue|token)":"[^"]+"/g, '"$1":"<$1>"'],
 ];
 

@@ -104,23 +104,3 @@ function isAboutValueInItem({ request, place }: Difference, isWanted: (value: Tr
   if (isCustom(request.path) || !/\.managedFields|^isChanged$/.test(place)) return false;
   return allPaths(sent).some((inner) => isInItem(inner) && isWanted(valueAt(sent, inner)) && isBelow(inner));
 }
-
-/** Returns whether only the real server breaks a rule with an optional `oldSelf` that has formats or open fields. */
-export function isAboutOptionalOld({ request, place, real }: Difference, earlier: readonly Exchange[]): boolean {
-  if (place !== 'cause' || real === undefined || request.method === 'POST' || real.includes(' in body ')) return false;
-  const definition = earlier.findLast(({ ours }) => ours.body?.kind === 'CustomResourceDefinition')?.ours.body;
-  const field = real.split(': ')[0].replace(/\[[^\]]*\]/g, '');
-  const isAffected = (schema: Tree, path: string): boolean => {
-    if (!isBranch(schema) || !`${field}.`.startsWith(path)) return false;
-    const compares = schema['x-kubernetes-validations']?.some(({ optionalOldSelf }: Tree) => optionalOldSelf === true);
-    const needsSchema = /"format":"(date|date-time|duration|byte)"|"additionalProperties":true/.test(
-      JSON.stringify(schema),
-    );
-    if (compares && needsSchema && /^(object|array)$/.test(schema.type)) return true;
-    return (
-      Object.entries(schema.properties ?? {}).some(([name, inner]) => isAffected(inner, `${path}${name}.`)) ||
-      [schema.items, schema.additionalProperties].some((inner) => isAffected(inner, path))
-    );
-  };
-  return definition?.spec.versions.some(({ schema }: Tree) => isAffected(schema.openAPIV3Schema, '')) === true;
-}

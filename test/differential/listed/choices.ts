@@ -1,6 +1,7 @@
 /** What Threemaster leaves out, or does in another way. */
 
-import { patchTypes } from '../request.ts';
+import { causes } from '../compare.ts';
+import { patchTypes, type Response } from '../request.ts';
 import type { ListedDifference } from './entry.ts';
 
 export const ofChoices: readonly ListedDifference[] = [
@@ -60,6 +61,7 @@ export const ofChoices: readonly ListedDifference[] = [
       /\/(apiservices|flowschemas)\b/.test(request.path) &&
       ((/\.status\b|\.managedFields|\.cells\[(2|5)\]|^\.message|^(events|isChanged)$/.test(place) &&
         !(place === '.message' && real.code !== 409)) ||
+        (place === 'cause' && equalButForConditionIndexes(real, ours)) ||
         [real, ours].some(({ body }) =>
           /(has|might have) been modified|merge key: type|conflicts? with "(kube-apiserver|api-priority)/.test(
             body?.message,
@@ -85,3 +87,13 @@ export const ofChoices: readonly ListedDifference[] = [
         String(responses.real.body?.message).startsWith('"status.replicas" is not')),
   },
 ];
+
+function equalButForConditionIndexes(...responses: Response[]): boolean {
+  const [real, ours] = responses.map((response) =>
+    causes(response)
+      .map((cause) => cause.replace(/^status\.conditions\[\d+\]/, ''))
+      .sort()
+      .join(),
+  );
+  return real === ours;
+}

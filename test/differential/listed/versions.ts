@@ -1,7 +1,7 @@
 /** What Threemaster does as 1.36 does, although it emulates 1.34. */
 
 import type { Tree } from '../request.ts';
-import { isAboutOptionalOld, lastState } from '../symptoms.ts';
+import { lastState } from '../symptoms.ts';
 import { isAboutGatedDeviceField, isRewordedDeviceError } from './devices.ts';
 import type { ListedDifference } from './entry.ts';
 
@@ -97,11 +97,5 @@ export const ofVersions: readonly ListedDifference[] = [
         /(Checked|boundary) value must be|must be of type (int32|int64|float|double)/.test(
           JSON.stringify(responses.ours.body),
         )),
-  },
-  {
-    title: 'An optional oldSelf',
-    reason:
-      'It has the types of its schema. In 1.34, an object or list loses them, so its times and bytes differ from those of `self`.',
-    matches: isAboutOptionalOld,
   },
 ];

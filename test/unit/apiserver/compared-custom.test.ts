@@ -119,3 +119,30 @@ test('rules are not evaluated for an object without a name', () => {
   expect(message).toContain('some validation rules were not checked');
   expect(message).not.toContain('failed rule');
 });
+
+test.each([
+  [150, 10, 150],
+  [150, 9_995, 100],
+])('of %i unknown fields with %i characters, %i are named', (count, length, named) => {
+  define({ type: 'object' });
+  const spec = Object.fromEntries(Array.from({ length: count }, (_, index) => [String(index).padEnd(length, 'x'), 1]));
+  const { message } = harness.create(kites, { ...kite, spec }, { parameters: { fieldValidation: 'Strict' } }).body;
+  expect(message.match(/unknown field/g)).toHaveLength(named);
+});
+
+const flag = { type: 'boolean', nullable: true };
+
+test.each<[object, Tree, Tree, number]>([
+  [{ type: 'object', properties: { 'my-flag': flag, if: flag } }, { 'my-flag': true, if: true }, undefined, 200],
+  [{ type: 'object', properties: { a: flag } }, { a: null }, undefined, 422],
+  [{ type: 'object', additionalProperties: flag }, { a: null }, undefined, 200],
+  [{ type: 'string', format: 'date' }, '2020-01-02', undefined, 200],
+  [listOf('atomic', { type: 'string', format: 'date' }), ['2020-01-02'], undefined, 422],
+  [listOf('set', { type: 'number' }), [1], undefined, 200],
+  [listOf('set', { type: 'integer' }), [1, 2], [2, 1], 422],
+])('an optional oldSelf of %j with %j is compared without its schema', (schema, spec, next, code) => {
+  const rules = [{ rule: '!oldSelf.hasValue() || oldSelf.value() == self', optionalOldSelf: true }];
+  define({ ...schema, 'x-kubernetes-validations': rules });
+  expect(harness.create(kites, { ...kite, spec }).body.spec).toEqual(spec);
+  expect(harness.patch(`${kites}/a`, 'merge', { spec: next, metadata: { labels: { a: 'b' } } }).status).toBe(code);
+});

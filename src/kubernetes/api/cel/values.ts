@@ -123,6 +123,8 @@ export class SchemaObject extends Map<CelValue, CelValue> {
   nullNames: readonly CelValue[] = [];
   /** Kubernetes compares a field without a schema only if both objects have it. */
   unknownNames: ReadonlySet<CelValue> | undefined;
+  /** Returns the fields that a comparison with a plain map finds: those with a schema and a value, by their JSON names. */
+  declared: (() => ReadonlyMap<CelValue, CelValue>) | undefined;
 }
 
 /** Values of types that Kubernetes adds, such as addresses and quantities. */
@@ -233,6 +235,12 @@ function equalLists(left: CelValue, items: readonly CelValue[], right: CelValue)
 
 function equalMaps(left: ReadonlyMap<CelValue, CelValue>, right: ReadonlyMap<CelValue, CelValue>): boolean {
   const own = left instanceof SchemaObject ? left : undefined;
+  const typed = own ?? (right instanceof SchemaObject ? right : undefined);
+  const plain = own === undefined ? left : right;
+  if (typed?.declared !== undefined && !(plain instanceof SchemaObject)) {
+    if (typed.fieldCount !== plain.size) return false;
+    return own === undefined ? equalMaps(plain, typed.declared()) : equalMaps(typed.declared(), plain);
+  }
   const isSameSize =
     own && right instanceof SchemaObject ? own.fieldCount === right.fieldCount : left.size === right.size;
   if (!isSameSize || own?.nullNames.some((name) => right.has(name)) === true) return false;

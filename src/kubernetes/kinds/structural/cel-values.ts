@@ -16,7 +16,7 @@ import {
 } from '../../api/cel/values.ts';
 import { goType } from '../../api/json/go-values.ts';
 import { isJsonObject, type Json, type JsonObject } from '../../api/json/json.ts';
-import { fieldSchema, type StructuralSchema } from './schema.ts';
+import { fieldSchema, type StructuralSchema, structuralSchema } from './schema.ts';
 
 /** Converts a JSON value to a CEL value. */
 export function celValueOf(value: Json, schema: StructuralSchema | undefined): CelValue {
@@ -29,6 +29,16 @@ export function celValueOf(value: Json, schema: StructuralSchema | undefined): C
   if (typeof value === 'string') return textValue(value, schema?.type === 'string' ? schema.checks.format : '');
   if (Array.isArray(value)) return listValue(value, schema);
   return isJsonObject(value) ? objectValue(value, schema) : value;
+}
+
+/**
+ * Converts a JSON value without its schema. Kubernetes does this to an object or list in an optional `oldSelf`: times
+ * stay texts, names have no escapes, null is a value, and the order of all lists matters.
+ */
+export function plainValueOf(value: Json): CelValue {
+  if (Array.isArray(value)) return value.map(plainValueOf);
+  if (!isJsonObject(value)) return celValueOf(value, undefined);
+  return new Map(Object.entries(value).map(([name, inner]) => [name, plainValueOf(inner)]));
 }
 
 /** The names that errors have for scalar types, and the types of Go that fit them. */
@@ -80,6 +90,7 @@ function objectValue(object: JsonObject, schema: StructuralSchema | undefined): 
   const fields = new SchemaObject();
   const unknownNames = isOpen && !schema.isEmbeddedResource ? new Set<CelValue>() : undefined;
   fields.unknownNames = unknownNames;
+  if (schema !== undefined) fields.declared = () => declaredFields(object, schema);
   for (const [name, inner] of Object.entries(object)) {
     const own = schema?.properties.get(name);
     const ownSchema = schema === undefined ? undefined : fieldSchema(schema, name);
@@ -94,6 +105,24 @@ function objectValue(object: JsonObject, schema: StructuralSchema | undefined): 
     const names = own === undefined ? [] : namesOf(name);
     // Fields whose names cannot be escaped are kept, too, because they matter in comparisons.
     for (const each of names.length === 0 ? [name] : names) fields.set(each, value);
+  }
+  return fields;
+}
+
+const anyText = { type: 'string' };
+const ofEmbedded = structuralSchema({
+  properties: {
+    apiVersion: anyText,
+    kind: anyText,
+    metadata: { type: 'object', properties: { name: anyText, generateName: anyText } },
+  },
+});
+
+function declaredFields(object: JsonObject, schema: StructuralSchema): ReadonlyMap<CelValue, CelValue> {
+  const fields = new Map<CelValue, CelValue>();
+  for (const [name, inner] of Object.entries(object)) {
+    const own = fieldSchema(schema, name) ?? (schema.isEmbeddedResource ? fieldSchema(ofEmbedded, name) : undefined);
+    if (own !== undefined && (inner !== null || isOfMap(schema))) fields.set(name, celValueOf(inner, own));
   }
   return fields;
 }

@@ -7,18 +7,20 @@
 import { fieldOf, isJsonObject, type Json, type JsonObject } from '../../api/json/json.ts';
 import { type StructuralSchema, structuralSchema } from './schema.ts';
 
-const unknownFieldsMax = 100;
+/** Kubernetes names all removed fields. Their paths can be far longer than the object. */
+const pathsLengthMax = 1_000_000;
 const noSchema = structuralSchema({});
 const rootFields: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
 
 export interface Pruned {
-  /** The paths of the first hundred removed fields. */
+  /** The paths of the removed fields, up to `pathsLengthMax` characters. */
   readonly unknown: string[];
   isChanged: boolean;
 }
 
 interface Pruning extends Pruned {
   readonly isStored: boolean;
+  pathsLength: number;
 }
 
 /**
@@ -26,14 +28,14 @@ interface Pruning extends Pruned {
  * except in a stored object.
  */
 export function pruneObject(object: JsonObject, schema: StructuralSchema, isStored = false): Readonly<Pruned> {
-  const pruning: Pruning = { unknown: [], isChanged: false, isStored };
+  const pruning: Pruning = { unknown: [], isChanged: false, isStored, pathsLength: 0 };
   pruneFields(object, schema, '', pruning, { isRoot: true, preserves: schema.preservesUnknownFields });
   return { unknown: pruning.unknown.sort(), isChanged: pruning.isChanged };
 }
 
 /** Does the same as `pruneObject` for a value that is not a whole object, such as a default. */
 export function pruneDefault(value: Json, schema: StructuralSchema): readonly string[] {
-  const pruning: Pruning = { unknown: [], isChanged: false, isStored: false };
+  const pruning: Pruning = { unknown: [], isChanged: false, isStored: false, pathsLength: 0 };
   pruneValue(value, schema, '', pruning);
   return pruning.unknown;
 }
@@ -68,7 +70,8 @@ function pruneFields(
     }
     if (known === undefined) {
       if (preserves) continue;
-      if (pruning.unknown.length < unknownFieldsMax) pruning.unknown.push(inner);
+      if (pruning.pathsLength < pathsLengthMax) pruning.unknown.push(inner);
+      pruning.pathsLength += inner.length;
     } else if (value !== null || known.isNullable || known.default !== undefined) {
       pruneValue(value, known, inner, pruning);
       continue;

@@ -3,6 +3,7 @@
  * objects. All rules of one object share a budget.
  * Models apiextensions-apiserver pkg/apiserver/schema/cel/validation.go.
  */
+
 import { type CelOutcome, type CelProgram, compileExpression } from '../../api/cel/compile.ts';
 import type { Budget } from '../../api/cel/evaluate.ts';
 import { dyn } from '../../api/cel/types.ts';
@@ -20,7 +21,7 @@ import {
   required,
 } from '../../api/field-error.ts';
 import { isJsonObject, type Json } from '../../api/json/json.ts';
-import { celValueOf } from './cel-values.ts';
+import { celValueOf, plainValueOf } from './cel-values.ts';
 import { type Correlation, correlate } from './correlation.ts';
 import { findField } from './field-path.ts';
 import { fieldSchema, type StructuralSchema, type ValidationRule } from './schema.ts';
@@ -117,7 +118,9 @@ class Walk {
     const isNeeded = program.usesOldSelf || rule.messageExpression !== '';
     const oldSelf = isNeeded && old !== undefined ? this.#valueOf(old, schema) : undefined;
     const known = { self: this.#valueOf(value, schema), ...(oldSelf === undefined ? {} : { oldSelf }) };
-    const given = rule.optionalOldSelf ? { ...known, oldSelf: new Optional(oldSelf) } : known;
+    const given = rule.optionalOldSelf
+      ? { ...known, oldSelf: new Optional(typeof old === 'object' ? plainValueOf(old) : oldSelf) }
+      : known;
     const outcome = program.evaluate(given, this.#budget);
     if (outcome.type === 'value' && outcome.value === true) return;
     const type = schema.type ?? '';
