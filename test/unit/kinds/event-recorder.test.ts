@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import type { WallMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';
+import { EventCorrelator } from '../../../src/kubernetes/kinds/event/event-correlator.ts';
 import { EventRecorder, type Occurrence } from '../../../src/kubernetes/kinds/event/event-recorder.ts';
 
 const object = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web', namespace: 'default', uid: 'u1' } };
@@ -86,4 +87,19 @@ test('an object has 25 event writes at once, and one more every five minutes', (
   expect(writes(3, 1_000)).toBe(2);
   const other = { ...occurrence('back-off'), object: { ...object, metadata: { name: 'other' } } };
   expect(recorder.record(other, at(1_000))?.type).toBe('create');
+});
+
+test('objects are forgotten when their events no longer limit later ones', () => {
+  const correlator = new EventCorrelator();
+  const tell = (uid: string, seconds: number): boolean => {
+    const pod = { ...object, metadata: { ...object.metadata, uid } };
+    correlator.correlate({ ...occurrence('a'), object: pod }, at(seconds));
+    return correlator.mayWrite(pod, at(seconds));
+  };
+  for (let index = 0; index < 100; index += 1) tell(`quiet-${index}`, 0);
+  for (let index = 0; index < 25; index += 1) tell('noisy', 0);
+  tell('late', 601);
+  // Both entries of the late pod, and the budget of the noisy one, which has regained two writes.
+  expect(correlator.size).toBe(3);
+  expect([1, 2, 3].map(() => tell('noisy', 601))).toEqual([true, true, false]);
 });

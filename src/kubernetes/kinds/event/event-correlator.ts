@@ -14,7 +14,7 @@ const similarMs = 600_000;
 /** Event writes about one object that are possible at once, and the time after which another one is possible. */
 const writesMax = 25;
 const writeEveryMs = 300_000;
-/** How many objects and kinds of events are remembered. */
+/** How many objects and kinds of events are remembered at most. */
 const rememberedMax = 4_096;
 
 const combined = '(combined from similar events): ';
@@ -39,14 +39,19 @@ export class EventCorrelator {
   readonly #similar = new Map<string, Similar>();
   readonly #budgets = new Map<string, Budget>();
 
+  /** The number of objects and of kinds of events that are remembered. */
+  get size(): number {
+    return this.#similar.size + this.#budgets.size;
+  }
+
   /** Returns the key and the message with which an event is recorded. */
   correlate({ object, fieldPath, type, reason, message }: Occurrence, nowMs: WallMs): Correlated {
     const kind = [...identityOf(object), type, reason].join('\n');
     const known = this.#similar.get(kind);
-    const isCurrent = known !== undefined && nowMs - known.lastMs <= similarMs;
-    const similar = isCurrent ? known : { messages: new Set<string>(), lastMs: nowMs };
+    const isOver = ({ lastMs }: Similar): boolean => nowMs - lastMs > similarMs;
+    const similar = known === undefined || isOver(known) ? { messages: new Set<string>(), lastMs: nowMs } : known;
     similar.lastMs = nowMs;
-    remember(this.#similar, kind, similar);
+    remember(this.#similar, kind, similar, isOver);
     if (similar.messages.size >= similarMax - 1 && !similar.messages.has(message))
       return { key: kind, message: combined + message };
     similar.messages.add(message);
@@ -57,8 +62,8 @@ export class EventCorrelator {
   mayWrite(object: KubeObject, nowMs: WallMs): boolean {
     const key = identityOf(object).join('\n');
     const budget = this.#budgets.get(key) ?? { writes: writesMax, countedMs: nowMs };
-    remember(this.#budgets, key, budget);
-    const regained = Math.max(0, Math.floor((nowMs - budget.countedMs) / writeEveryMs));
+    remember(this.#budgets, key, budget, (other) => other.writes + regainedBy(other, nowMs) >= writesMax);
+    const regained = regainedBy(budget, nowMs);
     budget.writes = Math.min(writesMax, budget.writes + regained);
     budget.countedMs = (budget.writes === writesMax ? nowMs : budget.countedMs + regained * writeEveryMs) as WallMs;
     if (budget.writes === 0) return false;
@@ -71,11 +76,19 @@ function identityOf(object: KubeObject): readonly string[] {
   return [object.kind ?? '', namespaceOf(object), nameOf(object), uidOf(object)];
 }
 
-/** Makes an entry the most recent one, and forgets the least recent one beyond the limit. */
-function remember<Value>(map: Map<string, Value>, key: string, value: Value): void {
+function regainedBy({ countedMs }: Budget, nowMs: WallMs): number {
+  return Math.max(0, Math.floor((nowMs - countedMs) / writeEveryMs));
+}
+
+/**
+ * Makes an entry the most recent one. Forgets the least recent ones, if there are too many or if they are as good as
+ * new ones. Most are about objects that are long gone.
+ */
+function remember<Value>(map: Map<string, Value>, key: string, value: Value, isAsNew: (value: Value) => boolean): void {
   map.delete(key);
+  for (const [oldestKey, oldest] of map) {
+    if (map.size < rememberedMax && !isAsNew(oldest)) break;
+    map.delete(oldestKey);
+  }
   map.set(key, value);
-  if (map.size <= rememberedMax) return;
-  const oldest = map.keys().next().value;
-  if (oldest !== undefined) map.delete(oldest);
 }
