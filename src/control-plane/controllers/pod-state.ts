@@ -7,10 +7,11 @@ import type { WallMs } from '../../base/brand.ts';
 import { parseTimestamp } from '../../base/time.ts';
 import { isBeingDeleted } from '../../kubernetes/api/object-meta.ts';
 import { findCondition } from '../../kubernetes/kinds/condition.ts';
+import { isTerminalPhase } from '../../kubernetes/kinds/pod/phase.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
 
 export function isFinished({ status }: Pod): boolean {
-  return status?.phase === 'Succeeded' || status?.phase === 'Failed';
+  return isTerminalPhase(status?.phase);
 }
 
 /** Tells whether the pod counts as one of its owner's replicas: it has not finished and is not being deleted. */

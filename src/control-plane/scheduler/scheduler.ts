@@ -13,6 +13,7 @@ import type { MonotonicMs } from '../../base/brand.ts';
 import type { Random } from '../../base/random.ts';
 import { nameOf, uidOf } from '../../kubernetes/api/object-meta.ts';
 import type { Node } from '../../kubernetes/kinds/node/strategy.ts';
+import { isTerminalPhase } from '../../kubernetes/kinds/pod/phase.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
 import type { WriteCause } from '../../kubernetes/protocol/apiserver.ts';
 import { type ClusterEvent, nodeChanges, placedPodChanges } from './cluster-event.ts';
@@ -353,5 +354,5 @@ function refusalOf(plugin: Plugin, { type, reasons }: Rejection): { return: Retu
 }
 
 function isFinished(pod: Pod): boolean {
-  return pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
+  return isTerminalPhase(pod.status?.phase);
 }

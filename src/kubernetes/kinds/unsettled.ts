@@ -2,11 +2,13 @@
  * Finds objects that have not reached their desired state, from their own status: workloads whose status differs from
  * the spec, pods that are neither ready nor ended, and objects whose deletion is in progress.
  */
+
 import { isBeingDeleted, type KubeObject, nameOf, namespaceOf } from '../api/object-meta.ts';
 import { isConditionTrue } from './condition.ts';
 import type { DaemonSet } from './daemonset/strategy.ts';
 import type { Deployment } from './deployment/strategy.ts';
 import type { Job } from './job/types.ts';
+import { isTerminalPhase } from './pod/phase.ts';
 import type { Pod } from './pod/types.ts';
 import type { ReplicaSet } from './replicaset/strategy.ts';
 import type { StatefulSet } from './statefulset/strategy.ts';
@@ -40,7 +42,7 @@ const checks = {
   replicasets: ({ spec, status }: ReplicaSet) =>
     countFault(spec.replicas ?? 1, { there: status?.replicas, ready: status?.readyReplicas }),
   pods: ({ status }: Pod) => {
-    const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';
+    const hasEnded = isTerminalPhase(status?.phase);
     return hasEnded || isConditionTrue(status?.conditions, 'Ready') ? null : 'is not ready';
   },
 } as const;

@@ -8,6 +8,7 @@ import { parseTimestamp } from '../../base/time.ts';
 import { finalizersOf, generationOf, isBeingDeleted } from '../../kubernetes/api/object-meta.ts';
 import type { Condition } from '../../kubernetes/kinds/condition.ts';
 import { findCondition } from '../../kubernetes/kinds/condition.ts';
+import { isTerminalPhase } from '../../kubernetes/kinds/pod/phase.ts';
 import type { PodSpec } from '../../kubernetes/kinds/pod/types.ts';
 import { type Evidence, isSamePlace, type KnownObject, referenceOf } from './evidence.ts';
 import { conditionsOf, join, podProblem, serviceProblem } from './pod-problem.ts';
@@ -142,7 +143,7 @@ function passedProblem(evidence: Evidence, known: KnownObject): Problem | null {
 /** Returns whether a pod has ended, so that another one has its place. */
 function isOver({ object }: KnownObject): boolean {
   const { phase = '' } = (object['status'] ?? {}) as { readonly phase?: string };
-  return phase === 'Failed' || phase === 'Succeeded';
+  return isTerminalPhase(phase);
 }
 
 function isUpToDate({ object }: KnownObject): boolean {

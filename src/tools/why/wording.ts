@@ -1,4 +1,5 @@
 /** How the chain of causes names times, people and changes. */
+import { isTerminalPhase } from '../../kubernetes/kinds/pod/phase.ts';
 import type { FieldChange, RememberedWrite } from '../../kubernetes/protocol/apiserver.ts';
 import { referenceOf } from './evidence.ts';
 
@@ -63,8 +64,7 @@ function podState(changes: readonly FieldChange[]): string | null {
   const ready = find('status.conditions[Ready].status');
   const phase = find('status.phase');
   const reason = find('status.reason');
-  if (phase === 'Failed' || phase === 'Succeeded')
-    return `has ${phase.toLowerCase()}${reason === null ? '' : ` (${reason})`}`;
+  if (isTerminalPhase(phase)) return `has ${phase.toLowerCase()}${reason === null ? '' : ` (${reason})`}`;
   if (find('status.conditions[DisruptionTarget].status') === 'True') {
     return `has to go (${find('status.conditions[DisruptionTarget].reason') ?? 'DisruptionTarget'})`;
   }

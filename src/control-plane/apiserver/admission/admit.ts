@@ -8,6 +8,7 @@ import type { Ingress } from '../../../kubernetes/kinds/ingress/types.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import type { PersistentVolume } from '../../../kubernetes/kinds/persistentvolume/types.ts';
 import type { PersistentVolumeClaim } from '../../../kubernetes/kinds/persistentvolumeclaim/types.ts';
+import { isTerminalPhase } from '../../../kubernetes/kinds/pod/phase.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { PriorityClass } from '../../../kubernetes/kinds/priorityclass/strategy.ts';
 import type { Secret } from '../../../kubernetes/kinds/secret/strategy.ts';
@@ -113,7 +114,7 @@ export function keepFinalStatus(
 ): void {
   if (stored.info.group !== '' || stored.info.resource !== 'pods' || call === undefined) return;
   const [phase, former] = [next, old].map((pod) => (pod as Pod).status?.phase);
-  const hasEnded = former === 'Succeeded' || former === 'Failed';
+  const hasEnded = isTerminalPhase(former);
   if (hasEnded && phase !== former && isSystemComponent(call.request)) Object.assign(next, { status: old.status });
 }
 

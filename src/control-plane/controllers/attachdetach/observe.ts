@@ -2,9 +2,11 @@
  * The facts for the reconcile of a volume (the pods that use it, and where it is attached) or of a node (the volumes
  * attached to it).
  */
+
 import { nameOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import type { PersistentVolume } from '../../../kubernetes/kinds/persistentvolume/types.ts';
+import { isTerminalPhase } from '../../../kubernetes/kinds/pod/phase.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { VolumeAttachment } from '../../../kubernetes/kinds/volumeattachment/strategy.ts';
 import type { Caches } from '../controller.ts';
@@ -58,11 +60,7 @@ function podsOf(volume: PersistentVolume, { claims, pods, nodes }: Caches<Attach
   if (claim.spec.volumeName !== nameOf(volume)) return [];
   return pods
     .by(claimIndex, key)
-    .filter(({ spec, status }) => nodes.get(spec.nodeName ?? '') !== undefined && !hasEnded(status?.phase));
-}
-
-function hasEnded(phase: string | undefined): boolean {
-  return phase === 'Succeeded' || phase === 'Failed';
+    .filter(({ spec, status }) => nodes.get(spec.nodeName ?? '') !== undefined && !isTerminalPhase(status?.phase));
 }
 
 function observeNode(name: string, { nodes, attachments, volumes }: Caches<AttachKinds>): AttachObserved | null {

@@ -8,6 +8,7 @@ import { isBeingDeleted, labelsOf, nameOf } from '../../../kubernetes/api/object
 import type { DaemonSet } from '../../../kubernetes/kinds/daemonset/strategy.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import { pinnedNodes } from '../../../kubernetes/kinds/pod/node-selector.ts';
+import { isTerminalPhase } from '../../../kubernetes/kinds/pod/phase.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { availableInMs, isReady } from '../pod-state.ts';
 import type { Eligibility } from './eligibility.ts';
@@ -70,7 +71,7 @@ export function placeChange(
   if (!eligibility.mayStay) return { ...asItIs, excess: staying };
   // With maxSurge, a node does not wait without a pod until the former one has stopped.
   if (surges && eligibility.shouldRun && staying.length === 0) return { ...asItIs, isMissing: true };
-  const finished = staying.filter(({ status }) => status?.phase === 'Failed' || status?.phase === 'Succeeded');
+  const finished = staying.filter(({ status }) => isTerminalPhase(status?.phase));
   const running = staying.filter((pod) => !finished.includes(pod));
   if (running.length <= 1) return { ...asItIs, finished };
   if (!surges) return { ...asItIs, finished, excess: running.slice(1) };

@@ -7,6 +7,7 @@ import type { WallMs } from '../../../base/brand.ts';
 import { ageSince } from '../../api/human-duration.ts';
 import type { TableCell } from '../../api/table.ts';
 import { findCondition, isConditionTrue } from '../condition.ts';
+import { isTerminalPhase } from '../pod/phase.ts';
 import type { Container, ContainerStatus, Pod } from '../pod/types.ts';
 
 const none = '<none>';
@@ -34,7 +35,7 @@ export function podCells(pod: Pod, wallMs: WallMs): Readonly<Record<string, Tabl
   if (!isInitializing || isConditionTrue(status?.conditions, 'Initialized')) summarizeMain(pod, summary);
   if (pod.metadata.deletionTimestamp !== undefined) {
     if (status?.reason === 'NodeLost') summary.reason = 'Unknown';
-    else if (status?.phase !== 'Succeeded' && status?.phase !== 'Failed') summary.reason = 'Terminating';
+    else if (!isTerminalPhase(status?.phase)) summary.reason = 'Terminating';
   }
   const total = (spec.containers ?? []).length + sidecars.length;
   return {

@@ -10,6 +10,7 @@ import { formatGroupResource, type GroupResource } from '../../api/group-version
 import type { AnyObject } from '../../api/object-meta.ts';
 import { addQuantities, compareQuantities, formatQuantity, parseQuantity, type Quantity } from '../../api/quantity.ts';
 import type { PersistentVolumeClaim } from '../persistentvolumeclaim/types.ts';
+import { isTerminalPhase } from '../pod/phase.ts';
 import { qosClassOf } from '../pod/qos.ts';
 import { type Arithmetic, addNeeds, hasOwnResources, neededAtOnce } from '../pod/requests.ts';
 import type { Container, Pod, PodSpec } from '../pod/types.ts';
@@ -105,7 +106,7 @@ export function listOf(amounts: Amounts): ResourceList {
 }
 
 function isEnded({ status, metadata }: Pod, nowMs: WallMs): boolean {
-  if (status?.phase === 'Succeeded' || status?.phase === 'Failed') return true;
+  if (isTerminalPhase(status?.phase)) return true;
   // The node has not confirmed the end of the pod for another grace period, for example because the node is lost.
   const { deletionTimestamp, deletionGracePeriodSeconds } = metadata;
   if (deletionTimestamp === undefined || deletionGracePeriodSeconds === undefined) return false;

@@ -1,5 +1,7 @@
 /** A pod as its kubelet manages it. */
+
 import type { CancelTimer } from '../../../base/timer-queue.ts';
+import { isTerminalPhase } from '../../../kubernetes/kinds/pod/phase.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { PodAllocation } from '../allocation/pod-allocation.ts';
 import type { NodeFacts } from '../context/pod-context.ts';
@@ -28,7 +30,7 @@ export function newManagedPod(pod: Pod, facts: NodeFacts, isListed: boolean, tur
   return {
     worker: new PodWorker(allocation.allocated, facts, turn),
     allocation,
-    isNew: status?.startTime === undefined && status?.phase !== 'Succeeded' && status?.phase !== 'Failed',
+    isNew: status?.startTime === undefined && !isTerminalPhase(status?.phase),
     isObserved: isListed && !hasHistory(pod),
     holdsResources: true,
     victims: [],

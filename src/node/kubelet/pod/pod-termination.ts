@@ -4,14 +4,15 @@
  * have finished. A terminated pod never starts again, and its final phase never changes. Models kubernetes
  * pkg/kubelet/pod_workers.go podSyncStatus and pkg/kubelet/active_deadline.go.
  */
+
 import { assert } from '../../../base/assert.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
+import type { TerminalPhase } from '../../../kubernetes/kinds/pod/phase.ts';
+import { isTerminalPhase } from '../../../kubernetes/kinds/pod/phase.ts';
 import type { Pod, PodStatus } from '../../../kubernetes/kinds/pod/types.ts';
 import { gracePeriodMsOf } from '../container/grace-period.ts';
 import type { Turn } from '../context/turn.ts';
 import { endpointDrainMs } from '../limits.ts';
-
-export type FinalPhase = 'Succeeded' | 'Failed';
 
 /** Why a pod as a whole has failed, as in its status. */
 export interface PodFailure {
@@ -30,7 +31,7 @@ export class PodTermination {
   #cause: 'deleted' | 'failed' | 'finished' | null = null;
   #killAtMs = Number.POSITIVE_INFINITY;
   #drainedAtMs = 0;
-  #phase: FinalPhase | null = null;
+  #phase: TerminalPhase | null = null;
   #failure: PodFailure | null = null;
   #isRefused = false;
 
@@ -38,7 +39,7 @@ export class PodTermination {
   constructor(status: PodStatus | undefined, startedAtMs: MonotonicMs) {
     this.#startedAtMs = startedAtMs;
     const phase = status?.phase;
-    if (phase !== 'Succeeded' && phase !== 'Failed') return;
+    if (!isTerminalPhase(phase)) return;
     this.#phase = phase;
     this.#isRefused = (status?.containerStatuses ?? []).length === 0;
   }
@@ -65,7 +66,7 @@ export class PodTermination {
   }
 
   /** The final phase; null while the pod has none. */
-  get phase(): FinalPhase | null {
+  get phase(): TerminalPhase | null {
     return this.#phase;
   }
 
@@ -135,14 +136,14 @@ export class PodTermination {
   }
 
   /** All containers have ended, and none will be restarted. */
-  finish(phase: FinalPhase, killAtMs: number): void {
+  finish(phase: TerminalPhase, killAtMs: number): void {
     assert(this.#phase === null, 'a pod finishes once', { phase: this.#phase });
     this.#phase = phase;
     this.#begin('finished', killAtMs);
   }
 
   /** All containers are stopped: `phase` becomes the final phase, unless the pod has one. */
-  complete(phase: FinalPhase): void {
+  complete(phase: TerminalPhase): void {
     this.#phase ??= phase;
   }
 }

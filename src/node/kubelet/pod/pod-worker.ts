@@ -21,6 +21,7 @@ import { parseTimestamp, timestampSeconds } from '../../../base/time.ts';
 import { equalJson } from '../../../kubernetes/api/json/json.ts';
 import { uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
+import { isTerminalPhase } from '../../../kubernetes/kinds/pod/phase.ts';
 import type { Pod, PodPhase, PodStatus } from '../../../kubernetes/kinds/pod/types.ts';
 import type { RuntimeContainer, SandboxStatus } from '../../../kubernetes/protocol/runtime.ts';
 import type { PendingResize } from '../allocation/pod-allocation.ts';
@@ -258,8 +259,7 @@ export class PodWorker {
   /** Begins the termination when all containers have ended and none will be restarted. */
   #findFinish(turn: Turn): void {
     const phase = this.#phase();
-    if (phase === 'Succeeded' || phase === 'Failed')
-      this.#termination.finish(phase, turn.nowMs + gracePeriodMsOf(this.#pod));
+    if (isTerminalPhase(phase)) this.#termination.finish(phase, turn.nowMs + gracePeriodMsOf(this.#pod));
   }
 
   #stop(turn: Turn): void {
@@ -294,7 +294,7 @@ export class PodWorker {
 
   #refreshStatus(turn: Turn): void {
     const { phase: finalPhase, failure, isRefused } = this.#termination;
-    const isOver = finalPhase !== null && (isFinal(this.#status?.phase) || !this.#containers.areRunning);
+    const isOver = finalPhase !== null && (isTerminalPhase(this.#status?.phase) || !this.#containers.areRunning);
     if (isOver && !isRefused) this.#containers.terminateUnstarted(this.#isInitialized, turn);
     const cause = (isOver ? failure : null) ?? this.#status;
     const status = podStatusOf(
@@ -327,7 +327,7 @@ export class PodWorker {
    */
   #openPhase(): PodPhase {
     const phase = this.#phase();
-    return isFinal(phase) ? 'Running' : phase;
+    return isTerminalPhase(phase) ? 'Running' : phase;
   }
 
   /** The address of the sandbox; while there is none, the one that the status had before. */
@@ -335,8 +335,4 @@ export class PodWorker {
     if (this.#pod.spec.hostNetwork === true) return this.#facts.hostIp;
     return (this.#sandbox.wasMade ? this.#sandbox.podIp : null) ?? this.#status?.podIP ?? null;
   }
-}
-
-function isFinal(phase: PodPhase | undefined): boolean {
-  return phase === 'Succeeded' || phase === 'Failed';
 }

@@ -8,6 +8,7 @@ import { timestampSeconds } from '../../../base/time.ts';
 import type { Mutable } from '../../../kubernetes/api/json/json.ts';
 import { generationOf } from '../../../kubernetes/api/object-meta.ts';
 import { type Condition, findCondition, isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
+import { isTerminalPhase } from '../../../kubernetes/kinds/pod/phase.ts';
 import { qosClassOf } from '../../../kubernetes/kinds/pod/qos.ts';
 import type { ContainerState, ContainerStatus, Pod, PodPhase, PodStatus } from '../../../kubernetes/kinds/pod/types.ts';
 import type { PendingResize } from '../allocation/pod-allocation.ts';
@@ -135,7 +136,7 @@ function resourcesOf({ spec, instance, role, actuated, isRestarting }: Container
 function stateOf(record: ContainerRecord, view: PodView): ContainerState {
   const { instance, waiting } = record;
   if (instance?.state === 'running') return { running: { startedAt: timestampSeconds(instance.startedAtMs) } };
-  const isOver = view.phase === 'Succeeded' || view.phase === 'Failed';
+  const isOver = isTerminalPhase(view.phase);
   if (waiting !== null && !isOver) {
     return {
       waiting: { reason: waiting.reason, ...(waiting.message === '' ? {} : { message: waiting.message }) },
@@ -183,7 +184,7 @@ function conditionsOf(view: PodView, former: readonly Condition[] | undefined, w
   if (view.disruption !== null) find('DisruptionTarget', [true, 'TerminationByKubelet', view.disruption]);
   const { init, main } = view.containers;
   if ([...init, ...main].some(canStartAllOver)) find(startingOverCondition, startingOver(view));
-  const isOver = view.phase === 'Succeeded' || view.phase === 'Failed';
+  const isOver = isTerminalPhase(view.phase);
   if (!isOver)
     for (const resize of resizeConditions(view.pod, view.pendingResize, [...init, ...main])) add({ ...resize });
   const scheduled = findCondition(former, 'PodScheduled');

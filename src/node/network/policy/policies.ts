@@ -17,6 +17,7 @@ import type {
   NetworkPolicyPeer,
   NetworkPolicyPort,
 } from '../../../kubernetes/kinds/networkpolicy/strategy.ts';
+import { isTerminalPhase } from '../../../kubernetes/kinds/pod/phase.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { AllowedPeer, AllowedPorts, ConnectionRules, PortRange } from '../../../runtime/ports/connection-rules.ts';
 
@@ -168,7 +169,7 @@ function selects({ namespace, pods }: CompiledPolicy, pod: Pod): boolean {
  * still exists.
  */
 export function ownsAddress(pod: Pod): boolean {
-  return addressOf(pod) !== '' && pod.status?.phase !== 'Succeeded' && pod.status?.phase !== 'Failed';
+  return addressOf(pod) !== '' && !isTerminalPhase(pod.status?.phase);
 }
 
 function addressOf({ status }: Pod): string {

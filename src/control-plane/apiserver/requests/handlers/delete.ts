@@ -13,6 +13,7 @@ import { type AnyObject, finalizersOf, type ObjectMeta, uidOf } from '../../../.
 import type { DeleteOptions, PropagationPolicy } from '../../../../kubernetes/api/request.ts';
 import { successStatus } from '../../../../kubernetes/api/status.ts';
 import { conflict, forbidden } from '../../../../kubernetes/api/status-errors.ts';
+import { isTerminalPhase } from '../../../../kubernetes/kinds/pod/phase.ts';
 import type { Pod } from '../../../../kubernetes/kinds/pod/types.ts';
 import { isSystemPriorityClass } from '../../../../kubernetes/kinds/priorityclass/strategy.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
@@ -226,7 +227,7 @@ function graceOf(served: ServedResource, object: AnyObject, options: DeleteOptio
   }
   const { spec, status } = object as Pod;
   const own = asked ?? atLeastOneIfNegative(spec.terminationGracePeriodSeconds ?? 30);
-  const isIdle = (spec.nodeName ?? '') === '' || status?.phase === 'Succeeded' || status?.phase === 'Failed';
+  const isIdle = (spec.nodeName ?? '') === '' || isTerminalPhase(status?.phase);
   return { type: 'decided', seconds: isIdle ? 0 : own };
 }
 

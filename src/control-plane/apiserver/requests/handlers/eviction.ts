@@ -16,6 +16,7 @@ import { badRequest, forbidden, invalidObject } from '../../../../kubernetes/api
 import { deleteOptions, writeOptions } from '../../../../kubernetes/http/options.ts';
 import { type Condition, isConditionTrue, withCondition } from '../../../../kubernetes/kinds/condition.ts';
 import { deleteOptionsOfBody } from '../../../../kubernetes/kinds/delete-options.ts';
+import { isTerminalPhase } from '../../../../kubernetes/kinds/pod/phase.ts';
 import type { Pod } from '../../../../kubernetes/kinds/pod/types.ts';
 import type {
   PodDisruptionBudget,
@@ -100,7 +101,7 @@ function* grantAndMark(
 /** Returns whether a pod can be evicted without a look at its budget, because it is not running. */
 function needsNoBudget(pod: Pod): boolean {
   const phase = pod.status?.phase ?? 'Pending';
-  return phase === 'Succeeded' || phase === 'Failed' || phase === 'Pending' || isBeingDeleted(pod);
+  return isTerminalPhase(phase) || phase === 'Pending' || isBeingDeleted(pod);
 }
 
 /**
