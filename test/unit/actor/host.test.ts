@@ -2,7 +2,6 @@
 import { expect, test } from 'vitest';
 import { must } from '../../../src/base/assert.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
-import type { Input } from '../../../src/runtime/actor/input.ts';
 import { inputsPerTurn, livenessPingMs, livenessTimeoutMs, stopGraceMs } from '../../../src/runtime/actor/limits.ts';
 import { askTwo, echo, nothing, onStart, startPair } from './scripted-actor.ts';
 
