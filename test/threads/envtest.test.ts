@@ -49,6 +49,10 @@ test.runIf(has('shell'))(
     expect(await environment.names('/apis/storage.k8s.io/v1/storageclasses')).toEqual([]);
     const { body } = await environment.request('GET', '/api/v1/namespaces/default/services/kubernetes');
     expect(JSON.parse(body).spec.clusterIP).toBe('10.0.0.1');
+    const { serverAddressByClientCIDRs } = JSON.parse((await environment.request('GET', '/api')).body);
+    expect(serverAddressByClientCIDRs[0].serverAddress).toBe(`127.0.0.1:${environment.port}`);
+    const endpoints = await environment.request('GET', '/api/v1/namespaces/default/endpoints/kubernetes');
+    expect(JSON.parse(endpoints.body).subsets[0].ports[0].port).toBe(environment.port);
     expect((await ask(`https://127.0.0.1:${environment.port}/api/v1/nodes`)).status).toBe(403);
     // There is no service account, and the plugin that would need one is off.
     const created = await environment.request('POST', pods, pod);
@@ -75,6 +79,7 @@ test.runIf(has('shell'))('a cluster ends with its etcd, and the next one begins 
     expect(
       execFileSync('kubectl', ['--kubeconfig', kubeconfig, 'get', 'namespaces', '-o', 'name']).toString(),
     ).toContain('namespace/default');
+    expect(await environment.names(pods)).toEqual(['web']);
     // The data belong to etcd. Another kube-apiserver finds them.
     expect(await environment.stopServer()).toBe(0);
     await expect(ask(`https://127.0.0.1:${environment.port}/healthz`)).rejects.toThrow('ECONNREFUSED');
@@ -120,10 +125,10 @@ test.each([
   await using cluster = await Cluster.start(options);
   const writes = async (batch: number, signal: AbortSignal): Promise<number> => {
     const before = await cluster.store.revision();
-    await sendBatch(cluster.access, batch, signal);
+    await sendBatch(cluster, batch, signal);
     return (await cluster.store.revision()) - before;
   };
-  expect(await writes(0, new AbortController().signal)).toBeGreaterThan(100);
+  expect(await writes(0, new AbortController().signal)).toBeGreaterThan(70);
   expect(await writes(1, AbortSignal.abort())).toBeLessThan(50);
 });
 

@@ -69,7 +69,7 @@ export class HostedCluster {
   async #useUp(cluster: Cluster, used: AbortSignal): Promise<void> {
     try {
       for (let batch = 0; batch < batches; batch += 1) {
-        await sendBatch(cluster.access, batch, used);
+        await sendBatch(cluster, batch, used);
         if (!(await untilProcessorIsFree(used))) break;
       }
     } catch (error) {
@@ -136,14 +136,15 @@ export class HostedCluster {
       visitor.send({ type: 'log', text: `kube-apiserver: warning: ${text}` });
     await this.#prepare(visitor, request, apiServer);
     const cluster = await this.#cluster;
-    await restartApiServers(runningOf(cluster), { port: request.port, apiServer });
-    visitor.send({ type: 'serving' });
+    // Before the port opens, because clients read the certificate as soon as the server answers.
     const { certificates } = runningOf(cluster).parts.identity ?? {};
     if (certificates !== undefined) {
       await leaveCertificate(request, { certificate: certificates.server, key: certificates.serverKey }).catch(
         () => {},
       );
     }
+    await restartApiServers(runningOf(cluster), { port: request.port, apiServer });
+    visitor.send({ type: 'serving' });
     this.#registered = this.#register(cluster);
     if (!this.#hasServed) this.#succession = setTimeout(() => this.#launchSuccessor(), successorMs);
     this.#hasServed = true;

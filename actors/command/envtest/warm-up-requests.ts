@@ -1,6 +1,7 @@
 /** The requests that tests of operators typically send. A process that waits for a test warms up with them. */
 import { concatBytes, utf8 } from '../../../src/base/bytes.ts';
 import { ProtobufWriter } from '../../../src/kubernetes/api/protobuf-writer.ts';
+import { definition, group, kindOf, pluralOf, routeNames } from './warm-up-definition.ts';
 
 export interface WarmUpRequest {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
@@ -9,47 +10,94 @@ export interface WarmUpRequest {
   readonly contentType?: string;
   /** Anything but bytes is sent as JSON. */
   readonly body?: object;
+  /** Absent: JSON. */
+  readonly accept?: string;
+  /** The status with which the request is meant to fail. */
+  readonly refusal?: number;
 }
 
-const group = 'warm-up.threemaster.dev';
 const merge = 'application/merge-patch+json';
+const protobuf = 'application/vnd.kubernetes.protobuf';
+const discovery = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json';
 const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const pods = '/api/v1/namespaces/default/pods';
+const nodes = '/api/v1/nodes';
+const webhookTypes = ['mutating', 'validating'];
+const configurationsOf = (type: string): string => `/apis/admissionregistration.k8s.io/v1/${type}webhookconfigurations`;
 
-/** Returns the requests that install a service account and a CRD, whose objects are served soon afterwards. */
-export function installation(batch: number): readonly WarmUpRequest[] {
-  const account = { metadata: { name: pluralOf(batch) }, automountServiceAccountToken: false };
+/**
+ * Returns the requests that install a service account, webhooks and a CRD, whose objects are served soon afterwards.
+ * `clientConfig` names the server of the webhooks.
+ */
+export function installation(batch: number, clientConfig: object): readonly WarmUpRequest[] {
+  const metadata = { name: pluralOf(batch) };
+  const account = { metadata, automountServiceAccountToken: false };
+  const rule = { apiGroups: [group], apiVersions: ['v1'], resources: [pluralOf(batch)], operations: ['CREATE'] };
+  const webhook = { name: group, clientConfig, rules: [rule], sideEffects: 'None', admissionReviewVersions: ['v1'] };
+  const conversion = { strategy: 'Webhook', webhook: { clientConfig, conversionReviewVersions: ['v1'] } };
+  const body = { metadata, webhooks: [webhook] };
   return [
     { method: 'POST', path: '/api/v1/namespaces/default/serviceaccounts', body: account },
-    { method: 'POST', path: definitions, body: definition(batch) },
-    { method: 'GET', path: `${definitions}/${pluralOf(batch)}.${group}` },
-    { method: 'GET', path: '/apis' },
+    ...webhookTypes.map((type) => ({ method: 'POST' as const, path: configurationsOf(type), body })),
+    { method: 'GET', path: definitionPath(batch), refusal: 404 },
+    { method: 'POST', path: definitions, body: definition(batch, conversion) },
+    { method: 'GET', path: definitionPath(batch) },
+    { method: 'GET', path: '/api', accept: discovery },
+    { method: 'GET', path: '/apis', accept: discovery },
   ];
 }
 
+/** Returns the requests that remove the webhooks and the CRD of a batch. */
+export function removal(batch: number): readonly WarmUpRequest[] {
+  const configurations = webhookTypes.map((type) => `${configurationsOf(type)}/${pluralOf(batch)}`);
+  return [...configurations, definitionPath(batch)].map((path) => ({ method: 'DELETE', path }));
+}
+
+/** Returns the requests with which suites clean up after each test. They send them all at once. */
+export function cleanUp(batch: number): readonly WarmUpRequest[] {
+  const collections = [collectionOf(batch), pods, nodes, '/apis/apps/v1/namespaces/default/daemonsets'];
+  return collections.map((path) => ({
+    method: 'DELETE',
+    path: `${path}?labelSelector=app`,
+    body: { kind: 'DeleteOptions', apiVersion: 'v1', gracePeriodSeconds: 0 },
+  }));
+}
+
+function definitionPath(batch: number): string {
+  return `${definitions}/${pluralOf(batch)}.${group}`;
+}
+
 /** Returns the path of the custom objects of a batch. */
-export function collectionOf(batch: number): string {
-  return `/apis/${group}/v1/namespaces/default/${pluralOf(batch)}`;
+export function collectionOf(batch: number, version = 'v1'): string {
+  return `/apis/${group}/${version}/namespaces/default/${pluralOf(batch)}`;
 }
 
 /** Returns the paths that are watched during a batch. */
 export function watchedPaths(batch: number): readonly string[] {
-  return [collectionOf(batch), pods].map((path) => `${path}?watch=true&allowWatchBookmarks=true`);
+  const query = 'watch=true&allowWatchBookmarks=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan';
+  return [collectionOf(batch), pods].map((path) => `${path}?${query}`);
 }
 
-/** Returns the lives of a custom object and of a pod. Each request succeeds. */
+/** Returns the lives of a custom object, a pod and a node. `cleanUp` deletes the node. */
 export function lives(batch: number, index: number): readonly WarmUpRequest[] {
   const name = `object-${batch}-${index}`;
   const collection = collectionOf(batch);
   const [path, pod] = [`${collection}/${name}`, `${pods}/${name}`];
   const ports = [0, 1].map((offset) => ({ name: `port-${offset}`, port: 80 + index + offset }));
   const head = { apiVersion: `${group}/v1`, kind: kindOf(batch) };
-  const object = { ...head, metadata: { name, labels: { app: name } }, spec: { host: `${name}.example.com`, ports } };
-  const conditions = [{ type: 'Ready', status: 'True' }];
+  const metadata = { name, labels: { app: name } };
+  const route = { matches: [{ value: '/web' }, { type: 'Exact', value: '/' }], timeout: '5s', labels: { app: 'web' } };
+  const spec = { host: `${name}.example.com`, ports, [routeNames[index % routeNames.length] ?? '']: route };
+  const object = { ...head, metadata, spec };
+  const conditions = [{ type: 'Ready', status: 'True', lastTransitionTime: '2026-01-01T00:00:00Z' }];
   const applied = { ...head, metadata: { name }, spec: { replicas: 2 } };
+  const node = { metadata, spec: { unschedulable: true }, status: { capacity: { cpu: '2', memory: '4Gi' } } };
   return [
+    { method: 'GET', path, refusal: 404 },
+    { method: 'POST', path: collection, body: { ...object, spec: { ...spec, host: 'Wrong' } }, refusal: 422 },
     { method: 'POST', path: collection, body: object },
-    { method: 'GET', path },
+    { method: 'GET', path: `${collectionOf(batch, 'v2')}/${name}` },
+    { method: 'POST', path: nodes, body: node },
     { method: 'PATCH', path, contentType: merge, body: { metadata: { finalizers: [`${group}/clean`] } } },
     { method: 'PATCH', path: `${path}/status`, contentType: merge, body: { status: { conditions } } },
     {
@@ -73,58 +121,8 @@ export function lives(batch: number, index: number): readonly WarmUpRequest[] {
   ];
 }
 
-function pluralOf(batch: number): string {
-  return `things${batch}`;
-}
-
-function kindOf(batch: number): string {
-  return `Thing${batch}`;
-}
-
-function definition(batch: number): object {
-  const text = { type: 'string', maxLength: 253, description: 'A name.' };
-  const listBy = (key: string, properties: object): object => ({
-    type: 'array',
-    maxItems: 16,
-    items: { type: 'object', required: [key], properties },
-    'x-kubernetes-list-type': 'map',
-    'x-kubernetes-list-map-keys': [key],
-  });
-  const rules = [
-    'self.ports.all(one, self.ports.exists_one(other, one.port == other.port))',
-    "!has(self.host) || self.host.endsWith('.com') && self.host.matches('^[a-z0-9.-]+$')",
-    'self.replicas >= oldSelf.replicas',
-  ];
-  const spec = {
-    type: 'object',
-    'x-kubernetes-validations': rules.map((rule) => ({ rule })),
-    properties: {
-      host: { ...text, pattern: '^[a-z]([-.a-z0-9]*[a-z0-9])?$' },
-      replicas: { type: 'integer', format: 'int32', minimum: 0, default: 1 },
-      ports: listBy('name', { name: text, port: { type: 'integer', maximum: 65_535 } }),
-    },
-  };
-  const conditions = listBy('type', { type: text, status: { type: 'string', enum: ['True', 'False'] } });
-  const openAPIV3Schema = {
-    type: 'object',
-    properties: { spec, status: { type: 'object', properties: { conditions } } },
-  };
-  const version = {
-    name: 'v1',
-    served: true,
-    storage: true,
-    schema: { openAPIV3Schema },
-    subresources: { status: {} },
-  };
-  const names = { plural: pluralOf(batch), kind: kindOf(batch) };
-  return {
-    metadata: { name: `${names.plural}.${group}` },
-    spec: { group, scope: 'Namespaced', names, versions: [version] },
-  };
-}
-
 /** Go clients send built-in kinds as protobuf. The numbers are those of `k8s.io/api/core/v1/generated.proto`. */
-function podAsProtobuf(name: string, image: string, account: string): Pick<WarmUpRequest, 'contentType' | 'body'> {
+function podAsProtobuf(name: string, image: string, account: string): Omit<WarmUpRequest, 'method' | 'path'> {
   const pair = (first: string, second: string): Uint8Array =>
     new ProtobufWriter().text(1, first).text(2, second).finish();
   const metadata = new ProtobufWriter().text(1, name).bytes(11, pair('app', name)).finish();
@@ -132,5 +130,5 @@ function podAsProtobuf(name: string, image: string, account: string): Pick<WarmU
   const spec = new ProtobufWriter().bytes(2, pair('web', image)).text(8, account).text(19, 'nobody').finish();
   const pod = new ProtobufWriter().bytes(1, metadata).bytes(2, spec).finish();
   const envelope = new ProtobufWriter().bytes(1, pair('v1', 'Pod')).bytes(2, pod).finish();
-  return { contentType: 'application/vnd.kubernetes.protobuf', body: concatBytes([utf8('k8s\0'), envelope]) };
+  return { contentType: protobuf, accept: `${protobuf}, */*`, body: concatBytes([utf8('k8s\0'), envelope]) };
 }

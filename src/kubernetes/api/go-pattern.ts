@@ -9,34 +9,54 @@ export interface Pattern {
   test(text: string): boolean;
 }
 
+/**
+ * Compiled patterns, or why they are invalid. Schemas repeat a few patterns hundreds of times, and compiling one takes
+ * as long as a whole request. `size` is the sum of their characters and instructions.
+ */
+const known = { patterns: new Map<string, RE2JS | string>(), size: 0 };
+const knownSizeMax = 100_000;
+/** What a pattern takes besides its instructions, in their unit. */
+const overhead = 100;
+
 /** Compiles a pattern. Returns undefined if it is invalid. */
 export function goPattern(text: string): Pattern | undefined {
-  try {
-    const compiled = RE2JS.compile(text);
-    return { test: (subject) => compiled.matcher(subject).find() };
-  } catch {
-    return undefined;
-  }
+  const compiled = compile(text);
+  return typeof compiled === 'string' ? undefined : { test: (subject) => compiled.matcher(subject).find() };
 }
 
 /** Returns why a pattern is invalid, in the words of Go; undefined if it is valid. */
 export function patternError(text: string): string | undefined {
-  try {
-    RE2JS.compile(text);
-    return undefined;
-  } catch (error: unknown) {
-    return (error as Error).message;
-  }
+  const compiled = compile(text);
+  return typeof compiled === 'string' ? compiled : undefined;
 }
 
 /** Returns the first matches of a pattern, up to `countMax`. Returns none for an invalid pattern. */
 export function findMatches(pattern: string, text: string, countMax: number): readonly string[] {
+  const compiled = compile(pattern);
+  if (typeof compiled === 'string') return [];
   const found: string[] = [];
-  try {
-    const matcher = RE2JS.compile(pattern).matcher(text);
-    while (found.length < countMax && matcher.find()) found.push(matcher.group() ?? '');
-  } catch {
-    return found;
-  }
+  const matcher = compiled.matcher(text);
+  while (found.length < countMax && matcher.find()) found.push(matcher.group() ?? '');
   return found;
+}
+
+function compile(text: string): RE2JS | string {
+  const former = known.patterns.get(text);
+  if (former !== undefined) return former;
+  const compiled = compileAnew(text);
+  if (known.size > knownSizeMax) {
+    known.patterns.clear();
+    known.size = 0;
+  }
+  known.patterns.set(text, compiled);
+  known.size += overhead + text.length + (typeof compiled === 'string' ? compiled.length : compiled.programSize());
+  return compiled;
+}
+
+function compileAnew(text: string): RE2JS | string {
+  try {
+    return RE2JS.compile(text);
+  } catch (error: unknown) {
+    return (error as Error).message;
+  }
 }

@@ -66,10 +66,7 @@ function matchOfRules(
   const { served, subresource, kind } = attributes;
   if (rules.some((rule) => matchesRule(rule, attributes, served))) return { served, kind };
   if (policy === 'Exact' || rules.length === 0) return null;
-  const equivalents = catalog.registry.resources
-    .map((info) => catalog.served(info))
-    .filter((other) => other !== undefined)
-    .filter((other) => other.stored === served.stored && other !== served);
+  const equivalents = catalog.versionsOf(served.stored).filter((other) => other !== served);
   for (const rule of rules) {
     const found = equivalents.find((other) => matchesRule(rule, attributes, other));
     if (found === undefined) continue;

@@ -4,7 +4,7 @@
  */
 
 import { utf8, utf8TextStrict } from '../../../base/bytes.ts';
-import { findMatches, goPattern, type Pattern } from '../go-pattern.ts';
+import { findMatches, goPattern } from '../go-pattern.ts';
 import type { FunctionTable } from './function-table.ts';
 import { shortestText } from './number-texts.ts';
 import { formatDuration, formatTimestamp } from './times.ts';
@@ -86,14 +86,8 @@ function conversionError(from: string, to: string): EvaluationError {
   return new EvaluationError(`type conversion error from '${from}' to '${to}'`);
 }
 
-/** Compiled patterns, because a rule can use the same pattern for each item of a list. */
-const patterns = new Map<string, Pattern | undefined>();
-const patternsMax = 500;
-
 function isMatch(text: string, pattern: string): boolean {
-  if (patterns.size >= patternsMax) patterns.clear();
-  if (!patterns.has(pattern)) patterns.set(pattern, goPattern(pattern));
-  const compiled = patterns.get(pattern);
+  const compiled = goPattern(pattern);
   if (compiled === undefined) throw new EvaluationError(`error parsing regexp: ${pattern}`);
   return compiled.test(text);
 }

@@ -66,7 +66,7 @@ export function* establish(environment: RequestEnvironment, name: string): Flow<
     { type: 'modRevision', range: prefixRange(prefix), operator: '<', operand: environment.cache.revision + 1 },
   ];
   yield* changeDefinition(environment, name, guards, (current) => {
-    const definition = current.decode() as CustomResourceDefinition;
+    const definition = current.shallowCopy() as CustomResourceDefinition;
     if (isBeingDeleted(definition)) return { type: 'keep' };
     const status = statusOf(environment, definition);
     if (status === definition.status) return { type: 'keep' };
@@ -86,7 +86,7 @@ export function* establish(environment: RequestEnvironment, name: string): Flow<
  */
 export function* cleanUp(environment: RequestEnvironment, name: string): Flow<boolean> {
   yield* changeDefinition(environment, name, undefined, (current) => {
-    const definition = current.decode() as CustomResourceDefinition;
+    const definition = current.shallowCopy() as CustomResourceDefinition;
     const { conditions } = definition.status ?? {};
     const isKnown = findCondition(conditions, 'Terminating')?.reason === reasons.deleting.reason;
     if (isKnown || !hasFinalizer(definition, cleanupFinalizer)) return { type: 'keep' };
@@ -104,7 +104,7 @@ export function* cleanUp(environment: RequestEnvironment, name: string): Flow<bo
     { type: 'createRevision', range: prefixRange(stored.prefix), operator: '=', operand: 0 },
   ];
   yield* changeDefinition(environment, name, guards, (current) => {
-    const definition = current.decode() as CustomResourceDefinition;
+    const definition = current.shallowCopy() as CustomResourceDefinition;
     const isEmpty = environment.cache.count(stored) === 0;
     if (!isEmpty || !hasFinalizer(definition, cleanupFinalizer)) return { type: 'keep' };
     const metadata = definition.metadata as Mutable<ObjectMeta>;

@@ -72,6 +72,15 @@ export class CacheEntry {
     return object;
   }
 
+  /**
+   * Returns a copy in which the caller may replace the object's own fields and those of its metadata. Everything deeper
+   * is shared and frozen, so it is neither parsed nor compared again.
+   */
+  shallowCopy(): AnyObject {
+    const { object } = this;
+    return { ...object, metadata: { ...object.metadata } };
+  }
+
   /** Forgets the fields for selectors, because the definition of the kind has changed. */
   forgetFacts(): void {
     this.#facts = undefined;

@@ -145,6 +145,7 @@ export class WatchCache {
         : {
             key: entry.key,
             createRevision: entry.createRevision,
+            read: () => entry.object as CustomResourceDefinition,
             decode: () => entry.decode() as CustomResourceDefinition,
           };
     const { added, removed } = this.#catalog.define(name, source);

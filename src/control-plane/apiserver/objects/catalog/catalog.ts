@@ -67,6 +67,7 @@ export class Catalog {
   /** The resource of the definitions themselves. */
   readonly definitions: StoredResource;
   readonly #served = new Map<string, ServedResource>();
+  readonly #builtInVersions = new Map<StoredResource, readonly ServedResource[]>();
   /** The stable built-in resources that clients cannot use. */
   readonly #hidden = new Map<string, ServedResource>();
   /** The last results of `mustServe`, by resource. Each request needs a dozen, and this saves joining their keys. */
@@ -79,6 +80,9 @@ export class Catalog {
     this.#prefixOf = prefixOf;
     this.#features = features;
     for (const info of registry.resources) this.#served.set(keyOf(info), this.#builtInResource(info));
+    for (const served of this.#served.values()) {
+      this.#builtInVersions.set(served.stored, [...this.versionsOf(served.stored), served]);
+    }
     for (const info of builtInRegistry().resources) {
       if (registry.resource(info) === undefined) this.#hidden.set(keyOf(info), this.#builtInResource(info));
     }
@@ -128,7 +132,7 @@ export class Catalog {
   /** Applies the new state of a definition; null if it was deleted. */
   define(name: string, source: DefinitionSource | null): CatalogChange {
     const former = this.#customs.get(name);
-    const definition = source?.decode();
+    const definition = source?.read();
     // A definition without a storage version cannot have passed validation.
     if (source === null || definition === undefined || storageVersionOf(definition.spec) === undefined) {
       return { added: null, removed: former === undefined ? null : this.#forget(name, former) };
@@ -197,6 +201,13 @@ export class Catalog {
 
   served(name: GroupVersionResource): ServedResource | undefined {
     return this.#served.get(keyOf(name));
+  }
+
+  /** Returns the served resources that show the same objects, in the order of discovery. */
+  versionsOf(stored: StoredResource): readonly ServedResource[] {
+    if (stored.custom === null) return this.#builtInVersions.get(stored) ?? [];
+    const custom = this.#customs.get(stored.custom.storage.definition);
+    return custom?.stored === stored ? custom.served : [];
   }
 
   /** Returns a resource even if it is hidden from clients. */

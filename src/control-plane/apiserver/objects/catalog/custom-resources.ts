@@ -33,6 +33,8 @@ import { ConversionNeeded, conversionKey, type KnownConversions } from '../webho
 export interface DefinitionSource {
   readonly key: string;
   readonly createRevision: number;
+  /** Returns the shared, frozen definition. */
+  readonly read: () => CustomResourceDefinition;
   /** Returns a new copy. */
   readonly decode: () => CustomResourceDefinition;
 }

@@ -140,7 +140,7 @@ function* decideDeletion(
   current: CacheEntry,
   options: DeleteOptions,
 ): Flow<Decision> {
-  const object = current.decode();
+  const object = current.shallowCopy();
   if (isNamespace(served)) checkNamespacePreconditions(served, object, options);
   checkPreconditions(served, current, object, options);
   yield* admitDeletion(environment, call, current, options);
