@@ -165,6 +165,7 @@ function apiThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
     key: serving?.key ?? certificates.serverKey,
     // If two authorities have the same name, the first one counts.
     authority: [clientAuthorities, certificates.authority].join('\n').trim(),
+    isDirect: ports[gatewayPath(master)] !== undefined && ports[gatewayPath(master)] === identity.directPort,
   });
   const gateway = { path: gatewayPath(master), role: 'gateway', args: gatewayArgs };
   return { name: `${master}/api`, entry: 'api', actors: [apiServer, gateway] };

@@ -1,4 +1,5 @@
 /** The cluster of a test, and what the programs `etcd` and `kube-apiserver` ask of it. */
+
 import type { EnvtestOptions } from '../../../src/tools/cli/envtest/envtest-options.ts';
 import { type ServerRequest, usualServiceRange } from '../../../src/tools/cli/envtest/server-request.ts';
 import { Cluster, runningOf } from '../../cluster/cluster.ts';
@@ -14,10 +15,8 @@ import { plainMessageOf } from '../plain-errors.ts';
 import { type Registration, register } from '../registration.ts';
 import { leaveCertificate, serviceSettings, settingsOf } from './api-server-settings.ts';
 import type { ProgramChannel, ToCluster } from './messages.ts';
-import { batches, sendBatch, untilProcessorIsFree } from './warm-up.ts';
-
-/** The successor starts this long after the API serves, because the test itself is busy then. */
-const successorMs = 300;
+import { untilProcessorIsFree, untilRoomForProcess } from './processors.ts';
+import { batches, sendBatch } from './warm-up.ts';
 
 interface Registered {
   readonly place: Slot;
@@ -37,10 +36,10 @@ export class HostedCluster {
   #server: ProgramChannel | undefined;
   #registered: Promise<Registered | null> = Promise.resolve(null);
   #hasServed = false;
-  /** Launches the successor later. Null if that was done, or if no test has used the API yet. */
-  #succession: NodeJS.Timeout | null = null;
+  /** Exists while the successor waits for its launch. */
+  #succession: AbortController | null = null;
 
-  /** `succeed` starts the cluster for the next test. It is called while this test is running. */
+  /** `succeed` starts the cluster for the next test. It is called when this test leaves room for it, or ends. */
   constructor(shape: EnvtestOptions, succeed: () => void) {
     this.#shape = shape;
     this.#succeed = succeed;
@@ -146,7 +145,10 @@ export class HostedCluster {
     await restartApiServers(runningOf(cluster), { port: request.port, apiServer });
     visitor.send({ type: 'serving' });
     this.#registered = this.#register(cluster);
-    if (!this.#hasServed) this.#succession = setTimeout(() => this.#launchSuccessor(), successorMs);
+    if (!this.#hasServed) {
+      this.#succession = new AbortController();
+      void untilRoomForProcess(this.#succession.signal).then(() => this.#launchSuccessor());
+    }
     this.#hasServed = true;
   }
 
@@ -194,7 +196,8 @@ export class HostedCluster {
   }
 
   #launchSuccessor(): void {
-    if (this.#succession !== null) clearTimeout(this.#succession);
+    if (this.#succession === null) return;
+    this.#succession.abort();
     this.#succession = null;
     this.#succeed();
   }
@@ -211,7 +214,7 @@ export class HostedCluster {
 
   /** Ends the process. The data were those of one test, so nothing has to be saved. */
   async #end(): Promise<void> {
-    if (this.#succession !== null) this.#launchSuccessor();
+    this.#launchSuccessor();
     await this.#unregister().catch(() => {});
     process.exit(0);
   }

@@ -5,7 +5,6 @@
 
 import { once } from 'node:events';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:http2';
-import { cpus } from 'node:os';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { must } from '../../../src/base/assert.ts';
@@ -25,20 +24,6 @@ import { startWebhook } from './warm-up-webhook.ts';
 /** Each batch has a CRD of its own, and about 120 requests. V8 has optimized most of their code after these batches. */
 export const batches = 20;
 const livesPerBatch = 6;
-/** A processor counts as free if the machine's processors were idle for three quarters of this time in all. */
-const lookMs = 50;
-
-/** Resolves with true when a processor is free, or with false when `signal` is aborted. */
-export async function untilProcessorIsFree(signal: AbortSignal): Promise<boolean> {
-  const idleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle, 0);
-  while (!signal.aborted) {
-    const before = idleMs();
-    await delay(lookMs, undefined, { signal }).catch(() => {});
-    if (!signal.aborted && idleMs() - before >= 0.75 * lookMs) return true;
-  }
-  return false;
-}
-
 /** Sends one batch, unless `signal` is aborted first. Rejects if a request fails. */
 export async function sendBatch(cluster: Cluster, batch: number, signal: AbortSignal): Promise<void> {
   const { url, authority, token } = cluster.access;
