@@ -189,3 +189,16 @@ test.each([
   const warnings = Array.from({ length: count }, (_, index) => String(index).padEnd(length, 'x'));
   expect(responseHeaders({ contentType: '', headers: {}, warnings })['warning']).toHaveLength(sent);
 });
+
+test('an apply in another version that changes no value does not convert the object', () => {
+  const [v1, v2] = ['v1', 'v2'].map((version) => `autoscaling/${version}/default/horizontalpodautoscalers`);
+  const metrics = ['cpu', 'memory'].map((name) => ({
+    type: 'Resource',
+    resource: { name, target: { type: 'Utilization', averageUtilization: 50 } },
+  }));
+  const spec = { maxReplicas: 2, scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'a' }, metrics };
+  harness.create(`${v2}`, { ...named, spec });
+  const same = { apiVersion: 'autoscaling/v1', kind: 'HorizontalPodAutoscaler', ...named, spec: { maxReplicas: 2 } };
+  expect(harness.patch(`${v1}/a`, 'apply', same, applied).status).toBe(200);
+  expect(harness.call(resourceRequest('get', `${v2}/a`)).body.spec.metrics).toEqual(metrics);
+});

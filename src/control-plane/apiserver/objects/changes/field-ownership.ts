@@ -56,7 +56,12 @@ export type Ownership =
       readonly isReset: boolean;
     }
   /** A server-side apply, or a write to a scale, has already determined the entries. */
-  | { readonly type: 'applied'; readonly entries: readonly ManagedFieldsEntry[] };
+  | {
+      readonly type: 'applied';
+      readonly entries: readonly ManagedFieldsEntry[];
+      /** An apply in another version has changed no value. The object is then not converted, which could change it. */
+      readonly isIdle?: boolean;
+    };
 
 type Entries = readonly ManagedFieldsEntry[];
 

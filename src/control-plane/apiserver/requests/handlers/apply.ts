@@ -5,6 +5,7 @@
  */
 
 import type { JsonObject, Mutable } from '../../../../kubernetes/api/json/json.ts';
+import { equalJson } from '../../../../kubernetes/api/json/json.ts';
 import { type Applied, applyConfiguration } from '../../../../kubernetes/api/managed-fields/apply.ts';
 import { fieldConflictError } from '../../../../kubernetes/api/managed-fields/conflict-message.ts';
 import { noFields } from '../../../../kubernetes/api/managed-fields/field-set.ts';
@@ -38,6 +39,7 @@ interface AppliedObject {
   /** The decoded object in the served version. */
   readonly object: AnyObject;
   readonly entries: readonly ManagedFieldsEntry[];
+  readonly isIdle: boolean;
 }
 
 export function* handleApply(environment: RequestEnvironment, call: Call, part: Part): Flow<Answer> {
@@ -45,11 +47,11 @@ export function* handleApply(environment: RequestEnvironment, call: Call, part: 
   const target = targetOf(call, options.isDryRun);
   for (let attempt = 1; ; attempt += 1) {
     const changed = yield* changeIfPresent(environment, target, function* (current) {
-      const { object, entries } = yield* converting(environment, () => {
+      const { object, entries, isIdle } = yield* converting(environment, () => {
         const live = toServed(call.served, current.decode());
         return applied(environment, call, options, live, part);
       });
-      return yield* decideUpdate(environment, target, current, object, part, { type: 'applied', entries });
+      return yield* decideUpdate(environment, target, current, object, part, { type: 'applied', entries, isIdle });
     });
     if (changed.type !== 'absent') return yield* answerChanged(environment, call, changed);
     if (part !== 'object') throw notFound(call.served.info, call.request.name);
@@ -92,7 +94,8 @@ export function applied(
   if (live !== null) delete (live.metadata as Mutable<ObjectMeta>).managedFields;
   const tree = live as JsonObject | null;
   const result = resolve(environment, call, options, configuration, tree, entries, part);
-  const { custom } = call.served;
+  const { custom, isConverted } = call.served;
+  const isIdle = custom === null && isConverted && equalJson(tree, result.object);
   const { object } =
     custom === null
       ? decodeServedObject(environment, call.served, result.object, 'Ignore')
@@ -100,7 +103,7 @@ export function applied(
   if (live === null) checkCreation(call, object);
   placeInNamespace(object, call.served, call.request.namespace);
   checkName(call, object);
-  return { object, entries: entriesOf(result.managers) };
+  return { object, entries: entriesOf(result.managers), isIdle };
 }
 
 /** Throws StatusError Conflict if other managers own fields of the configuration. */

@@ -170,7 +170,8 @@ export function* decideUpdate(
   checkVersion(served, current, object.metadata);
   const old = yield* converting(environment, () => inValidatedVersion(served, current));
 
-  const sent = toValidatedVersion(served, object);
+  const isIdle = ownership.type === 'applied' && ownership.isIdle === true;
+  const sent = isIdle ? cloneJson(old) : toValidatedVersion(served, object);
   const strategy = strategyOf(served);
   if (sent.spec === undefined || sent.spec !== old.spec) strategy.setDefaults(sent);
   else if (sent.status !== old.status) strategy.setStatusDefaults(sent);
