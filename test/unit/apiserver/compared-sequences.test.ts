@@ -202,3 +202,29 @@ test('an apply in another version that changes no value does not convert the obj
   expect(harness.patch(`${v1}/a`, 'apply', same, applied).status).toBe(200);
   expect(harness.call(resourceRequest('get', `${v2}/a`)).body.spec.metrics).toEqual(metrics);
 });
+
+test('an absent selector does not match a label with an empty key', () => {
+  const template = { metadata: { labels: { '': 'a' } }, spec: { containers } };
+  const answer = harness.create('apps/v1/default/daemonsets', { ...named, spec: { template } });
+  expect(fieldsOf(answer)).toContain('spec.template.metadata.labels');
+});
+
+test('a strategic patch needs no merge keys for an empty list', () => {
+  const path = 'storage.k8s.io/v1/-/csinodes';
+  harness.create(path, { ...named, spec: { drivers: [] } });
+  const answer = harness.patch(`${path}/a`, 'strategic', { spec: { drivers: [{ nodeID: 'a' }] } });
+  expect(fieldsOf(answer)).toContain('spec.drivers[0].name');
+});
+
+test.each([
+  [{ storage: null }, false],
+  [null, true],
+])('the patch %j for the requests of a bound claim changes its fixed part: %s', (requests, isChanged) => {
+  const path = 'core/v1/default/persistentvolumeclaims';
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+  harness.create(path, { ...named, spec });
+  harness.patch(`${path}/a/status`, 'merge', { status: { phase: 'Bound' } });
+  const fields = fieldsOf(harness.patch(`${path}/a`, 'merge', { spec: { resources: { requests } } }));
+  expect(fields).toContain('spec.resources[storage]');
+  expect(fields.includes('spec')).toBe(isChanged);
+});

@@ -62,7 +62,8 @@ function mergeValue(before: Json | undefined, change: Json, field: PatchField, n
     return field.strategies.includes('replace') ? cloneJson(change) : mergeObjects(before, change, field.shape);
   }
   if (Array.isArray(change)) checkOrder(change, field, name, orderOf(patch, name));
-  if (!Array.isArray(change) || !Array.isArray(before)) return newValue(change);
+  // Kubernetes stores no empty list, so it has nothing to merge with.
+  if (!Array.isArray(change) || !Array.isArray(before) || before.length === 0) return newValue(change);
   const order = orderOf(patch, name);
   if (field.strategies.includes('merge')) return mergeLists(before, change, field, name, order);
   return order === undefined ? cloneJson(change) : orderMerged(change.map(cloneJson), order, before, field.mergeKey);

@@ -49,7 +49,8 @@ export function labelOf(labels: StringMap, key: string): string | undefined {
 
 /** Returns whether `labels` meet all requirements. */
 export function matchesLabels(selector: LabelSelector, labels: StringMap): boolean {
-  return selector.requirements.every((requirement) => meetsRequirement(requirement, labels));
+  // Labels that are not validated yet can have the empty key.
+  return selector !== nothing && selector.requirements.every((requirement) => meetsRequirement(requirement, labels));
 }
 
 function meetsRequirement(requirement: LabelRequirement, labels: StringMap): boolean {

@@ -38,12 +38,13 @@ export interface Decoded<T> {
 
 const unknownFieldsMax = 100;
 
-/** Lists that stay if they are empty, because the validation refuses them then. So they are never stored. */
+/** Lists and maps that stay if they are empty, because the validation refuses them then. So they are never stored. */
 const refusedIfEmpty: ReadonlySet<string> = new Set([
   'EphemeralContainer.ports',
   'EphemeralContainer.resizePolicy',
   'EphemeralContainer.restartPolicyRules',
   'HPAScalingRules.policies',
+  'VolumeResourceRequirements.requests',
 ]);
 
 /**
@@ -176,7 +177,7 @@ class Walk {
       (field.omitsEmpty && !field.isPointer && isEmpty(value, field.type)) ||
       (field.type.type === 'either' && value === null);
     if (!isDropped) return value;
-    return Array.isArray(value) && refusedIfEmpty.has(`${localName(owner)}.${field.name}`) ? value : undefined;
+    return typeof value === 'object' && refusedIfEmpty.has(`${localName(owner)}.${field.name}`) ? value : undefined;
   }
 
   /** Returns the value that Go writes for an absent field. */
