@@ -10,8 +10,11 @@ const influential =
 /** Returns the name that a case needs for itself, or null if it needs the whole server. */
 function claimOf([first]: Case): string | null {
   if (first?.method !== 'POST' || influential.test(first.path)) return null;
-  // The deletion of a Service also deletes its Endpoints.
-  const resource = first.path.replace(/.*\//, '').replace(/^endpoints$/, 'services');
+  // The deletion of a Service also deletes its Endpoints, and a budget decides about the eviction of a pod.
+  const resource = first.path
+    .replace(/.*\//, '')
+    .replace(/^endpoints$/, 'services')
+    .replace(/^poddisruptionbudgets$/, 'pods');
   return first.body.kind === 'CustomResourceDefinition' ? first.body.metadata.name : resource;
 }
 

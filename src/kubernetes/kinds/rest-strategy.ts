@@ -90,6 +90,8 @@ export interface RestStrategy<T extends KubeObject> {
   readonly errorAliases?: Readonly<Record<string, string>>;
   /** True if no manager owns the spec, because it never changes. */
   readonly hasUnownedSpec?: boolean;
+  /** For each subresource, a field of the status that its writers do not own. */
+  readonly unownedStatus?: Readonly<Record<StatusWrite['part'], string>>;
   /** Returns the values of `fieldLabels`. */
   selectableFields?(object: T): SelectableFields;
   /** Sets the defaults of absent fields. It is idempotent. The caller must own `object`. */

@@ -84,6 +84,10 @@ export class KindStrategy {
     return this.#behaviour.hasUnownedSpec ?? false;
   }
 
+  unownedStatus(part: StatusWrite['part']): string | undefined {
+    return this.#behaviour.unownedStatus?.[part];
+  }
+
   /** All fields that field selectors can use. */
   get fieldLabels(): readonly string[] {
     const { fieldLabels = [], fieldAliases = {} } = this.#behaviour;

@@ -70,11 +70,9 @@ export const ofChoices: readonly ListedDifference[] = [
   },
   {
     title: 'The status of CertificateSigningRequests',
-    reason: 'Its writer owns the fields that it sends. In Kubernetes, it also owns the times that the server adds.',
-    matches: ({ request, place }) =>
-      request.path.includes('/certificatesigningrequests') &&
-      /\/(status|approval)$/.test(request.path) &&
-      /\.managedFields|^isChanged$/.test(place),
+    reason: 'An approver owns the fields that it sends. In Kubernetes, it also owns the times that the server adds.',
+    matches: ({ request, place, ours }) =>
+      request.path.endsWith('/approval') && ours === undefined && /\.f:last(Update|Transition)Time$/.test(place),
   },
   {
     title: 'Checks that only Kubernetes makes',

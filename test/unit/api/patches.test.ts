@@ -122,7 +122,7 @@ test('strategic merge refuses what makes no sense', () => {
   expect(() => strategic({ items: [{ name: 'a' }] }, { items: [{ x: 1 }] })).toThrow(
     'does not contain declared merge key: name',
   );
-  expect(() => strategic({ items: [] }, { items: [{ name: 'a', $patch: 'merge' }] })).toThrow(
+  expect(() => strategic({ items: [{ name: 'a' }] }, { items: [{ name: 'a', $patch: 'merge' }] })).toThrow(
     'merging lists cannot yet be specified',
   );
 });

@@ -146,3 +146,11 @@ test.each<[object, Tree, Tree, number]>([
   expect(harness.create(kites, { ...kite, spec }).body.spec).toEqual(spec);
   expect(harness.patch(`${kites}/a`, 'merge', { spec: next, metadata: { labels: { a: 'b' } } }).status).toBe(code);
 });
+
+test('an applied null for the metadata of an embedded object counts as a generation, and is not shown', () => {
+  define({ type: 'object', 'x-kubernetes-embedded-resource': true, 'x-kubernetes-preserve-unknown-fields': true });
+  const spec = { apiVersion: 'v1', kind: 'Part', metadata: {} };
+  harness.patch(`${kites}/a`, 'apply', { ...kite, spec }, applying);
+  const { body } = harness.patch(`${kites}/a`, 'apply', { ...kite, spec: { ...spec, metadata: null } }, applying);
+  expect([body.spec, body.metadata.generation]).toEqual([spec, 2]);
+});

@@ -113,3 +113,18 @@ test('a name that does not fit into a path is refused after all other faults', (
       .body.details.causes.map(({ field }: Tree) => field);
   expect([fields({ signerName: '' }), fields({})]).toEqual([['spec.signerName'], ['metadata.name']]);
 });
+
+test('a signer owns no conditions, and an approver no certificate', () => {
+  const harness = new Harness();
+  harness.create(path, request());
+  const apply = (part: string, status: object): Tree => {
+    const type = { apiVersion: 'certificates.k8s.io/v1', kind: 'CertificateSigningRequest' };
+    const body = { ...type, metadata: { name: 'a' }, status };
+    return harness.patch(`${path}/a/${part}`, 'apply', body, { parameters: { fieldManager: part } }).body;
+  };
+  apply('approval', { conditions: [approved], certificate: pem });
+  const { managedFields } = apply('status', { conditions: [{ ...approved, reason: 'Other' }] }).metadata;
+  expect(managedFields.map(({ manager, fieldsV1 }: Tree) => [manager, Object.keys(fieldsV1['f:status'])])).toEqual([
+    ['approval', ['f:conditions']],
+  ]);
+});

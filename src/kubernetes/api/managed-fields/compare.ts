@@ -3,11 +3,13 @@
  * because a write leaves most of an object unchanged.
  * Models structured-merge-diff typed/compare.go.
  */
+
 import { equalJson, fieldOf, isJsonObject, type Json, type JsonObject } from '../json/json.ts';
 import { type FieldSet, inOrder, leaf, noFields } from './field-set.ts';
 import { fieldElement, itemElement } from './path-element.ts';
 import { addedBranch } from './present-fields.ts';
 import type { TrackedFields } from './tracked-fields.ts';
+import { trackedPart } from './tracked-fields.ts';
 import { fieldShape, isAtomic, type ListShape, type MapShape, resolveShape, type TypeShape } from './type-shape.ts';
 
 export interface Comparison {
@@ -44,7 +46,10 @@ export function compareObjects(
 ): Comparison {
   const root = resolveShape(shape, right);
   if (root.type !== 'map') return sameFields;
-  return rootOf(compareMembers(root, left, right, (name) => tracked.includes(name), tracked.includesMetadata));
+  const all = rootOf(compareMembers(root, left, right, (name) => tracked.includes(name), tracked.includesMetadata));
+  if (tracked.unownedStatus === undefined) return all;
+  const part = (set: FieldSet): FieldSet => trackedPart(set, tracked);
+  return { added: part(all.added), modified: part(all.modified), removed: part(all.removed) };
 }
 
 /** Compares two values of one type. */

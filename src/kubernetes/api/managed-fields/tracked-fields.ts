@@ -13,6 +13,8 @@ export interface TrackedFields {
   includes(name: string): boolean;
   /** Returns whether a field of the metadata can have owners. */
   readonly includesMetadata: (name: string) => boolean;
+  /** A field of the status that cannot have owners. */
+  readonly unownedStatus?: string | undefined;
 }
 
 const ofTheServer: ReadonlySet<string> = new Set([
@@ -57,8 +59,9 @@ export const metadataOnly: TrackedFields = {
  * For writes to the status. `kept` are the metadata fields that such a write does not change. If the finalizers are
  * among them, it owns no metadata at all.
  */
-export function statusOnly(kept: readonly string[]): TrackedFields {
+export function statusOnly(kept: readonly string[], unownedStatus?: string): TrackedFields {
   return {
+    unownedStatus,
     includes: (name) => name !== 'spec' && wholeObject.includes(name),
     includesMetadata: (name) => !kept.includes('finalizers') && !kept.includes(name) && isTrackedMetadata(name),
   };
@@ -70,7 +73,10 @@ export function trackedPart(set: FieldSet, tracked: TrackedFields): FieldSet {
   for (const [element, branch] of Object.entries(set)) {
     const name = fieldNameOf(element) ?? '';
     if (!tracked.includes(name)) continue;
-    if (name !== 'metadata') kept[element] = branch;
+    if (name === 'status' && tracked.unownedStatus !== undefined) {
+      const { [fieldElement(tracked.unownedStatus)]: _unowned, ...rest } = branch;
+      if (isEmptySet(branch) || !isEmptySet(rest)) kept[element] = rest;
+    } else if (name !== 'metadata') kept[element] = branch;
     else if (!isEmptySet(branch)) Object.assign(kept, trackedMetadata(element, branch, tracked));
   }
   return kept;

@@ -20,6 +20,7 @@ const verdicts: ReadonlySet<string> = new Set(['Approved', 'Denied']);
 export const certificateSigningRequestStrategy: RestStrategy<CertificateSigningRequest> = {
   checkName: () => [],
   hasUnownedSpec: true,
+  unownedStatus: { status: 'conditions', approval: 'certificate' },
   fieldLabels: ['spec.signerName'],
   selectableFields: ({ spec }) => ({ 'spec.signerName': spec?.signerName ?? '' }),
   prepareForCreate(request, { user }) {

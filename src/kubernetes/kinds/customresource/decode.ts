@@ -9,6 +9,7 @@ import { must } from '../../../base/assert.ts';
 import { formatFieldError, invalid } from '../../api/field-error.ts';
 import { apiVersionOf } from '../../api/group-version.ts';
 import {
+  cloneJson,
   fieldOf,
   isJsonObject,
   type Json,
@@ -54,7 +55,8 @@ export function decodeCustom(
   const pruned = (validation === 'Applied' ? [] : pruneObject(object, schema).unknown).map(
     (path) => `unknown field ${quoted(path)}`,
   );
-  const embedded = coerceEmbedded(object, schema, '', { schemas, dropsMalformed: false });
+  const coerced = validation === 'Applied' && schema.hasEmbedded ? cloneJson(object) : object;
+  const embedded = coerceEmbedded(coerced, schema, '', { schemas, dropsMalformed: false });
   const isForValidation = validation === 'Applied' && embedded.problem?.field.endsWith('.metadata') === false;
   if (embedded.problem !== undefined && !isForValidation) throw unusable(info, formatFieldError(embedded.problem));
   const unknown = [...metadata.unknown, ...pruned, ...embedded.unknown];

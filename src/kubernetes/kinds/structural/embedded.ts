@@ -131,7 +131,7 @@ function validateObject(object: JsonObject, path: string): FieldError[] {
     else errors.push(...(name === 'kind' ? validateKind(value, place) : validateVersion(value, place)));
   }
   const metadata = fieldOf(object, 'metadata');
-  if (metadata === undefined) return errors;
+  if (metadata === undefined || metadata === null) return errors;
   const place = child(path, 'metadata');
   if (!isJsonObject(metadata)) return [...errors, invalid(place, metadata, mismatch(metadata))];
   const own = metadata as ObjectMeta;

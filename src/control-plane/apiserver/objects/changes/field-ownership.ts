@@ -109,7 +109,7 @@ export function writerOf(
 }
 
 function trackedOf({ info, strategy }: ServedResource, subresource: string, part: Part): TrackedFields {
-  if (part !== 'object') return statusOnly(strategy.keptByStatus);
+  if (part !== 'object') return statusOnly(strategy.keptByStatus, strategy.unownedStatus(part));
   if (strategy.hasUnownedSpec) return metadataOnly;
   // Kubernetes ignores no field of a write to these parts of a pod.
   const isPartOfPod = subresource === 'resize' || subresource === 'ephemeralcontainers';
