@@ -139,10 +139,12 @@ export function isAboutAppliedNull({ request, place, real, responses }: Differen
     if (/^status\.(at|de)tachError$/.test(path.join('.'))) return /^(\{\}|null)$/.test(JSON.stringify(value));
     return request.path.includes('/jobs/') && path.join('.') === 'status.conditions';
   };
-  if (!isPatch(request, 'apply') || isCustom(request.path) || !allPaths(sent).some(hasNull)) return false;
+  if (!isPatch(request, 'apply') || isCustom(request.path)) return false;
+  // The null of its time keeps an error that has lost its other fields.
+  if (/^\.status\.(at|de)tachError$/.test(place)) return JSON.stringify(real) === '{}';
+  if (!allPaths(sent).some(hasNull)) return false;
   if (responses.real.code === 409) return wholesWithNull.test(String(responses.real.body.message));
   if (place === 'isChanged') return real === true;
-  if (/^\.status\.(at|de)tachError$/.test(place)) return JSON.stringify(real) === '{}';
   if (/\.f:(at|de)tachError$/.test(place)) return real === true;
   return (
     place.includes('.managedFields') && (place.endsWith('.time') || (real === undefined && wholesWithNull.test(place)))

@@ -41,8 +41,8 @@ export interface Response {
   readonly body: Tree;
   /** For an update or a patch: whether the object has another resourceVersion than in the last response. */
   readonly isChanged?: boolean;
-  /** The same for its managedFields, with their times. */
-  readonly hasNewOwners?: boolean;
+  /** The most that has changed in its managedFields since then. */
+  readonly ownersChange?: 'none' | 'times' | 'order' | 'fields';
 }
 
 /** Requests that belong together. The objects that they create are removed afterwards. */

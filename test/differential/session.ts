@@ -40,7 +40,7 @@ export class Session {
     for (const path of [...this.#created].reverse()) isStuck = await this.#remove(path, isStuck);
   }
 
-  #changes({ method, query }: Request, { body }: Response): Pick<Response, 'isChanged' | 'hasNewOwners'> {
+  #changes({ method, query }: Request, { body }: Response): Pick<Response, 'isChanged' | 'ownersChange'> {
     // A Status does not show what a binding, an eviction or a deletion has changed.
     if (body?.status === 'Success' || (method === 'DELETE' && body?.items !== undefined)) this.#versions.clear();
     const { uid, resourceVersion, managedFields } = body?.metadata ?? {};
@@ -48,8 +48,8 @@ export class Session {
     const former = this.#versions.get(uid);
     this.#versions.set(uid, body.kind === 'Scale' ? { resourceVersion } : body.metadata);
     if (former === undefined || method === 'GET') return {};
-    const hasNewOwners = former.uid !== undefined && !isDeepStrictEqual(former.managedFields, managedFields);
-    return { isChanged: former.resourceVersion !== resourceVersion, hasNewOwners };
+    const ownersChange = former.uid === undefined ? 'none' : changeOfOwners(former.managedFields, managedFields);
+    return { isChanged: former.resourceVersion !== resourceVersion, ownersChange };
   }
 
   #remember({ method, path, query }: Request, { code, body }: Response): void {
@@ -100,4 +100,11 @@ export class Session {
     );
     return this.#server.send({ ...request, ...JSON.parse(text) });
   }
+}
+
+function changeOfOwners(former: Tree[] = [], next: Tree[] = []): NonNullable<Response['ownersChange']> {
+  if (isDeepStrictEqual(former, next)) return 'none';
+  const texts = (entries: Tree[]): string[] => entries.map((entry) => JSON.stringify({ ...entry, time: undefined }));
+  if (isDeepStrictEqual(texts(former), texts(next))) return 'times';
+  return isDeepStrictEqual(texts(former).sort(), texts(next).sort()) ? 'order' : 'fields';
 }

@@ -166,7 +166,7 @@ export const ofFaults: readonly ListedDifference[] = [
     reason:
       'They are not stored or counted. Kubernetes does both if it has stored something else than it shows, such as an applied custom resource that it prunes only for reading.',
     matches({ request, place, real, ours, responses }) {
-      if (place === 'isChanged') return real === true && responses.real.hasNewOwners === false;
+      if (place === 'isChanged') return real === true && responses.real.ownersChange === 'none';
       const { deletionTimestamp, finalizers } = responses.real.body?.metadata ?? {};
       const isUnread = deletionTimestamp !== undefined && finalizers === undefined && ours === undefined;
       const isCounted = place === '.metadata.generation' && real === ours + 1;
@@ -175,6 +175,16 @@ export const ofFaults: readonly ListedDifference[] = [
         (isCounted || (isUnread && place.startsWith('.spec.'))) && isPrunedApply({ request, ours: responses.ours })
       );
     },
+  },
+  {
+    title: 'The turn of a second',
+    reason:
+      'A write whose changes are dropped renews the time of its manager if a new second has begun. Kubernetes stores that. Here it is stored only if it changes the order of the managers.',
+    matches: ({ place, real, responses }) =>
+      place === 'isChanged' &&
+      (real === true
+        ? /^(times|order)$/.test(responses.real.ownersChange ?? '')
+        : responses.ours.ownersChange === 'order'),
   },
   {
     title: 'Misleading errors about definitions',

@@ -153,4 +153,24 @@ test('an applied null for the metadata of an embedded object counts as a generat
   harness.patch(`${kites}/a`, 'apply', { ...kite, spec }, applying);
   const { body } = harness.patch(`${kites}/a`, 'apply', { ...kite, spec: { ...spec, metadata: null } }, applying);
   expect([body.spec, body.metadata.generation]).toEqual([spec, 2]);
+  expect(harness.patch(`${kites}/a`, 'merge', {}).body.metadata).toEqual(body.metadata);
+});
+
+test('an apply finds a wrong type only by validation if the string has any format', () => {
+  define({ type: 'object', properties: { a: { type: 'string', format: 'unknown' } } });
+  expect(harness.patch(`${kites}/a`, 'apply', { ...kite, spec: { a: true } }, applying).status).toBe(422);
+});
+
+test.each([
+  ['self[0] == self[1]', 422],
+  ['self[1] == self[0]', 201],
+])('in %s, embedded objects are compared by the fields that all objects have', (rule, code) => {
+  const part = { type: 'object', 'x-kubernetes-embedded-resource': true, 'x-kubernetes-preserve-unknown-fields': true };
+  define({ ...listOf('atomic', part), 'x-kubernetes-validations': [{ rule }] });
+  const spec = [{ name: 'a' }, { finalizers: ['a.b/c'] }].map((metadata) => ({
+    apiVersion: 'v1',
+    kind: 'Part',
+    metadata,
+  }));
+  expect(harness.create(kites, { ...kite, spec }).status).toBe(code);
 });

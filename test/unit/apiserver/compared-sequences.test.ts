@@ -228,3 +228,13 @@ test.each([
   expect(fields).toContain('spec.resources[storage]');
   expect(fields.includes('spec')).toBe(isChanged);
 });
+
+test('a manager gets its first time also for a change that is dropped', () => {
+  const path = 'core/v1/default/configmaps';
+  const map = { apiVersion: 'v1', kind: 'ConfigMap', ...named, data: { a: 'b' } };
+  harness.create(path, map);
+  const timeAfter = (body: object): string =>
+    harness.patch(`${path}/a`, 'apply', body, applied).body.metadata.managedFields[0].time;
+  expect(timeAfter(map)).toBeUndefined();
+  expect(timeAfter({ ...map, metadata: { name: 'a', selfLink: 'a' } })).toBeDefined();
+});

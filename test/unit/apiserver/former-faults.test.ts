@@ -146,3 +146,65 @@ test('what cannot change cannot change, whatever else is wrong', () => {
   const refused = call('patch', merge({ spec: { selector: { matchLabels: { a: 'd' } } } }));
   expect(refused.body.message).toContain('field is immutable');
 });
+
+/** Has a surplus argument, which earlier versions did not notice. */
+const formerRule = (name: string): string => `'%s'.format([${name}, 1]) != 'wrong'`;
+
+test('a stored rule with a wrong format still decides, and its definition can be changed', () => {
+  const harness = new Harness();
+  const path = 'apiextensions.k8s.io/v1/-/customresourcedefinitions';
+  const openAPIV3Schema = { type: 'object', 'x-kubernetes-validations': [{ rule: 'true' }] };
+  const versions = [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema } }];
+  const spec = { group: 'example.com', scope: 'Cluster', names: { plural: 'kites', kind: 'Kite' }, versions };
+  harness.create(path, { metadata: { name: 'kites.example.com' }, spec });
+  harness.settle(200);
+  age(harness, '/registry/apiextensions.k8s.io/customresourcedefinitions/kites.example.com', (stored) => {
+    stored.metadata.generation += 1;
+    stored.spec.versions[0].schema.openAPIV3Schema['x-kubernetes-validations'][0].rule =
+      formerRule('self.metadata.name');
+  });
+  harness.startApiServer('master-1');
+  harness.settle(200);
+  const call = (...request: Parameters<typeof resourceRequest>): Answer =>
+    harness.call(resourceRequest(...request), 'master-1/apiserver');
+  const kite = (name: string): Ask => ({ body: { apiVersion: 'example.com/v1', kind: 'Kite', metadata: { name } } });
+  expect(['right', 'wrong'].map((name) => call('create', 'example.com/v1/-/kites', kite(name)).status)).toEqual([
+    201, 422,
+  ]);
+  const typed = {
+    op: 'add',
+    path: '/spec/versions/0/schema/openAPIV3Schema/properties',
+    value: { a: { type: 'string' } },
+  };
+  const changed = call('patch', `${path}/kites.example.com`, { patch: 'json', body: [typed] });
+  expect(changed.body.message ?? changed.status).toBe(200);
+});
+
+test('a stored policy with a wrong format still decides, and can be changed', () => {
+  const harness = new Harness();
+  const path = 'admissionregistration.k8s.io/v1/-/validatingadmissionpolicies';
+  const resourceRules = [{ operations: ['CREATE'], apiGroups: [''], apiVersions: ['v1'], resources: ['configmaps'] }];
+  const metadata = { name: 'a' };
+  harness.create(path, {
+    metadata,
+    spec: { matchConstraints: { resourceRules }, validations: [{ expression: 'true' }] },
+  });
+  harness.create(path.replace(/ies$/, 'ybindings'), {
+    metadata,
+    spec: { policyName: 'a', validationActions: ['Deny'] },
+  });
+  age(harness, '/registry/admissionregistration.k8s.io/validatingadmissionpolicies/a', ({ spec }) => {
+    const expression = formerRule('object.metadata.name');
+    spec.matchConditions = [{ name: 'a', expression: formerRule("''") }];
+    spec.variables = [{ name: 'a', expression }];
+    spec.validations = [{ expression }, { expression: 'variables.a' }];
+  });
+  harness.startApiServer('master-1');
+  harness.settle(200);
+  const call = (...request: Parameters<typeof resourceRequest>): number =>
+    harness.call(resourceRequest(...request), 'master-1/apiserver').status;
+  const create = (name: string): number =>
+    call('create', 'core/v1/default/configmaps', { body: { metadata: { name } } });
+  expect(['right', 'wrong'].map(create)).toEqual([201, 422]);
+  expect(call('patch', `${path}/a`, merge({ spec: { failurePolicy: 'Ignore' } }))).toBe(200);
+});

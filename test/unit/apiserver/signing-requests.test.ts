@@ -128,3 +128,11 @@ test('a signer owns no conditions, and an approver no certificate', () => {
     ['approval', ['f:conditions']],
   ]);
 });
+
+test('a signer that repeats the approval adds a condition', () => {
+  const harness = new Harness();
+  harness.create(path, request());
+  harness.patch(`${path}/a/approval`, 'merge', { status: { conditions: [approved] } });
+  const { message } = harness.patch(`${path}/a/status`, 'merge', { status: { conditions: [approved, approved] } }).body;
+  expect(message).toContain('updates may not add a condition of type "Approved"');
+});

@@ -27,7 +27,7 @@ export class MatchConditions {
   constructor(conditions: readonly MatchCondition[], hasParams = false) {
     const declared = admissionVariables({ hasParams });
     this.#conditions = conditions.map(({ name, expression }) => {
-      const compiled = compileAdmission(expression, declared, ['bool']);
+      const compiled = compileAdmission(expression, declared, ['bool'], 'stored');
       return [name, compiled.type === 'program' ? compiled.program : compiled.message];
     });
   }

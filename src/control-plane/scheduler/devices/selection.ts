@@ -26,7 +26,7 @@ export class CompiledSelectors {
     const known = this.#known.get(text);
     if (known !== undefined) return known;
     if (this.#known.size >= compiledSelectorsMax) this.#known.clear();
-    const compiled = compileSelector(text);
+    const compiled = compileSelector(text, 'stored');
     this.#known.set(text, compiled);
     return compiled;
   }

@@ -1,19 +1,24 @@
 /**
- * Checks a call of `format` whose template and list are literals, when an expression is compiled.
+ * Checks the calls of `format` whose template and list are literals, when an expression is compiled.
  * Models stringFormatValidator of google/cel-go ext/formatting.go.
  */
+import { typeOfNode } from './check.ts';
 import { type ClauseLetter, clauseComplaint, clauseTakes, replaceClauses } from './format-text.ts';
-import { CompileError, invocationOf, type Node } from './syntax.ts';
-import type { StaticType } from './types.ts';
+import { CompileError, childrenOf, invocationOf, type Node } from './syntax.ts';
 import { EvaluationError } from './values.ts';
 
-/** Throws CompileError. `typeOf` returns the type of a part of the call. */
-export function checkFormat(call: Node, typeOf: (node: Node) => StaticType): void {
+/** Throws CompileError. The types of the expression must be checked. */
+export function checkFormats(node: Node): void {
+  for (const inner of childrenOf(node)) checkFormats(inner);
+  if (node.op === 'rcall' && invocationOf(node).name === 'format') checkCall(node);
+}
+
+function checkCall(call: Node): void {
   const { receiver, args } = invocationOf(call);
   if (receiver?.op !== 'value' || typeof receiver.args !== 'string' || args[0]?.op !== 'list') return;
   const given = args[0].args as readonly Node[];
   const check = (node: Node, letter: ClauseLetter): void => {
-    const { name } = typeOf(node);
+    const { name } = typeOfNode(node);
     if (name !== 'dyn' && !clauseTakes(letter, name)) throw new CompileError(clauseComplaint(letter, name), node.pos);
     if (node.op === 'list' || node.op === 'map') for (const inner of (node.args as Node[]).flat()) check(inner, letter);
   };

@@ -3,7 +3,6 @@
  * wrong types.
  * Models google/cel-go checker/checker.go.
  */
-import { checkFormat } from './check-format.ts';
 import { wrongLiteral } from './check-literals.ts';
 import { callOf } from './evaluate.ts';
 import { type Macro, macroOf, variablesOf } from './macros.ts';
@@ -222,7 +221,6 @@ function callType(node: Node, variables: Variables): StaticType {
   const wrong = wrongLiteral(node);
   if (wrong !== undefined) fail(wrong, `invalid ${name} argument`);
   const types = args.map((arg) => (name === 'format' ? mixedType(arg, variables) : checkedType(arg, variables)));
-  if (name === 'format') checkFormat(node, typeOfNode);
   return applied(node, name, overloads, types, receiver !== undefined && overloads[0]?.isMember === true);
 }
 

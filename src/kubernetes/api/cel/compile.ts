@@ -2,7 +2,9 @@
  * The Common Expression Language (CEL), as in the validation rules of CustomResourceDefinitions.
  * Models apiextensions-apiserver pkg/apiserver/schema/cel compilation.go. For differences see docs/deviations.md.
  */
+
 import { checkedType, type Variables } from './check.ts';
+import { checkFormats } from './check-format.ts';
 import { estimatedCost } from './estimate-cost.ts';
 import { type Budget, BudgetError, Evaluation } from './evaluate.ts';
 import { CompileError, describeError, mentions, type Node, parseExpression } from './syntax.ts';
@@ -55,11 +57,15 @@ export class CelProgram {
   }
 }
 
+/** A stored expression may be older than the checks of `format`, and must still run. */
+export type ExpressionAge = 'new' | 'stored';
+
 /** Compiles an expression over variables of known types. */
-export function compileExpression(text: string, variables: Variables): CelCompiled {
+export function compileExpression(text: string, variables: Variables, age: ExpressionAge = 'new'): CelCompiled {
   try {
     const tree = parseExpression(text);
     const result = checkedType(tree, variables);
+    if (age === 'new') checkFormats(tree);
     return { type: 'program', program: new CelProgram(text, tree), result };
   } catch (error: unknown) {
     if (!(error instanceof CompileError)) throw error;

@@ -261,7 +261,7 @@ function dottedName({ op, args }: Node): string | undefined {
   return before === undefined ? undefined : `${before}.${name}`;
 }
 
-function childrenOf({ args }: Node): readonly Node[] {
+export function childrenOf({ args }: Node): readonly Node[] {
   const found: Node[] = [];
   const visit = (value: unknown): void => {
     if (Array.isArray(value)) for (const item of value) visit(item);

@@ -122,7 +122,7 @@ export class SchemaObject extends Map<CelValue, CelValue> {
   fieldCount = 0;
   nullNames: readonly CelValue[] = [];
   /** Kubernetes compares a field without a schema only if both objects have it. */
-  unknownNames: ReadonlySet<CelValue> | undefined;
+  unknownNames: Set<CelValue> | undefined;
   /** Returns the fields that a comparison with a plain map finds: those with a schema and a value, by their JSON names. */
   declared: (() => ReadonlyMap<CelValue, CelValue>) | undefined;
 }

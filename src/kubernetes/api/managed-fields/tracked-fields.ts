@@ -74,7 +74,8 @@ export function trackedPart(set: FieldSet, tracked: TrackedFields): FieldSet {
     const name = fieldNameOf(element) ?? '';
     if (!tracked.includes(name)) continue;
     if (name === 'status' && tracked.unownedStatus !== undefined) {
-      const { [fieldElement(tracked.unownedStatus)]: _unowned, ...rest } = branch;
+      const rest = { ...branch };
+      delete rest[fieldElement(tracked.unownedStatus)];
       if (isEmptySet(branch) || !isEmptySet(rest)) kept[element] = rest;
     } else if (name !== 'metadata') kept[element] = branch;
     else if (!isEmptySet(branch)) Object.assign(kept, trackedMetadata(element, branch, tracked));

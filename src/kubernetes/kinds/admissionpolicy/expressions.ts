@@ -3,8 +3,10 @@
  * kinds, because an expression is compiled when its object is validated.
  * Models apiserver pkg/admission/plugin/cel/compile.go.
  */
+
 import { authorizerType } from '../../api/cel/authorizer.ts';
 import type { Variables } from '../../api/cel/check.ts';
+import type { ExpressionAge } from '../../api/cel/compile.ts';
 import { type CelProgram, compileExpression } from '../../api/cel/compile.ts';
 import {
   bool,
@@ -109,8 +111,13 @@ export type AdmissionExpression =
   | { readonly type: 'malformed'; readonly message: string };
 
 /** Compiles an expression. Its result must have one of the types `wanted`, or any type if `wanted` is empty. */
-export function compileAdmission(text: string, declared: Variables, wanted: readonly string[]): AdmissionExpression {
-  const compiled = compileExpression(text, declared);
+export function compileAdmission(
+  text: string,
+  declared: Variables,
+  wanted: readonly string[],
+  age: ExpressionAge = 'new',
+): AdmissionExpression {
+  const compiled = compileExpression(text, declared, age);
   if (compiled.type === 'malformed') return { type: 'malformed', message: `compilation failed: ${compiled.message}` };
   const actual = formatType(compiled.result);
   if (wanted.length === 0 || wanted.includes(actual)) return compiled;

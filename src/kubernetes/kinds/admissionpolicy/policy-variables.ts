@@ -2,6 +2,7 @@
  * The variables of a policy: named expressions. Each expression can use the variables before it.
  * Models apiserver pkg/admission/plugin/cel/composition.go.
  */
+import type { ExpressionAge } from '../../api/cel/compile.ts';
 import { dyn, type StaticType } from '../../api/cel/types.ts';
 import { type AdmissionExpression, admissionVariables, compileAdmission, type Declared } from './expressions.ts';
 import type { PolicySpec } from './types.ts';
@@ -19,6 +20,7 @@ export interface PolicyVariables {
 export function compileVariables(
   { paramKind, variables = [] }: PolicySpec,
   types: Pick<Declared, 'object' | 'params'> = {},
+  age: ExpressionAge = 'new',
 ): PolicyVariables {
   const known = new Map<string, StaticType>();
   const expressions = new Map<string, AdmissionExpression>();
@@ -28,7 +30,7 @@ export function compileVariables(
     ...(variables.length === 0 ? {} : { variables: known }),
   };
   const inOrder = variables.map(({ name, expression }) => {
-    const compiled = compileAdmission(expression, admissionVariables(declared), []);
+    const compiled = compileAdmission(expression, admissionVariables(declared), [], age);
     expressions.set(name, compiled);
     if (expression.trim() !== '') known.set(name, compiled.type === 'program' ? compiled.result : dyn);
     return compiled;

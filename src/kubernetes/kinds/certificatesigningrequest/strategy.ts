@@ -39,7 +39,7 @@ export const certificateSigningRequestStrategy: RestStrategy<CertificateSigningR
     const { conditions = [], certificate } = request.status ?? {};
     const before = old.status?.conditions ?? [];
     const isApproval = write.part === 'approval';
-    const kept = !isApproval && hasSameTypes(conditions, before) ? withVerdictsOf(conditions, before) : conditions;
+    const kept = isApproval ? conditions : withVerdictsOf(conditions, before);
     const issued = isApproval ? old.status?.certificate : certificate;
     (request as Owned).status = {
       ...(kept.length === 0 ? {} : { conditions: withTimes(kept, before, write) }),
@@ -53,15 +53,12 @@ export const certificateSigningRequestStrategy: RestStrategy<CertificateSigningR
   ],
 };
 
-function hasSameTypes(conditions: Conditions, before: Conditions): boolean {
-  const count = (list: Conditions, type: string): number => list.filter((each) => each.type === type).length;
-  return [...verdicts].every((type) => count(conditions, type) === count(before, type));
-}
-
-/** Returns the conditions from a signer, with the existing approval or denial unchanged. */
+/** Returns the conditions from a signer, with the existing approval or denial unchanged, unless it is repeated. */
 function withVerdictsOf(conditions: Conditions, before: Conditions): Conditions {
+  const count = (list: Conditions, type: string): number => list.filter((each) => each.type === type).length;
+  const kept = new Set([...verdicts].filter((type) => count(conditions, type) === count(before, type)));
   return conditions.map((each) =>
-    verdicts.has(each.type) ? (before.find(({ type }) => type === each.type) ?? each) : each,
+    kept.has(each.type) ? (before.find(({ type }) => type === each.type) ?? each) : each,
   );
 }
 

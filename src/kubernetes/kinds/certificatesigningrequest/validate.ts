@@ -17,7 +17,6 @@ import {
   required,
   tooLong,
 } from '../../api/field-error.ts';
-import { equalSemantic } from '../../api/json/json.ts';
 import { checkLabel, checkSubdomain } from '../../api/names.ts';
 import type { CertificateSigningRequest } from './types.ts';
 
@@ -136,14 +135,13 @@ export function validateStatusChange(
   const path = 'status.conditions';
   const errors: FieldError[] = [];
   for (const type of finalTypes) {
-    const [after, before] = [next, old].map(({ status }) => status?.conditions?.find((each) => each.type === type));
+    const [after = 0, before = 0] = [next, old].map(
+      ({ status }) => status?.conditions?.filter((each) => each.type === type).length,
+    );
     const quoted = JSON.stringify(type);
-    if (before !== undefined && after === undefined) {
-      errors.push(forbiddenField(path, `updates may not remove a condition of type ${quoted}`));
-    } else if (!isVerdict && type !== 'Failed' && before === undefined && after !== undefined) {
+    if (after < before) errors.push(forbiddenField(path, `updates may not remove a condition of type ${quoted}`));
+    else if (after > before && !isVerdict && type !== 'Failed') {
       errors.push(forbiddenField(path, `updates may not add a condition of type ${quoted}`));
-    } else if (!isVerdict && type !== 'Failed' && !equalSemantic(before, after)) {
-      errors.push(forbiddenField(path, `updates may not modify a condition of type ${quoted}`));
     }
   }
   const { certificate: issued = '' } = old.status ?? {};

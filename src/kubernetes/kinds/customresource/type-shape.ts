@@ -52,7 +52,8 @@ function shapeOf(schema: StructuralSchema, asObject: AsObject, isOpen: boolean):
     default:
       return {
         type: 'scalar',
-        kind: schema.type !== 'string' || /^(byte)?$/.test(schema.checks.format) ? scalarKinds[schema.type] : 'any',
+        kind:
+          schema.type !== 'string' || /^(byte)?$/.test(schema.checks.declaredFormat) ? scalarKinds[schema.type] : 'any',
       };
   }
 }

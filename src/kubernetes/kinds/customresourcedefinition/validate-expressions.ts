@@ -8,13 +8,15 @@
 import type { Sliced } from '../../../base/slices.ts';
 import { times } from '../../api/cel/call-costs.ts';
 import type { Variables } from '../../api/cel/check.ts';
+import type { ExpressionAge } from '../../api/cel/compile.ts';
 import { type CelProgram, compileExpression } from '../../api/cel/compile.ts';
 import { optionalOf, type StaticType } from '../../api/cel/types.ts';
 import { at, child, type FieldError, formatFieldError, internalFault, invalid } from '../../api/field-error.ts';
-import { fieldOf, isJsonObject, type JsonObject } from '../../api/json/json.ts';
+import { fieldOf, isJsonObject, itemsOf, type JsonObject } from '../../api/json/json.ts';
 import { celTypeOf, hasCelType, requestBytesMax, type SizedType } from '../structural/cel-types.ts';
 import { type StructuralSchema, structuralSchema, type ValidationRule } from '../structural/schema.ts';
 import { occurrencesWithin, RuleCosts } from './rule-costs.ts';
+import { memberSchemas } from './schema-tree.ts';
 import { validateListType } from './validate-list-type.ts';
 
 interface SchemaPosition {
@@ -39,15 +41,27 @@ const untyped =
   'unable to convert structural schema to CEL declarations';
 const misplaced = 'failed to convert to declType for CEL validation rules';
 
-/** Returns the errors in the rules of an object's schema. Nodes that contain one of the `known` errors are skipped. */
+/** Returns the texts of all rules and message expressions in a schema. */
+export function expressionsIn(tree: JsonObject): string[] {
+  const own = itemsOf(tree['x-kubernetes-validations'])
+    .filter(isJsonObject)
+    .flatMap(({ rule = '', messageExpression = '' }) => [String(rule), String(messageExpression)]);
+  return own.concat(memberSchemas(tree, '').flatMap((member) => expressionsIn(member.tree)));
+}
+
+/**
+ * Returns the errors in the rules of an object's schema. Nodes that contain one of the `known` errors are skipped.
+ * `stored` has the expressions of the definition before an update.
+ */
 export function* validateExpressions(
   tree: JsonObject,
   path: string,
   known: readonly FieldError[],
+  stored: ReadonlySet<string>,
 ): Sliced<FieldError[]> {
   const schema = structuralSchema(tree);
   if (!schema.hasRules) return [];
-  const walk = new Walk();
+  const walk = new Walk(stored);
   const root = { path, occurrences: 1, uncorrelated: undefined, known, isBelowRules: false, typeFault: undefined };
   yield* walk.visit(tree, schema, root, true);
   return [...walk.errors, ...walk.costs.total(path)];
@@ -56,6 +70,12 @@ export function* validateExpressions(
 class Walk {
   readonly errors: FieldError[] = [];
   readonly costs = new RuleCosts();
+  readonly #stored: ReadonlySet<string>;
+
+  constructor(stored: ReadonlySet<string>) {
+    this.#stored = stored;
+  }
+
   *visit(tree: JsonObject, schema: StructuralSchema, place: SchemaPosition, isRoot: boolean): Sliced<void> {
     if (!schema.hasRules) return;
     const { path, uncorrelated, known } = place;
@@ -150,7 +170,7 @@ class Walk {
     path: string,
     sent: JsonObject,
   ): CelProgram | undefined {
-    const compiled = compileTyped(text, variables, wanted);
+    const compiled = compileTyped(text, variables, wanted, this.#stored.has(text) ? 'stored' : 'new');
     if (typeof compiled !== 'string') return compiled;
     this.errors.push(invalid(path, sent, compiled));
     return undefined;
@@ -165,7 +185,8 @@ export function uncompiledRules(schema: StructuralSchema, path: string): FieldEr
     return schema.rules.length === 0 ? [] : [invalid(path, schema.type ?? '', detail)];
   }
   return schema.rules.flatMap((rule) => {
-    const compiled = rule.rule.trim() === '' ? undefined : compileTyped(rule.rule, ruleVariables(rule, self), 'bool');
+    const compiled =
+      rule.rule.trim() === '' ? undefined : compileTyped(rule.rule, ruleVariables(rule, self), 'bool', 'stored');
     return typeof compiled === 'string' ? [invalid(path, schema.type ?? '', `rule compile error: ${compiled}`)] : [];
   });
 }
@@ -178,8 +199,13 @@ function ruleVariables({ optionalOldSelf }: ValidationRule, self: StaticType): V
 }
 
 /** Returns the program, or why there is none. */
-function compileTyped(text: string, variables: Variables, wanted: 'bool' | 'string'): CelProgram | string {
-  const compiled = compileExpression(text, variables);
+function compileTyped(
+  text: string,
+  variables: Variables,
+  wanted: 'bool' | 'string',
+  age: ExpressionAge,
+): CelProgram | string {
+  const compiled = compileExpression(text, variables, age);
   const isMessage = wanted === 'string';
   if (compiled.type === 'malformed')
     return `${isMessage ? 'messageExpression ' : ''}compilation failed: ${compiled.message}`;

@@ -20,8 +20,16 @@ const rootKeywords =
   'MaxItems MinItems UniqueItems MultipleOf Required Items Properties ExternalDocs Example XPreserveUnknownFields ' +
   'XValidations';
 
-/** Returns all errors in the schema at `path`, which must be the schema of a whole object. */
-export function* validateSchema(tree: JsonObject, path: string, hasStatus = false): Sliced<FieldError[]> {
+/**
+ * Returns all errors in the schema at `path`, which must be the schema of a whole object. `stored` has the expressions
+ * of the definition before an update.
+ */
+export function* validateSchema(
+  tree: JsonObject,
+  path: string,
+  hasStatus = false,
+  stored: ReadonlySet<string> = new Set(),
+): Sliced<FieldError[]> {
   // Each walk over the whole tree counts.
   const { length } = jsonText(tree);
   const root = hasStatus ? validateRootWithStatus(tree, path) : [];
@@ -38,7 +46,7 @@ export function* validateSchema(tree: JsonObject, path: string, hasStatus = fals
   yield length;
   const basics = structure.length > 0 ? structure : validateDefaults(tree, path);
   yield length;
-  const expressions = basics.length > 0 ? [] : yield* validateExpressions(tree, path, keywords);
+  const expressions = basics.length > 0 ? [] : yield* validateExpressions(tree, path, keywords, stored);
   return [...root, ...basics, ...keywords, ...expressions];
 }
 

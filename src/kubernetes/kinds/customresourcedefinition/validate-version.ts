@@ -10,6 +10,7 @@ import { checkDns1035Label } from '../../api/names.ts';
 import { findField } from '../structural/field-path.ts';
 import { structuralSchema } from '../structural/schema.ts';
 import type { DefinitionSpec, DefinitionVersion, PrinterColumn, ScalePaths } from './types.ts';
+import { expressionsIn } from './validate-expressions.ts';
 import { validateSchema } from './validate-schema.ts';
 
 const versionsPath = 'spec.versions';
@@ -56,7 +57,8 @@ function* validateSchemas(versions: readonly DefinitionVersion[], old?: Definiti
     const tree = version.schema?.openAPIV3Schema;
     if (tree === undefined || (old !== undefined && hasSchema(old, version))) return [];
     const hasStatus = sharing.some(({ subresources }) => subresources?.status !== undefined);
-    return [validateSchema(tree, child(path, 'openAPIV3Schema'), hasStatus)];
+    const stored = old?.versions.flatMap(({ schema }) => expressionsIn(schema?.openAPIV3Schema ?? {}));
+    return [validateSchema(tree, child(path, 'openAPIV3Schema'), hasStatus, new Set(stored))];
   });
   const errors: FieldError[][] = [];
   for (const check of checks) errors.push(yield* check);

@@ -3,7 +3,9 @@
  * nothing in a domain, the domain is an empty map, so that the expression does not fail.
  * Models k8s.io/dynamic-resource-allocation/cel/compile.go.
  */
+
 import type { Variables } from '../../api/cel/check.ts';
+import type { ExpressionAge } from '../../api/cel/compile.ts';
 import { type CelProgram, compileExpression } from '../../api/cel/compile.ts';
 import { quantityValue } from '../../api/cel/quantities.ts';
 import { bool, dyn, formatType, mapOf, objectOf, type StaticType, simpleType, string } from '../../api/cel/types.ts';
@@ -47,8 +49,8 @@ export type DeviceVerdict =
   /** The expression failed for this device. */
   | { readonly type: 'failed'; readonly message: string };
 
-export function compileSelector(text: string): CompiledSelector {
-  const compiled = compileExpression(text, variables);
+export function compileSelector(text: string, age: ExpressionAge = 'new'): CompiledSelector {
+  const compiled = compileExpression(text, variables, age);
   if (compiled.type === 'malformed') return { type: 'malformed', message: `compilation failed: ${compiled.message}` };
   const { name } = compiled.result;
   if (name === 'bool' || name === 'dyn') return compiled;

@@ -86,14 +86,11 @@ function listValue(list: readonly Json[], schema: StructuralSchema | undefined):
 }
 
 function objectValue(object: JsonObject, schema: StructuralSchema | undefined): CelValue {
-  const isOpen = schema?.type === 'object' && (schema.preservesUnknownFields || schema.additionalProperties === true);
   const fields = new SchemaObject();
-  const unknownNames = isOpen && !schema.isEmbeddedResource ? new Set<CelValue>() : undefined;
-  fields.unknownNames = unknownNames;
   if (schema !== undefined) fields.declared = () => declaredFields(object, schema);
   for (const [name, inner] of Object.entries(object)) {
     const own = schema?.properties.get(name);
-    const ownSchema = schema === undefined ? undefined : fieldSchema(schema, name);
+    const ownSchema = schema === undefined ? undefined : memberSchema(schema, name);
     fields.fieldCount += 1;
     // A field that is null counts as absent. In a map, null is a value.
     if (inner === null && (own !== undefined || !isOfMap(schema))) {
@@ -101,7 +98,7 @@ function objectValue(object: JsonObject, schema: StructuralSchema | undefined): 
       continue;
     }
     const value = celValueOf(inner, ownSchema);
-    if (ownSchema === undefined) unknownNames?.add(name);
+    if (ownSchema === undefined && schema?.type === 'object') (fields.unknownNames ??= new Set()).add(name);
     const names = own === undefined ? [] : namesOf(name);
     // Fields whose names cannot be escaped are kept, too, because they matter in comparisons.
     for (const each of names.length === 0 ? [name] : names) fields.set(each, value);
@@ -118,10 +115,14 @@ const ofEmbedded = structuralSchema({
   },
 });
 
+function memberSchema(schema: StructuralSchema, name: string): StructuralSchema | undefined {
+  return fieldSchema(schema, name) ?? (schema.isEmbeddedResource ? fieldSchema(ofEmbedded, name) : undefined);
+}
+
 function declaredFields(object: JsonObject, schema: StructuralSchema): ReadonlyMap<CelValue, CelValue> {
   const fields = new Map<CelValue, CelValue>();
   for (const [name, inner] of Object.entries(object)) {
-    const own = fieldSchema(schema, name) ?? (schema.isEmbeddedResource ? fieldSchema(ofEmbedded, name) : undefined);
+    const own = memberSchema(schema, name);
     if (own !== undefined && (inner !== null || isOfMap(schema))) fields.set(name, celValueOf(inner, own));
   }
   return fields;

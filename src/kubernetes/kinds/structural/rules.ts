@@ -62,7 +62,7 @@ export class RuleChecker {
   program(expression: string): CelProgram | null {
     const known = this.#programs.get(expression);
     if (known !== undefined) return known;
-    const compiled = compileExpression(expression, variables);
+    const compiled = compileExpression(expression, variables, 'stored');
     const program = compiled.type === 'program' ? compiled.program : null;
     this.#programs.set(expression, program);
     return program;

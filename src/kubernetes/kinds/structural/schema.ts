@@ -53,6 +53,8 @@ export interface StructuralSchema {
 interface ValueChecks {
   /** Empty if the format has no effect. */
   readonly format: string;
+  /** The format as the schema has it, known or not. */
+  readonly declaredFormat: string;
   readonly maximum: number | undefined;
   readonly exclusiveMaximum: boolean;
   readonly minimum: number | undefined;
@@ -140,6 +142,7 @@ export function* membersOf(
 
 const noChecks: ValueChecks = Object.freeze({
   format: '',
+  declaredFormat: '',
   maximum: undefined,
   exclusiveMaximum: false,
   minimum: undefined,
@@ -170,6 +173,7 @@ function checksOf(tree: JsonObject): ValueChecks {
   const choices = fieldOf(tree, 'enum');
   return {
     format: isKnownFormat(format, choiceOf(tree, 'type')) ? format : '',
+    declaredFormat: format,
     maximum: numberOf(tree, 'maximum'),
     exclusiveMaximum: fieldOf(tree, 'exclusiveMaximum') === true,
     minimum: numberOf(tree, 'minimum'),

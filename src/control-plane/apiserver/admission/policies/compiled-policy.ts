@@ -35,7 +35,7 @@ export class CompiledPolicy {
 
   constructor(spec: PolicySpec) {
     this.conditions = new MatchConditions(spec.matchConditions ?? [], spec.paramKind !== undefined);
-    this.#variables = compileVariables(spec);
+    this.#variables = compileVariables(spec, {}, 'stored');
   }
 
   /**
@@ -55,7 +55,7 @@ export class CompiledPolicy {
     const key = `${wanted.join()} ${text}`;
     const found = this.#expressions.get(key);
     if (found !== undefined) return found;
-    const made = compileAdmission(text, admissionVariables({ ...this.#variables.declared, ...how }), wanted);
+    const made = compileAdmission(text, admissionVariables({ ...this.#variables.declared, ...how }), wanted, 'stored');
     this.#expressions.set(key, made);
     return made;
   }

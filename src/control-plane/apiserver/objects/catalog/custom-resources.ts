@@ -22,8 +22,10 @@ import {
   storageVersionOf,
   withoutSchemas,
 } from '../../../../kubernetes/kinds/customresourcedefinition/types.ts';
+import { builtInSchemas } from '../../../../kubernetes/kinds/decoding/schema.ts';
 import type { ResourceInfo } from '../../../../kubernetes/kinds/registry.ts';
 import { KindStrategy } from '../../../../kubernetes/kinds/strategy.ts';
+import { coerceEmbedded } from '../../../../kubernetes/kinds/structural/embedded.ts';
 import { pruneObject } from '../../../../kubernetes/kinds/structural/prune.ts';
 import { storagePrefix } from '../storage/storage-prefix.ts';
 import type { ServedResource, StoredResource } from '../storage/stored-resource.ts';
@@ -222,6 +224,7 @@ export class ServedCustom {
   stored(object: AnyObject): AnyObject {
     // A server-side apply has not been pruned yet.
     pruneObject(treeOf(object), this.version.schema);
+    coerceEmbedded(treeOf(object), this.version.schema, '', { schemas: builtInSchemas, dropsMalformed: true });
     this.#stored.convertAndPrune(object, this.#stored.storage);
     return object;
   }

@@ -227,11 +227,24 @@ export function updateManagedFields(next: AnyObject, old: AnyObject, entries: En
   const former = old.metadata.managedFields ?? [];
   setManagedFields(next, entries);
   if (entries === former || !equalButForTimes(entries, former)) return;
-  const { metadata: nextMetadata, ...nextRest } = next;
-  const { metadata: oldMetadata, ...oldRest } = old;
-  const isSame =
-    equalJson(nextRest, oldRest) && equalJson(comparableMetadata(nextMetadata), comparableMetadata(oldMetadata));
-  if (isSame) setManagedFields(next, former);
+  if (equalButForOwners(next, old)) setManagedFields(next, former);
+}
+
+/**
+ * Returns whether a write gives a manager its first time. That is stored even if the strategy drops all changes of
+ * `sent`, as in Kubernetes. It happens once for a manager, so it cannot keep a controller busy.
+ */
+export function givesFirstTime(sent: AnyObject, old: AnyObject, entries: Entries): boolean {
+  const former = old.metadata.managedFields ?? [];
+  const isFirst = former.some(({ time }, index) => time === undefined && entries[index]?.time !== undefined);
+  return isFirst && !equalButForOwners(sent, old);
+}
+
+function equalButForOwners(
+  { metadata, ...rest }: AnyObject,
+  { metadata: oldMetadata, ...oldRest }: AnyObject,
+): boolean {
+  return equalJson(rest, oldRest) && equalJson(comparableMetadata(metadata), comparableMetadata(oldMetadata));
 }
 
 function equalButForTimes(left: Entries, right: Entries): boolean {

@@ -57,8 +57,10 @@ import {
 import { duplicatesInPatch } from '../../objects/changes/duplicate-fields.ts';
 import {
   entriesAfter,
+  givesFirstTime,
   type Ownership,
   type Part,
+  setManagedFields,
   updateBy,
   updateManagedFields,
 } from '../../objects/changes/field-ownership.ts';
@@ -176,6 +178,7 @@ export function* decideUpdate(
   if (sent.spec === undefined || sent.spec !== old.spec) strategy.setDefaults(sent);
   else if (sent.status !== old.status) strategy.setStatusDefaults(sent);
   const entries = yield* converting(environment, () => entriesAfter(environment, served, old, sent, ownership, part));
+  const isTimed = givesFirstTime(sent, old, entries);
   const next = yield* mutated(environment, call, { operation: 'UPDATE', object: sent, oldObject: old });
   if (next !== sent) placeInNamespace(next, served, current.namespace);
   const { wallMs } = environment.stamp;
@@ -203,7 +206,8 @@ export function* decideUpdate(
   }
   if (part === 'object') checkChange(environment, served, next, old);
   yield* admitted(environment, call, { operation: 'UPDATE', object: next, oldObject: old });
-  updateManagedFields(next, old, entries);
+  if (isTimed) setManagedFields(next, entries);
+  else updateManagedFields(next, old, entries);
   return writeOrFinish(yield* converting(environment, () => fromValidatedVersion(served, next)));
 }
 
