@@ -174,3 +174,12 @@ test.each([
   }));
   expect(harness.create(kites, { ...kite, spec }).status).toBe(code);
 });
+
+test.each([
+  [{ labels: { a: null } }, { labels: { a: '' } }],
+  [{ labels: null, finalizers: null, ownerReferences: null, name: null }, {}],
+])('the applied metadata %j of an embedded object become %j', (metadata, stored) => {
+  define({ type: 'object', 'x-kubernetes-embedded-resource': true, 'x-kubernetes-preserve-unknown-fields': true });
+  const spec = { apiVersion: 'v1', kind: 'Part', metadata };
+  expect(harness.patch(`${kites}/a`, 'apply', { ...kite, spec }, applying).body.spec.metadata).toEqual(stored);
+});

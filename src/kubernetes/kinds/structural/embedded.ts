@@ -21,6 +21,7 @@ import { checkDns1035Label, checkPathSegment } from '../../api/names.ts';
 import type { ObjectMeta } from '../../api/object-meta.ts';
 import { decodePart } from '../decoding/decode.ts';
 import type { Schemas } from '../decoding/schema.ts';
+import { builtInSchemas } from '../decoding/schema.ts';
 import { validateMetadata } from '../object-meta-rules.ts';
 import { membersOf, type StructuralSchema } from './schema.ts';
 
@@ -134,7 +135,11 @@ function validateObject(object: JsonObject, path: string): FieldError[] {
   if (metadata === undefined || metadata === null) return errors;
   const place = child(path, 'metadata');
   if (!isJsonObject(metadata)) return [...errors, invalid(place, metadata, mismatch(metadata))];
-  const own = metadata as ObjectMeta;
+  // The metadata of an applied object is not converted yet, and can have nulls.
+  const struct = must(builtInSchemas.struct('meta.v1.ObjectMeta'), 'the struct of metadata');
+  const { object: decoded, problem } = decodePart(metadata, struct, place, builtInSchemas);
+  if (problem !== undefined) return [...errors, invalid(place, metadata, problem)];
+  const own = decoded as ObjectMeta;
   // An embedded object can be a template, which has no name yet.
   const named = { ...own, name: (own.name ?? '') === '' ? 'unnamed' : own.name } as ObjectMeta;
   const isNamespaced = (own.namespace ?? '') !== '';
