@@ -64,8 +64,6 @@ class HttpsListener {
   readonly #upgrades = new Map<number, UpgradedConnection>();
   readonly #forwards = new Map<number, ForwardedExchange | ForwardedUpgrade>();
   readonly #sessions = new Set<ServerHttp2Session>();
-  /** The sessions that have had a watch, or another streamed answer. */
-  readonly #watching = new WeakSet<object>();
   #server: Http2SecureServer | undefined;
   #isDraining = false;
   #sockets: OpenSockets | undefined;
@@ -238,11 +236,8 @@ class HttpsListener {
     const response = this.#exchanges.get(exchange);
     if (response === undefined || response.headersSent) return;
     const all = Object.assign({}, headers, { 'content-length': body.length }) as OutgoingHttpHeaders;
-    const { stream } = response;
-    if (stream !== undefined) {
-      const isWatched = response.req.method !== 'GET' && this.#watching.has(stream.session ?? stream);
-      return (isWatched ? respondAfterEvents : respondAtOnce)(stream, Object.assign(all, { ':status': status }), body);
-    }
+    if (response.stream !== undefined)
+      return respondAtOnce(response.stream, Object.assign(all, { ':status': status }), body);
     // The sessions of HTTP/2 are closed instead.
     response.writeHead(status, this.#isDraining ? Object.assign(all, { connection: 'close' }) : all);
     endInPieces(response, body);
@@ -251,7 +246,6 @@ class HttpsListener {
   #begin(exchange: number, status: number, headers: HttpHeaders): void {
     const response = this.#exchanges.get(exchange);
     if (response === undefined || response.headersSent) return;
-    if (response.stream?.session !== undefined) this.#watching.add(response.stream.session);
     response.writeHead(status, headers as never);
     // Watch clients wait for the headers before the first event.
     (response as { flushHeaders?: () => void }).flushHeaders?.();
@@ -273,18 +267,9 @@ function endInPieces(response: Http2ServerResponse, body: Uint8Array): void {
   });
 }
 
-/**
- * Answers a write after its watch events. Operators and their tests look into their cache as soon as they have the
- * answer, and sleep if the write is not there yet. The events are ready in this turn of the event loop, and Node.js
- * sends them in the next one.
- */
-function respondAfterEvents(stream: ServerHttp2Stream, headers: OutgoingHttpHeaders, body: Uint8Array): void {
-  setImmediate(() => setImmediate(respondAtOnce, stream, headers, body));
-}
-
 /** `response.end` would leave room for trailers, and end the stream with a second write that the client awaits. */
 function respondAtOnce(stream: ServerHttp2Stream, headers: OutgoingHttpHeaders, body: Uint8Array): void {
-  if (stream.closed || stream.destroyed || stream.headersSent) return;
+  if (stream.closed || stream.destroyed) return;
   stream.respond(headers);
   // The answer to HEAD, and one with the status 204 or 304, has ended with its headers.
   if (!stream.writableEnded) stream.end(body);

@@ -116,30 +116,3 @@ test('a large answer over HTTP/1.1 arrives whole, and its connection stays open 
   listener.close();
   expect(answers.map((answer) => answer.equals(body) || answer.length)).toEqual([true, 0, true]);
 });
-
-test.each([
-  ['POST', ['event', 'answer']],
-  ['GET', ['answer', 'event']],
-])('on a connection with a watch, a %s and the event that follows it arrive as %j', async (method, order) => {
-  const port = await freePort();
-  const events = new EventEmitter();
-  const listener = openHttpsListener((event) => events.emit((event as ListenerEvent).type, event));
-  const exchangeOfNext = async (): Promise<number> => (await once(events, 'request'))[0].exchange;
-  listener.handle({ type: 'listen', host, port, certificate, key, authority: certificate, bodyBytesMax: 1_000 });
-  await once(events, 'listening');
-  const session = connect(`https://${host}:${port}`, { rejectUnauthorized: false }).on('error', () => {});
-  const watch = session.request({ ':path': '/api/v1/pods?watch=true' }).end();
-  const watched = await exchangeOfNext();
-  listener.handle({ type: 'begin', exchange: watched, status: 200, headers: {} });
-  await once(watch, 'response');
-  const asked = session.request({ ':method': method, ':path': '/api/v1/pods' }).end();
-  const exchange = await exchangeOfNext();
-  const arrived: string[] = [];
-  const both = [watch, asked].map(async (stream) => arrived.push(String(await once(stream, 'data'))));
-  listener.handle({ type: 'respond', exchange, status: 200, headers: {}, body: utf8('answer') });
-  setImmediate(() => listener.handle({ type: 'write', exchange: watched, bytes: utf8('event') }));
-  await Promise.all(both);
-  session.destroy();
-  listener.close();
-  expect(arrived).toEqual(order);
-});
