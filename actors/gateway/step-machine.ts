@@ -12,7 +12,6 @@ import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { Exchanges } from '../../src/runtime/actor/exchanges.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
-import { question } from '../../src/runtime/actor/messages.ts';
 import type { ListenerEvent } from '../../src/runtime/ports/listener-port.ts';
 import { Connections } from './connections.ts';
 import { http, respond } from './listener-effects.ts';
@@ -27,12 +26,7 @@ export interface GatewayArgs {
   readonly certificate: string;
   readonly key: string;
   readonly authority: string;
-  /** No balancer is in front of it, so it listens only when its API server is ready. */
-  readonly isDirect?: boolean;
 }
-
-const readinessTimeoutMs = 1_000;
-const readinessPollMs = 5;
 
 interface GatewayState {
   readonly args: GatewayArgs;
@@ -67,10 +61,10 @@ function init(args: GatewayArgs, { self }: ActorContext): GatewayState {
 
 function step(state: GatewayState, input: GatewayInput): readonly Effect[] {
   switch (input.type) {
-    case 'started':
-      return [state.args.isDirect === true ? listenWhenReady(state) : listen(state.args)];
-    case 'timer':
-      return [listenWhenReady(state)];
+    case 'started': {
+      const { host, port, certificate, key, authority } = state.args;
+      return [http({ type: 'listen', host, port, certificate, key, authority, bodyBytesMax })];
+    }
     case 'io':
       return onListener(state, input.event);
     case 'ask':
@@ -89,19 +83,6 @@ function step(state: GatewayState, input: GatewayInput): readonly Effect[] {
     default:
       return [];
   }
-}
-
-function listen({ host, port, certificate, key, authority }: GatewayArgs): Effect {
-  return http({ type: 'listen', host, port, certificate, key, authority, bodyBytesMax });
-}
-
-/** An API server that is still reading the store would not show the custom kinds. */
-function listenWhenReady({ args, exchanges }: GatewayState): Effect {
-  return exchanges.ask(question(args.apiServer, 'readiness', null, readinessTimeoutMs), (outcome) =>
-    outcome.type === 'reply' && outcome.reply.isReady
-      ? [listen(args)]
-      : [{ type: 'timer', key: 'readiness', afterMs: readinessPollMs }],
-  );
 }
 
 function onListener(state: GatewayState, event: ListenerEvent): readonly Effect[] {

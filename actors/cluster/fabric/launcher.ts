@@ -182,14 +182,6 @@ export class Launcher {
     await Promise.all(changed.map(({ name, paths }) => this.startActorsAgain(name, paths)));
   }
 
-  /** Kills actors on all threads, like `killActors`. */
-  async killAll(isMeant: (plan: ActorPlan) => boolean): Promise<void> {
-    for (const { name, actors } of this.#threads.values()) {
-      const paths = actors.filter(isMeant).map(({ path }) => path);
-      if (paths.length > 0) await this.killActors(name, paths);
-    }
-  }
-
   /** Marks an actor that has ended as killed, so that it does not start again with its thread. */
   leaveDown(path: string): void {
     this.#actorsDown.set(path, 'killed');

@@ -27,8 +27,6 @@ export interface ClusterIdentity {
    * then saved here.
    */
   readonly ports: Record<string, number>;
-  /** The port of a gateway, if clients connect with it instead of the balancer. */
-  directPort?: number | undefined;
 }
 
 /** What all machines of a cluster have in common. */

@@ -2,12 +2,11 @@
  * Gives the API servers of a running cluster other settings, such as certificates, and another port. The API servers,
  * their gateways and the balancer start again. The data stay.
  */
-
 import { dirname } from 'node:path';
 import { must } from '../../../src/base/assert.ts';
 import { type ApiServerOptions, checkApiServerOptions } from '../options/api-server-options.ts';
 import { ClusterOptionsError } from '../options/options.ts';
-import { balancerPath, gatewayPath, listenHost } from '../topology/names.ts';
+import { balancerPath, gatewayPath } from '../topology/names.ts';
 import { openAccess } from './open-access.ts';
 import type { RunningCluster } from './running-cluster.ts';
 
@@ -19,29 +18,21 @@ export interface Serving {
 
 /** Closes the port of the API, until `restartApiServers` opens another one. The data stay. */
 export async function stopServing({ parts }: RunningCluster): Promise<void> {
-  await parts.launcher.killAll(({ role }) => role === 'balancer' || role === 'gateway');
+  await parts.launcher.killActors(balancerPath, [balancerPath]);
 }
 
 const roles: ReadonlySet<string> = new Set(['apiserver', 'gateway', 'balancer']);
 
-/**
- * Resolves when clients can connect at the new port. Rejects with ClusterOptionsError for invalid settings.
- *
- * A single API server without nodes listens at the port itself, which saves each request two changes of threads. The
- * balancer then takes any port, for the cluster's kubeconfig.
- */
+/** Resolves when clients can connect at the new port. Rejects with ClusterOptionsError for invalid settings. */
 export async function restartApiServers(cluster: RunningCluster, { port, apiServer }: Serving): Promise<void> {
   const { options, identity, launcher, listeners, roster, redesign } = cluster.parts;
   if (identity === null) throw new ClusterOptionsError('this cluster has no address: it is simulated');
   const checked = checkApiServerOptions(apiServer);
   if (typeof checked === 'string') throw new ClusterOptionsError(checked);
   const { kubeconfigPath, etcd } = must(cluster.access, 'a cluster that was started has an address');
-  const isSingle = apiServer.isAlone === true && roster.members().length === 1;
-  const isDirect = isSingle && port !== 0 && (apiServer.host ?? listenHost) === listenHost;
-  identity.directPort = isDirect ? port : undefined;
-  identity.ports[balancerPath] = isDirect ? 0 : port;
+  identity.ports[balancerPath] = port;
   // The former gateways may not have closed their ports yet.
-  for (const name of roster.members()) identity.ports[gatewayPath(name)] = identity.directPort ?? 0;
+  for (const name of roster.members()) identity.ports[gatewayPath(name)] = 0;
   await launcher.replaceActors(redesign(checked), ({ role }) => roles.has(role));
   await listeners.openAll(roster.members(), []);
   const changed = { ...options, apiServer: checked };

@@ -136,8 +136,8 @@ function apiThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
         : [{ token: identity.adminToken, user: 'kubernetes-admin', groups: ['system:masters'] }]),
       ...tokens,
     ],
-    address: `${listenHost}:${identity?.directPort ?? identity?.ports[balancerPath] ?? 443}`,
-    ...(identity === null || identity.directPort !== undefined ? {} : { balancer: balancerPath }),
+    address: `${listenHost}:${identity?.ports[balancerPath] ?? 443}`,
+    ...(identity === null ? {} : { balancer: balancerPath }),
     tolerationSeconds: evictionSeconds,
     tokenKey: tokenKey ?? identity?.tokenKey ?? simulatedTokenKey,
     ...(acceptedKeys.length === 0 ? {} : { acceptedKeys }),
@@ -165,7 +165,6 @@ function apiThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
     key: serving?.key ?? certificates.serverKey,
     // If two authorities have the same name, the first one counts.
     authority: [clientAuthorities, certificates.authority].join('\n').trim(),
-    isDirect: ports[gatewayPath(master)] !== undefined && ports[gatewayPath(master)] === identity.directPort,
   });
   const gateway = { path: gatewayPath(master), role: 'gateway', args: gatewayArgs };
   return { name: `${master}/api`, entry: 'api', actors: [apiServer, gateway] };
