@@ -3,7 +3,7 @@
  * port has no limit. It applies the overflow policies of waiting messages, and puts the messages of a turn into one
  * batch.
  *
- * Invariant: messages in transit <= linkWindowMessages, and bytes in transit < linkWindowBytes without the last message.
+ * Invariant: messages in transit <= linkWindowMessages, and their bytes without the last one < linkWindowBytes.
  * So a message only waits while the window is full, and a receiver that consumes a full window always refills it.
  */
 import { assert } from '../../base/assert.ts';

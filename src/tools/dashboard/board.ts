@@ -3,9 +3,7 @@
  * between its texts and the current ones. So nothing waits for a slow page, which skips intermediate states. Pods are
  * only counted for each node.
  */
-
 import type { KubeObject } from '../../kubernetes/api/object-meta.ts';
-import { isTerminalPhase } from '../../kubernetes/kinds/pod/phase.ts';
 import type { ClusterStatus, MemberStatus } from '../cli/cluster-status.ts';
 import { troubleOf } from '../cli/reports.ts';
 import type { ClusterView, MasterView, NodeView, Tally } from './messages.ts';
@@ -81,7 +79,7 @@ export class Board {
     if (type === 'BOOKMARK') return;
     const key = `${namespace}/${name}`;
     const { spec, status } = object as WithStatus;
-    const hasEnded = isTerminalPhase(status?.phase);
+    const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';
     const before = this.#pods.get(key);
     if (type === 'DELETED' || hasEnded) this.#pods.delete(key);
     else this.#pods.set(key, { node: spec?.nodeName ?? '', isReady: isReady(status?.conditions) });

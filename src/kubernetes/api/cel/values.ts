@@ -123,7 +123,7 @@ export class SchemaObject extends Map<CelValue, CelValue> {
   nullNames: readonly CelValue[] = [];
   /** Kubernetes compares a field without a schema only if both objects have it. */
   unknownNames: Set<CelValue> | undefined;
-  /** Returns the fields that a comparison with a plain map finds: those with a schema and a value, by their JSON names. */
+  /** Returns the fields that a comparison with a plain map finds: those with a schema and a value, by JSON name. */
   declared: (() => ReadonlyMap<CelValue, CelValue>) | undefined;
 }
 
