@@ -4,30 +4,36 @@
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { NodeNamespaces, obstacleToContainers } from '../../actors/io/linux/node-namespaces.ts';
 import { giveToGroup } from '../../actors/io/linux/volume-group.ts';
 import { bindParts } from '../../actors/io/linux/volume-parts.ts';
 import { ContainerPath } from '../../actors/system/container-path.ts';
 
-/** The mounts create the folder, too, so each step can find something else than it expects. */
+/**
+ * The folder is moved away, not removed: Linux cannot mount a removed folder. The mounts create a missing folder, so
+ * each step can find something else than it expects.
+ */
 const swapping = `
-const { mkdirSync, rmSync, symlinkSync, writeFileSync } = require('node:fs');
+const { mkdirSync, renameSync, rmdirSync, symlinkSync, writeSync } = require('node:fs');
 const [, volume, secret] = process.argv;
 process.chdir(volume);
+mkdirSync('folder');
+symlinkSync(secret, 'link');
+writeSync(1, 'ready');
 for (;;) {
-  try {
-    mkdirSync('s');
-    writeFileSync('s/key', '');
-    rmSync('s', { recursive: true });
-    symlinkSync(secret, 's');
-  } catch {}
-  try {
-    rmSync('s', { recursive: true });
-  } catch {}
+  for (const name of ['folder', 'link']) {
+    try {
+      renameSync(name, 's');
+      renameSync('s', name);
+    } catch {
+      rmdirSync('s');
+    }
+  }
 }`;
 
 describe.skipIf(obstacleToContainers() !== null)('while a folder is replaced by a link', () => {
@@ -43,30 +49,30 @@ describe.skipIf(obstacleToContainers() !== null)('while a folder is replaced by 
     for (const path of [secret, volume]) mkdirSync(path);
     writeFileSync(join(secret, 'machine'), '', { mode: 0o600 });
     node = await NodeNamespaces.create();
-    program = spawn(process.execPath, ['-e', swapping, volume, secret], { stdio: 'inherit' });
+    program = spawn(process.execPath, ['-e', swapping, volume, secret], { stdio: ['ignore', 'pipe', 'inherit'] });
+    await once(program.stdout, 'data');
   });
-  afterEach(() => {
-    program.kill('SIGKILL');
+  afterEach(async () => {
+    if (program.kill('SIGKILL')) await once(program, 'exit');
     node.close();
     rmSync(folder, { recursive: true, force: true });
   });
 
   test('no file of the machine is mounted', async () => {
-    // While the program waits for a processor with the link in place, all mounts are refused.
-    for (let attempt = 0, mounted = 0; attempt < 150 || mounted === 0; attempt += 1) {
-      const mount = {
-        containerPath: ContainerPath.of('/m'),
-        source: volume,
-        subPath: 's',
-        isReadOnly: false,
-        isInMemory: false,
-      };
-      const parts = join(folder, `parts-${attempt}`);
-      const [bind] = await bindParts(node, parts, [mount]).catch(() => []);
-      if (bind === undefined) continue;
-      mounted += 1;
+    const mount = {
+      containerPath: ContainerPath.of('/m'),
+      source: volume,
+      subPath: 's',
+      isReadOnly: false,
+      isInMemory: false,
+    };
+    const bindOnce = () => bindParts(node, mkdtempSync(join(folder, 'parts-')), [mount]);
+    for (let mounted = 0; mounted < 50; mounted += 1) {
+      // A mount that finds the link is refused.
+      const [bind] = await vi.waitFor(bindOnce, { interval: 1, timeout: 20_000 });
       expect(existsSync(join(node.pathOf(bind.source), 'machine'))).toBe(false);
     }
+    expect(program.exitCode).toBeNull();
   });
 
   test('no file of the machine is given to a group', async () => {
