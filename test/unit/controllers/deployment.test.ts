@@ -189,6 +189,12 @@ test('with Recreate the new pods wait for the last of the old', () => {
   expect(sizes(reconcile(owner, [emptied], []))).toEqual([`create replicasets web-${hash}=2`]);
 });
 
+test('a Deployment that is scaled and changed to Recreate in the middle of an update goes on', () => {
+  const [before, owner] = [deployment(2), deployment(4, { strategy: { type: 'Recreate' } })];
+  const sets = [setOf(before, 'first', 2, old), setOf(before, 'second', 1, { image: 'web:2' })];
+  expect(sizes(reconcile(owner, sets))).toEqual(['update replicasets first=0', 'update replicasets second=0']);
+});
+
 test('an old template that is current again gets the next revision and keeps its history', () => {
   const owner = deployment(1);
   const sets = [

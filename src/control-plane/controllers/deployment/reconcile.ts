@@ -29,12 +29,12 @@ import {
   emptied,
   isRolling,
   maxSurge,
+  needsScaling,
   type ReplicaSets,
   replicasOf,
   type Sizes,
   scaledSizes,
   shrunkenOld,
-  wasScaled,
 } from './sizes.ts';
 import { deploymentStatus } from './status.ts';
 import { templateHash, templateHashLabel, withTemplateHash } from './template.ts';
@@ -66,7 +66,7 @@ export function reconcileDeployment(observed: DeploymentObserved, context: Recon
   };
   if (isBeingDeleted(deployment)) return finish(draft, false);
   draft.conditions = withPauseNoted(deployment, context.wallMs);
-  if (deployment.spec.paused === true || wasScaled(deployment, draft.sets)) return scale(draft);
+  if (deployment.spec.paused === true || needsScaling(deployment, draft.sets)) return scale(draft);
   return isRolling(deployment) ? roll(draft, observed) : recreate(draft, observed);
 }
 

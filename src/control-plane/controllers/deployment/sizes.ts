@@ -115,8 +115,12 @@ export function emptied(sets: readonly ReplicaSet[]): Sizes {
   return new Map(sets.filter((set) => replicasOf(set) > 0).map((set) => [set, 0]));
 }
 
-/** Tells whether the Deployment was scaled after it last scaled its ReplicaSets. */
-export function wasScaled(deployment: Deployment, sets: ReplicaSets): boolean {
+/**
+ * Tells whether the Deployment was scaled after it last scaled its ReplicaSets, and they can follow. With the strategy
+ * Recreate, several ReplicaSets with pods cannot: only the update ends that state.
+ */
+export function needsScaling(deployment: Deployment, sets: ReplicaSets): boolean {
+  if (!isRolling(deployment) && activeOrLatest(sets) === null) return false;
   return allOf(sets).some((set) => {
     const desired = desiredReplicas(set);
     return replicasOf(set) > 0 && desired !== undefined && desired !== replicasOf(deployment);
