@@ -208,6 +208,21 @@ test('a Job may replace a pod that has failed, but not run more than it needs or
   expect(countsOf([job, pod('a', ''), pod('b', '')])).toEqual([0, 1]);
 });
 
+test('a Job may replace a pod that it gave up before it succeeded, but not one that it has counted', () => {
+  const check = checkOf('no Job starts more pods than it needs');
+  const job: Change = [
+    '/registry/batch/jobs/default/work',
+    { metadata: { name: 'work', uid: 'set' }, spec: { completions: 1 } },
+  ];
+  const tracked = (phase: string): Change => {
+    const [key, object] = pod('a', '', { phase });
+    return [key, { ...object, metadata: { ...object.metadata, finalizers: ['batch.kubernetes.io/job-tracking'] } }];
+  };
+  const end = [pod('a', '', { phase: 'Succeeded' }), pod('b', '')];
+  expect(check([job, tracked('Running'), pod('a', '', { phase: 'Running' }), ...end])).toEqual([]);
+  expect(check([job, tracked('Running'), tracked('Succeeded'), ...end])).toHaveLength(1);
+});
+
 test('a pod of a StatefulSet before its turn is found, unless the set starts them in parallel', () => {
   const check = checkOf('the pods of a StatefulSet start in order');
   const setWith = (podManagementPolicy: string): Change => [

@@ -2,6 +2,7 @@
 
 import {
   controllerOf,
+  hasFinalizer,
   isBeingDeleted,
   type KubeObject,
   labelsOf,
@@ -100,6 +101,11 @@ export function kindOf({ apiVersion = '', kind = '' }: Pick<KubeObject, 'apiVers
 
 export function hasEnded({ status }: Pod): boolean {
   return status?.phase === 'Succeeded' || status?.phase === 'Failed';
+}
+
+/** Tells whether the Job of the pod has yet to count it. */
+export function isTracked(pod: Pod): boolean {
+  return hasFinalizer(pod, 'batch.kubernetes.io/job-tracking');
 }
 
 export function isActive(pod: Pod): boolean {

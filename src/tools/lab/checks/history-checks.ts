@@ -13,7 +13,7 @@ import type { ReplicaSet } from '../../../kubernetes/kinds/replicaset/strategy.t
 import type { StatefulSet } from '../../../kubernetes/kinds/statefulset/strategy.ts';
 import type { VolumeAttachment } from '../../../kubernetes/kinds/volumeattachment/strategy.ts';
 import { boundOnce, ordinalOnce } from '../invariants/built-in.ts';
-import { hasEnded, isActive, isReady } from './cluster-state.ts';
+import { hasEnded, isActive, isReady, isTracked } from './cluster-state.ts';
 import type { Entry, HistoryCheck, Violation } from './history.ts';
 import { PodCensus, Recent } from './history.ts';
 import { admits, fits } from './pod-rules.ts';
@@ -34,7 +34,7 @@ export const historyChecks = {
   'the pods of a StatefulSet start in order': checkOrdinals,
   'a DaemonSet has one pod on a node': checkDaemons,
   'no Job runs more pods at a time than its parallelism': () => checkJobPods('parallelism', isActive),
-  'no Job starts more pods than it needs': () => checkJobPods('completions', isUseful),
+  'no Job starts more pods than it needs': checkJobStarts,
   'a Job counts each succeeded pod once': checkJobCounts,
   'evictions keep to the disruption budgets': checkBudgets,
   'a disk has one node and one claim': checkDisks,
@@ -173,17 +173,25 @@ function checkDaemons(): HistoryCheck {
 }
 
 /** A Job has at most as many pods that count as a field of its spec says. */
-function checkJobPods(field: 'parallelism' | 'completions', counts: (pod: Pod) => boolean): HistoryCheck {
+function checkJobPods(field: 'parallelism' | 'completions', counts: (pod: Pod, entry: Entry) => boolean): HistoryCheck {
   const census = new PodCensus();
   return ofPods((pod, entry) => {
-    const count = census.take(controllerOf(pod)?.uid ?? '', pod, entry, counts(pod));
+    const count = census.take(controllerOf(pod)?.uid ?? '', pod, entry, counts(pod, entry));
     const limit = entry.history.ownerOf<Job>(pod, 'jobs')?.spec[field] ?? Infinity;
     return count > limit ? `${nameOf(pod)} is pod ${count} of a Job with ${field} ${limit}` : null;
   });
 }
 
-function isUseful(pod: Pod): boolean {
-  return pod.status?.phase !== 'Failed' && !isBeingDeleted(pod);
+/**
+ * A Job gives up a pod in two writes: it removes the finalizer, then it deletes the pod. If its controller dies between
+ * them, the pod can succeed without being counted, as in Kubernetes.
+ */
+function checkJobStarts(): HistoryCheck {
+  const givenUp = new Set<string>();
+  return checkJobPods('completions', (pod, { previous }) => {
+    if (previous !== null && isTracked(previous as Pod) && !isTracked(pod) && !hasEnded(pod)) givenUp.add(uidOf(pod));
+    return pod.status?.phase !== 'Failed' && !isBeingDeleted(pod) && !givenUp.has(uidOf(pod));
+  });
 }
 
 /** A Job's counts only grow, count no pod that did not succeed, and never exceed what was asked for. */

@@ -1,10 +1,10 @@
 /** What the controllers owe to ReplicaSets, Deployments, StatefulSets, DaemonSets, Jobs and CronJobs. */
+
 import { parseTimestamp } from '../../../base/time.ts';
 import { equalSemantic } from '../../../kubernetes/api/json/json.ts';
 import {
   controllerOf,
   generationOf,
-  hasFinalizer,
   isBeingDeleted,
   type KubeObject,
   labelsOf,
@@ -23,7 +23,7 @@ import { pinnedNodes } from '../../../kubernetes/kinds/pod/node-selector.ts';
 import type { Pod, PodTemplateSpec } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ReplicaSet } from '../../../kubernetes/kinds/replicaset/strategy.ts';
 import type { StatefulSet } from '../../../kubernetes/kinds/statefulset/strategy.ts';
-import { type ClusterState, countFault, hasEnded, isActive, isReady, type Rule } from './cluster-state.ts';
+import { type ClusterState, countFault, hasEnded, isActive, isReady, isTracked, type Rule } from './cluster-state.ts';
 import { admits, shortSeconds } from './pod-rules.ts';
 
 type Workload = KubeObject & { readonly spec: { readonly template: PodTemplateSpec } };
@@ -218,7 +218,7 @@ function expiryFault(job: Job): string | null {
 }
 
 function trackingFault(pod: Pod, state: ClusterState): string | null {
-  if (!hasFinalizer(pod, 'batch.kubernetes.io/job-tracking')) return null;
+  if (!isTracked(pod)) return null;
   const job = state.withUid(controllerOf(pod)?.uid) as Job | undefined;
   return job === undefined || (hasEnded(pod) && job.spec.managedBy === undefined && pod.status?.phase === 'Succeeded')
     ? 'keeps the finalizer of its Job'
