@@ -14,7 +14,7 @@ import type { AnyProtocol, Protocol } from './protocol.ts';
 
 export interface ActorContext extends ClockReading {
   readonly self: Address;
-  /** Seeded with the seed of the cluster, the path and the incarnation. */
+  /** Seeded with the path, the incarnation, and the seed of the cluster or a number from the parent. */
   readonly random: Random;
   /** Shared by the actors of a thread. */
   readonly memo: Memo;

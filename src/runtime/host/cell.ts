@@ -22,6 +22,8 @@ export interface ActorSpec {
   readonly supervision?: Supervision;
   /** The parent of the actor, if the parent runs on this host. */
   readonly parent?: string;
+  /** Default: the seed of the cluster. A child has its own, because its incarnations begin at 1 with each spawn. */
+  readonly seed?: number;
 }
 
 export interface LogEntry {

@@ -73,6 +73,7 @@ export function perform(tables: EffectTables, cell: Cell, effect: Effect): void 
         args,
         incarnation: 1,
         parent,
+        seed: cell.context.random.uint32(),
         ...(supervision === undefined ? {} : { supervision }),
       });
     }

@@ -142,7 +142,7 @@ export class Lifecycle {
     const context: ActorContext = {
       ...kernel.stamp,
       self: { path, incarnation },
-      random: new Random(this.#clusterSeed, path, incarnation),
+      random: new Random(spec.seed ?? this.#clusterSeed, path, incarnation),
       memo: this.#options.memo,
       exposed: kernel.transport.inspector !== null ? new Map() : undefined,
     };

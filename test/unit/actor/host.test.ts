@@ -296,6 +296,27 @@ test('children end with their parent', () => {
   expect(host?.inspect().actors).toEqual([]);
 });
 
+test('a child that is spawned again gets other random numbers, also from the next life of its parent', () => {
+  const spawn: Effect = { type: 'spawn', path: 'a/one/child', role: 'scripted', args: null };
+  const again: Effect = { type: 'timer', key: 'again', afterMs: 10 };
+  const { universe, scripted } = startPair((input) => {
+    if (input.type === 'started') return [spawn, again];
+    return input.type === 'timer' ? [spawn] : [];
+  }, nothing);
+  const drawn: number[] = [];
+  scripted.scripts.set('a/one/child', {
+    init: ({ random }) => void drawn.push(random.uint32()),
+    step: onStart({ type: 'stop' }),
+  });
+  universe.runFor(20);
+  const { host } = must(universe.thread('a'), 'the thread runs');
+  host.kill('a/one');
+  host.start({ path: 'a/one', role: 'scripted', args: null, incarnation: 2 });
+  universe.runFor(20);
+  expect(drawn).toHaveLength(4);
+  expect(new Set(drawn).size).toBe(4);
+});
+
 test('an actor that is told to stop may finish, and is ended at its grace if it does not', () => {
   const polite = startPair(nothing, (input) => (input.type === 'stop' ? [{ type: 'stop' }] : []));
   polite.universe.runFor(10);
