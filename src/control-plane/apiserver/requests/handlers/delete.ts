@@ -42,6 +42,7 @@ const foregroundFinalizer = 'foregroundDeletion';
 
 /** Resources for which the answer to a deletion is the object itself, not a Status. */
 const returnsObject: ReadonlySet<string> = new Set([
+  '/namespaces',
   '/pods',
   '/services',
   '/serviceaccounts',
