@@ -90,6 +90,18 @@ export function needsNull({ request, responses }: Difference, earlier: readonly 
   return isPatch(request, 'json') && request.body.some(isNull);
 }
 
+/** Returns whether the real server warns of a null that a JSON patch has moved or copied along with its struct. */
+export function isAboutMovedNull({ request, place, real }: Difference, earlier: readonly Exchange[]): boolean {
+  if (place !== 'warning' || !isPatch(request, 'json')) return false;
+  const unknown = /unknown field \\"(.*)\\"/.exec(real)?.[1]?.replace(/\[\d+\]/g, '') ?? '';
+  return request.body.some(({ from = '', path }: Tree) => {
+    const [source = [], target = []] = [from, path].map((pointer) => namesIn(pointer.split('/').slice(1)));
+    if (from === '' || !unknown.startsWith(`${target.join('.')}.`)) return false;
+    const names = [...source, ...unknown.split('.').slice(target.length)];
+    return isNullIfUnset(request, names) && isUnset(lastState(request, earlier), names);
+  });
+}
+
 /** Removes the fields that are null in `real` from both trees, and from their managedFields. */
 export function dropNulls(real: Tree, ours: Tree, whole: Tree = ours): void {
   if (!isBranch(real)) return;

@@ -2,7 +2,7 @@
 
 import type { Difference } from '../compare.ts';
 import { causes } from '../compare.ts';
-import { dropNulls, isAboutAppliedNull, isOwnerOfNull, needsNull } from '../nulls.ts';
+import { dropNulls, isAboutAppliedNull, isAboutMovedNull, isOwnerOfNull, needsNull } from '../nulls.ts';
 import type { Response } from '../request.ts';
 import {
   forbidsEmpty,
@@ -22,12 +22,12 @@ export const ofGo: readonly ListedDifference[] = [
   {
     title: 'Null for unset fields',
     reason:
-      'Go writes null for some unset times, lists and pointers. Clients read null and absence in the same way. In Kubernetes, such a null has an owner, a JSON patch can name it, and an apply without it changes a reference or the conditions of a Job.',
+      'Go writes null for some unset times, lists and pointers. Clients read null and absence in the same way. In Kubernetes, such a null has an owner, a JSON patch can name or move it, and an apply without it changes a reference or the conditions of a Job.',
     adjust(real, ours, { path }) {
       if (!isCustom(path)) dropNulls(real.body, ours.body);
     },
     matches: (difference, earlier) =>
-      isAboutAppliedNull(difference) || isOwnerOfNull(difference, earlier) || needsNull(difference, earlier),
+      [isAboutAppliedNull, isOwnerOfNull, needsNull, isAboutMovedNull].some((is) => is(difference, earlier)),
   },
   {
     title: "Go's types in messages",
