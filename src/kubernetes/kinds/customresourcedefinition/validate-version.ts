@@ -53,12 +53,13 @@ export function* validateVersions(spec: DefinitionSpec, old?: DefinitionSpec): S
 }
 
 function* validateSchemas(versions: readonly DefinitionVersion[], old?: DefinitionSpec): Sliced<FieldError[]> {
+  let stored: ReadonlySet<string> | undefined;
   const checks = onceIfShared(versions, 'schema', (version, path, sharing) => {
     const tree = version.schema?.openAPIV3Schema;
     if (tree === undefined || (old !== undefined && hasSchema(old, version))) return [];
     const hasStatus = sharing.some(({ subresources }) => subresources?.status !== undefined);
-    const stored = old?.versions.flatMap(({ schema }) => expressionsIn(schema?.openAPIV3Schema ?? {}));
-    return [validateSchema(tree, child(path, 'openAPIV3Schema'), hasStatus, new Set(stored))];
+    stored ??= new Set(old?.versions.flatMap(({ schema }) => expressionsIn(schema?.openAPIV3Schema ?? {})));
+    return [validateSchema(tree, child(path, 'openAPIV3Schema'), hasStatus, stored)];
   });
   const errors: FieldError[][] = [];
   for (const check of checks) errors.push(yield* check);
