@@ -2,8 +2,18 @@
 
 import { formatQuantity, parseQuantity } from '../../src/kubernetes/api/quantity.ts';
 import type { Difference } from './compare.ts';
-import type { Exchange, TreePath } from './request.ts';
-import { allPaths, edited, isBranch, patchTypes, type Request, type Response, type Tree, valueAt } from './request.ts';
+import {
+  allPaths,
+  type Exchange,
+  edited,
+  isBranch,
+  patchTypes,
+  type Request,
+  type Response,
+  type Tree,
+  type TreePath,
+  valueAt,
+} from './request.ts';
 
 export function isCustom(path: string): boolean {
   return /^\/apis\/[^/]*example\.com\//.test(path);

@@ -8,8 +8,7 @@ import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:h
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { must } from '../../../src/base/assert.ts';
-import type { Cluster } from '../../cluster/cluster.ts';
-import { runningOf } from '../../cluster/cluster.ts';
+import { type Cluster, runningOf } from '../../cluster/cluster.ts';
 import {
   cleanUp,
   collectionOf,

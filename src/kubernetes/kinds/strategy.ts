@@ -12,14 +12,12 @@
 
 import type { WallMs } from '../../base/brand.ts';
 import { atOnce, type Sliced } from '../../base/slices.ts';
-import type { FieldError } from '../api/field-error.ts';
-import { formatFieldError } from '../api/field-error.ts';
+import { type FieldError, formatFieldError } from '../api/field-error.ts';
 import { apiVersionOf } from '../api/group-version.ts';
 import { equalJson, equalSemantic, type JsonObject, type Mutable } from '../api/json/json.ts';
 import { checkPathSegment, checkSubdomain, type NameCheck } from '../api/names.ts';
 import { type AnyObject, nameOf, namespaceOf, type ObjectMeta } from '../api/object-meta.ts';
-import type { SelectableFields } from '../api/selectors/field-selector.ts';
-import { unknownLabel } from '../api/selectors/field-selector.ts';
+import { type SelectableFields, unknownLabel } from '../api/selectors/field-selector.ts';
 import { DisabledFields } from './disabled-fields.ts';
 import { defaultFeatures, type Features } from './features/features.ts';
 import { podSpecPaths } from './features/gated-fields.ts';

@@ -6,8 +6,7 @@
 
 import { parseTimestamp } from '../../base/time.ts';
 import { finalizersOf, generationOf, isBeingDeleted } from '../../kubernetes/api/object-meta.ts';
-import type { Condition } from '../../kubernetes/kinds/condition.ts';
-import { findCondition } from '../../kubernetes/kinds/condition.ts';
+import { type Condition, findCondition } from '../../kubernetes/kinds/condition.ts';
 import { isTerminalPhase } from '../../kubernetes/kinds/pod/phase.ts';
 import type { PodSpec } from '../../kubernetes/kinds/pod/types.ts';
 import { type Evidence, isSamePlace, type KnownObject, referenceOf } from './evidence.ts';

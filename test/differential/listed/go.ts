@@ -1,7 +1,6 @@
 /** What follows from the types, the libraries and the hash maps of Go. */
 
-import type { Difference } from '../compare.ts';
-import { causes } from '../compare.ts';
+import { causes, type Difference } from '../compare.ts';
 import { dropNulls, isAboutAppliedNull, isAboutMovedNull, isOwnerOfNull, needsNull } from '../nulls.ts';
 import type { Response } from '../request.ts';
 import {

@@ -12,8 +12,7 @@ import { differenceOf, type FieldSet, intersectionOf, isEmptySet, noFields, path
 import { type FieldManager, type Managers, managerId, withoutIdle } from './managers.ts';
 import { mergeConfiguration } from './merge.ts';
 import { appliedFields } from './present-fields.ts';
-import type { Remainder } from './remove.ts';
-import { removeFields, withNamedFields } from './remove.ts';
+import { type Remainder, removeFields, withNamedFields } from './remove.ts';
 import { serverMetadata, trackedPart } from './tracked-fields.ts';
 import type { TypeShape } from './type-shape.ts';
 import { comparisonsBy, touchedBy, updateManagers, type Versions, type Writer, withoutTouched } from './update.ts';

@@ -8,8 +8,7 @@ import { equalJson, fieldOf, isJsonObject, type Json, type JsonObject } from '..
 import { type FieldSet, inOrder, leaf, noFields } from './field-set.ts';
 import { fieldElement, itemElement } from './path-element.ts';
 import { addedBranch } from './present-fields.ts';
-import type { TrackedFields } from './tracked-fields.ts';
-import { trackedPart } from './tracked-fields.ts';
+import { type TrackedFields, trackedPart } from './tracked-fields.ts';
 import { fieldShape, isAtomic, type ListShape, type MapShape, resolveShape, type TypeShape } from './type-shape.ts';
 
 export interface Comparison {

@@ -6,8 +6,7 @@
 
 import { authorizerType } from '../../api/cel/authorizer.ts';
 import type { Variables } from '../../api/cel/check.ts';
-import type { ExpressionAge } from '../../api/cel/compile.ts';
-import { type CelProgram, compileExpression } from '../../api/cel/compile.ts';
+import { type CelProgram, compileExpression, type ExpressionAge } from '../../api/cel/compile.ts';
 import {
   bool,
   dyn,

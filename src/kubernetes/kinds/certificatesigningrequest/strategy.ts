@@ -5,8 +5,7 @@
  */
 
 import { timestampSeconds } from '../../../base/time.ts';
-import type { Mutable } from '../../api/json/json.ts';
-import { equalJson } from '../../api/json/json.ts';
+import { equalJson, type Mutable } from '../../api/json/json.ts';
 import type { RestStrategy, StatusWrite } from '../rest-strategy.ts';
 import type { CertificateSigningRequest, SigningCondition } from './types.ts';
 import { validateRequest, validateStatusChange } from './validate.ts';

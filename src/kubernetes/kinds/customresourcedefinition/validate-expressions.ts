@@ -8,8 +8,7 @@
 import type { Sliced } from '../../../base/slices.ts';
 import { times } from '../../api/cel/call-costs.ts';
 import type { Variables } from '../../api/cel/check.ts';
-import type { ExpressionAge } from '../../api/cel/compile.ts';
-import { type CelProgram, compileExpression } from '../../api/cel/compile.ts';
+import { type CelProgram, compileExpression, type ExpressionAge } from '../../api/cel/compile.ts';
 import { optionalOf, type StaticType } from '../../api/cel/types.ts';
 import { at, child, type FieldError, formatFieldError, internalFault, invalid } from '../../api/field-error.ts';
 import { fieldOf, isJsonObject, itemsOf, type JsonObject } from '../../api/json/json.ts';

@@ -5,8 +5,7 @@
  */
 
 import type { Variables } from '../../api/cel/check.ts';
-import type { ExpressionAge } from '../../api/cel/compile.ts';
-import { type CelProgram, compileExpression } from '../../api/cel/compile.ts';
+import { type CelProgram, compileExpression, type ExpressionAge } from '../../api/cel/compile.ts';
 import { quantityValue } from '../../api/cel/quantities.ts';
 import { bool, dyn, formatType, mapOf, objectOf, type StaticType, simpleType, string } from '../../api/cel/types.ts';
 import { type CelValue, EvaluationError } from '../../api/cel/values.ts';

@@ -20,8 +20,7 @@ import {
 import { checkDns1035Label, checkPathSegment } from '../../api/names.ts';
 import type { ObjectMeta } from '../../api/object-meta.ts';
 import { decodePart } from '../decoding/decode.ts';
-import type { Schemas } from '../decoding/schema.ts';
-import { builtInSchemas } from '../decoding/schema.ts';
+import { builtInSchemas, type Schemas } from '../decoding/schema.ts';
 import { validateMetadata } from '../object-meta-rules.ts';
 import { membersOf, type StructuralSchema } from './schema.ts';
 

@@ -7,8 +7,7 @@
 
 import { assert } from '../../../base/assert.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
-import type { TerminalPhase } from '../../../kubernetes/kinds/pod/phase.ts';
-import { isTerminalPhase } from '../../../kubernetes/kinds/pod/phase.ts';
+import { isTerminalPhase, type TerminalPhase } from '../../../kubernetes/kinds/pod/phase.ts';
 import type { Pod, PodStatus } from '../../../kubernetes/kinds/pod/types.ts';
 import { gracePeriodMsOf } from '../container/grace-period.ts';
 import type { Turn } from '../context/turn.ts';

@@ -14,8 +14,7 @@ import type { StatefulSet } from '../../../kubernetes/kinds/statefulset/strategy
 import type { VolumeAttachment } from '../../../kubernetes/kinds/volumeattachment/strategy.ts';
 import { boundOnce, ordinalOnce } from '../invariants/built-in.ts';
 import { hasEnded, isActive, isReady, isTracked } from './cluster-state.ts';
-import type { Entry, HistoryCheck, Violation } from './history.ts';
-import { PodCensus, Recent } from './history.ts';
+import { type Entry, type HistoryCheck, PodCensus, Recent, type Violation } from './history.ts';
 import { admits, fits } from './pod-rules.ts';
 import { checkReplicaSets, checkRollouts } from './rollouts.ts';
 

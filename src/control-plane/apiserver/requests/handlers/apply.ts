@@ -4,8 +4,7 @@
  * pkg/util/managedfields/internal/structuredmerge.go.
  */
 
-import type { JsonObject, Mutable } from '../../../../kubernetes/api/json/json.ts';
-import { equalJson } from '../../../../kubernetes/api/json/json.ts';
+import { equalJson, type JsonObject, type Mutable } from '../../../../kubernetes/api/json/json.ts';
 import { type Applied, applyConfiguration } from '../../../../kubernetes/api/managed-fields/apply.ts';
 import { fieldConflictError } from '../../../../kubernetes/api/managed-fields/conflict-message.ts';
 import { noFields } from '../../../../kubernetes/api/managed-fields/field-set.ts';
