@@ -36,6 +36,8 @@ export const ofGo: readonly ListedDifference[] = [
       [/(Invalid|Duplicate|Unsupported) value: (\{.*\}|\[.*\]|null)(?=: [^"{[]|$)/g, '$1 value: <value>'],
       [/(immutable after creation|previously negative\)|for bound claims|may not be (changed|removed))\n.*/gs, '$1'],
       [/(into Go struct field) \S+ of type \S+/g, '$1'],
+      [/got '[^']+'(, expected iterable type)/g, 'got <type>$1'],
+      [/(unsupported comprehension range type): \S+/g, '$1'],
       [/(continue key is not valid|<secret contents redacted>"): .*/g, '$1'],
       [/(illegal base64 data) at input byte \d+/g, '$1'],
       [/(cannot be handled as a \w+): .*converting \(.*/gs, '$1'],

@@ -204,6 +204,8 @@ test.each([
   ['url("../x").getHost() == ""', 'URL parse error during conversion from string'],
   ['sign(quantity("x")) == 0', 'quantities must match the regular expression'],
   ['dyn(1) + dyn("a") == dyn(1)', 'no such overload'],
+  ['dyn("a").all(x, true)', "got 'string', expected iterable type"],
+  ['dyn(1).all(x, y, true)', 'unsupported comprehension range type: int'],
   ['"%f".format([dyn(1)]) == ""', 'fixed-point clause can only be used on doubles, was given int'],
   ['"%s %s %s".format(list) == ""', 'index 2 out of range'],
   ['double("0x" + "10") > 1.0', "type conversion error from 'string' to 'double'"],

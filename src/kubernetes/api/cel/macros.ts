@@ -16,6 +16,7 @@ import {
   noOverload,
   Optional,
   type Scope,
+  typeName,
 } from './values.ts';
 
 type MacroKind = 'has' | 'bind' | 'optional' | 'loop';
@@ -105,8 +106,11 @@ function has(evaluator: Evaluator, { args }: Node, scope: Scope | null): boolean
 function roundsOf(target: CelValue, variables: number): readonly (readonly [CelValue, CelValue])[] {
   if (isMap(target)) return [...target];
   const items = listItems(target);
-  if (items === undefined) throw noOverload();
-  return items.map((item, index) => (variables === 1 ? [item, null] : [BigInt(index), item]));
+  if (items !== undefined) return items.map((item, index) => (variables === 1 ? [item, null] : [BigInt(index), item]));
+  const type = typeName(target);
+  throw new EvaluationError(
+    variables === 1 ? `got '${type}', expected iterable type` : `unsupported comprehension range type: ${type}`,
+  );
 }
 
 function evaluateLoop(
