@@ -1,7 +1,7 @@
 /** What Threemaster does as 1.36 does, although it emulates 1.34. */
 
 import type { Tree } from '../request.ts';
-import { lastState } from '../symptoms.ts';
+import { lastState, sentText } from '../symptoms.ts';
 import { isAboutGatedDeviceField, isRewordedDeviceError } from './devices.ts';
 import type { ListedDifference } from './entry.ts';
 
@@ -15,13 +15,14 @@ export const ofVersions: readonly ListedDifference[] = [
   {
     title: 'Resizing',
     reason:
-      'Version 1.34 refuses it for every container with claims, and lets it add any resource to one without requests or limits.',
+      'Version 1.34 refuses it for every container with claims. It lets it add claims, and any resource to a container without requests or limits.',
     matches({ request, real, ours }, earlier) {
       const { containers = [], initContainers = [] } = lastState(request, earlier)?.spec ?? {};
       const all: Tree[] = [...containers, ...initContainers].map(({ resources }) => resources ?? {});
       return (
         (/only cpu and memory resources/.test(real) && all.some(({ claims }) => claims !== undefined)) ||
-        (/only cpu and memory resources/.test(ours) && all.some(({ requests, limits }) => !requests || !limits))
+        (/only cpu and memory resources/.test(ours) &&
+          (sentText(request).includes('"claims":') || all.some(({ requests, limits }) => !requests || !limits)))
       );
     },
   },
