@@ -229,12 +229,14 @@ test.each([
   expect(fields.includes('spec')).toBe(isChanged);
 });
 
-test('a manager gets its first time also for a change that is dropped', () => {
+test('a manager gets its first time for a selfLink, but not for other changes that are dropped', () => {
   const path = 'core/v1/default/configmaps';
   const map = { apiVersion: 'v1', kind: 'ConfigMap', ...named, data: { a: 'b' } };
   harness.create(path, map);
   const timeAfter = (body: object): string =>
     harness.patch(`${path}/a`, 'apply', body, applied).body.metadata.managedFields[0].time;
   expect(timeAfter(map)).toBeUndefined();
+  const dropped = { name: 'a', generation: 7, creationTimestamp: '2020-01-01T00:00:00Z' };
+  expect(timeAfter({ ...map, metadata: dropped })).toBeUndefined();
   expect(timeAfter({ ...map, metadata: { name: 'a', selfLink: 'a' } })).toBeDefined();
 });

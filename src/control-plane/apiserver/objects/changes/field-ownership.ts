@@ -231,13 +231,13 @@ export function updateManagedFields(next: AnyObject, old: AnyObject, entries: En
 }
 
 /**
- * Returns whether a write gives a manager its first time. That is stored even if the strategy drops all changes of
- * `sent`, as in Kubernetes. It happens once for a manager, so it cannot keep a controller busy.
+ * Returns whether a write with a selfLink gives a manager its first time. Kubernetes drops the link only after it has
+ * taken it for a change. Here that counts once for a manager, so it cannot keep a controller busy.
  */
 export function givesFirstTime(sent: AnyObject, old: AnyObject, entries: Entries): boolean {
   const former = old.metadata.managedFields ?? [];
   const isFirst = former.some(({ time }, index) => time === undefined && entries[index]?.time !== undefined);
-  return isFirst && !equalButForOwners(sent, old);
+  return isFirst && 'selfLink' in sent.metadata;
 }
 
 function equalButForOwners(
