@@ -59,13 +59,14 @@ export function isOwnerOfNull({ request, place, responses }: Difference, earlier
   if (place.endsWith('.time') && isPatch(request, 'apply') && withEmptyList.has(state))
     return withEmptyList.has(responses.ours.body);
   const wasNull = (names: readonly string[]): boolean => isNullIfUnset(request, names) && isUnset(state, names);
-  if (real.code === 409) {
+  const conflict = [real, responses.ours].find(({ code }) => code === 409);
+  if (conflict !== undefined) {
     const names = (field = ''): string[] =>
       field
         .replace(/\[[^\]]*\]/g, '')
         .split('.')
         .slice(1);
-    return real.body.details?.causes?.some(({ field }: Tree) => wasNull(names(field))) === true;
+    return conflict.body.details?.causes?.some(({ field }: Tree) => wasNull(names(field))) === true;
   }
   if (!/\.managedFields\[.*\.f:\w+$/.test(place)) return false;
   const names = [...place.matchAll(/\.f:(\w+)/g)].map(([, name = '']) => name);

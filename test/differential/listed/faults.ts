@@ -9,7 +9,7 @@ export const ofFaults: readonly ListedDifference[] = [
   {
     title: 'Faults of kube-apiserver',
     reason:
-      'It can lose the resourceVersion of a precondition in a second deletion. It answers 500 for a repeated node port and for a Service without a valid name, loses node ports until it repairs them, and gives IPAddresses a cell without a column. A write to the status creates a Service or a ValidatingAdmissionPolicy that does not exist. It answers a dry run of the last deletion with an empty object, warns about the former template of a ReplicationController, gives bookmarks zero values from its internal types, and checks the options of a path with `/watch/` as those of a list.',
+      'It can lose the resourceVersion of a precondition in a second deletion or eviction. It answers 500 for a repeated node port and for a Service without a valid name, loses node ports until it repairs them, and gives IPAddresses a cell without a column. A write to the status creates a Service or a ValidatingAdmissionPolicy that does not exist. It answers a dry run of the last deletion with an empty object, warns about the former template of a ReplicationController, gives bookmarks zero values from its internal types, and checks the options of a path with `/watch/` as those of a list.',
     matches: ({ request, place, real, ours, responses }) =>
       (place === 'warning' &&
         /\/replicationcontrollers\/\w+$/.test(request.path) &&
@@ -27,7 +27,8 @@ export const ofFaults: readonly ListedDifference[] = [
       (request.path.includes('/watch/') &&
         /"(sendInitialEvents|resourceVersionMatch)"/.test(JSON.stringify(request.query))) ||
       String(responses.real.body?.message).startsWith('duplicate nodePort') ||
-      (request.method === 'DELETE' && /StorageError.*ResourceVersion in precondition: ,/.test(real)) ||
+      ((request.method === 'DELETE' || request.path.endsWith('/eviction')) &&
+        /StorageError.*ResourceVersion in precondition: ,/.test(real)) ||
       (/serviceIP: range is full/.test(responses.real.body?.message) &&
         /metadata\.name: (Required|Invalid)/.test(responses.ours.body?.message)) ||
       /^spec\.\S*[nN]odePort: .*provided port is already allocated/.test(String(real)) ||

@@ -229,6 +229,15 @@ test.each([
   expect(fields.includes('spec')).toBe(isChanged);
 });
 
+test('an apply of a list in place of an int-or-string reports its conflict first', () => {
+  const path = 'policy/v1/default/poddisruptionbudgets';
+  harness.create(path, { ...named, spec: { minAvailable: 1 } });
+  const body = { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', ...named, spec: { minAvailable: [] } };
+  const statusWith = (force: string): number =>
+    harness.patch(`${path}/a`, 'apply', body, { parameters: { fieldManager: 'first', force } }).status;
+  expect(['false', 'true'].map(statusWith)).toEqual([409, 400]);
+});
+
 test('a manager gets its first time for a selfLink, but not for other changes that are dropped', () => {
   const path = 'core/v1/default/configmaps';
   const map = { apiVersion: 'v1', kind: 'ConfigMap', ...named, data: { a: 'b' } };

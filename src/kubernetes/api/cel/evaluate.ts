@@ -18,6 +18,7 @@ import {
   isMap,
   listItems,
   mapKey,
+  noListIndex,
   noOverload,
   Optional,
   readable,
@@ -229,7 +230,7 @@ function memberOf(target: CelValue, key: CelValue): CelValue | undefined {
   // A scalar has no members, so each one is missing.
   if (items === undefined) return undefined;
   const index = mapKey(key);
-  if (typeof index !== 'bigint') throw noOverload();
+  if (typeof index !== 'bigint') throw noListIndex(key);
   return readable(items[Number(index)]);
 }
 

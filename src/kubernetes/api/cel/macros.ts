@@ -4,6 +4,7 @@
  * indexes and items, or keys and values.
  * Models google/cel-go parser/macro.go, ext/comprehensions.go, ext/lists.go sortBy.
  */
+
 import { copying, loopCost } from './call-costs.ts';
 import { invocationOf, type Node } from './syntax.ts';
 import {
@@ -13,6 +14,7 @@ import {
   isMap,
   listItems,
   mapKey,
+  noListIndex,
   noOverload,
   Optional,
   type Scope,
@@ -99,8 +101,10 @@ function has(evaluator: Evaluator, { args }: Node, scope: Scope | null): boolean
   const value = evaluator.run(target, scope);
   const own = value instanceof Optional ? value.value : value;
   if (own === undefined) return false;
-  if (!isMap(own)) throw noOverload();
-  return own.has(name);
+  if (isMap(own)) return own.has(name);
+  if (listItems(own) !== undefined) throw noListIndex(name);
+  // A scalar or null has no members.
+  return false;
 }
 
 function roundsOf(target: CelValue, variables: number): readonly (readonly [CelValue, CelValue])[] {

@@ -37,6 +37,11 @@ export function noOverload(): EvaluationError {
   return new EvaluationError('no such overload');
 }
 
+/** Returns the error for a key that cannot select an item of a list. */
+export function noListIndex(key: CelValue): EvaluationError {
+  return new EvaluationError(`unsupported index type '${typeName(key)}' in list`);
+}
+
 export class Uint {
   readonly value: bigint;
   constructor(value: bigint) {

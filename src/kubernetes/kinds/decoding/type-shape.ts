@@ -60,7 +60,8 @@ const scalarKinds: Readonly<Record<Exclude<ScalarType, 'json'>, ScalarKind>> = {
   time: 'string',
   microTime: 'string',
   duration: 'string',
-  intOrString: 'any',
+  // Its schema has no type, so conflicts are reported before a wrong value is.
+  intOrString: 'json',
 };
 
 /** Free-form JSON of a built-in kind has one owner. */
