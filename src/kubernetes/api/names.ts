@@ -198,7 +198,11 @@ export function checkPortNumber(port: number): readonly string[] {
 
 /** Checks that a text can be one segment of a path: the names of RBAC objects. */
 export function checkPathSegment(text: string): readonly string[] {
-  if (text === '.' || text === '..') return [`may not be '${text}'`];
+  return text === '.' || text === '..' ? [`may not be '${text}'`] : checkPathPrefix(text);
+}
+
+/** Checks that a text can be the beginning of a segment of a path. */
+export function checkPathPrefix(text: string): readonly string[] {
   return ['/', '%'].filter((character) => text.includes(character)).map((found) => `may not contain '${found}'`);
 }
 

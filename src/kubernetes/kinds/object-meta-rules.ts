@@ -11,7 +11,15 @@ import { timestampSeconds } from '../../base/time.ts';
 import { at, child, type FieldError, forbiddenField, invalid, required, tooLong } from '../api/field-error.ts';
 import { parseApiVersion } from '../api/group-version.ts';
 import { type Mutable, quoted } from '../api/json/json.ts';
-import { checkLabel, checkPrefix, checkQualifiedName, generateName, type NameCheck } from '../api/names.ts';
+import {
+  checkLabel,
+  checkPathPrefix,
+  checkPathSegment,
+  checkPrefix,
+  checkQualifiedName,
+  generateName,
+  type NameCheck,
+} from '../api/names.ts';
 import type { KubeObject, ObjectMeta, OwnerReference, StringMap } from '../api/object-meta.ts';
 import { validateLabels } from '../api/selectors/label-selector.ts';
 import { checkedImmutable, checkedName, checkedNonNegative, optionalName } from './field-checks.ts';
@@ -94,7 +102,15 @@ export function validateMetadata(
   return errors.concat(validateFinalizers(metadata.finalizers ?? [], child(path, 'finalizers')));
 }
 
-export function validateNames(metadata: ObjectMeta, checkName: NameCheck, path = 'metadata'): FieldError[] {
+/** Whatever names a kind allows, they must fit into a path. */
+export function validateNamesInPath({ name, generateName: base }: ObjectMeta): FieldError[] {
+  return [
+    ...optionalName('metadata.generateName', base, checkPathPrefix),
+    ...optionalName('metadata.name', name, checkPathSegment),
+  ];
+}
+
+function validateNames(metadata: ObjectMeta, checkName: NameCheck, path: string): FieldError[] {
   const { name = '', generateName: base = '' } = metadata;
   const errors = optionalName(child(path, 'generateName'), base, (text) => checkPrefix(text, checkName));
   if (name === '') return [...errors, required(child(path, 'name'), 'name or generateName is required')];

@@ -15,7 +15,7 @@ import { atOnce, type Sliced } from '../../base/slices.ts';
 import { type FieldError, formatFieldError } from '../api/field-error.ts';
 import { apiVersionOf } from '../api/group-version.ts';
 import { equalJson, equalSemantic, type JsonObject, type Mutable } from '../api/json/json.ts';
-import { checkPathSegment, checkSubdomain, type NameCheck } from '../api/names.ts';
+import { checkSubdomain, type NameCheck } from '../api/names.ts';
 import { type AnyObject, nameOf, namespaceOf, type ObjectMeta } from '../api/object-meta.ts';
 import { type SelectableFields, unknownLabel } from '../api/selectors/field-selector.ts';
 import { DisabledFields } from './disabled-fields.ts';
@@ -27,7 +27,7 @@ import {
   keepMetadata,
   validateMetadata,
   validateMetadataUpdate,
-  validateNames,
+  validateNamesInPath,
   validateOwnFinalizers,
 } from './object-meta-rules.ts';
 import type { PodSpec } from './pod/types.ts';
@@ -166,8 +166,7 @@ export class KindStrategy {
     );
     if (errors.length > 0 && this.#behaviour.checksMetadataLast === true) return errors;
     const all = this.#validateMetadata(object, 'create').concat(errors);
-    // Whatever names a kind allows, they must fit into a path.
-    return all.length > 0 ? all : validateNames(object.metadata, checkPathSegment);
+    return all.length > 0 ? all : validateNamesInPath(object.metadata);
   }
 
   /** Returns the errors that the change causes. Faults that `old` already has do not count. */
@@ -245,7 +244,10 @@ export class KindStrategy {
   #validateMetadata(object: AnyObject, write: Write): FieldError[] {
     const { kind, isNamespaced } = this.info;
     const isFree = write === 'status' ? kind !== 'VolumeAttachment' : write === 'update' && withFreePrefix.has(kind);
-    const errors = validateMetadata(object, isNamespaced, isFree ? checkPathSegment : this.checkName);
+    const ofKind = validateMetadata(object, isNamespaced, isFree ? () => [] : this.checkName);
+    const isPathLater = write === 'create' && this.#behaviour.checksMetadataLast !== true;
+    const ofPath = isPathLater ? [] : validateNamesInPath(object.metadata);
+    const errors = ofPath.filter((error) => !ofKind.some((other) => equalJson(error, other))).concat(ofKind);
     const { finalizers } = object.metadata;
     const allowsAny = this.#behaviour.allowsAnyFinalizer === true || (write === 'status' && kind === 'CronJob');
     if (finalizers === undefined || allowsAny) return errors;

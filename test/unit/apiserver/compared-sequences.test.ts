@@ -238,6 +238,19 @@ test('an apply of a list in place of an int-or-string reports its conflict first
   expect(['false', 'true'].map(statusWith)).toEqual([409, 400]);
 });
 
+test('a changed generateName must fit into a path, where a dot is a valid prefix', () => {
+  const path = 'core/v1/default/configmaps';
+  harness.create(path, named);
+  const { details } = harness.patch(`${path}/a`, 'merge', { metadata: { generateName: 'a/b' } }).body;
+  expect(details.causes.map(({ message }) => message)).toEqual([
+    expect.stringContaining("may not contain '/'"),
+    expect.stringContaining('a lowercase RFC 1123 subdomain'),
+  ]);
+  const dotted = { metadata: { generateName: '.' } };
+  expect(harness.create('policy/v1/default/poddisruptionbudgets', dotted).status).toBe(201);
+  expect(harness.create('rbac.authorization.k8s.io/v1/default/roles', dotted).status).toBe(422);
+});
+
 test('a manager gets its first time for a selfLink, but not for other changes that are dropped', () => {
   const path = 'core/v1/default/configmaps';
   const map = { apiVersion: 'v1', kind: 'ConfigMap', ...named, data: { a: 'b' } };

@@ -3,7 +3,7 @@
  */
 import { utf8 } from '../../../base/bytes.ts';
 import { type FieldError, invalid } from '../../api/field-error.ts';
-import { checkPathSegment, checkQualifiedName } from '../../api/names.ts';
+import { checkQualifiedName } from '../../api/names.ts';
 import { namespaceOf } from '../../api/object-meta.ts';
 import { checkedName, requiredText } from '../field-checks.ts';
 import type { RestStrategy } from '../rest-strategy.ts';
@@ -25,7 +25,7 @@ export const eventStrategy: RestStrategy<Event> = {
   allowsCreateOnUpdate: true,
   allowsAnyFinalizer: true,
   checksMetadataLast: true,
-  checkName: checkPathSegment,
+  checkName: () => [],
   fieldLabels: [
     ...referenceFields.map((name) => `involvedObject.${name}`),
     'reason',

@@ -6,7 +6,6 @@
 import { type FieldError, invalid } from '../../api/field-error.ts';
 import type { IntOrString } from '../../api/int-or-string.ts';
 import type { Mutable } from '../../api/json/json.ts';
-import { checkPathSegment } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
 import { type LabelSelectorSpec, validateLabelSelector } from '../../api/selectors/label-selector.ts';
 import type { Condition } from '../condition.ts';
@@ -41,7 +40,7 @@ export interface PodDisruptionBudget extends KubeObject {
 export const podDisruptionBudgetStrategy: RestStrategy<PodDisruptionBudget> = {
   hasGeneration: true,
   needsVersion: true,
-  checkName: checkPathSegment,
+  checkName: () => [],
   checksMetadataLast: true,
   allowsAnyFinalizer: true,
   prepareForCreate(budget) {
