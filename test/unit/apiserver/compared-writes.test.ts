@@ -171,16 +171,14 @@ test('a client cannot make a TokenReview authenticated', () => {
   });
 });
 
-test('the first deletion of a namespace only marks it', () => {
+test('the first deletion of a namespace only marks it, and both deletions answer with it', () => {
   const path = 'core/v1/-/namespaces/a';
   harness.create('core/v1/-/namespaces', named);
   harness.update(`${path}/finalize`, { ...named, spec: {} });
   const refused = harness.delete(path, { body: { preconditions: { uid: 'other' } } });
   expect(refused.body.message).toContain('namespaces "a": Precondition failed: UID in precondition: other');
-  expect([harness.delete(path).body.status.phase, harness.delete(path).body.status]).toEqual([
-    'Terminating',
-    'Success',
-  ]);
+  expect([harness.delete(path).body.status.phase, harness.get(path).status]).toEqual(['Terminating', 200]);
+  expect([harness.delete(path).body.status.phase, harness.get(path).status]).toEqual(['Terminating', 404]);
 });
 
 test('the lowest node ports are left for Services that ask for them, and a dry run counts on', () => {

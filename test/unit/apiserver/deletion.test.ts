@@ -96,16 +96,6 @@ test('an eviction is a deletion', () => {
   expect(harness.get(`${pods}/web`).body.metadata.deletionGracePeriodSeconds).toBe(5);
 });
 
-test('the deletion that removes a namespace answers with the namespace', () => {
-  const harness = new Harness();
-  const path = 'core/v1/-/namespaces';
-  harness.create(path, { metadata: { name: 'a' } });
-  harness.update(`${path}/a/finalize`, { metadata: { name: 'a' }, spec: { finalizers: [] } });
-  harness.delete(`${path}/a`);
-  expect(harness.delete(`${path}/a`).body).toMatchObject({ kind: 'Namespace', status: { phase: 'Terminating' } });
-  expect(harness.get(`${path}/a`).status).toBe(404);
-});
-
 test('a namespace terminates: nothing new in it, gone when it is finalized', () => {
   const harness = new Harness();
   const path = 'core/v1/-/namespaces';
