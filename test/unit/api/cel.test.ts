@@ -205,6 +205,7 @@ test.each([
   ['url("../x").getHost() == ""', 'URL parse error during conversion from string'],
   ['sign(quantity("x")) == 0', 'quantities must match the regular expression'],
   ['dyn(1) + dyn("a") == dyn(1)', 'no such overload'],
+  ['dyn([null]).join() == ""', 'no such overload'],
   ['has(dyn([1]).x)', "unsupported index type 'string' in list"],
   ['dyn([1]).x == 1', "unsupported index type 'string' in list"],
   ['dyn("a").all(x, true)', "got 'string', expected iterable type"],

@@ -1,9 +1,10 @@
 /**
  * Functions for strings. Positions count characters, not UTF-16 units. Models google/cel-go ext/strings.go, version 2.
  */
+
 import { formatText } from './format-text.ts';
 import type { FunctionTable } from './function-table.ts';
-import { type CelValue, EvaluationError, listItems } from './values.ts';
+import { type CelValue, EvaluationError, listItems, noOverload } from './values.ts';
 
 /** White space as Go defines it: without the byte order mark, but with the next line character (U+0085). */
 const outerSpace = /^(?:(?!\ufeff)[\s\u0085])+|(?:(?!\ufeff)[\s\u0085])+$/g;
@@ -70,7 +71,9 @@ function quote(text: string): string {
 }
 
 function joined(parts: CelValue, separator: string): string {
-  return (listItems(parts) ?? []).join(separator);
+  const items = listItems(parts) ?? [];
+  if (items.some((item) => typeof item !== 'string')) throw noOverload();
+  return items.join(separator);
 }
 
 export const stringFunctions: FunctionTable = {
