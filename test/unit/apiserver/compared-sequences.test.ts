@@ -251,6 +251,27 @@ test('a changed generateName must fit into a path, where a dot is a valid prefix
   expect(harness.create('rbac.authorization.k8s.io/v1/default/roles', dotted).status).toBe(422);
 });
 
+test('equal ownerReferences are stored once, with a warning', () => {
+  const path = 'core/v1/default/configmaps';
+  const owner = { apiVersion: 'v1', kind: 'Pod', name: 'a', uid: 'u' };
+  const distinct = [owner, { ...owner, controller: true }];
+  const body = { metadata: { name: 'a', ownerReferences: [...distinct, owner] } };
+  const warned = { parameters: { fieldValidation: 'Warn' } };
+  const answers = [
+    harness.create(path, body, warned),
+    harness.update(`${path}/a`, body, warned),
+    harness.patch(`${path}/a`, 'merge', body, warned),
+  ];
+  expect(answers.map((answer) => answer.body.metadata.ownerReferences)).toEqual([distinct, distinct, distinct]);
+  expect(answers.map(({ warnings }) => warnings.map((text) => text.replace(/;.*;/, ';')))).toEqual([
+    ['.metadata.ownerReferences contains duplicate entries; duplicate UID(s) observed: u'],
+    ['.metadata.ownerReferences contains duplicate entries; duplicate UID(s) observed: u'],
+    [
+      '.metadata.ownerReferences contains duplicate entries after mutating admission happens; duplicate UID(s) observed: u',
+    ],
+  ]);
+});
+
 test('a manager gets its first time for a selfLink, but not for other changes that are dropped', () => {
   const path = 'core/v1/default/configmaps';
   const map = { apiVersion: 'v1', kind: 'ConfigMap', ...named, data: { a: 'b' } };

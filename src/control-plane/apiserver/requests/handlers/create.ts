@@ -32,6 +32,7 @@ import { rendered } from '../../objects/calls/form.ts';
 import { fromValidatedVersion, toValidatedVersion } from '../../objects/catalog/conversion.ts';
 import { encoded } from '../../objects/changes/change.ts';
 import { entriesOfNew, type Ownership, setManagedFields, updateBy } from '../../objects/changes/field-ownership.ts';
+import { dropRepeatedOwners } from '../../objects/changes/repeated-owners.ts';
 import { newUid } from '../../objects/identity.ts';
 import { allocationAttemptsMax, generateNameAttemptsMax } from '../../objects/limits.ts';
 import { allocate, allocateAgain } from '../../objects/storage/allocate.ts';
@@ -65,6 +66,7 @@ export function* handleCreate(environment: RequestEnvironment, call: Call): Flow
   const { namespace, fence } = call.request;
   placeInNamespace(object, call.served, namespace);
   dropSystemFields(object);
+  dropRepeatedOwners(call, object, 'sent');
   const sent = { ...object.metadata };
   const bytes = yield* createObject(environment, {
     served: call.served,
@@ -156,6 +158,7 @@ function* prepared(
   const entries = yield* converting(environment, () => entriesOfNew(environment, served, sent, ownership));
   yield* admitNew(environment, served, sent, call);
   const object = yield* mutated(environment, call, { operation: 'CREATE', object: sent, oldObject: null });
+  dropRepeatedOwners(call, object, 'mutated');
   if (object !== sent) {
     placeInNamespace(object, served, namespace);
     // A webhook or policy may have added parts, such as a container. The admission rules also complete these.

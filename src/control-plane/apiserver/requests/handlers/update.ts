@@ -64,6 +64,7 @@ import {
   updateBy,
   updateManagedFields,
 } from '../../objects/changes/field-ownership.ts';
+import { dropRepeatedOwners } from '../../objects/changes/repeated-owners.ts';
 import { allocate } from '../../objects/storage/allocate.ts';
 import { type ServedResource, strategyOf } from '../../objects/storage/stored-resource.ts';
 import { converting } from '../../objects/webhooks/converting.ts';
@@ -92,6 +93,7 @@ export function* handleUpdate(environment: RequestEnvironment, call: Call, part:
   const { object, warnings } = decodeBody(environment, call, body, options.fieldValidation);
   placeInNamespace(object, call.served, call.request.namespace);
   checkName(call, object);
+  dropRepeatedOwners(call, object, 'sent');
   const target = targetOf(call, options.isDryRun);
   const ownership = updateBy(call, options.fieldManager, body);
   const changed = yield* changeIfPresent(environment, target, (current) => {
@@ -181,6 +183,7 @@ export function* decideUpdate(
   const isTimed = givesFirstTime(sent, old, entries);
   const next = yield* mutated(environment, call, { operation: 'UPDATE', object: sent, oldObject: old });
   if (next !== sent) placeInNamespace(next, served, current.namespace);
+  dropRepeatedOwners(call, next, 'mutated');
   const { wallMs } = environment.stamp;
   const warnings = (call ?? origin)?.warnings;
   if (part === 'object') {
