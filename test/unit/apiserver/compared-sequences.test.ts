@@ -272,6 +272,13 @@ test('equal ownerReferences are stored once, with a warning', () => {
   ]);
 });
 
+test('a collection cannot be written across namespaces', () => {
+  harness.create('core/v1/default/configmaps', named);
+  expect(harness.call(resourceRequest('deletecollection', 'core/v1/-/configmaps')).status).toBe(405);
+  expect(harness.create('core/v1/-/configmaps', named).status).toBe(405);
+  expect(harness.get('core/v1/default/configmaps/a').status).toBe(200);
+});
+
 test('a manager gets its first time for a selfLink, but not for other changes that are dropped', () => {
   const path = 'core/v1/default/configmaps';
   const map = { apiVersion: 'v1', kind: 'ConfigMap', ...named, data: { a: 'b' } };

@@ -129,7 +129,7 @@ export function* handleResource(environment: RequestEnvironment, request: Resour
   unobjectionable(request);
   if (served === 'publishedMetrics') return yield* handlePublished(environment, request);
   const { verb } = request;
-  checkScope(request, served.info.isNamespaced);
+  checkScope(request, served);
   if (isWhy) return yield* handleWhy(environment, user, request, served);
   const handler = handlerOf(served, request);
   if (verb === 'create') yield* awaitBootstrap(environment);
@@ -225,14 +225,18 @@ function withWarnings(answer: Answer, warnings: ReadonlySet<string>): Answer {
   return { ...answer, response: { ...response, warnings: [...new Set([...warnings, ...response.warnings])] } };
 }
 
-/** Throws StatusError NotFound if a path has a namespace and the resource does not, or the other way round. */
-function checkScope(request: ResourceRequest, isNamespaced: boolean): void {
-  const { resource, namespace, name, verb } = request;
-  if (!isNamespaced) {
+/**
+ * Throws StatusError if a path has a namespace and the resource does not, or the other way round. A collection can be
+ * read across namespaces, but not written.
+ */
+function checkScope({ resource, namespace, name, verb }: ResourceRequest, { info, custom }: ServedResource): void {
+  if (!info.isNamespaced) {
     if (namespace !== '' && resource !== 'namespaces') throw notServed();
     return;
   }
-  if (namespace === '' && (name !== '' || verb === 'create')) throw notServed();
+  if (namespace !== '') return;
+  if (name !== '') throw notServed();
+  if (isWrite(verb)) throw custom === null && info.verbs.includes('list') ? methodNotServed() : notServed();
 }
 
 function checkVerb({ info, custom }: ServedResource, { subresource, verb }: ResourceRequest): void {
