@@ -36,6 +36,7 @@ test.each([
   ['1 - 2 - 3 + 2 * 3 % 4', -2],
   ['!!true && --1 == 1', true],
   ['object.labels.size() in [1]', true],
+  ['[dyn(Object{a: 1})].map(x, [has(x.a), has(x.b)])', [[true, false]]],
   [
     'Object{spec: Object.spec{replicas: 3, ?paused: optional.none(), ports: [Object.spec.ports{port: 80}]}}',
     { spec: { replicas: 3, ports: [{ port: 80 }] } },

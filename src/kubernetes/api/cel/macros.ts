@@ -18,6 +18,7 @@ import {
   noOverload,
   Optional,
   type Scope,
+  Thing,
   typeName,
 } from './values.ts';
 
@@ -104,7 +105,7 @@ function has(evaluator: Evaluator, { args }: Node, scope: Scope | null): boolean
   if (isMap(own)) return own.has(name);
   if (listItems(own) !== undefined) throw noListIndex(name);
   // A scalar or null has no members.
-  return false;
+  return own instanceof Thing && own.member(name) !== undefined;
 }
 
 function roundsOf(target: CelValue, variables: number): readonly (readonly [CelValue, CelValue])[] {
