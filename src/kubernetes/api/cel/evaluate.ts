@@ -15,15 +15,13 @@ import { invocationOf, type Node, type ObjectNode, sidesOf } from './syntax.ts';
 import {
   type CelValue,
   EvaluationError,
-  isMap,
   listItems,
   mapKey,
-  noListIndex,
+  memberOf,
   noOverload,
   Optional,
   readable,
   type Scope,
-  Thing,
   TypeValue,
   typeName,
   typeNames,
@@ -221,17 +219,6 @@ export function callOf(node: Node): { readonly overloads: readonly Overload[]; r
  */
 function isConstant({ op, args }: Node): boolean {
   return op === 'value' || (op === 'list' && (args as readonly Node[]).every(isConstant));
-}
-
-function memberOf(target: CelValue, key: CelValue): CelValue | undefined {
-  if (isMap(target)) return readable(target.get(mapKey(key)));
-  if (target instanceof Thing && typeof key === 'string') return target.member(key);
-  const items = listItems(target);
-  // A scalar has no members, so each one is missing.
-  if (items === undefined) return undefined;
-  const index = mapKey(key);
-  if (typeof index !== 'bigint') throw noListIndex(key);
-  return readable(items[Number(index)]);
 }
 
 function optionalValue(value: CelValue): CelValue | undefined {

@@ -14,11 +14,10 @@ import {
   isMap,
   listItems,
   mapKey,
-  noListIndex,
+  memberOf,
   noOverload,
   Optional,
   type Scope,
-  Thing,
   typeName,
 } from './values.ts';
 
@@ -102,10 +101,8 @@ function has(evaluator: Evaluator, { args }: Node, scope: Scope | null): boolean
   const value = evaluator.run(target, scope);
   const own = value instanceof Optional ? value.value : value;
   if (own === undefined) return false;
-  if (isMap(own)) return own.has(name);
-  if (listItems(own) !== undefined) throw noListIndex(name);
-  // A scalar or null has no members.
-  return own instanceof Thing && own.member(name) !== undefined;
+  // A field of a map is present even if it cannot be read.
+  return isMap(own) ? own.has(name) : memberOf(own, name) !== undefined;
 }
 
 function roundsOf(target: CelValue, variables: number): readonly (readonly [CelValue, CelValue])[] {

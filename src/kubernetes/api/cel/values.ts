@@ -37,11 +37,6 @@ export function noOverload(): EvaluationError {
   return new EvaluationError('no such overload');
 }
 
-/** Returns the error for a key that cannot select an item of a list. */
-export function noListIndex(key: CelValue): EvaluationError {
-  return new EvaluationError(`unsupported index type '${typeName(key)}' in list`);
-}
-
 export class Uint {
   readonly value: bigint;
   constructor(value: bigint) {
@@ -299,6 +294,18 @@ function comparable(
 export function mapKey(value: CelValue): CelValue {
   if (value instanceof Uint) return value.value;
   return typeof value === 'number' && Number.isSafeInteger(value) ? BigInt(value) : value;
+}
+
+/** Returns a field or an item, or undefined if it does not exist. */
+export function memberOf(target: CelValue, key: CelValue): CelValue | undefined {
+  if (isMap(target)) return readable(target.get(mapKey(key)));
+  if (target instanceof Thing && typeof key === 'string') return target.member(key);
+  const items = listItems(target);
+  // A scalar has no members, so each one is missing.
+  if (items === undefined) return undefined;
+  const index = mapKey(key);
+  if (typeof index !== 'bigint') throw new EvaluationError(`unsupported index type '${typeName(key)}' in list`);
+  return readable(items[Number(index)]);
 }
 
 const sizes = new WeakMap<object, number>();
