@@ -1,18 +1,18 @@
 /**
  * Performs the writes of one plan. The groups of a plan follow each other, and the writes of a group are sent together.
  * It stops after the first group with a failure. A write is repeated only if it was certainly not handled, or if it is
- * a creation with an unknown outcome. The next reconcile handles all other failures.
+ * a creation with an unknown outcome. The next reconcile handles all other failures, and creations that are outdated.
  */
 
 import { must } from '../../src/base/assert.ts';
 import type { WriteFailure } from '../../src/control-plane/controllers/controller.ts';
 import { repeatTimeoutMs, writesAtOnceMax } from '../../src/control-plane/controllers/limits.ts';
 import type { ApiCall, Plan } from '../../src/control-plane/controllers/plan.ts';
-import { retryCreations } from '../../src/control-plane/controllers/retry-creations.ts';
+import { type Answer, retryCreations } from '../../src/control-plane/controllers/retry-creations.ts';
 import type { KubeObject } from '../../src/kubernetes/api/object-meta.ts';
 import type { Status } from '../../src/kubernetes/api/status.ts';
 import { isOfTerminatingNamespace } from '../../src/kubernetes/api/status-errors.ts';
-import type { ApiAnswer, ApiServerClient, RequestSubject } from '../../src/kubernetes/client/api-client.ts';
+import type { ApiServerClient, RequestSubject } from '../../src/kubernetes/client/api-client.ts';
 import type { Fence, WriteCause } from '../../src/kubernetes/protocol/apiserver.ts';
 import { isFenceRefusal } from '../../src/kubernetes/protocol/fence-refusal.ts';
 import type { Flow } from '../../src/runtime/actor/flow.ts';
@@ -24,13 +24,15 @@ export interface Writer {
   readonly fence: Fence | null;
   /** The changes that the writes react to. */
   readonly because?: WriteCause;
+  /** Tells whether a write must not be sent any more. */
+  readonly isOutdated?: (write: ApiCall) => boolean;
 }
 
 export type PlanEnd =
   | { readonly type: 'done'; readonly requirements: readonly Requirement[] }
   | { readonly type: 'failed'; readonly failure: WriteFailure; readonly requirements: readonly Requirement[] }
-  /** An object exists, although a cache did not show it. So the cache is outdated. */
-  | { readonly type: 'premature'; readonly requirements: readonly Requirement[] }
+  /** An object exists, although a cache did not show it, or an owner has changed. So the plan is outdated. */
+  | { readonly type: 'outdated'; readonly requirements: readonly Requirement[] }
   | { readonly type: 'fenceLost' };
 
 /** The meaning of an answer for the plan. */
@@ -38,6 +40,7 @@ type Result =
   /** `object` is null if the requested state existed already. */
   | { readonly type: 'accepted'; readonly object: KubeObject | null }
   | { readonly type: 'refused'; readonly status: Status }
+  | { readonly type: 'withheld' }
   | { readonly type: 'fenceLost' };
 
 /**
@@ -62,16 +65,17 @@ export function* carryOut(plan: Plan, writer: Writer): Flow<PlanEnd> {
     const results = yield* send(group, writer);
     if (results.some(({ type }) => type === 'fenceLost')) return { type: 'fenceLost' };
     let failure: WriteFailure | null = null;
-    let isPremature = false;
+    let isOutdated = false;
     for (const [index, result] of results.entries()) {
       const write = must(group[index], 'a result per write');
       if (result.type === 'accepted') {
-        if (write.verb === 'get' || write.verb === 'list') isPremature ||= contradicts(write, result.object);
+        if (write.verb === 'get' || write.verb === 'list') isOutdated ||= contradicts(write, result.object);
         else requirements.push(...requirementsOf(write, result.object));
       } else if (result.type === 'refused') failure ??= { write, status: result.status };
+      else isOutdated = true;
     }
     if (failure !== null) return { type: 'failed', failure, requirements };
-    if (isPremature) return { type: 'premature', requirements };
+    if (isOutdated) return { type: 'outdated', requirements };
   }
   return { type: 'done', requirements };
 }
@@ -99,17 +103,16 @@ function* send(group: readonly ApiCall[], writer: Writer): Flow<readonly Result[
  * Sends writes in portions, each after the answers to the one before. So a large change leaves the API server and the
  * store time for the requests of others, such as renewals of leases.
  */
-function* ask(
-  group: readonly ApiCall[],
-  writer: Writer,
-  timeoutMs: number = writeTimeoutMs,
-): Flow<readonly ApiAnswer[]> {
-  const answers: ApiAnswer[] = [];
+function* ask(group: readonly ApiCall[], writer: Writer, timeoutMs: number = writeTimeoutMs): Flow<readonly Answer[]> {
+  const answers = new Map<ApiCall, Answer | undefined>();
   for (let start = 0; start < group.length; start += writesAtOnceMax) {
-    const subjects = group.slice(start, start + writesAtOnceMax).map((write) => subjectOf(write, writer));
-    answers.push(...(yield* writer.api.callAll(subjects, timeoutMs)));
+    const sent = group.slice(start, start + writesAtOnceMax).filter((write) => writer.isOutdated?.(write) !== true);
+    if (sent.length === 0) continue;
+    const subjects = sent.map((write) => subjectOf(write, writer));
+    const received = yield* writer.api.callAll(subjects, timeoutMs);
+    for (const [index, write] of sent.entries()) answers.set(write, received[index]);
   }
-  return answers;
+  return group.map((write) => answers.get(write) ?? { type: 'withheld' });
 }
 
 /**
@@ -129,7 +132,8 @@ function subjectOf(write: ApiCall, { fence, because }: Writer): RequestSubject {
  * Interprets an answer. If an object cannot be created because its namespace is being deleted, it is not needed any
  * more, so this counts as success.
  */
-function interpret({ verb, accepts }: ApiCall, answer: ApiAnswer): Result {
+function interpret({ verb, accepts }: ApiCall, answer: Answer): Result {
+  if (answer.type === 'withheld') return answer;
   if (answer.type === 'unanswered') return { type: 'refused', status: unanswered };
   if (answer.type === 'done') return { type: 'accepted', object: answer.object };
   const { status } = answer;
@@ -142,7 +146,7 @@ function interpret({ verb, accepts }: ApiCall, answer: ApiAnswer): Result {
 
 type List = KubeObject & { readonly items?: readonly KubeObject[] };
 
-function isUnsent(answer: ApiAnswer | undefined): boolean {
+function isUnsent(answer: Answer | undefined): boolean {
   return answer?.type === 'unanswered' && answer.definite;
 }
 

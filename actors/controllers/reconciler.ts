@@ -6,6 +6,7 @@
 import { EMPTY, forkJoin, ignoreElements, map, merge, mergeMap, type Observable, of } from 'rxjs';
 import type { AnyController, ReconcileContext, WriteFailure } from '../../src/control-plane/controllers/controller.ts';
 import { eventWrite } from '../../src/control-plane/controllers/event-write.ts';
+import { outdatedCreations } from '../../src/control-plane/controllers/outdated-creations.ts';
 import type { EventRecord, Plan } from '../../src/control-plane/controllers/plan.ts';
 import type { ApiServerClient } from '../../src/kubernetes/client/api-client.ts';
 import { EventRecorder } from '../../src/kubernetes/kinds/event/event-recorder.ts';
@@ -93,7 +94,8 @@ export class Reconciler {
 
   #carryOut$(plan: Plan, because: WriteCause): Observable<PlanEnd> {
     if (plan.groups.length === 0) return nothingToWrite$;
-    return this.#context.run$(() => carryOut(plan, { ...this.#writer, because }));
+    const isOutdated = outdatedCreations(plan, this.#parts.caches.byName);
+    return this.#context.run$(() => carryOut(plan, { because, isOutdated, ...this.#writer }));
   }
 
   #finish$(key: string, { plan, because }: Reconciled, end: PlanEnd): Observable<Effect> {
