@@ -36,7 +36,10 @@ export function findMatches(pattern: string, text: string, countMax: number): re
   if (typeof compiled === 'string') return [];
   const found: string[] = [];
   const matcher = compiled.matcher(text);
-  while (found.length < countMax && matcher.find()) found.push(matcher.group() ?? '');
+  for (let end = -1; found.length < countMax && matcher.find(); end = matcher.end()) {
+    // Go ignores an empty match right after another match.
+    if (matcher.end() !== end) found.push(matcher.group() ?? '');
+  }
   return found;
 }
 

@@ -131,6 +131,11 @@ export const ofGo: readonly ListedDifference[] = [
     ],
   },
   {
+    title: 'Corners of CEL',
+    reason:
+      'Here a wrong conversion of a constant fails at run time, and all libraries are there in each version. Values of different types are unequal, also lists and objects of the request. `isInteger` holds for each whole quantity such as `1.5Gi`, and none exceeds 63 bits. An int is compared exactly with a double, strings are ordered by UTF-16, and the sum of no durations is 0. `orValue` needs an optional. Errors about malformed URLs, addresses, versions and keys have other words, as do the results for the URLs `*` and `//a/b`, and for times in a zone near the years 1 and 9999.',
+  },
+  {
     title: 'Unknown fields',
     reason:
       'They are named in the order of the client. Kubernetes drops them without a warning below items and additionalProperties of a schema. After a strategic patch, it leaves the keys of maps out of their paths.',

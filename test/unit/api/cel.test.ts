@@ -43,6 +43,9 @@ describe.each([
       'size(objects) == 0 || has(objects[0].x)',
       '!has(dyn(null).x) && !has(dyn(1).x) && !has(dyn("a").x)',
       '[1, 2] + [3] == [1, 2, 3] && {"a": 1}["a"] == 1 && {"a": 1}.a == 1',
+      '{text: 1, "abc": 2} == {"abc": 2}',
+      '"a.b".findAll("a*") == ["a", "", ""]',
+      'timestamp(0).getHours("1:00") == 1 && timestamp(0).getHours("Local") == 0',
       '(1 / 0 > 1) || true',
       '!(false && (1 / 0 > 1))',
       '[0, 1].exists(x, 1 / x == 1) && ![0, 1].all(x, 1 / x == 0)',
@@ -72,6 +75,8 @@ describe.each([
     [
       'map.?k.orValue("x") == "v" && map.?z.orValue("x") == "x" && !map.?z.hasValue()',
       'map[?"k"].value() == "v" && list[?5].orValue("none") == "none"',
+      'map.?k.orValue(map.z) == "v" && map.?k.or(optional.of(map.z)).value() == "v"',
+      'type(map.?k) == optional_type',
       'optional.of(1).optMap(x, x + 1).value() == 2 && optional.none().or(optional.of(3)).value() == 3',
       'optional.ofNonZeroValue("").hasValue() == false && map.?k.optFlatMap(x, optional.of(x + x)).value() == "vv"',
       '[1, ?optional.none(), ?optional.of(2)] == [1, 2] && {?"a": map.?z, ?"b": map.?k} == {"b": "v"} && list[?0].hasValue()',

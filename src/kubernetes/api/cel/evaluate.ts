@@ -136,7 +136,6 @@ export class Evaluation implements Evaluator {
     for (const [key, value] of entries) {
       const isOptional = key.op === '?_';
       const own = mapKey(this.run(isOptional ? (key.args as Node) : key, scope));
-      if (map.has(own)) throw new EvaluationError(`Failed with repeated key: ${textOf(own)}`);
       const found = this.run(value, scope);
       const present = isOptional ? optionalValue(found) : found;
       if (present !== undefined) map.set(own, present);
@@ -175,16 +174,24 @@ export class Evaluation implements Evaluator {
   #call(node: Node, scope: Scope | null): CelValue {
     const macro = macroOf(node);
     if (macro !== undefined) return evaluateMacro(this, macro, node, scope);
+    const { name, receiver } = invocationOf(node);
     const { overloads, args } = callOf(node);
-    const values = args.map((arg) => this.run(arg, scope));
+    const values = this.#arguments(name, args, scope);
     const fitting = overloads.find(({ accepts }) => accepts(values));
     if (fitting === undefined) throw noOverload();
-    const { name, receiver } = invocationOf(node);
     const own = receiver === undefined || fitting.isMember ? name : `${String(receiver.args)}.${name}`;
     this.spend(actualFunctionCost(own, values, fitting.isMember));
     const result = fitting.run(...values);
     this.spend(resultCost(own, result));
     return result;
+  }
+
+  /** The alternative to an optional is evaluated only if it is needed: `self.?a.orValue(self.b)` works without `b`. */
+  #arguments(name: string, args: readonly Node[], scope: Scope | null): CelValue[] {
+    if (name !== 'or' && name !== 'orValue') return args.map((arg) => this.run(arg, scope));
+    const [optional, alternative] = args as readonly [Node, Node];
+    const found = this.run(optional, scope);
+    return [found, optionalValue(found) === undefined ? this.run(alternative, scope) : found];
   }
 
   #operate(node: Node, scope: Scope | null): CelValue {

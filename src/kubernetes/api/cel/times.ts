@@ -117,17 +117,17 @@ function must<T>(value: T | undefined, type: string, source = 'string'): T {
 }
 
 /**
- * Returns the local date and time in a time zone, as if they were UTC. Zones are `UTC`, `+02:00` and `02:00`, or names
- * like `Europe/Paris`.
+ * Returns the local date and time in a time zone, as if they were UTC. Zones are `UTC`, `+02:00` and `2:00`, or names
+ * like `Europe/Paris`. `Local` is UTC, as in the container of kube-apiserver.
  */
 function dateIn({ nanos }: Timestamp, zone: string): Date {
   const wallMs = Number(nanos / nanosPerMs) as WallMs;
-  const [, sign, hours, minutes] = /^([+-]?)(\d\d):(\d\d)$/.exec(zone) ?? [];
+  const [, sign, hours, minutes] = /^([+-]?)(\d\d?):(\d\d?)$/.exec(zone) ?? [];
   if (hours !== undefined) {
     const offsetMs = (Number(hours) * 60 + Number(minutes)) * 60_000;
     return dateOf((wallMs + (sign === '-' ? -offsetMs : offsetMs)) as WallMs);
   }
-  if (zone === '' || zone === 'UTC') return dateOf(wallMs);
+  if (zone === '' || zone === 'UTC' || zone === 'Local') return dateOf(wallMs);
   try {
     // The Swedish format is the same as ISO 8601.
     const shown = dateOf(wallMs).toLocaleString('sv-SE', { timeZone: zone });

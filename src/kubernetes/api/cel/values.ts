@@ -88,7 +88,7 @@ export class TypeValue {
 
 /** Types that an expression can refer to by name, except for those in `dottedTypes`. */
 export const typeNames: ReadonlySet<string> = new Set(
-  'bool bytes double int list map null_type string type uint'.split(' '),
+  'bool bytes double int list map null_type optional_type string type uint'.split(' '),
 );
 
 export const dottedTypes: ReadonlySet<string> = new Set(
