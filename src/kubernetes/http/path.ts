@@ -25,8 +25,6 @@ const verbsByMethod: Readonly<Record<string, Verb>> = {
   DELETE: 'delete',
   OPTIONS: 'options',
 };
-/** The path segments after the name of a namespace that are subresources, not resources in the namespace. */
-const namespaceSubresources = new Set(['status', 'finalize']);
 
 export function isKnownMethod(method: string): boolean {
   return Object.hasOwn(verbsByMethod, method);
@@ -59,7 +57,7 @@ function parsePath(method: string, path: string, query: Query): RequestInfo {
   let namespace = '';
   if (rest[0] === 'namespaces' && rest.length > 1) {
     namespace = decode(rest[1] as string);
-    if (rest.length > 2 && !namespaceSubresources.has(rest[2] as string)) rest = rest.slice(2);
+    if (rest.length > 2 && !isOfNamespace(group, rest[2] as string)) rest = rest.slice(2);
   }
   const [resource = '', name = '', subresource = '', ...segments] = rest;
   if (verb === 'options' && subresource !== 'proxy') return nonResource(method, path);
@@ -74,6 +72,11 @@ function parsePath(method: string, path: string, query: Query): RequestInfo {
     name: decode(name),
   };
   return segments.length === 0 ? info : { ...info, subpath: subpathOf(path, segments) };
+}
+
+/** Tells whether the segment after the name of a namespace is read as its subresource, not as a resource in it. */
+function isOfNamespace(group: string, segment: string): boolean {
+  return segment === 'status' || segment === 'finalize' || (group === '' && segment === 'namespaces');
 }
 
 /** Returns the path after `proxy`. Keeps a trailing slash, because it matters to the server behind the proxy. */

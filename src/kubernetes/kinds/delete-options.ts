@@ -22,7 +22,7 @@ const policies: readonly string[] = ['Foreground', 'Background', 'Orphan'];
 export function deleteOptionsOfBody(tree: Json, schemas: Schemas): DeleteOptions {
   if (isJsonObject(tree)) checkKind(tree);
   const struct = must(schemas.struct('meta.v1.DeleteOptions'), 'DeleteOptions');
-  const body = decodeStruct(tree, struct, schemas) as DeleteOptionsBody;
+  const body = decodeStruct(tree ?? {}, struct, schemas) as DeleteOptionsBody;
   const { propagationPolicy: policy, orphanDependents: orphans, dryRun = [] } = body;
   const errors = [];
   if (policy !== undefined && !policies.includes(policy)) {

@@ -103,10 +103,10 @@ export function validateMetadata(
 }
 
 /** Whatever names a kind allows, they must fit into a path. */
-export function validateNamesInPath({ name, generateName: base }: ObjectMeta): FieldError[] {
+export function validateNamesInPath({ name, generateName: base }: ObjectMeta, path = 'metadata'): FieldError[] {
   return [
-    ...optionalName('metadata.generateName', base, checkPathPrefix),
-    ...optionalName('metadata.name', name, checkPathSegment),
+    ...optionalName(child(path, 'generateName'), base, checkPathPrefix),
+    ...optionalName(child(path, 'name'), name, checkPathSegment),
   ];
 }
 

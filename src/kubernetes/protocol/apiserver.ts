@@ -113,7 +113,7 @@ export interface ResourceRequest extends ResourceRequestInfo, Query {
   readonly userAgent: string;
   /** The client's original request. Present only if an extension API server may serve it. */
   readonly sent?: SentRequest;
-  /** The error that our API servers find in the request. An extension API server may accept the request. */
+  /** An error that the gateway has found. It counts unless an extension API server has the path, or nobody has it. */
   readonly objection?: Status;
   /**
    * Makes a write depend on an election. The write is committed only while the fence holds. If the master has lost the

@@ -77,7 +77,7 @@ export const ofFaults: readonly ListedDifference[] = [
   {
     title: 'Malformed requests',
     reason:
-      'Kubernetes answers 500 for some errors of the client. Here they get 400, so that clients do not retry, or 403 or 422 for a RuntimeClass whose name fits into no path.',
+      'Kubernetes answers 500 for some errors of the client. Here they get 400, so that clients do not retry, or 403 or 422 for a RuntimeClass whose name fits into no path. The error for a body that is not an object of the kind has other words, and a method that does not fit a path can get 405 in place of 400 or 404. JSON may begin with a byte order mark, a repeated field replaces the former one as a whole, and half of a surrogate pair is kept.',
     matches: ({ place, responses: { real, ours } }) =>
       real.code === 500 &&
       (/^(invalid resource name|resource name may not be empty)/.test(real.body.message)

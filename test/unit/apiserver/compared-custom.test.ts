@@ -183,3 +183,15 @@ test.each([
   const spec = { apiVersion: 'v1', kind: 'Part', metadata };
   expect(harness.patch(`${kites}/a`, 'apply', { ...kite, spec }, applying).body.spec.metadata).toEqual(stored);
 });
+
+test.each([
+  ['.', 201],
+  ['a/-', 422],
+])(
+  'the generateName %j of an embedded object is checked as the beginning of a name in a path',
+  (generateName, code) => {
+    define({ type: 'object', 'x-kubernetes-embedded-resource': true, 'x-kubernetes-preserve-unknown-fields': true });
+    const spec = { apiVersion: 'v1', kind: 'Part', metadata: { generateName } };
+    expect(harness.create(kites, { ...kite, spec }).status).toBe(code);
+  },
+);

@@ -29,13 +29,13 @@ test('a false certificate is refused, unless a token speaks for its bearer', () 
   expect(translated({ headers, isCertificateFalse: true }).type).toBe('call');
 });
 
-test('a method that nobody knows is refused first, then who shows a false certificate, then what is not served', () => {
+test('a method that nobody knows is refused first, then who shows a false certificate', () => {
   const target = '/api/v1/namespaces/default/pods/web';
   const statusOf = (method: string, isCertificateFalse: boolean): unknown => {
     const translation = translated({ method, target, isCertificateFalse });
     return translation.type === 'refuse' ? translation.response.status : translation.type;
   };
-  expect([statusOf('BREW', true), statusOf('POST', true), statusOf('POST', false)]).toEqual([405, 401, 405]);
+  expect([statusOf('BREW', true), statusOf('POST', true), statusOf('POST', false)]).toEqual([405, 401, 'call']);
 });
 
 test('acting as somebody else is read from its headers, each value by itself', () => {
@@ -56,9 +56,6 @@ test('acting as somebody else is read from its headers, each value by itself', (
 });
 
 test.each([
-  ['POST', '/api/v1/namespaces/default/pods/web'],
-  ['PUT', '/api/v1/namespaces/default/pods'],
-  ['PATCH', '/api/v1/pods'],
   ['OPTIONS', '/api/v1/pods'],
   ['TRACE', '/version'],
 ])('%s of %s is not allowed', (method, target) => {

@@ -17,11 +17,11 @@ import {
   jsonTypeOf,
   setField,
 } from '../../api/json/json.ts';
-import { checkDns1035Label, checkPathSegment } from '../../api/names.ts';
+import { checkDns1035Label } from '../../api/names.ts';
 import type { ObjectMeta } from '../../api/object-meta.ts';
 import { decodePart } from '../decoding/decode.ts';
 import { builtInSchemas, type Schemas } from '../decoding/schema.ts';
-import { validateMetadata } from '../object-meta-rules.ts';
+import { validateMetadata, validateNamesInPath } from '../object-meta-rules.ts';
 import { membersOf, type StructuralSchema } from './schema.ts';
 
 export interface Coerced {
@@ -142,7 +142,8 @@ function validateObject(object: JsonObject, path: string): FieldError[] {
   // An embedded object can be a template, which has no name yet.
   const named = { ...own, name: (own.name ?? '') === '' ? 'unnamed' : own.name } as ObjectMeta;
   const isNamespaced = (own.namespace ?? '') !== '';
-  return [...errors, ...validateMetadata({ metadata: named }, isNamespaced, checkPathSegment, place)];
+  const ofNames = validateNamesInPath(own, place);
+  return [...errors, ...ofNames, ...validateMetadata({ metadata: named }, isNamespaced, () => [], place)];
 }
 
 function validateVersion(version: string, path: string): FieldError[] {

@@ -101,7 +101,8 @@ function translate(http: HttpRequest): Exclude<Translation, Refused> {
       request: { ...info, ...query, accept, ...identity, ...condition, ...sentOf(info, http) },
     };
   }
-  const objections: Status[] = [];
+  // Only the API server knows whether the path exists at all.
+  const objections: Status[] = fitsPath(info) ? [] : [methodNotServed().status];
   /**
    * Runs a check. If the check fails, the request may still be for an extension API server that allows it. So the error
    * is sent along as an objection, and the API server decides.
@@ -110,12 +111,11 @@ function translate(http: HttpRequest): Exclude<Translation, Refused> {
     try {
       return read();
     } catch (error) {
-      if (!(error instanceof StatusError) || !isExtensible(info.group)) throw error;
+      if (!(error instanceof StatusError) || (objections.length === 0 && !isExtensible(info.group))) throw error;
       objections.push(error.status);
       return otherwise;
     }
   };
-  tolerant(() => checkMethod(info), undefined);
   // The answer of a node's proxy is a page, so the Accept header does not concern the API server.
   const isProxied = info.subresource === 'proxy';
   const context = isReview(info.group, info.resource) ? 'review' : 'resource';
@@ -145,10 +145,9 @@ function sentOf(info: RequestInfo, { method, target, headers }: HttpRequest): Pi
   return isOwn ? {} : { sent: { method, target, headers } };
 }
 
-/** Throws StatusError if a collection is updated or patched, or an object is the target of a create. */
-function checkMethod({ verb, name, subresource }: ResourceRequestInfo): void {
-  const isServed = name === '' ? verb !== 'update' && verb !== 'patch' : verb !== 'create' || subresource !== '';
-  if (!isServed) throw methodNotServed();
+/** Returns false if a collection is updated or patched, or an object is the target of a create. */
+function fitsPath({ verb, name, subresource }: ResourceRequestInfo): boolean {
+  return name === '' ? verb !== 'update' && verb !== 'patch' : verb !== 'create' || subresource !== '';
 }
 
 /**

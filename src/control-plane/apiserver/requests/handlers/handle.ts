@@ -5,7 +5,7 @@
 
 import { hasConfidentialValues, withoutPatchedObject } from '../../../../kubernetes/api/redaction.ts';
 import { StatusError, statusErrorOf } from '../../../../kubernetes/api/status.ts';
-import { methodNotAllowed, methodNotServed, notFound, notServed } from '../../../../kubernetes/api/status-errors.ts';
+import { notFound, notServed } from '../../../../kubernetes/api/status-errors.ts';
 import { deprecationWarning } from '../../../../kubernetes/kinds/features/lifecycle.ts';
 import { subresourceOf } from '../../../../kubernetes/kinds/registry.ts';
 import type { ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
@@ -42,6 +42,7 @@ import { containerResources, ephemeralContainers, handlePatchPart, handleUpdateP
 import { handleNodeProxy, handlePodProxy, handleServiceProxy } from './proxy.ts';
 import { isReview } from './review-kinds.ts';
 import { handleReview } from './reviews.ts';
+import { checkPath, checkVerb, isWrite } from './routes.ts';
 import { handleGetScale, handlePatchScale, handleUpdateScale } from './scale.ts';
 import { handleTokenRequest } from './token-request.ts';
 import { handlePatch, handleUpdate } from './update.ts';
@@ -126,10 +127,10 @@ export function* handleResource(environment: RequestEnvironment, request: Resour
   if (served !== 'publishedMetrics' && 'service' in served) {
     return yield* handleExtension(environment, request, user, served);
   }
+  if (served !== 'publishedMetrics') checkPath(request, served);
   unobjectionable(request);
   if (served === 'publishedMetrics') return yield* handlePublished(environment, request);
   const { verb } = request;
-  checkScope(request, served);
   if (isWhy) return yield* handleWhy(environment, user, request, served);
   const handler = handlerOf(served, request);
   if (verb === 'create') yield* awaitBootstrap(environment);
@@ -157,7 +158,7 @@ function handlerOf(served: ServedResource, request: ResourceRequest): Handler {
   const { group, resource, subresource, verb } = request;
   const isUndefined = served.custom !== null && subresource !== '' && !subresourceOf(served.info, subresource);
   if (isUndefined) return handleUndefinedSubresource;
-  checkVerb(served, request);
+  checkVerb(request, served);
   if (isReview(group, resource)) return handleReview;
   const handler = handlers.get(`${group}/${resource}/${subresource} ${verb}`) ?? handlers.get(`${subresource} ${verb}`);
   if (handler === undefined) throw notServed();
@@ -214,41 +215,9 @@ function servedNow({ extensions, catalog }: RequestEnvironment, request: Resourc
   return isSystemComponent(request) ? catalog.known(request) : catalog.served(request);
 }
 
-function isWrite(verb: ResourceRequest['verb']): boolean {
-  return verb !== 'get' && verb !== 'list' && verb !== 'watch';
-}
-
 /** Adds warnings to an answer. Errors are thrown, so they have no warnings. */
 function withWarnings(answer: Answer, warnings: ReadonlySet<string>): Answer {
   if (answer.type !== 'complete' || warnings.size === 0) return answer;
   const { response } = answer;
   return { ...answer, response: { ...response, warnings: [...new Set([...warnings, ...response.warnings])] } };
-}
-
-/**
- * Throws StatusError if a path has a namespace and the resource does not, or the other way round. A collection can be
- * read across namespaces, but not written.
- */
-function checkScope({ resource, namespace, name, verb }: ResourceRequest, { info, custom }: ServedResource): void {
-  if (!info.isNamespaced) {
-    if (namespace !== '' && resource !== 'namespaces') throw notServed();
-    return;
-  }
-  if (namespace !== '') return;
-  if (name !== '') throw notServed();
-  if (isWrite(verb)) throw custom === null && info.verbs.includes('list') ? methodNotServed() : notServed();
-}
-
-function checkVerb({ info, custom }: ServedResource, { subresource, verb }: ResourceRequest): void {
-  const found = subresourceOf(info, subresource);
-  // Existing objects can still be changed, so that their finalizers can be removed. Admission refuses new ones.
-  if (custom?.version.isTerminating === true) return;
-  if (subresource === '') {
-    if (!info.verbs.includes(verb)) throw verb === 'watch' ? methodNotAllowed(info, verb) : methodNotServed();
-    return;
-  }
-  if (found === undefined) throw notServed();
-  // Discovery does not list it.
-  if (verb === 'options' && subresource === 'proxy') return;
-  if (!found.verbs.includes(verb)) throw methodNotServed();
 }

@@ -23,15 +23,18 @@ import type { RequestEnvironment } from '../environment.ts';
 
 /** Applies a patch to a tree of the given kind. Throws StatusError BadRequest, Invalid or RequestEntityTooLarge. */
 export function applyPatch(
-  { schemas }: RequestEnvironment,
+  environment: RequestEnvironment,
   kind: GroupVersionKind,
   type: Exclude<PatchType, 'apply'>,
   tree: JsonObject,
   patch: Json,
 ): Json {
+  // Go encodes a list of operations or a map that was never filled as null.
+  if (patch === null && type !== 'merge') return applyPatch(environment, kind, type, tree, type === 'json' ? [] : {});
   if (type === 'json') return jsonPatched(tree, patch);
   if (!isJsonObject(patch)) throw badRequest('the body of a merge patch must be an object');
   if (type === 'merge') return applyMergePatch(tree, patch);
+  const { schemas } = environment;
   const shape = schemas.patchShape(must(schemas.kind(kind), `schema of ${kind.kind}`));
   // Ansible's k8s_scale sends the kind of the workload to its scale, and Kubernetes ignores it.
   return { ...applyStrategicMergePatch(tree, patch, shape), apiVersion: apiVersionOf(kind), kind: kind.kind };
