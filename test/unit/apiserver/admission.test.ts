@@ -100,6 +100,8 @@ test('priorities come from classes, of which one is the default', () => {
     'priorityclasses.scheduling.k8s.io "other" is forbidden: PriorityClass high is already marked as default. ' +
       'Only one PriorityClass can be marked as globalDefault',
   );
+  harness.create(classes, { metadata: { name: 'low' }, value: 1 });
+  expect(harness.patch(`${classes}/low`, 'merge', { globalDefault: true }).status).toBe(403);
   expect(harness.patch(`${classes}/high`, 'merge', { value: 5 }).body.message).toContain(
     'may not be changed in an update.',
   );

@@ -20,7 +20,7 @@ import type { ServedResource } from '../objects/storage/stored-resource.ts';
 import type { AdmissionEnvironment } from './environment.ts';
 import { admitFaultPlan } from './fault-plan.ts';
 import { admitIngress } from './ingress-class.ts';
-import { admitClaimLimits, admitPodLimits } from './limit-range.ts';
+import { admitClaimLimits, checkPodLimits, setDefaultLimits } from './limit-range.ts';
 import { taintNewNode } from './node-taint.ts';
 import { addTolerations, admitPod } from './pod-defaults.ts';
 import { admitPriorityClass, keepPriority } from './priority.ts';
@@ -41,11 +41,10 @@ export function* admitNew(
   switch (`${stored.info.group}/${stored.info.resource}`) {
     case '/pods':
       if (object.spec === undefined) return;
-      if (isAdmissionOn(environment, 'LimitRanger')) admitPodLimits(environment, object as Pod);
+      if (isAdmissionOn(environment, 'LimitRanger')) setDefaultLimits(environment, object as Pod);
       yield* admitPod(environment, object as Pod);
       return;
     case '/persistentvolumeclaims':
-      if (isAdmissionOn(environment, 'LimitRanger')) admitClaimLimits(environment, object as PersistentVolumeClaim);
       admitClaim(environment, object as PersistentVolumeClaim);
       return;
     case '/persistentvolumes':
@@ -61,9 +60,6 @@ export function* admitNew(
       return;
     case 'networking.k8s.io/ingresses':
       if (isAdmissionOn(environment, 'DefaultIngressClass')) admitIngress(environment, object as Ingress);
-      return;
-    case 'scheduling.k8s.io/priorityclasses':
-      if (isAdmissionOn(environment, 'Priority')) admitPriorityClass(environment, object as PriorityClass);
       return;
     case 'threemaster.dev/faultplans':
       admitFaultPlan(object);
@@ -86,8 +82,17 @@ export function* checkNew(
   { stored }: ServedResource,
   object: AnyObject,
 ): Flow<void> {
-  const isPod = stored.info.group === '' && stored.info.resource === 'pods';
-  if (isPod && isAdmissionOn(environment, 'RuntimeClass')) yield* checkOverhead(environment, object as Pod);
+  switch (`${stored.info.group}/${stored.info.resource}`) {
+    case '/pods':
+      if (isAdmissionOn(environment, 'LimitRanger')) checkPodLimits(environment, object as Pod);
+      if (isAdmissionOn(environment, 'RuntimeClass')) yield* checkOverhead(environment, object as Pod);
+      return;
+    case '/persistentvolumeclaims':
+      if (isAdmissionOn(environment, 'LimitRanger')) admitClaimLimits(environment, object as PersistentVolumeClaim);
+      return;
+    case 'scheduling.k8s.io/priorityclasses':
+      if (isAdmissionOn(environment, 'Priority')) admitPriorityClass(environment, object as PriorityClass);
+  }
 }
 
 /** Completes a changed object in its stored version, before its validation. Not for changes of the status. */
@@ -125,7 +130,11 @@ export function checkChange(
   next: AnyObject,
   old: AnyObject,
 ): void {
-  if (stored.info.group !== '' || stored.info.resource !== 'persistentvolumeclaims') return;
+  const resource = `${stored.info.group}/${stored.info.resource}`;
+  if (resource === 'scheduling.k8s.io/priorityclasses' && isAdmissionOn(environment, 'Priority')) {
+    if ((old as PriorityClass).globalDefault !== true) admitPriorityClass(environment, next as PriorityClass);
+  }
+  if (resource !== '/persistentvolumeclaims') return;
   const [claim, former] = [next, old] as readonly [PersistentVolumeClaim, PersistentVolumeClaim];
   if (isAdmissionOn(environment, 'LimitRanger')) admitClaimLimits(environment, claim, former);
   if (isAdmissionOn(environment, 'PersistentVolumeClaimResize')) admitResize(environment, claim, former);

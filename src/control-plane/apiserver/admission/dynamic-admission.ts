@@ -8,7 +8,7 @@
 import { assert } from '../../../base/assert.ts';
 import { apiVersionOf, type GroupVersionKind } from '../../../kubernetes/api/group-version.ts';
 import { cloneJson, type JsonObject } from '../../../kubernetes/api/json/json.ts';
-import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
+import type { AnyObject, ManagedFieldsEntry } from '../../../kubernetes/api/object-meta.ts';
 import type { DeleteOptions } from '../../../kubernetes/api/request.ts';
 import { valueOf, valuesOf } from '../../../kubernetes/http/query.ts';
 import type { Flow } from '../../../runtime/actor/flow.ts';
@@ -17,6 +17,7 @@ import { checkGrant } from '../access/rbac/check-grant.ts';
 import type { CacheEntry } from '../objects/cache/cache-entry.ts';
 import type { Call } from '../objects/calls/call.ts';
 import { inValidatedVersion, toServed, toValidatedVersion } from '../objects/catalog/conversion.ts';
+import { setManagedFields } from '../objects/changes/field-ownership.ts';
 import { type AdmissionPlugin, isAdmissionOn, isOptionalAdmissionOn } from '../objects/flag-settings.ts';
 import type { ServedResource } from '../objects/storage/stored-resource.ts';
 import { converting } from '../objects/webhooks/converting.ts';
@@ -41,6 +42,8 @@ export interface Subject {
    */
   readonly object: AnyObject | null;
   readonly oldObject: AnyObject | null;
+  /** The managedFields that `object` has after the write. They are set last, but policies and webhooks see them. */
+  readonly entries?: readonly ManagedFieldsEntry[];
   /** The kind that a subresource takes, such as Scale. Absent if the subresource takes the object itself. */
   readonly kind?: GroupVersionKind;
   /** The options of a deletion; absent for other operations. */
@@ -93,7 +96,7 @@ function* mutatedByAll<Asked extends AnyObject | null>(
   subject: Subject & { readonly object: Asked },
 ): Flow<Asked> {
   if (!isAnybodyAsked(environment, call.served)) return subject.object;
-  const attributes = attributesOf(call, subject);
+  const attributes = attributesOf(call, withVersionFields(subject));
   const { object } = attributes;
   const rounds = new Rounds();
   const enabled = mutators.filter(({ name }) => isAdmissionOn(environment, name));
@@ -119,7 +122,7 @@ export function* admitted(environment: AdmissionEnvironment, call: Call | undefi
   const checksOwners = isOptionalAdmissionOn(environment, 'OwnerReferencesPermissionEnforcement');
   const isChecked = isSigned || checksOwners || node !== undefined || isSecured(call.served, call.request.subresource);
   if (!isAsked && !isChecked) return;
-  const attributes = attributesOf(call, subject);
+  const attributes = attributesOf(call, isAsked ? withVersionFields(subject) : subject);
   if (isAdmissionOn(environment, 'CertificateSubjectRestriction')) restrictSubject(attributes);
   if (node !== undefined) yield* restrictNode(environment, attributes, node);
   yield* admitSecurity(environment, attributes);
@@ -170,6 +173,16 @@ export function* admitConnection(
 function isAnybodyAsked({ catalog, cache }: AdmissionEnvironment, { info }: ServedResource): boolean {
   if (info.group === registrationGroup) return false;
   return registrations.some((name) => cache.count(catalog.mustServe(name).stored) > 0);
+}
+
+/** Gives a copy of the object its new managedFields, and the resourceVersion that an update may leave out. */
+function withVersionFields(subject: Subject): Subject {
+  const { object, oldObject, entries } = subject;
+  if (object === null || entries === undefined) return subject;
+  const { resourceVersion } = oldObject?.metadata ?? {};
+  const shown = { ...object, metadata: { ...object.metadata, ...(resourceVersion ? { resourceVersion } : {}) } };
+  setManagedFields(shown, entries);
+  return { ...subject, object: shown };
 }
 
 function attributesOf(call: Call, { operation, object, oldObject, kind, deletion }: Subject): AdmissionAttributes {

@@ -18,14 +18,11 @@ const limitRangeResource = { group: '', version: 'v1', resource: 'limitranges' }
 const ofWholePods: ReadonlySet<string> = new Set(['cpu', 'memory']);
 const annotation = 'kubernetes.io/limit-ranger';
 
-/** Sets the defaults of a new pod and checks it. Throws StatusError Forbidden. */
-export function admitPodLimits(environment: AdmissionEnvironment, pod: Pod): void {
-  const ranges = rangesOf(environment, namespaceOf(pod));
-  for (const items of ranges) setDefaults(items, pod);
-  for (const items of ranges) check(items, pod);
+export function setDefaultLimits(environment: AdmissionEnvironment, pod: Pod): void {
+  for (const items of rangesOf(environment, namespaceOf(pod))) setDefaults(items, pod);
 }
 
-/** Checks a changed pod, unless it is being deleted. Throws StatusError Forbidden. */
+/** Checks a new or changed pod, unless it is being deleted. Throws StatusError Forbidden. */
 export function checkPodLimits(environment: AdmissionEnvironment, pod: Pod): void {
   if (pod.metadata.deletionTimestamp !== undefined) return;
   for (const items of rangesOf(environment, namespaceOf(pod))) check(items, pod);

@@ -392,3 +392,66 @@ test('no other request waits for a slow webhook', () => {
   expect(harness.create('core/v1/default/secrets', { metadata: { name: 'one' } }).status).toBe(201);
   expect(harness.universe.nowMs - startedMs).toBeLessThan(100);
 });
+
+test.each(['Mutating', 'Validating'] as const)(
+  'a %s webhook sees the managers and the version of the write',
+  (type) => {
+    const seen: Tree[] = [];
+    const harness = serverWith(type, {
+      hook: (review: Tree) => {
+        const { managedFields, resourceVersion } = review.request.object.metadata;
+        seen.push([managedFields.map(({ manager }: Tree) => manager), resourceVersion]);
+        return response(review);
+      },
+    });
+    const { resourceVersion } = createIn(harness, 'one', { fieldManager: 'first' }).body.metadata;
+    const parameters = { fieldManager: 'second' };
+    harness.update('core/v1/default/configmaps/one', configMap('one', { a: '1', b: '2' }), { parameters });
+    expect(seen).toEqual([
+      [['first'], undefined],
+      [['first', 'second'], resourceVersion],
+    ]);
+  },
+);
+
+test.each([
+  [{ op: 'add', path: '/data/b', value: '2' }, ['first']],
+  [{ op: 'replace', path: '/metadata/managedFields/0/manager', value: 'other' }, ['other']],
+  [{ op: 'replace', path: '/metadata/managedFields/0/operation', value: 'Odd' }, ['first']],
+  [{ op: 'remove', path: '/metadata/managedFields' }, undefined],
+])('after the patch %j of a webhook, the managers are %j', (operation, managers) => {
+  const harness = serverWith('Mutating', { hook: patching(operation) });
+  const { managedFields } = createIn(harness, 'one', { fieldManager: 'first' }).body.metadata;
+  expect(managedFields?.map(({ manager }: Tree) => manager)).toEqual(managers);
+});
+
+function mutating(resource: string, path: string, value: unknown): Harness {
+  const fields = { rules: [{ ...rule, resources: [resource] }] };
+  return serverWith('Mutating', { fields, hook: patching({ op: 'add', path, value }) });
+}
+
+test('a webhook can turn an eviction into a dry run', () => {
+  const harness = mutating('pods/eviction', '/deleteOptions', { dryRun: ['All'] });
+  harness.create('core/v1/default/pods', pod('web'));
+  expect(harness.create('core/v1/default/pods/web/eviction', { metadata: { name: 'web' } }).status).toBe(201);
+  expect(harness.get('core/v1/default/pods/web').status).toBe(200);
+});
+
+test('a webhook can shorten the life of a token, and keep a finalizer of a namespace', () => {
+  const tokens = mutating('serviceaccounts/token', '/spec/expirationSeconds', 600);
+  tokens.create('core/v1/default/serviceaccounts', { metadata: { name: 'a' } });
+  expect(tokens.create('core/v1/default/serviceaccounts/a/token', { spec: {} }).body.spec.expirationSeconds).toBe(600);
+  const spec = { finalizers: ['example.com/keep'] };
+  const namespaces = mutating('namespaces/finalize', '/spec', spec);
+  expect(
+    namespaces.update('core/v1/-/namespaces/default/finalize', { metadata: { name: 'default' } }).body.spec,
+  ).toEqual(spec);
+});
+
+test('a LimitRange judges a pod after webhooks have changed it', () => {
+  const harness = mutating('pods', '/spec/containers/0/resources', { limits: { cpu: '1' } });
+  const limits = [{ type: 'Pod', max: { cpu: '2' } }];
+  harness.create('core/v1/default/limitranges', { metadata: { name: 'limits' }, spec: { limits } });
+  harness.settle();
+  expect(harness.create('core/v1/default/pods', pod('web')).status).toBe(201);
+});

@@ -178,6 +178,12 @@ export function entriesAfter(
   return updated === managers && given === undefined ? former : entriesOf(updated);
 }
 
+/** Returns the entries after mutating admission, which may have changed or removed them. Ignores malformed ones. */
+export function entriesOfMutated(entries: Entries, sent: AnyObject, mutated: AnyObject): Entries {
+  const left = mutated.metadata.managedFields ?? [];
+  return mutated === sent || equalJson(left, entries) || parseManagers(left) === undefined ? entries : left;
+}
+
 /** A write other than an apply succeeds even if its owners cannot be determined. The object then has none. */
 function orNobody(update: () => Managers): Managers {
   try {

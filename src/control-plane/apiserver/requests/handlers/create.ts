@@ -31,7 +31,13 @@ import { bodyOf, type Call, callForm, decodeBody } from '../../objects/calls/cal
 import { rendered } from '../../objects/calls/form.ts';
 import { fromValidatedVersion, toValidatedVersion } from '../../objects/catalog/conversion.ts';
 import { encoded } from '../../objects/changes/change.ts';
-import { entriesOfNew, type Ownership, setManagedFields, updateBy } from '../../objects/changes/field-ownership.ts';
+import {
+  entriesOfMutated,
+  entriesOfNew,
+  type Ownership,
+  setManagedFields,
+  updateBy,
+} from '../../objects/changes/field-ownership.ts';
 import { dropRepeatedOwners } from '../../objects/changes/repeated-owners.ts';
 import { newUid } from '../../objects/identity.ts';
 import { allocationAttemptsMax, generateNameAttemptsMax } from '../../objects/limits.ts';
@@ -155,9 +161,15 @@ function* prepared(
   const { info } = served.stored;
   const strategy = strategyOf(served);
   const { random, stamp } = environment;
-  const entries = yield* converting(environment, () => entriesOfNew(environment, served, sent, ownership));
+  const ofSent = yield* converting(environment, () => entriesOfNew(environment, served, sent, ownership));
   yield* admitNew(environment, served, sent, call);
-  const object = yield* mutated(environment, call, { operation: 'CREATE', object: sent, oldObject: null });
+  const object = yield* mutated(environment, call, {
+    operation: 'CREATE',
+    object: sent,
+    oldObject: null,
+    entries: ofSent,
+  });
+  const entries = entriesOfMutated(ofSent, sent, object);
   dropRepeatedOwners(call, object, 'mutated');
   if (object !== sent) {
     placeInNamespace(object, served, namespace);
@@ -187,7 +199,7 @@ function* prepared(
     for (const text of texts) call.warnings.add(text);
   }
   yield* checkNew(environment, served, object);
-  yield* admitted(environment, call, { operation: 'CREATE', object, oldObject: null });
+  yield* admitted(environment, call, { operation: 'CREATE', object, oldObject: null, entries });
   setManagedFields(object, entries);
   return { object: yield* converting(environment, () => fromValidatedVersion(served, object)), chosen };
 }

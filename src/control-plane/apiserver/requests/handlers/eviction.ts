@@ -9,6 +9,7 @@ import { timestampSeconds } from '../../../../base/time.ts';
 import { invalid } from '../../../../kubernetes/api/field-error.ts';
 import { isJsonObject, type Mutable } from '../../../../kubernetes/api/json/json.ts';
 import { isBeingDeleted, labelsOf, nameOf, namespaceOf } from '../../../../kubernetes/api/object-meta.ts';
+import { treeOf } from '../../../../kubernetes/api/object-tree.ts';
 import type { DeleteOptions } from '../../../../kubernetes/api/request.ts';
 import { compileLabelSelector, matchesLabels } from '../../../../kubernetes/api/selectors/label-selector.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
@@ -23,7 +24,7 @@ import type {
   PodDisruptionBudgetStatus,
 } from '../../../../kubernetes/kinds/poddisruptionbudget/strategy.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
-import { admitted } from '../../admission/dynamic-admission.ts';
+import { admitted, mutated } from '../../admission/dynamic-admission.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import { type Answer, completeJson } from '../../objects/calls/answer.ts';
 import { bodyOf, type Call, decodeBodyAs } from '../../objects/calls/call.ts';
@@ -49,12 +50,14 @@ export function* handleEviction(environment: RequestEnvironment, call: Call): Fl
   const body = bodyOf(call);
   if (!isJsonObject(body)) throw badRequest('the body of an eviction must be an object');
   // Older clients send policy/v1beta1, which has the same fields.
-  const sent = { ...body, apiVersion: 'policy/v1', kind: 'Eviction' };
-  const object = decodeBodyAs(environment, call, evictionKind, sent, fieldValidation);
-  placeInNamespace(object, call.served, call.request.namespace);
+  const tree = { ...body, apiVersion: 'policy/v1', kind: 'Eviction' };
+  const sent = decodeBodyAs(environment, call, evictionKind, tree, fieldValidation);
+  placeInNamespace(sent, call.served, call.request.namespace);
+  const subject = { operation: 'CREATE', kind: evictionKind, oldObject: null } as const;
+  const object = yield* mutated(environment, call, { object: sent, ...subject });
   if (object.metadata.name !== call.request.name)
     throw badRequest('name in URL does not match name in Eviction object');
-  const given = body['deleteOptions'];
+  const given = treeOf(object)['deleteOptions'];
   if (isJsonObject(given) && given[unsafeOption] === true) {
     const detail = 'can not be set for pod eviction, try after removing the option';
     throw invalidObject(evictionKind, call.request.name, [invalid(`deleteOptions.${unsafeOption}`, true, detail)]);
@@ -63,7 +66,7 @@ export function* handleEviction(environment: RequestEnvironment, call: Call): Fl
     given === undefined || given === null
       ? deleteOptions(call.request)
       : deleteOptionsOfBody(isJsonObject(given) ? { ...given, kind: 'DeleteOptions' } : given, environment.schemas);
-  yield* admitted(environment, call, { operation: 'CREATE', kind: evictionKind, object, oldObject: null });
+  yield* admitted(environment, call, { object, ...subject });
   const target = unaskedTarget(call, options.isDryRun || isDryRun);
   for (let attempt = 1; !(yield* grantAndMark(environment, call, target, options)); attempt += 1) {
     if (attempt === evictionAttemptsMax) throw refused('The pod changes faster than it can be judged.', 0);

@@ -156,7 +156,7 @@ function* decidePart(
   served.strategy.setDefaults(sent);
   // As in Kubernetes, the writer also owns the changes outside of the part, which are dropped.
   const entries = entriesAfter(environment, served, old, sent, ownership, 'object');
-  const wanted = yield* mutated(environment, call, { operation: 'UPDATE', object: sent, oldObject: old });
+  const wanted = yield* mutated(environment, call, { operation: 'UPDATE', object: sent, oldObject: old, entries });
   const { spec } = wanted as Pod;
   const isWhole = takesAll?.(pod.spec, spec) === true;
   if (isWhole) Object.assign(pod, { spec: { ...spec, containers: spec.containers ?? [] } });
@@ -175,7 +175,7 @@ function* decidePart(
       ? [...served.strategy.validateReplacement(object, old), ...validate(pod, old as Pod)]
       : [...validateMetadataUpdate(object, old), forbiddenField('[]', refused)];
   if (errors.length > 0) throw invalidObject(served.info, current.name, errors);
-  yield* admitted(environment, call, { operation: 'UPDATE', object, oldObject: old });
+  yield* admitted(environment, call, { operation: 'UPDATE', object, oldObject: old, entries });
   updateManagedFields(object, old, entries);
   return { type: 'write', object };
 }

@@ -23,7 +23,7 @@ import type { Pod } from '../../../../kubernetes/kinds/pod/types.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { apiAudiencesOf, type TokenObject, type TokenSubject } from '../../access/tokens/claims.ts';
 import { issueToken } from '../../access/tokens/issue-token.ts';
-import { admitted } from '../../admission/dynamic-admission.ts';
+import { admitted, mutated } from '../../admission/dynamic-admission.ts';
 import { type Answer, completeJson } from '../../objects/calls/answer.ts';
 import { bodyOf, type Call, decodeBodyAs } from '../../objects/calls/call.ts';
 import type { RequestEnvironment } from '../environment.ts';
@@ -56,21 +56,23 @@ const secondsMax = 2 ** 32;
 export function* handleTokenRequest(environment: RequestEnvironment, call: Call): Flow<Answer> {
   const options = writeOptions(call.request, 'CreateOptions');
   const tree = bodyOf(call, tokenRequestKind);
-  const object = decodeBodyAs(environment, call, tokenRequestKind, tree, options.fieldValidation);
-  const request = object as TokenRequest;
+  const sent = decodeBodyAs(environment, call, tokenRequestKind, tree, options.fieldValidation);
   const { name, namespace } = call.request;
-  placeInNamespace(object, call.served, namespace);
+  placeInNamespace(sent, call.served, namespace);
+  const subject = { operation: 'CREATE', kind: tokenRequestKind, oldObject: null } as const;
+  const object = yield* mutated(environment, call, { object: sent, ...subject });
+  const request = object as TokenRequest;
   nameRequest(request, name);
   const account = (yield* readEntry(environment, call)).object;
   checkRequest(request, uidOf(account));
-  yield* admitted(environment, call, { operation: 'CREATE', kind: tokenRequestKind, object, oldObject: null });
+  yield* admitted(environment, call, { object, ...subject });
   const audiences = request.spec.audiences ?? [];
   const granted = audiences.length > 0 ? audiences : apiAudiencesOf(environment.settings);
   const seconds = request.spec.expirationSeconds ?? secondsDefault;
   const parts = boundObjects(environment, call, request.spec.boundObjectRef ?? undefined);
-  const subject = { namespace, serviceaccount: factsOf(account), ...parts };
+  const holder = { namespace, serviceaccount: factsOf(account), ...parts };
   const { wallMs } = environment.stamp;
-  const token = yield* issueToken(environment, subject, granted, seconds);
+  const token = yield* issueToken(environment, holder, granted, seconds);
   const expirationTimestamp = timestampSeconds((wallMs + seconds * 1000) as WallMs);
   return completeJson(201, {
     ...request,

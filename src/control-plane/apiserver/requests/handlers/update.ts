@@ -57,6 +57,7 @@ import {
 import { duplicatesInPatch } from '../../objects/changes/duplicate-fields.ts';
 import {
   entriesAfter,
+  entriesOfMutated,
   givesFirstTime,
   type Ownership,
   type Part,
@@ -179,9 +180,15 @@ export function* decideUpdate(
   const strategy = strategyOf(served);
   if (sent.spec === undefined || sent.spec !== old.spec) strategy.setDefaults(sent);
   else if (sent.status !== old.status) strategy.setStatusDefaults(sent);
-  const entries = yield* converting(environment, () => entriesAfter(environment, served, old, sent, ownership, part));
-  const isTimed = givesFirstTime(sent, old, entries);
-  const next = yield* mutated(environment, call, { operation: 'UPDATE', object: sent, oldObject: old });
+  const ofSent = yield* converting(environment, () => entriesAfter(environment, served, old, sent, ownership, part));
+  const isTimed = givesFirstTime(sent, old, ofSent);
+  const next = yield* mutated(environment, call, {
+    operation: 'UPDATE',
+    object: sent,
+    oldObject: old,
+    entries: ofSent,
+  });
+  const entries = entriesOfMutated(ofSent, sent, next);
   if (next !== sent) placeInNamespace(next, served, current.namespace);
   dropRepeatedOwners(call, next, 'mutated');
   const { wallMs } = environment.stamp;
@@ -208,7 +215,7 @@ export function* decideUpdate(
     for (const text of texts) warnings.add(text);
   }
   if (part === 'object') checkChange(environment, served, next, old);
-  yield* admitted(environment, call, { operation: 'UPDATE', object: next, oldObject: old });
+  yield* admitted(environment, call, { operation: 'UPDATE', object: next, oldObject: old, entries });
   if (isTimed) setManagedFields(next, entries);
   else updateManagedFields(next, old, entries);
   return writeOrFinish(yield* converting(environment, () => fromValidatedVersion(served, next)));
