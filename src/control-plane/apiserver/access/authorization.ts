@@ -111,7 +111,8 @@ function refusalOf(user: User, { verb, group, resource, subresource, namespace }
 function attributesOf(request: ResourceRequest): ResourceAttributes {
   const { verb, group, resource, subresource, namespace, name, parameters } = request;
   const selector = name === '' ? parameters['fieldSelector'] : undefined;
-  const selected = selector === undefined ? undefined : pinnedField(parseFieldSelector(selector), 'metadata.name');
+  const isRead = selector !== undefined && (verb === 'list' || verb === 'watch');
+  const selected = isRead ? pinnedField(parseFieldSelector(selector), 'metadata.name') : undefined;
   const place = { verb, group, resource, subresource, namespace, name: selected ?? name };
   return { type: 'resource', ...place, ...(selector === undefined ? {} : { fieldSelector: selector }) };
 }

@@ -80,15 +80,15 @@ test('a binding to a role that is missing says so in the refusal', () => {
   );
 });
 
-test('a list of one name is allowed by a right to that name', () => {
-  const rules = [
-    { apiGroups: [''], resources: ['configmaps'], resourceNames: ['settings'], verbs: ['get', 'list', 'watch'] },
-  ];
+test('a list of one name is allowed by a right to that name, but no write to the collection is', () => {
+  const rules = [{ apiGroups: [''], resources: ['configmaps'], resourceNames: ['settings'], verbs: ['*'] }];
   harness.create(`${rbac}/-/clusterroles`, { metadata: { name: 'one-map' }, rules });
   bind('one-map', 'one-map', 'olga', '-');
   expect(harness.list(maps, user('olga')).status).toBe(403);
   const parameters = { fieldSelector: 'metadata.name=settings' };
   expect(harness.list(maps, { ...user('olga'), parameters }).body.items).toHaveLength(1);
+  expect(harness.create(maps, { metadata: { name: 'other' } }, { ...user('olga'), parameters }).status).toBe(403);
+  expect(harness.call(resourceRequest('deletecollection', maps, { ...user('olga'), parameters })).status).toBe(403);
 });
 
 describe('nobody grants what he does not have', () => {

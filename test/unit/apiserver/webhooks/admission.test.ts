@@ -425,6 +425,14 @@ test.each([
   expect(managedFields?.map(({ manager }: Tree) => manager)).toEqual(managers);
 });
 
+test('the client is warned of managers that a webhook has spoilt, but gets no empty warning', () => {
+  const spoiling = patch([{ op: 'add', path: '/metadata/managedFields', value: [{}] }]);
+  const harness = serverWith('Mutating', { hook: (review: Tree) => response(review, { ...spoiling, warnings: [''] }) });
+  expect(createIn(harness, 'one', { fieldValidation: 'Warn' }).warnings).toEqual([
+    expect.stringContaining('managedFields was in an invalid state'),
+  ]);
+});
+
 function mutating(resource: string, path: string, value: unknown): Harness {
   const fields = { rules: [{ ...rule, resources: [resource] }] };
   return serverWith('Mutating', { fields, hook: patching({ op: 'add', path, value }) });

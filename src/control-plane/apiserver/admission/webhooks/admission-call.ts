@@ -74,7 +74,7 @@ export function conclusionOf(
     return null;
   }
   const { verdict } = reading;
-  for (const text of verdict.warnings) warnings?.add(text);
+  for (const text of verdict.warnings) if (text !== '') warnings?.add(text);
   if (!verdict.isAllowed) throw denialOf(webhook.name, verdict.result);
   return verdict;
 }

@@ -169,7 +169,7 @@ function* prepared(
     oldObject: null,
     entries: ofSent,
   });
-  const entries = entriesOfMutated(ofSent, sent, object);
+  const entries = entriesOfMutated(call, ofSent, sent, object);
   dropRepeatedOwners(call, object, 'mutated');
   if (object !== sent) {
     placeInNamespace(object, served, namespace);

@@ -188,7 +188,7 @@ export function* decideUpdate(
     oldObject: old,
     entries: ofSent,
   });
-  const entries = entriesOfMutated(ofSent, sent, next);
+  const entries = entriesOfMutated(call, ofSent, sent, next);
   if (next !== sent) placeInNamespace(next, served, current.namespace);
   dropRepeatedOwners(call, next, 'mutated');
   const { wallMs } = environment.stamp;
