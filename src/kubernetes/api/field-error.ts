@@ -108,7 +108,11 @@ export function formatFieldError(error: FieldError): string {
 
 /** Joins errors into one message. Several errors are enclosed in brackets, and duplicates are removed. */
 export function formatFieldErrors(errors: readonly FieldError[]): string {
-  const texts = [...new Set(errors.map(formatFieldError))];
+  return aggregateMessage([...new Set(errors.map(formatFieldError))]);
+}
+
+/** Joins messages as the aggregate errors of Kubernetes do: in brackets, unless there is only one. */
+export function aggregateMessage(texts: readonly string[]): string {
   return texts.length === 1 ? (texts[0] as string) : `[${texts.join(', ')}]`;
 }
 

@@ -75,6 +75,11 @@ export const ofChoices: readonly ListedDifference[] = [
       request.path.endsWith('/approval') && ours === undefined && /\.f:last(Update|Transition)Time$/.test(place),
   },
   {
+    title: 'Definitions in use',
+    reason:
+      'Their deletion counts as a generation. A path that none serves gets a Status in place of a text. Objects stay readable after their stored version is removed. The path of a column cannot be a union or a template of several fields, and JSON in a cell does not escape HTML.',
+  },
+  {
     title: 'Requests to admission webhooks',
     reason:
       'Reviews of tokens and rights are not admitted, and neither is an update that has a conflict. Scales, bindings and evictions have no managedFields. An object has the defaults and the resourceVersion that Kubernetes adds later. The options of a deletion are those of the client, and each deletion in a collection has its name. A resize is admitted twice. A patch cannot change the resourceVersion, and one with a wrong type or kind gets 500. The errors for an unknown paramKind and for a binding to a missing role have other words.',

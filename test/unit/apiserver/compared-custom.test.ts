@@ -195,3 +195,30 @@ test.each([
     expect(harness.create(kites, { ...kite, spec }).status).toBe(code);
   },
 );
+
+const definitions = 'apiextensions.k8s.io/v1/-/customresourcedefinitions';
+const ofKites = `${definitions}/kites.example.com`;
+
+test('the warning of a deprecated version names a later one', () => {
+  define(keyed);
+  harness.patch(ofKites, 'json', [{ op: 'add', path: '/spec/versions/0/deprecated', value: true }]);
+  harness.settle(200);
+  expect(harness.list(kites).warnings).toEqual(['example.com/v1 Kite is deprecated; use example.com/v2 Kite']);
+});
+
+test('a definition takes any stored versions, and is deleted without a garbage collector', () => {
+  define(keyed);
+  expect(harness.patch(`${ofKites}/status`, 'merge', { status: { storedVersions: ['v0'] } }).status).toBe(200);
+  harness.delete(ofKites, { parameters: { propagationPolicy: 'Foreground' } });
+  harness.settle(1_000);
+  expect(harness.get(ofKites).status).toBe(404);
+});
+
+test('each short name that is taken has an error of its own', () => {
+  const { spec } = define(keyed).body;
+  const names = { plural: 'winds', kind: 'Wind', shortNames: ['kite', 'kites'] };
+  harness.create(definitions, { metadata: { name: 'winds.example.com' }, spec: { ...spec, names } });
+  harness.settle(200);
+  const [{ message }] = harness.get(`${definitions}/winds.example.com`).body.status.conditions;
+  expect(message).toBe('["kite" is already in use, "kites" is already in use]');
+});

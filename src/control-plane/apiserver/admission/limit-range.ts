@@ -2,6 +2,7 @@
  * Applies the LimitRanges of a namespace: sets the default requests and limits of containers, and refuses pods and
  * claims outside of the bounds. Models kubernetes plugin/pkg/admission/limitranger.
  */
+import { aggregateMessage } from '../../../kubernetes/api/field-error.ts';
 import type { Mutable } from '../../../kubernetes/api/json/json.ts';
 import { nameOf, namespaceOf, type ObjectMeta } from '../../../kubernetes/api/object-meta.ts';
 import { compareQuantities, formatQuantity, type Quantity } from '../../../kubernetes/api/quantity.ts';
@@ -78,7 +79,7 @@ function outside(
 
 function refuse(errors: readonly string[], resource: string, name: string): void {
   if (errors.length === 0) return;
-  const cause = errors.length === 1 ? (errors[0] as string) : `[${errors.join(', ')}]`;
+  const cause = aggregateMessage(errors);
   throw forbidden({ group: '', resource }, name, cause);
 }
 

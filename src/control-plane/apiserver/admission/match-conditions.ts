@@ -1,7 +1,9 @@
 /** The match conditions of webhooks and policies. Models apiserver pkg/admission/plugin/webhook/matchconditions. */
+
 import type { CelProgram } from '../../../kubernetes/api/cel/compile.ts';
 import type { Budget } from '../../../kubernetes/api/cel/evaluate.ts';
 import type { CelValue } from '../../../kubernetes/api/cel/values.ts';
+import { aggregateMessage } from '../../../kubernetes/api/field-error.ts';
 import { admissionVariables, compileAdmission } from '../../../kubernetes/kinds/admissionpolicy/expressions.ts';
 import type { MatchCondition } from '../../../kubernetes/kinds/admissionpolicy/match-types.ts';
 
@@ -54,7 +56,7 @@ export class MatchConditions {
       problems.push(`expression '${program.text}' resulted in error: ${outcome.message}`);
     }
     if (problems.length === 0) return { type: 'holds' };
-    return { type: 'error', message: problems.length === 1 ? (problems[0] as string) : `[${problems.join(', ')}]` };
+    return { type: 'error', message: aggregateMessage(problems) };
   }
 }
 

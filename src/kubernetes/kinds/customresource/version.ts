@@ -6,6 +6,7 @@
  */
 
 import { must } from '../../../base/assert.ts';
+import { compareVersions } from '../../api/group-version.ts';
 import { fieldOf, type Json, type JsonObject } from '../../api/json/json.ts';
 import { findFirst, type JsonPath, parseJsonPath } from '../../api/json/json-path.ts';
 import type { AnyObject, KubeObject } from '../../api/object-meta.ts';
@@ -63,7 +64,8 @@ export class CustomVersion {
     // The start of the deletion increases the generation, but does not change the spec.
     const deletions = metadata.deletionTimestamp === undefined ? 0 : 1;
     this.epoch = `${metadata.uid ?? ''}/${(metadata.generation ?? 0) - deletions}`;
-    this.warning = version.deprecated === true ? (version.deprecationWarning ?? standardWarning(this.info)) : null;
+    this.warning =
+      version.deprecated === true ? (version.deprecationWarning ?? standardWarning(this.info, spec.versions)) : null;
     this.scale = version.subresources?.scale;
     this.hasStatus = version.subresources?.status !== undefined;
     this.selectable = (version.selectableFields ?? []).map(({ jsonPath }) => ({
@@ -114,8 +116,11 @@ function textOf(value: Json | undefined): string {
   return value === undefined || value === null ? '' : String(value);
 }
 
-function standardWarning({ group, version, kind }: ResourceInfo): string {
-  return `${group}/${version} ${kind} is deprecated`;
+/** Names the most preferred version that can replace the deprecated one. */
+function standardWarning({ group, version, kind }: ResourceInfo, versions: readonly DefinitionVersion[]): string {
+  const usable = versions.filter(({ served, deprecated }) => served && deprecated !== true).map(({ name }) => name);
+  const [best] = [version, ...usable].sort(compareVersions);
+  return `${group}/${version} ${kind} is deprecated${best === version ? '' : `; use ${group}/${best} ${kind}`}`;
 }
 
 function infoOf(definition: CustomResourceDefinition, version: DefinitionVersion): ResourceInfo {

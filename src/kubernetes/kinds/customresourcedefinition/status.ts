@@ -4,6 +4,7 @@
  * established. The functions are pure, so that all writers compute the same status.
  * Models apiextensions-apiserver pkg/controller/status/naming_controller.go and pkg/controller/establish.
  */
+import { aggregateMessage } from '../../api/field-error.ts';
 import { equalSemantic } from '../../api/json/json.ts';
 import { nameOf } from '../../api/object-meta.ts';
 import { type Condition, isConditionTrue, withCondition } from '../condition.ts';
@@ -75,7 +76,7 @@ function acceptedNames(
   const singular = take(wanted.singular ?? '', before.singular ?? '', resources, 'SingularConflict');
   const taken = (wanted.shortNames ?? []).filter((name) => resources.has(name));
   if (taken.length > 0) {
-    const message = `${taken.map((name) => JSON.stringify(name)).join(', ')} is already in use`;
+    const message = aggregateMessage(taken.map((name) => `${JSON.stringify(name)} is already in use`));
     conflicts.push({ reason: 'ShortNamesConflict', message });
   }
   const shortNames = taken.length > 0 ? before.shortNames : wanted.shortNames;

@@ -10,7 +10,7 @@ import {
   type DefinitionNames,
   storageVersionOf,
 } from './types.ts';
-import { validateDefinition, validateStoredVersions } from './validate.ts';
+import { validateDefinition } from './validate.ts';
 
 export const customResourceDefinitionStrategy: RestStrategy<CustomResourceDefinition> = {
   hasGeneration: true,
@@ -38,7 +38,6 @@ export const customResourceDefinitionStrategy: RestStrategy<CustomResourceDefini
   },
   prepareForUpdate: noteStorageVersion,
   validateInSlices: validateDefinition,
-  validateStatusUpdate: validateStoredVersions,
 };
 
 /** Adds the storage version to `storedVersions`, because objects will be stored in it from now on. */

@@ -54,7 +54,7 @@ function validateImmutable(definition: CustomResourceDefinition, old: CustomReso
 }
 
 /** Validates that the spec still has every version in which objects may be stored. */
-export function validateStoredVersions({ spec, status }: CustomResourceDefinition): FieldError[] {
+function validateStoredVersions({ spec, status }: CustomResourceDefinition): FieldError[] {
   const path = 'status.storedVersions';
   const stored = status?.storedVersions ?? [];
   if (stored.length === 0) return [invalid(path, null, 'must have at least one stored version')];

@@ -3,9 +3,9 @@
  * pkg/volume/{configmap,secret,projected,downwardapi} and pkg/kubelet/volumemanager/populator.
  */
 
-import { must } from '../../../base/assert.ts';
 import { decodeBase64 } from '../../../base/base64.ts';
 import { utf8 } from '../../../base/bytes.ts';
+import { aggregateMessage } from '../../../kubernetes/api/field-error.ts';
 import { namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import type { ConfigMap } from '../../../kubernetes/kinds/configmap/strategy.ts';
 import { claimNameOf, containersOf } from '../../../kubernetes/kinds/pod/references.ts';
@@ -136,7 +136,7 @@ function projectedFiles(
   const parts = (projections ?? []).map((projection) => projectedPart(projection, mode, sources));
   if (parts.some(({ type }) => type === 'waiting')) return waiting;
   const errors = parts.flatMap((part) => (part.type === 'missing' ? [part.message] : []));
-  if (errors.length > 0) return missing(errors.length === 1 ? must(errors[0], 'one') : `[${errors.join(', ')}]`);
+  if (errors.length > 0) return missing(aggregateMessage(errors));
   const files = new Map<string, VolumeFile>();
   for (const part of parts) {
     // When two sources have a file of the same path, the later source wins.

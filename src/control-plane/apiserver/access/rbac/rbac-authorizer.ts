@@ -4,6 +4,7 @@
  * are parsed once, and kept as long as its cache entry. Models kubernetes pkg/registry/rbac/validation/rule.go and
  * plugin/pkg/auth/authorizer/rbac/rbac.go.
  */
+import { aggregateMessage } from '../../../../kubernetes/api/field-error.ts';
 import { quoted } from '../../../../kubernetes/api/json/json.ts';
 import {
   type Binding,
@@ -218,5 +219,5 @@ function allowedBy({ namespace, name, roleRef, subject }: Grant): string {
 /** Returns the text of several errors without repetitions. More than one error are put in brackets. */
 function formatErrors(errors: readonly string[]): string {
   const texts = [...new Set(errors)];
-  return texts.length === 1 ? (texts[0] as string) : `[${texts.join(', ')}]`;
+  return aggregateMessage(texts);
 }

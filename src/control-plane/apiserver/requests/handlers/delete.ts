@@ -9,7 +9,13 @@ import type { WallMs } from '../../../../base/brand.ts';
 import { utf8Text } from '../../../../base/bytes.ts';
 import { parseTimestamp, timestampSeconds } from '../../../../base/time.ts';
 import type { Mutable } from '../../../../kubernetes/api/json/json.ts';
-import { type AnyObject, finalizersOf, type ObjectMeta, uidOf } from '../../../../kubernetes/api/object-meta.ts';
+import {
+  type AnyObject,
+  finalizersOf,
+  isBeingDeleted,
+  type ObjectMeta,
+  uidOf,
+} from '../../../../kubernetes/api/object-meta.ts';
 import type { DeleteOptions, PropagationPolicy } from '../../../../kubernetes/api/request.ts';
 import { successStatus } from '../../../../kubernetes/api/status.ts';
 import { conflict, forbidden } from '../../../../kubernetes/api/status-errors.ts';
@@ -267,6 +273,8 @@ function finalizersAfter(
 ): readonly string[] {
   const isBuiltIn = custom === null;
   const present = finalizersOf(object);
+  // The first deletion of a definition only begins the removal of its objects.
+  if (isBuiltIn && info.kind === 'CustomResourceDefinition' && !isBeingDeleted(object)) return present;
   const others = present.filter((each) => each !== orphanFinalizer && each !== foregroundFinalizer);
   // Events own nothing, so the garbage collector does not watch them.
   const chosen = info.kind === 'Event' && isBuiltIn ? 'Background' : (policy ?? defaultPolicy(info, present));
