@@ -293,7 +293,7 @@ describe('kubectl comes from client-side apply', () => {
     clientSide(harness, { a: '1' });
     const { status, body } = apply(harness, one, map({ a: '2' }), 'kubectl');
     expect([status, body.data]).toEqual([200, { a: '2' }]);
-    expect(JSON.parse(body.metadata.annotations[annotation]).data).toEqual({ a: '2' });
+    expect(JSON.parse(body.metadata.annotations[annotation])).toEqual(map({ a: '2' }));
   });
 
   test('what somebody changed since it may not', () => {

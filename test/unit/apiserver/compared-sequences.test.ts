@@ -290,3 +290,15 @@ test('a manager gets its first time for a selfLink, but not for other changes th
   expect(timeAfter({ ...map, metadata: dropped })).toBeUndefined();
   expect(timeAfter({ ...map, metadata: { name: 'a', selfLink: 'a' } })).toBeDefined();
 });
+
+test('the deletion of a collection with a limit tells how to continue', () => {
+  for (const name of ['a', 'b']) harness.create(pods, { metadata: { name }, spec: { containers } });
+  const { metadata } = harness.call(resourceRequest('deletecollection', pods, { parameters: { limit: '1' } })).body;
+  expect(metadata).toMatchObject({ continue: expect.any(String), remainingItemCount: 1 });
+});
+
+test('a namespace that is being deleted refuses an object by its generateName', () => {
+  harness.create('core/v1/-/namespaces', named);
+  harness.delete('core/v1/-/namespaces/a');
+  expect(harness.create('core/v1/a/configmaps', { metadata: { generateName: 'b-' } }).body.details.name).toBe('b-');
+});

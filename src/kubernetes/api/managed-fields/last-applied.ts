@@ -43,15 +43,13 @@ function noteOf(object: JsonObject): string | undefined {
   return typeof text === 'string' && text !== '' ? text : undefined;
 }
 
-/**
- * Returns the configuration as kubectl writes it into the annotation: without the annotation itself, but always with
- * the field `annotations`.
- */
+/** Returns the configuration without the annotation itself. */
 function withoutNote(configuration: JsonObject): JsonObject {
   const metadata = fieldOf(configuration, 'metadata');
   if (!isJsonObject(metadata)) return configuration;
   const annotations = fieldOf(metadata, 'annotations');
-  const rest = { ...(isJsonObject(annotations) ? annotations : {}) };
+  if (!isJsonObject(annotations)) return configuration;
+  const rest = { ...annotations };
   delete rest[annotation];
   return { ...configuration, metadata: { ...metadata, annotations: rest } };
 }

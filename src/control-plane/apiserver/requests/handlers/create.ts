@@ -109,7 +109,7 @@ export function* createObject(environment: RequestEnvironment, creation: Creatio
   const base = toValidatedVersion(served, creation.object);
   const { name = '', generateName = '' } = base.metadata;
   const isGenerated = name === '' && generateName !== '';
-  yield* admitContent(environment, served, namespace, name);
+  yield* admitContent(environment, served, namespace, name || generateName);
   // Before the copy for a generated name, as in Kubernetes. So such a Job does not share the labels of its template.
   strategyOf(served).setDefaults(base);
   let tried = '';

@@ -16,7 +16,7 @@ import type { ChangeTarget } from '../../objects/changes/change.ts';
 import { prepareToShow } from '../../objects/webhooks/converting.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { deleteObject, warnOfOrphans } from './delete.ts';
-import { readPage } from './list.ts';
+import { listMetadataOf, readPage } from './list.ts';
 
 export function* handleDeleteCollection(environment: RequestEnvironment, call: Call): Flow<Answer> {
   const lists = listOptions(call.request);
@@ -29,10 +29,7 @@ export function* handleDeleteCollection(environment: RequestEnvironment, call: C
   // Convert the objects before the first deletion. If the conversion webhook fails, nothing is deleted.
   yield* prepareToShow(environment, form, items);
   for (const entry of page.entries) yield* deleteListed(environment, call, entry, options);
-  const metadata = {
-    resourceVersion: String(page.revision),
-    ...(call.served.custom !== null && call.request.output === 'object' ? { continue: '' } : {}),
-  };
+  const metadata = listMetadataOf(call, page);
   return complete(200, yield* inSlices(renderedList(environment, form, items, metadata, call.warnings !== undefined)));
 }
 

@@ -5,6 +5,7 @@
  */
 
 import { assert } from '../../../../base/assert.ts';
+import type { ListMeta } from '../../../../kubernetes/api/object-meta.ts';
 import type { ListOptions } from '../../../../kubernetes/api/request.ts';
 import { badRequest, expiredList, isExpired } from '../../../../kubernetes/api/status-errors.ts';
 import { listOptions } from '../../../../kubernetes/http/options.ts';
@@ -42,18 +43,23 @@ export function* handleList(environment: RequestEnvironment, call: Call): Flow<A
   const options = listOptions(call.request);
   const selection = callSelection(call, options);
   const page = yield* readPage(environment, call, options, selection);
-  const { prefix } = call.served.stored;
-  const token =
-    page.next === null ? '' : formatContinue({ revision: page.revision, start: page.next.slice(prefix.length) });
-  const metadata = {
-    resourceVersion: String(page.revision),
-    ...(token === '' && (call.served.custom === null || call.request.output !== 'object') ? {} : { continue: token }),
-    ...(page.remaining === undefined || token === '' ? {} : { remainingItemCount: page.remaining }),
-  };
+  const metadata = listMetadataOf(call, page);
   const form = callForm(call, options.includeObject);
   const items = page.entries.map((entry) => entry.bytes);
   yield* prepareToShow(environment, form, items);
   return complete(200, yield* inSlices(renderedList(environment, form, items, metadata, call.warnings !== undefined)));
+}
+
+/** Returns the revision of a page, and how to continue if it is not the last one. */
+export function listMetadataOf(call: Call, page: Page): ListMeta {
+  const { prefix } = call.served.stored;
+  const token =
+    page.next === null ? '' : formatContinue({ revision: page.revision, start: page.next.slice(prefix.length) });
+  return {
+    resourceVersion: String(page.revision),
+    ...(token === '' && (call.served.custom === null || call.request.output !== 'object') ? {} : { continue: token }),
+    ...(page.remaining === undefined || token === '' ? {} : { remainingItemCount: page.remaining }),
+  };
 }
 
 /** Reads one page, at the revision of the options or of the continue token. */
