@@ -77,7 +77,7 @@ export const ofChoices: readonly ListedDifference[] = [
   {
     title: 'Definitions in use',
     reason:
-      'Their deletion counts as a generation. A path that none serves gets a Status in place of a text. Objects stay readable after their stored version is removed. The path of a column cannot be a union or a template of several fields, and JSON in a cell does not escape HTML.',
+      'Their deletion counts as a generation. A path that none serves gets a Status in place of a text. Objects stay readable after their stored version is removed. The path of a column cannot be a union or a template of several fields, and JSON in a cell does not escape HTML. A converted object is kept, so a webhook that fails later is not noticed for it. OpenAPI names fewer media types and responses, gives the scale its own kind, and in version 2 has fewer bounds.',
   },
   {
     title: 'Requests to admission webhooks',

@@ -222,3 +222,12 @@ test('each short name that is taken has an error of its own', () => {
   const [{ message }] = harness.get(`${definitions}/winds.example.com`).body.status.conditions;
   expect(message).toBe('["kite" is already in use, "kites" is already in use]');
 });
+
+test('OpenAPI has the types of an int-or-string, and the selectable fields', () => {
+  const properties = { port: { 'x-kubernetes-int-or-string': true }, color: { type: 'string' } };
+  define({ type: 'object', properties }, { selectableFields: [{ jsonPath: '.spec.color' }] });
+  expect(harness.path('/openapi/v3/apis/example.com/v1').body.components.schemas['com.example.v1.Kite']).toMatchObject({
+    properties: { spec: { properties: { port: { anyOf: [{ type: 'integer' }, { type: 'string' }] } } } },
+    'x-kubernetes-selectable-fields': [{ fieldPath: 'spec.color' }],
+  });
+});

@@ -59,7 +59,7 @@ export function customDocument(
 export function customHash(versions: readonly CustomVersion[]): string {
   const hash = new RunningHash();
   for (const { info, epoch, isTerminating } of versions) {
-    hash.addText(`${info.resource} ${info.kind} ${epoch} ${isTerminating} 3;`);
+    hash.addText(`${info.resource} ${info.kind} ${epoch} ${isTerminating} 4;`);
   }
   return hash.digest().toUpperCase();
 }
@@ -68,24 +68,29 @@ function schemaOf(version: CustomVersion, common: JsonObject): JsonObject {
   const tree = version.schemaTree();
   const properties = fieldOf(tree, 'properties');
   const own = isJsonObject(properties) ? properties : {};
-  for (const inner of Object.values(own)) describeEmbedded(inner, common);
+  for (const inner of Object.values(own)) unfold(inner, common);
+  const selectable = version.selectable.map(({ label }) => ({ fieldPath: label }));
   return {
     ...tree,
     properties: { ...own, ...common },
     'x-kubernetes-group-version-kind': [kindEntry(version.info)],
+    ...(selectable.length === 0 ? {} : { 'x-kubernetes-selectable-fields': selectable }),
   };
 }
 
 /**
- * Adds the fields of all objects (apiVersion, kind, metadata) to the schemas of embedded objects. The caller must own
- * the tree.
+ * Spells out two extensions for readers that know only OpenAPI: an int-or-string gets its types, and an embedded object
+ * the fields of all objects (apiVersion, kind, metadata). The caller must own the tree.
  */
-function describeEmbedded(schema: Json | undefined, common: JsonObject): void {
+function unfold(schema: Json | undefined, common: JsonObject): void {
   if (!isJsonObject(schema)) return;
   const { items, additionalProperties, properties } = schema;
-  for (const [, inner] of entriesOf(properties)) describeEmbedded(inner, common);
-  describeEmbedded(items, common);
-  describeEmbedded(additionalProperties, common);
+  for (const [, inner] of entriesOf(properties)) unfold(inner, common);
+  unfold(items, common);
+  unfold(additionalProperties, common);
+  if (schema['x-kubernetes-int-or-string'] === true && schema['allOf'] === undefined) {
+    schema['anyOf'] ??= [{ type: 'integer' }, { type: 'string' }];
+  }
   if (schema['x-kubernetes-embedded-resource'] !== true) return;
   schema['properties'] = { ...(isJsonObject(properties) ? properties : {}), ...common };
   schema['required'] = [...new Set([...itemsOf(schema['required']), 'kind', 'apiVersion'])];
