@@ -29,6 +29,7 @@ const listOf = (type: string, items: object): object => ({
   items,
   'x-kubernetes-list-type': type,
 });
+const dates = { type: 'object', maxProperties: 3, additionalProperties: { type: 'string', format: 'date' } };
 const keyed = { type: 'object', required: ['name'], properties: { name: { type: 'string', maxLength: 3 } } };
 
 test.each([
@@ -51,6 +52,9 @@ test.each([
   ],
   ["self.substring(1) != 'b'", { type: 'string', maxLength: 3 }, '', 'index out of range: 1 '],
   ['self.getMonth() == 0', { type: 'string', format: 'date' }, [], 'expected string, got []interface {} evaluating'],
+  ['has(self.a)', dates, { a: [] }, 'expected string, got []interface {} evaluating'],
+  ["'a' in self", dates, { a: [] }, 'expected string, got []interface {} evaluating'],
+  ['!(self != self)', dates, { a: [] }, 'failed rule'],
   ["cidr('10.0.0.0/8').containsIP(self)", { type: 'string', maxLength: 9 }, 'a', "'no such overload'"],
 ])('the rule %s for %j', (rule, schema, spec, message) => {
   define({ ...schema, 'x-kubernetes-validations': [{ rule }] });

@@ -100,9 +100,7 @@ function has(evaluator: Evaluator, { args }: Node, scope: Scope | null): boolean
   const [target, name] = args as readonly [Node, string];
   const value = evaluator.run(target, scope);
   const own = value instanceof Optional ? value.value : value;
-  if (own === undefined) return false;
-  // A field of a map is present even if it cannot be read.
-  return isMap(own) ? own.has(name) : memberOf(own, name) !== undefined;
+  return own !== undefined && memberOf(own, name) !== undefined;
 }
 
 function roundsOf(target: CelValue, variables: number): readonly (readonly [CelValue, CelValue])[] {

@@ -12,7 +12,7 @@ import {
   isMap,
   joinLists,
   listItems,
-  mapKey,
+  memberOf,
   Timestamp,
   Uint,
 } from './values.ts';
@@ -21,7 +21,7 @@ type Operator = (left: CelValue, right: CelValue) => CelValue | undefined;
 
 export const operators: Readonly<Record<string, Operator>> = {
   '==': equalValues,
-  '!=': (left, right) => !equalValues(left, right),
+  '!=': differs,
   '<': (left, right) => compared(left, right, (order) => order < 0),
   '<=': (left, right) => compared(left, right, (order) => order <= 0),
   '>': (left, right) => compared(left, right, (order) => order > 0),
@@ -53,8 +53,18 @@ function compared(left: CelValue, right: CelValue, holds: (order: number) => boo
   return order === undefined ? undefined : holds(order);
 }
 
+/** Values whose comparison fails at an unreadable part count as different. */
+function differs(left: CelValue, right: CelValue): boolean {
+  try {
+    return !equalValues(left, right);
+  } catch (error: unknown) {
+    if (error instanceof EvaluationError) return true;
+    throw error;
+  }
+}
+
 function isIn(value: CelValue, container: CelValue): boolean | undefined {
-  if (isMap(container)) return container.has(mapKey(value));
+  if (isMap(container)) return memberOf(container, value) !== undefined;
   return listItems(container)?.some((item) => equalValues(item, value));
 }
 
