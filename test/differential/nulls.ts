@@ -91,10 +91,14 @@ export function needsNull({ request, responses }: Difference, earlier: readonly 
   return isPatch(request, 'json') && request.body.some(isNull);
 }
 
-/** Returns whether the real server warns of a null that a JSON patch has moved or copied along with its struct. */
-export function isAboutMovedNull({ request, place, real }: Difference, earlier: readonly Exchange[]): boolean {
-  if (place !== 'warning' || !isPatch(request, 'json')) return false;
-  const unknown = /unknown field \\"(.*)\\"/.exec(real)?.[1]?.replace(/\[\d+\]/g, '') ?? '';
+/** Returns whether the real server names or keeps a null that a JSON patch has moved or copied with its struct. */
+export function isAboutMovedNull({ request, place, real, ours }: Difference, earlier: readonly Exchange[]): boolean {
+  if (ours !== undefined || !isPatch(request, 'json')) return false;
+  const kept = place.replace(/^\.metadata\.managedFields\[[^\]]*\]|f:/g, '').slice(1);
+  const unknown = (place === 'warning' ? (/unknown field \\"(.*)\\"/.exec(real)?.[1] ?? '') : kept).replace(
+    /\[\d+\]/g,
+    '',
+  );
   return request.body.some(({ from = '', path }: Tree) => {
     const [source = [], target = []] = [from, path].map((pointer) => namesIn(pointer.split('/').slice(1)));
     if (from === '' || !unknown.startsWith(`${target.join('.')}.`)) return false;

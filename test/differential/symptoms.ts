@@ -42,12 +42,17 @@ export function sentTree(request: Request): Tree {
 }
 
 /** Returns whether an error forbids a field for which a request sends an empty list or map, or a struct of them. */
-export function forbidsEmpty({ request, place, real }: Difference): boolean {
+export function forbidsEmpty({ request, place, real }: Difference, earlier: readonly Exchange[]): boolean {
   const name = /^(?:\S*\.)?(\w+): Forbidden/.exec(real)?.[1];
   if (place !== 'cause' || name === undefined || isCustom(request.path)) return false;
   const sent = sentTree(request);
   const isEmpty = (value: Tree): boolean => isBranch(value) && Object.values(value).every(isEmpty);
-  return allPaths(sent).some((path) => path.at(-1) === name && isEmpty(valueAt(sent, path)));
+  // A patch that removes keys from an absent map makes an empty one.
+  const isEmptied = (path: TreePath): boolean =>
+    request.method === 'PATCH' &&
+    valueAt(lastState(request, earlier), path) === undefined &&
+    Object.values(valueAt(sent, path) ?? {}).every((value) => value === null);
+  return allPaths(sent).some((path) => path.at(-1) === name && (isEmpty(valueAt(sent, path)) || isEmptied(path)));
 }
 
 /** Returns the last state of the object of a request that an earlier response has shown. */

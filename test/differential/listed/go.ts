@@ -89,7 +89,7 @@ export const ofGo: readonly ListedDifference[] = [
     title: 'Empty lists and maps',
     reason:
       'They count as absent. Kubernetes does not store them either, but may count a new generation or owner for one, and refuses one in a few places.',
-    matches(difference) {
+    matches(difference, earlier) {
       const { request, place, real, ours } = difference;
       return (
         (place === '.metadata.generation' &&
@@ -97,7 +97,7 @@ export const ofGo: readonly ListedDifference[] = [
           (request.path.includes('/admissionregistration.') ||
             (!isCustom(request.path) && sentText(request).includes(':[]')))) ||
         (request.method !== 'POST' && isAboutEmptyInItem(difference)) ||
-        forbidsEmpty(difference) ||
+        forbidsEmpty(difference, earlier) ||
         (/Pod Overhead set without/.test(difference.responses.real.body?.message) &&
           sentText(request).includes('"overhead":{}')) ||
         (/fields are allowed at the root/.test(real) && sentText(request).includes('"enum":[]'))

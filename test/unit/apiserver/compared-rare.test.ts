@@ -195,3 +195,21 @@ test('a resize that adds a container is also refused for its labels', () => {
   const answer = harness.patch(`${pods}/a/resize`, 'merge', { metadata: { labels: { app: 'not valid' } }, spec });
   expect(fieldsOf(answer)).toEqual(['metadata.labels', 'spec.containers']);
 });
+
+test('the limits of swap, of the id of a node, of the error of an attachment and of the name of an image', () => {
+  const node = { ...named, status: { nodeInfo: { swap: { capacity: 0 } } } };
+  expect(fieldsOf(harness.create('core/v1/-/nodes', node))).toEqual(['metadata.nodeSwapStatus.capacity']);
+  const drivers = [{ name: 'disk.example.com', nodeID: 'x'.repeat(256) }];
+  expect(harness.create('storage.k8s.io/v1/-/csinodes', { ...named, spec: { drivers } }).status).toBe(201);
+  const attachments = 'storage.k8s.io/v1/-/volumeattachments';
+  harness.create(attachments, {
+    ...named,
+    spec: { attacher: 'a', nodeName: 'a', source: { persistentVolumeName: 'a' } },
+  });
+  const status = { attachError: { message: 'x'.repeat(1_025) } };
+  expect(fieldsOf(harness.patch(`${attachments}/a/status`, 'merge', { status }))).toEqual([
+    'status.attachError.message',
+  ]);
+  const spec = { containers: [{ name: 'main', image: 'x'.repeat(256) }] };
+  expect(harness.create(pods, { ...named, spec }).body.spec.containers[0].imagePullPolicy).toBe('IfNotPresent');
+});

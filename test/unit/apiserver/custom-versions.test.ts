@@ -176,3 +176,14 @@ test('a name that an object in deletion still has is refused with that reason', 
   api.delete(`${old}/c`);
   expect(api.create(old, body).body.message).toBe('object is being deleted: cups.example.com "c" already exists');
 });
+
+test('the deletion of a client stores the object in the present version, so the next write changes nothing', () => {
+  const api = served();
+  api.create(old, { ...cup('c', 'v1beta1', { size: 'S' }), metadata: { name: 'c', finalizers: ['example.com/keep'] } });
+  const path = '/spec/versions/1/schema/openAPIV3Schema/properties/spec/properties/handles/default';
+  api.patch(`${definitions}/cups.example.com`, 'json', [{ op: 'remove', path }]);
+  storeLate(api);
+  const credentials = { type: 'certificate', user: 'admin', groups: ['system:masters'] } as const;
+  const { resourceVersion } = api.delete(`${late}/c`, { credentials }).body.metadata;
+  expect(api.patch(`${late}/c`, 'merge', {}).body.metadata.resourceVersion).toBe(resourceVersion);
+});

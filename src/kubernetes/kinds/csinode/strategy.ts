@@ -24,7 +24,7 @@ interface CSINodeDriver {
   readonly allocatable?: { readonly count?: number };
 }
 
-const nodeIdBytesMax = 192;
+const nodeIdBytesMax = 256;
 
 export const csiNodeStrategy: RestStrategy<CSINode> = {
   needsVersion: true,

@@ -48,6 +48,7 @@ export interface NodeSystemInfo {
   readonly kubeProxyVersion: string;
   readonly operatingSystem: string;
   readonly architecture: string;
+  readonly swap?: { readonly capacity?: number };
 }
 
 export interface ContainerImage {
@@ -155,6 +156,8 @@ function validateAddresses({ addresses = [] }: NodeStatus): FieldError[] {
 
 function validateNode({ spec, status = {} }: Node, features: Features): FieldError[] {
   const errors = validateAmounts(status);
+  const { capacity: swap = 1 } = status.nodeInfo?.swap ?? {};
+  if (swap <= 0) errors.push(invalid('metadata.nodeSwapStatus.capacity', swap, 'must be greater than zero'));
   const known = new Set<string>();
   for (const [index, taint] of (spec?.taints ?? []).entries()) {
     const path = at('metadata.taints', index);

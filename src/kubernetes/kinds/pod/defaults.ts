@@ -190,6 +190,7 @@ function requestWhatIsLimited(resources: ResourceRequirements): void {
 
 const registryHost = /^(?:localhost|[^/]*[.:A-Z][^/]*)(?=\/)/;
 const hostWithPort = /^(?:[a-z\d](?:[a-z\d-]*[a-z\d])?(?:\.[a-z\d](?:[a-z\d-]*[a-z\d])?)*|\[[a-f\d:]+\])(?::\d+)?$/i;
+const repositoryLengthMax = 255;
 const pathPart = /^[a-z\d]+(?:(?:[._]|__|-+)[a-z\d]+)*$/;
 
 /** Returns whether an image reference is well-formed, and has the tag `latest` or neither a tag nor a digest. */
@@ -197,5 +198,6 @@ function isLatest(image: string): boolean {
   const name = image.replace(/:latest(@[^@]+)?$/, '');
   const host = registryHost.exec(name)?.[0];
   const parts = (host === undefined ? name : name.slice(host.length + 1)).split('/');
+  if (parts.join('/').length > repositoryLengthMax) return false;
   return (host === undefined || hostWithPort.test(host)) && parts.every((part) => pathPart.test(part));
 }

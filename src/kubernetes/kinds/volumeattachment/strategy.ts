@@ -3,7 +3,7 @@
  * ValidateVolumeAttachment{,Update}.
  */
 
-import { type FieldError, forbiddenField, required } from '../../api/field-error.ts';
+import { type FieldError, forbiddenField, required, tooLong } from '../../api/field-error.ts';
 import { type Mutable, setDefault } from '../../api/json/json.ts';
 import { checkSubdomain } from '../../api/names.ts';
 import type { KubeObject, StringMap } from '../../api/object-meta.ts';
@@ -35,6 +35,10 @@ export interface VolumeAttachment extends KubeObject {
   };
 }
 
+const messageLengthMax = 1_024;
+/** The error of Kubernetes for a longer message names the limit of the attachment's metadata. */
+const namedBytesMax = 262_144;
+
 export const volumeAttachmentStrategy: RestStrategy<VolumeAttachment> = {
   needsVersion: true,
   keptByStatus: clientMetadata,
@@ -50,6 +54,10 @@ export const volumeAttachmentStrategy: RestStrategy<VolumeAttachment> = {
   validate: validateAttachment,
   validateCreate: validateNames,
   validateUpdate: (next, old) => checkedImmutable('spec', next.spec, old.spec),
+  validateStatusUpdate: ({ status }) =>
+    (['attachError', 'detachError'] as const)
+      .filter((name) => (status?.[name]?.message ?? '').length > messageLengthMax)
+      .map((name) => tooLong(`status.${name}.message`, namedBytesMax)),
 };
 
 function validateAttachment({ spec }: VolumeAttachment): FieldError[] {

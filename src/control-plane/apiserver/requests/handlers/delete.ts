@@ -8,7 +8,7 @@ import { must } from '../../../../base/assert.ts';
 import type { WallMs } from '../../../../base/brand.ts';
 import { utf8Text } from '../../../../base/bytes.ts';
 import { parseTimestamp, timestampSeconds } from '../../../../base/time.ts';
-import type { Mutable } from '../../../../kubernetes/api/json/json.ts';
+import { cloneJson, type Mutable } from '../../../../kubernetes/api/json/json.ts';
 import {
   type AnyObject,
   finalizersOf,
@@ -30,6 +30,7 @@ import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import { type Answer, complete, completeJson } from '../../objects/calls/answer.ts';
 import { type Call, callDeleteOptions, callForm } from '../../objects/calls/call.ts';
 import { rendered } from '../../objects/calls/form.ts';
+import { fromValidatedVersion } from '../../objects/catalog/conversion.ts';
 import { holdDefinition } from '../../objects/catalog/definition-termination.ts';
 import {
   type Changed,
@@ -101,6 +102,13 @@ export function* deleteObject(
   let isMarkedOnly = false;
   const changed = yield* change(environment, target, function* (current) {
     const decision = yield* decideDeletion(environment, target, current, options);
+    if (decision.type === 'write' && isForClient && target.served.custom !== null) {
+      // Like each write, it brings the object into the present storage version.
+      const object = yield* converting(environment, () =>
+        fromValidatedVersion(target.served, cloneJson(decision.object)),
+      );
+      return { type: 'write', object };
+    }
     isMarkedOnly = decision.type === 'finish' && isForClient;
     return decision.type === 'finish' && isForClient ? { type: 'write', object: decision.object } : decision;
   });
