@@ -41,3 +41,19 @@ test('null is an empty patch, and no options of a deletion', () => {
   expect(types.map((type) => codeOf('PATCH', `${maps}/a`, type, 'null'))).toEqual([200, 200, 400]);
   expect(codeOf('DELETE', `${maps}/a?dryRun=All`, '', 'null')).toBe(200);
 });
+
+test.each([
+  ['Cluster', 'namespaces'],
+  ['Namespaced', 'namespaces/default/namespaces'],
+])('a custom resource with the scope %s can have the name namespaces', (scope, collection) => {
+  const group = `${scope.toLowerCase()}.example.com`;
+  const versions = [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } }];
+  harness.create('apiextensions.k8s.io/v1/-/customresourcedefinitions', {
+    metadata: { name: `namespaces.${group}` },
+    spec: { group, scope, names: { plural: 'namespaces', kind: 'Space' }, versions },
+  });
+  harness.settle(200);
+  const object = JSON.stringify({ apiVersion: `${group}/v1`, kind: 'Space', metadata: { name: 'a' } });
+  expect(codeOf('POST', `/apis/${group}/v1/${collection}`, '', object)).toBe(201);
+  expect(codeOf('GET', `/apis/${group}/v1/${collection}/a`)).toBe(200);
+});

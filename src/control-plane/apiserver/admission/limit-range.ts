@@ -78,9 +78,7 @@ function outside(
 }
 
 function refuse(errors: readonly string[], resource: string, name: string): void {
-  if (errors.length === 0) return;
-  const cause = aggregateMessage(errors);
-  throw forbidden({ group: '', resource }, name, cause);
+  if (errors.length > 0) throw forbidden({ group: '', resource }, name, aggregateMessage(errors));
 }
 
 /**

@@ -218,6 +218,5 @@ function allowedBy({ namespace, name, roleRef, subject }: Grant): string {
 
 /** Returns the text of several errors without repetitions. More than one error are put in brackets. */
 function formatErrors(errors: readonly string[]): string {
-  const texts = [...new Set(errors)];
-  return aggregateMessage(texts);
+  return aggregateMessage([...new Set(errors)]);
 }

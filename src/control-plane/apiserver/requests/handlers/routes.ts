@@ -12,7 +12,7 @@ export function checkPath(request: ResourceRequest, served: ServedResource): voi
 
 /** A collection can be read across namespaces. Kubernetes has no such path for other verbs of a custom resource. */
 function hasScope({ resource, namespace, name, verb }: ResourceRequest, { info, custom }: ServedResource): boolean {
-  if (!info.isNamespaced) return namespace === '' || (resource === 'namespaces' && custom === null);
+  if (!info.isNamespaced) return namespace === '' || resource === 'namespaces';
   if (namespace !== '') return true;
   return name === '' && info.verbs.includes('list') && (custom === null || !isWrite(verb));
 }
