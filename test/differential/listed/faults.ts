@@ -1,7 +1,7 @@
 /** Faults and accidents of kube-apiserver that Threemaster does not repeat. */
 
 import { isInitialEnd } from '../built-in/watches.ts';
-import { isBranch, noAnswer, type Tree } from '../request.ts';
+import { isBranch, noAnswer, type Request, type Tree } from '../request.ts';
 import { isCustom, isIdleScale, isPatch, isPrunedApply, lastState, sentText, sentTree } from '../symptoms.ts';
 import type { ListedDifference } from './entry.ts';
 
@@ -54,9 +54,9 @@ export const ofFaults: readonly ListedDifference[] = [
   {
     title: 'A patch that removes the apiVersion',
     reason:
-      'The object keeps the version of the request, or gets 422. Kubernetes reads it as its internal type, or answers 500.',
-    matches: ({ request, responses }) =>
-      /"op":"move"[^{]*"from":"\/apiVersion"/.test(JSON.stringify(request.body)) && responses.real.code >= 400,
+      'The object keeps the version of the request, or gets 422. Kubernetes reads it as its internal type, or answers 500. For a scale, it records no owner.',
+    matches: ({ request, responses }) => movesApiVersion(request) && responses.real.code >= 400,
+    endsCase: ({ request, ours }) => movesApiVersion(request) && ours.body?.kind === 'Scale',
   },
   {
     title: 'Faults that an object already has',
@@ -198,3 +198,7 @@ export const ofFaults: readonly ListedDifference[] = [
       /uncorrelatable/.test(real) && /map-type: Unsupported/.test(responses.ours.body.message),
   },
 ];
+
+function movesApiVersion({ body }: Request): boolean {
+  return /"op":"move"[^{]*"from":"\/apiVersion"/.test(JSON.stringify(body));
+}
