@@ -39,6 +39,7 @@ test.each([
 test('a signer must write a certificate as PEM', () => {
   const signed = (text: string) => errors(validateStatusChange, { status: { certificate: btoa(text) } }, '', {}, false);
   expect(signed('a')).toEqual(holding('at least one CERTIFICATE PEM block'));
+  expect(signed('-----BEGIN KEY-----\nYQ==\n-----END KEY-----')).toEqual(holding('are allowed, found "KEY"'));
   expect(signed('-----BEGIN CERTIFICATE-----\nYQ==\n-----END CERTIFICATE-----')).toEqual([]);
 });
 

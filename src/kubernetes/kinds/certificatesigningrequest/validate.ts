@@ -52,7 +52,7 @@ const domainMax = 253;
 const signerNameMax = 571;
 const finalTypes = ['Approved', 'Denied', 'Failed'];
 const requestBlock = /-----BEGIN CERTIFICATE REQUEST-----[\s\S]+-----END CERTIFICATE REQUEST-----/;
-const certificateBlock = /-----BEGIN CERTIFICATE-----[\s\S]+-----END CERTIFICATE-----/;
+const pemBlocks = /-----BEGIN ([A-Z\d ]{1,64})-----[^-]+-----END \1-----/g;
 
 export function validateRequest({ spec, status }: CertificateSigningRequest): FieldError[] {
   const { request = '', usages = [], signerName = '', expirationSeconds: seconds } = spec ?? {};
@@ -151,7 +151,13 @@ export function validateStatusChange(
   else if (issued !== '') {
     errors.push(forbiddenField('status.certificate', 'updates may not modify existing certificate content'));
   }
-  if (certificate === '' || certificateBlock.test(utf8Text(decodeBase64(certificate)))) return errors;
-  const detail = 'must contain at least one CERTIFICATE PEM block';
-  return [...errors, invalid('status.certificate', '<certificate data>', detail)];
+  const detail = certificate === '' ? null : complaintOfChain(utf8Text(decodeBase64(certificate)));
+  return detail === null ? errors : [...errors, invalid('status.certificate', '<certificate data>', detail)];
+}
+
+function complaintOfChain(text: string): string | null {
+  const types = [...text.matchAll(pemBlocks)].map(([, type]) => type);
+  const other = types.find((type) => type !== 'CERTIFICATE');
+  if (other !== undefined) return `only CERTIFICATE PEM blocks are allowed, found "${other}"`;
+  return types.length === 0 ? 'must contain at least one CERTIFICATE PEM block' : null;
 }
