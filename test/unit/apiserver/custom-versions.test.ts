@@ -187,3 +187,14 @@ test('the deletion of a client stores the object in the present version, so the 
   const { resourceVersion } = api.delete(`${late}/c`, { credentials }).body.metadata;
   expect(api.patch(`${late}/c`, 'merge', {}).body.metadata.resourceVersion).toBe(resourceVersion);
 });
+
+test('a deletion in another version keeps the fields that this version does not have', () => {
+  const api = served();
+  const metadata = { name: 'c', finalizers: ['example.com/keep'] };
+  api.create(old, { ...cup('c', 'v1beta1', { legacy: 'kept' }), metadata });
+  api.delete(`${late}/c`, { credentials: { type: 'certificate', user: 'admin', groups: ['system:masters'] } });
+  expect(api.get(`${old}/c`).body).toMatchObject({
+    metadata: { deletionGracePeriodSeconds: 0 },
+    spec: { legacy: 'kept' },
+  });
+});

@@ -30,7 +30,6 @@ import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import { type Answer, complete, completeJson } from '../../objects/calls/answer.ts';
 import { type Call, callDeleteOptions, callForm } from '../../objects/calls/call.ts';
 import { rendered } from '../../objects/calls/form.ts';
-import { fromValidatedVersion } from '../../objects/catalog/conversion.ts';
 import { holdDefinition } from '../../objects/catalog/definition-termination.ts';
 import {
   type Changed,
@@ -102,11 +101,11 @@ export function* deleteObject(
   let isMarkedOnly = false;
   const changed = yield* change(environment, target, function* (current) {
     const decision = yield* decideDeletion(environment, target, current, options);
-    if (decision.type === 'write' && isForClient && target.served.custom !== null) {
+    const { custom } = target.served.stored;
+    if (decision.type === 'write' && isForClient && custom !== null) {
       // Like each write, it brings the object into the present storage version.
-      const object = yield* converting(environment, () =>
-        fromValidatedVersion(target.served, cloneJson(decision.object)),
-      );
+      const object = cloneJson(decision.object);
+      yield* converting(environment, () => custom.convertAndPrune(object, custom.storage));
       return { type: 'write', object };
     }
     isMarkedOnly = decision.type === 'finish' && isForClient;
