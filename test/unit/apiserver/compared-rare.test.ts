@@ -213,3 +213,9 @@ test('the limits of swap, of the id of a node, of the error of an attachment and
   const spec = { containers: [{ name: 'main', image: 'x'.repeat(256) }] };
   expect(harness.create(pods, { ...named, spec }).body.spec.containers[0].imagePullPolicy).toBe('IfNotPresent');
 });
+
+test('an ephemeral container repeats even the empty name of an init container', () => {
+  const spec = { containers, initContainers: [{ image: 'a' }], ephemeralContainers: [{ image: 'a' }] };
+  const { body } = harness.create(pods, { ...named, spec });
+  expect(body.message).toContain('spec.ephemeralContainers[0].name: Duplicate value');
+});

@@ -55,6 +55,8 @@ export function validateContainers(spec: PodSpec, path: string, facts: PodFacts)
       // Init containers run one after the other, so they can use the same ports.
       if (list === 'initContainers') errors.push(...validateHostPorts([container], child(path, list)));
     }
+    // The empty name of an init container is a duplicate only for ephemeral containers.
+    for (const { name } of spec[list] ?? []) names.add(name);
   }
   if (spec.hostNetwork === true) {
     errors.push(...validateHostNetworkPorts(containers, child(path, 'containers'), facts.isPod));
