@@ -52,7 +52,8 @@ const domainMax = 253;
 const signerNameMax = 571;
 const finalTypes = ['Approved', 'Denied', 'Failed'];
 const requestBlock = /-----BEGIN CERTIFICATE REQUEST-----[\s\S]+-----END CERTIFICATE REQUEST-----/;
-const pemBlocks = /-----BEGIN ([A-Z\d ]{1,64})-----[^-]+-----END \1-----/g;
+const certificateBlock = /-----BEGIN CERTIFICATE-----[\s\S]+-----END CERTIFICATE-----/;
+const otherBlock = /-----BEGIN (?!CERTIFICATE-)([A-Z\d ]{1,64})-----/;
 
 export function validateRequest({ spec, status }: CertificateSigningRequest): FieldError[] {
   const { request = '', usages = [], signerName = '', expirationSeconds: seconds } = spec ?? {};
@@ -156,8 +157,7 @@ export function validateStatusChange(
 }
 
 function complaintOfChain(text: string): string | null {
-  const types = [...text.matchAll(pemBlocks)].map(([, type]) => type);
-  const other = types.find((type) => type !== 'CERTIFICATE');
+  const other = otherBlock.exec(text)?.[1];
   if (other !== undefined) return `only CERTIFICATE PEM blocks are allowed, found "${other}"`;
-  return types.length === 0 ? 'must contain at least one CERTIFICATE PEM block' : null;
+  return certificateBlock.test(text) ? null : 'must contain at least one CERTIFICATE PEM block';
 }
