@@ -53,7 +53,7 @@ const signerNameMax = 571;
 const finalTypes = ['Approved', 'Denied', 'Failed'];
 const requestBlock = /-----BEGIN CERTIFICATE REQUEST-----[\s\S]+-----END CERTIFICATE REQUEST-----/;
 const certificateBlock = /-----BEGIN CERTIFICATE-----[\s\S]+-----END CERTIFICATE-----/;
-const otherBlock = /-----BEGIN (?!CERTIFICATE-)([A-Z\d ]{1,64})-----/;
+const otherBlock = /^-----BEGIN (?!CERTIFICATE-)([A-Z\d ]{1,64})-----/m;
 
 export function validateRequest({ spec, status }: CertificateSigningRequest): FieldError[] {
   const { request = '', usages = [], signerName = '', expirationSeconds: seconds } = spec ?? {};
