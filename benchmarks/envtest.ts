@@ -4,10 +4,11 @@
  * real programs. `npm run bench -- envtest`.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { removeTree } from '../actors/system/files.ts';
 import { ApiClient } from './api-client.ts';
 import { type ProgramSettings, realAssets, startKubeApiservers } from './kube-apiserver.ts';
 import { definition, fields } from './large-objects.ts';
@@ -108,6 +109,6 @@ async function inFolder<Result>(use: (folder: string) => Promise<Result>): Promi
     return await use(folder);
   } finally {
     // This also ends the process that waits for the next test.
-    await rm(folder, { recursive: true, force: true, maxRetries: 10 });
+    await removeTree(folder);
   }
 }

@@ -11,13 +11,14 @@
  */
 
 import { existsSync } from 'node:fs';
-import { chmod, mkdir, readdir, rm } from 'node:fs/promises';
+import { chmod, mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ClusterState, ClusterSummary } from '../../src/tools/cli/reports.ts';
 import type { EtcdAccess } from '../cluster/folder/access.ts';
 import { readKept, writeKept } from '../cluster/folder/kept-file.ts';
 import { isProcessRunning, type ProcessIdentity } from '../cluster/folder/process-identity.ts';
 import { isNoSpace } from '../io/disk/no-space.ts';
+import { removeTree } from '../system/files.ts';
 import { homePath } from './home-path.ts';
 import type { KeptOptions } from './kept-options.ts';
 
@@ -115,11 +116,11 @@ export class Home {
   /** Removes the files that remain after a process was killed. */
   async clearAfterCrash({ running }: ClusterRecord): Promise<void> {
     const folder = running?.temporaryFolder ?? null;
-    if (folder !== null) await rm(folder, { recursive: true, force: true });
+    if (folder !== null) await removeTree(folder);
   }
 
   async remove(name: string): Promise<void> {
-    await rm(this.folder(name), { recursive: true, force: true });
+    await removeTree(this.folder(name));
   }
 
   summaryOf(name: string, { options, running, starting }: ClusterRecord): ClusterSummary {

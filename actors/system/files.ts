@@ -1,24 +1,59 @@
 /** Operations on files that differ between systems. */
-import type { Stats } from 'node:fs';
-import { rename } from 'node:fs/promises';
+import { rmSync, type Stats } from 'node:fs';
+import { rename, rm } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { system } from './system.ts';
 
 const busyCodes: ReadonlySet<string> = new Set(['EACCES', 'EBUSY', 'EPERM']);
-const attemptsMax = 40;
+const attemptsMax = 120;
 const retryMs = 25;
 
-/** Renames a draft to its file. On Windows, waits up to a second while a reader or a virus scanner has one open. */
-export async function replaceFile(draft: string, path: string): Promise<void> {
+/** Renames a draft to its file. On Windows, waits up to 3 seconds while a reader or a virus scanner has one open. */
+export function replaceFile(draft: string, path: string): Promise<void> {
+  return retried(() => rename(draft, path), isBusy);
+}
+
+/**
+ * Removes a file or folder, if it exists. Waits up to 3 seconds for what was just killed: a thread can still be
+ * writing, and on Windows a process keeps its files and its working directory until it is gone.
+ */
+export function removeTree(path: string): Promise<void> {
+  return retried(() => rm(path, { recursive: true, force: true }), isInUse);
+}
+
+/** As `removeTree`. The option `maxRetries` of `rmSync` does not wait for a working directory. */
+export function removeTreeSync(path: string): void {
   for (let attempt = 1; ; attempt += 1) {
     try {
-      return await rename(draft, path);
+      rmSync(path, { recursive: true, force: true });
+      return;
     } catch (error) {
-      const isBusy = !system.canReplaceOpenFiles && busyCodes.has((error as NodeJS.ErrnoException).code ?? '');
-      if (!isBusy || attempt === attemptsMax) throw error;
+      if (!isInUse(error as NodeJS.ErrnoException) || attempt === attemptsMax) throw error;
+    }
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, retryMs);
+  }
+}
+
+async function retried(
+  change: () => Promise<void>,
+  isPassing: (error: NodeJS.ErrnoException) => boolean,
+): Promise<void> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await change();
+    } catch (error) {
+      if (!isPassing(error as NodeJS.ErrnoException) || attempt === attemptsMax) throw error;
     }
     await delay(retryMs);
   }
+}
+
+function isBusy({ code = '' }: NodeJS.ErrnoException): boolean {
+  return !system.canReplaceOpenFiles && busyCodes.has(code);
+}
+
+function isInUse(error: NodeJS.ErrnoException): boolean {
+  return error.code === 'ENOTEMPTY' || isBusy(error);
 }
 
 /** Returns the permission bits. Windows only knows whether a file is read-only, so each is executable, as in Docker. */

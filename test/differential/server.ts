@@ -2,7 +2,7 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { Agent, request as requestHttps } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -11,6 +11,7 @@ import { createInterface } from 'node:readline';
 import { text as readText } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parse as parseYaml } from 'yaml';
+import { removeTreeSync } from '../../actors/system/files.ts';
 import { freePort } from '../free-port.ts';
 import { isInitialEnd } from './built-in/watches.ts';
 import { namespace, noAnswer, type Request, type Response, type Tree } from './request.ts';
@@ -76,7 +77,7 @@ export class Server implements AsyncDisposable {
       program.kill(program.spawnfile.startsWith(this.folder) ? 'SIGTERM' : 'SIGKILL');
       await once(program, 'exit');
     }
-    rmSync(this.folder, { recursive: true, force: true, maxRetries: 10 });
+    removeTreeSync(this.folder);
   }
 
   async #start(given: string | null, flags: readonly string[]): Promise<void> {

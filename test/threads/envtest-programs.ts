@@ -2,13 +2,13 @@
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
 import { get as getHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { makeCertificates, makeClientCertificate } from '../../actors/cluster/folder/certificates.ts';
 import { makeTokenKey } from '../../actors/cluster/options/token-keys.ts';
+import { removeTree } from '../../actors/system/files.ts';
 import { freePort } from '../free-port.ts';
 
 export interface Reply {
@@ -55,7 +55,7 @@ export class TestPrograms implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     // A process for the next test may just be making its files. Unlike `rmSync`, `rm` also removes these when it retries.
-    await rm(this.folder, { recursive: true, force: true, maxRetries: 10 });
+    await removeTree(this.folder);
   }
 }
 

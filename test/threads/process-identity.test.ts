@@ -1,7 +1,7 @@
 /** A process gets a signal only if there is proof that its id has not gone to another program. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
@@ -13,6 +13,7 @@ import {
   signalProcess,
   waitForEnd,
 } from '../../actors/cluster/folder/process-identity.ts';
+import { removeTreeSync } from '../../actors/system/files.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'threemaster-identity-'));
 const program = join(folder, 'hanging.cjs');
@@ -23,7 +24,7 @@ beforeAll(() => {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0);`;
   buildSync({ stdin: { contents, resolveDir: process.cwd() }, bundle: true, platform: 'node', outfile: program });
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));
+afterAll(() => removeTreeSync(folder));
 
 /** Starts a process that tells its identity, and then no longer reacts. */
 async function hanging(): Promise<{ child: ChildProcess; identity: ProcessIdentity }> {

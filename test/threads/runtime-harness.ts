@@ -1,10 +1,11 @@
 /** The runtime of a node on the test's own thread, with its port, and a client for the protocol of the runtime. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeRuntimeRole } from '../../actors/kubelet/main.ts';
 import type { NodeRuntimeArgs } from '../../actors/kubelet/node-runtime.ts';
 import type { RuntimeHandler } from '../../actors/kubelet/runtime-handlers.ts';
+import { removeTreeSync } from '../../actors/system/files.ts';
 import { mapPodPorts } from '../../actors/system/port-mapping.ts';
 import { PortTable } from '../../actors/system/port-table.ts';
 import { system } from '../../actors/system/system.ts';
@@ -204,7 +205,7 @@ export class RuntimeHarness implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#own.call((control) => control.kill(runtimePath));
     this.#world.close();
-    rmSync(this.folder, { recursive: true, force: true, maxRetries: 5, retryDelay: 20 });
+    removeTreeSync(this.folder);
   }
 }
 

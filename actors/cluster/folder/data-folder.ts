@@ -25,6 +25,7 @@ import type { EtcdOwner } from '../../../src/store/etcd/client/suitability.ts';
 import type { Membership } from '../../../src/store/raft/message.ts';
 import { segmentLengthsFile } from '../../../src/store/replica/segment-lengths.ts';
 import { isNoSpace } from '../../io/disk/no-space.ts';
+import { removeTree } from '../../system/files.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { servedMembership, writeBootstrapLogs } from './bootstrap.ts';
 import { readKept, writeKept } from './kept-file.ts';
@@ -112,7 +113,7 @@ export async function temporaryFolder(name: string, etcd: DataElsewhere | null =
     found: async () => {},
     keepReserve: async () => {},
     saveRoster: async () => {},
-    eraseReplica: (master) => eraseFolder(join(path, master)),
+    eraseReplica: (master) => removeTree(join(path, master)),
     // Another process may be removing the files of a killed node at the same time.
     cleanUp: () => removeTemporaryFolder(path),
   };
@@ -165,7 +166,7 @@ export async function persistentFolder(
     if (isExisting && known.inode !== undefined && known.inode !== inode) await acceptCopy(path, rosterOf(known));
     if (isExisting) checkStore(path, known, etcd);
     for (const name of [...ownFolders, ...replicas]) await closeToOthers(join(path, name));
-    await rm(join(path, nodesFolder), { recursive: true, force: true });
+    await removeTree(join(path, nodesFolder));
     if (!isExisting) for (const name of replicas) await rm(join(path, name), { recursive: true });
     const clusterId = (isExisting ? null : etcd?.owner?.clusterId) ?? known?.clusterId ?? newId;
     const store = etcd === null ? {} : ({ store: 'etcd' } as const);
@@ -184,7 +185,7 @@ export async function persistentFolder(
       },
       keepReserve: () => writeReserve(join(path, reserveName)),
       saveRoster: (masters) => writeCluster(path, { clusterId, masters, isFounded: true, starts, ...store, inode }),
-      eraseReplica: (master) => eraseFolder(join(path, master)),
+      eraseReplica: (master) => removeTree(join(path, master)),
       cleanUp: () => lock.release(),
     };
   } catch (error) {
@@ -254,7 +255,7 @@ export async function removeDataFolder(path: string): Promise<void> {
   const names = await readdir(path).catch(() => []);
   for (const name of names) {
     const isOwnFolder = replicaFolder.test(name) || ownFolders.has(name);
-    if (ownFile.test(name) || isOwnFolder) await rm(join(path, name), { recursive: true, force: true });
+    if (ownFile.test(name) || isOwnFolder) await removeTree(join(path, name));
   }
   if ((await readdir(path).catch(() => ['?'])).length === 0) await rm(path, { recursive: true });
 }
@@ -279,11 +280,6 @@ async function closeToOthers(path: string): Promise<void> {
     // Only the owner of a folder can change its mode, and some file systems have no modes.
     if (!['ENOENT', 'EPERM', 'ENOTSUP'].includes(error.code ?? '')) throw error;
   });
-}
-
-/** Removes a folder. Retries, because a thread that was just killed may still be writing. */
-function eraseFolder(path: string): Promise<void> {
-  return rm(path, { recursive: true, force: true, maxRetries: 5, retryDelay: 20 });
 }
 
 function readCluster(path: string): Promise<ClusterFile | null> {

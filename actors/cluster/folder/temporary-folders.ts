@@ -4,10 +4,11 @@
  * next folder is made.
  */
 import { readlinkSync, rmSync } from 'node:fs';
-import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onExit } from 'signal-exit';
+import { removeTree, removeTreeSync } from '../../system/files.ts';
 import { isProcessRunning, ownProcess, type ProcessIdentity } from './process-identity.ts';
 
 /** The content of a file in each folder. It names the process that owns the folder. */
@@ -34,9 +35,9 @@ export async function makeTemporaryFolder(name: string): Promise<string> {
   return path;
 }
 
-/** Removes a folder of this process. Retries, because a thread that was just killed may still be writing. */
+/** Removes a folder of this process. */
 export async function removeTemporaryFolder(path: string): Promise<void> {
-  await rm(path, { recursive: true, force: true, maxRetries: 5, retryDelay: 20 });
+  await removeTree(path);
   own.delete(path);
   if (own.size > 0) return;
   callOff?.();
@@ -48,7 +49,7 @@ function removeOwn(): void {
     // The removal of the folder can fail while threads are writing, so the file with the token is removed first.
     rmSync(join(path, 'kubeconfig'), { force: true });
     try {
-      rmSync(path, { recursive: true, force: true, maxRetries: 3 });
+      removeTreeSync(path);
     } catch {
       // The next start removes the remaining files.
     }
@@ -80,7 +81,7 @@ async function removeAbandoned(): Promise<void> {
   await Promise.all(
     names.map(async (name) => {
       const path = join(tmpdir(), name);
-      if (await isAbandoned(path)) await rm(path, { recursive: true, force: true }).catch(() => {});
+      if (await isAbandoned(path)) await removeTree(path).catch(() => {});
     }),
   );
 }

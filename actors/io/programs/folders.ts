@@ -9,12 +9,13 @@
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
-import { chmod, mkdir, rm, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join, posix } from 'node:path';
 import type { ContainerFile, Mount, MountedImage, VolumeContent } from '../../../src/runtime/ports/programs-port.ts';
 import type { MountPoint } from '../../system/container-path.ts';
 import { ContainerPath, mountAt } from '../../system/container-path.ts';
 import { nameOnMachine } from '../../system/file-names.ts';
+import { removeTree, removeTreeSync } from '../../system/files.ts';
 import { volumeFileBytesMax } from './limits.ts';
 import { linkMount } from './mount-links.ts';
 import { readEndWithin } from './open-within.ts';
@@ -189,7 +190,7 @@ export class ProgramFolders {
   async removeVolumes(podUid: string): Promise<void> {
     this.#volumes.delete(podUid);
     this.#images.delete(podUid);
-    if (this.#base !== '') await rm(join(this.#base, 'pods', safeName(podUid)), { recursive: true, force: true });
+    if (this.#base !== '') await removeTree(join(this.#base, 'pods', safeName(podUid)));
   }
 
   /**
@@ -225,7 +226,7 @@ export class ProgramFolders {
 
   async removeRoot(container: string): Promise<void> {
     this.#mounts.delete(container);
-    if (this.#base !== '') await rm(this.root(container), { recursive: true, force: true });
+    if (this.#base !== '') await removeTree(this.root(container));
   }
 
   /** Returns the last `bytesMax` bytes of a file in a container. Returns an empty string if it cannot be read. */
@@ -243,7 +244,7 @@ export class ProgramFolders {
   close(isInUse = false): void {
     if (this.#base === '') return;
     if (isInUse) spawnSync('rm', ['-rf', '--', this.#base], { stdio: 'ignore' });
-    else rmSync(this.#base, { recursive: true, force: true, maxRetries: 3 });
+    else removeTreeSync(this.#base);
     const parent = dirname(this.#base);
     if (existsSync(parent) && readdirSync(parent).length === 0) rmSync(parent, { recursive: true, force: true });
   }

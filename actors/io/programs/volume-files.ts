@@ -2,11 +2,11 @@
 
 import { randomBytes } from 'node:crypto';
 import { lstatSync, readdirSync, readlinkSync } from 'node:fs';
-import { mkdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, rename, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ContainerPath } from '../../system/container-path.ts';
 import { nameInContainer } from '../../system/file-names.ts';
-import { replaceFile } from '../../system/files.ts';
+import { removeTree, replaceFile } from '../../system/files.ts';
 import { system } from '../../system/system.ts';
 
 interface VolumeFile {
@@ -43,9 +43,9 @@ async function replaceAtOnce(folder: string, files: readonly VolumeFile[]): Prom
     if (lstatSync(link, { throwIfNoEntry: false }) === undefined) await symlink(join('..data', name), link);
   }
   for (const name of readdirSync(folder)) {
-    if (!name.startsWith('..') && !names.has(name)) await rm(join(folder, name), { recursive: true, force: true });
+    if (!name.startsWith('..') && !names.has(name)) await removeTree(join(folder, name));
   }
-  if (former !== null) await rm(join(folder, former), { recursive: true, force: true });
+  if (former !== null) await removeTree(join(folder, former));
 }
 
 /** Works without links. Modes are ignored, because Windows could not replace a read-only file. */
@@ -66,7 +66,7 @@ async function removeOthers(folder: string, at: ContainerPath, kept: readonly Co
   for (const entry of readdirSync(at.below(folder), { withFileTypes: true })) {
     const path = at.join(nameInContainer(entry.name));
     const isKept = kept.some((each) => each.isWithin(path) && each.equals(path) !== entry.isDirectory());
-    if (!isKept) await rm(path.below(folder), { recursive: true, force: true, maxRetries: 3 });
+    if (!isKept) await removeTree(path.below(folder));
     else if (entry.isDirectory()) await removeOthers(folder, path, kept);
   }
 }

@@ -5,13 +5,14 @@
 
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { must } from '../../../src/base/assert.ts';
 import { makeTemporaryFolder, removeTemporaryFolder } from '../../cluster/folder/temporary-folders.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { Guard, markVariable } from '../../io/programs/guard.ts';
+import { removeTree } from '../../system/files.ts';
 import { signalTree, startTree } from '../../system/processes.ts';
 import { openProxy, type ProgramProxy } from './program-proxy.ts';
 import type { ProxiedExchange } from './proxied-exchange.ts';
@@ -109,7 +110,7 @@ export class Replica {
     await this.#kill();
     this.#proxy.close();
     this.#guard.close();
-    await rm(this.#folder, { recursive: true, force: true });
+    await removeTree(this.#folder);
     await removeTemporaryFolder(dirname(this.#folder));
   }
 

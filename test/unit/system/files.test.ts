@@ -1,0 +1,18 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { removeTree, removeTreeSync } from '../../../actors/system/files.ts';
+
+test.each([removeTree, removeTreeSync])('$name removes a folder in which a process is about to end', async (remove) => {
+  const folder = mkdtempSync(join(tmpdir(), 'threemaster-files-'));
+  const cwd = join(folder, 'container');
+  mkdirSync(cwd);
+  const child = spawn(process.execPath, ['-e', 'console.log("on"); setTimeout(() => {}, 200)'], { cwd });
+  await once(child.stdout, 'data');
+  await remove(folder);
+  expect(existsSync(folder)).toBe(false);
+  await remove(folder);
+});
