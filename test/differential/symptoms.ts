@@ -51,7 +51,8 @@ export function forbidsEmpty({ request, place, real }: Difference, earlier: read
   const isEmptied = (path: TreePath): boolean =>
     request.method === 'PATCH' &&
     valueAt(lastState(request, earlier), path) === undefined &&
-    Object.values(valueAt(sent, path) ?? {}).every((value) => value === null);
+    isBranch(valueAt(sent, path)) &&
+    Object.values(valueAt(sent, path)).every((value) => value === null);
   return allPaths(sent).some((path) => path.at(-1) === name && (isEmpty(valueAt(sent, path)) || isEmptied(path)));
 }
 

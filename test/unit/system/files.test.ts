@@ -6,7 +6,9 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { removeTree, removeTreeSync } from '../../../actors/system/files.ts';
 
-test.each([removeTree, removeTreeSync])('$name removes a folder in which a process is about to end', async (remove) => {
+const ways = Object.entries({ removeTree, removeTreeSync });
+
+test.each(ways)('%s removes a folder in which a process is about to end', async (_name, remove) => {
   const folder = mkdtempSync(join(tmpdir(), 'threemaster-files-'));
   const cwd = join(folder, 'container');
   mkdirSync(cwd);
