@@ -44,7 +44,12 @@ export function sentTree(request: Request): Tree {
 /** Returns whether an error forbids a field for which a request sends an empty list or map, or a struct of them. */
 export function forbidsEmpty({ request, place, real }: Difference, earlier: readonly Exchange[]): boolean {
   const name = /^(?:\S*\.)?(\w+): Forbidden/.exec(real)?.[1];
-  if (place !== 'cause' || name === undefined || isCustom(request.path)) return false;
+  return place === 'cause' && name !== undefined && sendsEmpty(request, name, earlier);
+}
+
+/** Returns whether a request sends such a value for a field of a built-in kind. */
+export function sendsEmpty(request: Request, name: string, earlier: readonly Exchange[]): boolean {
+  if (isCustom(request.path)) return false;
   const sent = sentTree(request);
   const isEmpty = (value: Tree): boolean => isBranch(value) && Object.values(value).every(isEmpty);
   // A patch that removes keys from an absent map makes an empty one.

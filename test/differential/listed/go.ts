@@ -9,6 +9,7 @@ import {
   isAboutQuantityInItem,
   isCustom,
   isPatch,
+  sendsEmpty,
   sentText,
   sortRandomLists,
 } from '../symptoms.ts';
@@ -95,6 +96,7 @@ export const ofGo: readonly ListedDifference[] = [
         (place === '.metadata.generation' &&
           real === ours + 1 &&
           (request.path.includes('/admissionregistration.') ||
+            (request.path.includes('/networkpolicies/') && sendsEmpty(request, 'matchLabels', earlier)) ||
             (!isCustom(request.path) && sentText(request).includes(':[]')))) ||
         (request.method !== 'POST' && isAboutEmptyInItem(difference)) ||
         forbidsEmpty(difference, earlier) ||

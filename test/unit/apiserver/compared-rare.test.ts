@@ -219,3 +219,11 @@ test('an ephemeral container repeats even the empty name of an init container', 
   const { body } = harness.create(pods, { ...named, spec });
   expect(body.message).toContain('spec.ephemeralContainers[0].name: Duplicate value');
 });
+
+test('an applied null does not change a struct that Go never writes as empty', () => {
+  const nodes = 'storage.k8s.io/v1/-/csinodes';
+  harness.create(nodes, { ...named, spec: {} });
+  const configuration = { apiVersion: 'storage.k8s.io/v1', kind: 'CSINode', ...named, spec: null };
+  const { body } = harness.patch(`${nodes}/a`, 'apply', configuration, { parameters: { fieldManager: 'first' } });
+  expect(body.metadata.managedFields).toEqual([expect.not.objectContaining({ time: expect.anything() })]);
+});

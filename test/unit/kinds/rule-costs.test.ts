@@ -129,4 +129,9 @@ describe('a definition', () => {
   ])('%s', (_name, more, want) => {
     expect(complaints(withRule(objectOf({ a: text }), 'self.a != ""', more))).toEqual(want === undefined ? [] : [want]);
   });
+
+  test('a field path cannot name an additional property beside named ones', () => {
+    const schema = withRule(objectOf({ a: text }, { additionalProperties: text }), 'true', { fieldPath: '.b' });
+    expect(complaints(schema)).toContainEqual(expect.stringContaining('must be a valid path'));
+  });
 });

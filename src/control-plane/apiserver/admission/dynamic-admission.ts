@@ -7,7 +7,8 @@
 
 import { assert } from '../../../base/assert.ts';
 import { apiVersionOf, type GroupVersionKind } from '../../../kubernetes/api/group-version.ts';
-import { cloneJson, type JsonObject } from '../../../kubernetes/api/json/json.ts';
+import { cloneJson, equalJson, type JsonObject } from '../../../kubernetes/api/json/json.ts';
+import { parseManagers } from '../../../kubernetes/api/managed-fields/managers.ts';
 import type { AnyObject, ManagedFieldsEntry } from '../../../kubernetes/api/object-meta.ts';
 import type { DeleteOptions } from '../../../kubernetes/api/request.ts';
 import { valueOf, valuesOf } from '../../../kubernetes/http/query.ts';
@@ -50,6 +51,11 @@ export interface Subject {
   readonly deletion?: DeleteOptions;
 }
 
+interface Owned {
+  readonly object: AnyObject;
+  readonly entries: readonly ManagedFieldsEntry[];
+}
+
 type Ask = (environment: AdmissionEnvironment, attributes: AdmissionAttributes) => Flow<void>;
 
 interface Plugin<Call> {
@@ -88,6 +94,24 @@ export function* mutated<Asked extends AnyObject | null>(
   const object = yield* mutatedByAll(environment, call, subject);
   if (object !== null) checkGrant(environment, call, object, subject.oldObject);
   return object;
+}
+
+/** Returns the same with its managedFields, which may have been changed or removed. Warns of malformed ones. */
+export function* mutatedWithEntries(
+  environment: AdmissionEnvironment,
+  call: Call | undefined,
+  subject: Subject & Owned,
+): Flow<Owned> {
+  const { entries } = subject;
+  const object = yield* mutated(environment, call, subject);
+  const left = object.metadata.managedFields ?? [];
+  if (object === subject.object || equalJson(left, entries)) return { object, entries };
+  if (parseManagers(left) !== undefined) return { object, entries: left };
+  call?.warnings?.add(
+    '.metadata.managedFields was in an invalid state after admission; ' +
+      'this could be caused by an outdated mutating admission controller; please fix your requests',
+  );
+  return { object, entries };
 }
 
 function* mutatedByAll<Asked extends AnyObject | null>(

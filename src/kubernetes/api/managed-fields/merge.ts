@@ -28,8 +28,9 @@ export function mergeConfiguration(shape: TypeShape, live: Json, configuration: 
  * only values that have one owner as a whole, and empty ones.
  */
 function withoutValue(shape: TypeShape, live: Json): Json {
-  const isLeaf = typeof live !== 'object' || live === null || Object.keys(live).length === 0;
-  return isLeaf || isAtomic(resolveShape(shape, live)) ? null : live;
+  if (typeof live !== 'object' || live === null) return null;
+  const isEmpty = Object.keys(live).length === 0 && !(shape.type === 'map' && shape.isNeverEmpty === true);
+  return isEmpty || isAtomic(resolveShape(shape, live)) ? null : live;
 }
 
 function mergeMaps(shape: MapShape, live: JsonObject, configuration: JsonObject): JsonObject {

@@ -43,6 +43,8 @@ export interface MapShape {
   field(name: string): TypeShape | undefined;
   /** The shape of additional fields. Undefined if they are not allowed. */
   readonly others: TypeShape | undefined;
+  /** True if Go writes a field of this struct even if it is unset. So Kubernetes never sees the struct as empty. */
+  readonly isNeverEmpty?: boolean;
 }
 
 /** For values without a schema. Their maps have fields, and their lists are atomic. */

@@ -136,12 +136,13 @@ export class TypeShapes implements KindShapes {
     const key = isAtomic ? `${name} atomic` : name;
     const known = this.#structs.get(key);
     if (known !== undefined) return known;
-    const { byName } = this.#schemaOf(name);
+    const { byName, fields: all } = this.#schemaOf(name);
     const fields = new Map<string, TypeShape>();
     const shape: MapShape = {
       type: 'map',
       isAtomic,
       others: undefined,
+      isNeverEmpty: all.some(({ omitsEmpty }) => !omitsEmpty),
       field: (each) => {
         const made = fields.get(each);
         const schema = made === undefined ? byName.get(each) : undefined;

@@ -21,7 +21,7 @@ export function findField(text: string, root: StructuralSchema, allowsBrackets =
     if (match === null) return { type: 'invalid', message: syntaxError(text.slice(start)) };
     const name = match[1] ?? (match[2] ?? '').replace(/\\(.)/g, '$1');
     const isOfMap = schema.properties.size === 0 && schema.additionalProperties !== undefined;
-    const next = fieldSchema(schema, name) ?? (isOfMap ? structuralSchema({}) : undefined);
+    const next = isOfMap ? (fieldSchema(schema, name) ?? structuralSchema({})) : schema.properties.get(name);
     if (next === undefined) return { type: 'invalid', message: 'does not refer to a valid field' };
     path = schema.properties.has(name) ? child(path, name) : at(path, name);
     schema = next;

@@ -438,6 +438,13 @@ function mutating(resource: string, path: string, value: unknown): Harness {
   return serverWith('Mutating', { fields, hook: patching({ op: 'add', path, value }) });
 }
 
+test('a webhook can also rename a manager in a resize', () => {
+  const harness = mutating('pods/resize', '/metadata/managedFields/0/manager', 'other');
+  const { body } = harness.create('core/v1/default/pods', pod('web'), { parameters: { fieldManager: 'first' } });
+  const resized = harness.update('core/v1/default/pods/web/resize', body).body;
+  expect(resized.metadata.managedFields.map(({ manager }: Tree) => manager)).toEqual(['other']);
+});
+
 test('a webhook can turn an eviction into a dry run', () => {
   const harness = mutating('pods/eviction', '/deleteOptions', { dryRun: ['All'] });
   harness.create('core/v1/default/pods', pod('web'));

@@ -178,23 +178,6 @@ export function entriesAfter(
   return updated === managers && given === undefined ? former : entriesOf(updated);
 }
 
-/** Returns the entries after mutating admission, which may have changed or removed them. Warns of malformed ones. */
-export function entriesOfMutated(
-  call: Call | undefined,
-  entries: Entries,
-  sent: AnyObject,
-  mutated: AnyObject,
-): Entries {
-  const left = mutated.metadata.managedFields ?? [];
-  if (mutated === sent || equalJson(left, entries)) return entries;
-  if (parseManagers(left) !== undefined) return left;
-  call?.warnings?.add(
-    '.metadata.managedFields was in an invalid state after admission; ' +
-      'this could be caused by an outdated mutating admission controller; please fix your requests',
-  );
-  return entries;
-}
-
 /** A write other than an apply succeeds even if its owners cannot be determined. The object then has none. */
 function orNobody(update: () => Managers): Managers {
   try {

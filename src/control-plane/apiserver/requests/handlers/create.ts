@@ -21,7 +21,7 @@ import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { inSlices } from '../../../../runtime/actor/sliced-work.ts';
 import { complaintsOfAdminAccess } from '../../admission/admin-access.ts';
 import { admitNew, checkNew, completeNew } from '../../admission/admit.ts';
-import { admitted, mutated } from '../../admission/dynamic-admission.ts';
+import { admitted, mutatedWithEntries } from '../../admission/dynamic-admission.ts';
 import { admitContent } from '../../admission/namespace-lifecycle.ts';
 import { complaintsOfParameters } from '../../admission/parameter-permissions.ts';
 import { chargeQuotas } from '../../admission/quota.ts';
@@ -31,13 +31,7 @@ import { bodyOf, type Call, callForm, decodeBody } from '../../objects/calls/cal
 import { rendered } from '../../objects/calls/form.ts';
 import { fromValidatedVersion, toValidatedVersion } from '../../objects/catalog/conversion.ts';
 import { encoded } from '../../objects/changes/change.ts';
-import {
-  entriesOfMutated,
-  entriesOfNew,
-  type Ownership,
-  setManagedFields,
-  updateBy,
-} from '../../objects/changes/field-ownership.ts';
+import { entriesOfNew, type Ownership, setManagedFields, updateBy } from '../../objects/changes/field-ownership.ts';
 import { dropRepeatedOwners } from '../../objects/changes/repeated-owners.ts';
 import { newUid } from '../../objects/identity.ts';
 import { allocationAttemptsMax, generateNameAttemptsMax } from '../../objects/limits.ts';
@@ -163,13 +157,12 @@ function* prepared(
   const { random, stamp } = environment;
   const ofSent = yield* converting(environment, () => entriesOfNew(environment, served, sent, ownership));
   yield* admitNew(environment, served, sent, call);
-  const object = yield* mutated(environment, call, {
+  const { object, entries } = yield* mutatedWithEntries(environment, call, {
     operation: 'CREATE',
     object: sent,
     oldObject: null,
     entries: ofSent,
   });
-  const entries = entriesOfMutated(call, ofSent, sent, object);
   dropRepeatedOwners(call, object, 'mutated');
   if (object !== sent) {
     placeInNamespace(object, served, namespace);

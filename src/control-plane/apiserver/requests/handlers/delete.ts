@@ -8,6 +8,7 @@ import { must } from '../../../../base/assert.ts';
 import type { WallMs } from '../../../../base/brand.ts';
 import { utf8Text } from '../../../../base/bytes.ts';
 import { parseTimestamp, timestampSeconds } from '../../../../base/time.ts';
+import { apiVersionOf } from '../../../../kubernetes/api/group-version.ts';
 import { cloneJson, type Mutable } from '../../../../kubernetes/api/json/json.ts';
 import {
   type AnyObject,
@@ -101,18 +102,25 @@ export function* deleteObject(
   let isMarkedOnly = false;
   const changed = yield* change(environment, target, function* (current) {
     const decision = yield* decideDeletion(environment, target, current, options);
-    const { custom } = target.served.stored;
-    if (decision.type === 'write' && isForClient && custom !== null) {
-      // Like each write, it brings the object into the present storage version.
-      const object = cloneJson(decision.object);
-      yield* converting(environment, () => custom.convertAndPrune(object, custom.storage));
-      return { type: 'write', object };
-    }
-    isMarkedOnly = decision.type === 'finish' && isForClient;
-    return decision.type === 'finish' && isForClient ? { type: 'write', object: decision.object } : decision;
+    if (!isForClient || (decision.type !== 'write' && decision.type !== 'finish')) return decision;
+    isMarkedOnly = decision.type === 'finish';
+    return { type: 'write', object: yield* inStorageVersion(environment, target.served, decision.object) };
   });
   if (isForClient && changed.type === 'removed') yield* deleteEndpoints(environment, target);
   return isMarkedOnly ? yield* removeMarked(environment, target, changed) : changed;
+}
+
+/** Like each write, the mark of a deletion brings a custom resource into the present storage version. */
+function* inStorageVersion(
+  environment: RequestEnvironment,
+  served: ServedResource,
+  object: AnyObject,
+): Flow<AnyObject> {
+  const { custom } = served.stored;
+  if (custom === null || object.apiVersion === apiVersionOf(custom.storage.info)) return object;
+  const converted = cloneJson(object);
+  yield* converting(environment, () => custom.convertAndPrune(converted, custom.storage));
+  return converted;
 }
 
 /** Deletes the Endpoints with the name of a Service that was removed, also where no controller runs. */

@@ -12,7 +12,7 @@ import { refusalOfResize, validateResize } from '../../../../kubernetes/kinds/po
 import { validateEphemeralContainersUpdate } from '../../../../kubernetes/kinds/pod/validate-update.ts';
 import { allMetadata } from '../../../../kubernetes/kinds/rest-strategy.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
-import { admitted, mutated } from '../../admission/dynamic-admission.ts';
+import { admitted, mutatedWithEntries } from '../../admission/dynamic-admission.ts';
 import { admitPodResize } from '../../admission/resize.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import type { Answer } from '../../objects/calls/answer.ts';
@@ -155,8 +155,9 @@ function* decidePart(
   const old = current.object;
   served.strategy.setDefaults(sent);
   // As in Kubernetes, the writer also owns the changes outside of the part, which are dropped.
-  const entries = entriesAfter(environment, served, old, sent, ownership, 'object');
-  const wanted = yield* mutated(environment, call, { operation: 'UPDATE', object: sent, oldObject: old, entries });
+  const ofSent = entriesAfter(environment, served, old, sent, ownership, 'object');
+  const subject = { operation: 'UPDATE', object: sent, oldObject: old, entries: ofSent } as const;
+  const { object: wanted, entries } = yield* mutatedWithEntries(environment, call, subject);
   const { spec } = wanted as Pod;
   const isWhole = takesAll?.(pod.spec, spec) === true;
   if (isWhole) Object.assign(pod, { spec: { ...spec, containers: spec.containers ?? [] } });
@@ -175,7 +176,7 @@ function* decidePart(
       ? [...served.strategy.validateReplacement(object, old), ...validate(pod, old as Pod)]
       : [...validateMetadataUpdate(object, old), forbiddenField('[]', refused)];
   if (errors.length > 0) throw invalidObject(served.info, current.name, errors);
-  yield* admitted(environment, call, { operation: 'UPDATE', object, oldObject: old, entries });
+  yield* admitted(environment, call, { ...subject, object, entries });
   updateManagedFields(object, old, entries);
   return { type: 'write', object };
 }

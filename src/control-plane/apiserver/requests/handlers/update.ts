@@ -27,7 +27,7 @@ import { inSlices } from '../../../../runtime/actor/sliced-work.ts';
 import { authorizeRequest } from '../../access/authorization.ts';
 import { checkChange, completeChange, keepFinalStatus } from '../../admission/admit.ts';
 import { complaintsOfStatus } from '../../admission/claim-permissions.ts';
-import { admitted, mutated } from '../../admission/dynamic-admission.ts';
+import { admitted, mutatedWithEntries } from '../../admission/dynamic-admission.ts';
 import { complaintsOfParameters } from '../../admission/parameter-permissions.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import { type Answer, complete } from '../../objects/calls/answer.ts';
@@ -57,7 +57,6 @@ import {
 import { duplicatesInPatch } from '../../objects/changes/duplicate-fields.ts';
 import {
   entriesAfter,
-  entriesOfMutated,
   givesFirstTime,
   type Ownership,
   type Part,
@@ -182,13 +181,12 @@ export function* decideUpdate(
   else if (sent.status !== old.status) strategy.setStatusDefaults(sent);
   const ofSent = yield* converting(environment, () => entriesAfter(environment, served, old, sent, ownership, part));
   const isTimed = givesFirstTime(sent, old, ofSent);
-  const next = yield* mutated(environment, call, {
+  const { object: next, entries } = yield* mutatedWithEntries(environment, call, {
     operation: 'UPDATE',
     object: sent,
     oldObject: old,
     entries: ofSent,
   });
-  const entries = entriesOfMutated(call, ofSent, sent, next);
   if (next !== sent) placeInNamespace(next, served, current.namespace);
   dropRepeatedOwners(call, next, 'mutated');
   const { wallMs } = environment.stamp;
