@@ -24,15 +24,9 @@ export function parseTimestamp(text: string): WallMs | undefined {
 /** Matches the output of `timestampSeconds`, for days that every month has. */
 const plainTimestamp = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$/;
 
-/**
- * Converts a date with any offset and precision to the format of `timestampSeconds`. Returns undefined if `text` is not
- * a date.
- */
-export function inSeconds(text: string): string | undefined {
-  // Most dates in objects have this format already, and creating a Date takes ten times as long as this check.
-  if (plainTimestamp.test(text)) return text;
-  const wallMs = parseTimestamp(text);
-  return wallMs === undefined ? undefined : timestampSeconds(wallMs);
+/** Recognizes most results of `timestampSeconds`, ten times as fast as a Date could. */
+export function isPlainTimestamp(text: string): boolean {
+  return plainTimestamp.test(text);
 }
 
 /** Formats a time for HTTP headers: `Sat, 21 Nov 2026 00:00:00 GMT`. */

@@ -17,6 +17,7 @@ import type { ListedDifference } from './entry.ts';
 
 /** An error about the cost of a whole schema names this many rules at most. */
 const namedRulesMax = 4;
+const undecodable = /: (json: cannot unmarshal|illegal base64 data|parsing time|quantities must match)/;
 
 export const ofGo: readonly ListedDifference[] = [
   {
@@ -37,6 +38,7 @@ export const ofGo: readonly ListedDifference[] = [
       [/(Invalid|Duplicate|Unsupported) value: (\{.*\}|\[.*\]|null)(?=: [^"{[]|$)/g, '$1 value: <value>'],
       [/(immutable after creation|previously negative\)|for bound claims|may not be (changed|removed))\n.*/gs, '$1'],
       [/(into Go struct field) \S+ of type \S+/g, '$1'],
+      [/unsupported conversion to ref\.Val: \(\*errors\.errorString\)/g, ''],
       [/got '[^']+'(, expected iterable type)/g, 'got <type>$1'],
       [/(unsupported comprehension range type): \S+/g, '$1'],
       [/(continue key is not valid|<secret contents redacted>"): .*/g, '$1'],
@@ -51,9 +53,9 @@ export const ofGo: readonly ListedDifference[] = [
   {
     title: 'Several faults',
     reason:
-      'The error may name another fault if a read has several wrong options, if a body has several values of wrong types, if a wrong Service asks for a node port that is taken, or if several embedded objects are malformed. Kubernetes picks one of the last at random.',
+      'The error may name another fault if a read has several wrong options, if a body has several values of wrong types or forms, if a wrong Service asks for a node port that is taken, or if several embedded objects are malformed. Kubernetes picks one of the last at random.',
     matches({ request: { method, query = {}, headers = {}, edits = [] }, responses: { real, ours } }) {
-      const isMistyped = [real, ours].every(({ body }) => String(body?.message).includes(': json: cannot unmarshal'));
+      const isMistyped = [real, ours].every(({ body }) => undecodable.test(body?.message));
       if (isMistyped && edits.length > 1 && real.code === ours.code) return true;
       if (ours.code === 422 && String(real.body?.message).endsWith('provided port is already allocated')) return true;
       const malformed = /cannot be handled as a Kite: \S+\.(apiVersion|kind|metadata): Invalid value/;

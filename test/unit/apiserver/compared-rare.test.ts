@@ -227,3 +227,22 @@ test('an applied null does not change a struct that Go never writes as empty', (
   const { body } = harness.patch(`${nodes}/a`, 'apply', configuration, { parameters: { fieldManager: 'first' } });
   expect(body.metadata.managedFields).toEqual([expect.not.objectContaining({ time: expect.anything() })]);
 });
+
+test('a definition without a name is only asked for one', () => {
+  const { body } = harness.create('apiextensions.k8s.io/v1/-/customresourcedefinitions', { spec: { group: 'a.b' } });
+  const causes = body.details.causes.filter(({ field }: Tree) => field === 'metadata.name');
+  expect(causes).toMatchObject([{ reason: 'FieldValueRequired' }]);
+});
+
+test('a changed consumer of a deleted claim counts as a new one', () => {
+  const claims = 'resource.k8s.io/v1/default/resourceclaims';
+  harness.create(claims, { metadata: { name: 'a', finalizers: ['example.com/keep'] }, spec: {} });
+  const reserve = (name: string): Answer => {
+    const status = { allocation: {}, reservedFor: [{ resource: 'pods', name, uid: 'a' }] };
+    return harness.patch(`${claims}/a/status`, 'merge', { status });
+  };
+  expect(reserve('one').status).toBe(200);
+  harness.delete(`${claims}/a`);
+  expect(reserve('one').status).toBe(200);
+  expect(reserve('other').body.message).toContain('new entries may not be added');
+});

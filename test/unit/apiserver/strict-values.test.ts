@@ -23,6 +23,22 @@ test.each([
   );
 });
 
+const layout = ' as "2006-01-02T15:04:05Z07:00": cannot parse';
+
+test.each([
+  ['text', `${layout} "text" as "2006"`],
+  ['2031-05-06', `${layout} "" as "T"`],
+  ['2031-05-06 07:08:09Z', `${layout} " 07:08:09Z" as "T"`],
+  ['2031-05-06T07:08:09', `${layout} "" as "Z07:00"`],
+  ['2031-05-06T07:08:09Z ', ': extra text: " "'],
+  ['2031-13-06T07:08:09Z', ': month out of range'],
+  ['2031-02-29T07:08:09Z', ': day out of range'],
+  ['2031-05-06T24:00:00Z', ': hour out of range'],
+])('%j is no time', (firstTimestamp, problem) => {
+  const answer = new Harness().create('core/v1/default/events', { metadata: { name: 'a' }, firstTimestamp }, client);
+  expect(answer.body.message).toContain(`parsing time "${firstTimestamp}"${problem}`);
+});
+
 test.each(['4.0', '4e0', '4.5', '40E-1'])('%s is no integer', (replicas) => {
   const harness = new Harness();
   const spec = JSON.stringify({ selector: { matchLabels: { a: 'b' } }, template }).slice(1);

@@ -31,7 +31,7 @@ export function* validateDefinition(
   const { spec } = definition;
   const errors = yield* validateSpec(spec, old?.spec);
   const wanted = `${spec.names.plural}.${spec.group}`;
-  if (nameOf(definition) !== wanted) {
+  if (nameOf(definition) !== wanted && nameOf(definition) !== '') {
     errors.unshift(invalid('metadata.name', nameOf(definition), 'must be spec.names.plural+"."+spec.group'));
   }
   return errors.concat(

@@ -3,11 +3,13 @@
  * canonical form.
  */
 
+import { must } from '../../../base/assert.ts';
 import { encodeBase64 } from '../../../base/base64.ts';
-import { inSeconds, parseTimestamp, timestampMicros } from '../../../base/time.ts';
+import { isPlainTimestamp, parseTimestamp, timestampMicros, timestampSeconds } from '../../../base/time.ts';
 import type { Json } from '../../api/json/json.ts';
 import { canonicalQuantity, quantityComplaint } from '../../api/quantity.ts';
 import type { ScalarType } from './schema.ts';
+import { timeError } from './time-errors.ts';
 
 export type ScalarProblem =
   | { readonly type: 'wrongType'; readonly goType: string }
@@ -65,32 +67,13 @@ function decodeQuantity(raw: Json): DecodedScalar {
 
 function decodeTime(raw: Json, type: 'time' | 'microTime'): DecodedScalar {
   if (typeof raw !== 'string') return wrongType('string');
-  const inWholeSeconds = type === 'time' ? inSeconds(raw) : undefined;
-  if (inWholeSeconds !== undefined) return value(inWholeSeconds);
-  const wallMs = parseTimestamp(raw);
-  const problem = type === 'time' || wallMs === undefined ? '' : complaintOfMicros(raw);
-  if (wallMs === undefined || problem !== '') {
-    const layout = type === 'time' ? '2006-01-02T15:04:05Z07:00' : '2006-01-02T15:04:05.000000Z07:00';
-    return { type: 'malformed', message: `parsing time ${JSON.stringify(raw)} as "${layout}": cannot parse${problem}` };
-  }
+  if (type === 'time' && isPlainTimestamp(raw)) return value(raw);
+  const message = timeError(raw, type);
+  if (message !== undefined) return { type: 'malformed', message };
+  const wallMs = must(parseTimestamp(raw), 'a time without an error');
+  if (type === 'time') return value(timestampSeconds(wallMs));
   // Date has a precision of milliseconds. The remaining digits are taken from the text.
-  const micros = /\.\d{3}(\d{1,3})/.exec(raw)?.[1];
-  return value(micros === undefined ? timestampMicros(wallMs) : withMicros(timestampMicros(wallMs), micros));
-}
-
-/**
- * Returns the part of Go's error message for a time that does not have exactly six digits after the seconds. Returns an
- * empty string for a valid time.
- */
-function complaintOfMicros(text: string): string {
-  const [, fraction = '', zone = ''] = /(?:\.(\d+))?(Z|[+-]\d\d:\d\d)$/.exec(text) ?? [];
-  if (fraction.length === 6) return '';
-  if (fraction.length > 6) return ` "${fraction.slice(6)}${zone}" as "Z07:00"`;
-  return ` "${fraction === '' ? '' : `.${fraction}`}${zone}" as ".000000"`;
-}
-
-function withMicros(timestamp: string, micros: string): string {
-  return timestamp.replace(/\d{3}Z$/, `${micros.padEnd(3, '0')}Z`);
+  return value(timestampMicros(wallMs).replace(/\d{3}Z$/, `${raw.slice(23, 26)}Z`));
 }
 
 function isInteger(raw: Json, bound: number): boolean {

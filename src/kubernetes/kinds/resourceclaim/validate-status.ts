@@ -3,6 +3,7 @@
  * Models kubernetes pkg/apis/resource/validation/validation.go validateResourceClaimStatusUpdate.
  */
 import { child, type FieldError, forbiddenField, invalid, required, tooLong, tooMany } from '../../api/field-error.ts';
+import { equalJson } from '../../api/json/json.ts';
 import { checkRange } from '../../api/names.ts';
 import { isBeingDeleted } from '../../api/object-meta.ts';
 import { checkedConditions } from '../condition-checks.ts';
@@ -23,7 +24,7 @@ import {
 import { type DevicePlace, shareKey } from '../devices/device-key.ts';
 import { checkedChoice, checkedImmutable } from '../field-checks.ts';
 import { validateNodeSelector } from '../pod/validate-scheduling.ts';
-import { consumersMax, isReservedFor } from './pod-claim.ts';
+import { consumersMax } from './pod-claim.ts';
 import type { AllocatedDevice, AllocatedDeviceStatus, Allocation, ClaimConsumer, ResourceClaim } from './types.ts';
 import { checkedReference, type RequestNames, requestNamesOf, requestsMax } from './validate.ts';
 
@@ -52,7 +53,7 @@ export function validateClaimStatus(claim: ResourceClaim, old: ResourceClaim): F
   );
   if (reservedFor.length > 0 && allocation === undefined) {
     errors.push(forbiddenField(path, 'may not be specified when `allocated` is not set'));
-  } else if (isBeingDeleted(claim) && reservedFor.some((consumer) => !isReservedFor(old, consumer.uid))) {
+  } else if (isBeingDeleted(claim) && reservedFor.some((consumer) => isNewConsumer(consumer, old))) {
     const detail = 'new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set';
     errors.push(forbiddenField(path, detail));
   }
@@ -62,6 +63,10 @@ export function validateClaimStatus(claim: ResourceClaim, old: ResourceClaim): F
       ? validateAllocation(allocation, 'status.allocation', requestNamesOf(claim.spec))
       : checkedImmutable('status.allocation', allocation, former),
   );
+}
+
+function isNewConsumer(consumer: ClaimConsumer, { status }: ResourceClaim): boolean {
+  return !(status?.reservedFor ?? []).some((former) => equalJson(former, consumer));
 }
 
 function checkedConsumer(consumer: ClaimConsumer, path: string): FieldError[] {
