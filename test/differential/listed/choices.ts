@@ -31,6 +31,11 @@ export const ofChoices: readonly ListedDifference[] = [
     matches: ({ request, place }) => request.path.endsWith('/token') && place === '.metadata.managedFields',
   },
   {
+    title: 'Quotas and budgets',
+    reason:
+      'What a request takes from them gets no manager, where Kubernetes names itself. The error for a pod with two budgets has a reason.',
+  },
+  {
     title: 'A JSON patch that fails',
     reason: 'The error has a cause that names the operation. Kubernetes only says that it rejected the request.',
     adjust(_real, ours, { headers }) {

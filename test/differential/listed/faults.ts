@@ -1,6 +1,7 @@
 /** Faults and accidents of kube-apiserver that Threemaster does not repeat. */
 
 import { isInitialEnd } from '../built-in/watches.ts';
+import { causes } from '../compare.ts';
 import { isBranch, noAnswer, type Request, type Tree } from '../request.ts';
 import { isCustom, isIdleScale, isPatch, isPrunedApply, lastState, sentText, sentTree } from '../symptoms.ts';
 import type { ListedDifference } from './entry.ts';
@@ -195,7 +196,7 @@ export const ofFaults: readonly ListedDifference[] = [
       [/may not be more than -1 bytes/g, 'value is too long'],
     ],
     matches: ({ real, responses }) =>
-      /uncorrelatable/.test(real) && /map-type: Unsupported/.test(responses.ours.body.message),
+      /uncorrelatable/.test(real) && causes(responses.ours).some((cause) => cause.includes('map-type: Unsupported')),
   },
 ];
 

@@ -9,6 +9,7 @@ const services = 'core/v1/default/services';
 const containers = [{ name: 'main', image: 'web:1' }];
 const named = { metadata: { name: 'a' } };
 const dryRun = { parameters: { dryRun: 'All' } };
+const applying = { parameters: { fieldManager: 'first' } };
 const warned = { parameters: { fieldValidation: 'Warn' } };
 
 let harness: Harness;
@@ -224,8 +225,33 @@ test('an applied null does not change a struct that Go never writes as empty', (
   const nodes = 'storage.k8s.io/v1/-/csinodes';
   harness.create(nodes, { ...named, spec: {} });
   const configuration = { apiVersion: 'storage.k8s.io/v1', kind: 'CSINode', ...named, spec: null };
-  const { body } = harness.patch(`${nodes}/a`, 'apply', configuration, { parameters: { fieldManager: 'first' } });
+  const { body } = harness.patch(`${nodes}/a`, 'apply', configuration, applying);
   expect(body.metadata.managedFields).toEqual([expect.not.objectContaining({ time: expect.anything() })]);
+});
+
+test('neither does it conflict with the owner of a struct that has only an unset time', () => {
+  const attachments = 'storage.k8s.io/v1/-/volumeattachments';
+  const spec = { attacher: 'a', nodeName: 'a', source: { persistentVolumeName: 'a' } };
+  const { apiVersion, kind } = harness.create(attachments, { ...named, spec }).body;
+  harness.patch(`${attachments}/a/status`, 'merge', { status: { attachError: {} } });
+  const configuration = { apiVersion, kind, ...named, status: { attachError: null } };
+  expect(harness.patch(`${attachments}/a/status`, 'apply', configuration, applying).status).toBe(200);
+});
+
+test('the conflict about a time is reported before its wrong type', () => {
+  const leases = 'coordination.k8s.io/v1/default/leases';
+  const { apiVersion, kind } = harness.create(leases, {
+    ...named,
+    spec: { renewTime: '2020-01-01T00:00:00.000000Z' },
+  }).body;
+  const configuration = { apiVersion, kind, ...named, spec: { renewTime: 1 } };
+  expect(harness.patch(`${leases}/a`, 'apply', configuration, applying).status).toBe(409);
+});
+
+test('the quotient of the limits of a range keeps its sign', () => {
+  const limits = [{ type: 'Pod', min: { cpu: '-1' }, max: { cpu: '0' }, maxLimitRequestRatio: { cpu: '2' } }];
+  const { body } = harness.create('core/v1/default/limitranges', { ...named, spec: { limits } });
+  expect(body.message).toContain('max/min = -0.000000');
 });
 
 test('a definition without a name is only asked for one', () => {

@@ -57,8 +57,8 @@ const scalarKinds: Readonly<Record<Exclude<ScalarType, 'json'>, ScalarKind>> = {
   number: 'numeric',
   bytes: 'string',
   quantity: 'any',
-  time: 'string',
-  microTime: 'string',
+  time: 'any',
+  microTime: 'any',
   duration: 'string',
   // Its schema has no type, so conflicts are reported before a wrong value is.
   intOrString: 'json',
@@ -142,7 +142,7 @@ export class TypeShapes implements KindShapes {
       type: 'map',
       isAtomic,
       others: undefined,
-      isNeverEmpty: all.some(({ omitsEmpty }) => !omitsEmpty),
+      isNeverEmpty: all.some(isAlwaysWritten),
       field: (each) => {
         const made = fields.get(each);
         const schema = made === undefined ? byName.get(each) : undefined;
@@ -208,6 +208,11 @@ function listMergeOf(field: FieldSchema): { readonly merge: ListShape['merge']; 
 /** The mark of a field takes precedence over that of its struct. */
 function isAtomicStruct(name: string, field?: FieldSchema): boolean {
   return field?.mapType === undefined ? atomicStructs.has(name) : field.mapType === 'atomic';
+}
+
+/** Go writes null for an unset time, even with `omitempty`. */
+function isAlwaysWritten({ type, omitsEmpty, isPointer }: FieldSchema): boolean {
+  return !omitsEmpty || (!isPointer && (type.type === 'time' || type.type === 'microTime'));
 }
 
 /** Returns the value of a key that an item omits. A field that Go always writes has its zero. */

@@ -132,9 +132,8 @@ function contradictions(name: string, amounts: Amounts, path: string): FieldErro
     const [factor, most] = [Number(nanosIn(ratio)) / 1e9, Number(nanosIn(max)) / Number(nanosIn(min))];
     if (factor < 1) errors.push(invalid(place('maxLimitRequestRatio'), ratio, `ratio ${ratio} is less than 1`));
     if (min !== undefined && max !== undefined && factor > most) {
-      errors.push(
-        invalid(place('maxLimitRequestRatio'), ratio, `ratio ${ratio} is greater than max/min = ${most.toFixed(6)}`),
-      );
+      const shown = `${Object.is(most, -0) ? '-' : ''}${most.toFixed(6)}`;
+      errors.push(invalid(place('maxLimitRequestRatio'), ratio, `ratio ${ratio} is greater than max/min = ${shown}`));
     }
   }
   if (limit !== undefined && request !== undefined && !isOvercommittable(name) && nanosIn(limit) !== nanosIn(request)) {
