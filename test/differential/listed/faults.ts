@@ -78,7 +78,7 @@ export const ofFaults: readonly ListedDifference[] = [
   {
     title: 'Malformed requests',
     reason:
-      'Kubernetes answers 500 for some errors of the client. Here they get 400, so that clients do not retry, or 403 or 422 for a RuntimeClass whose name fits into no path. The error for a body that is not an object of the kind has other words, and a method that does not fit a path can get 405 in place of 400 or 404. JSON may begin with a byte order mark, a repeated field replaces the former one as a whole, and half of a surrogate pair is kept.',
+      'Kubernetes answers 500 for some errors of the client. Here they get 400, so that clients do not retry, or 403 or 422 for a RuntimeClass whose name fits into no path. The error for a body that is not an object of the kind has other words, and a method that does not fit a path can get 405 in place of 400 or 404, or of 200 for a health check. A time must follow RFC 3339 strictly, and the first one of the year 1 does not count as unset. JSON may begin with a byte order mark, a repeated field replaces the former one as a whole, and half of a surrogate pair is kept.',
     matches: ({ place, responses: { real, ours } }) =>
       real.code === 500 &&
       (/^(invalid resource name|resource name may not be empty)/.test(real.body.message)
