@@ -1,5 +1,6 @@
 /** Faults and accidents of kube-apiserver that Threemaster does not repeat. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { isInitialEnd } from '../built-in/watches.ts';
 import { causes } from '../compare.ts';
 import { isBranch, noAnswer, type Request, type Tree } from '../request.ts';
@@ -53,6 +54,14 @@ export const ofFaults: readonly ListedDifference[] = [
     },
   },
   {
+    title: 'The data of a ControllerRevision',
+    reason: 'They are compared as values. Kubernetes compares their text, so it refuses a patch that sorts their keys.',
+    matches: ({ request, real, responses: { ours } }, earlier) =>
+      request.path.includes('/controllerrevisions/') &&
+      /^data: .*field is immutable/.test(real) &&
+      (ours.code !== 200 || isDeepStrictEqual(ours.body.data, lastState(request, earlier)?.data)),
+  },
+  {
     title: 'A patch that removes the apiVersion',
     reason:
       'The object keeps the version of the request, or gets 422. Kubernetes reads it as its internal type, or answers 500. For a scale, it records no owner.',
@@ -62,8 +71,9 @@ export const ofFaults: readonly ListedDifference[] = [
   {
     title: 'Faults that an object already has',
     reason:
-      'They do not refuse a change. In Kubernetes, a pod cannot be changed after a Binding has given it an invalid node or annotation, and neither can an object after a write to its status has given it an invalid generateName or finalizer.',
+      'They do not refuse a change. In Kubernetes, a pod cannot be changed after a Binding has given it an invalid node or annotation, and neither can an object after a write to its status has given it an invalid generateName or finalizer. A pod with two statuses of a container may not be evicted.',
     matches({ request, real }, earlier) {
+      if (request.path.endsWith('/eviction') && /^status\.\w+Statuses\[\d+\]\.state: Forbidden/.test(real)) return true;
       const { generateName, finalizers = [] } = lastState(request, earlier)?.metadata ?? {};
       const [, field, value] =
         /^metadata\.(generateName|finalizers)(?:\[\d+\])?: Invalid value: "([^"]*)"/.exec(real) ?? [];

@@ -104,7 +104,8 @@ export const ofGo: readonly ListedDifference[] = [
         forbidsEmpty(difference, earlier) ||
         (/Pod Overhead set without/.test(difference.responses.real.body?.message) &&
           sentText(request).includes('"overhead":{}')) ||
-        (/fields are allowed at the root/.test(real) && sentText(request).includes('"enum":[]'))
+        (causes(difference.responses.real).some((cause) => cause.includes('fields are allowed at the root')) &&
+          sentText(request).includes('"enum":[]'))
       );
     },
   },

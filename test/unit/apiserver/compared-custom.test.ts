@@ -54,6 +54,12 @@ test.each([
   ['self.getMonth() == 0', { type: 'string', format: 'date' }, [], 'expected string, got []interface {} evaluating'],
   ['has(self.a)', dates, { a: [] }, 'expected string, got []interface {} evaluating'],
   ["'a' in self", dates, { a: [] }, 'expected string, got []interface {} evaluating'],
+  [
+    'self[0] == self[1]',
+    listOf('atomic', { ...dates, additionalProperties: { ...keyed, nullable: true } }),
+    [{ a: { name: 'a' } }, { a: null }],
+    "'no such overload'",
+  ],
   ['!(self != self)', dates, { a: [] }, 'failed rule'],
   ["cidr('10.0.0.0/8').containsIP(self)", { type: 'string', maxLength: 9 }, 'a', "'no such overload'"],
 ])('the rule %s for %j', (rule, schema, spec, message) => {

@@ -272,3 +272,12 @@ test('a changed consumer of a deleted claim counts as a new one', () => {
   expect(reserve('one').status).toBe(200);
   expect(reserve('other').body.message).toContain('new entries may not be added');
 });
+
+test('a deletion from a list with keys brings repeated ones together', () => {
+  const env = ['A', 'B', 'A'].map((name) => ({ name }));
+  const templates = 'core/v1/default/podtemplates';
+  harness.create(templates, { ...named, template: { spec: { containers: [{ ...containers[0], env }] } } });
+  const spec = { containers: [{ name: 'main', '$deleteFromPrimitiveList/env': [] }] };
+  const { body } = harness.patch(`${templates}/a`, 'strategic', { template: { spec } });
+  expect(body.template.spec.containers[0].env.map(({ name }: Tree) => name)).toEqual(['A', 'A', 'B']);
+});

@@ -246,7 +246,11 @@ function equalMaps(left: ReadonlyMap<CelValue, CelValue>, right: ReadonlyMap<Cel
   if (!isSameSize || own?.nullNames.some((name) => right.has(name)) === true) return false;
   return [...left].every(([key, value]) => {
     const other = right.get(key);
-    return other === undefined ? own?.unknownNames?.has(key) === true : equalValues(value, other);
+    const isUnknown = own?.unknownNames?.has(key) === true;
+    if (other === undefined) return isUnknown;
+    // Kubernetes cannot compare a map or list in a resource with a null in its place.
+    if (other === null && own && !isUnknown && (isMap(value) || listItems(value) !== undefined)) throw noOverload();
+    return equalValues(value, other);
   });
 }
 

@@ -109,19 +109,16 @@ function hasDirective(value: Json): boolean {
  */
 function applyListDirectives(result: JsonObject, patch: JsonObject, shape: PatchShape | undefined): void {
   for (const directive of Object.keys(patch)) {
-    if (directive.startsWith(deletePrefix)) {
-      const name = directive.slice(deletePrefix.length);
-      const list = fieldOf(result, name);
-      const unwanted = listOf(patch[directive] as Json, directive);
-      if (Array.isArray(list)) {
-        const identities = new Set(unwanted.map((item) => identityOf(item, undefined)));
-        setField(
-          result,
-          name,
-          list.filter((item) => !identities.has(identityOf(item, undefined))),
-        );
-      }
-    }
+    if (!directive.startsWith(deletePrefix)) continue;
+    const name = directive.slice(deletePrefix.length);
+    const list = fieldOf(result, name);
+    const unwanted = listOf(patch[directive] as Json, directive);
+    if (!Array.isArray(list)) continue;
+    const identities = new Set(unwanted.map((item) => identityOf(item, undefined)));
+    const kept = list.filter((item) => !identities.has(identityOf(item, undefined)));
+    // Like each merge, this brings items with the same key together.
+    const mergeKey = shape?.field(name)?.mergeKey;
+    setField(result, name, mergeKey === undefined ? kept : orderMerged(kept, [], list, mergeKey));
   }
   for (const directive of Object.keys(patch)) {
     if (!directive.startsWith(orderPrefix)) continue;
