@@ -210,8 +210,9 @@ function isAtomicStruct(name: string, field?: FieldSchema): boolean {
   return field?.mapType === undefined ? atomicStructs.has(name) : field.mapType === 'atomic';
 }
 
-/** Go writes null for an unset time, even with `omitempty`. */
-function isAlwaysWritten({ type, omitsEmpty, isPointer }: FieldSchema): boolean {
+/** Go writes null for an unset time, even with `omitempty`. Only the time of creation has `omitzero`. */
+function isAlwaysWritten({ name, type, omitsEmpty, isPointer }: FieldSchema): boolean {
+  if (name === 'creationTimestamp') return false;
   return !omitsEmpty || (!isPointer && (type.type === 'time' || type.type === 'microTime'));
 }
 
