@@ -120,10 +120,11 @@ export const ofFaults: readonly ListedDifference[] = [
   {
     title: 'Wrong options of an eviction',
     reason:
-      'They are refused at once. Kubernetes looks at them late, may have marked the pod by then, and answers 500 for a repeated dryRun.',
+      'They are refused at once. Kubernetes looks at them late, also at an empty uid, may have marked the pod by then, and answers 500 for a repeated dryRun.',
     matches: ({ request, responses }) =>
       request.path.endsWith('/eviction') &&
       (responses.ours.body?.details?.kind === 'DeleteOptions' ||
+        (responses.real.code === 409 && /UID in the precondition \(\)/.test(responses.ours.body?.message)) ||
         String(responses.real.body?.message).endsWith('[All] and [All All]')),
     endsCase: ({ request, ours }) => request.path.endsWith('/eviction') && ours.code >= 400 && ours.code !== 404,
   },

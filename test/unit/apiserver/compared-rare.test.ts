@@ -281,3 +281,9 @@ test('a deletion from a list with keys brings repeated ones together', () => {
   const { body } = harness.patch(`${templates}/a`, 'strategic', { template: { spec } });
   expect(body.template.spec.containers[0].env.map(({ name }: Tree) => name)).toEqual(['A', 'A', 'B']);
 });
+
+test('a former address of a Service is not refused for its form', () => {
+  harness.create(services, { ...named, spec: { clusterIP: 'None' } });
+  const fields = fieldsOf(harness.patch(`${services}/a`, 'merge', { spec: { clusterIPs: ['1', 'None'] } }));
+  expect(fields).toEqual(['spec.clusterIPs', 'spec.clusterIPs[0]']);
+});

@@ -54,7 +54,7 @@ export function completeFamilies(
   // Users write the endpoints of a headless Service without a selector, so it can have any family.
   const isFree = spec.clusterIP === 'None' && Object.keys(spec.selector ?? {}).length === 0;
   spec.ipFamilyPolicy ??= old?.ipFamilyPolicy ?? (isFree ? 'RequireDualStack' : 'SingleStack');
-  const malformed = validateAddresses(spec, features);
+  const malformed = validateAddresses(spec, features, old?.clusterIPs);
   if (malformed.length > 0) return malformed;
   const errors = [...followPolicy(spec, old), ...inferFamilies(spec, configured)];
   if (errors.length === 0 && !isFree) errors.push(...checkConfigured(spec, configured));

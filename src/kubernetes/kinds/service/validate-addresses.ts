@@ -15,10 +15,15 @@ const addressesMax = 2;
 const addressesPath = 'spec.clusterIPs';
 const fixed = 'may not change once set';
 
-export function validateAddresses(spec: ServiceSpec, features: Features): FieldError[] {
+/** The form of the `former` addresses of the Service is not checked again. */
+export function validateAddresses(spec: ServiceSpec, features: Features, former: readonly string[] = []): FieldError[] {
   // Services of the type ExternalName have no addresses. Another check ensures this.
   if (spec.type === 'ExternalName') return [];
-  return [...validateFirstAddress(spec), ...validateFamilies(spec), ...validateClusterAddresses(spec, features)];
+  return [
+    ...validateFirstAddress(spec),
+    ...validateFamilies(spec),
+    ...validateClusterAddresses(spec, features, former),
+  ];
 }
 
 /** Returns undefined if the text is not an address. */
@@ -46,14 +51,15 @@ function validateFamilies({ ipFamilies = [], ipFamilyPolicy }: ServiceSpec): Fie
   return [...errors, notSupported('spec.ipFamilyPolicy', ipFamilyPolicy, familyPolicies)];
 }
 
-function validateClusterAddresses(spec: ServiceSpec, features: Features): FieldError[] {
+function validateClusterAddresses(spec: ServiceSpec, features: Features, former: readonly string[]): FieldError[] {
   const { clusterIPs = [], ipFamilies = [] } = spec;
   if (isHeadless(spec)) return [];
-  const malformed = clusterIPs.flatMap((address, index) =>
-    index === 0 && address === 'None'
-      ? [invalid(addressesPath, clusterIPs, "'None' must be the first and only value")]
-      : checkedLegacyAddress(at(addressesPath, index), address, features),
-  );
+  const malformed = clusterIPs.flatMap((address, index) => {
+    if (index === 0 && address === 'None') {
+      return [invalid(addressesPath, clusterIPs, "'None' must be the first and only value")];
+    }
+    return former.includes(address) ? [] : checkedLegacyAddress(at(addressesPath, index), address, features);
+  });
   const errors = [...malformed];
   if (clusterIPs.length > addressesMax) {
     errors.push(invalid(addressesPath, clusterIPs, `may only hold up to ${addressesMax} values`));
