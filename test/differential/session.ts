@@ -74,12 +74,11 @@ export class Session {
     // real server's five workers for ever, and later ones would wait.
     const isKept = (name: string): boolean => !isStuck && name.startsWith('customresourcecleanup.');
     const finalizers = body?.metadata?.finalizers?.filter(isKept);
-    const patch = { method: 'PATCH', path, headers: { 'Content-Type': patchTypes.merge } } as const;
+    const patch = { method: 'PATCH', headers: { 'Content-Type': patchTypes.merge } } as const;
     // The real server refuses a change while the object has a fault that a subresource has written.
     const metadata = { finalizers: finalizers ?? null, generateName: null, annotations: null };
-    const patched = await this.#exchange(body?.kind === 'Pod' ? { ...patch, path: `${path}/status` } : patch, {
-      metadata,
-    });
+    const target = /^(Pod|Node)$/.test(body?.kind) ? `${path}/status` : path;
+    const patched = await this.#exchange({ ...patch, path: target }, { metadata });
     if (patched.code === 422) return true;
     if (body?.kind === 'Namespace') {
       await this.#exchange({ method: 'PUT', path: `${path}/finalize` }, { metadata: { name: body.metadata.name } });

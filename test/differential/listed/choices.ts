@@ -57,6 +57,11 @@ export const ofChoices: readonly ListedDifference[] = [
       /^(\.object)?\.columnDefinitions\[\d+\]\.description$/.test(place) ||
       real === 'meta.k8s.io/v1beta1' ||
       String(responses.real.body?.message).startsWith('you requested PartialObjectMetadata'),
+    // Only our answer has told the client a new resourceVersion.
+    endsCase: ({ request, ours }, earlier) =>
+      request.headers?.['Accept']?.includes('MetadataList') === true &&
+      ours.body?.kind === 'PartialObjectMetadata' &&
+      earlier.at(-1)?.ours.body?.status === 'Success',
   },
   {
     title: 'The status of APIServices and FlowSchemas',

@@ -1,6 +1,7 @@
 /** Faults and accidents of kube-apiserver that Threemaster does not repeat. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { checkDns1035Label } from '../../../src/kubernetes/api/names.ts';
 import { isInitialEnd } from '../built-in/watches.ts';
 import { causes } from '../compare.ts';
 import { isBranch, noAnswer, type Request, type Tree } from '../request.ts';
@@ -11,7 +12,7 @@ export const ofFaults: readonly ListedDifference[] = [
   {
     title: 'Faults of kube-apiserver',
     reason:
-      'It can lose the resourceVersion of a precondition in a second deletion or eviction. It answers 500 for a repeated node port and for a Service without a valid name, loses node ports until it repairs them, and gives IPAddresses a cell without a column. A write to the status creates a Service or a ValidatingAdmissionPolicy that does not exist. It answers a dry run of the last deletion with an empty object, warns about the former template of a ReplicationController, gives bookmarks zero values from its internal types, and checks the options of a path with `/watch/` as those of a list.',
+      'It can lose the resourceVersion of a precondition in a second deletion or eviction. It answers 500 for a repeated node port and for a Service without a valid name, loses node ports until it repairs them, and gives IPAddresses a cell without a column. A write to the status creates a Service or a ValidatingAdmissionPolicy that does not exist. It answers a dry run of the last deletion with an empty object, warns about the former template of a ReplicationController, gives bookmarks zero values from its internal types, and checks the options of a path with `/watch/` as those of a list. The `test` of a JSON patch fails for an object into which the same patch has written null.',
     matches: ({ request, place, real, ours, responses }) =>
       (place === 'warning' &&
         /\/replicationcontrollers\/\w+$/.test(request.path) &&
@@ -32,7 +33,9 @@ export const ofFaults: readonly ListedDifference[] = [
       ((request.method === 'DELETE' || request.path.endsWith('/eviction')) &&
         /StorageError.*ResourceVersion in precondition: ,/.test(real)) ||
       (/serviceIP: range is full/.test(responses.real.body?.message) &&
-        /metadata\.name: (Required|Invalid)/.test(responses.ours.body?.message)) ||
+        responses.ours.code === 422 &&
+        checkDns1035Label(responses.ours.body.details.name ?? '').length > 0) ||
+      (responses.real.code === 422 && responses.ours.code === 200 && testsWrittenNull(request)) ||
       /^spec\.\S*[nN]odePort: .*provided port is already allocated/.test(String(real)) ||
       (/\/(services|validatingadmissionpolicies)\/.*\/status$/.test(request.path) && responses.ours.code === 404) ||
       (request.path.includes('/ipaddresses') && place.endsWith('.cells[2]')),
@@ -71,10 +74,12 @@ export const ofFaults: readonly ListedDifference[] = [
   {
     title: 'Faults that an object already has',
     reason:
-      'They do not refuse a change. In Kubernetes, a pod cannot be changed after a Binding has given it an invalid node or annotation, and neither can an object after a write to its status has given it an invalid generateName or finalizer. A pod with two statuses of a container may not be evicted.',
+      'They do not refuse a change. In Kubernetes, a pod cannot be changed after a Binding has given it an invalid node or annotation, and neither can an object after a write to its status has given it an invalid generateName, finalizer or size of swap. A pod with two statuses of a container may not be evicted.',
     matches({ request, real }, earlier) {
       if (request.path.endsWith('/eviction') && /^status\.\w+Statuses\[\d+\]\.state: Forbidden/.test(real)) return true;
-      const { generateName, finalizers = [] } = lastState(request, earlier)?.metadata ?? {};
+      const { metadata, status } = lastState(request, earlier) ?? {};
+      if (String(real).startsWith('metadata.nodeSwapStatus.')) return status?.nodeInfo?.swap?.capacity <= 0;
+      const { generateName, finalizers = [] } = metadata ?? {};
       const [, field, value] =
         /^metadata\.(generateName|finalizers)(?:\[\d+\])?: Invalid value: "([^"]*)"/.exec(real) ?? [];
       const hasWritten = (part: RegExp): boolean =>
@@ -181,7 +186,10 @@ export const ofFaults: readonly ListedDifference[] = [
     matches({ request, place, real, ours, responses }) {
       if (place === 'isChanged') return real === true && responses.real.ownersChange === 'none';
       const { deletionTimestamp, finalizers } = responses.real.body?.metadata ?? {};
-      const isUnread = deletionTimestamp !== undefined && finalizers === undefined && ours === undefined;
+      const isRemoved = deletionTimestamp !== undefined && finalizers === undefined;
+      // The answer to the write that removes an object was never read from the store.
+      if (isRemoved && real === null && /^\.spec\..*\.metadata$/.test(place)) return isDeepStrictEqual(ours, {});
+      const isUnread = isRemoved && ours === undefined;
       const isCounted = place === '.metadata.generation' && real === ours + 1;
       if (isCounted && sentText(request).includes('"deprecatedTopology"')) return true;
       return (
@@ -213,4 +221,13 @@ export const ofFaults: readonly ListedDifference[] = [
 
 function movesApiVersion({ body }: Request): boolean {
   return /"op":"move"[^{]*"from":"\/apiVersion"/.test(JSON.stringify(body));
+}
+
+/** Returns whether a JSON patch tests an object after it has written null into it. */
+function testsWrittenNull(request: Request): boolean {
+  if (!isPatch(request, 'json') || !Array.isArray(request.body)) return false;
+  const operations: Tree[] = request.body;
+  const isTestedLater = (place: string, index: number): boolean =>
+    operations.slice(index + 1).some(({ op, path }) => op === 'test' && place.startsWith(`${path}/`));
+  return operations.some(({ op, path, value }, index) => op !== 'test' && value === null && isTestedLater(path, index));
 }
