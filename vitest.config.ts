@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
@@ -86,6 +87,8 @@ class ScenariosFirst extends BaseSequencer {
   }
 }
 
+const pureFolders = (JSON.parse(readFileSync('src/tsconfig.json', 'utf8')) as { include: string[] }).include;
+
 export default defineConfig({
   test: {
     pool: 'forks',
@@ -93,7 +96,7 @@ export default defineConfig({
     // Vitest leaves a core to itself, which would be half of a machine that has two.
     maxWorkers: '100%',
     reporters: ['default'],
-    coverage: { include: ['src/**/*.ts'], reporter: ['text-summary', 'html'] },
+    coverage: { include: pureFolders.map((folder) => `src/${folder}/**/*.ts`), reporter: ['text-summary', 'html'] },
     projects: [
       // What decides is pure and has no global state, so files can share a process: nothing is imported twice, and
       // compiled code stays hot.

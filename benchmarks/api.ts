@@ -1,5 +1,5 @@
 /** Measures the Kubernetes API over HTTPS: requests a second, and the delay of watches. `npm run bench -- api`. */
-import { Cluster } from '../actors/cluster/index.ts';
+import { Cluster } from '../src/index.ts';
 import { EtcdServers, hasEtcd } from '../test/threads/etcd-servers.ts';
 import type { ApiAddress } from './api-client.ts';
 import { measureRequests, measureWatches } from './api-load.ts';

@@ -6,7 +6,7 @@
  * period, which is right after a full collection. Node.js 24 tells that of threads; older versions give no details.
  */
 import { getHeapStatistics, type HeapInfo } from 'node:v8';
-import { Cluster } from '../actors/cluster/index.ts';
+import { Cluster } from '../src/index.ts';
 import type { Figure } from './statistics.ts';
 import { followWorkers, type MeasurableWorker } from './threads.ts';
 

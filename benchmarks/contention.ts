@@ -3,7 +3,7 @@
  * waits for its answer and then sends the next patch. `npm run bench -- contention`.
  */
 import { Agent, request } from 'node:https';
-import { Cluster } from '../actors/cluster/index.ts';
+import { Cluster } from '../src/index.ts';
 import type { Figure } from './statistics.ts';
 
 const clients = 32;

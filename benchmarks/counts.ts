@@ -3,7 +3,7 @@
  * its budget in budget.json. `npm run bench -- counts`. If the additional work is intended, change the budget.
  */
 import { readFileSync } from 'node:fs';
-import { Cluster } from '../actors/cluster/index.ts';
+import { Cluster } from '../src/index.ts';
 import type { Figure } from './statistics.ts';
 
 const toleratedGrowth = 1.1;

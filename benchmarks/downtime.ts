@@ -6,7 +6,7 @@
  */
 import { request } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Cluster } from '../actors/cluster/index.ts';
+import { Cluster } from '../src/index.ts';
 import type { AnyObject } from '../src/kubernetes/api/object-meta.ts';
 import type { Pod } from '../src/kubernetes/kinds/pod/types.ts';
 import type { Figure } from './statistics.ts';

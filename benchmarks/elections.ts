@@ -4,7 +4,7 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Cluster } from '../actors/cluster/index.ts';
+import { Cluster } from '../src/index.ts';
 import { ApiClient } from './api-client.ts';
 import { definition, fields } from './large-objects.ts';
 import type { Figure } from './statistics.ts';

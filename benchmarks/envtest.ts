@@ -8,7 +8,7 @@ import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { removeTree } from '../actors/system/files.ts';
+import { removeTree } from '../src/platform/system/files.ts';
 import { ApiClient } from './api-client.ts';
 import { type ProgramSettings, realAssets, startKubeApiservers } from './kube-apiserver.ts';
 import { definition, fields } from './large-objects.ts';

@@ -6,7 +6,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Client, credentials } from '@grpc/grpc-js';
-import { Cluster } from '../actors/cluster/index.ts';
+import { Cluster } from '../src/index.ts';
 import { putRequest, rangeRequest, transactionRequest } from '../src/store/etcd/messages.ts';
 import { type WatchResponse, watchRequest, watchResponse } from '../src/store/etcd/watch-messages.ts';
 import { EtcdServers, hasEtcd } from '../test/threads/etcd-servers.ts';

@@ -5,7 +5,7 @@
  * failover`.
  */
 import { firstValueFrom } from 'rxjs';
-import { Cluster, type StoreRequestError } from '../actors/cluster/index.ts';
+import { Cluster, type StoreRequestError } from '../src/index.ts';
 import { type Figure, median, quantile } from './statistics.ts';
 
 /**

@@ -2,8 +2,8 @@
  * Measures how the CPU time of some jobs grows when they are ten times as large. A factor of about 10 or less is
  * linear. The clusters are simulated. `npm run bench -- growth`.
  */
-import { Cluster } from '../actors/cluster/index.ts';
-import { stress } from '../actors/lab/index.ts';
+import { Cluster } from '../src/index.ts';
+import { stress } from '../src/lab/index.ts';
 import { type Figure, processorMsOf } from './statistics.ts';
 
 interface Job {

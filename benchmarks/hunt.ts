@@ -9,17 +9,17 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { build } from 'esbuild';
-import { replaceSimulatedRoles } from '../actors/cluster/fabric/load-simulated-roles.ts';
-import { simulatedRoles } from '../actors/cluster/fabric/simulated-roles.ts';
-import type { RecordedTrial } from '../actors/lab/engine/recorded-trial.ts';
-import { recordTrial } from '../actors/lab/engine/recorded-trial.ts';
-import { generatorFor } from '../actors/lab/fuzz/setups.ts';
-import { paced, wholeCluster } from '../actors/lab/stress/catalog.ts';
+import { simulatedRoles } from '../actors/entries/simulated-roles.ts';
 import { bugNames, switchBugs } from '../src/base/bugs.ts';
 import { Random } from '../src/base/random.ts';
-import type { Trial } from '../src/tools/lab/engine/trial.ts';
-import { readyFaultPlans } from '../src/tools/lab/faults/ready-plans.ts';
-import { Fuzzer } from '../src/tools/lab/fuzz/fuzzer.ts';
+import { readyFaultPlans } from '../src/cluster/core/faults/ready-plans.ts';
+import type { Trial } from '../src/lab/core/engine/trial.ts';
+import { Fuzzer } from '../src/lab/core/fuzz/fuzzer.ts';
+import type { RecordedTrial } from '../src/lab/engine/recorded-trial.ts';
+import { recordTrial } from '../src/lab/engine/recorded-trial.ts';
+import { generatorFor } from '../src/lab/fuzz/setups.ts';
+import { paced, wholeCluster } from '../src/lab/stress/catalog.ts';
+import { replaceSimulatedRoles } from '../src/platform/cluster/load-simulated-roles.ts';
 import { type Figure, median, processorMsOf } from './statistics.ts';
 
 const operators = ['forgotten-child', 'missed-event', 'reused-name', 'stale-cache'];

@@ -2,7 +2,7 @@
  * Measures the processor time of idle clusters with three masters and three nodes: the first one of a process, and the
  * second one, which runs on the threads of the first. `npm run bench -- idle`.
  */
-import { Cluster } from '../actors/cluster/index.ts';
+import { Cluster } from '../src/index.ts';
 import { type Figure, processorMsOf } from './statistics.ts';
 
 const settleMs = 5_000;

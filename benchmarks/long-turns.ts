@@ -6,7 +6,7 @@
  * master. So a note tells the most CPU time that the first master itself had during one probe.
  */
 import { get } from 'node:https';
-import { Cluster } from '../actors/cluster/index.ts';
+import { Cluster } from '../src/index.ts';
 import { definition, fields } from './large-objects.ts';
 import type { Figure } from './statistics.ts';
 import { followWorkers, type MeasurableWorker } from './threads.ts';

@@ -6,8 +6,8 @@
 import { createRequire } from 'node:module';
 import { performance } from 'node:perf_hooks';
 import { MessageChannel, Worker } from 'node:worker_threads';
-import { linkThreads, OwnThread, WorkerThread } from '../actors/threads/thread.ts';
-import { ThreadWorld } from '../actors/threads/thread-world.ts';
+import { linkThreads, OwnThread, WorkerThread } from '../src/platform/threads/thread.ts';
+import { ThreadWorld } from '../src/platform/threads/thread-world.ts';
 import type { Effect } from '../src/runtime/actor/effect.ts';
 import { defineRole } from '../src/runtime/actor/role.ts';
 import { type Figure, medianOf } from './statistics.ts';

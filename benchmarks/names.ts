@@ -6,8 +6,8 @@
 import { createSocket } from 'node:dgram';
 import { performance } from 'node:perf_hooks';
 import { encode } from 'dns-packet';
-import { Cluster } from '../actors/cluster/index.ts';
-import { system } from '../actors/system/system.ts';
+import { Cluster } from '../src/index.ts';
+import { system } from '../src/platform/system/system.ts';
 import { type Figure, median } from './statistics.ts';
 
 const services = 200;

@@ -4,7 +4,7 @@
  * All times are those at which a watch reports the change.
  */
 import { performance } from 'node:perf_hooks';
-import { Cluster } from '../actors/cluster/index.ts';
+import { Cluster } from '../src/index.ts';
 import type { AnyObject } from '../src/kubernetes/api/object-meta.ts';
 import type { Pod } from '../src/kubernetes/kinds/pod/types.ts';
 import { type Figure, processorMsOf, quantile } from './statistics.ts';

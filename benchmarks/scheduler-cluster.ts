@@ -4,8 +4,8 @@
  * the pods tolerate their taints. Each pod causes two writes: the binding and its event.
  */
 import { performance } from 'node:perf_hooks';
-import { Cluster } from '../actors/cluster/index.ts';
 import { must } from '../src/base/assert.ts';
+import { Cluster } from '../src/index.ts';
 import type { AnyObject } from '../src/kubernetes/api/object-meta.ts';
 import type { Pod } from '../src/kubernetes/kinds/pod/types.ts';
 import type { Figure } from './statistics.ts';

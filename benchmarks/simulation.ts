@@ -4,7 +4,7 @@
  * masters, alternating and with compiled code.
  */
 import { performance } from 'node:perf_hooks';
-import { Cluster } from '../actors/cluster/index.ts';
+import { Cluster } from '../src/index.ts';
 import { type Figure, median, processorMsOf } from './statistics.ts';
 
 const idleMs = 60_000;

@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:https';
 import { join } from 'node:path';
-import { Cluster, type InstalledWebhooks } from '../actors/cluster/index.ts';
+import { Cluster, type InstalledWebhooks } from '../src/index.ts';
 import { type Figure, median } from './statistics.ts';
 
 const creates = 400;

@@ -55,17 +55,17 @@ const asScript: BuildOptions = {
 };
 
 /** This is a script. A thread that begins with a module has to start the module loader of Node.js first. */
-const workerEntry = 'actors/threads/worker-entry.ts';
-const containerEntry = 'actors/cluster/threads/container.ts';
+const workerEntry = 'src/platform/threads/worker-entry.ts';
+const containerEntry = 'src/programs/container-thread.ts';
 /** Marks a complete dist/. */
 const completeMark = 'dist/complete';
 /** Threads of pools. They share their code with the entry points of the package. */
 const poolEntries = {
-  'workers/certificates': 'actors/cluster/threads/certificates.ts',
-  'workers/image': 'actors/cluster/threads/image.ts',
-  'workers/history': 'actors/lab/threads/history.ts',
+  'workers/certificates': 'src/platform/io/pools/certificates.ts',
+  'workers/image': 'src/platform/io/pools/image.ts',
+  'workers/history': 'src/lab/threads/history.ts',
   // A test imports the laboratory, and must get the classes with which this thread runs it.
-  'workers/lab': 'actors/lab/thread.ts',
+  'workers/lab': 'src/lab/thread.ts',
 };
 /** Threads of tests and benchmarks without actors. They are started directly as modules. */
 const moduleWorkers: ReadonlySet<string> = new Set(['run-seed', 'slow-task', 'bare-echo']);
@@ -78,8 +78,7 @@ await rm('dist', { recursive: true, force: true });
 await mkdir('dist');
 // A build with additional threads is for local use and needs no type declarations.
 const types = folders.length > 0 ? Promise.resolve() : writeTypes('dist/types');
-const separate: ReadonlySet<string> = new Set([containerEntry, ...Object.values(poolEntries)]);
-const workers = ['actors/cluster/threads', ...folders].flatMap(filesIn).filter((file) => !separate.has(file));
+const workers = ['actors/entries', ...folders].flatMap(filesIn).filter((file) => !file.endsWith('simulated-roles.ts'));
 const isModule = (file: string): boolean => moduleWorkers.has(basename(file, '.ts'));
 // A thread compiles its bundle when it starts, and this takes a third less time without white space. Names are kept for
 // stack traces.
@@ -105,7 +104,7 @@ await Promise.all([
     ...small,
     splitting: true,
     chunkNames: 'container-[name]-[hash]',
-    entryPoints: [containerEntry],
+    entryPoints: { container: containerEntry },
   }),
 ]);
 // The programs that tests start again and again, and all that a command loads if a waiting process runs it.
@@ -113,7 +112,7 @@ await build({
   ...asScript,
   ...small,
   outdir: 'dist',
-  entryPoints: { envtest: 'actors/command/envtest/program.ts', 'hand-over': 'actors/command/standby/hand-over.ts' },
+  entryPoints: { envtest: 'src/cli/envtest/program.ts', 'hand-over': 'src/cli/standby/hand-over.ts' },
 });
 await writeFile('dist/descriptions.json.br', compressedDescriptions());
 // Libraries are bundled, so that a program starts without resolving hundreds of files. RxJS is not, so that Observables
@@ -125,12 +124,12 @@ await build({
   lineLimit: lineMax,
   entryPoints: {
     ...poolEntries,
-    index: 'actors/cluster/index.ts',
-    lab: 'actors/lab/index.ts',
-    vitest: 'actors/lab/vitest.ts',
-    command: 'actors/command/command.ts',
-    standby: 'actors/command/standby/waiting-process.ts',
-    'envtest-cluster': 'actors/command/envtest/cluster-process.ts',
+    index: 'src/index.ts',
+    lab: 'src/lab/index.ts',
+    vitest: 'src/lab/vitest.ts',
+    command: 'src/cli/command.ts',
+    standby: 'src/cli/standby/waiting-process.ts',
+    'envtest-cluster': 'src/cli/envtest/cluster-process.ts',
   },
   outdir: 'dist',
   splitting: true,
@@ -147,7 +146,7 @@ await build({
   format: 'esm',
   target: 'es2022',
   loader: { '.html': 'copy' },
-  entryPoints: ['page.ts', 'page.css', 'page.html'].map((name) => join('src/tools/dashboard/page', name)),
+  entryPoints: ['page.ts', 'page.css', 'page.html'].map((name) => join('src/dashboard/page', name)),
   outdir: 'dist/dashboard',
 });
 
@@ -156,7 +155,7 @@ await build({
   bundle: true,
   minify: true,
   target: 'es2022',
-  entryPoints: ['src/tools/dashboard/page/run-player.ts'],
+  entryPoints: ['src/dashboard/page/run-player.ts'],
   outdir: 'dist/dashboard',
 });
 

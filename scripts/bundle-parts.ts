@@ -1,7 +1,7 @@
 /**
  * Builds the bundles of actor threads so that the package has their code once. esbuild splits them into modules, each
  * with the code that the same bundles need. This file turns each module into a part of a script, and
- * actors/threads/bundle.ts joins the parts of a bundle when a thread starts.
+ * src/platform/threads/bundle.ts joins the parts of a bundle when a thread starts.
  */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';

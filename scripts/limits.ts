@@ -1,18 +1,18 @@
 /** Writes docs/limits.md with the values of the sources. A test checks that the page is up to date. `npm run docs`. */
 import { writeFileSync } from 'node:fs';
-import * as forwarding from '../actors/io/forwarding/limits.ts';
-import * as programs from '../actors/io/programs/limits.ts';
+import * as faults from '../src/cluster/core/faults/limits.ts';
+import { faultPlanSchema } from '../src/cluster/core/faults/schema.ts';
+import { mastersMax, nodesMax } from '../src/cluster/core/options/table.ts';
 import * as api from '../src/control-plane/apiserver/objects/limits.ts';
 import { webhookAnswerBytesMax } from '../src/control-plane/apiserver/objects/webhooks/limits.ts';
 import * as images from '../src/node/images/limits.ts';
 import { podsPerNodeMax } from '../src/node/kubelet/limits.ts';
+import * as forwarding from '../src/platform/io/forwarding/limits.ts';
+import * as programs from '../src/platform/io/programs/limits.ts';
 import * as shell from '../src/programs/shell/limits.ts';
 import { journalActsMax } from '../src/runtime/sim/limits.ts';
 import { quotaBytesDefault } from '../src/store/mvcc/limits.ts';
 import * as store from '../src/store/replica/limits.ts';
-import * as faults from '../src/tools/lab/faults/limits.ts';
-import { faultPlanSchema } from '../src/tools/lab/faults/schema.ts';
-import { mastersMax, nodesMax } from '../src/tools/options/table.ts';
 import { markdownTable } from './markdown-table.ts';
 
 const count = (value: number): string => value.toLocaleString('en');

@@ -7,14 +7,14 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Command } from 'commander';
 import { API, type Checker, SymbolFlags, type Type, type Symbol as TypeSymbol } from 'typescript/unstable/sync';
-import { addCommands } from '../src/tools/cli/command-line.ts';
-import { addCompletionCommands } from '../src/tools/cli/completion-commands.ts';
+import { addCommands } from '../src/cli/core/command-line.ts';
+import { addCompletionCommands } from '../src/cli/core/completion-commands.ts';
 
 const surfaceFile = 'test/public-surface.txt';
 const entries = {
-  threemaster: 'actors/cluster/index.ts',
-  'threemaster/lab': 'actors/lab/index.ts',
-  'threemaster/vitest': 'actors/lab/vitest.ts',
+  threemaster: 'src/index.ts',
+  'threemaster/lab': 'src/lab/index.ts',
+  'threemaster/vitest': 'src/lab/vitest.ts',
 };
 /** How far the members of members are followed, if their types have no export of their own. */
 const depthMax = 2;

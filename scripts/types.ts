@@ -8,7 +8,7 @@ import { createRequire } from 'node:module';
 import { dirname, join, posix } from 'node:path';
 import { promisify } from 'node:util';
 
-const entries = ['actors/cluster/index.d.ts', 'actors/lab/index.d.ts', 'actors/lab/vitest.d.ts'];
+const entries = ['src/index.d.ts', 'src/lab/index.d.ts', 'src/lab/vitest.d.ts'];
 /** Newer compilers load the types of Node.js only if a file refers to them. */
 const nodeTypes = '/// <reference types="node" />\n';
 /** Matches `from './x.ts'`, and `import("./x.ts")`, which the compiler adds for types that the source does not name. */

@@ -6,7 +6,7 @@ import { readFile } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server } from 'node:https';
 import { join } from 'node:path';
-import type { Cluster } from '../actors/cluster/index.ts';
+import type { Cluster } from '../src/index.ts';
 import { type FlunderStore, flunderManifest, flunderRegistration } from './flunders.ts';
 
 /** Starts the server and waits until the cluster reaches it. Whoever starts it closes it. */

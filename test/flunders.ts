@@ -3,7 +3,7 @@
  * versions, uids, finalizers, preconditions, watches. It is independent of the transport. In simulation it is called as
  * a function, and on threads test/flunder-server.ts serves it over HTTPS.
  */
-import type { ForwardedAnswer, ForwardedRequest } from '../actors/cluster/index.ts';
+import type { ForwardedAnswer, ForwardedRequest } from '../src/index.ts';
 
 type Tree = ReturnType<typeof JSON.parse>;
 type Send = (event: unknown) => void;

@@ -2,7 +2,7 @@
  * Says what a test needs of the operating system. The test is skipped on systems without it. Linux has everything, so
  * nothing is skipped there. For programs that must be installed, see installed.ts.
  */
-import { system } from '../actors/system/system.ts';
+import { system } from '../src/platform/system/system.ts';
 
 const capabilities = {
   /** /proc, /dev/full, namespaces, or the programs of util-linux. */

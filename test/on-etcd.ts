@@ -7,7 +7,7 @@ import { randomUUID } from 'node:crypto';
 const { TEST_ETCD: endpoint } = process.env;
 
 if (endpoint !== undefined) {
-  const { Cluster } = await import('../actors/cluster/index.ts');
+  const { Cluster } = await import('../src/index.ts');
   const start = Cluster.start.bind(Cluster);
   Cluster.start = (options = {}) => {
     if (options.simulated !== undefined || options.serveEtcd === true || options.etcd !== undefined)

@@ -1,6 +1,6 @@
 /** What the tests of `why` check, in simulation and on threads. */
 import { expect } from 'vitest';
-import type { Cluster, Why } from '../actors/cluster/index.ts';
+import type { Cluster, Why } from '../src/index.ts';
 import type { Situation } from './why-situations.ts';
 
 const pollMs = 250;

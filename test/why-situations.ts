@@ -2,7 +2,7 @@
  * Situations in which an object is not as its user wanted, each with the words that its cause must have. The tests of
  * `why` prepare them in simulation and on threads.
  */
-import type { Cluster } from '../actors/cluster/index.ts';
+import type { Cluster } from '../src/index.ts';
 
 export interface Situation {
   readonly name: string;

@@ -2,12 +2,13 @@
  * The API server role on a real thread. Its ports give it other actors, the key that signs tokens, texts of the
  * package, webhooks, extension API servers, and the audit log.
  */
+
+import { openAuditFile } from '../../src/platform/io/audit-file.ts';
+import { openExtensionClient } from '../../src/platform/io/http/extension-client.ts';
+import { openWebhookClient } from '../../src/platform/io/http/webhook-client.ts';
+import { openPackageDocuments } from '../../src/platform/io/package-documents.ts';
+import { openTokenCrypto } from '../../src/platform/io/token-crypto.ts';
 import { defineRole } from '../../src/runtime/actor/role.ts';
-import { openAuditFile } from '../io/audit-file.ts';
-import { openExtensionClient } from '../io/http/extension-client.ts';
-import { openWebhookClient } from '../io/http/webhook-client.ts';
-import { openPackageDocuments } from '../io/package-documents.ts';
-import { openTokenCrypto } from '../io/token-crypto.ts';
 import { apiServerMachine } from './step-machine.ts';
 
 export const apiServerRole = defineRole({

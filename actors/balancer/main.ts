@@ -1,6 +1,7 @@
 /** The balancer role on a real thread: its relay is a TCP server. */
+
+import { openTcpRelay } from '../../src/platform/io/tcp-relay.ts';
 import { defineRole } from '../../src/runtime/actor/role.ts';
-import { openTcpRelay } from '../io/tcp-relay.ts';
 import { balancerActor } from './balancer.ts';
 
 export const balancerRole = defineRole({

@@ -2,8 +2,9 @@
  * The roles of the thread that runs controllers: the actor that takes part in the election, and the controllers that it
  * starts.
  */
+
+import { openCertificateAuthority } from '../../src/platform/io/certificate-authority.ts';
 import { defineRole } from '../../src/runtime/actor/role.ts';
-import { openCertificateAuthority } from '../io/certificate-authority.ts';
 import { controllerActor } from './controller.ts';
 import { controllersActor } from './controllers.ts';
 

@@ -1,6 +1,7 @@
 /** The gateway on a real thread, with an HTTPS server as its listener. */
+
+import { openHttpsListener } from '../../src/platform/io/http/https-listener.ts';
 import { defineRole } from '../../src/runtime/actor/role.ts';
-import { openHttpsListener } from '../io/http/https-listener.ts';
 import { gatewayMachine } from './step-machine.ts';
 
 export const gatewayRole = defineRole({

@@ -6,6 +6,7 @@
  */
 
 import type { RuntimeContainer, RuntimeProtocol, SandboxConfig } from '../../src/kubernetes/protocol/runtime.ts';
+import { type RuntimeHandler, runtimeHandlers } from '../../src/kubernetes/protocol/runtime-handlers.ts';
 import { ProgramRoutes } from '../../src/node/containers/real/program-routes.ts';
 import { ProgramRuntime } from '../../src/node/containers/real/program-runtime.ts';
 import { failure, reply } from '../../src/node/containers/real/replies.ts';
@@ -23,7 +24,6 @@ import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { ClockReading, StreamId } from '../../src/runtime/actor/input.ts';
 import type { ReplyOf } from '../../src/runtime/actor/protocol.ts';
 import type { ProgramsArgs, ProgramType } from '../../src/runtime/ports/programs-port.ts';
-import { type RuntimeHandler, runtimeHandlers } from './runtime-handlers.ts';
 
 export interface NodeRuntimeArgs extends ProgramsArgs {
   /** Settings of simulated containers by image name; see src/node/containers/simulated/container-profile.ts. */

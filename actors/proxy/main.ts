@@ -1,8 +1,9 @@
 /** The roles of the proxies and the ingress controller on a real thread. */
+
+import { openForwarder } from '../../src/platform/io/forwarding/forwarder.ts';
+import { openTunnel } from '../../src/platform/io/forwarding/tunnel.ts';
+import { openIngressServer } from '../../src/platform/io/http/ingress-server.ts';
 import { defineRole } from '../../src/runtime/actor/role.ts';
-import { openForwarder } from '../io/forwarding/forwarder.ts';
-import { openTunnel } from '../io/forwarding/tunnel.ts';
-import { openIngressServer } from '../io/http/ingress-server.ts';
 import { ingressActor } from './ingress.ts';
 import { proxyActor } from './proxy.ts';
 import { tunnelMachine } from './tunnel.ts';

@@ -1,6 +1,7 @@
 /** The registry role on a real thread. Its port is an HTTP server with a folder. */
+
+import { openBlobServer } from '../../src/platform/io/blob-server.ts';
 import { defineRole } from '../../src/runtime/actor/role.ts';
-import { openBlobServer } from '../io/blob-server.ts';
 import { registryMachine } from './step-machine.ts';
 
 export const registryRole = defineRole({

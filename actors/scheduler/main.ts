@@ -1,6 +1,7 @@
 /** The scheduler role. It has a port that loads modules with the user's plugins. */
+
+import { openModules } from '../../src/platform/io/modules.ts';
 import { defineRole } from '../../src/runtime/actor/role.ts';
-import { openModules } from '../io/modules.ts';
 import { schedulerActor } from './scheduler.ts';
 
 export const schedulerRole = defineRole({

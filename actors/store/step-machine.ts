@@ -30,7 +30,7 @@ import { Replica } from '../../src/store/replica/replica.ts';
 import type { ReplicaEffect } from '../../src/store/replica/replica-effect.ts';
 import { Retention } from '../../src/store/replica/retention.ts';
 import type { RequestHandle } from '../../src/store/replica/store-request.ts';
-import { type Cut, Recovery, type RecoveryStep } from './recovery.ts';
+import { type Cut, Recovery, type RecoveryStep } from './replay.ts';
 import type { StoreArgs } from './store-args.ts';
 import { leaderlessTimer, WatchStreams } from './watch-streams.ts';
 

@@ -1,5 +1,5 @@
 /** The actors that measure messages: one sends asks or tells, the other one replies or counts. */
-import { runWorker } from '../../actors/threads/worker-main.ts';
+import { runWorker } from '../../src/platform/threads/worker-main.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
 import { defineRole } from '../../src/runtime/actor/role.ts';

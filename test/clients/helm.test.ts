@@ -1,7 +1,7 @@
 /** Helm with the chart in the folder `chart`, from the installation to the removal. */
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 import { findClient, runClient } from './clients.ts';
 
 const folder = findClient('helm');

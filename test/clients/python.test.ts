@@ -1,7 +1,7 @@
 /** The Python client on Python 3.13 or newer, which verifies certificates strictly. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 import { findClient, runClient } from './clients.ts';
 
 const python = findClient('python');

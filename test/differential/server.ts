@@ -11,7 +11,7 @@ import { createInterface } from 'node:readline';
 import { text as readText } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parse as parseYaml } from 'yaml';
-import { removeTreeSync } from '../../actors/system/files.ts';
+import { removeTreeSync } from '../../src/platform/system/files.ts';
 import { freePort } from '../free-port.ts';
 import { isInitialEnd } from './built-in/watches.ts';
 import { namespace, noAnswer, type Request, type Response, type Tree } from './request.ts';

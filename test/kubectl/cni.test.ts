@@ -6,7 +6,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 import { findPackaged } from '../installed.ts';
 import { type Binary, kubectlBinaries } from './binaries.ts';
 import { containerObstacle } from './container-obstacle.ts';

@@ -1,6 +1,6 @@
 /** Finds out whether a test can start Linux containers without touching a network of the machine. */
 import { networkInterfaces } from 'node:os';
-import { obstacleToContainers } from '../../actors/io/linux/node-namespaces.ts';
+import { obstacleToContainers } from '../../src/platform/io/linux/node-namespaces.ts';
 import { findPackaged } from '../installed.ts';
 
 /** Other test files can run in the same network: `tmc` are links of pods, `cni` and `veth` those of CNI plugins. */

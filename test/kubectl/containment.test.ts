@@ -17,12 +17,12 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
-import { registryOwner } from '../../actors/cluster/folder/access.ts';
-import { Cluster } from '../../actors/cluster/index.ts';
-import { packLayer } from '../../actors/io/images/image-archive.ts';
-import { pushLayers } from '../../actors/io/images/image-push.ts';
+import { registryOwner } from '../../src/cluster/access.ts';
+import { Cluster } from '../../src/index.ts';
 import { configBytes } from '../../src/node/images/push-flow.ts';
 import { type ImageReference, parseReference } from '../../src/node/images/reference.ts';
+import { packLayer } from '../../src/platform/io/images/image-archive.ts';
+import { pushLayers } from '../../src/platform/io/images/image-push.ts';
 import { type Binary, kubectlBinaries } from './binaries.ts';
 import { containerObstacle } from './container-obstacle.ts';
 import { busybox } from './debian-images.ts';

@@ -15,7 +15,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import type { Cluster } from '../../actors/cluster/index.ts';
+import type { Cluster } from '../../src/index.ts';
 import { findPackaged } from '../installed.ts';
 
 /** Debian's package `redis-tools` has the server under this name. */

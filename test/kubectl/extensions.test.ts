@@ -1,7 +1,7 @@
 /** Goal: unmodified kubectl works with the kinds of an extension API server that only has OpenAPI v2 documents. */
 import type { Server } from 'node:https';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 import { closeServer, startFlunderServer } from '../flunder-server.ts';
 import { FlunderStore, flunder } from '../flunders.ts';
 import { type Binary, kubectlBinaries } from './binaries.ts';

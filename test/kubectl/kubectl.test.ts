@@ -5,7 +5,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 import { type Binary, chosenBinaries } from './binaries.ts';
 import { Kubectl, printed } from './kubectl.ts';
 

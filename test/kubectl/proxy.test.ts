@@ -12,8 +12,8 @@ import type { Duplex } from 'node:stream';
 import { pathToFileURL } from 'node:url';
 import * as clientNode from '@kubernetes/client-node';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { makeCertificates } from '../../actors/cluster/folder/certificates.ts';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
+import { makeCertificates } from '../../src/platform/data-directory/certificates.ts';
 import { type Binary, kubectlBinaries } from './binaries.ts';
 import { Kubectl, printed } from './kubectl.ts';
 

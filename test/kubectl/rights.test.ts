@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cryptoProvider, PemConverter, Pkcs10CertificateRequestGenerator } from '@peculiar/x509';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 import { formatKubeconfig, kubeconfig } from '../../src/kubernetes/http/kubeconfig.ts';
 import { type Binary, chosenBinaries } from './binaries.ts';
 import { Kubectl } from './kubectl.ts';

@@ -1,6 +1,6 @@
 /** Unschedulable and preempted pods, as users of kubectl see them. */
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 import { type Binary, kubectlBinaries } from './binaries.ts';
 import { Kubectl } from './kubectl.ts';
 

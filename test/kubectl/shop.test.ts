@@ -5,8 +5,8 @@
 import type { ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
-import { obstacleToContainers } from '../../actors/io/linux/node-namespaces.ts';
+import { Cluster } from '../../src/index.ts';
+import { obstacleToContainers } from '../../src/platform/io/linux/node-namespaces.ts';
 import { CommandLine } from '../threads/command.ts';
 import { type Binary, kubectlBinaries } from './binaries.ts';
 import { missingPackages, pushShopImages } from './debian-images.ts';

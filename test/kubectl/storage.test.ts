@@ -3,7 +3,7 @@
  * skipped.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 import { kubectlBinaries } from './binaries.ts';
 import { Kubectl } from './kubectl.ts';
 

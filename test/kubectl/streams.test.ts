@@ -14,7 +14,7 @@ import * as clientNode2 from '@kubernetes/client-node';
 import * as clientNode1 from 'client-node-1';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 import { type Binary, kubectlBinaries } from './binaries.ts';
 import { Kubectl, printed } from './kubectl.ts';
 

@@ -4,7 +4,7 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { parseManifest } from '../../actors/cluster/options/manifest.ts';
+import { parseManifest } from '../../src/cluster/options/manifest.ts';
 import { textOfProgram } from '../../src/kubernetes/api/json/json-for-programs.ts';
 import { readJson } from '../../src/kubernetes/api/json/json-text.ts';
 import { writeYaml } from '../../src/kubernetes/api/yaml/write-yaml.ts';

@@ -3,8 +3,8 @@
  * queue of names.
  */
 import { type KubeConfig, type KubernetesObject, makeInformer } from '@kubernetes/client-node';
-import type { Cluster } from '../../actors/cluster/index.ts';
-import type { ControllerContext } from '../../actors/lab/index.ts';
+import type { Cluster } from '../../src/index.ts';
+import type { ControllerContext } from '../../src/lab/index.ts';
 
 export type Tree = ReturnType<typeof JSON.parse>;
 export type OperatorContext = Pick<ControllerContext, 'kubeConfig' | 'sleep' | 'signal'>;

@@ -1,6 +1,6 @@
 /** Locks and leaderships of spawned actors that are paused for longer than their leases. */
 import { expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 import { builtActor } from './built-actor.ts';
 
 interface Owner {

@@ -1,6 +1,6 @@
 /** `cluster.api` and `cluster.apply` in a whole cluster, as people who know kubectl use them. */
 import { describe, expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 
 const definition = (plural: string, kind: string) => ({
   apiVersion: 'apiextensions.k8s.io/v1',

@@ -3,8 +3,8 @@
  * lock or leadership.
  */
 import { expect, test } from 'vitest';
-import { Cluster, type Held } from '../../actors/cluster/index.ts';
 import { utf8 } from '../../src/base/bytes.ts';
+import { Cluster, type Held } from '../../src/index.ts';
 import { putOperation } from '../../src/store/mvcc/transaction.ts';
 
 function start(seed: number): Promise<Cluster> {

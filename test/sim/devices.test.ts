@@ -1,8 +1,8 @@
 /** examples/devices.yaml, without changes, in whole simulated clusters whose masters die. */
 
 import { expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/cluster.ts';
 import { repositoryText } from '../../scripts/repository-text.ts';
+import { Cluster } from '../../src/cluster/cluster.ts';
 import { deviceKey } from '../../src/kubernetes/kinds/devices/device-key.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
 import type { ResourceClaim } from '../../src/kubernetes/kinds/resourceclaim/types.ts';

@@ -4,7 +4,7 @@
  * and added again. The leading master is killed.
  */
 import { afterEach, expect, test } from 'vitest';
-import { Cluster, type ForwardedAnswer, type ForwardedRequest, type LogEntry } from '../../actors/cluster/index.ts';
+import { Cluster, type ForwardedAnswer, type ForwardedRequest, type LogEntry } from '../../src/index.ts';
 import { FlunderStore, flunder, flunderManifest, flunderOrigin, groupVersion } from '../flunders.ts';
 
 type Tree = ReturnType<typeof JSON.parse>;

@@ -4,7 +4,7 @@
  * removed.
  */
 import { afterEach, expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 import {
   FlunderStore,
   flunder,

@@ -1,6 +1,6 @@
 /** An actor that writes who it is while it has a lock or leads; see actor-holds.test.ts. */
 import { catchError, concatMap, EMPTY, ignoreElements, interval, map, merge, of, switchMap, tap } from 'rxjs';
-import type { CustomActor } from '../../actors/cluster/index.ts';
+import type { CustomActor } from '../../src/index.ts';
 
 const writeMs = 100;
 

@@ -1,10 +1,10 @@
 /** What the library tells its user, and what it must never show. */
 import { from } from 'rxjs';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { Cluster } from '../../actors/cluster/cluster.ts';
-import { StatusWriter } from '../../actors/cluster/faults/status-writer.ts';
-import { keys$, never, stress, watchInvariants } from '../../actors/lab/index.ts';
-import { readyFaultPlans } from '../../src/tools/lab/faults/ready-plans.ts';
+import { Cluster } from '../../src/cluster/cluster.ts';
+import { readyFaultPlans } from '../../src/cluster/core/faults/ready-plans.ts';
+import { StatusWriter } from '../../src/cluster/faults/status-writer.ts';
+import { keys$, never, stress, watchInvariants } from '../../src/lab/index.ts';
 
 const bare = { nodes: 0, controllers: [], scheduler: false, simulated: { seed: 1 } } as const;
 let cluster: Cluster;

@@ -3,7 +3,7 @@
  * continue automatically. All actors with a list of masters receive the new ones.
  */
 import { expect, test } from 'vitest';
-import { Cluster, StoreRequestError } from '../../actors/cluster/index.ts';
+import { Cluster, StoreRequestError } from '../../src/index.ts';
 
 async function membersOf(cluster: Cluster): Promise<string> {
   const leader = (await cluster.storeStatuses()).find(({ role }) => role === 'leader');

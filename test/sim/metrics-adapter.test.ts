@@ -3,7 +3,7 @@
  * Method: a function replaces the adapter.
  */
 import { expect, test } from 'vitest';
-import { Cluster, type LogEntry } from '../../actors/cluster/index.ts';
+import { Cluster, type LogEntry } from '../../src/index.ts';
 
 type Tree = ReturnType<typeof JSON.parse>;
 

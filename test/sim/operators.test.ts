@@ -3,8 +3,8 @@
  * operators of test/operators, with functions instead of their servers.
  */
 import { expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
-import { kubeConfigFor } from '../../actors/lab/index.ts';
+import { Cluster } from '../../src/index.ts';
+import { kubeConfigFor } from '../../src/lab/index.ts';
 import { backups } from '../operators/backups.ts';
 import { flunderNotes } from '../operators/flunder-notes.ts';
 import { sites } from '../operators/sites.ts';

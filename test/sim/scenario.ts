@@ -2,7 +2,7 @@
  * The type of simulated scenarios. A scenario receives a seed and returns a verdict with all injected faults and
  * reached marks. The test suite and `npm run sim` run the same scenarios.
  */
-import type { Trial } from '../../src/tools/lab/engine/trial.ts';
+import type { Trial } from '../../src/lab/core/engine/trial.ts';
 import { tallyText } from './tally.ts';
 
 export interface ScenarioResult {

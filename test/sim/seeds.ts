@@ -1,8 +1,8 @@
 /** Runs many seeds of a scenario and adds up the results. */
 
 import { setFlagsFromString } from 'node:v8';
-import { WorkerPool } from '../../actors/io/worker-pool.ts';
-import { runEach } from '../../actors/lab/engine/search.ts';
+import { runEach } from '../../src/lab/engine/search.ts';
+import { WorkerPool } from '../../src/platform/io/worker-pool.ts';
 import { describeViolation, replayCommand, type Scenario, type ScenarioResult } from './scenario.ts';
 import { Tally } from './tally.ts';
 import type { SeedTask } from './workers/run-seed.ts';

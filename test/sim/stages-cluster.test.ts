@@ -1,8 +1,8 @@
 /** examples/stages.yaml, without changes, in whole simulated clusters whose masters die. */
 
 import { expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/cluster.ts';
 import { repositoryText } from '../../scripts/repository-text.ts';
+import { Cluster } from '../../src/cluster/cluster.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
 
 const example = repositoryText('examples/stages.yaml');

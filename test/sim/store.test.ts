@@ -1,9 +1,9 @@
 /** Goal: the replicated store keeps its guarantees with all types of faults. Method: seeds of the store scenario. */
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { runTrial } from '../../actors/lab/engine/run-trial.ts';
-import { bareCluster, paced } from '../../actors/lab/stress/catalog.ts';
-import { stress } from '../../actors/lab/stress.ts';
 import type { BugName } from '../../src/base/bugs.ts';
+import { runTrial } from '../../src/lab/engine/run-trial.ts';
+import { bareCluster, paced } from '../../src/lab/stress/catalog.ts';
+import { stress } from '../../src/lab/stress.ts';
 import type { DiskCommand } from '../../src/runtime/ports/disk.ts';
 import { SimulatedDisk } from '../../src/runtime/sim/simulated-disk.ts';
 import { segmentFile } from '../../src/store/replica/disk-plan.ts';

@@ -1,6 +1,6 @@
 /** An actor that calls a method with any arguments and answers with the error; see wrong-arguments.test.ts. */
 import { catchError, defer, map, type Observable, of, take } from 'rxjs';
-import type { CustomActor } from '../../actors/cluster/index.ts';
+import type { CustomActor } from '../../src/index.ts';
 
 type Method = (...args: readonly unknown[]) => Observable<unknown>;
 

@@ -1,6 +1,6 @@
 /** Watches of programs that were interrupted for so long that no server has the history of this time. */
 import { expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 
 interface Note {
   readonly metadata: { readonly name: string };

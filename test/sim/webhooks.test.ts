@@ -3,7 +3,7 @@
  * servers. One of them is behind a Service.
  */
 import { afterEach, expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 
 type Tree = ReturnType<typeof JSON.parse>;
 

@@ -3,7 +3,7 @@
  * simulated cluster for each situation. The test asks until the cause has had its effect.
  */
 import { afterEach, expect, test } from 'vitest';
-import { Cluster, type Why } from '../../actors/cluster/index.ts';
+import { Cluster, type Why } from '../../src/index.ts';
 import { checkTimes, explained } from '../why-checks.ts';
 import { otherSituations, type Situation, situations } from '../why-situations.ts';
 

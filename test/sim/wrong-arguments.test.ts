@@ -5,9 +5,9 @@
 import fc from 'fast-check';
 import { Observable } from 'rxjs';
 import { expect, test } from 'vitest';
-import { apiCalls } from '../../actors/cluster/api/api-calls.ts';
-import { actorCalls, clusterCalls, metricCalls, storeCalls } from '../../actors/cluster/cluster-calls.ts';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { apiCalls } from '../../src/cluster/api/api-calls.ts';
+import { actorCalls, clusterCalls, metricCalls, storeCalls } from '../../src/cluster/cluster-calls.ts';
+import { Cluster } from '../../src/index.ts';
 import { builtActor } from './built-actor.ts';
 
 /** Errors that say what is wrong, by name. */

@@ -1,7 +1,7 @@
 /** The load generator of the benchmarks really does what it counts. */
 import { expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
 import { measureRequests, measureWatches } from '../../benchmarks/api-load.ts';
+import { Cluster } from '../../src/index.ts';
 
 test('all operations and watches are measured, and a refused request is an error', async () => {
   await using cluster = await Cluster.start({ masters: 1, nodes: 0 });

@@ -5,7 +5,7 @@
 import * as version2 from '@kubernetes/client-node';
 import * as version1 from 'client-node-1';
 import { afterEach, expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 
 type Client = typeof version2;
 type ConfigMap = version2.V1ConfigMap;

@@ -11,7 +11,7 @@ import { dirname, join } from 'node:path';
 import { CoreV1Api, KubeConfig, Watch } from '@kubernetes/client-node';
 import { filter, firstValueFrom, map, type Observable, ReplaySubject, skip, take, toArray } from 'rxjs';
 import { afterEach, expect, test } from 'vitest';
-import { Cluster, type ClusterEvent, type Leadership } from '../../actors/cluster/index.ts';
+import { Cluster, type ClusterEvent, type Leadership } from '../../src/index.ts';
 
 let cluster: Cluster | undefined;
 

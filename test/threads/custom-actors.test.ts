@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
 import { filter, firstValueFrom } from 'rxjs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Cluster, type ClusterOptions } from '../../actors/cluster/index.ts';
+import { Cluster, type ClusterOptions } from '../../src/index.ts';
 
 let folder: string;
 let census: URL;

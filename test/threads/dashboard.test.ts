@@ -1,8 +1,8 @@
 /** The dashboard of a cluster on threads, with a correct client and with faulty ones. */
 import { request } from 'node:https';
 import { expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
-import type { BoardChange, MasterView, TimelineRow, WhyView } from '../../src/tools/dashboard/messages.ts';
+import type { BoardChange, MasterView, TimelineRow, WhyView } from '../../src/dashboard/core/messages.ts';
+import { Cluster } from '../../src/index.ts';
 
 interface Answer {
   readonly status: number;

@@ -7,9 +7,9 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
 import { utf8 } from '../../src/base/bytes.ts';
-import type { ClusterStatus } from '../../src/tools/cli/cluster-status.ts';
+import type { ClusterStatus } from '../../src/cluster/core/cluster-status.ts';
+import { Cluster } from '../../src/index.ts';
 import { contentsOf, unpack } from '../fixtures/data-directories/directories.ts';
 import { CommandLine } from './command.ts';
 

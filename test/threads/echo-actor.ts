@@ -1,6 +1,6 @@
 /** An actor that repeats the last message, and fails when it is told to. */
 import { ignoreElements, merge, of, tap } from 'rxjs';
-import type { CustomActor } from '../../actors/cluster/index.ts';
+import type { CustomActor } from '../../src/index.ts';
 
 const echo: CustomActor<{ readonly first: string }> = ({ args, tells$, answers$ }) => {
   let heard = args.first;

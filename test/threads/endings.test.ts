@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 import { has } from '../needs.ts';
 
 const start = `import { Cluster } from 'threemaster'; const cluster = await Cluster.start({ nodes: 0 });`;

@@ -6,9 +6,9 @@ import { get as getHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { makeCertificates, makeClientCertificate } from '../../actors/cluster/folder/certificates.ts';
-import { makeTokenKey } from '../../actors/cluster/options/token-keys.ts';
-import { removeTree } from '../../actors/system/files.ts';
+import { makeCertificates, makeClientCertificate } from '../../src/platform/data-directory/certificates.ts';
+import { makeTokenKey } from '../../src/platform/data-directory/token-keys.ts';
+import { removeTree } from '../../src/platform/system/files.ts';
 import { freePort } from '../free-port.ts';
 
 export interface Reply {

@@ -1,7 +1,7 @@
 /** A plain gRPC client of etcd's API, with the project's own tables of messages. */
 import { readFileSync } from 'node:fs';
 import { Client, type ClientDuplexStream, credentials } from '@grpc/grpc-js';
-import type { EtcdAccess } from '../../actors/cluster/index.ts';
+import type { EtcdAccess } from '../../src/index.ts';
 import type { Draft, MessageType } from '../../src/store/etcd/codec.ts';
 
 const timeoutMs = 10_000;

@@ -5,7 +5,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { makeCertificates, makeClientCertificate } from '../../actors/cluster/folder/certificates.ts';
+import { makeCertificates, makeClientCertificate } from '../../src/platform/data-directory/certificates.ts';
 import { freePort } from '../free-port.ts';
 import { findPackaged } from '../installed.ts';
 

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { Cluster, type EtcdAccess } from '../../actors/cluster/index.ts';
 import { utf8, utf8Text } from '../../src/base/bytes.ts';
+import { Cluster, type EtcdAccess } from '../../src/index.ts';
 import {
   campaignRequest,
   campaignResponse,

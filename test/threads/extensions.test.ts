@@ -14,7 +14,7 @@ import type { TLSSocket } from 'node:tls';
 import { CoreV1Api, CustomObjectsApi, KubeConfig, Watch } from '@kubernetes/client-node';
 import { afterEach, expect, test } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
-import { Cluster, type InstalledServer } from '../../actors/cluster/index.ts';
+import { Cluster, type InstalledServer } from '../../src/index.ts';
 
 type Tree = ReturnType<typeof JSON.parse>;
 

@@ -1,6 +1,6 @@
 /** A fault plan on real threads, with the same text as in a simulated cluster. */
 import { expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 
 const plan = `
 seed: 3

@@ -10,8 +10,8 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { openFileDisk } from '../../actors/io/disk/file-disk.ts';
 import { utf8 } from '../../src/base/bytes.ts';
+import { openFileDisk } from '../../src/platform/io/disk/file-disk.ts';
 import type { DiskCommand, DiskEvent } from '../../src/runtime/ports/disk-port.ts';
 import { has } from '../needs.ts';
 

@@ -6,8 +6,8 @@ import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { openFileDisk } from '../../actors/io/disk/file-disk.ts';
 import { utf8 } from '../../src/base/bytes.ts';
+import { openFileDisk } from '../../src/platform/io/disk/file-disk.ts';
 import type { DiskCommand, DiskEvent } from '../../src/runtime/ports/disk-port.ts';
 import { has } from '../needs.ts';
 

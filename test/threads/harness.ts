@@ -1,6 +1,6 @@
 /** Real worker threads with test actors, and a probe actor on the test's own thread that talks to them. */
-import { linkThreads, OwnThread, type ThreadExit, WorkerThread } from '../../actors/threads/thread.ts';
-import { ThreadWorld } from '../../actors/threads/thread-world.ts';
+import { linkThreads, OwnThread, type ThreadExit, WorkerThread } from '../../src/platform/threads/thread.ts';
+import { ThreadWorld } from '../../src/platform/threads/thread-world.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
 import { defineRole, type Role } from '../../src/runtime/actor/role.ts';

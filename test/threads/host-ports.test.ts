@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterEach, expect, test } from 'vitest';
-import { HostPorts } from '../../actors/io/forwarding/host-ports.ts';
 import type { HostPortPlace } from '../../src/node/network/host-ports.ts';
+import { HostPorts } from '../../src/platform/io/forwarding/host-ports.ts';
 import { freePort } from '../free-port.ts';
 
 const host = '127.0.0.1';

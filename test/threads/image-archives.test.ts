@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { listImages, loadImages, type OwnRegistry, saveImage } from '../../actors/cluster/api/image-archives.ts';
-import { registryOwner } from '../../actors/cluster/folder/access.ts';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { registryOwner } from '../../src/cluster/access.ts';
+import { Cluster } from '../../src/index.ts';
+import { listImages, loadImages, type OwnRegistry, saveImage } from '../../src/platform/cluster/image-archives.ts';
 
 let cluster: Cluster;
 let own: OwnRegistry;

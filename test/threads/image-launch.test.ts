@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import { startOfImage, withImageVolumes } from '../../actors/io/programs/image-launch.ts';
-import { ContainerPath } from '../../actors/system/container-path.ts';
+import { startOfImage, withImageVolumes } from '../../src/platform/io/programs/image-launch.ts';
+import { ContainerPath } from '../../src/platform/system/container-path.ts';
 import { has } from '../needs.ts';
 
 test('a working directory that is relative begins at the image', () => {

@@ -6,10 +6,10 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { digestOf, packLayer } from '../../actors/io/images/image-archive.ts';
-import { ImageStore } from '../../actors/io/images/image-store.ts';
-import { timeoutMsOf } from '../../actors/io/images/registry-client.ts';
 import { type ImageReference, parseReference } from '../../src/node/images/reference.ts';
+import { digestOf, packLayer } from '../../src/platform/io/images/image-archive.ts';
+import { ImageStore } from '../../src/platform/io/images/image-store.ts';
+import { timeoutMsOf } from '../../src/platform/io/images/registry-client.ts';
 
 const type = 'application/vnd.oci.image';
 const alice = { username: 'alice', password: 'a' };

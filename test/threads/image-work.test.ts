@@ -19,12 +19,12 @@ import { join } from 'node:path';
 import * as zlib from 'node:zlib';
 import { Header, type HeaderData, Pax } from 'tar';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { readBuildFolder } from '../../actors/io/image-builds/build-folder.ts';
-import { writeLayer } from '../../actors/io/image-builds/layer-writer.ts';
-import { digestOf, type ImageLayer, packLayer } from '../../actors/io/images/image-archive.ts';
-import { layOut, merge, unpack } from '../../actors/io/images/image-work.ts';
-import { makeNativeRoot } from '../../actors/io/images/native-root.ts';
 import { layerNamesMax, layerUnpackedBytesMax } from '../../src/node/images/limits.ts';
+import { readBuildFolder } from '../../src/platform/io/image-builds/build-folder.ts';
+import { writeLayer } from '../../src/platform/io/image-builds/layer-writer.ts';
+import { digestOf, type ImageLayer, packLayer } from '../../src/platform/io/images/image-archive.ts';
+import { layOut, merge, unpack } from '../../src/platform/io/images/image-work.ts';
+import { makeNativeRoot } from '../../src/platform/io/images/native-root.ts';
 import { has } from '../needs.ts';
 
 let folder: string;

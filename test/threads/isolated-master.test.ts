@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:https';
 import { expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 
 async function watchConfigMaps({ access }: Cluster): Promise<IncomingMessage> {
   const { url, authority: ca, token } = access;

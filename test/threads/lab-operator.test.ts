@@ -9,11 +9,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { afterAll, expect, test } from 'vitest';
-import { makeCertificates } from '../../actors/cluster/folder/certificates.ts';
-import { exploreCrashes, replay } from '../../actors/lab/index.ts';
-import { openProxy } from '../../actors/lab/programs/program-proxy.ts';
-import { Replica } from '../../actors/lab/programs/replica.ts';
-import type { RunContext } from '../../actors/lab/programs/run-context.ts';
+import { exploreCrashes, replay } from '../../src/lab/index.ts';
+import { openProxy } from '../../src/lab/programs/program-proxy.ts';
+import { Replica } from '../../src/lab/programs/replica.ts';
+import type { RunContext } from '../../src/lab/programs/run-context.ts';
+import { makeCertificates } from '../../src/platform/data-directory/certificates.ts';
 import { CommandLine } from './command.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'lab-operator-'));

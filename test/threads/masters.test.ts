@@ -11,10 +11,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { filter, firstValueFrom, map } from 'rxjs';
 import { afterEach, expect, test, vi } from 'vitest';
-import { persistentFolder } from '../../actors/cluster/folder/data-folder.ts';
-import { Cluster, StoreRequestError } from '../../actors/cluster/index.ts';
 import { Random } from '../../src/base/random.ts';
-import type { ClusterStatus } from '../../src/tools/cli/cluster-status.ts';
+import type { ClusterStatus } from '../../src/cluster/core/cluster-status.ts';
+import { Cluster, StoreRequestError } from '../../src/index.ts';
+import { persistentFolder } from '../../src/platform/data-directory/data-folder.ts';
 import { CommandLine } from './command.ts';
 
 let cluster: Cluster | undefined;

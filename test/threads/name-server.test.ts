@@ -11,8 +11,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type DecodedPacket, decode, encode, type Packet } from 'dns-packet';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { connectionsMax } from '../../actors/io/names/limits.ts';
-import { nameServerWith } from '../../actors/io/names/name-server.ts';
+import { connectionsMax } from '../../src/platform/io/names/limits.ts';
+import { nameServerWith } from '../../src/platform/io/names/name-server.ts';
 import type { Port } from '../../src/runtime/actor/port.ts';
 import type { NameAnswer, NameRecord, NameServerEvent, Question } from '../../src/runtime/ports/name-server-port.ts';
 

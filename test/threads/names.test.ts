@@ -8,7 +8,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 import type { Pod, PodSpec } from '../../src/kubernetes/kinds/pod/types.ts';
 import type { Service } from '../../src/kubernetes/kinds/service/types.ts';
 import { has } from '../needs.ts';

@@ -6,8 +6,8 @@ import { X509Certificate } from 'node:crypto';
 import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { makeCertificates } from '../../actors/cluster/folder/certificates.ts';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
+import { makeCertificates } from '../../src/platform/data-directory/certificates.ts';
 
 let cluster;
 

@@ -3,7 +3,7 @@
  * with their servers in this process.
  */
 import { afterEach, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 import { backups } from '../operators/backups.ts';
 import { flunderNotes } from '../operators/flunder-notes.ts';
 import { sites } from '../operators/sites.ts';

@@ -5,8 +5,8 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterEach, expect, test } from 'vitest';
-import { NodeNamespaces } from '../../actors/io/linux/node-namespaces.ts';
-import { PacketRules } from '../../actors/io/linux/packet-rules.ts';
+import { NodeNamespaces } from '../../src/platform/io/linux/node-namespaces.ts';
+import { PacketRules } from '../../src/platform/io/linux/packet-rules.ts';
 import type { ConnectionRules } from '../../src/runtime/ports/connection-rules.ts';
 import { containerObstacle } from '../kubectl/container-obstacle.ts';
 

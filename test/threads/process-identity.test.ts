@@ -12,14 +12,14 @@ import {
   type ProcessIdentity,
   signalProcess,
   waitForEnd,
-} from '../../actors/cluster/folder/process-identity.ts';
-import { removeTreeSync } from '../../actors/system/files.ts';
+} from '../../src/platform/data-directory/process-identity.ts';
+import { removeTreeSync } from '../../src/platform/system/files.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'threemaster-identity-'));
 const program = join(folder, 'hanging.cjs');
 
 beforeAll(() => {
-  const contents = `import { ownProcess } from './actors/cluster/folder/process-identity.ts';
+  const contents = `import { ownProcess } from './src/platform/data-directory/process-identity.ts';
     require('node:fs').writeSync(1, JSON.stringify(ownProcess()));
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0);`;
   buildSync({ stdin: { contents, resolveDir: process.cwd() }, bundle: true, platform: 'node', outfile: program });

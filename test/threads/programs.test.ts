@@ -52,8 +52,8 @@ test('the examples in the documentation of public calls pass the compiler', asyn
   expect(examples.length).toBeGreaterThan(90);
   const entries = ['cluster/index', 'lab/index', 'lab/vitest'];
   const [library, lab] = [
-    Object.keys(await import('../../actors/cluster/index.ts')),
-    Object.keys(await import('../../actors/lab/index.ts')),
+    Object.keys(await import('../../src/index.ts')),
+    Object.keys(await import('../../src/lab/index.ts')),
   ];
   const imports = [library, lab.filter((name) => !library.includes(name)), ['clusterTest']].map(
     (names, index) => `import { ${names.join(', ')} } from './types/actors/${entries[index]}.js';`,
@@ -74,7 +74,7 @@ test('the examples in the documentation of public calls pass the compiler', asyn
 
 test('every type in a signature can be imported, and none needs a package that is not installed with ours', async () => {
   const types = join(folder, 'types');
-  expect(unexportedTypes(join(types, 'actors/cluster/index.d.ts'))).toEqual([]);
+  expect(unexportedTypes(join(types, 'src/index.d.ts'))).toEqual([]);
   // Who uses `threemaster/vitest` has Vitest.
   const { dependencies, peerDependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as {
     readonly dependencies: object;

@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Cluster, type RecoveryReport, recoverDataDirectory } from '../../actors/cluster/index.ts';
+import { Cluster, type RecoveryReport, recoverDataDirectory } from '../../src/index.ts';
 import { CommandLine } from './command.ts';
 
 const serversOnly = { nodes: 0, controllers: [], scheduler: false } as const;

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { PassThrough, Writable } from 'node:stream';
 import { Exec, KubeConfig, type V1Status } from '@kubernetes/client-node';
 import { afterEach, describe, expect, test } from 'vitest';
-import { Cluster, type ClusterOptions } from '../../actors/cluster/index.ts';
+import { Cluster, type ClusterOptions } from '../../src/index.ts';
 import type { Node } from '../../src/kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
 

@@ -3,9 +3,9 @@ import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { leadToServices } from '../../actors/container/service-connections.ts';
-import { ServiceRoutes } from '../../actors/container/service-routes.ts';
 import { readRelayedDatagram, relayHeader } from '../../src/node/network/relayed-datagram.ts';
+import { leadToServices } from '../../src/programs/container/service-connections.ts';
+import { ServiceRoutes } from '../../src/programs/container/service-routes.ts';
 
 const pod = { host: '127.70.1.2', port: 53 };
 const other = { host: '127.70.1.3', port: 53 };

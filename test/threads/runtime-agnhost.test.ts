@@ -3,8 +3,8 @@
  * pods. The commands run in them in the same way as with `kubectl exec`.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { selfSigned } from '../../actors/programs/self-signed.ts';
 import { utf8 } from '../../src/base/bytes.ts';
+import { selfSigned } from '../../src/programs/stand-ins/self-signed.ts';
 import { containerConfig, RuntimeHarness } from './runtime-harness.ts';
 
 const image = 'registry.k8s.io/e2e-test-images/agnhost:2.53';

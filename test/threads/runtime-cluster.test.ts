@@ -12,9 +12,9 @@ import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { filter, firstValueFrom, timeout } from 'rxjs';
 import { afterEach, expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
-import { directFetch } from '../../actors/system/direct-fetch.ts';
+import { Cluster } from '../../src/index.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
+import { directFetch } from '../../src/platform/system/direct-fetch.ts';
 import { has } from '../needs.ts';
 import { isAlive } from './processes.ts';
 

@@ -2,8 +2,8 @@
  * One table for all three runtimes: the requirements of the Container Runtime Interface, for every type of container.
  */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { runtimeHandlers } from '../../actors/kubelet/runtime-handlers.ts';
 import { utf8Text } from '../../src/base/bytes.ts';
+import { runtimeHandlers } from '../../src/kubernetes/protocol/runtime-handlers.ts';
 import { containerConfig, RuntimeHarness } from './runtime-harness.ts';
 
 /** A machine that is busy gives a program little time. */

@@ -4,13 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeRuntimeRole } from '../../actors/kubelet/main.ts';
 import type { NodeRuntimeArgs } from '../../actors/kubelet/node-runtime.ts';
-import type { RuntimeHandler } from '../../actors/kubelet/runtime-handlers.ts';
-import { removeTreeSync } from '../../actors/system/files.ts';
-import { mapPodPorts } from '../../actors/system/port-mapping.ts';
-import { PortTable } from '../../actors/system/port-table.ts';
-import { system } from '../../actors/system/system.ts';
-import { OwnThread } from '../../actors/threads/thread.ts';
-import { ThreadWorld } from '../../actors/threads/thread-world.ts';
 import { utf8Text } from '../../src/base/bytes.ts';
 import { defaultPodNetwork } from '../../src/base/pod-network.ts';
 import type {
@@ -20,6 +13,13 @@ import type {
   SandboxConfig,
   SessionItem,
 } from '../../src/kubernetes/protocol/runtime.ts';
+import type { RuntimeHandler } from '../../src/kubernetes/protocol/runtime-handlers.ts';
+import { removeTreeSync } from '../../src/platform/system/files.ts';
+import { mapPodPorts } from '../../src/platform/system/port-mapping.ts';
+import { PortTable } from '../../src/platform/system/port-table.ts';
+import { system } from '../../src/platform/system/system.ts';
+import { OwnThread } from '../../src/platform/threads/thread.ts';
+import { ThreadWorld } from '../../src/platform/threads/thread-world.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
 import type { ReplyOf, RequestOf } from '../../src/runtime/actor/protocol.ts';
 import { Probe } from './harness.ts';

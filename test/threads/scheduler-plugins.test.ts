@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Cluster, type ClusterOptions } from '../../actors/cluster/index.ts';
+import { Cluster, type ClusterOptions } from '../../src/index.ts';
 
 let folder: string;
 let modules: readonly URL[];

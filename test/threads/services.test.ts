@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
 import type { Service } from '../../src/kubernetes/kinds/service/types.ts';
 import { has } from '../needs.ts';

@@ -5,8 +5,8 @@ import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
 import { expect, test, vi } from 'vitest';
-import { isProcessRunning } from '../../actors/cluster/folder/process-identity.ts';
-import type { StandbySummary } from '../../src/tools/cli/standby/standby-command.ts';
+import type { StandbySummary } from '../../src/cli/core/standby/standby-command.ts';
+import { isProcessRunning } from '../../src/platform/data-directory/process-identity.ts';
 import { CommandLine, type Started } from './command.ts';
 
 const program = `${process.execPath} ${resolve('dist/command.js')}`;

@@ -4,7 +4,7 @@
  */
 import { filter, firstValueFrom, take, toArray } from 'rxjs';
 import { afterEach, expect, test } from 'vitest';
-import { Cluster, ClusterOptionsError, textOf } from '../../actors/cluster/index.ts';
+import { Cluster, ClusterOptionsError, textOf } from '../../src/index.ts';
 import { singleKey } from '../../src/store/mvcc/key-range.ts';
 import { putOperation } from '../../src/store/mvcc/transaction.ts';
 import { heldCompare } from '../../src/store/replica/recipes/election.ts';

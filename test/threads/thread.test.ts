@@ -3,7 +3,7 @@
  * affected.
  */
 import { expect, test } from 'vitest';
-import { ThreadEndedError } from '../../actors/threads/thread.ts';
+import { ThreadEndedError } from '../../src/platform/threads/thread.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { startHarness } from './harness.ts';
 

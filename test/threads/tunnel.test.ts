@@ -5,16 +5,16 @@ import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { readRelayedDatagram, relayHeader } from '../../src/node/network/relayed-datagram.ts';
 import {
   type ClusterCertificates,
   makeCertificates,
   makeClientCertificate,
-} from '../../actors/cluster/folder/certificates.ts';
-import { DatagramRelay } from '../../actors/io/forwarding/datagram-relay.ts';
-import { openForwarder } from '../../actors/io/forwarding/forwarder.ts';
-import { openLocalEnd } from '../../actors/io/forwarding/local-end.ts';
-import { openTunnel } from '../../actors/io/forwarding/tunnel.ts';
-import { readRelayedDatagram, relayHeader } from '../../src/node/network/relayed-datagram.ts';
+} from '../../src/platform/data-directory/certificates.ts';
+import { DatagramRelay } from '../../src/platform/io/forwarding/datagram-relay.ts';
+import { openForwarder } from '../../src/platform/io/forwarding/forwarder.ts';
+import { openLocalEnd } from '../../src/platform/io/forwarding/local-end.ts';
+import { openTunnel } from '../../src/platform/io/forwarding/tunnel.ts';
 import type { Port } from '../../src/runtime/actor/port.ts';
 import type { ForwardEvent } from '../../src/runtime/ports/forward-port.ts';
 import type { SocketAddress } from '../../src/runtime/ports/routes.ts';

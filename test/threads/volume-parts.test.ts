@@ -9,10 +9,10 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { NodeNamespaces, obstacleToContainers } from '../../actors/io/linux/node-namespaces.ts';
-import { giveToGroup } from '../../actors/io/linux/volume-group.ts';
-import { bindParts } from '../../actors/io/linux/volume-parts.ts';
-import { ContainerPath } from '../../actors/system/container-path.ts';
+import { NodeNamespaces, obstacleToContainers } from '../../src/platform/io/linux/node-namespaces.ts';
+import { giveToGroup } from '../../src/platform/io/linux/volume-group.ts';
+import { bindParts } from '../../src/platform/io/linux/volume-parts.ts';
+import { ContainerPath } from '../../src/platform/system/container-path.ts';
 
 /**
  * The folder is moved away, not removed: Linux cannot mount a removed folder. The mounts create a missing folder, so

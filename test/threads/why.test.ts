@@ -4,7 +4,7 @@
  * with these names.
  */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { Cluster } from '../../actors/cluster/index.ts';
+import { Cluster } from '../../src/index.ts';
 import { checkTimes, explained } from '../why-checks.ts';
 import { type Situation, situations } from '../why-situations.ts';
 

@@ -1,6 +1,6 @@
 /** Time limits of the work on other threads. */
 import { expect, test } from 'vitest';
-import { WorkerPool } from '../../actors/io/worker-pool.ts';
+import { WorkerPool } from '../../src/platform/io/worker-pool.ts';
 
 test('the time limit of a task begins when it has a thread', async () => {
   const pool = new WorkerPool('#workers/slow-task', 1);

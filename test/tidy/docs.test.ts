@@ -1,5 +1,5 @@
 /** Checks the documentation: its tables equal those in the sources, and what it names is there. */
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { limitsPage } from '../../scripts/limits.ts';
 import { pagesWithOptionTables } from '../../scripts/option-tables.ts';
@@ -49,15 +49,10 @@ fileRule('files that the pages name are there', {
   bad: ['docs/new.md', 'See `src/none.ts`.'],
 });
 
-fileRule('docs/architecture.md has each room that there is, at its layer', {
+fileRule('docs/architecture.md names each folder of src/', {
   files: /^docs\/architecture\.md$/,
-  faults({ text }) {
-    const rooms = JSON.parse(repositoryText('rooms.json')) as Record<string, { readonly layer: number }>;
-    const there = Object.entries(rooms).map(([room, { layer }]) => `${layer} ${room}`);
-    const named = [...text.matchAll(/^\| (\d+) +\| `([^`]+)`/gm)].map(([, layer, room]) => `${layer} ${room}`);
-    return [...there, ...named].filter((row) => !there.includes(row) || !named.includes(row));
-  },
-  bad: ['docs/architecture.md', '', `${repositoryText('docs/architecture.md')}\n| 1 | \`src/none\` |`],
+  faults: ({ text }) => readdirSync('src').filter((name) => !name.includes('.') && !text.includes(`\`src/${name}`)),
+  bad: ['docs/architecture.md', '`src/base`'],
 });
 
 rule('docs/dependencies.md has each package', {

@@ -9,7 +9,10 @@ interface Room {
   readonly npm?: readonly string[];
   readonly node?: boolean;
   readonly onlyIn?: Readonly<Record<string, readonly string[]>>;
-  readonly exempt?: string;
+  /** A pure room has no clock, randomness, Promise or global variable, and compiles without the types of Node.js. */
+  readonly pure?: boolean;
+  /** Further paths that belong to the room. */
+  readonly annexes?: readonly string[];
   /** The folders and files in the room, from the lowest one up. The others stand above all of them. */
   readonly floors?: readonly string[];
 }
@@ -20,7 +23,8 @@ const sources = /^(src|actors)\/.*(?<!\.d)\.ts$/;
 function roomOf(file: string): string | undefined {
   const holding = Object.keys(rooms).filter((room) => file === room || file.startsWith(`${room}/`));
   // A folder inside a room may be a room of its own.
-  return holding.toSorted((left, right) => right.length - left.length)[0];
+  const annexing = Object.keys(rooms).find((room) => rooms[room]?.annexes?.some((path) => file.startsWith(path)));
+  return holding.toSorted((left, right) => right.length - left.length)[0] ?? annexing;
 }
 
 function importsOf(text: string): string[] {
@@ -55,6 +59,7 @@ function judgeFloors(file: string, specifier: string): string | undefined {
   const { floors } = rooms[room] ?? {};
   const target = posix.join(posix.dirname(file), specifier);
   if (floors === undefined || !specifier.startsWith('.') || roomOf(target) !== room) return undefined;
+  if (!file.startsWith(room) || !target.startsWith(room)) return undefined;
   const placeOf = (path: string): string => path.slice(room.length + 1).split('/')[0] as string;
   const [own, other] = [placeOf(file), placeOf(target)];
   const isDown = floors.indexOf(other) < floors.indexOf(own) && floors.includes(other);
@@ -66,7 +71,7 @@ rule('every arrow of rooms.json points to a lower layer', {
   faults: ([room, { layer, may }]) =>
     may.filter((other) => (rooms[other]?.layer ?? layer) >= layer).map((other) => `${room} -> ${other}`),
   bad: [
-    ['src/new', { layer: 1, may: ['actors/cluster'] }],
+    ['src/new', { layer: 1, may: ['src/cluster'] }],
     ['src/new', { layer: 99, may: ['src/none'] }],
   ],
 });
@@ -81,6 +86,22 @@ rule('the rooms and floors of rooms.json are there', {
   ],
 });
 
+const compiledAsPure = (JSON.parse(readFileSync('src/tsconfig.json', 'utf8')) as { include: string[] }).include;
+
+rule('src/tsconfig.json compiles the pure rooms and no others, and these import only pure rooms', {
+  inputs: () => Object.entries(rooms),
+  faults([room, { pure = false, node = false, may }]) {
+    const isCompiled = compiledAsPure.some((folder) => `${room}/`.startsWith(`src/${folder}/`));
+    const reachesOut = node || may.some((other) => rooms[other]?.pure !== true);
+    return pure !== isCompiled || (pure && reachesOut) ? [room] : [];
+  },
+  bad: [
+    ['src/new', { layer: 1, pure: true, may: [] }],
+    ['src/store/new', { layer: 1, may: [] }],
+    ['src/store/new', { layer: 99, pure: true, may: ['src/platform/io'] }],
+  ],
+});
+
 fileRule('files import only what their room may', {
   files: sources,
   faults({ path, text }) {
@@ -92,15 +113,15 @@ fileRule('files import only what their room may', {
     'src/base/new.ts',
     "import { readFileSync } from 'node:fs';",
     "import { of } from 'rxjs';",
-    "export * from '../../actors/cluster/index.ts';",
-    "const cluster = await import('../../actors/cluster/index.ts');",
+    "export * from '../../src/index.ts';",
+    "const cluster = await import('../../src/index.ts');",
   ],
 });
 
 fileRule('imports inside of a room lead down its floors', {
   files: sources,
   faults: ({ path, text }) => importsOf(text).flatMap((specifier) => judgeFloors(path, specifier) ?? []),
-  bad: ['actors/io/http/new.ts', "import { a } from '../linux/new.ts';"],
+  bad: ['src/platform/io/http/new.ts', "import { a } from '../linux/new.ts';"],
 });
 
 interface Ban {
@@ -133,7 +154,7 @@ function banned({ path, text }: TextFile, bans: readonly Ban[]): string[] {
 }
 
 const cores = {
-  test: (path: string) => path.startsWith('src/') && sources.test(path) && !rooms[roomOf(path) ?? '']?.exempt,
+  test: (path: string) => sources.test(path) && rooms[roomOf(path) ?? '']?.pure === true,
 };
 const clocks = ['Date.now()', 'performance.now()', 'new Date()', 'Math.random()', 'setTimeout(go, 1)'] as const;
 
@@ -144,7 +165,7 @@ fileRule('cores reach the world only through ports', {
 });
 
 fileRule('actors that the simulation runs reach time and chance only through their inputs', {
-  files: { test: (path) => path.startsWith('actors/') && sources.test(path) && !rooms[roomOf(path) ?? '']?.node },
+  files: { test: (path) => /^(actors|src\/cluster\/actor-api)\//.test(path) && sources.test(path) },
   faults: (file) => banned(file, timeAndChance),
   bad: ['actors/etcd-store/new.ts', ...clocks],
 });
@@ -162,7 +183,7 @@ const knownGlobals = new Set([
   'src/kubernetes/kinds/decoding/decode-protobuf.ts slotsByStruct',
   'src/kubernetes/kinds/registry.ts complete',
   'src/kubernetes/kinds/registry.ts stable',
-  'src/tools/lab/faults/forms.ts definitions',
+  'src/cluster/core/faults/forms.ts definitions',
 ]);
 
 /** Returns the variables of a module or class that can be assigned, and the constants that its code changes. */

@@ -1,4 +1,4 @@
-/** Only actors/system/system.ts asks which operating system this is. All other files ask for a capability. */
+/** Only src/platform/system/system.ts asks which operating system this is. All other files ask for a capability. */
 import { fileRule, matches } from './rule.ts';
 
 const questions = [
@@ -11,10 +11,10 @@ const questions = [
 
 fileRule('only one file asks which system this is', {
   files:
-    /^(?!actors\/system\/system\.ts$|test\/tidy\/system\.test\.ts$)(actors|benchmarks|scripts|src|test)\/.*\.(ts|mjs)$/,
+    /^(?!src\/platform\/system\/system\.ts$|test\/tidy\/system\.test\.ts$)(actors|benchmarks|scripts|src|test)\/.*\.(ts|mjs)$/,
   faults: ({ text }) => questions.flatMap((question) => matches(text, question)),
   bad: [
-    'actors/io/new.ts',
+    'src/platform/io/new.ts',
     "if (process.platform === 'win32') return;",
     "const name = process['platform'];",
     'const { arch, platform } = process;',

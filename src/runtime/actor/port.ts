@@ -1,5 +1,5 @@
 /**
- * Ports connect actors to the world. There is no other connection. Real hosts use the implementations in actors/io, and
+ * Ports connect actors to the world. There is no other connection. Real hosts use those in src/platform/io, and
  * simulated hosts those in src/runtime/sim. Both have the same commands and events.
  */
 import type { Address } from './address.ts';

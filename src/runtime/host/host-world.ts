@@ -1,4 +1,4 @@
-/** The environment that a host needs. Real threads (actors/threads) and simulated ones (src/runtime/sim) provide it. */
+/** What a host needs. Real threads (src/platform/threads) and simulated ones (src/runtime/sim) provide it. */
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { ClockReading } from '../actor/input.ts';
 import type { LogEntry } from './cell.ts';

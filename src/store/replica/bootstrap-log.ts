@@ -6,7 +6,7 @@ import { type KeyValue, noLease, type Revision } from '../mvcc/key-value.ts';
 import type { Lease } from '../mvcc/lease-table.ts';
 import type { LogIndex, Membership, Term } from '../raft/message.ts';
 import { DiskPlan, type DiskWrite, snapshotFile } from './disk-plan.ts';
-import type { LogOwner, SegmentFile } from './log-recovery.ts';
+import type { LogOwner, SegmentFile } from './log-replay.ts';
 import { wholeRecords } from './log-salvage.ts';
 import { raftStart } from './replica-start.ts';
 import { foreignState } from './state-snapshot.ts';

@@ -20,7 +20,7 @@ import {
   type Term,
 } from '../raft/message.ts';
 import { snapshotGainBytesMin } from './limits.ts';
-import type { RecoveredSegment } from './log-recovery.ts';
+import type { RecoveredSegment } from './log-replay.ts';
 import type { DiskSpace } from './quota.ts';
 import { encodeSegmentLengths, segmentLengthsFile } from './segment-lengths.ts';
 import { type WalRecord, writeWalRecord } from './wal-record.ts';

@@ -15,7 +15,7 @@ import { concatBytes } from '../../base/bytes.ts';
 import type { Entry, HardState, LogIndex, SnapshotMetadata, Term } from '../raft/message.ts';
 import { noReplica } from '../raft/message.ts';
 import { DiskPlan, hasFile } from './disk-plan.ts';
-import { checkHeader, type LogOwner, type RecoveredLog, type SegmentFile } from './log-recovery.ts';
+import { checkHeader, type LogOwner, type RecoveredLog, type SegmentFile } from './log-replay.ts';
 import { wholeRecordBehind } from './torn-write.ts';
 import { readWalRecord, type WalRecord } from './wal-record.ts';
 

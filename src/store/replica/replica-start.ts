@@ -7,7 +7,7 @@ import { must } from '../../base/assert.ts';
 import { emptyStart, foundingStart, type RaftStart } from '../raft/bootstrap.ts';
 import type { Membership, SnapshotMetadata } from '../raft/message.ts';
 import { hasFile, segmentFile } from './disk-plan.ts';
-import type { LogRecovery, RecoveredLog } from './log-recovery.ts';
+import type { LogRecovery, RecoveredLog } from './log-replay.ts';
 import type { StateImport } from './state-snapshot.ts';
 
 /** The kind of start that the host intends. `resume` means that the replica existed before. */

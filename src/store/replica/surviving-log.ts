@@ -11,7 +11,7 @@ import { decodeMembershipChange } from '../raft/membership-change.ts';
 import type { Membership } from '../raft/message.ts';
 import type { InheritedState } from './bootstrap-log.ts';
 import { readDirectory, snapshotFile } from './disk-plan.ts';
-import { type LogOwner, type RecoveredLog, recoverLog } from './log-recovery.ts';
+import { type LogOwner, type RecoveredLog, recoverLog } from './log-replay.ts';
 import { decideStart } from './replica-start.ts';
 import { decodeSegmentLengths, segmentLengthsFile } from './segment-lengths.ts';
 import { StateMachine } from './state-machine.ts';

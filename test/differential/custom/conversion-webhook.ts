@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
-import { makeCertificates } from '../../../actors/cluster/folder/certificates.ts';
+import { makeCertificates } from '../../../src/platform/data-directory/certificates.ts';
 import { edited, type Tree } from '../request.ts';
 
 /** Returns an object or a schema's properties with the field name of a version. */

@@ -9,7 +9,7 @@ import { Random } from '../../../src/base/random.ts';
 import { membershipOf } from '../../../src/store/raft/membership.ts';
 import type { Entry, HardState, LogIndex, ReplicaId, SnapshotMetadata, Term } from '../../../src/store/raft/message.ts';
 import { DiskPlan, type DiskWrite, readDirectory } from '../../../src/store/replica/disk-plan.ts';
-import { type LogRecovery, recoverLog, type SegmentFile } from '../../../src/store/replica/log-recovery.ts';
+import { type LogRecovery, recoverLog, type SegmentFile } from '../../../src/store/replica/log-replay.ts';
 import { salvageLog } from '../../../src/store/replica/log-salvage.ts';
 import { decideStart } from '../../../src/store/replica/replica-start.ts';
 import type { SegmentLengths } from '../../../src/store/replica/segment-lengths.ts';

@@ -8,7 +8,7 @@ import { Random } from '../../../src/base/random.ts';
 import { membershipOf } from '../../../src/store/raft/membership.ts';
 import type { ReplicaId } from '../../../src/store/raft/message.ts';
 import { readDirectory, snapshotFile } from '../../../src/store/replica/disk-plan.ts';
-import { recoverLog } from '../../../src/store/replica/log-recovery.ts';
+import { recoverLog } from '../../../src/store/replica/log-replay.ts';
 import type { PeerMessage } from '../../../src/store/replica/peer-message.ts';
 import { Replica } from '../../../src/store/replica/replica.ts';
 import type { ReplicaEffect } from '../../../src/store/replica/replica-effect.ts';

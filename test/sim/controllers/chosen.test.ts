@@ -3,7 +3,7 @@
  * occur.
  */
 import { expect, test } from 'vitest';
-import { Cluster } from '../../../actors/cluster/index.ts';
+import { Cluster } from '../../../src/index.ts';
 
 const simulated = { seed: 3 };
 const spec = `

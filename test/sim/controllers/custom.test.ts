@@ -1,7 +1,7 @@
 /** The garbage collector and the namespace controller support new custom resources, also when masters die. */
 import { expect, test } from 'vitest';
-import { Cluster } from '../../../actors/cluster/index.ts';
 import { configMapResource, namespaceResource } from '../../../src/control-plane/controllers/resources.ts';
+import { Cluster } from '../../../src/index.ts';
 import { type AnyObject, type KubeObject, ownerReferencesOf } from '../../../src/kubernetes/api/object-meta.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
 

@@ -5,7 +5,7 @@
  */
 import type { Subscription } from 'rxjs';
 import { expect, test } from 'vitest';
-import { Cluster } from '../../../actors/cluster/index.ts';
+import { Cluster } from '../../../src/index.ts';
 import type { Json } from '../../../src/kubernetes/api/json/json.ts';
 import { type AnyObject, nameOf } from '../../../src/kubernetes/api/object-meta.ts';
 import type { PersistentVolume } from '../../../src/kubernetes/kinds/persistentvolume/types.ts';

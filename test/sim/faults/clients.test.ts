@@ -3,8 +3,8 @@
  * the lock, and then the late write is sent. The fence must refuse it.
  */
 import { expect, test } from 'vitest';
-import { Cluster } from '../../../actors/cluster/index.ts';
-import { type KeyChange, keys$, never, type OwnWorkload, stress } from '../../../actors/lab/index.ts';
+import { Cluster } from '../../../src/index.ts';
+import { type KeyChange, keys$, never, type OwnWorkload, stress } from '../../../src/lab/index.ts';
 
 const options = { masters: 3, nodes: 0, controllers: [], simulated: { seed: 5 } };
 

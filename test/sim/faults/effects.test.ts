@@ -1,8 +1,8 @@
 /** The effect of each type of fault on a simulated cluster, and the state after it has healed. */
 import { filter, firstValueFrom } from 'rxjs';
 import { expect, test } from 'vitest';
-import { partsOf } from '../../../actors/cluster/cluster.ts';
-import { Cluster, type FaultAction, type FaultReport } from '../../../actors/cluster/index.ts';
+import { partsOf } from '../../../src/cluster/cluster.ts';
+import { Cluster, type FaultAction, type FaultReport } from '../../../src/index.ts';
 
 /** What a cluster of three masters looks like at one moment. */
 interface View {

@@ -1,8 +1,8 @@
 /** The examples of docs/fault-plans.md have the effects that the page describes. */
 
 import { expect, test } from 'vitest';
-import { Cluster, type FaultPlan } from '../../../actors/cluster/index.ts';
 import { repositoryText } from '../../../scripts/repository-text.ts';
+import { Cluster, type FaultPlan } from '../../../src/index.ts';
 
 const page = repositoryText('docs/fault-plans.md');
 

@@ -1,6 +1,6 @@
 /** A master that the others cannot reach still has connections to nodes. Its store does not learn of changes. */
 import { expect, test } from 'vitest';
-import { Cluster } from '../../../actors/cluster/index.ts';
+import { Cluster } from '../../../src/index.ts';
 
 /** Starts a pod on each node, and returns the time until all are ready. */
 async function runEverywhere(cluster: Cluster, name: string): Promise<number> {

@@ -1,8 +1,8 @@
 /** A master that is slow but not dead: it still leads, requests wait for it, and the status and `stress` say so. */
 import { expect, test } from 'vitest';
-import { Cluster } from '../../../actors/cluster/index.ts';
-import { stress } from '../../../actors/lab/index.ts';
-import { troubleOf } from '../../../src/tools/cli/reports.ts';
+import { troubleOf } from '../../../src/cli/core/reports.ts';
+import { Cluster } from '../../../src/index.ts';
+import { stress } from '../../../src/lab/index.ts';
 
 const options = { masters: 3, nodes: 0, controllers: [], simulated: { seed: 5 } };
 

@@ -3,18 +3,18 @@
  * is, and they do not blame the cluster for what a user has asked for.
  */
 import { afterEach, beforeAll, expect, test, vi } from 'vitest';
-import { buildRequest } from '../../../actors/cluster/api/build-request.ts';
-import { replaceSimulatedRoles } from '../../../actors/cluster/fabric/load-simulated-roles.ts';
-import { simulatedRoles } from '../../../actors/cluster/fabric/simulated-roles.ts';
-import { Cluster } from '../../../actors/cluster/index.ts';
 import { KeyQueue } from '../../../actors/controllers/key-queue.ts';
-import { type StressOptions, stress } from '../../../actors/lab/index.ts';
+import { simulatedRoles } from '../../../actors/entries/simulated-roles.ts';
+import { buildRequest } from '../../../src/cluster/api/build-request.ts';
 import { WatchCache } from '../../../src/control-plane/apiserver/objects/cache/watch-cache.ts';
 import { NodeInfo } from '../../../src/control-plane/scheduler/node-info.ts';
 import { SchedulingQueue } from '../../../src/control-plane/scheduler/queue.ts';
+import { Cluster } from '../../../src/index.ts';
 import { type Change, Informer } from '../../../src/kubernetes/informers/informer.ts';
+import { convergenceClaims } from '../../../src/lab/core/checks/convergence.ts';
+import { type StressOptions, stress } from '../../../src/lab/index.ts';
+import { replaceSimulatedRoles } from '../../../src/platform/cluster/load-simulated-roles.ts';
 import { Replica } from '../../../src/store/replica/replica.ts';
-import { convergenceClaims } from '../../../src/tools/lab/checks/convergence.ts';
 
 // The tests change the sources of actors, which simulated clusters otherwise take from their bundle.
 beforeAll(() => replaceSimulatedRoles(simulatedRoles));

@@ -4,12 +4,12 @@
  */
 import type { V1ConfigMap } from '@kubernetes/client-node';
 import { expect, test } from 'vitest';
-import type { ReadOptions, StatusError } from '../../../actors/cluster/index.ts';
-import { type Controller, type CrashOptions, type CrashReport, exploreCrashes } from '../../../actors/lab/index.ts';
 import * as forgottenChild from '../../../examples/operators/forgotten-child.ts';
 import * as missedEvent from '../../../examples/operators/missed-event.ts';
 import * as reusedName from '../../../examples/operators/reused-name.ts';
 import * as staleCache from '../../../examples/operators/stale-cache.ts';
+import type { ReadOptions, StatusError } from '../../../src/index.ts';
+import { type Controller, type CrashOptions, type CrashReport, exploreCrashes } from '../../../src/lab/index.ts';
 
 interface Example {
   readonly wrong: Controller;

@@ -11,7 +11,7 @@ import {
   type Figure,
   type OwnWorkload,
   sweep,
-} from '../../../actors/lab/index.ts';
+} from '../../../src/lab/index.ts';
 
 const roundTripMs = { eu: { us: 80, asia: 200 }, us: { asia: 150 } };
 /** With a function, the runs stay on this thread, which compiles the code only once. */

@@ -3,9 +3,9 @@
  * the same result.
  */
 import { expect, test } from 'vitest';
-import { Cluster } from '../../../actors/cluster/index.ts';
-import { compare, measureFailover } from '../../../actors/lab/index.ts';
-import { failoverPhaseNames } from '../../../src/tools/lab/failover/round.ts';
+import { Cluster } from '../../../src/index.ts';
+import { failoverPhaseNames } from '../../../src/lab/core/failover/round.ts';
+import { compare, measureFailover } from '../../../src/lab/index.ts';
 
 const cluster = { simulated: { seed: 5 } };
 

@@ -1,7 +1,7 @@
 /** With `fakeTimers`, the code of a test has the timers and dates of its simulated cluster. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { exploreCrashes, type OwnWorkload, stress } from '../../../actors/lab/index.ts';
+import { exploreCrashes, type OwnWorkload, stress } from '../../../src/lab/index.ts';
 
 const options = { nodes: 0, controllers: [], scheduler: false, simulated: { seed: 1 }, seconds: 5 };
 const untilEnd = (signal: AbortSignal) => new Promise((resolve) => signal.addEventListener('abort', resolve));

@@ -1,8 +1,8 @@
 /** Forks of a cluster in the middle of a fault plan. The fork runs the rest of the plan, as the original does. */
 import { expect, test } from 'vitest';
-import { partsOf } from '../../../actors/cluster/cluster.ts';
-import type { SimulatedFabric } from '../../../actors/cluster/fabric/simulated-fabric.ts';
-import { Cluster, type FaultPlan } from '../../../actors/cluster/index.ts';
+import { partsOf } from '../../../src/cluster/cluster.ts';
+import type { SimulatedFabric } from '../../../src/cluster/fabric/simulated-fabric.ts';
+import { Cluster, type FaultPlan } from '../../../src/index.ts';
 
 const plan: FaultPlan = {
   seed: 3,

@@ -4,7 +4,7 @@
  */
 import { filter, firstValueFrom } from 'rxjs';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Cluster, ForkError } from '../../../actors/cluster/index.ts';
+import { Cluster, ForkError } from '../../../src/index.ts';
 import { web } from './web.ts';
 
 /** What a program may do with a cluster, and what comes of it. */

@@ -4,13 +4,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { reduceTrial } from '../../../actors/lab/engine/reduce.ts';
-import { runTrial } from '../../../actors/lab/engine/run-trial.ts';
-import { again, hunt } from '../../../actors/lab/index.ts';
-import { bareCluster } from '../../../actors/lab/stress/catalog.ts';
 import { quoted } from '../../../src/base/shell-word.ts';
-import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
-import { bareVerdict, findingOf } from '../../../src/tools/lab/stress/verdict.ts';
+import type { Trial } from '../../../src/lab/core/engine/trial.ts';
+import { bareVerdict, findingOf } from '../../../src/lab/core/stress/verdict.ts';
+import { reduceTrial } from '../../../src/lab/engine/reduce.ts';
+import { runTrial } from '../../../src/lab/engine/run-trial.ts';
+import { again, hunt } from '../../../src/lab/index.ts';
+import { bareCluster } from '../../../src/lab/stress/catalog.ts';
 
 const module = new URL('seats.mjs', import.meta.url);
 

@@ -4,11 +4,11 @@
  */
 import { filter, startWith } from 'rxjs';
 import { afterEach, expect, test, vi } from 'vitest';
-import { ApiClient } from '../../../actors/cluster/api/api-client.ts';
-import { Cluster } from '../../../actors/cluster/index.ts';
-import { stress, type WorkloadName } from '../../../actors/lab/index.ts';
-import { paced } from '../../../actors/lab/stress/catalog.ts';
+import { ApiClient } from '../../../src/cluster/api/api-client.ts';
+import { Cluster } from '../../../src/index.ts';
 import type { KubernetesObject, NewObject } from '../../../src/kubernetes/api/kubernetes-object.ts';
+import { stress, type WorkloadName } from '../../../src/lab/index.ts';
+import { paced } from '../../../src/lab/stress/catalog.ts';
 import { noLease } from '../../../src/store/mvcc/key-value.ts';
 
 type Lie = (cluster: Cluster) => void;

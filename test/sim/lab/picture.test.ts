@@ -1,10 +1,10 @@
 /** The picture of a run shows what happened, and recording it does not change the run. */
 import { expect, test } from 'vitest';
-import { runningOf } from '../../../actors/cluster/cluster.ts';
-import { Cluster } from '../../../actors/cluster/index.ts';
-import { RunRecorder } from '../../../actors/cluster/recording/run-recorder.ts';
-import { Timeline } from '../../../actors/lab/index.ts';
-import { stateAt } from '../../../src/tools/lab/picture/recording.ts';
+import { runningOf } from '../../../src/cluster/cluster.ts';
+import { RunRecorder } from '../../../src/dashboard/run-recorder.ts';
+import { Cluster } from '../../../src/index.ts';
+import { stateAt } from '../../../src/lab/core/picture/recording.ts';
+import { Timeline } from '../../../src/lab/index.ts';
 
 const options = { masters: 3, nodes: 0, controllers: [], scheduler: false, simulated: { seed: 1 } } as const;
 const key = '</script><b>';

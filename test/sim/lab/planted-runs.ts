@@ -1,7 +1,7 @@
 /** For each known bug, a short test that it fails with most seeds, and what the story of its failure must say. */
-import type { FaultPlan } from '../../../actors/cluster/index.ts';
-import type { BugName, WorkloadName } from '../../../actors/lab/index.ts';
-import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
+import type { FaultPlan } from '../../../src/index.ts';
+import type { Trial } from '../../../src/lab/core/engine/trial.ts';
+import type { BugName, WorkloadName } from '../../../src/lab/index.ts';
 
 type Steps = FaultPlan['steps'];
 

@@ -1,7 +1,7 @@
 /** If a simulated run of `stress` violates an invariant, its fault plan is reduced to the necessary faults. */
 import { expect, test } from 'vitest';
-import type { FaultPlan } from '../../../actors/cluster/index.ts';
-import { never, type StressVerdict, shrink, stress } from '../../../actors/lab/index.ts';
+import type { FaultPlan } from '../../../src/index.ts';
+import { never, type StressVerdict, shrink, stress } from '../../../src/lab/index.ts';
 
 test('the fault that breaks a claim is found among others', async () => {
   const run = (faults: FaultPlan): Promise<StressVerdict> =>

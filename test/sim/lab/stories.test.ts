@@ -3,11 +3,11 @@
  * cluster gets no remark. Method: a short test for each bug, with seeds until it fails. The story does not know the bug.
  */
 import { afterAll, expect, test } from 'vitest';
-import { TrialPool } from '../../../actors/lab/engine/trial-pool.ts';
 import { type BugName, bugNames } from '../../../src/base/bugs.ts';
-import { violationsOf } from '../../../src/tools/lab/engine/violation.ts';
-import { rules } from '../../../src/tools/lab/replay/selection.ts';
-import { storyOf } from '../../../src/tools/lab/replay/story.ts';
+import { violationsOf } from '../../../src/lab/core/engine/violation.ts';
+import { rules } from '../../../src/lab/core/replay/selection.ts';
+import { storyOf } from '../../../src/lab/core/replay/story.ts';
+import { TrialPool } from '../../../src/lab/engine/trial-pool.ts';
 import { atSwitch, testFor } from './planted-runs.ts';
 
 const seedsMax = 20;

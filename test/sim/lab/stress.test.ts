@@ -6,7 +6,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { Cluster } from '../../../actors/cluster/index.ts';
+import { Cluster } from '../../../src/index.ts';
+import { mayRetry } from '../../../src/kubernetes/client/retry.ts';
+import type { ApiRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
 import {
   checkHistory,
   never,
@@ -16,9 +18,7 @@ import {
   type StressProgress,
   type StressVerdict,
   stress,
-} from '../../../actors/lab/index.ts';
-import { mayRetry } from '../../../src/kubernetes/client/retry.ts';
-import type { ApiRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
+} from '../../../src/lab/index.ts';
 
 /** Kills the leader again and again; resolves with how often. */
 async function killLeaders(cluster: Cluster, signal: AbortSignal): Promise<number> {

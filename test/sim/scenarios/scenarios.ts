@@ -1,24 +1,24 @@
 /** The scenarios of `npm run sim`. Each seed draws a trial of the laboratory: a cluster, workloads and a fault plan. */
 
-import { type Cluster, partsOf, runningOf } from '../../../actors/cluster/cluster.ts';
-import type { SimulatedFabric } from '../../../actors/cluster/fabric/simulated-fabric.ts';
-import type { ClusterOptions } from '../../../actors/cluster/options/options.ts';
-import { writeFailure } from '../../../actors/lab/engine/failure-file.ts';
-import { runTrial } from '../../../actors/lab/engine/run-trial.ts';
-import { bareCluster, paced } from '../../../actors/lab/stress/catalog.ts';
 import { must } from '../../../src/base/assert.ts';
 import { Random } from '../../../src/base/random.ts';
+import { type Cluster, partsOf, runningOf } from '../../../src/cluster/cluster.ts';
+import type { FaultStep } from '../../../src/cluster/core/faults/plan.ts';
+import type { FaultReport } from '../../../src/cluster/core/faults/report.ts';
+import type { SimulatedFabric } from '../../../src/cluster/fabric/simulated-fabric.ts';
+import type { ClusterOptions } from '../../../src/cluster/options/options.ts';
 import type { ApiRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
+import { raftMessageOf } from '../../../src/lab/core/engine/flood.ts';
+import type { Trial } from '../../../src/lab/core/engine/trial.ts';
+import { undecidedOf, violationsOf } from '../../../src/lab/core/engine/violation.ts';
+import type { FaultChoice } from '../../../src/lab/core/fuzz/draw-faults.ts';
+import { drawChoice, drawLasting, drawSteps, faultChoices } from '../../../src/lab/core/fuzz/draw-faults.ts';
+import { rareMessage } from '../../../src/lab/core/fuzz/rare-situations.ts';
+import { writeFailure } from '../../../src/lab/engine/failure-file.ts';
+import { runTrial } from '../../../src/lab/engine/run-trial.ts';
+import { bareCluster, paced } from '../../../src/lab/stress/catalog.ts';
 import { operation } from '../../../src/runtime/host/envelope.ts';
 import type { SentMessage } from '../../../src/runtime/host/inspector.ts';
-import { raftMessageOf } from '../../../src/tools/lab/engine/flood.ts';
-import type { Trial } from '../../../src/tools/lab/engine/trial.ts';
-import { undecidedOf, violationsOf } from '../../../src/tools/lab/engine/violation.ts';
-import type { FaultStep } from '../../../src/tools/lab/faults/plan.ts';
-import type { FaultReport } from '../../../src/tools/lab/faults/report.ts';
-import type { FaultChoice } from '../../../src/tools/lab/fuzz/draw-faults.ts';
-import { drawChoice, drawLasting, drawSteps, faultChoices } from '../../../src/tools/lab/fuzz/draw-faults.ts';
-import { rareMessage } from '../../../src/tools/lab/fuzz/rare-situations.ts';
 import type { Scenario, ScenarioResult, Trace } from '../scenario.ts';
 import { Tally } from '../tally.ts';
 

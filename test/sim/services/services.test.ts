@@ -1,9 +1,9 @@
 /** Connections to Services in simulated clusters: endpoints are chosen as for real programs. */
 import { afterEach, expect, test } from 'vitest';
-import { partsOf } from '../../../actors/cluster/cluster.ts';
-import { Cluster } from '../../../actors/cluster/index.ts';
-import { type Outcome, ServiceClient } from '../../../actors/lab/service-client.ts';
+import { partsOf } from '../../../src/cluster/cluster.ts';
+import { Cluster } from '../../../src/index.ts';
 import type { Service } from '../../../src/kubernetes/kinds/service/types.ts';
+import { type Outcome, ServiceClient } from '../../../src/lab/service-client.ts';
 
 let cluster: Cluster;
 

@@ -1,5 +1,5 @@
 /** A thread with actors for tests: they reply, throw, write to frozen objects, block, and use up memory. */
-import { runWorker } from '../../../actors/threads/worker-main.ts';
+import { runWorker } from '../../../src/platform/threads/worker-main.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import type { Input } from '../../../src/runtime/actor/input.ts';
 import { defineRole } from '../../../src/runtime/actor/role.ts';

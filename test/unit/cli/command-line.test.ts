@@ -1,8 +1,8 @@
 /** The command line: its parsing and the resulting commands. */
 import { describe, expect, test } from 'vitest';
-import { parseCommandLine } from '../../../src/tools/cli/command-line.ts';
-import { commandGroups, startFlagGroups } from '../../../src/tools/cli/help-groups.ts';
-import type { Invocation } from '../../../src/tools/cli/invocation.ts';
+import { parseCommandLine } from '../../../src/cli/core/command-line.ts';
+import { commandGroups, startFlagGroups } from '../../../src/cli/core/help-groups.ts';
+import type { Invocation } from '../../../src/cli/core/invocation.ts';
 
 const parse = (line: string): Invocation => parseCommandLine(line === '' ? [] : line.split(' '), '1.2.3');
 const inText = { name: 'default', output: 'text' } as const;

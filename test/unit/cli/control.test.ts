@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseDurationMs } from '../../../src/base/duration.ts';
-import { type ControlCommand, parseControlCommand } from '../../../src/tools/cli/control.ts';
+import { type ControlCommand, parseControlCommand } from '../../../src/cli/core/control.ts';
 
 const commands: readonly ControlCommand[] = [
   { type: 'status' },

@@ -1,21 +1,21 @@
 /** The programs for envtest: their flags, as the real programs read them, and the variables that add to the cluster. */
 import { expect, test } from 'vitest';
 import {
-  admissionPlugins,
-  optionalPlugins as serverOptionalPlugins,
-} from '../../../src/control-plane/apiserver/objects/flag-settings.ts';
-import {
   defaultEnvtestOptions,
   type EnvtestOptions,
   readEnvtestOptions,
-} from '../../../src/tools/cli/envtest/envtest-options.ts';
-import { etcdFlags, serverFlags } from '../../../src/tools/cli/envtest/flag-tables.ts';
-import { effectiveFlags, ineffectiveEtcdFlags } from '../../../src/tools/cli/envtest/ineffective-flags.ts';
-import { optionalPlugins, usualPlugins } from '../../../src/tools/cli/envtest/plugin-tables.ts';
-import { programFiles } from '../../../src/tools/cli/envtest/program-files.ts';
-import { type FlagTable, readFlags } from '../../../src/tools/cli/envtest/read-flags.ts';
-import { readServerFlags, type ServerRequest } from '../../../src/tools/cli/envtest/server-request.ts';
-import { assetsFolder, readVersion } from '../../../src/tools/cli/envtest/versions.ts';
+} from '../../../src/cli/core/envtest/envtest-options.ts';
+import { etcdFlags, serverFlags } from '../../../src/cli/core/envtest/flag-tables.ts';
+import { effectiveFlags, ineffectiveEtcdFlags } from '../../../src/cli/core/envtest/ineffective-flags.ts';
+import { optionalPlugins, usualPlugins } from '../../../src/cli/core/envtest/plugin-tables.ts';
+import { programFiles } from '../../../src/cli/core/envtest/program-files.ts';
+import { type FlagTable, readFlags } from '../../../src/cli/core/envtest/read-flags.ts';
+import { readServerFlags, type ServerRequest } from '../../../src/cli/core/envtest/server-request.ts';
+import { assetsFolder, readVersion } from '../../../src/cli/core/envtest/versions.ts';
+import {
+  admissionPlugins,
+  optionalPlugins as serverOptionalPlugins,
+} from '../../../src/control-plane/apiserver/objects/flag-settings.ts';
 
 const etcdServers = '--etcd-servers=http://127.0.0.1:2379';
 

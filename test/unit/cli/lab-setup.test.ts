@@ -1,6 +1,6 @@
 /** The configurations for a comparison, as users write them. */
 import { expect, test } from 'vitest';
-import { labSetups } from '../../../src/tools/cli/lab-setup.ts';
+import { labSetups } from '../../../src/cli/core/lab-setup.ts';
 
 test('a set-up has timings, learners and regions', () => {
   const text = 'masters=5,learners=2,heartbeat=20,election=100,lease=1,regions=eu/us-east,rtt=eu:us-east:80';

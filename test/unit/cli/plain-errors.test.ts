@@ -3,9 +3,9 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { CommandError } from '../../../actors/command/command-error.ts';
-import { versionProblem } from '../../../actors/command/node-version.ts';
-import { plainMessageOf } from '../../../actors/command/plain-errors.ts';
+import { CommandError } from '../../../src/cli/command-error.ts';
+import { versionProblem } from '../../../src/cli/node-version.ts';
+import { plainMessageOf } from '../../../src/cli/plain-errors.ts';
 import { has } from '../../needs.ts';
 
 const fileError = (code: string, path: string) =>

@@ -1,7 +1,7 @@
 /** The output of `threemaster status` about members with faults. */
 import { expect, test } from 'vitest';
-import type { ClusterStatus, MemberStatus } from '../../../src/tools/cli/cluster-status.ts';
-import { statusReport } from '../../../src/tools/cli/reports.ts';
+import { statusReport } from '../../../src/cli/core/reports.ts';
+import type { ClusterStatus, MemberStatus } from '../../../src/cluster/core/cluster-status.ts';
 
 const running: MemberStatus = { name: 'master-0', ready: true, trouble: null, threads: [], parts: [] };
 const status: ClusterStatus = {

@@ -4,8 +4,8 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { typedCommand } from '../../../actors/command/typed-command.ts';
-import { typedWord } from '../../../actors/system/user-shell.ts';
+import { typedCommand } from '../../../src/cli/typed-command.ts';
+import { typedWord } from '../../../src/platform/system/user-shell.ts';
 import { has } from '../../needs.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'typed-'));

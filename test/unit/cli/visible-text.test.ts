@@ -1,6 +1,6 @@
 /** Text from objects cannot send control sequences to the terminal. */
 import { expect, test } from 'vitest';
-import { visibleJson, visibleText } from '../../../src/tools/cli/visible-text.ts';
+import { visibleJson, visibleText } from '../../../src/cli/core/visible-text.ts';
 
 test.each([
   ['\u001B]0;owned\u0007\u001B[2J', '^[]0;owned^G^[[2J'],

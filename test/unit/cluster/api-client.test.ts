@@ -1,10 +1,10 @@
 /** The client for user code when servers fail: the next server, the repeated requests, and the final error. */
 import { expect, test } from 'vitest';
-import { ApiClient, type ApiClientParts } from '../../../actors/cluster/api/api-client.ts';
-import type { Bridge } from '../../../actors/cluster/fabric/bridge.ts';
-import type { Fabric } from '../../../actors/cluster/fabric/fabric.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
 import { Random } from '../../../src/base/random.ts';
+import { ApiClient, type ApiClientParts } from '../../../src/cluster/api/api-client.ts';
+import type { Bridge } from '../../../src/cluster/fabric/bridge.ts';
+import type { Fabric } from '../../../src/cluster/fabric/fabric.ts';
 import { type SendFailureCode, sendFailures } from '../../../src/runtime/actor/failure.ts';
 
 /**

@@ -3,10 +3,10 @@
  * Method: a launcher with a fabric that only records calls, and starts threads when the test says so.
  */
 import { expect, test } from 'vitest';
-import type { Fabric } from '../../../actors/cluster/fabric/fabric.ts';
-import { Faults } from '../../../actors/cluster/fabric/faults.ts';
-import { Launcher } from '../../../actors/cluster/fabric/launcher.ts';
-import type { ThreadDesign } from '../../../actors/cluster/topology/topology.ts';
+import type { Fabric } from '../../../src/cluster/fabric/fabric.ts';
+import { Faults } from '../../../src/cluster/fabric/faults.ts';
+import { Launcher } from '../../../src/cluster/fabric/launcher.ts';
+import type { ThreadDesign } from '../../../src/cluster/topology/topology.ts';
 import type { ActorSpec } from '../../../src/runtime/host/cell.ts';
 
 const never = new Promise<void>(() => {});

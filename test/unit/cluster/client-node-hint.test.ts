@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { clientNodeHint } from '../../../actors/cluster/api/client-node-hint.ts';
+import { clientNodeHint } from '../../../src/platform/cluster/client-node-hint.ts';
 
 test.each([
   ['8.14.1', '20.20.2', true],

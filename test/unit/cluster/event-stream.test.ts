@@ -3,7 +3,7 @@ import type { Http2ServerResponse } from 'node:http2';
 import { Writable } from 'node:stream';
 import { Subject } from 'rxjs';
 import { expect, test } from 'vitest';
-import { streamEvents } from '../../../actors/cluster/dashboard/event-stream.ts';
+import { streamEvents } from '../../../src/dashboard/event-stream.ts';
 
 /** Takes what is written only when it is told to. */
 class SlowPage extends Writable {

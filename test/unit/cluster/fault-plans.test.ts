@@ -1,6 +1,6 @@
 /** Fault plans in the simulator: each fault has its effect, ends, and is in the report. */
 import { expect, test } from 'vitest';
-import { Cluster, type FaultPlan } from '../../../actors/cluster/index.ts';
+import { Cluster, type FaultPlan } from '../../../src/index.ts';
 
 function start(seed = 1): Promise<Cluster> {
   return Cluster.start({ simulated: { seed }, masters: 3, nodes: 1, controllers: [] });

@@ -6,11 +6,11 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
-import { type DataFolder, persistentFolder } from '../../../actors/cluster/folder/data-folder.ts';
-import { firstMemberList } from '../../../actors/cluster/folder/member-list.ts';
+import { firstMemberList } from '../../../src/cluster/topology/member-list.ts';
+import { type DataFolder, persistentFolder } from '../../../src/platform/data-directory/data-folder.ts';
 import { membershipOf } from '../../../src/store/raft/membership.ts';
 import type { ReplicaId } from '../../../src/store/raft/message.ts';
-import { recoverLog } from '../../../src/store/replica/log-recovery.ts';
+import { recoverLog } from '../../../src/store/replica/log-replay.ts';
 import { unpack } from '../../fixtures/data-directories/directories.ts';
 
 const folders: string[] = [];

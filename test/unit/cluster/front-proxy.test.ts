@@ -7,7 +7,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { loadIdentity, makeIdentity, saveIdentity } from '../../../actors/cluster/folder/identity.ts';
+import { loadIdentity, makeIdentity, saveIdentity } from '../../../src/platform/data-directory/identity.ts';
 
 test('the front proxy has an authority of its own', async () => {
   const { certificates, frontProxy } = await makeIdentity();

@@ -4,9 +4,9 @@ import { mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { persistentFolder } from '../../../actors/cluster/folder/data-folder.ts';
-import { Home } from '../../../actors/command/home.ts';
-import type { KeptOptions } from '../../../actors/command/kept-options.ts';
+import { Home } from '../../../src/cli/home.ts';
+import type { KeptOptions } from '../../../src/cli/kept-options.ts';
+import { persistentFolder } from '../../../src/platform/data-directory/data-folder.ts';
 import { has } from '../../needs.ts';
 
 let folder = '';

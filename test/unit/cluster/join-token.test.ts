@@ -1,6 +1,5 @@
 /** The tokens with which machines join, and what the invitation tells them. */
 import { expect, test } from 'vitest';
-import { certificateKeyOf, makeIdentity, sharedOf } from '../../../actors/cluster/folder/identity.ts';
 import {
   flagsOfToken,
   formatJoinToken,
@@ -8,8 +7,9 @@ import {
   makeJoinToken,
   parseJoinToken,
   tokenOfFlags,
-} from '../../../actors/cluster/machines/join-token.ts';
-import { seal, unseal } from '../../../actors/io/sealed-text.ts';
+} from '../../../src/platform/cluster/machines/join-token.ts';
+import { certificateKeyOf, makeIdentity, sharedOf } from '../../../src/platform/data-directory/identity.ts';
+import { seal, unseal } from '../../../src/platform/io/sealed-text.ts';
 
 test('a token names its cluster, and opens texts that others cannot read', async () => {
   const identity = await makeIdentity();

@@ -6,12 +6,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { persistentFolder } from '../../../actors/cluster/folder/data-folder.ts';
-import { loadIdentity, makeIdentity, saveIdentity } from '../../../actors/cluster/folder/identity.ts';
-import { firstMemberList } from '../../../actors/cluster/folder/member-list.ts';
-import { seedOf } from '../../../actors/cluster/lifecycle/start-cluster.ts';
-import { ClusterOptionsError, checkOptions } from '../../../actors/cluster/options/options.ts';
-import { Home } from '../../../actors/command/home.ts';
+import { Home } from '../../../src/cli/home.ts';
+import { seedOf } from '../../../src/cluster/lifecycle/start-cluster.ts';
+import { ClusterOptionsError, checkOptions } from '../../../src/cluster/options/options.ts';
+import { firstMemberList } from '../../../src/cluster/topology/member-list.ts';
+import { persistentFolder } from '../../../src/platform/data-directory/data-folder.ts';
+import { loadIdentity, makeIdentity, saveIdentity } from '../../../src/platform/data-directory/identity.ts';
 
 let folder = '';
 

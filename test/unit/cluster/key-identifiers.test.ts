@@ -8,10 +8,10 @@ import { fileURLToPath } from 'node:url';
 import { AuthorityKeyIdentifierExtension, SubjectKeyIdentifierExtension, X509Certificate } from '@peculiar/x509';
 import { extract } from 'tar';
 import { expect, onTestFinished, test } from 'vitest';
-import { makeClientCertificate, makeMachineRequest } from '../../../actors/cluster/folder/certificates.ts';
-import { type ClusterIdentity, loadIdentity, makeIdentity } from '../../../actors/cluster/folder/identity.ts';
-import { issue } from '../../../actors/io/certificate-work.ts';
-import { selfSigned } from '../../../actors/programs/self-signed.ts';
+import { makeClientCertificate, makeMachineRequest } from '../../../src/platform/data-directory/certificates.ts';
+import { type ClusterIdentity, loadIdentity, makeIdentity } from '../../../src/platform/data-directory/identity.ts';
+import { issue } from '../../../src/platform/io/certificate-work.ts';
+import { selfSigned } from '../../../src/programs/stand-ins/self-signed.ts';
 
 function keyId(certificate: string): string | undefined {
   return new X509Certificate(certificate).getExtension(SubjectKeyIdentifierExtension)?.keyId;

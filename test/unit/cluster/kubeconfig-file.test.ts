@@ -14,9 +14,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { entryNames } from '../../../actors/cluster/folder/access.ts';
-import { addToFile, checkFile, removeFromFile } from '../../../actors/cluster/folder/kubeconfig-file.ts';
+import { entryNames } from '../../../src/cluster/access.ts';
 import { kubeconfig } from '../../../src/kubernetes/http/kubeconfig.ts';
+import { addToFile, checkFile, removeFromFile } from '../../../src/platform/data-directory/kubeconfig-file.ts';
 import { has } from '../../needs.ts';
 
 const config = kubeconfig({ name: 'threemaster-a', server: 'https://one', userName: 'admin', token: 't' });

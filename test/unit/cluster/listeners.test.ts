@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Bridge } from '../../../actors/cluster/fabric/bridge.ts';
-import type { ClusterIdentity } from '../../../actors/cluster/folder/identity.ts';
-import { Listeners } from '../../../actors/cluster/lifecycle/listeners.ts';
+import type { Bridge } from '../../../src/cluster/fabric/bridge.ts';
+import { Listeners } from '../../../src/cluster/lifecycle/listeners.ts';
+import type { ClusterIdentity } from '../../../src/platform/data-directory/identity.ts';
 
 function bridgeWith(replies: Readonly<Record<string, object>>): Bridge {
   return {

@@ -1,7 +1,7 @@
 /** The log entries of actors and where they can be read. */
 import { expect, test } from 'vitest';
-import { Cluster, type LogEntry } from '../../../actors/cluster/index.ts';
-import { logLine, warningSink } from '../../../actors/cluster/reports/log-lines.ts';
+import { logLine, warningSink } from '../../../src/cluster/reports/log-lines.ts';
+import { Cluster, type LogEntry } from '../../../src/index.ts';
 
 const entry: LogEntry = {
   wallMs: 1_700_000_000_123,

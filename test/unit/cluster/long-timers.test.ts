@@ -1,6 +1,6 @@
 /** Node.js fires a timer of more than 24.8 days at once. */
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { WorkerFabric } from '../../../actors/cluster/fabric/worker-fabric.ts';
+import { WorkerFabric } from '../../../src/platform/cluster/worker-fabric.ts';
 
 const hourMs = 3_600_000;
 

@@ -2,9 +2,9 @@
 
 import { firstValueFrom } from 'rxjs';
 import { expect, test } from 'vitest';
-import { Cluster, type ClusterOptions } from '../../../actors/cluster/index.ts';
 import { utf8Text } from '../../../src/base/bytes.ts';
 import { Random } from '../../../src/base/random.ts';
+import { Cluster, type ClusterOptions } from '../../../src/index.ts';
 import { prefixRange } from '../../../src/store/mvcc/key-range.ts';
 
 /** More seeds than the default are for a search. */

@@ -1,8 +1,8 @@
 /** The possible machines of a cluster, and their fields in the Node object. */
 import { expect, test } from 'vitest';
-import { checkOptions } from '../../../actors/cluster/options/options.ts';
-import { machinesOf, machineTrouble } from '../../../actors/cluster/reports/machines.ts';
 import type { WallMs } from '../../../src/base/brand.ts';
+import { checkOptions } from '../../../src/cluster/options/options.ts';
+import { machinesOf, machineTrouble } from '../../../src/cluster/reports/machines.ts';
 import { nodeObjectOf } from '../../../src/node/kubelet/node/node-object.ts';
 
 const wrong: readonly (readonly [unknown, string])[] = [

@@ -4,7 +4,7 @@
  */
 import { filter, firstValueFrom, ReplaySubject } from 'rxjs';
 import { expect, test } from 'vitest';
-import { type ApiEvent, Cluster, type KeyValue, type NewObject, textOf } from '../../../actors/cluster/index.ts';
+import { type ApiEvent, Cluster, type KeyValue, type NewObject, textOf } from '../../../src/index.ts';
 
 const deadlineMs = 30_000;
 

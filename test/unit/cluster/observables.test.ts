@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { filter, firstValueFrom, lastValueFrom, take, timeout } from 'rxjs';
 import { expect, test } from 'vitest';
-import { Cluster } from '../../../actors/cluster/index.ts';
+import { Cluster } from '../../../src/index.ts';
 
 function start(seed = 1): Promise<Cluster> {
   return Cluster.start({ simulated: { seed }, masters: 3, nodes: 0, controllers: [] });

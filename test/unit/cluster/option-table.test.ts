@@ -1,12 +1,12 @@
 /** What follows from the table of options: checks, and the options that the command keeps. */
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { type ClusterOptions, ClusterOptionsError, checkOptions } from '../../../actors/cluster/options/options.ts';
-import { type KeptOptions, keptOptions, transientOptions } from '../../../actors/command/kept-options.ts';
+import { parseCommandLine } from '../../../src/cli/core/command-line.ts';
+import type { StartRequest } from '../../../src/cli/core/invocation.ts';
+import { type KeptOptions, keptOptions, transientOptions } from '../../../src/cli/kept-options.ts';
+import { clusterOptions } from '../../../src/cluster/core/options/table.ts';
+import { type ClusterOptions, ClusterOptionsError, checkOptions } from '../../../src/cluster/options/options.ts';
 import { defaultReplicaSettings } from '../../../src/store/replica/replica-options.ts';
-import { parseCommandLine } from '../../../src/tools/cli/command-line.ts';
-import type { StartRequest } from '../../../src/tools/cli/invocation.ts';
-import { clusterOptions } from '../../../src/tools/options/table.ts';
 
 function refusal(options: unknown): string {
   try {

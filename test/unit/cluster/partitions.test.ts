@@ -1,6 +1,6 @@
 /** The members that a partition separates, in the simulator. */
 import { expect, test } from 'vitest';
-import { Cluster } from '../../../actors/cluster/index.ts';
+import { Cluster } from '../../../src/index.ts';
 
 function start(): Promise<Cluster> {
   return Cluster.start({ simulated: { seed: 1 }, masters: 3, nodes: 1 });

@@ -1,7 +1,7 @@
 /** What clients notice when masters are replaced on purpose, or come back after a partition. */
 import { expect, test } from 'vitest';
-import { explain } from '../../../actors/cluster/api/why.ts';
-import { Cluster } from '../../../actors/cluster/index.ts';
+import { explain } from '../../../src/cluster/api/why.ts';
+import { Cluster } from '../../../src/index.ts';
 
 const serversOnly = { masters: 3, nodes: 0, controllers: [], scheduler: false } as const;
 

@@ -6,7 +6,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { lockFolder } from '../../../actors/cluster/folder/process-lock.ts';
+import { lockFolder } from '../../../src/platform/data-directory/process-lock.ts';
 import { has } from '../../needs.ts';
 
 let folder = '';

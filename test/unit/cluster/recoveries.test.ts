@@ -1,8 +1,8 @@
 /** A start waits for stores that read large logs as long as they make progress, and reports this progress. */
 import { expect, test } from 'vitest';
-import type { Fabric } from '../../../actors/cluster/fabric/fabric.ts';
-import { Recoveries } from '../../../actors/cluster/lifecycle/recoveries.ts';
-import { StatusReader, type StatusSources } from '../../../actors/cluster/reports/status.ts';
+import type { Fabric } from '../../../src/cluster/fabric/fabric.ts';
+import { Recoveries } from '../../../src/cluster/lifecycle/replay-progress.ts';
+import { StatusReader, type StatusSources } from '../../../src/cluster/reports/status.ts';
 import { recoveringMessage } from '../../../src/kubernetes/protocol/store.ts';
 import type { LogEntry } from '../../../src/runtime/host/cell.ts';
 

@@ -1,6 +1,6 @@
 /** The message when the only master of a cluster cannot start. */
 import { expect, test } from 'vitest';
-import { Refusals } from '../../../actors/cluster/membership/refusals.ts';
+import { Refusals } from '../../../src/cluster/membership/refusals.ts';
 import { refusalMessage, stopMessage } from '../../../src/kubernetes/protocol/store.ts';
 
 const refusal = { file: '/data/master-0/segment-0000000002.log', reason: 'the log is damaged at byte 812' };

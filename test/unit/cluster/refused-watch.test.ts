@@ -1,6 +1,6 @@
 /** A watch that an API server refuses. The response is a Status, not an event. */
 import { expect, test } from 'vitest';
-import { Cluster } from '../../../actors/cluster/index.ts';
+import { Cluster } from '../../../src/index.ts';
 
 test('a refused watch tells the Status, and ends', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 1 }, masters: 1, nodes: 0, controllers: [] });

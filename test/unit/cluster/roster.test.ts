@@ -1,6 +1,6 @@
 /** The roster of masters: it is saved before each change, and no name is reused. */
 import { expect, test } from 'vitest';
-import { firstMemberList, MemberList, type MemberListRecord } from '../../../actors/cluster/folder/member-list.ts';
+import { firstMemberList, MemberList, type MemberListRecord } from '../../../src/cluster/topology/member-list.ts';
 
 test('each change is written down before it can be seen, and names are given once', async () => {
   const kept: MemberListRecord[] = [];

@@ -1,6 +1,6 @@
 /** The status of a cluster in the simulator: complete, with a missing part, and without a majority. */
 import { expect, test } from 'vitest';
-import { Cluster, type MemberStatus } from '../../../actors/cluster/index.ts';
+import { Cluster, type MemberStatus } from '../../../src/index.ts';
 
 function conditionOf(object: object, type: string): string | undefined {
   const { conditions = [] } = (object as { status?: { conditions?: { type: string; status: string }[] } }).status ?? {};

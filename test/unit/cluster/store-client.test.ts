@@ -1,8 +1,8 @@
 /** The client of the store when its time runs out. */
 import { expect, test } from 'vitest';
-import { StoreClient } from '../../../actors/cluster/api/store-client.ts';
-import type { Bridge } from '../../../actors/cluster/fabric/bridge.ts';
-import type { Fabric } from '../../../actors/cluster/fabric/fabric.ts';
+import { StoreClient } from '../../../src/cluster/api/store-client.ts';
+import type { Bridge } from '../../../src/cluster/fabric/bridge.ts';
+import type { Fabric } from '../../../src/cluster/fabric/fabric.ts';
 import { definiteError } from '../../../src/store/replica/store-error.ts';
 
 test('a pause that takes too long leaves no request without a deadline', async () => {

@@ -4,10 +4,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { loadIdentity, makeIdentity, saveIdentity } from '../../../actors/cluster/folder/identity.ts';
-import { readAcceptedKeys, readTokenKey } from '../../../actors/cluster/options/token-keys.ts';
-import { openTokenCrypto } from '../../../actors/io/token-crypto.ts';
 import { keySet } from '../../../src/control-plane/apiserver/access/tokens/issuer.ts';
+import { loadIdentity, makeIdentity, saveIdentity } from '../../../src/platform/data-directory/identity.ts';
+import { readAcceptedKeys, readTokenKey } from '../../../src/platform/data-directory/token-keys.ts';
+import { openTokenCrypto } from '../../../src/platform/io/token-crypto.ts';
 import type { CryptoCommand, CryptoEvent } from '../../../src/runtime/ports/crypto-port.ts';
 
 const bytes = new TextEncoder().encode('header.claims');

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findTarget, type ThreadDesign, threadsOf } from '../../../actors/cluster/topology/topology.ts';
+import { findTarget, type ThreadDesign, threadsOf } from '../../../src/cluster/topology/topology.ts';
 
 const thread = (name: string, ...paths: string[]): ThreadDesign => ({
   name,

@@ -1,8 +1,8 @@
 /** The Observable for a key of the store completes when the cluster stops. */
 import { lastValueFrom } from 'rxjs';
 import { expect, test } from 'vitest';
-import { StoreRequestError } from '../../../actors/cluster/api/store-client.ts';
-import { valueOf$ } from '../../../actors/cluster/api/wait-for-keys.ts';
+import { StoreRequestError } from '../../../src/cluster/api/store-client.ts';
+import { valueOf$ } from '../../../src/cluster/api/wait-for-keys.ts';
 
 const fabric = { observable: (source$: unknown) => source$ } as never;
 

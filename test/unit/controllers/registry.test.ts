@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { timingProfiles } from '../../../actors/cluster/options/timing.ts';
+import { timingProfiles } from '../../../src/cluster/options/timing.ts';
 import { controllerNames } from '../../../src/control-plane/controllers/names.ts';
 import { type ControllerSettings, makeController } from '../../../src/control-plane/controllers/registry.ts';
 

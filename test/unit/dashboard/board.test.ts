@@ -1,9 +1,9 @@
 /** The data about nodes, pods and masters that pages receive. Only changes are sent again. */
 import { expect, test } from 'vitest';
-import type { ClusterStatus } from '../../../src/tools/cli/cluster-status.ts';
-import { Board, type BoardTexts, changeBetween } from '../../../src/tools/dashboard/board.ts';
-import type { BoardChange } from '../../../src/tools/dashboard/messages.ts';
-import { MessageRates } from '../../../src/tools/dashboard/rates.ts';
+import type { ClusterStatus } from '../../../src/cluster/core/cluster-status.ts';
+import { Board, type BoardTexts, changeBetween } from '../../../src/dashboard/core/board.ts';
+import type { BoardChange } from '../../../src/dashboard/core/messages.ts';
+import { MessageRates } from '../../../src/dashboard/core/rates.ts';
 
 const ready = (isReady: boolean) => [{ type: 'Ready', status: isReady ? 'True' : 'False', reason: 'Because' }];
 const node = (name: string, isReady = true) => ({

@@ -1,6 +1,6 @@
 /** The access to a dashboard, and the responses to unauthorized requests. */
 import { expect, test } from 'vitest';
-import { cookieName, type Guard, judge, type Visit } from '../../../src/tools/dashboard/guard.ts';
+import { cookieName, type Guard, judge, type Visit } from '../../../src/dashboard/core/guard.ts';
 
 const guard: Guard = { port: 4000, token: 'token', secret: 'secret', isSame: (left, right) => left === right };
 const host = '127.0.0.1:4000';

@@ -8,9 +8,9 @@ import { createServer as createHttp2Server, connect as openHttp2 } from 'node:ht
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterEach, expect, test } from 'vitest';
-import { ForwardedExchange } from '../../../actors/io/http/forwarded-exchange.ts';
-import { ForwardedUpgrade } from '../../../actors/io/http/forwarded-upgrade.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
+import { ForwardedExchange } from '../../../src/platform/io/http/forwarded-exchange.ts';
+import { ForwardedUpgrade } from '../../../src/platform/io/http/forwarded-upgrade.ts';
 import type { ListenerCommand, ListenerEvent } from '../../../src/runtime/ports/listener-port.ts';
 
 type Forward = ForwardedExchange | ForwardedUpgrade;

@@ -5,9 +5,9 @@ import { connect } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { collectBody, headersOf } from '../../../actors/io/http/incoming-request.ts';
-import { listenAt, OpenSockets } from '../../../actors/io/listening.ts';
 import { utf8Text } from '../../../src/base/bytes.ts';
+import { collectBody, headersOf } from '../../../src/platform/io/http/incoming-request.ts';
+import { listenAt, OpenSockets } from '../../../src/platform/io/listening.ts';
 
 /** A request whose body is collected, up to 3 bytes, and what is told of it. */
 function collected(): { readonly request: PassThrough; readonly told: readonly string[] } {

@@ -6,8 +6,8 @@ import { createServer } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { UpgradedConnection } from '../../../actors/io/http/upgraded-connection.ts';
 import { SpdyForwardWire } from '../../../src/kubernetes/http/spdy-wire.ts';
+import { UpgradedConnection } from '../../../src/platform/io/http/upgraded-connection.ts';
 import type { ListenerEvent } from '../../../src/runtime/ports/listener-port.ts';
 import { SpdyClient } from './spdy-client.ts';
 

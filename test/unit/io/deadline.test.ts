@@ -1,6 +1,6 @@
 /** If the thread itself was paused, a deadline waits for responses that may have arrived in the meantime. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { Deadline } from '../../../actors/io/http/deadline.ts';
+import { Deadline } from '../../../src/platform/io/http/deadline.ts';
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { DiskReserve } from '../../../actors/io/disk/disk-reserve.ts';
+import { DiskReserve } from '../../../src/platform/io/disk/disk-reserve.ts';
 
 test('a file system that does not count its space is not taken for a full one', async () => {
   // On Linux, /proc says that it has no blocks at all, as a ramfs and a tmpfs without a limit do. Other systems have no

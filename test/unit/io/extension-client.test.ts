@@ -8,9 +8,9 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { afterEach, expect, test } from 'vitest';
-import { openExtensionClient } from '../../../actors/io/http/extension-client.ts';
-import { selfSigned } from '../../../actors/programs/self-signed.ts';
 import { utf8Text } from '../../../src/base/bytes.ts';
+import { openExtensionClient } from '../../../src/platform/io/http/extension-client.ts';
+import { selfSigned } from '../../../src/programs/stand-ins/self-signed.ts';
 import type { Port } from '../../../src/runtime/actor/port.ts';
 import type { ExtensionEvent, ExtensionRequest } from '../../../src/runtime/ports/extensions-port.ts';
 

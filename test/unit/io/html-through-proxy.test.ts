@@ -1,6 +1,6 @@
 /** The responses of a pod that the proxy of the API changes. */
 import { expect, test } from 'vitest';
-import { linksThroughProxy } from '../../../actors/io/http/html-through-proxy.ts';
+import { linksThroughProxy } from '../../../src/platform/io/http/html-through-proxy.ts';
 
 const page = { 'content-type': ['text/html; charset=utf-8'], 'content-encoding': ['gzip'] };
 

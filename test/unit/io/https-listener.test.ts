@@ -4,9 +4,9 @@ import { connect } from 'node:http2';
 import { Agent, request } from 'node:https';
 import { buffer, text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
-import { openHttpsListener } from '../../../actors/io/http/https-listener.ts';
-import { selfSigned } from '../../../actors/programs/self-signed.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
+import { openHttpsListener } from '../../../src/platform/io/http/https-listener.ts';
+import { selfSigned } from '../../../src/programs/stand-ins/self-signed.ts';
 import type { ListenerEvent } from '../../../src/runtime/ports/listener-port.ts';
 import { freePort } from '../../free-port.ts';
 

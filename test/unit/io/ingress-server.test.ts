@@ -2,7 +2,7 @@
 import { createServer, request } from 'node:http';
 import { connect, createServer as createSocketServer } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
-import { openIngressServer } from '../../../actors/io/http/ingress-server.ts';
+import { openIngressServer } from '../../../src/platform/io/http/ingress-server.ts';
 import { freePort } from '../../free-port.ts';
 
 const closers = [];

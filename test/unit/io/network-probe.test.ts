@@ -4,7 +4,7 @@ import { createServer as createHttp2Server } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { Reader } from 'protobufjs/minimal.js';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { probeNetwork } from '../../../actors/io/programs/network-probe.ts';
+import { probeNetwork } from '../../../src/platform/io/programs/network-probe.ts';
 
 let port = 0;
 const asked: string[] = [];

@@ -17,8 +17,13 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { openFoldersMax } from '../../../actors/io/programs/limits.ts';
-import { type OpenOptions, openWithin, pathOfOpen, readEndWithin } from '../../../actors/io/programs/open-within.ts';
+import { openFoldersMax } from '../../../src/platform/io/programs/limits.ts';
+import {
+  type OpenOptions,
+  openWithin,
+  pathOfOpen,
+  readEndWithin,
+} from '../../../src/platform/io/programs/open-within.ts';
 import { has } from '../../needs.ts';
 
 let folder: string;

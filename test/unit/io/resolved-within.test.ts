@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ProgramFolders } from '../../../actors/io/programs/folders.ts';
-import { resolvedWithin } from '../../../actors/io/programs/resolved-within.ts';
-import { ContainerPath } from '../../../actors/system/container-path.ts';
+import { ProgramFolders } from '../../../src/platform/io/programs/folders.ts';
+import { resolvedWithin } from '../../../src/platform/io/programs/resolved-within.ts';
+import { ContainerPath } from '../../../src/platform/system/container-path.ts';
 import { has } from '../../needs.ts';
 
 let folder: string;

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync,
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { writeRootFiles } from '../../../actors/io/programs/root-files.ts';
+import { writeRootFiles } from '../../../src/platform/io/programs/root-files.ts';
 import { has } from '../../needs.ts';
 
 let containers: string;

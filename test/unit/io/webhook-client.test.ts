@@ -7,9 +7,9 @@ import { createServer as createHttpServer, type RequestListener, type Server } f
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
-import { openWebhookClient } from '../../../actors/io/http/webhook-client.ts';
-import { selfSigned } from '../../../actors/programs/self-signed.ts';
 import { utf8, utf8Text } from '../../../src/base/bytes.ts';
+import { openWebhookClient } from '../../../src/platform/io/http/webhook-client.ts';
+import { selfSigned } from '../../../src/programs/stand-ins/self-signed.ts';
 import type { Port } from '../../../src/runtime/actor/port.ts';
 import type { WebhookCommand, WebhookEvent } from '../../../src/runtime/ports/webhooks-port.ts';
 

@@ -1,10 +1,10 @@
 /** Places and reports of designs, with measurements whose results are obvious. */
 import { expect, test } from 'vitest';
-import { labSetups } from '../../../src/tools/cli/lab-setup.ts';
-import { figureOf } from '../../../src/tools/lab/designs/figures.ts';
-import { DesignReport } from '../../../src/tools/lab/designs/report.ts';
-import { type DesignRun, masterSites, needlessElections } from '../../../src/tools/lab/designs/run.ts';
-import { delayBetween, placeDesign, type Regions, regionLinks } from '../../../src/tools/lab/regions.ts';
+import { labSetups } from '../../../src/cli/core/lab-setup.ts';
+import { figureOf } from '../../../src/lab/core/designs/figures.ts';
+import { DesignReport } from '../../../src/lab/core/designs/report.ts';
+import { type DesignRun, masterSites, needlessElections } from '../../../src/lab/core/designs/run.ts';
+import { delayBetween, placeDesign, type Regions, regionLinks } from '../../../src/lab/core/regions.ts';
 
 const roundTripMs = { eu: { us: 80, asia: 200 }, us: { asia: 150 } };
 

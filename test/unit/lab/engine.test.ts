@@ -1,9 +1,9 @@
 /** The loop of all searches, and the files of failures. */
 import { expect, test } from 'vitest';
-import { runEach, search } from '../../../actors/lab/engine/search.ts';
-import { listed } from '../../../src/tools/lab/engine/generator.ts';
-import { faultNames } from '../../../src/tools/lab/faults/kinds.ts';
-import { describeKinds, planOfTyped } from '../../../src/tools/lab/faults/typed-fault.ts';
+import { faultNames } from '../../../src/cluster/core/faults/kinds.ts';
+import { describeKinds, planOfTyped } from '../../../src/cluster/core/faults/typed-fault.ts';
+import { listed } from '../../../src/lab/core/engine/generator.ts';
+import { runEach, search } from '../../../src/lab/engine/search.ts';
 
 async function after<T>(turns: number, value: T): Promise<T> {
   for (let turn = 0; turn < turns; turn += 1) await Promise.resolve();

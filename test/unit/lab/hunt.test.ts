@@ -1,15 +1,15 @@
 /** The trials that a search generates, and its report. */
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
-import { crashGrammar, crashPoints, type RecordedRequests } from '../../../src/tools/lab/crashes/crash-point.ts';
-import { clusterFaults, type Trial } from '../../../src/tools/lab/engine/trial.ts';
-import { faultNames } from '../../../src/tools/lab/faults/kinds.ts';
-import { parseFaultPlan } from '../../../src/tools/lab/faults/parse-plan.ts';
-import { ControllerGenerator } from '../../../src/tools/lab/fuzz/controller-generator.ts';
-import { Fuzzer } from '../../../src/tools/lab/fuzz/fuzzer.ts';
-import { fuzzReport } from '../../../src/tools/lab/fuzz/report.ts';
-import { type Setup, sizeLabels, WorkloadGenerator } from '../../../src/tools/lab/fuzz/workload-generator.ts';
-import { bareVerdict, type Finding, unknownFinding } from '../../../src/tools/lab/stress/verdict.ts';
+import { faultNames } from '../../../src/cluster/core/faults/kinds.ts';
+import { parseFaultPlan } from '../../../src/cluster/core/faults/parse-plan.ts';
+import { crashGrammar, crashPoints, type RecordedRequests } from '../../../src/lab/core/crashes/crash-point.ts';
+import { clusterFaults, type Trial } from '../../../src/lab/core/engine/trial.ts';
+import { ControllerGenerator } from '../../../src/lab/core/fuzz/controller-generator.ts';
+import { Fuzzer } from '../../../src/lab/core/fuzz/fuzzer.ts';
+import { fuzzReport } from '../../../src/lab/core/fuzz/report.ts';
+import { type Setup, sizeLabels, WorkloadGenerator } from '../../../src/lab/core/fuzz/workload-generator.ts';
+import { bareVerdict, type Finding, unknownFinding } from '../../../src/lab/core/stress/verdict.ts';
 
 const injectionPoints = ['append', 'vote', 'snapshot'].map((kind, index) => ({
   number: index + 1,

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { NEVER } from 'rxjs';
 import { expect, onTestFinished, test } from 'vitest';
-import { asTyped } from '../../../actors/command/typed-command.ts';
-import { writeFailure } from '../../../actors/lab/engine/failure-file.ts';
-import type { FailedTrial } from '../../../actors/lab/engine/reduce.ts';
-import * as lab from '../../../actors/lab/index.ts';
-import { replayAdvice } from '../../../src/tools/lab/engine/failure.ts';
+import { asTyped } from '../../../src/cli/typed-command.ts';
+import { replayAdvice } from '../../../src/lab/core/engine/failure.ts';
+import { writeFailure } from '../../../src/lab/engine/failure-file.ts';
+import type { FailedTrial } from '../../../src/lab/engine/reduce.ts';
+import * as lab from '../../../src/lab/index.ts';
 
 const { again, always, compare, eventually, exploreCrashes, hunt, measureFailover, score, shrink, stress } =
   lab as unknown as Record<keyof typeof lab, (...args: unknown[]) => unknown>;

@@ -5,9 +5,9 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { checkLinearizable } from '../../../src/tools/lab/linearizability/checker.ts';
-import { checkHistory, type HistoryRecord, parseHistory } from '../../../src/tools/lab/linearizability/history.ts';
-import { type RegisterCall, register } from '../../../src/tools/lab/linearizability/register.ts';
+import { checkLinearizable } from '../../../src/lab/core/linearizability/checker.ts';
+import { checkHistory, type HistoryRecord, parseHistory } from '../../../src/lab/core/linearizability/history.ts';
+import { type RegisterCall, register } from '../../../src/lab/core/linearizability/register.ts';
 
 type Line = Partial<HistoryRecord> & { readonly op: HistoryRecord['op']; readonly at: readonly [number, number?] };
 

@@ -1,8 +1,8 @@
 /** A fault plan that causes a violation is reduced to the necessary faults. */
 import { expect, test } from 'vitest';
-import { shrink } from '../../../actors/lab/shrink.ts';
-import { parseFaultPlan } from '../../../src/tools/lab/faults/parse-plan.ts';
-import type { FaultPlan } from '../../../src/tools/lab/faults/plan.ts';
+import { parseFaultPlan } from '../../../src/cluster/core/faults/parse-plan.ts';
+import type { FaultPlan } from '../../../src/cluster/core/faults/plan.ts';
+import { shrink } from '../../../src/lab/shrink.ts';
 
 const plan: FaultPlan = {
   steps: [

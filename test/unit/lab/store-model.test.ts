@@ -1,14 +1,14 @@
 /** Tests the model of the store: it finds each falsified answer, watch, write and message of Raft. */
 import { expect, test } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
+import { CommittedLog } from '../../../src/lab/core/checks/committed-log.ts';
+import { RaftModel } from '../../../src/lab/core/checks/raft-model.ts';
+import { StoreLedger } from '../../../src/lab/core/checks/store-ledger.ts';
+import { storeReplyFault, storeWatchJudge } from '../../../src/lab/core/checks/store-model.ts';
 import type { Event } from '../../../src/store/mvcc/event.ts';
 import { everyKey, singleKey } from '../../../src/store/mvcc/key-range.ts';
 import { putOperation, rangeQuery } from '../../../src/store/mvcc/transaction.ts';
 import type { StoreRequest } from '../../../src/store/replica/store-request.ts';
-import { CommittedLog } from '../../../src/tools/lab/checks/committed-log.ts';
-import { RaftModel } from '../../../src/tools/lab/checks/raft-model.ts';
-import { StoreLedger } from '../../../src/tools/lab/checks/store-ledger.ts';
-import { storeReplyFault, storeWatchJudge } from '../../../src/tools/lab/checks/store-model.ts';
 
 function put(modRevision: number, key: string, text: string, lease = 0): Event {
   const keyValue = { key, value: utf8(text), modRevision, createRevision: modRevision, version: 1, lease };

@@ -1,6 +1,6 @@
 /** The program for the name of an image under the runtime `worker`. */
 import { describe, expect, test } from 'vitest';
-import { findImage } from '../../../actors/io/programs/images.ts';
+import { findImage } from '../../../src/platform/io/programs/images.ts';
 
 function meaning(image: string, images: Readonly<Record<string, string>> = {}): string {
   const found = findImage(image, images);

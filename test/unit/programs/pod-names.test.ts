@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { type AskServers, PodNames } from '../../../actors/container/pod-names.ts';
+import { type AskServers, PodNames } from '../../../src/programs/container/pod-names.ts';
 
 let folder: string;
 let asked: string[];

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Recovery, type RecoveryStep } from '../../../actors/store/recovery.ts';
+import { Recovery, type RecoveryStep } from '../../../actors/store/replay.ts';
 import type { StoreArgs } from '../../../actors/store/store-args.ts';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';

@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Recovery, type RecoveryStep } from '../../../actors/store/recovery.ts';
+import { Recovery, type RecoveryStep } from '../../../actors/store/replay.ts';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { concatBytes, utf8 } from '../../../src/base/bytes.ts';
 import { Random } from '../../../src/base/random.ts';

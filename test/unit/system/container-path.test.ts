@@ -2,8 +2,8 @@
 import { join, win32 } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ContainerPath, machinePathOf } from '../../../actors/system/container-path.ts';
-import { escapedForWindows, unescapedFromWindows } from '../../../actors/system/file-names.ts';
+import { ContainerPath, machinePathOf } from '../../../src/platform/system/container-path.ts';
+import { escapedForWindows, unescapedFromWindows } from '../../../src/platform/system/file-names.ts';
 
 test.each([
   ['', '/'],

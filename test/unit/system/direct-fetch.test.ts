@@ -4,7 +4,7 @@ import http, { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { directFetch } from '../../../actors/system/direct-fetch.ts';
+import { directFetch } from '../../../src/platform/system/direct-fetch.ts';
 
 afterEach(() => vi.restoreAllMocks());
 

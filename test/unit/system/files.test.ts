@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { removeTree, removeTreeSync } from '../../../actors/system/files.ts';
+import { removeTree, removeTreeSync } from '../../../src/platform/system/files.ts';
 
 const ways = Object.entries({ removeTree, removeTreeSync });
 

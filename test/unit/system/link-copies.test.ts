@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { copyLinkTargets } from '../../../actors/io/images/link-copies.ts';
+import { copyLinkTargets } from '../../../src/platform/io/images/link-copies.ts';
 
 test('links to files, folders and links are copied; broken links and circles are left out', () => {
   const root = mkdtempSync(join(tmpdir(), 'threemaster-links-'));

@@ -1,6 +1,6 @@
 /** The ports of pods on a machine with one loopback address. */
 import { expect, test } from 'vitest';
-import { PortTable } from '../../../actors/system/port-table.ts';
+import { PortTable } from '../../../src/platform/system/port-table.ts';
 
 const [one, two] = [
   { host: '10.244.0.2', port: 8_080 },

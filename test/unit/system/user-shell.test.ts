@@ -1,10 +1,10 @@
 /** Printed commands work as typed. */
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { asTyped } from '../../../actors/command/typed-command.ts';
-import { userShell } from '../../../actors/system/user-shell.ts';
 import { exportLine, inSequence, quoted } from '../../../src/base/shell-word.ts';
-import { replayAdvice } from '../../../src/tools/lab/engine/failure.ts';
+import { asTyped } from '../../../src/cli/typed-command.ts';
+import { replayAdvice } from '../../../src/lab/core/engine/failure.ts';
+import { userShell } from '../../../src/platform/system/user-shell.ts';
 import { has } from '../../needs.ts';
 
 test('the shell is the usual one of the system, unless a variable names another', () => {

@@ -1,6 +1,6 @@
 /**
  * The container runtimes `worker` and `process`, which run real programs on worker threads and in processes. This class
- * passes each request and each event to the part that handles it. The Programs port (actors/io) starts, stops and
+ * passes each request and each event to the part that handles it. The Programs port (src/platform/io) starts, stops and
  * measures programs. Requests are idempotent, as in CRI: stopping a stopped container or removing a missing one
  * succeeds.
  */

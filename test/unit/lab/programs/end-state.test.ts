@@ -1,8 +1,8 @@
 /** What differs between the ends of two runs, and what an old list lacks. */
 import { expect, test } from 'vitest';
 import type { JsonObject } from '../../../../src/kubernetes/api/json/json.ts';
-import { comparisonWith, isCompared } from '../../../../src/tools/lab/programs/end-state.ts';
-import { ObjectHistory, objectsAfter } from '../../../../src/tools/lab/programs/object-history.ts';
+import { comparisonWith, isCompared } from '../../../../src/lab/core/programs/end-state.ts';
+import { ObjectHistory, objectsAfter } from '../../../../src/lab/core/programs/object-history.ts';
 
 /** One change: the step, the name of a secret, and its new content. Null deletes it. */
 type Step = readonly [step: number, name: string, content: JsonObject | null, metadata?: JsonObject];

@@ -1,14 +1,14 @@
 /** The faults of a program: where they can happen, which come first, and how a report writes them. */
 import { expect, test } from 'vitest';
 import type { BodyEncoding, ResourceRequest } from '../../../../src/kubernetes/api/request.ts';
-import { chooseFaults, choosePairs, type ProgramRecord } from '../../../../src/tools/lab/programs/choose-faults.ts';
+import { chooseFaults, choosePairs, type ProgramRecord } from '../../../../src/lab/core/programs/choose-faults.ts';
 import {
   describeRequest,
   PointCounter,
   type ProgramRequest,
   pointText,
-} from '../../../../src/tools/lab/programs/injection-point.ts';
-import { obstacleTo, type ProgramFault, programGrammar } from '../../../../src/tools/lab/programs/program-fault.ts';
+} from '../../../../src/lab/core/programs/injection-point.ts';
+import { obstacleTo, type ProgramFault, programGrammar } from '../../../../src/lab/core/programs/program-fault.ts';
 
 const faultText = (fault: ProgramFault): string => programGrammar.text([fault]);
 

@@ -1,7 +1,7 @@
 /** The outcome and the text of the report about a program. */
 import { expect, test } from 'vitest';
-import { type ProgramResult, programReport } from '../../../../src/tools/lab/programs/program-report.ts';
-import { Trace } from '../../../../src/tools/lab/programs/trace.ts';
+import { type ProgramResult, programReport } from '../../../../src/lab/core/programs/program-report.ts';
+import { Trace } from '../../../../src/lab/core/programs/trace.ts';
 
 const faults = 'crash after create secrets default/volume in step 1';
 const record = { replicas: 1, writes: [], watched: [], steps: [] };

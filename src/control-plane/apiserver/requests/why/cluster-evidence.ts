@@ -2,7 +2,7 @@
 import { parseTimestamp } from '../../../../base/time.ts';
 import type { Event } from '../../../../kubernetes/kinds/event/types.ts';
 import type { ResourceInfo } from '../../../../kubernetes/kinds/registry.ts';
-import type { Evidence, KnownObject, ObjectPlace, Told } from '../../../../tools/why/evidence.ts';
+import type { Evidence, KnownObject, ObjectPlace, Told } from '../../../why/evidence.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import type { StoredResource } from '../../objects/storage/stored-resource.ts';
 import type { RequestEnvironment } from '../environment.ts';

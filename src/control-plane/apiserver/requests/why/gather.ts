@@ -3,7 +3,7 @@ import { utf8Text } from '../../../../base/bytes.ts';
 import type { RecallRequest, RememberedWrite } from '../../../../kubernetes/protocol/apiserver.ts';
 import { askAll, type Flow } from '../../../../runtime/actor/flow.ts';
 import { question } from '../../../../runtime/actor/messages.ts';
-import type { Leadership } from '../../../../tools/why/evidence.ts';
+import type { Leadership } from '../../../why/evidence.ts';
 import { recallRoundsMax, recallTimeoutMs } from '../../objects/limits.ts';
 import { readKey } from '../../objects/storage/store-client.ts';
 import type { RequestEnvironment } from '../environment.ts';

@@ -8,8 +8,8 @@ import { invalidObject, notFound } from '../../../../kubernetes/api/status-error
 import { integerOf, valueOf } from '../../../../kubernetes/http/query.ts';
 import type { ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
-import { type Evidence, isSamePlace, type KnownObject, type ObjectPlace } from '../../../../tools/why/evidence.ts';
-import { explain, subjectsOf } from '../../../../tools/why/why.ts';
+import { type Evidence, isSamePlace, type KnownObject, type ObjectPlace } from '../../../why/evidence.ts';
+import { explain, subjectsOf } from '../../../why/why.ts';
 import { authorizeRequest } from '../../access/authorization.ts';
 import { type Answer, completeJson } from '../../objects/calls/answer.ts';
 import type { User } from '../../objects/calls/user.ts';

@@ -1,7 +1,0 @@
-/** The thread for programs of this machine: the balancer, and the access to Services, names and the ingress. */
-import { balancerRole } from '../../balancer/main.ts';
-import { dnsRole } from '../../dns/main.ts';
-import { ingressRole, proxyRole, tunnelRole } from '../../proxy/main.ts';
-import { runWorker } from '../../threads/worker-main.ts';
-
-runWorker([balancerRole, proxyRole, dnsRole, ingressRole, tunnelRole]);

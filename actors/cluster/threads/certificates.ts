@@ -1,2 +1,0 @@
-/** A Piscina thread that signs certificates. */
-export { issue } from '../../io/certificate-work.ts';

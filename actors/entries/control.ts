@@ -1,0 +1,7 @@
+/** The thread of one master's controllers and scheduler. */
+
+import { runWorker } from '../../src/platform/threads/worker-main.ts';
+import { controllerRole, controllersRole } from '../controllers/main.ts';
+import { schedulerRole } from '../scheduler/main.ts';
+
+runWorker([controllersRole, controllerRole, schedulerRole]);

@@ -1,0 +1,10 @@
+/** The same as master.ts, with a connection to an etcd instead of a store. */
+
+import { runWorker } from '../../src/platform/threads/worker-main.ts';
+import { apiServerRole } from '../apiserver/main.ts';
+import { controllerRole, controllersRole } from '../controllers/main.ts';
+import { etcdStoreRole } from '../etcd-store/main.ts';
+import { gatewayRole } from '../gateway/main.ts';
+import { schedulerRole } from '../scheduler/main.ts';
+
+runWorker([etcdStoreRole, apiServerRole, gatewayRole, controllersRole, controllerRole, schedulerRole]);

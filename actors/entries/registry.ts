@@ -1,0 +1,6 @@
+/** The thread of the registry. */
+
+import { runWorker } from '../../src/platform/threads/worker-main.ts';
+import { registryRole } from '../registry/main.ts';
+
+runWorker([registryRole]);

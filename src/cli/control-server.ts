@@ -1,0 +1,181 @@
+/**
+ * An HTTP server through which `status`, `kill` and other commands reach a cluster in another process. It listens on
+ * loopback and requires a token.
+ */
+
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { rolloutsOf } from '../cluster/api/rollouts.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { FaultPlan } from '../cluster/core/faults/plan.ts';
+import type { TypedFault } from '../cluster/core/faults/typed-fault.ts';
+import { planOfTyped } from '../cluster/core/faults/typed-fault.ts';
+import { MembershipError } from '../cluster/membership/membership-error.ts';
+import { ClusterOptionsError } from '../cluster/options/options.ts';
+import { RecoveryError } from '../cluster/recovery/recovery-error.ts';
+import { listenHost } from '../cluster/topology/names.ts';
+import { isSameText } from '../platform/io/same-text.ts';
+import { controlBodyMax, controlPath, type PlainCommand, parseControlCommand } from './core/control.ts';
+import { holdLock } from './lock.ts';
+
+export interface ControlServer {
+  readonly url: string;
+  readonly token: string;
+  close(): void;
+}
+
+const signMs = 10_000;
+
+/** Serves commands for `cluster`. `onStop` is called after the answer to `stop` has been sent. */
+export async function serveControl(cluster: Cluster, onStop: () => void): Promise<ControlServer> {
+  const token = randomBytes(24).toString('base64url');
+  const server = createServer((request, response) => {
+    void answer(cluster, token, request, response, onStop);
+  });
+  server.listen(0, listenHost);
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  return {
+    url: `http://${listenHost}:${port}${controlPath}`,
+    token,
+    close: () => {
+      server.close();
+      server.closeAllConnections();
+    },
+  };
+}
+
+async function answer(
+  cluster: Cluster,
+  token: string,
+  request: IncomingMessage,
+  response: ServerResponse,
+  onStop: () => void,
+): Promise<void> {
+  if (!isSameText(request.headers.authorization ?? '', `Bearer ${token}`))
+    return end(response, 401, { error: 'wrong token' });
+  if (request.method !== 'POST' || request.url !== controlPath) return end(response, 404, { error: 'not found' });
+  const body = await readBody(request);
+  if (body === null) return end(response, 413, { error: `a command has at most ${controlBodyMax} bytes` });
+  const parsed = parseControlCommand(body);
+  if (parsed.type === 'malformed') return end(response, 400, { error: parsed.message });
+  if (parsed.command.type === 'runFaults' || parsed.command.type === 'injectFault')
+    return runFaults(cluster, parsed.command, response);
+  if (parsed.command.type === 'holdLock') return holdLock(cluster, parsed.command, response);
+  try {
+    end(response, 200, await carryOut(cluster, parsed.command));
+  } catch (error) {
+    end(response, statusOf(error), { error: (error as Error).message });
+  }
+  if (parsed.command.type === 'stop') onStop();
+}
+
+/**
+ * Runs a fault plan while the client is connected. Sends a space from time to time, because clients time out when they
+ * receive nothing.
+ */
+async function runFaults(
+  cluster: Cluster,
+  asked: { readonly plan: object } | TypedFault,
+  response: ServerResponse,
+): Promise<void> {
+  const left = new AbortController();
+  response.on('close', () => left.abort());
+  const sign = setInterval(() => response.write(' '), signMs);
+  try {
+    const plan = 'plan' in asked ? (asked.plan as FaultPlan) : planOfTyped(asked);
+    const report = await cluster.faults.run(plan, { signal: left.signal });
+    response.end(JSON.stringify(report));
+  } catch (error) {
+    response.end(JSON.stringify({ error: (error as Error).message }));
+  } finally {
+    clearInterval(sign);
+  }
+}
+
+function statusOf(error: unknown): number {
+  if (error instanceof MembershipError || error instanceof RecoveryError) return 409;
+  return error instanceof ClusterOptionsError ? 400 : 500;
+}
+
+async function carryOut(cluster: Cluster, command: PlainCommand): Promise<object> {
+  switch (command.type) {
+    case 'status':
+      return command.rollouts === true
+        ? { ...(await cluster.status()), rollouts: await rolloutsOf(cluster.api) }
+        : cluster.status();
+    case 'why': {
+      const { object, namespace, sinceMs } = command;
+      const options = { ...(namespace === null ? {} : { namespace }), ...(sinceMs === null ? {} : { sinceMs }) };
+      return cluster.why(object, options);
+    }
+    case 'kill':
+      await cluster.kill(command.member);
+      return {};
+    case 'pause':
+      await cluster.pause(command.member, command.forMs === null ? {} : { forMs: command.forMs });
+      return {};
+    case 'resume':
+      await cluster.resume(command.member);
+      return {};
+    case 'restart':
+      await cluster.restart(command.member);
+      return {};
+    case 'partition':
+      await cluster.partition(...command.groups);
+      return {};
+    case 'disturb':
+      // A program can define faults for members that do not exist yet. On the command line, an unknown name is more
+      // likely a typing error.
+      for (const name of command.rules.flatMap(({ from, to }) => [from, to])) if (name !== '*') cluster.member(name);
+      await cluster.disturb(...command.rules);
+      return {};
+    case 'heal':
+      await cluster.heal();
+      return {};
+    case 'addMaster':
+      return { member: (await cluster.addMaster({ learner: command.learner === true })).name };
+    case 'promoteMaster':
+      await cluster.promoteMaster(command.member);
+      return {};
+    case 'removeMaster':
+      await cluster.removeMaster(command.member);
+      return {};
+    case 'recover':
+      return cluster.recover();
+    case 'addNode':
+      return { member: (await cluster.addNode(command.group === null ? {} : { group: command.group })).name };
+    case 'removeNode':
+      await cluster.removeNode(command.member);
+      return {};
+    case 'dashboard': {
+      const { url, fingerprint } = await cluster.dashboard(command.port === null ? {} : { port: command.port });
+      return { url, fingerprint };
+    }
+    case 'joinToken':
+      return { token: await cluster.joinToken(), url: cluster.access.machineUrl ?? '' };
+    case 'saveSnapshot':
+      return { ...(await cluster.saveSnapshot(command.path)) };
+    case 'stop':
+      return {};
+  }
+}
+
+/** Returns null if the body is too long. */
+async function readBody(request: IncomingMessage): Promise<string | null> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of request as AsyncIterable<Buffer>) {
+    bytes += chunk.length;
+    if (bytes > controlBodyMax) return null;
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks).toString('utf8');
+}
+
+function end(response: ServerResponse, status: number, body: object): void {
+  response.writeHead(status, { 'Content-Type': 'application/json', Connection: 'close' });
+  response.end(JSON.stringify(body));
+}

@@ -1,0 +1,313 @@
+/** The commands for clusters in other processes, running or not. */
+
+import { resolve } from 'node:path';
+import { entryNames } from '../cluster/access.ts';
+import type { ClusterStatus } from '../cluster/core/cluster-status.ts';
+import { ClusterOptionsError } from '../cluster/options/options.ts';
+import type { Why } from '../control-plane/why/why.ts';
+import { flagsOfToken } from '../platform/cluster/machines/join-token.ts';
+import { removeDataFolder } from '../platform/data-directory/data-folder.ts';
+import { removeFromFile } from '../platform/data-directory/kubeconfig-file.ts';
+import {
+  isProcessRunning,
+  type ProcessIdentity,
+  signalProcess,
+  waitForEnd,
+} from '../platform/data-directory/process-identity.ts';
+import { directFetch } from '../platform/system/direct-fetch.ts';
+import { typedWord } from '../platform/system/user-shell.ts';
+import { CommandError } from './command-error.ts';
+import type { ControlCommand, PlainCommand } from './core/control.ts';
+import type { OutputFormat } from './core/invocation.ts';
+import { absenceReport, type ClusterSummary, listReport, statusReport } from './core/reports.ts';
+import type { ClusterRecord, Home } from './home.ts';
+import { printResult, type Terminal } from './terminal.ts';
+import { asTyped } from './typed-command.ts';
+
+/** The arguments that all commands need. */
+export interface CommandContext {
+  readonly home: Home;
+  readonly terminal: Terminal;
+  /** How people type this command here. */
+  readonly command: string;
+}
+
+export type Running = NonNullable<ClusterRecord['running']>;
+
+/** The timeout for an answer of the cluster. */
+const answerTimeoutMs = 30_000;
+/** The timeout for adding and removing masters. A join can take 30 s, and waits for earlier ones. */
+const changeTimeoutMs = 90_000;
+const stopTimeoutMs = 15_000;
+
+/** Lists all clusters of this user. Returns the exit code. */
+export async function listClusters({ home, terminal, command }: CommandContext, output: OutputFormat): Promise<number> {
+  const summaries: ClusterSummary[] = [];
+  for (const name of await home.names()) {
+    // If one record is damaged, list the others.
+    const record = await home.read(name).catch((error: unknown) => {
+      if (!(error instanceof ClusterOptionsError)) throw error;
+      terminal.warn(error.message);
+      return null;
+    });
+    if (record !== null) summaries.push(home.summaryOf(name, record));
+  }
+  printResult(terminal, output, listReport(summaries, command), { clusters: summaries });
+  return 0;
+}
+
+/** Prints the status of a cluster. Returns 0 only if the cluster and all its masters are ready. */
+export async function showStatus(
+  { home, terminal, command }: CommandContext,
+  name: string,
+  output: OutputFormat,
+): Promise<number> {
+  const record = await mustRead(home, name);
+  const summary = home.summaryOf(name, record);
+  if (summary.state !== 'running' || record.running === null) {
+    printResult(terminal, output, absenceReport(summary, command), { ...summary, ready: false, leader: null });
+    return 1;
+  }
+  const status = (await send(name, record.running, { type: 'status' })) as ClusterStatus;
+  printResult(terminal, output, asTyped(statusReport({ ...summary, status })), {
+    ...summary,
+    ...status,
+    masters: status.masters,
+  });
+  return status.ready && status.masters.every(({ ready }) => ready) ? 0 : 1;
+}
+
+/** Prints why an object is in its present state. Returns the exit code. */
+export async function showWhy(
+  surroundings: CommandContext,
+  name: string,
+  command: Extract<PlainCommand, { type: 'why' }>,
+  output: OutputFormat,
+): Promise<number> {
+  const why = (await ask(surroundings, name, command)) as Why;
+  printResult(surroundings.terminal, output, why.text.trimEnd(), why);
+  return 0;
+}
+
+/** Commands that print one line. */
+type Order = Exclude<PlainCommand, { type: 'status' | 'why' | 'recover' }>;
+
+/**
+ * Sends a command to the cluster and resolves with its answer. Throws CommandError if the cluster does not run or
+ * refuses.
+ */
+export async function ask(surroundings: CommandContext, name: string, command: ControlCommand): Promise<unknown> {
+  return send(name, await running(surroundings, name), command);
+}
+
+/** Resolves with the addresses of a running cluster. Throws CommandError if it does not run. */
+export async function running({ home, command }: CommandContext, name: string): Promise<Running> {
+  const record = await mustRead(home, name);
+  const summary = home.summaryOf(name, record);
+  if (summary.state !== 'running' || record.running === null) throw new CommandError(absenceReport(summary, command));
+  return record.running;
+}
+
+/**
+ * Sends a command to the cluster and prints the result. Returns the exit code. Throws CommandError if the cluster does
+ * not run or refuses.
+ */
+export async function control(
+  { home, terminal, command: typed }: CommandContext,
+  name: string,
+  order: Order,
+  output: OutputFormat,
+): Promise<number> {
+  // The cluster can run in another folder.
+  const command = order.type === 'saveSnapshot' ? { ...order, path: resolve(order.path) } : order;
+  const record = await mustRead(home, name);
+  const summary = home.summaryOf(name, record);
+  if (command.type === 'stop' && record.starting !== undefined && summary.state === 'starting') {
+    if (!(await endStart(name, record.starting, terminal))) return 1;
+    // A process that was ended at once could not update its record.
+    if ((await home.read(name))?.starting?.pid === record.starting.pid) {
+      await home.write(name, { options: record.options, running: null });
+    }
+    printResult(terminal, output, `the start of cluster ${name} was cancelled`, { name, ok: true, command });
+    return 0;
+  }
+  if (summary.state !== 'running' || record.running === null) throw new CommandError(absenceReport(summary, typed));
+  const answer = (await send(name, record.running, command)) as Answer;
+  if (command.type === 'stop') await awaitEnd(name, record.running.process);
+  const isLost =
+    summary.dataDirectory === null && record.options.etcd === undefined && record.options.joined === undefined;
+  if (command.type === 'stop' && isLost) terminal.warn(lostNote);
+  if (command.type === 'saveSnapshot' && answer.survivor !== undefined) {
+    terminal.warn(
+      `no majority of the masters answers: these are the data of ${answer.survivor}, and the last writes can be missing`,
+    );
+  }
+  printResult(terminal, output, doneText(name, command, answer), { name, ok: true, command, ...answer });
+  return 0;
+}
+
+/** Stops a cluster if it runs, and removes its files. Returns the exit code. */
+export async function deleteCluster(
+  { home, terminal }: CommandContext,
+  name: string,
+  output: OutputFormat,
+): Promise<number> {
+  const record = await mustRead(home, name);
+  const { running, starting, options } = record;
+  if (starting !== undefined && isProcessRunning(starting)) await endStart(name, starting, terminal);
+  if (running !== null && isProcessRunning(running.process)) await end(name, running, terminal);
+  await home.clearAfterCrash(record);
+  if (options.kubeconfigFile !== null) await removeFromFile(options.kubeconfigFile, entryNames(name));
+  if (options.dataDirectory !== null) await removeDataFolder(options.dataDirectory);
+  await home.remove(name);
+  if (options.etcd !== undefined) terminal.warn('its objects are still in the etcd');
+  printResult(terminal, output, `cluster ${name} is deleted`, { name, ok: true, command: { type: 'delete' } });
+  return 0;
+}
+
+const lostNote = 'its objects are lost; use --data-dir next time to keep them';
+
+/** Ends the process of a cluster that is still starting, by force if it does not react. Returns true if it ended. */
+async function endStart(name: string, starting: ProcessIdentity, terminal: Terminal): Promise<boolean> {
+  try {
+    if (!signalProcess(starting, 'SIGTERM')) return hasEnded(name, starting, terminal);
+    await awaitEnd(name, starting);
+    return true;
+  } catch (error) {
+    return await kill(name, starting, (error as Error).message, terminal);
+  }
+}
+
+/** Stops a cluster. Kills its process if it does not answer. */
+async function end(name: string, running: Running, terminal: Terminal): Promise<void> {
+  try {
+    await send(name, running, { type: 'stop' });
+    await awaitEnd(name, running.process);
+  } catch (error) {
+    await kill(name, running.process, (error as Error).message, terminal);
+  }
+}
+
+/** Returns whether the process has ended. */
+async function kill(name: string, identity: ProcessIdentity, reason: string, terminal: Terminal): Promise<boolean> {
+  if (!signalProcess(identity, 'SIGKILL')) return hasEnded(name, identity, terminal);
+  terminal.warn(`${reason}; killing process ${identity.pid}`);
+  await awaitEnd(name, identity);
+  return true;
+}
+
+/** For a process that got no signal. Warns if one with its id runs. */
+function hasEnded(name: string, identity: ProcessIdentity, terminal: Terminal): boolean {
+  if (!isProcessRunning(identity)) return true;
+  terminal.warn(
+    `process ${identity.pid} is left alone, because it may be another program by now; if it is cluster ${name}, end it yourself`,
+  );
+  return false;
+}
+
+export async function mustRead(home: Home, name: string): Promise<ClusterRecord> {
+  const record = await home.read(name);
+  if (record !== null) return record;
+  const names: string[] = [];
+  for (const each of await home.names()) if ((await home.read(each)) !== null) names.push(each);
+  const known = names.length === 0 ? 'you have no clusters' : `your clusters: ${names.join(', ')}`;
+  throw new CommandError(`no cluster ${name}; ${known}`);
+}
+
+/** Resolves with the cluster's answer to a command. Rejects with CommandError. */
+export async function send(name: string, place: Running, command: ControlCommand): Promise<unknown> {
+  const signal = command.type === 'runFaults' ? null : AbortSignal.timeout(timeoutMsOf(command));
+  const response = await post(name, place, command, signal);
+  const body = (await response.json()) as { readonly error?: string };
+  if (!response.ok || body.error !== undefined)
+    throw new CommandError(body.error ?? `cluster ${name} answered ${response.status}`);
+  return body;
+}
+
+/** Sends a command and resolves when the cluster begins to answer. */
+export async function post(
+  name: string,
+  { controlUrl, controlToken }: Running,
+  command: ControlCommand,
+  signal: AbortSignal | null,
+): Promise<Response> {
+  return directFetch(controlUrl, {
+    method: 'POST',
+    headers: { Authorization: `Bearer ${controlToken}`, 'Content-Type': 'application/json' },
+    body: JSON.stringify(command),
+    signal,
+  }).catch((error: Error) => {
+    const cause = error.cause instanceof Error ? error.cause.message : error.message;
+    throw new CommandError(`cluster ${name} does not answer: ${cause}`);
+  });
+}
+
+function timeoutMsOf({ type }: ControlCommand): number {
+  return type.endsWith('Master') || type === 'recover' ? changeTimeoutMs : answerTimeoutMs;
+}
+
+async function awaitEnd(name: string, identity: ProcessIdentity): Promise<void> {
+  if (await waitForEnd(identity, stopTimeoutMs)) return;
+  throw new CommandError(`cluster ${name} did not end within ${stopTimeoutMs / 1000} s`);
+}
+
+interface Answer {
+  /** The name of the new master or node. */
+  readonly member?: string;
+  /** The URL and the certificate of the dashboard. */
+  readonly url?: string;
+  readonly fingerprint?: string;
+  /** The token of `joinToken`. */
+  readonly token?: string;
+  /** The number of saved keys. */
+  readonly keys?: number;
+  /** The master whose data were saved without a majority. */
+  readonly survivor?: string;
+}
+
+/** Returns the command with the flags of `kubeadm join`. */
+function joinCommand(url = '', token = ''): string {
+  const { token: bearer, caCertHash, certificateKey } = flagsOfToken(token);
+  const trust = `--discovery-token-ca-cert-hash ${caCertHash} --certificate-key ${certificateKey}`;
+  return `threemaster join --server ${url} --token ${bearer} ${trust}`;
+}
+
+function doneText(name: string, command: Order, { member: added = '', url, fingerprint, token, keys }: Answer): string {
+  switch (command.type) {
+    case 'kill':
+      return `killed ${command.member}`;
+    case 'pause':
+      return command.forMs === null ? `paused ${command.member}` : `paused ${command.member} for ${command.forMs} ms`;
+    case 'resume':
+      return `resumed ${command.member}`;
+    case 'restart':
+      return `restarted ${command.member}`;
+    case 'partition':
+      return partitionText(command.groups);
+    case 'disturb':
+      return `disturbed: ${command.rules.map(({ from, to }) => `${from} to ${to}`).join(', ')}`.replaceAll('*', 'all');
+    case 'heal':
+      return 'healed';
+    case 'addMaster':
+    case 'addNode':
+      return `${added} has joined`;
+    case 'promoteMaster':
+      return `${command.member} has a vote now`;
+    case 'removeMaster':
+    case 'removeNode':
+      return `${command.member} has left`;
+    case 'dashboard':
+      return `${url}\nyour browser will warn about an unknown certificate; its SHA-256 fingerprint is\n${fingerprint}`;
+    case 'joinToken':
+      return joinCommand(url, token);
+    case 'saveSnapshot':
+      return `saved ${keys} keys to ${command.path}; restore them with: etcdctl snapshot restore ${typedWord(command.path)} --data-dir FOLDER`;
+    case 'stop':
+      return `cluster ${name} is stopped`;
+  }
+}
+
+function partitionText(groups: readonly (readonly string[])[]): string {
+  const named = groups.map((group) => group.join(','));
+  return groups.length === 1 ? `cut off from all others: ${named[0]}` : `cut off from each other: ${named.join(' | ')}`;
+}

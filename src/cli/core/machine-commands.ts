@@ -1,0 +1,57 @@
+/** The commands with which other machines join a cluster. */
+import type { Command } from 'commander';
+import { startOptions } from '../../cluster/core/options/table.ts';
+import { count } from '../../cluster/core/options/value-types.ts';
+import type { StartRequest } from './invocation.ts';
+import type { Common } from './member-commands.ts';
+import { addOptionFlags } from './option-flags.ts';
+
+interface JoinCommandOptions extends Common {
+  readonly server: string;
+  readonly token?: string;
+  readonly discoveryTokenCaCertHash?: string;
+  readonly certificateKey?: string;
+  readonly detach: boolean;
+}
+
+const { masters, nodes, bind, runtime, dataDirectory, kubeconfigFile, registryMirrors, cni } = startOptions;
+
+const joinOptions = {
+  masters: { ...masters, flag: { usage: masters.flag.usage, help: `${masters.help}, on this machine` } },
+  nodes: {
+    ...nodes,
+    ...count(0, 1_000),
+    flag: { usage: nodes.flag.usage, help: 'the number of worker nodes, 0 to 1000, on this machine' },
+  },
+  bind: { ...bind, help: 'the address at which the others reach this machine (default: the one that reaches them)' },
+  dataDirectory: { ...dataDirectory, help: 'keeps the names of the masters, and persistent volumes, in this folder' },
+  runtime,
+  kubeconfigFile,
+  registryMirrors,
+  cni,
+} as const;
+
+type TakeStart = (options: Common, isDetached: boolean, request: StartRequest) => void;
+
+export function addJoin(command: Command, take: TakeStart): void {
+  const given = addOptionFlags(command, joinOptions);
+  command
+    .description(
+      'join a cluster on other machines, with masters and nodes of this one; they share the etcd of that cluster',
+    )
+    .requiredOption('--server <url>', 'the API of the cluster: https://10.0.0.1:6443')
+    .option('--token <token>', 'what `threemaster token` printed there (default: THREEMASTER_TOKEN)')
+    .option('--discovery-token-ca-cert-hash <hash>', 'the hash by which this machine recognizes the cluster')
+    .option('--certificate-key <key>', 'the key that decrypts what the masters share')
+    .option('--detach', 'return when the machine is ready, and keep it running in the background', false)
+    .action((options: JoinCommandOptions) => {
+      const { discoveryTokenCaCertHash: caCertHash, certificateKey } = options;
+      const trust = {
+        ...(caCertHash === undefined ? {} : { caCertHash }),
+        ...(certificateKey === undefined ? {} : { certificateKey }),
+      };
+      const { server, token = '', detach } = options;
+      const usual = { masters: masters.default, nodes: nodes.default };
+      take(options, detach, { join: { server, token, ...trust }, ...usual, ...given() });
+    });
+}

@@ -1,0 +1,36 @@
+/** The program `etcd` for tests. It keeps the cluster alive, which has the data. */
+
+import { etcdFlags } from '../core/envtest/flag-tables.ts';
+import { ineffectiveEtcdFlags } from '../core/envtest/ineffective-flags.ts';
+import { readFlags } from '../core/envtest/read-flags.ts';
+import { answerAt, clientUrlsOf } from './etcd-answers.ts';
+import { openCluster } from './launch.ts';
+import { socketName } from './sockets.ts';
+
+export interface EtcdAddress {
+  /** The bundle of cluster-process.ts. */
+  readonly program: string;
+  readonly key: string;
+  /** The folder of the sockets, in which the process works. */
+  readonly folder: string;
+}
+
+/** Runs until it gets a signal. Ends the process if the flags are wrong or the cluster ends. */
+export async function runEtcd(given: readonly string[], place: EtcdAddress): Promise<void> {
+  const flags = readFlags(etcdFlags, given);
+  if (flags.type === 'refused') return leave(flags.text, flags.exitCode);
+  // The script answers that itself.
+  if (flags.type === 'help') return;
+  const cluster = openCluster(place.program, place.key);
+  const path = cluster.then(({ pid }) => `${place.folder}/${socketName(pid)}`);
+  answerAt(clientUrlsOf(flags.values), path, (problem) => leave(`etcd: ${problem}\n`, 1));
+  const { channel } = await cluster.catch((error: Error) => leave(`etcd: ${error.message}\n`, 1));
+  channel.send({ type: 'hold', ineffective: ineffectiveEtcdFlags(flags.values) });
+  await channel.closed;
+  leave('etcd: the cluster has ended\n', 1);
+}
+
+export function leave(text: string, code: number): never {
+  process.stderr.write(text);
+  process.exit(code);
+}

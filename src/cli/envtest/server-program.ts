@@ -1,0 +1,96 @@
+/** The program `kube-apiserver` for tests. The process of the cluster, which `etcd` has started, serves the API. */
+
+import { connect } from 'node:net';
+import { basename, dirname } from 'node:path';
+import { readServerFlags, type ServerRequest } from '../core/envtest/server-request.ts';
+import { connectIn } from '../waiting/channel.ts';
+import { bare, socketPath } from './etcd-answers.ts';
+import { type EtcdAddress, leave } from './etcd-program.ts';
+import { openCluster } from './launch.ts';
+import type { ClusterChannel, ToCluster } from './messages.ts';
+import { type FromCluster } from './messages.ts';
+import { withPaths } from './server-paths.ts';
+
+const askTimeoutMs = 20_000;
+const etcdPatienceMs = 60_000;
+const etcdPollMs = 20;
+
+/** Runs until it gets a signal. `typedIn` is the folder to which relative paths refer. */
+export async function runServer(given: readonly string[], place: EtcdAddress, typedIn: string): Promise<void> {
+  const read = readServerFlags(given);
+  if (read.type === 'refused') return leave(read.text, read.exitCode);
+  if (read.type !== 'serve') return;
+  const request = withPaths(read.request, typedIn);
+  const { channel, isOwn } = await clusterOf(request, place).catch((error: Error) =>
+    leave(`kube-apiserver: ${error.message}\n`, 1),
+  );
+  let isEnding = false;
+  channel.receive((message) => {
+    if (message.type === 'failed') leave(`Error: ${message.message}\n`, 1);
+    if (message.type === 'log') process.stderr.write(`${message.text}\n`);
+    if (message.type === 'ended') process.exit(0);
+  });
+  void channel.closed.then(() => (isEnding ? process.exit(0) : leave('kube-apiserver: the cluster has ended\n', 1)));
+  if (isOwn) channel.send({ type: 'hold', ineffective: [] });
+  channel.send({ type: 'serve', request });
+  const end = (): void => {
+    if (isEnding) process.exit(1);
+    isEnding = true;
+    channel.send({ type: 'end' });
+  };
+  process.on('SIGTERM', end).on('SIGINT', end);
+}
+
+/** Returns the cluster of the program `etcd`, or a new one that has its data in a real etcd. */
+async function clusterOf(
+  request: ServerRequest,
+  place: EtcdAddress,
+): Promise<{ channel: ClusterChannel; isOwn: boolean }> {
+  const { servers } = request.etcd;
+  // The cluster checks the settings. While there is none, a mistake in them should not have to wait.
+  const checkSettings = (): Promise<unknown> =>
+    import('./api-server-settings.ts').then(({ settingsOf }) => settingsOf(request, true));
+  const path = await awaitEtcd(servers, checkSettings);
+  if (path === null) return { channel: (await openCluster(place.program, place.key)).channel, isOwn: true };
+  // The whole path can be too long for a socket.
+  process.chdir(dirname(path));
+  const channel = await connectIn<FromCluster, ToCluster>('.', basename(path));
+  if (channel === null) throw new Error(`the cluster of the etcd at ${servers[0]} has ended`);
+  return { channel, isOwn: false };
+}
+
+/**
+ * Waits until one of the servers answers, because tests can start both programs at once. Returns the socket of its
+ * cluster, or null for a real etcd.
+ */
+async function awaitEtcd(servers: readonly string[], beforeWaiting: () => Promise<unknown>): Promise<string | null> {
+  const endMs = performance.now() + etcdPatienceMs;
+  for (let attempt = 0; performance.now() < endMs; attempt += 1) {
+    for (const url of servers) {
+      const answer = await askForSocket(url);
+      if (answer !== null) return /^HTTP\/1\.1 200 [\s\S]*?\r\n\r\n(\/.+)$/.exec(answer)?.[1] ?? null;
+    }
+    await (attempt === 0 ? beforeWaiting() : new Promise((resolve) => setTimeout(resolve, etcdPollMs)));
+  }
+  throw new Error(`no etcd listens at ${servers.join(', ')} after ${etcdPatienceMs / 1000} s; start etcd, too`);
+}
+
+/** Asks an etcd for the socket of its cluster. Resolves with what it answers, or with null if nothing listens. */
+function askForSocket(url: string): Promise<string | null> {
+  const { hostname, port, protocol } = new URL(url);
+  return new Promise((answer) => {
+    let text: string | null = null;
+    const socket = connect(Number(port || (protocol === 'http:' ? 80 : 443)), bare(hostname), () => {
+      text = '';
+      // Only a real etcd has TLS.
+      if (protocol !== 'http:') socket.destroy();
+      else socket.write(`GET ${socketPath} HTTP/1.1\r\nHost: ${hostname}\r\nConnection: close\r\n\r\n`);
+    });
+    socket.setTimeout(askTimeoutMs, () => socket.destroy());
+    socket.setEncoding('utf8').on('data', (part) => {
+      text += String(part);
+    });
+    socket.on('error', () => {});
+    socket.on('close', () => answer(text));
+  });
+}

@@ -1,0 +1,101 @@
+/** `threemaster faults`: runs fault plans against a cluster in another process. */
+
+import { alignedColumns } from '../base/aligned-columns.ts';
+import { parseFaultPlan } from '../cluster/core/faults/parse-plan.ts';
+import type { FaultPlan } from '../cluster/core/faults/plan.ts';
+import { FaultPlanError } from '../cluster/core/faults/plan-error.ts';
+import { readyFaultPlans } from '../cluster/core/faults/ready-plans.ts';
+import type { FaultReport } from '../cluster/core/faults/report.ts';
+import { describeKinds } from '../cluster/core/faults/typed-fault.ts';
+import { readStrictYaml } from '../kubernetes/api/yaml/yaml-text.ts';
+import { readTextFile } from '../platform/io/text-file.ts';
+import { CommandError } from './command-error.ts';
+import { ask, type CommandContext } from './control.ts';
+import type { ControlCommand } from './core/control.ts';
+import type { FaultsRequest, OutputFormat } from './core/invocation.ts';
+import { printResult } from './terminal.ts';
+
+const readyPlans: ReadonlyMap<string, FaultPlan> = new Map(Object.entries(readyFaultPlans));
+
+/** Lists the built-in plans. */
+export function listFaultPlans({ terminal }: CommandContext, output: OutputFormat): number {
+  const plans = [...readyPlans].map(([name, { description = '' }]) => ({ name, description }));
+  const rows = plans.map(({ name, description }) => [name, description]);
+  printResult(terminal, output, alignedColumns([['NAME', 'WHAT HAPPENS'], ...rows]), { plans });
+  return 0;
+}
+
+export function listFaultKinds({ terminal }: CommandContext, output: OutputFormat): number {
+  const kinds = describeKinds();
+  const rows = kinds.map(({ name, help, fields }) => [
+    name,
+    fields.map((field) => (field.isNeeded ? field.name : `[${field.name}]`)).join(' '),
+    help,
+  ]);
+  printResult(terminal, output, alignedColumns([['KIND', 'FIELDS', 'WHAT HAPPENS'], ...rows]), { kinds });
+  return 0;
+}
+
+/** Runs a plan until all its faults have ended. Returns 0 only if every fault happened. */
+export async function runFaultPlan(
+  surroundings: CommandContext,
+  name: string,
+  { plan: wanted, seed }: FaultsRequest,
+  output: OutputFormat,
+): Promise<number> {
+  const found = await faultPlanNamed(wanted);
+  return askForFaults(
+    surroundings,
+    name,
+    { type: 'runFaults', plan: seed === null ? found : { ...found, seed } },
+    output,
+  );
+}
+
+/** Returns when all faults have ended: 0 only if each of them happened. */
+export async function askForFaults(
+  surroundings: CommandContext,
+  name: string,
+  command: Extract<ControlCommand, { readonly type: 'runFaults' | 'injectFault' }>,
+  output: OutputFormat,
+): Promise<number> {
+  const report = (await ask(surroundings, name, command)) as FaultReport;
+  printResult(surroundings.terminal, output, reportText(report), report);
+  return report.faults.every(({ prevented }) => prevented === null) ? 0 : 1;
+}
+
+/** Resolves with a built-in plan or the plan in a file. */
+export async function faultPlanNamed(wanted: string): Promise<FaultPlan> {
+  return readyPlans.get(wanted) ?? planIn(wanted);
+}
+
+async function planIn(path: string): Promise<FaultPlan> {
+  const text = await readTextFile(path).catch((error: Error) => {
+    const ready = [...readyPlans.keys()].join(', ');
+    throw new CommandError(
+      `${path} is neither a built-in plan (${ready}) nor a file that can be read: ${error.message}`,
+    );
+  });
+  const read = readStrictYaml(text);
+  if (read.type === 'malformed') throw new CommandError(`${path}: ${read.message}`);
+  try {
+    parseFaultPlan(read.value);
+  } catch (error) {
+    if (error instanceof FaultPlanError) throw new CommandError(`${path}: ${error.message}`);
+    throw error;
+  }
+  // The check above has accepted these fields.
+  return read.value as unknown as FaultPlan;
+}
+
+function reportText({ faults, fromMs, seed }: FaultReport): string {
+  const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
+  const rows = faults.map(({ fault, targets, prevented, ...when }) => [
+    fault,
+    targets.join(', ') || '-',
+    seconds(when.fromMs - fromMs),
+    seconds(when.untilMs - fromMs),
+    prevented ?? '-',
+  ]);
+  return `${alignedColumns([['FAULT', 'TARGETS', 'FROM', 'UNTIL', 'TROUBLE'], ...rows])}\nseed ${seed}`;
+}

@@ -1,0 +1,47 @@
+/** The options that a cluster keeps for its next start. */
+import { resolve } from 'node:path';
+import { collect, type NamesWith, type Rows } from '../cluster/core/options/row.ts';
+import { startOptions } from '../cluster/core/options/table.ts';
+import type { StartRequest } from './core/invocation.ts';
+
+type Transient = NamesWith<typeof startOptions, { flag: { isTransient: true } }>;
+type Defaults = Required<Pick<StartRequest, 'masters' | 'nodes' | 'profile'>>;
+type Kept = Omit<StartRequest, Transient | 'join' | 'dataDirectory' | 'kubeconfigFile'>;
+
+/** Paths are absolute. An option that was removed is absent, and so are newer options in files of earlier versions. */
+export type KeptOptions = Defaults & { readonly [Name in keyof Kept]?: NonNullable<Kept[Name]> } & {
+  /** The API of the cluster that this machine has joined. Absent if it has started the cluster. */
+  readonly joined?: string;
+  /** Null if the data is lost when the process ends. */
+  readonly dataDirectory: string | null;
+  readonly kubeconfigFile: string | null;
+};
+
+export const defaults = collect(startOptions, ({ flag }) => flag?.default) as Defaults;
+
+type Values = Readonly<Record<string, unknown>>;
+
+/** Returns the options of the command line. Missing ones come from the last start, or else from the defaults. */
+export function keptOptions(request: StartRequest, earlier: KeptOptions | undefined): KeptOptions {
+  const chosen: Values = { ...defaults, ...earlier, ...withAbsolutePaths(startOptions, request) };
+  const kept = collect(startOptions, ({ flag }, name) => {
+    const isRemoved = chosen[name] === null || chosen[name] === false || chosen[name] === '';
+    return isRemoved || flag?.isTransient ? undefined : chosen[name];
+  });
+  const joined = request.join === undefined ? {} : { joined: request.join.server };
+  return { dataDirectory: null, kubeconfigFile: null, ...joined, ...kept } as KeptOptions;
+}
+
+/** Returns the options that apply to this start only. */
+export function transientOptions(request: StartRequest): Pick<StartRequest, Transient> {
+  return collect(startOptions, ({ flag }, name) => (flag?.isTransient ? (request as Values)[name] : undefined));
+}
+
+function withAbsolutePaths(rows: Rows, values: Values): Values {
+  return collect(rows, ({ isPath, fieldFlags }, name) => {
+    const value = values[name];
+    if (!value) return value;
+    if (fieldFlags !== undefined) return withAbsolutePaths(fieldFlags, value as Values);
+    return isPath ? resolve(value as string) : value;
+  });
+}

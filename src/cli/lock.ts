@@ -1,0 +1,125 @@
+/**
+ * `threemaster lock`: the process of the cluster holds the lock while the command line is connected to it. So the lock
+ * is released when this process ends, even if it is killed.
+ */
+
+import type { ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import type { ServerResponse } from 'node:http';
+import { constants } from 'node:os';
+import type { Cluster } from '../cluster/cluster.ts';
+import { startProgram, stopProgram } from '../platform/system/processes.ts';
+import { CommandError } from './command-error.ts';
+import { type CommandContext, post, running } from './control.ts';
+import type { ControlCommand, LockNews } from './core/control.ts';
+import type { LockRequest } from './core/lock-command.ts';
+
+/** How often a line is sent, because clients time out when they receive nothing. */
+const signMs = 10_000;
+
+/** Holds a lock while the client is connected, and writes a line of JSON at each change. */
+export async function holdLock(
+  cluster: Pick<Cluster, 'acquireLock' | 'tryLock'>,
+  { lock, ttlSeconds, waits }: ControlCommand & { readonly type: 'holdLock' },
+  response: ServerResponse,
+): Promise<void> {
+  const left = new AbortController();
+  response.on('close', () => left.abort(new Error('the client has left')));
+  const sign = setInterval(() => response.write('\n'), signMs);
+  response.write('\n');
+  const tell = (news: LockNews): void => void response.write(`${JSON.stringify(news)}\n`);
+  try {
+    const held = await cluster[waits ? 'acquireLock' : 'tryLock'](lock, { ttlSeconds, signal: left.signal });
+    if (held === null) return tell({ type: 'taken' });
+    tell({ type: 'held' });
+    const lost = new Promise<void>((resolve) => void held.lost$.subscribe({ next: () => resolve() }));
+    const leaving = left.signal.aborted ? Promise.resolve() : once(left.signal, 'abort').then(() => {});
+    const isLost = await Promise.race([lost.then(() => true), leaving.then(() => false)]);
+    if (isLost) return tell({ type: 'lost' });
+    await held.release();
+  } catch (error) {
+    if (!left.signal.aborted) tell({ type: 'failed', message: (error as Error).message });
+  } finally {
+    clearInterval(sign);
+    response.end();
+  }
+}
+
+/**
+ * Runs a command while holding a lock. Returns the exit code of the command, or 1 if the lock is taken. If the lock is
+ * lost, ends the command and returns 1.
+ */
+export async function runWithLock(
+  surroundings: CommandContext,
+  name: string,
+  { command, ...request }: LockRequest,
+): Promise<number> {
+  const { terminal } = surroundings;
+  const leaving = new AbortController();
+  const place = await running(surroundings, name);
+  try {
+    const response = await post(name, place, { type: 'holdLock', ...request }, leaving.signal);
+    const news = newsOf(name, response);
+    const { value: first } = await news.next();
+    if (first?.type === 'taken') {
+      terminal.warn(`threemaster: the lock ${request.lock} is taken`);
+      return 1;
+    }
+    if (first?.type !== 'held') throw new CommandError(first?.type === 'failed' ? first.message : goneText(name));
+    const child = start(command);
+    const ended = exitCodeOf(child);
+    const lost = news.next().then(
+      () => 'lost' as const,
+      () => 'lost' as const,
+    );
+    const outcome = await Promise.race([ended, lost]);
+    if (outcome !== 'lost') return outcome;
+    terminal.warn(`threemaster: the lock ${request.lock} was lost; ending ${command[0]}`);
+    stopProgram(child);
+    await ended;
+    return 1;
+  } finally {
+    leaving.abort();
+  }
+}
+
+function start(command: readonly string[]): ChildProcess {
+  try {
+    return startProgram(command, { stdio: 'inherit' });
+  } catch (error) {
+    throw new CommandError(`the command cannot be run: ${(error as Error).message}`);
+  }
+}
+
+async function exitCodeOf(child: ChildProcess): Promise<number> {
+  // The terminal also sends Ctrl-C to the command. The command decides how to react, and the lock is held until it has
+  // ended.
+  const wait = (): void => {};
+  const passOn = (): void => stopProgram(child);
+  process.on('SIGINT', wait).on('SIGTERM', passOn);
+  try {
+    const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals | null];
+    return code ?? 128 + (signal === null ? 0 : constants.signals[signal]);
+  } catch (error) {
+    throw new CommandError(`the command cannot be run: ${(error as Error).message}`);
+  } finally {
+    process.off('SIGINT', wait).off('SIGTERM', passOn);
+  }
+}
+
+/** Yields the lines of the answer as they arrive. */
+async function* newsOf(name: string, response: Response): AsyncGenerator<LockNews, undefined> {
+  if (!response.ok) throw new CommandError(`cluster ${name} answered ${response.status}`);
+  let text = '';
+  for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
+    text += Buffer.from(chunk).toString('latin1');
+    const lines = text.split('\n');
+    text = lines.pop() ?? '';
+    for (const line of lines) if (line !== '') yield JSON.parse(line) as LockNews;
+  }
+  return undefined;
+}
+
+function goneText(name: string): string {
+  return `cluster ${name} has ended`;
+}

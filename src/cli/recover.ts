@@ -1,0 +1,36 @@
+/** `threemaster recover`: makes a new cluster of a master that has outlived the majority. */
+
+import { resolve } from 'node:path';
+import type { RecoveryReport } from '../cluster/core/recovery-report.ts';
+import { recoverDataDirectory } from '../cluster/recovery/recover.ts';
+import { typedWord } from '../platform/system/user-shell.ts';
+import { CommandError } from './command-error.ts';
+import { ask, type CommandContext, mustRead } from './control.ts';
+import type { Invocation } from './core/invocation.ts';
+import { printResult } from './terminal.ts';
+
+/** Returns the exit code. */
+export async function recoverCluster(
+  surroundings: CommandContext,
+  { name, dataDirectory, output }: Extract<Invocation, { readonly type: 'recover' }>,
+): Promise<number> {
+  const { terminal, command } = surroundings;
+  const folder = dataDirectory === null ? await folderIfStopped(surroundings, name) : resolve(dataDirectory);
+  const report =
+    folder === null
+      ? ((await ask(surroundings, name, { type: 'recover' })) as RecoveryReport)
+      : await recoverDataDirectory(folder);
+  const start =
+    folder === null ? [] : [`Start the cluster with: ${command} start --name ${name} --data-dir ${typedWord(folder)}`];
+  const text = [report.text, ...start, `Add more masters with: ${command} add-master --name ${name}`].join('\n');
+  printResult(terminal, output, text, { name, ok: true, ...report });
+  return 0;
+}
+
+/** Resolves with the data directory of a cluster, or with null if the cluster runs. */
+async function folderIfStopped({ home }: CommandContext, name: string): Promise<string | null> {
+  const { state, dataDirectory } = home.summaryOf(name, await mustRead(home, name));
+  if (state === 'running') return null;
+  if (dataDirectory !== null) return dataDirectory;
+  throw new CommandError(`cluster ${name} does not run and has no data directory, so there is nothing to recover`);
+}

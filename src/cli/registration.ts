@@ -1,0 +1,69 @@
+/**
+ * Registers a cluster of this process under its name, so that `threemaster list`, `status` and the other commands find
+ * it.
+ */
+import { copyFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { filter } from 'rxjs';
+import type { Cluster } from '../cluster/cluster.ts';
+import { addToFile } from '../platform/data-directory/kubeconfig-file.ts';
+import { ownProcess } from '../platform/data-directory/process-identity.ts';
+import { serveControl } from './control-server.ts';
+import type { Home } from './home.ts';
+import type { KeptOptions } from './kept-options.ts';
+
+export interface Registration {
+  readonly pid: number;
+  /** Resolves when `threemaster stop` is called. */
+  readonly askedToStop: Promise<void>;
+  /** Closes the control address and waits for the last write of the record. The cluster must have ended. */
+  close(): Promise<void>;
+}
+
+/** Registers a running cluster. The folder for its name must exist and be locked. */
+export async function register(
+  home: Home,
+  name: string,
+  options: KeptOptions,
+  cluster: Cluster,
+): Promise<Registration> {
+  let askForEnd = (): void => {};
+  const askedToStop = new Promise<void>((done) => {
+    askForEnd = done;
+  });
+  const control = await serveControl(cluster, askForEnd);
+  try {
+    await copyFile(cluster.kubeconfigPath, home.kubeconfigPath(name));
+    if (options.kubeconfigFile !== null) await addToFile(options.kubeconfigFile, cluster.access.config);
+    const running = {
+      process: ownProcess(),
+      controlUrl: control.url,
+      controlToken: control.token,
+      url: cluster.access.url,
+      registry: cluster.access.registry,
+      etcd: cluster.access.etcd,
+      token: cluster.access.token,
+      temporaryFolder: options.dataDirectory === null ? dirname(cluster.kubeconfigPath) : null,
+    };
+    await home.write(name, { options: asItIs(options, cluster), running });
+    let written = Promise.resolve();
+    const changed = cluster.events$.pipe(filter(({ type }) => type === 'masterAdded' || type === 'masterRemoved'));
+    changed.subscribe(() => {
+      const record = { options: asItIs(options, cluster), running };
+      written = written.then(() => home.write(name, record)).catch(() => {});
+    });
+    const close = async (): Promise<void> => {
+      control.close();
+      await written;
+    };
+    return { pid: running.process.pid, askedToStop, close };
+  } catch (error) {
+    control.close();
+    throw error;
+  }
+}
+
+/** Updates the number of masters, which can have changed since the start. */
+export function asItIs(options: KeptOptions, cluster: Cluster): KeptOptions {
+  return { ...options, masters: cluster.masters().length };
+}

@@ -1,0 +1,122 @@
+/** Parses the command line, and runs the command. */
+
+import { readFileSync } from 'node:fs';
+import { type CommandContext, control, deleteCluster, listClusters, showStatus, showWhy } from './control.ts';
+import { parseCommandLine } from './core/command-line.ts';
+import type { Invocation } from './core/invocation.ts';
+import { showDemo } from './demo-cluster.ts';
+import { serveDetached, startDetached } from './detached.ts';
+import { askForFaults, listFaultKinds, listFaultPlans, runFaultPlan } from './fault-plans.ts';
+import { Home } from './home.ts';
+import { manageImages } from './images.ts';
+import { runWithLock } from './lock.ts';
+import { printLogs } from './logs.ts';
+import { plainMessageOf } from './plain-errors.ts';
+import { pushFolder } from './push.ts';
+import { recoverCluster } from './recover.ts';
+import { restoreFromEtcd } from './restore.ts';
+import { type Start, startHere, titleOf } from './start.ts';
+import { processTerminal as terminal } from './terminal.ts';
+import { asTyped, ownCommand } from './typed-command.ts';
+import { watchStatus } from './watch-status.ts';
+
+const packageFile = new URL('../package.json', import.meta.url);
+/**
+ * The environment variable for the administrator's token. Other users of the machine can see the option `--token` for a
+ * moment.
+ */
+const tokenVariable = 'THREEMASTER_TOKEN';
+const manifest = new URL('../examples/shop.yaml', import.meta.url);
+const { version } = JSON.parse(readFileSync(packageFile, 'utf8')) as { version: string };
+
+/** `words` are the arguments without the name of the program. */
+export function parse(words: readonly string[]): Invocation {
+  return parseCommandLine(words, version);
+}
+
+/** Returns the exit code. Errors are printed. `detach` carries out `start --detach`. */
+export async function runCommand(invocation: Invocation, detach: Start = startDetached): Promise<number> {
+  try {
+    return await carryOut(invocation, detach);
+  } catch (error) {
+    const message = plainMessageOf(error, new Home().path) ?? (error as Error).stack ?? String(error);
+    terminal.warn(`threemaster: ${asTyped(message)}`);
+    return 1;
+  }
+}
+
+async function carryOut(invocation: Invocation, detach: Start): Promise<number> {
+  const surroundings: CommandContext = { home: new Home(), terminal, command: ownCommand() };
+  switch (invocation.type) {
+    case 'print':
+      (invocation.exitCode === 0 ? process.stdout : process.stderr).write(invocation.text);
+      return invocation.exitCode;
+    case 'demo':
+      return showDemo(surroundings, invocation, manifest);
+    case 'start': {
+      process.title = titleOf(invocation.name);
+      const start = invocation.isDetached ? detach : startHere;
+      const request = { ...tokenOfEnvironment(process.env), ...invocation.request };
+      return start(surroundings, { name: invocation.name, request }, invocation.output);
+    }
+    case 'serve':
+      return serveDetached(surroundings);
+    case 'push':
+      return pushFolder(surroundings, invocation.name, invocation.request, invocation.output);
+    case 'image':
+      return manageImages(surroundings, invocation.name, invocation.request, invocation.output);
+    case 'lab': {
+      // Loaded only when needed, so that the other commands start faster.
+      const { runLab } = await import('./lab.ts');
+      return runLab(invocation.request, terminal);
+    }
+    case 'runFaults':
+      return runFaultPlan(surroundings, invocation.name, invocation.request, invocation.output);
+    case 'lock':
+      return runWithLock(surroundings, invocation.name, invocation.request);
+    case 'restoreSnapshot':
+      return restoreFromEtcd(surroundings, invocation, invocation.output);
+    case 'recover':
+      return recoverCluster(surroundings, invocation);
+    case 'injectFault':
+      return askForFaults(surroundings, invocation.name, invocation.command, invocation.output);
+    case 'listFaultKinds':
+      return listFaultKinds(surroundings, invocation.output);
+    case 'listFaults':
+      return listFaultPlans(surroundings, invocation.output);
+    case 'logs':
+      return printLogs(surroundings, invocation.name, invocation.request, invocation.output);
+    case 'completion':
+    case 'complete': {
+      const { printCompletion } = await import('./completion.ts');
+      return printCompletion(surroundings, invocation, version);
+    }
+    case 'watchStatus':
+      return watchStatus(surroundings, invocation.name, invocation.output);
+    case 'list':
+      return listClusters(surroundings, invocation.output);
+    case 'envtest': {
+      const { printPrograms } = await import('./envtest/make-programs.ts');
+      return printPrograms(surroundings, version, invocation);
+    }
+    case 'standby': {
+      const { manageStandby } = await import('./standby/standby-command.ts');
+      return manageStandby(surroundings, invocation.request, invocation.output);
+    }
+    case 'delete':
+      return deleteCluster(surroundings, invocation.name, invocation.output);
+    case 'control': {
+      const { name, command, output } = invocation;
+      if (command.type === 'status') return showStatus(surroundings, name, output);
+      if (command.type === 'why') return showWhy(surroundings, name, command, output);
+      return control(surroundings, name, command, output);
+    }
+  }
+}
+
+/** Returns the administrator's token and removes it from the environment, which programs in pods can inherit. */
+function tokenOfEnvironment(environment: NodeJS.ProcessEnv): { readonly adminToken?: string } {
+  const { [tokenVariable]: adminToken = '' } = environment;
+  delete environment[tokenVariable];
+  return adminToken === '' ? {} : { adminToken };
+}

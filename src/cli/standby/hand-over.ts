@@ -1,0 +1,28 @@
+/** Offers a command to the waiting process. This runs before the program is loaded, so it imports little. */
+import { mayHandOver } from '../core/standby/rules.ts';
+import { type Taken, take } from '../waiting/handshake.ts';
+import { ownFingerprint } from '../waiting/own-fingerprint.ts';
+import { folderInUse } from './folder.ts';
+import type { Call, ToCommand } from './messages.ts';
+import { Relay } from './relay.ts';
+
+/** The process listens only when it is warm, and then answers within milliseconds. */
+const answerMs = 500;
+
+/** Resolves with the exit code of the command, or with null if no waiting process has run it. */
+export async function handOver(): Promise<number | null> {
+  // If an error is a problem for the start, too, the start reports it.
+  const taken = mayHandOver(process.argv.slice(2)) ? await takeWaiting().catch(() => null) : null;
+  if (taken === null) return null;
+  const { channel, pid } = taken;
+  const relay = new Relay(channel.socket, pid);
+  channel.receive((message) => relay.take(message));
+  await channel.closed;
+  return relay.end();
+}
+
+async function takeWaiting(): Promise<Taken<ToCommand, never> | null> {
+  const folder = folderInUse();
+  const call: Call = { argv: process.argv, folder: process.cwd(), variables: process.env };
+  return folder === null ? null : take(folder, ownFingerprint(), call, answerMs);
+}

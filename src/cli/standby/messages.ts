@@ -1,0 +1,31 @@
+/** The messages between a command and the waiting process that runs its cluster. */
+
+import type { Variables } from '../core/standby/fingerprint.ts';
+import { Channel } from '../waiting/channel.ts';
+
+/** A command as the user has typed it. */
+export interface Call {
+  /** `process.argv` of the command. */
+  readonly argv: readonly string[];
+  readonly folder: string;
+  readonly variables: Variables;
+}
+
+export interface Output {
+  readonly stream: 'stdout' | 'stderr';
+  /** One character for each byte. */
+  readonly bytes: string;
+}
+
+export type ToCommand =
+  /** The title that the command's own process would have had. */
+  | { readonly type: 'title'; readonly title: string }
+  | ({ readonly type: 'output' } & Output)
+  /** From now on, the cluster does not end with the command. */
+  | { readonly type: 'detached'; readonly logPath: string }
+  /** The last output of `start --detach`: the cluster is ready, or its start has failed. */
+  | ({ readonly type: 'done'; readonly exitCode: number } & Output)
+  /** The process is ending. */
+  | { readonly type: 'exit'; readonly exitCode: number };
+
+export type CommandChannel = Channel<never, ToCommand>;

@@ -1,0 +1,56 @@
+/** Starts the process that waits for the next start, if the user has switched standby on. */
+
+import type { ChildProcess } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { runInBackground } from '../background.ts';
+import { waitingVariablesOf } from '../core/standby/fingerprint.ts';
+import { isQuiet } from '../core/standby/rules.ts';
+import { livingPidFilesIn, pidFilesIn, stopWaiting } from '../waiting/pid-files.ts';
+import { folderInUse } from './folder.ts';
+
+/** The cluster must be quiet for this long. */
+const quietMs = 1_000;
+
+export function launchWaiting(folder: string): ChildProcess {
+  const program = fileURLToPath(new URL('standby.js', import.meta.url));
+  return runInBackground(folder, [program], waitingVariablesOf(process.env));
+}
+
+/**
+ * Is called before this process starts a cluster. If another process is still waiting, it was of no use for this start,
+ * and may be busy with warming up. So it ends, and gets a successor when this process ends, at the latest.
+ */
+export function beginRespawn(): void {
+  withFolder((folder) => {
+    for (const notice of pidFilesIn(folder)) stopWaiting(folder, notice);
+  });
+  process.on('exit', succeed);
+}
+
+/** Is called when the cluster is ready. Warming up takes processors, so it waits until the cluster has little work. */
+export function respawnWhenQuiet(): void {
+  withFolder(() => {
+    const [before, beganMs] = [process.cpuUsage(), performance.now()];
+    const look = (): void => {
+      const { user, system } = process.cpuUsage(before);
+      if (isQuiet((user + system) / 1_000, performance.now() - beganMs)) succeed();
+      else respawnWhenQuiet();
+    };
+    setTimeout(look, quietMs).unref();
+  });
+}
+
+function succeed(): void {
+  withFolder((folder) => {
+    if (livingPidFilesIn(folder).length === 0) launchWaiting(folder);
+  });
+}
+
+function withFolder(use: (folder: string) => void): void {
+  try {
+    const folder = folderInUse();
+    if (folder !== null) use(folder);
+  } catch {
+    // The next start works without a waiting process, and this cluster must not fail for it.
+  }
+}

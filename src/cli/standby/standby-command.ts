@@ -1,0 +1,87 @@
+/** `threemaster standby`: shows the waiting processes, starts one, or ends all. */
+
+import { chmodSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isProcessRunning } from '../../platform/data-directory/process-identity.ts';
+import { logIn } from '../background.ts';
+import { CommandError } from '../command-error.ts';
+import type { CommandContext } from '../control.ts';
+import type { OutputFormat } from '../core/invocation.ts';
+import { type StandbyRequest, standbyReport, type WaitingSummary } from '../core/standby/standby-command.ts';
+import { socketFolder } from '../envtest/sockets.ts';
+import { printResult } from '../terminal.ts';
+import { ownFingerprint } from '../waiting/own-fingerprint.ts';
+import type { PidFile } from '../waiting/pid-files.ts';
+import { livingPidFilesIn, pidFilesIn, socketOf, stopWaiting } from '../waiting/pid-files.ts';
+import { folderInUse, ownObstacle, standbyFolder, switchIn } from './folder.ts';
+import { launchWaiting } from './respawn.ts';
+
+const pollMs = 20;
+const warmTimeoutMs = 60_000;
+const endTimeoutMs = 15_000;
+
+/** Returns the exit code. */
+export async function manageStandby(
+  { terminal }: CommandContext,
+  request: StandbyRequest,
+  output: OutputFormat,
+): Promise<number> {
+  if (request === 'on') await switchOn(standbyFolder());
+  if (request === 'off') await switchOff(standbyFolder());
+  const processes = [...summariesOf('start', standbyFolder()), ...summariesOf('envtest', socketFolder())];
+  const summary = { on: existsSync(switchIn(standbyFolder())), processes };
+  printResult(terminal, output, standbyReport(summary), summary);
+  return 0;
+}
+
+function summariesOf(purpose: WaitingSummary['purpose'], folder: string): readonly WaitingSummary[] {
+  const stateOf = (notice: PidFile): WaitingSummary['state'] => {
+    if (notice.fingerprint !== ownFingerprint()) return 'different';
+    return existsSync(join(folder, socketOf(notice))) ? 'ready' : 'warming';
+  };
+  return livingPidFilesIn(folder).map((notice) => ({
+    pid: notice.process.pid,
+    purpose,
+    state: stateOf(notice),
+    leftMs: Math.max(0, notice.endsAtMs - Date.now()),
+  }));
+}
+
+/** Resolves when a process is ready for the next start. */
+async function switchOn(folder: string): Promise<void> {
+  const obstacle = ownObstacle();
+  if (obstacle !== null) throw new CommandError(`standby cannot be switched on: ${obstacle}`);
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  chmodSync(folder, 0o700);
+  writeFileSync(switchIn(folder), '');
+  if (folderInUse() === null) throw new CommandError(`standby cannot be switched on: ${folder} is not yours alone`);
+  const isOfUse = (notice: PidFile): boolean =>
+    notice.fingerprint === ownFingerprint() && isProcessRunning(notice.process);
+  for (const notice of pidFilesIn(folder)) if (!isOfUse(notice)) stopWaiting(folder, notice);
+  const states = (): readonly string[] => summariesOf('start', folder).map(({ state }) => state);
+  const child = states().length === 0 ? launchWaiting(folder) : null;
+  const isWarming = (): boolean =>
+    states().includes('warming') || (child?.exitCode === null && child.signalCode === null);
+  await until(() => states().includes('ready') || !isWarming(), warmTimeoutMs);
+  if (states().includes('ready')) return;
+  throw new CommandError(`standby is on, but its process did not get ready; see ${logIn(folder)}`);
+}
+
+/** Resolves when the waiting processes have ended, also those for envtest. */
+async function switchOff(folder: string): Promise<void> {
+  rmSync(switchIn(folder), { force: true });
+  const dismissed = [folder, socketFolder()].flatMap((each) =>
+    pidFilesIn(each).filter((notice) => stopWaiting(each, notice)),
+  );
+  const left = (): PidFile | undefined => dismissed.find((notice) => isProcessRunning(notice.process));
+  await until(() => left() === undefined, endTimeoutMs);
+  const pid = left()?.process.pid;
+  if (pid !== undefined) throw new CommandError(`process ${pid} did not end within ${endTimeoutMs / 1_000} s`);
+}
+
+/** Resolves when the condition is met, or when the time is over. */
+async function until(isMet: () => boolean, timeoutMs: number): Promise<void> {
+  const endMs = performance.now() + timeoutMs;
+  while (!isMet() && performance.now() < endMs) await sleep(pollMs);
+}

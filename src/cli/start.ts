@@ -1,0 +1,266 @@
+/** `threemaster start`: runs a named cluster in this process. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { exportLine } from '../base/shell-word.ts';
+import type { EtcdAccess } from '../cluster/access.ts';
+import { Cluster } from '../cluster/cluster.ts';
+import { clusterOptions } from '../cluster/core/options/table.ts';
+import type { ClusterOptions } from '../cluster/options/options.ts';
+import { logLine, plainLine, warningSink } from '../cluster/reports/log-lines.ts';
+import { clusterWideOptions } from '../platform/cluster/machines/join.ts';
+import { tokenOfFlags } from '../platform/cluster/machines/join-token.ts';
+import { mastersIn } from '../platform/data-directory/data-folder.ts';
+import { checkFile } from '../platform/data-directory/kubeconfig-file.ts';
+import { ownProcess } from '../platform/data-directory/process-identity.ts';
+import { lockFolder } from '../platform/data-directory/process-lock.ts';
+import { obstacleToContainers } from '../platform/io/linux/node-namespaces.ts';
+import { readTextFile } from '../platform/io/text-file.ts';
+import { userShell } from '../platform/system/user-shell.ts';
+import { CommandError } from './command-error.ts';
+import type { CommandContext } from './control.ts';
+import type { OutputFormat, StartRequest } from './core/invocation.ts';
+import { EndSignals, exitCodeOf } from './end-signals.ts';
+import { readEtcdOptions } from './etcd-files.ts';
+import type { Home } from './home.ts';
+import { type KeptOptions, keptOptions, transientOptions } from './kept-options.ts';
+import { asItIs, type Registration, register } from './registration.ts';
+import { beginRespawn, respawnWhenQuiet } from './standby/respawn.ts';
+import { printResult } from './terminal.ts';
+
+/** The result of a start. `--output json` prints it. */
+export interface Started {
+  readonly name: string;
+  readonly ready: true;
+  /** The time from the call until the cluster was ready. */
+  readonly startMs: number;
+  readonly pid: number;
+  readonly masters: number;
+  readonly nodes: number;
+  readonly url: string;
+  /** The address of the image registry, or null. */
+  readonly registry: string | null;
+  /** How clients of etcd reach the store; null: they do not. */
+  readonly etcd: EtcdAccess | null;
+  readonly kubeconfig: string;
+  readonly dataDirectory: string | null;
+}
+
+/** The cluster to start. A detached process gets this as a message. */
+export interface ServeOrder {
+  readonly name: string;
+  readonly request: StartRequest;
+}
+
+/** A way to carry out `threemaster start`. Returns the exit code. */
+export type Start = (surroundings: CommandContext, order: ServeOrder, output: OutputFormat) => Promise<number>;
+
+/** Returns the title of a process. The arguments can contain the token, and everybody on the machine can read them. */
+export function titleOf(name: string): string {
+  return `threemaster start --name ${name}`;
+}
+
+/** Runs a cluster until it is stopped by a signal or a command. Returns the exit code. */
+export async function startHere(
+  surroundings: CommandContext,
+  order: ServeOrder,
+  output: OutputFormat,
+): Promise<number> {
+  const { terminal } = surroundings;
+  const log = warningSink(terminal.warn, output === 'json' ? logLine : plainLine);
+  return exitIfEnded(
+    await serve(surroundings, order, { log, progress: terminal.warn }, (started) => {
+      printResult(terminal, output, `${startedText(started)}\nThe cluster runs until you press Ctrl-C.`, started);
+    }),
+  );
+}
+
+/** Exits if the start was cancelled. Threads of that cluster may still run and would keep the process alive. */
+export function exitIfEnded(code: number): number {
+  return code === 0 ? 0 : process.exit(code);
+}
+
+export interface Outlets {
+  readonly log: NonNullable<Parameters<typeof Cluster.start>[0]>['log'] & {};
+  readonly progress: (text: string) => void;
+}
+
+/** How long a cancelled start may take to end. */
+const endedStartMs = 5_000;
+
+/** Returns null if a signal cancelled the start. Its effects have then been undone, unless that took too long. */
+async function startUnlessEnded(start: () => Promise<Cluster>, signals: EndSignals): Promise<Cluster | null> {
+  const starting = start();
+  const cluster = await Promise.race([starting, signals.asked.then(() => null)]);
+  if (cluster !== null) return cluster;
+  const undone = starting.then(
+    (late) => late.stop(),
+    () => {},
+  );
+  await Promise.race([undone, sleep(endedStartMs)]);
+  return null;
+}
+
+/** Runs a cluster until it is stopped. Returns the exit code. */
+export async function serve(
+  { home }: CommandContext,
+  { name, request }: ServeOrder,
+  { log, progress }: Outlets,
+  onReady: (started: Started) => void,
+): Promise<number> {
+  const folder = await home.makeFolder(name);
+  const locked = await lockFolder(folder);
+  if (locked.type === 'taken') {
+    throw new CommandError(
+      `cluster ${name} runs already, in ${locked.holder}; use another --name, or ${locked.remedy}`,
+    );
+  }
+  const signals = new EndSignals();
+  beginRespawn();
+  const earlier = await home.read(name);
+  let isRegistered = false;
+  try {
+    if (earlier !== null) await home.clearAfterCrash(earlier);
+    const options = await withMastersHeld(chosenOptions(request, earlier?.options), request);
+    if (options.kubeconfigFile !== null) await checkFile(options.kubeconfigFile);
+    const beganMs = performance.now();
+    progress(`starting cluster ${name}: ${count(options.masters, 'master')}, ${count(options.nodes, 'node')}`);
+    const obstacle = options.runtime === 'containers' ? obstacleToContainers() : null;
+    if (obstacle !== null) progress(`warning: the pods will not start: ${obstacle}`);
+    const all = { name, log, progress, ...(await libraryOptions(options)), ...transientOptions(request) };
+    await home.writeIfSpace(name, { options, running: null, starting: ownProcess() });
+    const cluster = await startUnlessEnded(() => startOrJoin(request, all), signals);
+    if (cluster === null) {
+      progress(`the start of cluster ${name} was cancelled`);
+      return exitCodeOf(await signals.asked);
+    }
+    const startMs = Math.round(performance.now() - beganMs);
+    await publishAll(cluster, options);
+    await runUntilStopped({ home, name, options, cluster, signals }, (pid) => {
+      isRegistered = true;
+      const { url, registry, etcd } = cluster.access;
+      const { masters, nodes, dataDirectory } = asItIs(options, cluster);
+      onReady({
+        name,
+        ready: true,
+        startMs,
+        pid,
+        masters,
+        nodes,
+        url,
+        registry,
+        etcd,
+        kubeconfig: home.kubeconfigPath(name),
+        dataDirectory,
+      });
+    });
+    return 0;
+  } finally {
+    signals.close();
+    // A failed start leaves no files, so that its name is free.
+    if (!isRegistered && earlier !== null) {
+      await home.writeIfSpace(name, { options: earlier.options, running: null });
+    }
+    await locked.lock.release();
+    if (!isRegistered && earlier === null) await home.remove(name);
+  }
+}
+
+function startOrJoin({ join, adminToken }: StartRequest, options: ClusterOptions): Promise<Cluster> {
+  if (join === undefined) return Cluster.start(options);
+  const token = tokenOfFlags({ ...join, token: join.token === '' ? (adminToken ?? '') : join.token });
+  const own = Object.entries(options).filter(([name]) => !clusterWideOptions.some((common) => common === name));
+  return Cluster.join({ server: join.server, token, ...Object.fromEntries(own) });
+}
+
+/** Publishes the Services. Stops the cluster if a port is taken, because the user asked for these ports. */
+async function publishAll(cluster: Cluster, { publish = [] }: KeptOptions): Promise<void> {
+  try {
+    for (const { service, ...place } of publish) await cluster.publish(service, place);
+  } catch (error) {
+    await cluster.stop();
+    throw error;
+  }
+}
+
+interface Run {
+  readonly home: Home;
+  readonly name: string;
+  readonly options: KeptOptions;
+  readonly cluster: Cluster;
+  readonly signals: EndSignals;
+}
+
+async function runUntilStopped(
+  { home, name, options, cluster, signals }: Run,
+  onReady: (pid: number) => void,
+): Promise<void> {
+  // Null until the cluster is registered. If the start fails before that, `list` does not show the cluster.
+  let registration: Registration | null = null;
+  try {
+    registration = await register(home, name, options, cluster);
+    onReady(registration.pid);
+    respawnWhenQuiet();
+    await Promise.race([signals.asked, registration.askedToStop]);
+  } finally {
+    await cluster.stop();
+    await registration?.close();
+    if (registration !== null) await home.write(name, { options: asItIs(options, cluster), running: null });
+  }
+}
+
+function chosenOptions(request: StartRequest, earlier: KeptOptions | undefined): KeptOptions {
+  if (earlier?.joined === undefined || request.join !== undefined) return keptOptions(request, earlier);
+  throw new CommandError(
+    `this machine has joined the cluster at ${earlier.joined}: use \`threemaster join\` again, with a token of that cluster`,
+  );
+}
+
+/**
+ * Sets the number of masters from the command line, or else from the data directory. If both exist, the cluster
+ * compares them.
+ */
+async function withMastersHeld(options: KeptOptions, { masters }: StartRequest): Promise<KeptOptions> {
+  const held = options.dataDirectory === null ? null : await mastersIn(options.dataDirectory);
+  return { ...options, masters: masters ?? held ?? options.masters };
+}
+
+/** Returns the options for `Cluster.start`, with the content of the files that they name. */
+async function libraryOptions(kept: KeptOptions): Promise<ClusterOptions> {
+  const { registry, dataDirectory, etcd, stagesFile, ...others } = kept;
+  const inLibrary = Object.entries(others).filter(([name]) => Object.hasOwn(clusterOptions, name));
+  return {
+    ...(Object.fromEntries(inLibrary) as typeof others),
+    ...(registry === undefined ? {} : { registry: typeof registry === 'number' ? { port: registry } : registry }),
+    ...(dataDirectory === null ? {} : { dataDirectory }),
+    ...(etcd === undefined ? {} : { etcd: await readEtcdOptions(etcd) }),
+    ...(stagesFile === undefined ? {} : { stages: await readStages(stagesFile) }),
+  };
+}
+
+function readStages(path: string): Promise<string> {
+  return readTextFile(path).catch((error: Error) => {
+    throw new CommandError(`the file with stages cannot be read: ${error.message}`);
+  });
+}
+
+export function startedText({ name, startMs, masters, nodes, kubeconfig, url, registry, etcd }: Started): string {
+  return [
+    `cluster ${name} is ready after ${startMs} ms: ${count(masters, 'master')}, ${count(nodes, 'node')}, ${url}`,
+    `  ${exportLine({ KUBECONFIG: kubeconfig }, userShell())}`,
+    '  kubectl get nodes',
+    ...(registry === null ? [] : [`The image registry is at ${registry}`]),
+    ...(etcd === null ? [] : etcdText(etcd)),
+  ].join('\n');
+}
+
+function etcdText({ endpoints, caFile, certFile, keyFile }: EtcdAccess): readonly string[] {
+  return [
+    `  ${exportLine({ ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: endpoints.join(',') }, userShell())}`,
+    `  ${exportLine({ ETCDCTL_CACERT: caFile, ETCDCTL_CERT: certFile, ETCDCTL_KEY: keyFile }, userShell())}`,
+    '  etcdctl endpoint status',
+  ];
+}
+
+function count(number: number, noun: string): string {
+  return `${number} ${noun}${number === 1 ? '' : 's'}`;
+}

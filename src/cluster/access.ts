@@ -1,0 +1,79 @@
+/** The address and credentials of a cluster for clients outside this process, in the formats of these clients. */
+import type { Kubeconfig, KubeconfigEntries } from '../kubernetes/http/kubeconfig.ts';
+import type { Credential } from '../node/images/challenge.ts';
+
+/** The address and credentials of a cluster for clients outside this process. */
+export interface Access {
+  /** The URL of the balancer. It works as long as any master serves. */
+  readonly url: string;
+  /** The URL for other machines; null if the cluster listens on loopback only. */
+  readonly machineUrl: string | null;
+  readonly token: string;
+  /** The certificate of the cluster's certificate authority, as PEM. */
+  readonly authority: string;
+  readonly kubeconfigPath: string;
+  readonly config: Kubeconfig;
+  /**
+   * The address of the cluster's image registry, as it is written in image names: `127.0.0.1:PORT`. Null if there is no
+   * registry.
+   */
+  readonly registry: string | null;
+  /** Where etcd's API is served, for clients such as etcdctl. Null: it is not. */
+  readonly etcd: EtcdAccess | null;
+  /** Ports by actor path: `master-0/gateway`, `balancer`. */
+  readonly ports: Readonly<Record<string, number>>;
+  /**
+   * Makes a kubeconfig (YAML) for `user` in `groups`. It contains a client certificate that the certificate authority
+   * of the cluster has signed.
+   */
+  readonly kubeconfigFor: (user: string, groups: readonly string[]) => Promise<string>;
+}
+
+/** How clients of etcd reach the store. The files are PEM, and go with the cluster. */
+export interface EtcdAccess {
+  /** `https://127.0.0.1:PORT` of each master that serves now. */
+  readonly endpoints: readonly string[];
+  readonly caFile: string;
+  readonly certFile: string;
+  readonly keyFile: string;
+}
+
+/** Returns the name and password of the cluster's owner at the cluster's registry. */
+export function registryOwner({ token }: Pick<Access, 'token'>): Credential {
+  return { username: 'admin', password: token };
+}
+
+/** The options of `KubeConfig.loadFromOptions` in @kubernetes/client-node. */
+export interface KubeConfigOptions {
+  readonly clusters: { readonly name: string; readonly server: string; readonly caData: string }[];
+  readonly users: { readonly name: string; readonly token: string }[];
+  readonly contexts: {
+    readonly name: string;
+    readonly cluster: string;
+    readonly user: string;
+    readonly namespace: string;
+  }[];
+  readonly currentContext: string;
+}
+
+/** Returns the name for the cluster and the context in a kubeconfig file. */
+export function contextName(clusterName: string): string {
+  return `threemaster-${clusterName}`;
+}
+
+/** Returns the names of the entries for a cluster in a kubeconfig file. */
+export function entryNames(clusterName: string): KubeconfigEntries {
+  const name = contextName(clusterName);
+  return { clusters: [{ name }], users: [{ name: `${name}-admin` }], contexts: [{ name }] };
+}
+
+/** Returns a configuration with one cluster, one user and one context. All three have the name of the cluster. */
+export function kubeConfigOptions(clusterName: string, { url, token, authority }: Access): KubeConfigOptions {
+  const name = contextName(clusterName);
+  return {
+    clusters: [{ name, server: url, caData: Buffer.from(authority).toString('base64') }],
+    users: [{ name: 'admin', token }],
+    contexts: [{ name, cluster: name, user: 'admin', namespace: 'default' }],
+    currentContext: name,
+  };
+}

@@ -1,0 +1,58 @@
+/** The interface of the actors that users write. */
+import type { Observable, ObservableInput } from 'rxjs';
+import type { StreamContext } from '../../runtime/actor/actor.ts';
+import type { Effect } from '../../runtime/actor/effect.ts';
+import type { ActorApi } from './actor-api.ts';
+import type { Hold } from './locks.ts';
+
+/**
+ * An actor: a function that takes a context and returns a stream of effects. `Cluster.spawn` starts the default export
+ * of a module. The function is called once for each life of the actor. If the stream fails, the actor is restarted. If
+ * the stream completes, the actor stays alive.
+ */
+export type CustomActor<Args = unknown> = (context: CustomActorContext<Args>) => Observable<CustomEffect>;
+
+/**
+ * A line in the cluster's log, a message to another spawned actor (`to` is its name), or an answer made by `answers$`.
+ */
+export type CustomEffect = Extract<Effect, { readonly type: 'log' | 'send' | 'reply' }>;
+
+export interface CustomActorContext<Args = unknown>
+  extends Pick<StreamContext<Args>, 'args' | 'random' | 'scheduler' | 'ask$'> {
+  readonly name: string;
+  /** The Kubernetes API. If a master fails, watches continue and requests are repeated. */
+  readonly api: ActorApi;
+  /** The wall clock in milliseconds. In a simulated cluster, this is virtual time, as with `scheduler`. */
+  readonly nowMs: () => number;
+  /**
+   * Takes part in an election while there is a subscriber. Emits whether this actor is the leader, at first `false`.
+   * `Cluster.winElection` takes part in the same elections. While this actor leads, all its writes through `api` depend
+   * on that: if it has lost the leadership without noticing, they fail with a Conflict.
+   */
+  readonly leads$: (name: string) => Observable<boolean>;
+  /**
+   * As `leads$`, but emits the leadership, and null while this actor does not have it. Write with its `api`, `put$` and
+   * `transaction$`, which fail after the leadership was lost. Other writes of the actor do not depend on it.
+   */
+  readonly leadership$: (name: string) => Observable<Hold | null>;
+  /**
+   * Waits for a lock while there is a subscriber. Emits the lock when this actor has it, and null while it does not.
+   * The lock is released when you unsubscribe. `Cluster.acquireLock` uses the same locks.
+   */
+  readonly lock$: (name: string) => Observable<Hold | null>;
+  /**
+   * Returns a message to another spawned actor, where it arrives in `tells$(type)`. It is sent when this actor emits
+   * it. The delivery is not confirmed.
+   */
+  readonly tell: (actor: string, type: string, message?: unknown) => CustomEffect;
+  /** Emits the messages of one type that others send to this actor with `tell`. */
+  readonly tells$: <Message>(type: string) => Observable<Message>;
+  /**
+   * Answers questions of one type, each with the first value that `answer` returns. Merge the result into the stream
+   * that the actor returns.
+   */
+  readonly answers$: <Request, Reply>(
+    type: string,
+    answer: (request: Request) => ObservableInput<Reply>,
+  ) => Observable<CustomEffect>;
+}

@@ -1,0 +1,56 @@
+/**
+ * Checks the messages that users' actors send. Other spawned actors get any plain data. The API servers and the stores
+ * of the cluster get only requests that they understand.
+ */
+import {
+  ArgumentError,
+  type Check,
+  describeProblem,
+  fields,
+  number,
+  plainData,
+  text,
+} from '../../base/argument-checks.ts';
+import { anyRequest } from '../../kubernetes/protocol/request-check.ts';
+import type { Question } from '../../runtime/actor/messages.ts';
+import type { Body } from '../../runtime/actor/protocol.ts';
+import { requestProblem } from '../../store/replica/request-shape.ts';
+import type { StoreRequest } from '../../store/replica/store-request.ts';
+import type { CustomEffect } from './custom-actor.ts';
+
+const actorName = text('the name of an actor');
+const question = fields({
+  to: actorName,
+  body: fields({ type: text(), request: plainData }, 'an object with type and request'),
+  timeoutMs: number,
+});
+const message = fields({ to: actorName, body: fields({ type: text(), message: plainData }) });
+const checks: Readonly<Record<CustomEffect['type'], Check>> = { send: message, reply: plainData, log: plainData };
+
+/** Throws an ArgumentError if the question cannot be asked. */
+export function checkQuestion(asked: Question): void {
+  const problem = question(asked);
+  if (problem !== null) throw new ArgumentError(describeProblem('the question of ask$', problem));
+  const { to, body } = asked;
+  if (!to.includes('/')) return;
+  const wrong = problemForMember(to, body);
+  if (wrong !== null) throw new ArgumentError(`${to} cannot be asked this: ${wrong}`);
+}
+
+/** Throws an ArgumentError if the effect is malformed or goes to an actor of the cluster itself. */
+export function checkEffect(effect: CustomEffect): void {
+  const problem = checks[effect.type](effect);
+  if (problem !== null) throw new ArgumentError(describeProblem(`the effect ${effect.type}`, problem));
+  if (effect.type === 'send' && effect.to.includes('/'))
+    throw new ArgumentError(`${effect.to} belongs to the cluster: an actor can tell only spawned actors something`);
+}
+
+function problemForMember(to: string, { type, request }: Body): string | null {
+  if (to.endsWith('/apiserver') && type === 'readiness') return null;
+  if (to.endsWith('/apiserver') && type === 'call') {
+    const problem = anyRequest(request);
+    return problem === null ? null : describeProblem('the request', problem);
+  }
+  if (to.endsWith('/store') && type === 'request') return requestProblem(request as StoreRequest);
+  return 'it belongs to the cluster; use `api` for objects';
+}

@@ -1,0 +1,50 @@
+/** The arguments of the methods of `cluster.api`. */
+import {
+  anything,
+  callback,
+  either,
+  fields,
+  listOf,
+  number,
+  object,
+  oneOf,
+  optional,
+  text,
+} from '../../base/argument-checks.ts';
+import { requestForResource } from '../../kubernetes/protocol/request-check.ts';
+import { callOptions, emits, rejects, textOptions } from '../actor-api/checked-calls.ts';
+
+const reference = text('a reference such as "deployment/web"');
+const resource = text('a resource such as "pods"');
+const typedObject = fields({ metadata: optional(object()) }, 'an object with apiVersion, kind and metadata');
+const watchOptions = textOptions('namespace', 'selector', 'name', 'fieldSelector');
+const manifest = either('a path, a URL, YAML, bytes or objects', text(), (value) =>
+  typeof value === 'object' && value !== null ? null : { at: '', expected: '', value },
+);
+
+export const apiCalls = {
+  get: rejects({ reference, options: textOptions('namespace', 'resourceVersion') }),
+  list: rejects({ resource, options: textOptions('namespace', 'selector', 'resourceVersion') }),
+  create: rejects({ object: typedObject, options: textOptions('namespace') }),
+  update: rejects({ object: typedObject, options: textOptions('namespace', 'subresource') }),
+  patch: rejects({
+    reference,
+    patch: either('an object or a list', object(), listOf(anything)),
+    options: textOptions('namespace', 'subresource', 'type'),
+  }),
+  retryOnConflict: rejects({ attempt: callback }),
+  scale: rejects({ reference, replicas: number, options: textOptions('namespace') }),
+  delete: rejects({ reference, options: callOptions({ namespace: text(), body: object() }) }),
+  referenceOf: rejects({ reference }),
+  evict: rejects({ pod: text('the name of a pod'), options: textOptions('namespace', 'uid') }),
+  apply: rejects({
+    manifest,
+    options: callOptions({ namespace: text(), validate: oneOf('strict', 'warn', 'ignore') }),
+  }),
+  watch: emits({ resource, options: watchOptions }),
+  watch$: emits({ resource, options: watchOptions }),
+  stream: emits({ request: object('a request') }),
+  open: emits({ request: requestForResource }),
+  request: rejects({ request: object('a request') }),
+  send: rejects({ request: object('a request') }),
+} as const;

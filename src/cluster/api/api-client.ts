@@ -1,0 +1,443 @@
+/**
+ * The client of the Kubernetes API for user code. It sends typed requests, without HTTP, to any API server that
+ * answers. Errors are the StatusErrors that an HTTP client would receive. If a server is unavailable, the request goes
+ * to the next one. src/kubernetes/client/retry.ts says which writes are sent again when their outcome is unknown.
+ */
+
+import { catchError, defer, EMPTY, map, mergeMap, Observable, of, switchMap } from 'rxjs';
+import { FailoverList } from '../../base/failover-list.ts';
+import type { Random } from '../../base/random.ts';
+import { apiVersionOf } from '../../kubernetes/api/group-version.ts';
+import type { Json, JsonObject } from '../../kubernetes/api/json/json.ts';
+import { copyForPrograms } from '../../kubernetes/api/json/json-for-programs.ts';
+import type { KubernetesObject, NewObject, TypedObject } from '../../kubernetes/api/kubernetes-object.ts';
+import type { PatchType } from '../../kubernetes/api/request.ts';
+import { StatusError } from '../../kubernetes/api/status.ts';
+import { badRequest, isConflict } from '../../kubernetes/api/status-errors.ts';
+import { newUid } from '../../kubernetes/api/uid.ts';
+import { Attempts, retryDelayMs } from '../../kubernetes/client/attempts.ts';
+import { type DiscoveryDocument, discoveryRequest } from '../../kubernetes/client/discovered-kinds.ts';
+import {
+  findKindOf,
+  findReference,
+  findResource,
+  mustFindResource,
+  type NamedResource,
+} from '../../kubernetes/client/find-kind.ts';
+import type { Change } from '../../kubernetes/informers/informer.ts';
+import type { CustomResourceDefinition } from '../../kubernetes/kinds/customresourcedefinition/types.ts';
+import type { ResourceInfo } from '../../kubernetes/kinds/registry.ts';
+import type {
+  ApiRequest,
+  ApiResponse,
+  ApiServerRef,
+  ApiStreamItem,
+  ResourceRequest,
+} from '../../kubernetes/protocol/apiserver.ts';
+import { requestProblem } from '../../kubernetes/protocol/request-check.ts';
+import type { ObjectChange } from '../actor-api/actor-api.ts';
+import { checkCalls } from '../actor-api/checked-calls.ts';
+import type { ActorCalls } from '../fabric/client-bridge.ts';
+import type { Fabric } from '../fabric/fabric.ts';
+import { type Manifest, readManifest } from '../options/manifest.ts';
+import { apiCalls } from './api-calls.ts';
+import { type ApiGate, openGate } from './api-gate.ts';
+import { type Applied, type ApplyOptions, applyObject } from './apply-manifest.ts';
+import { buildRequest, objectIn, pathDefaults, requestDefaults } from './build-request.ts';
+import { KnownKinds } from './known-kinds.ts';
+import { type ApiEvent, eventsFrom, type WatchError, type WatchedEvent, watchOver } from './retry-watcher.ts';
+
+export interface Reference {
+  /** Default: `default`. For lists, an empty namespace means all namespaces. */
+  readonly namespace?: string;
+}
+
+export interface ReadOptions {
+  /**
+   * `0`: any version from the cache of an API server, which can be old; informers use it. Another version: that version
+   * or a later one. Default: the latest version.
+   */
+  readonly resourceVersion?: string;
+}
+
+export interface ListOptions extends Reference {
+  /** A label selector. */
+  readonly selector?: string;
+}
+
+export interface WatchOptions extends ListOptions {
+  readonly name?: string;
+  /** Such as `spec.nodeName=node-0`. */
+  readonly fieldSelector?: string;
+}
+
+export interface UpdateOptions extends Reference {
+  /** For example `status`. */
+  readonly subresource?: string;
+}
+
+export interface PatchOptions extends UpdateOptions {
+  /** Default: `merge`. */
+  readonly type?: PatchType;
+}
+
+export interface DeleteOptions extends Reference {
+  /** The DeleteOptions of Kubernetes. */
+  readonly body?: JsonObject;
+}
+
+export interface EvictionOptions extends Reference {
+  /** Evicts the pod only if it has this uid. */
+  readonly uid?: string;
+}
+
+/** A name with its kind. */
+export interface NamedKind extends NamedResource {
+  readonly apiVersion: string;
+}
+
+/** As DefaultBackoff of client-go: five attempts, each pause five times as long as the one before. */
+const conflictAttempts = 5;
+const conflictDelayMs = 10;
+const conflictDelayFactor = 5;
+
+/** The parts of a cluster that a client uses. */
+export interface ApiClientParts {
+  readonly bridge: ActorCalls;
+  readonly fabric: Fabric;
+  readonly random: Random;
+}
+
+export class ApiClient {
+  readonly #parts: ApiClientParts;
+  readonly #bridge: ActorCalls;
+  readonly #fabric: Fabric;
+  readonly #running: () => readonly ApiServerRef[];
+  readonly #gate: ApiGate;
+  readonly #servers = new FailoverList<ApiServerRef>([]);
+  readonly #kinds = new KnownKinds({
+    discover: async () => (await this.request(discoveryRequest)) as DiscoveryDocument,
+    definitions: () => this.list<CustomResourceDefinition>('customresourcedefinitions'),
+    sleep: (durationMs) => this.#fabric.sleep(durationMs),
+  });
+
+  /** `running` returns the API servers that run at the moment. */
+  constructor(parts: ApiClientParts, running: () => readonly ApiServerRef[], gate: ApiGate = openGate) {
+    this.#parts = parts;
+    this.#bridge = parts.bridge;
+    this.#fabric = parts.fabric;
+    this.#running = running;
+    this.#gate = gate;
+  }
+
+  /** Returns another client of the same servers. Its requests and watches pass through `gate`. @internal */
+  behind(gate: ApiGate): ApiClient {
+    return new ApiClient(this.#parts, this.#running, gate);
+  }
+
+  /**
+   * Begins with the same server as `former` and knows the same kinds, so that equal calls have equal effects. @internal
+   */
+  inherit(former: ApiClient): void {
+    this.#servers.follow(former.#servers);
+    this.#kinds.inherit(former.#kinds);
+  }
+
+  // Without a type parameter, the object can have any fields. This signature comes last, because `ReturnType` uses the
+  // last one.
+
+  /**
+   * Reads an object, such as `deployment/web`. Rejects with StatusError NotFound if it does not exist.
+   * @example const web = await cluster.api.get('deployment/web', { namespace: 'shop' });
+   */
+  get(reference: string, options?: Reference & ReadOptions): Promise<KubernetesObject>;
+  get<T>(reference: string, options?: Reference & ReadOptions): Promise<T>;
+  get(reference: string, options?: Reference & ReadOptions): Promise<KubernetesObject>;
+  async get(reference: string, options: Reference & ReadOptions = {}): Promise<KubernetesObject> {
+    const { info, name } = await this.#kinds.find(findReference, reference);
+    return this.request(buildRequest('get', info, options, { name, parameters: versionOf(options) }));
+  }
+
+  /**
+   * Lists a resource, such as `pods`, in one namespace, or in all namespaces if `namespace` is empty.
+   * @example const pods = await cluster.api.list('pods', { selector: 'app=web' });
+   */
+  list(resource: string, options?: ListOptions & ReadOptions): Promise<KubernetesObject[]>;
+  list<T>(resource: string, options?: ListOptions & ReadOptions): Promise<T[]>;
+  list(resource: string, options?: ListOptions & ReadOptions): Promise<KubernetesObject[]>;
+  async list(resource: string, options: ListOptions & ReadOptions = {}): Promise<KubernetesObject[]> {
+    const info = await this.#kinds.find(mustFindResource, resource);
+    const selected: Record<string, string> = options.selector === undefined ? {} : { labelSelector: options.selector };
+    const parameters = { ...selected, ...versionOf(options) };
+    const list = await this.request(buildRequest('list', info, options, { parameters }));
+    return list['items'] as KubernetesObject[];
+  }
+
+  /**
+   * Creates an object and resolves with the stored object. Rejects with StatusError AlreadyExists if the name is taken.
+   * @example await cluster.api.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } });
+   */
+  create(object: NewObject, options?: Reference): Promise<KubernetesObject>;
+  create<T extends TypedObject>(object: T, options?: Reference): Promise<T>;
+  create(object: NewObject, options?: Reference): Promise<KubernetesObject>;
+  async create(object: TypedObject, options: Reference = {}): Promise<KubernetesObject> {
+    const info = await this.#kinds.find(findKindOf, object);
+    // A repeated creation finds the object of the first attempt by its uid.
+    const uid = newUid(this.#parts.random);
+    return this.request(buildRequest('create', info, placeOf(object, options), { body: object, uid }));
+  }
+
+  /**
+   * Replaces an object. Rejects with StatusError Conflict if `object` has a resourceVersion and the stored object has
+   * changed since.
+   * Use `retryOnConflict` to read and change it again.
+   * @example await cluster.api.update(await cluster.api.get('configmap/lamp'));
+   */
+  update(object: NewObject, options?: UpdateOptions): Promise<KubernetesObject>;
+  update<T extends TypedObject>(object: T, options?: UpdateOptions): Promise<T>;
+  update(object: NewObject, options?: UpdateOptions): Promise<KubernetesObject>;
+  async update(object: TypedObject, options: UpdateOptions = {}): Promise<KubernetesObject> {
+    const info = await this.#kinds.find(findKindOf, object);
+    const name = object.metadata?.name ?? '';
+    if (name === '') throw badRequest(`the ${info.kind} to be updated has no metadata.name`);
+    const { subresource = '' } = options;
+    return this.request(buildRequest('update', info, placeOf(object, options), { name, subresource, body: object }));
+  }
+
+  /**
+   * Changes the fields in the patch and resolves with the whole object.
+   * @example await cluster.api.patch('configmap/lamp', { data: { is: 'bright' } });
+   */
+  patch(reference: string, patch: Json | object, options?: PatchOptions): Promise<KubernetesObject>;
+  patch<T>(reference: string, patch: Json | object, options?: PatchOptions): Promise<T>;
+  patch(reference: string, patch: Json | object, options?: PatchOptions): Promise<KubernetesObject>;
+  async patch(reference: string, patch: unknown, options: PatchOptions = {}): Promise<KubernetesObject> {
+    const { info, name } = await this.#kinds.find(findReference, reference);
+    const { type = 'merge', subresource = '' } = options;
+    return this.request(buildRequest('patch', info, options, { name, body: patch, patch: type, subresource }));
+  }
+
+  /**
+   * Calls `attempt` again, up to five times with growing pauses, while it fails with a Conflict. `attempt` has to read
+   * the object, change it and update it. Resolves with the result of `attempt`. Rejects with the last Conflict, or at
+   * once with any other error.
+   * @example await cluster.api.retryOnConflict(async () => cluster.api.update(await cluster.api.get('pod/a')));
+   */
+  async retryOnConflict<T>(attempt: () => Promise<T>): Promise<T> {
+    for (let failed = 0; ; failed += 1) {
+      try {
+        return await attempt();
+      } catch (error: unknown) {
+        if (!isConflict(error) || failed + 1 === conflictAttempts) throw error;
+        await this.#fabric.sleep(conflictDelayMs * conflictDelayFactor ** failed);
+      }
+    }
+  }
+
+  /** @example await cluster.api.scale('deployment/web', 5); */
+  scale(reference: string, replicas: number, options: Reference = {}): Promise<KubernetesObject> {
+    return this.patch(reference, { spec: { replicas } }, { ...options, subresource: 'scale' });
+  }
+
+  /**
+   * Deletes an object. Rejects with StatusError NotFound if it does not exist. This can also happen if a server deleted
+   * it for this request, and failed before it answered.
+   * @example await cluster.api.delete('deployment/web');
+   */
+  async delete(reference: string, options: DeleteOptions = {}): Promise<KubernetesObject> {
+    const { info, name } = await this.#kinds.find(findReference, reference);
+    return this.request(
+      buildRequest('delete', info, options, { name, ...(options.body === undefined ? {} : { body: options.body }) }),
+    );
+  }
+
+  /**
+   * Resolves with the kind, name and namespace of a reference such as `deployment/web`. Rejects with StatusError
+   * BadRequest for an unknown kind.
+   */
+  async referenceOf(reference: string): Promise<NamedKind> {
+    const found = await this.#kinds.find(findReference, reference);
+    return { ...found, apiVersion: apiVersionOf(found.info) };
+  }
+
+  /**
+   * Evicts a pod. With `uid`, only the pod with this uid is evicted, not a later pod of the same name. Rejects with
+   * StatusError TooManyRequests while a PodDisruptionBudget does not allow the eviction, and with Conflict if the uid
+   * differs.
+   * @example await cluster.api.evict('web-0', { namespace: 'shop' });
+   */
+  async evict(pod: string, { namespace = 'default', uid }: EvictionOptions = {}): Promise<KubernetesObject> {
+    const metadata = { name: pod, namespace };
+    const deleteOptions = { preconditions: { uid } };
+    const body = {
+      apiVersion: 'policy/v1',
+      kind: 'Eviction',
+      metadata,
+      ...(uid === undefined ? {} : { deleteOptions }),
+    };
+    const info = await this.#kinds.find(mustFindResource, 'pods');
+    return this.request(buildRequest('create', info, { namespace }, { name: pod, subresource: 'eviction', body }));
+  }
+
+  /**
+   * Creates the objects of a manifest, or changes the fields that differ. Fields that an earlier manifest set and this
+   * one does not have are removed. A manifest is YAML or JSON with one or more documents, given as the path of a file,
+   * its text or its bytes. Resolves with a result for each object, in order. Rejects at the first error.
+   * @example const [applied] = await cluster.api.apply('web.yaml', { validate: 'strict' });
+   */
+  async apply(manifest: Manifest, options: ApplyOptions = {}): Promise<Applied[]> {
+    const applied: Applied[] = [];
+    const client = { send: (request: ApiRequest) => this.send(request), newUid: () => newUid(this.#parts.random) };
+    for (const object of await readManifest(manifest)) {
+      applied.push(await applyObject(object, { info: await this.#kinds.find(findKindOf, object), ...client }, options));
+    }
+    return applied;
+  }
+
+  /**
+   * Watches a resource, beginning with the objects that exist. Emits the types of Kubernetes: `ADDED`, `MODIFIED` and
+   * `DELETED`, and one `BOOKMARK` without a name after the objects that exist. If an API server fails, the watch
+   * continues at another one. It ends when you unsubscribe.
+   * @example cluster.api.watch('pods').subscribe(({ type, object }) => console.log(type, object.metadata.name));
+   */
+  watch(resource: string, options?: WatchOptions): Observable<ApiEvent>;
+  watch<T>(resource: string, options?: WatchOptions): Observable<ApiEvent<T>>;
+  watch(resource: string, options?: WatchOptions): Observable<ApiEvent>;
+  watch(resource: string, options: WatchOptions = {}): Observable<ApiEvent> {
+    return this.#events$(resource, options).pipe(
+      // User code can change the objects. The informer keeps the original ones.
+      map(({ type, object, isAfterGap }) => {
+        const event = { type, object: copyForPrograms(object) as KubernetesObject };
+        return isAfterGap ? { ...event, isAfterGap } : event;
+      }),
+    );
+  }
+
+  /**
+   * Watches a resource as the `api.watch$` of actors does, so that both can use the same code. Emits the objects that
+   * exist as `added`, and then each change, with the former object. The objects are frozen.
+   * @example cluster.api.watch$('pods').subscribe(({ type, object }) => console.log(type, object.metadata.name));
+   */
+  watch$<T = KubernetesObject>(resource: string, options: WatchOptions = {}): Observable<ObjectChange<T>> {
+    return this.#events$(resource, options).pipe(
+      mergeMap((event) => {
+        const change = changeOf(event);
+        return change === null ? EMPTY : of(change as ObjectChange<T>);
+      }),
+    );
+  }
+
+  /** Opens one typed watch at one server and emits its events. Completes when the watch ends, for any reason. */
+  stream(sent: ApiRequest): Observable<ApiEvent | WatchError> {
+    return defer(() => {
+      const request = completed(sent);
+      const to = this.#server();
+      if (to !== undefined) return eventsFrom(this.#bridge, to, request);
+      return new Observable<never>((subscriber) => this.#fabric.after(retryDelayMs, () => subscriber.complete()));
+    });
+  }
+
+  /**
+   * Opens one typed watch or log at one server and emits the items unchanged. Completes when the stream ends, for any
+   * reason. @internal
+   */
+  open(request: ResourceRequest): Observable<ApiStreamItem> {
+    const items$ = defer(() => {
+      const to = this.#server();
+      return to === undefined ? EMPTY : this.#bridge.stream(to, { type: 'open', request });
+    });
+    return this.#fabric.observable(this.#gate.watch(request.resource, items$.pipe(catchError(() => EMPTY))));
+  }
+
+  /** Sends any typed request. Resolves with the object in the response, or rejects with StatusError. */
+  async request(request: ApiRequest): Promise<KubernetesObject> {
+    return objectIn(await this.send(request));
+  }
+
+  /** Sends any typed request and resolves with the response, also if it is an error. */
+  async send(sent: ApiRequest): Promise<ApiResponse> {
+    const request = completed(sent);
+    return this.#gate.call(request, () => this.#fabric.drive(this.#sendUntilAnswered(request)));
+  }
+
+  async #sendUntilAnswered(request: ApiRequest): Promise<ApiResponse> {
+    const attempts = new Attempts(request, this.#servers, this.#fabric.monotonicMs());
+    for (;;) {
+      const to = this.#server();
+      if (to === undefined) return attempts.giveUp();
+      const timeoutMs = attempts.timeoutMs(this.#fabric.monotonicMs());
+      const body = { type: 'call', request: attempts.request } as const;
+      const outcome = await this.#bridge.ask(to, body, timeoutMs);
+      const answer = attempts.take(to, outcome, this.#fabric.monotonicMs());
+      if (answer !== null) return answer;
+      await this.#fabric.sleep(attempts.pauseMs);
+    }
+  }
+
+  #server(): ApiServerRef | undefined {
+    return this.#servers.among(this.#running());
+  }
+
+  #events$(resource: string, options: WatchOptions): Observable<WatchedEvent> {
+    const found = findResource(this.#kinds.registry, resource);
+    const info$ = found === undefined ? defer(() => this.#kinds.find(mustFindResource, resource)) : of(found);
+    return this.#fabric.observable(info$.pipe(switchMap((info) => this.#watch(info, options))));
+  }
+
+  #watch(info: ResourceInfo, { namespace = 'default', name, selector, fieldSelector }: WatchOptions) {
+    const fields = [
+      ...(name === undefined ? [] : [`metadata.name=${name}`]),
+      ...(fieldSelector ? [fieldSelector] : []),
+    ];
+    const events$ = watchOver({
+      bridge: this.#bridge,
+      fabric: this.#fabric,
+      running: this.#running,
+      first: () => this.#server(),
+      info,
+      selection: {
+        namespace: info.isNamespaced ? namespace : '',
+        ...(selector === undefined ? {} : { labelSelector: selector }),
+        ...(fields.length === 0 ? {} : { fieldSelector: fields.join(',') }),
+        output: 'whole',
+        isOfUser: true,
+      },
+    });
+    return this.#gate.watch(info.resource, events$);
+  }
+}
+
+function changeOf(event: WatchedEvent): Change | null {
+  switch (event.type) {
+    case 'ADDED':
+      return { type: 'added', object: event.object };
+    case 'MODIFIED':
+      return { type: 'updated', old: event.old, object: event.object };
+    case 'DELETED':
+      return { type: 'deleted', object: event.object };
+    case 'BOOKMARK':
+      return null;
+  }
+}
+
+/** Returns the request with all its fields. Throws a StatusError if it is malformed. */
+function completed(sent: ApiRequest): ApiRequest {
+  const request = sent.type === 'resource' ? { ...requestDefaults, ...sent } : { ...pathDefaults, ...sent };
+  const problem = requestProblem(request);
+  if (problem !== null) throw badRequest(problem);
+  return request;
+}
+
+function versionOf({ resourceVersion }: ReadOptions): Readonly<Record<string, string>> {
+  return resourceVersion === undefined ? {} : { resourceVersion };
+}
+
+/** Returns where the object is. Its own namespace takes precedence over the one in `options`. */
+function placeOf({ metadata }: TypedObject, options: Reference): Reference {
+  const namespace = metadata?.namespace ?? options.namespace;
+  return namespace === undefined ? {} : { namespace };
+}
+
+checkCalls(ApiClient, badRequest, apiCalls);
+
+export { type ApiEvent, StatusError, type WatchError };

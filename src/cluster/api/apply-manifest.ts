@@ -1,0 +1,84 @@
+/** Applies the objects of a manifest on the client's side, as `kubectl apply` does. */
+import { isJsonObject, type JsonObject } from '../../kubernetes/api/json/json.ts';
+import { textOfProgram } from '../../kubernetes/api/json/json-for-programs.ts';
+import { readJson } from '../../kubernetes/api/json/json-text.ts';
+import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
+import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
+import { objectOf, treeOf } from '../../kubernetes/api/object-tree.ts';
+import { makeMergePatch } from '../../kubernetes/api/patch/merge-patch.ts';
+import { isNotFound } from '../../kubernetes/api/status-errors.ts';
+import type { ResourceInfo } from '../../kubernetes/kinds/registry.ts';
+import type { ApiResponse, ResourceRequest } from '../../kubernetes/protocol/apiserver.ts';
+import { buildRequest, objectIn, type RequestDetails } from './build-request.ts';
+
+export interface ApplyOptions {
+  /** For objects that name no namespace. Default: `default`. */
+  readonly namespace?: string;
+  /**
+   * What happens to unknown fields, as with `kubectl apply --validate`. `strict` rejects with a StatusError. `warn`
+   * drops them, and reports them in the result and as warnings of the process. `ignore` drops them. Default: `warn`.
+   */
+  readonly validate?: 'strict' | 'warn' | 'ignore';
+}
+
+/** An object of a manifest, and what `apply` did to it. */
+export interface Applied {
+  readonly object: KubernetesObject;
+  readonly change: 'created' | 'configured' | 'unchanged';
+  /** The warnings of the API server, such as `unknown field "spec.replicsa"`. Absent if there are none. */
+  readonly warnings?: readonly string[];
+}
+
+export interface ApplyTarget {
+  readonly info: ResourceInfo;
+  readonly send: (request: ResourceRequest) => Promise<ApiResponse>;
+  readonly newUid: () => string;
+}
+
+const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
+const validationModes = { strict: 'Strict', warn: 'Warn', ignore: 'Ignore' } as const;
+
+/** Creates an object, or changes the fields that differ. Rejects with StatusError. */
+export async function applyObject(object: AnyObject, target: ApplyTarget, options: ApplyOptions): Promise<Applied> {
+  const { name = '', namespace = options.namespace ?? 'default' } = object.metadata;
+  const send = (verb: 'get' | 'create' | 'patch', details: RequestDetails): Promise<ApiResponse> =>
+    target.send(buildRequest(verb, target.info, { namespace }, details));
+  const text = textOfProgram(object);
+  const wanted = objectOf(readJson(text));
+  const annotations = { ...wanted.metadata.annotations, [lastApplied]: `${text}\n` };
+  const remembered = { ...wanted, metadata: { ...wanted.metadata, annotations } };
+  const parameters = { fieldValidation: validationModes[options.validate ?? 'warn'] };
+  const current = await send('get', { name })
+    .then(objectIn)
+    .catch((error: unknown) => {
+      if (isNotFound(error)) return null;
+      throw error;
+    });
+  if (current === null)
+    return applied(await send('create', { body: remembered, parameters, uid: target.newUid() }), null);
+  const before = current.metadata.annotations?.[lastApplied];
+  const removed = before === undefined ? {} : (makeMergePatch(readJson(before), treeOf(wanted)) as JsonObject);
+  const body = mergePatches(removed, treeOf(remembered));
+  return applied(await send('patch', { name, body, patch: 'merge', parameters }), current);
+}
+
+function applied(response: ApiResponse, former: KubernetesObject | null): Applied {
+  const object = objectIn(response);
+  const { warnings } = response;
+  for (const warning of warnings.filter((text) => text.startsWith('unknown field'))) {
+    process.emitWarning(`${object.kind} ${object.metadata.name}: ${warning}`, 'ManifestWarning');
+  }
+  const isSame = object.metadata.resourceVersion === former?.metadata.resourceVersion;
+  const change = former === null ? 'created' : isSame ? 'unchanged' : 'configured';
+  return warnings.length === 0 ? { object, change } : { object, change, warnings };
+}
+
+/** Merges two merge patches. If both set a field, the value of `over` is used. */
+function mergePatches(under: JsonObject, over: JsonObject): JsonObject {
+  const merged: JsonObject = { ...under, ...over };
+  for (const [name, value] of Object.entries(over)) {
+    const below = under[name];
+    if (isJsonObject(value) && isJsonObject(below)) merged[name] = mergePatches(below, value);
+  }
+  return merged;
+}

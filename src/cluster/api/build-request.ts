@@ -1,0 +1,78 @@
+/** Builds typed requests to API servers, in the name of the cluster's administrator. */
+
+import { utf8, utf8Text } from '../../base/bytes.ts';
+import { readForPrograms } from '../../kubernetes/api/json/json-for-programs.ts';
+import { textOfData } from '../../kubernetes/api/json/plain-data.ts';
+import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
+import type { OutputForm, PatchType, Verb } from '../../kubernetes/api/request.ts';
+import { type Status, statusErrorOf } from '../../kubernetes/api/status.ts';
+import type { ResourceInfo } from '../../kubernetes/kinds/registry.ts';
+import type { ApiResponse, ResourceRequest } from '../../kubernetes/protocol/apiserver.ts';
+
+/** The sender of requests of user code. */
+export const administrator = {
+  credentials: { type: 'component', user: 'kubernetes-admin', groups: ['system:masters'] },
+  userAgent: 'threemaster',
+} as const;
+
+/** The fields that a program can leave out of its own requests. */
+export const requestDefaults = {
+  subresource: '',
+  namespace: '',
+  name: '',
+  parameters: {},
+  output: 'object',
+  body: null,
+  fence: null,
+  ...administrator,
+} as const;
+
+export const pathDefaults = {
+  parameters: {},
+  accept: 'application/json',
+  credentials: administrator.credentials,
+} as const;
+
+export interface RequestDetails {
+  readonly name?: string;
+  readonly body?: unknown;
+  readonly patch?: PatchType;
+  readonly subresource?: string;
+  readonly parameters?: Readonly<Record<string, string>>;
+  /** Default: the whole object. */
+  readonly output?: OutputForm;
+  /** The uid for an object that is created. */
+  readonly uid?: string;
+}
+
+/** Builds a request. If there is no namespace and the kind is namespaced, the namespace is `default`. */
+export function buildRequest(
+  verb: Verb,
+  info: ResourceInfo,
+  { namespace }: { readonly namespace?: string },
+  { name = '', body, patch, subresource = '', parameters = {}, output = 'object', uid }: RequestDetails,
+): ResourceRequest {
+  return {
+    type: 'resource',
+    verb,
+    group: info.group,
+    version: info.version,
+    resource: info.resource,
+    subresource,
+    namespace: info.isNamespaced ? (namespace ?? 'default') : '',
+    name,
+    parameters,
+    output,
+    body: body === undefined ? null : { encoding: 'json', patch: patch ?? null, bytes: utf8(textOfData(body)) },
+    ...administrator,
+    fence: null,
+    ...(uid === undefined ? {} : { uid }),
+  };
+}
+
+/** Returns the object in a response. Throws StatusError if the response is an error. */
+export function objectIn({ status, bytes }: ApiResponse): KubernetesObject {
+  const body = readForPrograms(utf8Text(bytes)) as KubernetesObject;
+  if (status >= 400) throw statusErrorOf(body as Status);
+  return body;
+}

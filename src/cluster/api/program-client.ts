@@ -1,0 +1,71 @@
+/** A client in this program: its access to the store and the API servers, and its pauses. */
+
+import type { Random } from '../../base/random.ts';
+import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
+import type { StoreRef } from '../../kubernetes/protocol/store.ts';
+import type { Bridge } from '../fabric/bridge.ts';
+import type { ClientOptions } from '../fabric/client-bridge.ts';
+import { ClientBridge } from '../fabric/client-bridge.ts';
+import type { Fabric } from '../fabric/fabric.ts';
+import { ApiClient, type ApiClientParts } from './api-client.ts';
+import { StoreClient } from './store-client.ts';
+
+export interface ProgramClientParts {
+  readonly bridge: Bridge;
+  readonly fabric: Fabric;
+  readonly random: Random;
+  /** Return the paths of the servers that run at the moment, the preferred one first. */
+  readonly replicas: () => readonly StoreRef[];
+  readonly apiServers: () => readonly ApiServerRef[];
+}
+
+export class ProgramClient {
+  readonly store: StoreClient;
+  readonly api: ApiClient;
+  /** For further clients of the API that are paused together with this one. */
+  readonly parts: ApiClientParts;
+  readonly #bridge: ClientBridge;
+  readonly #fabric: Fabric;
+
+  constructor({ bridge, fabric, random, replicas, apiServers }: ProgramClientParts, options: ClientOptions) {
+    this.#bridge = new ClientBridge(bridge, fabric, options);
+    this.#fabric = fabric;
+    this.parts = { bridge: this.#bridge, fabric, random };
+    this.store = new StoreClient(this.#bridge, fabric, () => this.#bridge.usable(replicas()));
+    this.api = new ApiClient(this.parts, () => this.#bridge.usable(apiServers()));
+  }
+
+  /** Begins with the same servers as `former`, so that equal calls have equal effects. */
+  inherit(former: ProgramClient): void {
+    this.store.inherit(former.store);
+    this.api.inherit(former.api);
+  }
+
+  /** Holds the calls of this client and the answers to it, until `resume`. */
+  pause(): void {
+    this.#bridge.pause();
+  }
+
+  resume(): void {
+    this.#bridge.resume();
+  }
+
+  /** Disconnects this client from all members, until `reconnect` has been called as often. */
+  cutOff(): void {
+    this.#bridge.cutOff();
+  }
+
+  reconnect(): void {
+    this.#bridge.reconnect();
+  }
+
+  /** Resolves as soon as the client is not paused. */
+  whenRunning(): Promise<void> {
+    return this.#bridge.whenRunning(undefined);
+  }
+
+  /** Resolves after this time. If the client is paused then, it notices the time after its pause. */
+  sleep(durationMs: number): Promise<void> {
+    return this.#fabric.drive(this.#fabric.sleep(durationMs).then(() => this.whenRunning()));
+  }
+}

@@ -1,0 +1,71 @@
+/** Ports of this machine that lead to Services. The proxy of the machine listens at them. */
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import type { PublishedPort } from '../../node/network/service-routes.ts';
+import { ClusterOptionsError } from '../options/options.ts';
+import { listenHost } from '../topology/names.ts';
+
+export interface PublishOptions {
+  /** The port of this machine. Default, and for 0: any free port. */
+  readonly port?: number;
+  /** Default: 127.0.0.1, which other machines cannot reach. */
+  readonly address?: string;
+  /** The port of the Service, as a number or name. Default: its first port. */
+  readonly servicePort?: number | string;
+  /** Default: `default`. */
+  readonly namespace?: string;
+}
+
+/** A Service that is published at a port of this machine. */
+export interface Published {
+  readonly address: string;
+  readonly port: number;
+  /** Closes the port. Open connections continue. */
+  withdraw(): Promise<void>;
+}
+
+export class PublishedPorts {
+  readonly #tellProxy: () => Promise<void>;
+  #ports: readonly PublishedPort[] = [];
+
+  /** `tellProxy` is called after each change of `all`. */
+  constructor(tellProxy: () => Promise<void>) {
+    this.#tellProxy = tellProxy;
+  }
+
+  all(): readonly PublishedPort[] {
+    return this.#ports;
+  }
+
+  /**
+   * Publishes a Service. The Service can be created later. Rejects with ClusterOptionsError if the port is not
+   * available.
+   */
+  async publish(service: string, options: PublishOptions): Promise<Published> {
+    const { port: asked = 0, address: host = listenHost, servicePort = '', namespace = 'default' } = options;
+    const port = await listenablePort(host, asked);
+    const published = { host, port, service: `${namespace}/${service}`, servicePort: String(servicePort) };
+    this.#ports = [...this.#ports, published];
+    await this.#tellProxy();
+    const withdraw = async (): Promise<void> => {
+      this.#ports = this.#ports.filter((each) => each !== published);
+      await this.#tellProxy();
+    };
+    return { address: host, port, withdraw };
+  }
+}
+
+/** Checks the port by listening at it for a moment. The proxy itself listens only when the Service has an endpoint. */
+async function listenablePort(host: string, port: number): Promise<number> {
+  const server = createServer();
+  try {
+    server.listen({ host, port });
+    await once(server, 'listening');
+    const bound = server.address();
+    return typeof bound === 'object' && bound !== null ? bound.port : port;
+  } catch (error) {
+    throw new ClusterOptionsError(`a Service cannot be published at ${host}:${port}: ${(error as Error).message}`);
+  } finally {
+    server.close();
+  }
+}

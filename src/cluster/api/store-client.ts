@@ -1,0 +1,250 @@
+/**
+ * The client of the replicated store for user code: keys, transactions, watches and leases. It sends requests to any
+ * replica that answers. A write is retried only if it certainly had no effect. Otherwise the caller has to decide
+ * (StoreRequestError.definite).
+ */
+
+import { concatMap, from, type Observable, throwError } from 'rxjs';
+import { must } from '../../base/assert.ts';
+import { utf8, utf8Text } from '../../base/bytes.ts';
+import { FailoverList } from '../../base/failover-list.ts';
+import type { StoreRef, WatchItem } from '../../kubernetes/protocol/store.ts';
+import type { AskOutcome } from '../../runtime/actor/flow.ts';
+import { actorAt } from '../../runtime/actor/protocol.ts';
+import type { Event } from '../../store/mvcc/event.ts';
+import { type KeyRange, prefixRange, singleKey } from '../../store/mvcc/key-range.ts';
+import { type KeyValue, type LeaseId, noLease, type Revision } from '../../store/mvcc/key-value.ts';
+import { putOperation, rangeQuery, type Transaction } from '../../store/mvcc/transaction.ts';
+import { requestProblem, watchProblem } from '../../store/replica/request-shape.ts';
+import type { StoreError } from '../../store/replica/store-error.ts';
+import type { StoreReply, StoreRequest } from '../../store/replica/store-request.ts';
+import { checkCalls } from '../actor-api/checked-calls.ts';
+import { storeCalls } from '../cluster-calls.ts';
+import type { ActorCalls } from '../fabric/client-bridge.ts';
+import type { Fabric } from '../fabric/fabric.ts';
+
+/** The store refused a request, or no replica answered in time. */
+export class StoreRequestError extends Error {
+  readonly code: string;
+  /** True if the request certainly had no effect. */
+  readonly definite: boolean;
+
+  constructor({ code, definite, message }: Pick<StoreError, 'definite' | 'message'> & { readonly code: string }) {
+    super(message);
+    this.name = 'StoreRequestError';
+    this.code = code;
+    this.definite = definite;
+  }
+}
+
+export interface StoreRequestOptions {
+  /** The timeout of the whole request, including retries. */
+  readonly timeoutMs?: number;
+  /** The path of the replica to ask. Default: the replica that answered last. */
+  readonly replica?: string;
+}
+
+/** The reply of a given type. */
+export type StoreReplyOf<Type extends StoreReply['type']> = Extract<StoreReply, { type: Type }>;
+
+const requestTimeoutMs = 5_000;
+/** How long one replica is tried before the next one. This is longer than an election takes. */
+const attemptTimeoutMs = 2_000;
+const retryDelayMs = 10;
+
+export class StoreClient {
+  readonly #bridge: ActorCalls;
+  readonly #fabric: Fabric;
+  readonly #running: () => readonly StoreRef[];
+  readonly #replicas = new FailoverList<StoreRef>([]);
+
+  /** `running` returns the replicas that run at the moment. It never returns an empty list. */
+  constructor(bridge: ActorCalls, fabric: Fabric, running: () => readonly StoreRef[]) {
+    this.#bridge = bridge;
+    this.#fabric = fabric;
+    this.#running = running;
+  }
+
+  /** Begins with the same replica as `former`, so that equal calls have equal effects. @internal */
+  inherit(former: StoreClient): void {
+    this.#replicas.follow(former.#replicas);
+  }
+
+  /**
+   * Reads one key. Resolves with undefined if it does not exist. The read is linearizable.
+   * @example const found = await cluster.store.get('lamp');
+   */
+  async get(key: string, options?: StoreRequestOptions): Promise<KeyValue | undefined> {
+    const { keyValues } = await this.range(singleKey(key), options);
+    return keyValues[0];
+  }
+
+  /**
+   * Reads all keys of a range in ascending order, at one revision. The read is linearizable.
+   * @example await cluster.store.range({ start: 'seat/', end: 'seat0' });
+   */
+  range(range: KeyRange, options?: StoreRequestOptions): Promise<StoreReplyOf<'range'>> {
+    return this.request({ type: 'range', query: rangeQuery(range), serializable: false }, 'range', options);
+  }
+
+  /**
+   * Writes one key and resolves with the revision of the write.
+   * @example await cluster.store.put('lamp', 'bright');
+   */
+  async put(
+    key: string,
+    value: string | Uint8Array,
+    { lease = noLease, ...options }: StoreRequestOptions & { lease?: LeaseId } = {},
+  ): Promise<Revision> {
+    const bytes = typeof value === 'string' ? utf8(value) : value;
+    const operation = putOperation(key, bytes, { lease });
+    const { revision } = await this.transaction({ compares: [], success: [operation], failure: [] }, options);
+    return revision;
+  }
+
+  /**
+   * Deletes one key. Resolves with false if it did not exist.
+   * @example const hasExisted = await cluster.store.delete('lamp');
+   */
+  async delete(key: string, options?: StoreRequestOptions): Promise<boolean> {
+    const operation = { type: 'deleteRange', range: singleKey(key), previous: false } as const;
+    const { results } = await this.transaction({ compares: [], success: [operation], failure: [] }, options);
+    return results[0]?.type === 'deleteRange' && results[0].deleted > 0;
+  }
+
+  /**
+   * @example
+   * await cluster.store.transaction({ compares: [isAbsent('seat')], success: [putKey('seat', 'ann')], failure: [] });
+   */
+  transaction(transaction: Transaction, options?: StoreRequestOptions): Promise<StoreReplyOf<'transaction'>> {
+    return this.request({ type: 'transaction', transaction }, 'transaction', options);
+  }
+
+  /** @example await cluster.store.put('alive', 'ann', { lease: await cluster.store.grantLease(5) }); */
+  async grantLease(ttlSeconds: number, options?: StoreRequestOptions): Promise<LeaseId> {
+    const request: StoreRequest = { type: 'leaseGrant', id: noLease, ttlSeconds };
+    return (await this.request(request, 'leaseGranted', options)).id;
+  }
+
+  /** @example await cluster.store.revokeLease(await cluster.store.grantLease(5)); */
+  async revokeLease(id: LeaseId, options?: StoreRequestOptions): Promise<void> {
+    await this.request({ type: 'leaseRevoke', id }, 'leaseRevoked', options);
+  }
+
+  /** @example await cluster.store.keepLease(await cluster.store.grantLease(5)); */
+  async keepLease(id: LeaseId, options?: StoreRequestOptions): Promise<void> {
+    await this.request({ type: 'leaseKeepAlive', id }, 'leaseKept', options);
+  }
+
+  /**
+   * Resolves with the current revision. It is not lower than the revision of any write that was acknowledged before the
+   * call.
+   * @example const revision = await cluster.store.revision();
+   */
+  async revision(options?: StoreRequestOptions): Promise<Revision> {
+    return (await this.request({ type: 'readRevision' }, 'revision', options)).revision;
+  }
+
+  /**
+   * Watches a range, or all keys with a prefix. Emits the events from `fromRevision` on (0: from now on), in order and
+   * without gaps. Errors with StreamEndedError if the replica dies. To continue, watch again from the revision of the
+   * last event + 1.
+   * @example cluster.store.watch('seat/').subscribe(console.log);
+   */
+  watch(range: KeyRange | string, fromRevision = 0, options?: StoreRequestOptions): Observable<Event> {
+    const watched = typeof range === 'string' ? prefixRange(range) : range;
+    const request = { options: { range: watched, startRevision: fromRevision as Revision }, progressMs: 0 };
+    const problem = watchProblem(request.options);
+    if (problem !== null) return throwError(() => invalidRequest(problem));
+    const items = this.#bridge.stream(this.#target(options), { type: 'watch', request });
+    return this.#fabric.observable(items.pipe(concatMap((item) => eventsOf(item))));
+  }
+
+  /** Sends any request of the store. Resolves with the reply or rejects with StoreRequestError. */
+  async request<Type extends StoreReply['type']>(
+    request: StoreRequest,
+    expected: Type,
+    options: StoreRequestOptions = {},
+  ): Promise<StoreReplyOf<Type>> {
+    const problem = requestProblem(request);
+    if (problem !== null) throw invalidRequest(problem);
+    return this.#fabric.drive(this.#persist(request, expected, options));
+  }
+
+  async #persist<Type extends StoreReply['type']>(
+    request: StoreRequest,
+    expected: Type,
+    options: StoreRequestOptions,
+  ): Promise<StoreReplyOf<Type>> {
+    const endMs = this.#fabric.monotonicMs() + (options.timeoutMs ?? requestTimeoutMs);
+    for (;;) {
+      // The pause before a retry may have taken longer than planned.
+      const leftMs = Math.max(1, endMs - this.#fabric.monotonicMs());
+      const to = this.#target(options);
+      const outcome = await this.#ask(to, request, leftMs);
+      const failure = failureOf(outcome);
+      if (failure === null && outcome.type === 'reply') return outcome.reply as StoreReplyOf<typeof expected>;
+      const error = failure ?? { code: 'timeout', definite: false, message: 'no answer' };
+      // This client can use any replica, so it changes the replica sooner than an API server does
+      // (src/control-plane/apiserver/objects/storage/replica-choice.ts).
+      const isFinal = error.code === 'cancelled' || error.code === 'compacted';
+      const isElsewhereBetter = !isFinal && (isPassing(error.code) || !error.definite || isRead(request));
+      if (isElsewhereBetter) this.#replicas.next(to);
+      const mayRepeat = isElsewhereBetter && (error.definite || isRead(request));
+      if (!mayRepeat || this.#fabric.monotonicMs() + retryDelayMs >= endMs) throw new StoreRequestError(error);
+      await this.#fabric.sleep(retryDelayMs);
+    }
+  }
+
+  async #ask(to: StoreRef, request: StoreRequest, leftMs: number): Promise<AskOutcome<StoreReply>> {
+    const body = { type: 'request', request } as const;
+    if (request.type !== 'leaseKeepAlive') return this.#bridge.ask(to, body, Math.min(leftMs, attemptTimeoutMs));
+    // A late answer still tells that the lease was renewed. Only the next requests go to another replica.
+    const cancel = this.#fabric.after(attemptTimeoutMs, () => this.#replicas.next(to));
+    return this.#bridge.ask(to, body, leftMs).finally(cancel);
+  }
+
+  #target(options: StoreRequestOptions | undefined): StoreRef {
+    if (options?.replica !== undefined) return actorAt(options.replica);
+    return must(this.#replicas.among(this.#running()), 'a replica can be asked');
+  }
+}
+
+/** Decodes a value as UTF-8 text. */
+export function textOf(keyValue: KeyValue): string {
+  return utf8Text(keyValue.value);
+}
+
+function invalidRequest(problem: string): StoreRequestError {
+  return new StoreRequestError({ code: 'invalidRequest', definite: true, message: problem });
+}
+
+function failureOf(
+  outcome: AskOutcome<StoreReply>,
+): (Pick<StoreError, 'definite' | 'message'> & { code: string }) | null {
+  if (outcome.type === 'reply') return outcome.reply.type === 'failed' ? outcome.reply.error : null;
+  const { code, definite } = outcome.failure;
+  return { code, definite, message: `the replica could not be asked: ${code}` };
+}
+
+/** Returns whether an error is temporary or limited to one replica, so that a retry can succeed. */
+export function isPassing(code: string): boolean {
+  return ['noLeader', 'proposalDropped', 'timeout', 'tooManyRequests', 'noSuchActor', 'mailboxFull'].includes(code);
+}
+
+function isRead(request: StoreRequest): boolean {
+  return (
+    request.type === 'range' ||
+    request.type === 'readRevision' ||
+    request.type === 'status' ||
+    request.type === 'leaseList'
+  );
+}
+
+function eventsOf(item: WatchItem): Observable<Event> {
+  if (item.type === 'compacted')
+    throw new StoreRequestError({ code: 'compacted', definite: true, message: `compacted at ${item.compactRevision}` });
+  return from(item.type === 'events' ? item.events : []);
+}
+
+checkCalls(StoreClient, invalidRequest, storeCalls);

@@ -1,0 +1,183 @@
+/** The arguments of the methods of a cluster, its store, its members and its actors. */
+import {
+  accepting,
+  anything,
+  bytes,
+  type Check,
+  callback,
+  either,
+  exactFields,
+  exactly,
+  fields,
+  listOf,
+  number,
+  numberFrom,
+  object,
+  optional,
+  pathOrUrl,
+  plainData,
+  recordOf,
+  secret,
+  text,
+  trueOrFalse,
+  wholeNumber,
+} from '../base/argument-checks.ts';
+import { emits, callOptions as options, rejects, rejectsEach, throws } from './actor-api/checked-calls.ts';
+
+const member = text('the name of a member such as "master-0"');
+const reference = text('a reference such as "deployment/web"');
+export const signal: Check = fields({ throwIfAborted: callback }, 'an AbortSignal');
+const turn = { name: text('the name of a lock or an election') };
+const turnOptions = options({ ttlSeconds: number, signal });
+const chance = accepting('a probability from 0 to 1', (value) => typeof value === 'number' && value >= 0 && value <= 1);
+export const faultRule: Check = exactFields(
+  { from: member, to: member },
+  {
+    except: listOf(member),
+    drop: chance,
+    delayMinMs: numberFrom(0),
+    delayMaxMs: numberFrom(0),
+    duplicate: chance,
+    reorder: chance,
+  },
+);
+const layer = {
+  files: recordOf(either('a text or a Uint8Array', text(), bytes)),
+  directory: text(),
+  removed: listOf(text()),
+};
+const imageContent = exactFields(
+  {},
+  {
+    ...layer,
+    layers: listOf(exactFields({}, layer)),
+    entrypoint: listOf(text()),
+    command: listOf(text()),
+    env: recordOf(text()),
+    workingDirectory: text(),
+    user: text(),
+    stopSignal: text(),
+    credentials: secret(exactFields({ username: text(), password: text() })),
+  },
+  'the content of an image',
+);
+const port = wholeNumber(0, 65_535);
+const waiting = options({ namespace: text(), timeoutMs: number });
+const pausing = options({ forMs: number });
+const slowness = exactFields(
+  { runMs: number, ofMs: number },
+  { forMs: number },
+  'times such as { runMs: 10, ofMs: 200 }',
+);
+
+export const clusterCalls = {
+  apiOf: throws({ master: text('the name of a master such as "master-0"') }),
+  waitFor: rejects({
+    reference,
+    condition: either('a condition such as "Ready", or a function', text(), callback),
+    options: waiting,
+  }),
+  waitForDeleted: rejects({ reference, options: waiting }),
+  why: rejects({ reference, options: options({ namespace: text(), sinceMs: number }) }),
+  settled: rejects({ options: waiting }),
+  kubeconfigFor: rejects({ user: text('the name of a user'), groups: optional(listOf(text())) }),
+  ready: rejects({ progress: optional(callback) }),
+  pushImage: rejects({
+    name: text('the name of an image such as "shop:v1"'),
+    content: imageContent,
+  }),
+  publish: rejects({
+    service: text('the name of a Service'),
+    options: options({
+      port,
+      address: text(),
+      servicePort: either('a port as a number or name', text(), number),
+      namespace: text(),
+    }),
+  }),
+  saveSnapshot: rejects({ path: text('the path of a file') }),
+  dashboard: rejects({ options: options({ port }) }),
+  member: throws({ name: member }),
+  waitForNewLeader: rejects({ former: either('a member or its name', text(), fields({ name: text() })) }),
+  kill: rejects({ name: member }),
+  pause: rejects({ name: member, options: pausing }),
+  slow: rejects({ name: member, options: slowness }),
+  resume: rejects({ name: member }),
+  restart: rejects({ name: member }),
+  partition: rejectsEach('a group', listOf(member, 'a list of members such as ["master-0"]')),
+  isolate: rejects({ name: member }),
+  disturb: rejectsEach('a rule', faultRule),
+  addMaster: rejects({ options: options({ learner: trueOrFalse }) }),
+  promoteMaster: rejects({ name: member }),
+  removeMaster: rejects({ name: member }),
+  addNode: rejects({ options: options({ group: text() }) }),
+  removeNode: rejects({ name: member }),
+  spawn: rejects({ name: text('the name of an actor'), module: pathOrUrl, options: options({ args: anything }) }),
+  actor: throws({ name: text('the name of an actor') }),
+  acquireLock: rejects({ ...turn, options: turnOptions }),
+  tryLock: rejects({ ...turn, options: turnOptions }),
+  winElection: rejects({ ...turn, candidate: text('the name of a candidate'), options: turnOptions }),
+  leaderOf$: emits(turn),
+  fork: rejects({ options: options({ seed: number }) }),
+  sleep: rejects({ durationMs: number }),
+} as const;
+
+export const memberCalls = {
+  pause: rejects({ options: pausing }),
+  slow: rejects({ options: slowness }),
+} as const;
+
+export const actorCalls = {
+  tell: throws({ type: text('the type of a message'), message: plainData }),
+  ask: rejects({ type: text('the type of a message'), request: plainData, options: options({ timeoutMs: number }) }),
+} as const;
+
+const requestFields = { timeoutMs: number, replica: text('the path of a replica such as "master-0/store"') };
+const requestOptions = options(requestFields);
+const key = text('a key');
+const lease = number;
+const range = fields({ start: text(), end: either('a text or null', text(), exactly(null)) }, 'a range { start, end }');
+
+export const storeCalls = {
+  get: rejects({ key, options: requestOptions }),
+  range: rejects({ range, options: requestOptions }),
+  put: rejects({
+    key,
+    value: either('a text or a Uint8Array', text(), bytes),
+    options: options({ lease, ...requestFields }),
+  }),
+  delete: rejects({ key, options: requestOptions }),
+  transaction: rejects({ transaction: object(), options: requestOptions }),
+  grantLease: rejects({ ttlSeconds: number, options: requestOptions }),
+  revokeLease: rejects({ id: lease, options: requestOptions }),
+  keepLease: rejects({ id: lease, options: requestOptions }),
+  revision: rejects({ options: requestOptions }),
+  watch: emits({
+    range: either('a prefix or a range { start, end }', text(), range),
+    fromRevision: optional(number),
+    options: requestOptions,
+  }),
+  request: rejects({ request: object(), expected: anything, options: requestOptions }),
+} as const;
+
+const metricName = text('the name of a metric');
+const metricPlace = { of: reference, namespace: text(), labels: recordOf(text()) };
+const quantity = either('a quantity such as "15"', text(), number);
+
+export const metricCalls = {
+  publish: rejects({ metric: exactFields({ value: quantity, name: metricName }, metricPlace) }),
+  withdraw: rejects({ metric: exactFields({ name: metricName }, { ...metricPlace, value: anything }) }),
+} as const;
+
+export const planCalls = {
+  run: rejects({ plan: anything, options: options({ signal, onFault: callback }) }),
+} as const;
+
+/** The methods of `cluster.webhooks` and `cluster.extensions`. */
+export const serverCalls = {
+  install: rejects({
+    files: either('paths or objects', text(), object(), listOf(anything)),
+    options: options({ host: text(), port, certificateDirectory: text() }),
+  }),
+  handle: throws({ url: text('the URL of the server'), handler: either('a function', callback, object()) }),
+} as const;

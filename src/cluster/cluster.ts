@@ -1,0 +1,402 @@
+/**
+ * The public class of a cluster. All its methods are for users; `RunningCluster` contains the implementation. Simulated
+ * clusters and those on real threads have the same class.
+ */
+
+import type { Observable } from 'rxjs';
+import type { Why } from '../control-plane/why/why.ts';
+import type { Dashboard, DashboardOptions } from '../dashboard/dashboard.ts';
+import type { KubernetesObject } from '../kubernetes/api/kubernetes-object.ts';
+import { type JoinOptions, joinCluster, makeToken } from '../platform/cluster/machines/join.ts';
+import type { PushedImage } from '../platform/cluster/push-image.ts';
+import type { ImageContent } from '../platform/io/images/image-push.ts';
+import type { Inspector } from '../runtime/host/inspector.ts';
+import { type Access, type KubeConfigOptions, kubeConfigOptions } from './access.ts';
+import { checkCalls } from './actor-api/checked-calls.ts';
+import type { ApiClient } from './api/api-client.ts';
+import type { Applied, ApplyOptions } from './api/apply-manifest.ts';
+import {
+  acquireLock,
+  type CoordinationOptions,
+  type Held,
+  leaderOf$,
+  tryLock,
+  winElection,
+} from './api/coordination.ts';
+import type { SpawnOptions } from './api/custom-actors.ts';
+import { MetricPublisher } from './api/metric-publisher.ts';
+import type { ProgramClient } from './api/program-client.ts';
+import type { Published, PublishOptions } from './api/published-ports.ts';
+import type { StoreClient } from './api/store-client.ts';
+import {
+  type WaitCondition,
+  type WaitOptions,
+  waitForObject,
+  waitUntilDeleted,
+  waitUntilSettled,
+} from './api/waits.ts';
+import type { WhyOptions } from './api/why.ts';
+import { clusterCalls } from './cluster-calls.ts';
+import { ClusterMembers } from './cluster-members.ts';
+import type { ClusterEvent, Leadership, LogEntry, ObservedMessage } from './events.ts';
+import type { Fabric } from './fabric/fabric.ts';
+import type { FaultPlans } from './faults/fault-plans.ts';
+import { type ForkOptions, forkCluster } from './lifecycle/fork-cluster.ts';
+import type { ClusterParts, RunningCluster } from './lifecycle/running-cluster.ts';
+import { startCluster } from './lifecycle/start-cluster.ts';
+import type { Manifest } from './options/manifest.ts';
+import { type ClusterOptions, ClusterOptionsError } from './options/options.ts';
+import type { SavedSnapshot } from './recovery/files/save-snapshot.ts';
+import { leadershipOf } from './reports/leadership.ts';
+import { ClusterExtensions } from './servers/extensions.ts';
+import { ClusterWebhooks } from './servers/webhooks.ts';
+import { SpawnedActor } from './spawned-actor.ts';
+
+/** Returns the internal parts of a cluster, for tests that talk to its actors. */
+export let partsOf: (cluster: Cluster) => ClusterParts;
+/** Returns the same cluster for another client in this program. */
+export let clientOf: (cluster: Cluster, client: ProgramClient) => Cluster;
+/** Returns the client in this program that makes the calls of a cluster. */
+export let clientBehind: (cluster: Cluster) => ProgramClient;
+/** Returns what implements a cluster, for the command. */
+export let runningOf: (cluster: Cluster) => RunningCluster;
+/** Starts a simulated cluster whose messages are inspected from the first one on. */
+export let startInspected: (options: ClusterOptions, inspector: Inspector) => Promise<Cluster>;
+/** Forks a cluster whose messages an inspector has changed. @internal */
+export let forkInspected: (cluster: Cluster, inspector: Inspector) => Promise<Cluster>;
+
+export class Cluster extends ClusterMembers implements AsyncDisposable {
+  static {
+    clientOf = (cluster, client) => new Cluster(cluster.#running, client);
+    clientBehind = (cluster) => cluster.#client;
+    partsOf = (cluster) => cluster.#running.parts;
+    runningOf = (cluster) => cluster.#running;
+    startInspected = async (options, inspector) => new Cluster(await startCluster(options, undefined, inspector));
+    forkInspected = async (cluster, inspector) => new Cluster(await forkCluster(cluster.#running, {}, inspector));
+  }
+
+  readonly name: string;
+  /** The replicated store: keys, transactions, watches, leases. */
+  readonly store: StoreClient;
+  /** The client of the Kubernetes API, without HTTP. */
+  readonly api: ApiClient;
+  /** Your own metrics, for autoscalers. */
+  readonly metrics: MetricPublisher;
+  /** Fault plans, which inject faults at given times. */
+  readonly faults: FaultPlans;
+  /** Admission and conversion webhooks in your own process. */
+  readonly webhooks: ClusterWebhooks;
+  /** Extension API servers in your own process. */
+  readonly extensions: ClusterExtensions;
+  readonly #running: RunningCluster;
+  readonly #client: ProgramClient;
+  readonly #fabric: Fabric;
+
+  /**
+   * Starts a cluster and resolves when it is ready. Rejects with ClusterOptionsError for invalid options. If the start
+   * fails, everything that was started is stopped again.
+   * @example await using cluster = await Cluster.start({ masters: 3, nodes: 2 });
+   */
+  static async start(options: ClusterOptions = {}): Promise<Cluster> {
+    return new Cluster(await startCluster(options));
+  }
+
+  /**
+   * Joins a cluster that runs on other machines, with masters and nodes of this one. Resolves when they are ready. See
+   * docs/several-machines.md.
+   * @example await Cluster.join({ server: 'https://10.0.0.1:6443', token: await cluster.joinToken() });
+   */
+  static async join(options: JoinOptions): Promise<Cluster> {
+    return new Cluster(await joinCluster(options));
+  }
+
+  private constructor(running: RunningCluster, client = running.program) {
+    super(running);
+    this.#client = client;
+    this.#running = running;
+    this.#fabric = running.parts.fabric;
+    this.name = running.parts.options.name;
+    this.faults = running.faultPlans;
+    this.store = client.store;
+    this.api = client.api;
+    this.webhooks = new ClusterWebhooks(running, (master) => this.apiOf(master));
+    this.extensions = new ClusterExtensions(running, (master) => this.apiOf(master));
+    this.metrics = new MetricPublisher(this.store, this.api, this.#fabric);
+  }
+
+  /**
+   * Resolves with a token with which other machines can join this cluster for a day. It needs `etcd` and `bind`.
+   * @example const token = await cluster.joinToken();
+   */
+  joinToken(): Promise<string> {
+    return makeToken(this.#running);
+  }
+
+  // --- The Kubernetes API --------------------------------------------------------------------------------------------
+
+  /**
+   * Creates or changes the objects of a manifest; see ApiClient.apply.
+   * @example await cluster.apply('web.yaml');
+   */
+  apply(manifest: Manifest, options?: ApplyOptions): Promise<Applied[]> {
+    return this.api.apply(manifest, options);
+  }
+
+  /**
+   * Returns a client that uses only the API server of one master. Its data can be older than that of others.
+   * @example await cluster.apiOf('master-1').get('deployment/web');
+   */
+  apiOf(master: string): ApiClient {
+    return this.#running.apiOf(master, this.#client);
+  }
+
+  /**
+   * Waits for an object, such as `deployment/web`. Resolves with the object when its condition, for example
+   * `Available`, is True, or when a predicate returns true. Rejects with WaitTimeoutError.
+   * @example await cluster.waitFor('deployment/web', 'Available');
+   */
+  waitFor(reference: string, condition: WaitCondition, options?: WaitOptions): Promise<KubernetesObject>;
+  waitFor<T>(reference: string, condition: WaitCondition<T>, options?: WaitOptions): Promise<T>;
+  waitFor(reference: string, condition: WaitCondition, options?: WaitOptions): Promise<KubernetesObject>;
+  waitFor(reference: string, condition: WaitCondition, options?: WaitOptions): Promise<KubernetesObject> {
+    return waitForObject(this.api, this.#fabric, reference, condition, options);
+  }
+
+  /**
+   * Resolves when an object, such as `pod/web`, no longer exists. Rejects with WaitTimeoutError.
+   * @example await cluster.waitForDeleted('pod/web');
+   */
+  waitForDeleted(reference: string, options?: WaitOptions): Promise<void> {
+    return waitUntilDeleted(this.api, this.#fabric, reference, options);
+  }
+
+  /**
+   * Resolves when the cluster has reached its desired state: all workloads have all their pods, each pod is ready or
+   * has ended, and no deletion is in progress. Rejects with WaitTimeoutError. Its message names what is missing.
+   * @example await cluster.settled({ timeoutMs: 10_000 });
+   */
+  settled(options?: Pick<WaitOptions, 'timeoutMs'>): Promise<void> {
+    return waitUntilSettled(this.api, this.#fabric, options);
+  }
+
+  /**
+   * Resolves with the cause of the present state of an object, and the steps that led to it; see docs/why.md.
+   * @example console.log((await cluster.why('deployment/web')).text);
+   */
+  async why(reference: string, options: WhyOptions = {}): Promise<Why> {
+    return (await import('./api/why.ts')).explain(this.api, reference, options);
+  }
+
+  /** The address and credentials for clients outside this process. Throws for a simulated cluster: it has no HTTP. */
+  get access(): Access {
+    return this.#running.mustHaveAccess();
+  }
+
+  /** The path of a file for `kubectl --kubeconfig`. Without a data directory, it is deleted when the cluster stops. */
+  get kubeconfigPath(): string {
+    return this.access.kubeconfigPath;
+  }
+
+  /**
+   * Resolves with a kubeconfig (YAML) for a user other than the administrator. Roles decide what this user can do.
+   * @example const yaml = await cluster.kubeconfigFor('jane', ['dev']);
+   */
+  async kubeconfigFor(user: string, groups: readonly string[] = []): Promise<string> {
+    return this.access.kubeconfigFor(user, groups);
+  }
+
+  /**
+   * Returns the options for `KubeConfig.loadFromOptions` of @kubernetes/client-node.
+   * @example new KubeConfig().loadFromOptions(cluster.kubeConfig());
+   */
+  kubeConfig(): KubeConfigOptions {
+    return kubeConfigOptions(this.name, this.access);
+  }
+
+  /**
+   * Resolves when all members run and serve, except for those that you have stopped. Then the store has a leader and
+   * its replicas have caught up, each API server is ready, controllers and scheduler have a leader, and each node is
+   * Ready. Rejects after 30 s with a list of what is missing. The time limit is longer for clusters with many nodes or
+   * a large store.
+   * `progress` is called with a description of what is missing, each time the description changes.
+   * @example await cluster.ready(console.log);
+   */
+  ready(progress: (text: string) => void = () => {}): Promise<void> {
+    return this.#running.status.untilReady(progress);
+  }
+
+  /**
+   * Makes an image from files and pushes it. If `name` contains no registry, the image goes to the registry of this
+   * cluster. Resolves with two names for pods: one with the tag and one with the digest. Rejects if the name is
+   * invalid, or with the error of the registry.
+   * @example await cluster.pushImage('web:v1', { directory: './web', entrypoint: ['node', '/main.mjs'] });
+   */
+  pushImage(name: string, content: ImageContent): Promise<PushedImage> {
+    return this.#running.pushImage(name, content);
+  }
+
+  /**
+   * Publishes a Service at a port of this machine: `await cluster.publish('web', { port: 8080 })`. The port stays open
+   * until you withdraw it or the cluster stops. Connections are refused while the Service has no endpoint. Rejects with
+   * ClusterOptionsError if the port is taken.
+   * @example await cluster.publish('web', { port: 8080 });
+   */
+  publish(service: string, options: PublishOptions = {}): Promise<Published> {
+    return this.#running.publish(service, options);
+  }
+
+  /**
+   * Saves all data as a file for `etcdctl snapshot restore`. A cluster that is started on that etcd continues with the
+   * same objects. See docs/etcd-store.md. Throws ClusterOptionsError if the data are in an etcd already.
+   * @example await cluster.saveSnapshot('backup.db');
+   */
+  saveSnapshot(path: string): Promise<SavedSnapshot> {
+    return this.#running.saveSnapshot(path);
+  }
+
+  // --- Events -------------------------------------------------------------------------------------------------------
+
+  /** Emits events about members, threads and actors. */
+  get events$(): Observable<ClusterEvent> {
+    return this.#fabric.observable(this.#running.reports.events$);
+  }
+
+  /** Emits the log entries of the actors, and the errors that they throw. */
+  get logs$(): Observable<LogEntry> {
+    return this.#fabric.observable(this.#running.reports.logs$);
+  }
+
+  /** Emits the current leader of the store, then each new one. */
+  get leadership$(): Observable<Leadership> {
+    return this.#fabric.observable(leadershipOf(this.#running.parts));
+  }
+
+  /**
+   * Emits every message between actors. This is expensive while there are subscribers, because each message is reported
+   * to the main thread.
+   */
+  get messages$(): Observable<ObservedMessage> {
+    return this.#fabric.observable(this.#running.reports.messages$);
+  }
+
+  /**
+   * Serves a dashboard for this cluster on the loopback address. A second call returns the same dashboard. Rejects with
+   * ClusterOptionsError.
+   * @example console.log((await cluster.dashboard()).url);
+   */
+  async dashboard(options: DashboardOptions = {}): Promise<Dashboard> {
+    return (await import('../dashboard/dashboard.ts')).openDashboard(this.#running, options);
+  }
+
+  // --- Custom actors, locks and elections ----------------------------------------------------------------------------
+
+  /**
+   * Starts a custom actor on its own thread and resolves with its handle. The actor is the default export of an ES
+   * module, of the type CustomActor. It runs until you stop it or the cluster stops, and is restarted when it fails. In
+   * a simulated cluster it is simulated, too. Rejects with ClusterOptionsError if the name is taken or the module has
+   * no actor.
+   * @example const counter = await cluster.spawn('counter', './counter.mjs');
+   */
+  async spawn<Args = unknown>(
+    name: string,
+    module: string | URL,
+    options: SpawnOptions<Args> = {},
+  ): Promise<SpawnedActor> {
+    await this.#running.customActors.spawn(name, module, options);
+    return new SpawnedActor(this.#running, name);
+  }
+
+  /**
+   * Returns the handle of an actor that was spawned before, for example in the cluster from which this one was forked.
+   * Throws ClusterOptionsError if there is no actor with that name.
+   * @example cluster.actor('counter').tell('increment', 2);
+   */
+  actor(name: string): SpawnedActor {
+    this.#running.customActors.mustKnow(name);
+    return new SpawnedActor(this.#running, name);
+  }
+
+  /**
+   * Waits for a fair lock in the store. The lock is held until it is released or its lease is lost.
+   * @example await using lock = await cluster.acquireLock('printer', { ttlSeconds: 5 });
+   */
+  acquireLock(name: string, options?: CoordinationOptions): Promise<Held> {
+    return acquireLock(this.store, this.#fabric, name, options);
+  }
+
+  /**
+   * Takes the lock if no client holds it or waits for it. Otherwise resolves with null.
+   * @example const isFree = (await cluster.tryLock('printer')) !== null;
+   */
+  tryLock(name: string, options?: CoordinationOptions): Promise<Held | null> {
+    return tryLock(this.store, this.#fabric, name, options);
+  }
+
+  /**
+   * Joins the leader election `name`, and resolves when this candidate leads. Others see the name `candidate`.
+   * @example await using leadership = await cluster.winElection('report', 'ann');
+   */
+  winElection(name: string, candidate: string, options?: CoordinationOptions): Promise<Held> {
+    return winElection(this.store, this.#fabric, name, candidate, options);
+  }
+
+  /**
+   * Emits the leader of the election `name`, or null if there is none: now, and after each change.
+   * @example cluster.leaderOf$('report').subscribe(console.log);
+   */
+  leaderOf$(name: string): Observable<string | null> {
+    return leaderOf$(this.store, this.#fabric, name);
+  }
+
+  // --- Forks, time and end -------------------------------------------------------------------------------------------
+
+  /**
+   * Resolves with a second cluster that begins in the present state of this one. After that, the two clusters are
+   * independent. Only for simulated clusters. Rejects with ForkError. See docs/lab.md.
+   * @example await using future = await cluster.fork({ seed: 7 });
+   */
+  async fork(options: ForkOptions = {}): Promise<Cluster> {
+    return new Cluster(await forkCluster(this.#running, options));
+  }
+
+  /**
+   * Resolves after `durationMs` of the cluster's time. In a simulated cluster this is virtual time.
+   * @example await cluster.sleep(60_000);
+   */
+  sleep(durationMs: number): Promise<void> {
+    return this.#client.sleep(durationMs);
+  }
+
+  /**
+   * Returns the milliseconds of the cluster's time since an arbitrary origin.
+   * @example const startMs = cluster.nowMs();
+   */
+  nowMs(): number {
+    return this.#fabric.trueMs();
+  }
+
+  /**
+   * Returns a digest of all messages between threads so far. It is equal for equal seeds and equal calls. Returns null
+   * if the cluster is not simulated.
+   * @example const isEqual = cluster.traceHash() === (await cluster.fork()).traceHash();
+   */
+  traceHash(): string | null {
+    return this.#fabric.traceHash();
+  }
+
+  /**
+   * Stops everything that the cluster has started: the servers for clients first, the store last. If no actor ends for
+   * a second, or if some are still running after three seconds, the remaining ones are killed. Observables complete. A
+   * second call waits for the first one.
+   * @example await cluster.stop();
+   */
+  stop(): Promise<void> {
+    return this.#running.stop();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+}
+
+checkCalls(Cluster, (message) => new ClusterOptionsError(message), clusterCalls);

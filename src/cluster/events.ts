@@ -1,0 +1,56 @@
+/** The items of `cluster.events$`, `leadership$`, `logs$` and `messages$`. */
+
+import type { LogEntry } from '../runtime/host/cell.ts';
+import type { ActorFault } from '../runtime/host/host-world.ts';
+import type { FaultName } from './core/faults/kinds.ts';
+
+export type ClusterEvent =
+  | { readonly type: 'ready'; readonly wallMs: number; readonly startMs: number }
+  | { readonly type: 'actorStarted'; readonly wallMs: number; readonly path: string; readonly incarnation: number }
+  | {
+      readonly type: 'actorEnded';
+      readonly wallMs: number;
+      readonly path: string;
+      readonly incarnation: number;
+      readonly reason: string;
+    }
+  | { readonly type: 'actorFailed'; readonly wallMs: number; readonly fault: ActorFault }
+  | { readonly type: 'threadCrashed'; readonly wallMs: number; readonly thread: string; readonly reason: string }
+  | {
+      readonly type: 'killed' | 'paused' | 'slowed' | 'resumed' | 'restarted';
+      readonly wallMs: number;
+      readonly name: string;
+    }
+  | { readonly type: 'partitioned'; readonly wallMs: number; readonly groups: readonly (readonly string[])[] }
+  /** An event of a fault plan. */
+  | {
+      readonly type: 'faultBegan' | 'faultHealed';
+      readonly wallMs: number;
+      readonly fault: FaultName;
+      readonly targets: readonly string[];
+    }
+  | { readonly type: 'masterAdded' | 'masterRemoved'; readonly wallMs: number; readonly name: string }
+  | { readonly type: 'healed'; readonly wallMs: number }
+  | { readonly type: 'stopped'; readonly wallMs: number };
+
+/** The leader of the store. */
+export interface Leadership {
+  /** Member name: `master-1`. */
+  readonly leader: string;
+  readonly term: number;
+  /** The time at which this program received the news, as in events. */
+  readonly wallMs: number;
+  /** The same moment in the time of the cluster, as `cluster.nowMs()` returns it. Use it to measure durations. */
+  readonly atMs: number;
+}
+
+/** One message between two actors. */
+export interface ObservedMessage {
+  readonly from: string;
+  readonly to: string;
+  readonly operation: number;
+  readonly body: string;
+  readonly bytes: number;
+}
+
+export type { LogEntry };

@@ -1,0 +1,236 @@
+/**
+ * Connects user code with actors. The bridge is an actor on the main thread. It turns calls into asks and
+ * subscriptions, and their replies into Promises and Observables. Its messages are like those of other actors, so
+ * faults and simulation apply to them, too.
+ */
+
+import { Observable } from 'rxjs';
+import { assert } from '../../base/assert.ts';
+import type { MemberChangeReply, MembershipProtocol } from '../../kubernetes/protocol/membership.ts';
+import type { StepMachine } from '../../runtime/actor/actor.ts';
+import type { Effect } from '../../runtime/actor/effect.ts';
+import { Exchanges, type StreamReader, type SubscribeEffect } from '../../runtime/actor/exchanges.ts';
+import { StreamEndedError, type StreamEndReason, sendFailures } from '../../runtime/actor/failure.ts';
+import type { AskOutcome } from '../../runtime/actor/flow.ts';
+import type { Input } from '../../runtime/actor/input.ts';
+import { question, subscription, tell } from '../../runtime/actor/messages.ts';
+import type { ActorRef, Ask, Body, ItemOf, Protocol, ReplyOf, RequestOf } from '../../runtime/actor/protocol.ts';
+import { defineRole, type Role } from '../../runtime/actor/role.ts';
+
+/** How many items can be on their way to user code. */
+const streamCredit = 256;
+
+/** The effects that user code causes arrive as events of a port. */
+interface BridgeEvents {
+  readonly code: readonly Effect[];
+}
+
+/** Is called with a request of user code. Returns a function that takes its outcome. */
+export type AskListener = (to: string, body: Body) => (outcome: AskOutcome<unknown>) => void;
+
+export class Bridge {
+  readonly askListeners = new Set<AskListener>();
+  readonly path: string;
+  /**
+   * Called before a reply or an item reaches user code. The simulator then runs that code before its clock advances.
+   */
+  onDelivery: () => void = () => {};
+  /** Sends the effects that user code causes. The simulator replaces this function in order to record them. */
+  emit: (effects: readonly Effect[]) => void = (effects) => this.emitted(effects);
+  /** Answers the requests that actors send to the program. */
+  answer: (asked: Ask<MembershipProtocol>) => Promise<MemberChangeReply> = () => new Promise(() => {});
+  /** The name of the client that has sent each request, for the stories of simulated runs. */
+  readonly senders = new WeakMap<object, string>();
+  readonly #exchanges = new Exchanges();
+  readonly #watches = new Map<string, Set<(input: Extract<Input, { type: 'watched' }>) => void>>();
+  #toActors: (effects: readonly Effect[]) => void = () => {};
+  #state: 'open' | 'closing' | 'closed' = 'open';
+
+  constructor(path: string) {
+    this.path = path;
+  }
+
+  /** True after the cluster has ended. */
+  get isClosed(): boolean {
+    return this.#state === 'closed';
+  }
+
+  role(): Role {
+    const machine: StepMachine<null, null, MembershipProtocol, BridgeEvents> = {
+      init: () => null,
+      step: (_state, input) => this.#step(input),
+    };
+    return defineRole({
+      name: 'bridge',
+      machine,
+      ports: {
+        code: (emit) => {
+          this.#toActors = emit;
+          return { handle: () => {}, close: () => {} };
+        },
+      },
+    });
+  }
+
+  /** Sends an actor a request. Resolves with the reply or the failure, and never rejects. */
+  ask<P extends Protocol, Type extends keyof P['asks'] & string>(
+    to: ActorRef<P>,
+    { type, request }: { readonly type: Type; readonly request: RequestOf<P['asks'][Type]> },
+    timeoutMs: number,
+  ): Promise<AskOutcome<ReplyOf<P['asks'][Type]>>> {
+    if (this.#state === 'closed') return Promise.resolve({ type: 'failed', failure: sendFailures.cancelled });
+    const listening = Array.from(this.askListeners, (listener) => listener(to, { type, request }));
+    return new Promise((resolve) => {
+      const asking = this.#exchanges.ask(question(to, type, request, timeoutMs), (outcome) => {
+        for (const take of listening) take(outcome);
+        this.onDelivery();
+        resolve(outcome);
+        return [];
+      });
+      this.emit([asking]);
+    });
+  }
+
+  /** Passes effects to the actor that executes them. */
+  emitted(effects: readonly Effect[]): void {
+    this.#toActors(effects);
+  }
+
+  /**
+   * Repeats the effects of the bridge in another cluster, when this cluster is a fork of that one. The requests and
+   * subscriptions are sent again, but no user code waits for them. Replies are processed in the same way as there, so
+   * that the actors see no difference.
+   */
+  emittedBefore(effects: readonly Effect[]): void {
+    for (const effect of effects) this.#openAgain(effect);
+    this.#toActors(effects);
+  }
+
+  /** Sends a message to an actor. */
+  tell<P extends Protocol, Type extends keyof P['tells'] & string>(
+    to: ActorRef<P>,
+    { type, message }: { readonly type: Type; readonly message: P['tells'][Type] },
+  ): void {
+    this.emit([tell(to, type, message)]);
+  }
+
+  /**
+   * Opens a stream for each subscriber. Completes if the actor ends the stream with `completed`. Otherwise errors with
+   * StreamEndedError.
+   */
+  stream<P extends Protocol, Type extends keyof P['streams'] & string>(
+    to: ActorRef<P>,
+    { type, request }: { readonly type: Type; readonly request: RequestOf<P['streams'][Type]> },
+  ): Observable<ItemOf<P['streams'][Type]>> {
+    return new Observable((subscriber) => {
+      const subscribing: SubscribeEffect = this.#exchanges.subscribe(
+        subscription(to, type, request, streamCredit),
+        this.#reader(
+          () => subscribing.id,
+          (item) => subscriber.next(item),
+          (reason) => {
+            if (reason === 'completed' || this.#state !== 'open') subscriber.complete();
+            else subscriber.error(new StreamEndedError(to, reason));
+          },
+        ),
+      );
+      const { id } = subscribing;
+      this.emit([subscribing]);
+      return () => {
+        if (this.#exchanges.close(id)) this.emit([{ type: 'unsubscribe', id }]);
+      };
+    });
+  }
+
+  /** Emits the status of an actor, then each change of it. */
+  watch(path: string): Observable<Extract<Input, { type: 'watched' }>> {
+    return new Observable((subscriber) => {
+      const watchers = this.#watches.get(path) ?? new Set();
+      const next = (input: Extract<Input, { type: 'watched' }>): void => subscriber.next(input);
+      this.#watches.set(path, watchers.add(next));
+      this.emit([
+        { type: 'unwatch', path },
+        { type: 'watch', path },
+      ]);
+      return () => {
+        watchers.delete(next);
+        if (watchers.size === 0) this.emit([{ type: 'unwatch', path }]);
+      };
+    });
+  }
+
+  /** The cluster begins to stop. From now on all streams complete, for any reason that they end. */
+  prepareToClose(): void {
+    this.#state = 'closing';
+  }
+
+  /** The cluster has ended. Fails all asks and completes all streams. */
+  close(): void {
+    this.#state = 'closed';
+    this.#exchanges.endAll();
+    this.#watches.clear();
+    this.#toActors = () => {};
+  }
+
+  #openAgain(effect: Effect): void {
+    if (effect.type === 'unsubscribe') this.#exchanges.close(effect.id);
+    if (effect.type !== 'ask' && effect.type !== 'subscribe') return;
+    const id: number =
+      effect.type === 'ask'
+        ? this.#exchanges.openAsk(() => this.#delivered())
+        : this.#exchanges.openStream(
+            this.#reader(
+              () => id,
+              () => {},
+              () => {},
+            ),
+          );
+    assert(id === effect.id, 'the questions of a fork have the numbers that they had', { id, was: effect.id });
+  }
+
+  #delivered(): readonly Effect[] {
+    this.onDelivery();
+    return [];
+  }
+
+  /** `id` returns the number of the subscription. */
+  #reader<Item>(
+    id: () => number,
+    next: (item: Item) => void,
+    end: (reason: StreamEndReason) => void,
+  ): StreamReader<Item> {
+    return {
+      item: (item) => {
+        this.onDelivery();
+        next(item);
+        return [{ type: 'credit', id: id(), messages: 1 }];
+      },
+      ended: (reason) => {
+        this.onDelivery();
+        end(reason);
+        return [];
+      },
+    };
+  }
+
+  #step(input: Input<MembershipProtocol, BridgeEvents>): readonly Effect[] {
+    switch (input.type) {
+      case 'io':
+        return input.event;
+      case 'ask':
+        void this.answer(input.body).then((body) => this.emitted([{ type: 'reply', request: input.request, body }]));
+        return [];
+      case 'reply':
+      case 'askFailed':
+      case 'item':
+      case 'ended':
+        return this.#exchanges.take(input);
+      case 'watched':
+        this.onDelivery();
+        for (const next of this.#watches.get(input.path) ?? []) next(input);
+        return [];
+      default:
+        return [];
+    }
+  }
+}

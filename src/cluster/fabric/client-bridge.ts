@@ -1,0 +1,199 @@
+/**
+ * The connection of one client to the actors. A client is a part of the program that can have faults of its own, or the
+ * whole program. While it is paused, its calls do not leave and answers do not arrive, but time passes. For the cluster
+ * this looks the same as a process that sleeps, whether the cluster is simulated or not. While it is cut off, its
+ * messages wait as in a TCP connection, but it runs, and its requests time out.
+ */
+
+import { AsyncResource } from 'node:async_hooks';
+import { concatMap, from, map, Observable, of } from 'rxjs';
+import { sendFailures } from '../../runtime/actor/failure.ts';
+import type { AskOutcome } from '../../runtime/actor/flow.ts';
+import type { ActorRef, ItemOf, Protocol, ReplyOf, RequestOf } from '../../runtime/actor/protocol.ts';
+import { Bridge } from './bridge.ts';
+import type { Fabric } from './fabric.ts';
+
+/** What clients of the store and of the API servers use. */
+export type ActorCalls = Pick<Bridge, 'ask' | 'stream' | 'isClosed'>;
+
+export interface ClientOptions {
+  /** The name in fault plans and stories. */
+  readonly name?: string;
+  /** Is called with each reply. */
+  readonly onReply?: (reply: unknown) => void;
+  /** Default: the same place as all members, of which the client uses any. */
+  readonly place?: {
+    /** Returns how long a message travels between the client and an actor, in milliseconds. */
+    readonly delayMs: (path: string) => number;
+    /** Chooses among servers that are equally near. */
+    readonly number: number;
+    /** After this time without an answer, the client moves to the next server. */
+    readonly timeoutMs: number;
+  };
+}
+
+/** Holds its callers while it is closed. */
+class Gate {
+  #closed: { readonly opened: Promise<void>; readonly open: () => void } | null = null;
+
+  get isClosed(): boolean {
+    return this.#closed !== null;
+  }
+
+  close(): void {
+    if (this.#closed !== null) return;
+    let open = (): void => {};
+    const opened = new Promise<void>((resolve) => {
+      open = resolve;
+    });
+    this.#closed = { opened, open };
+  }
+
+  open(): void {
+    const closed = this.#closed;
+    this.#closed = null;
+    closed?.open();
+  }
+
+  async pass<T>(value: T): Promise<T> {
+    while (this.#closed !== null) await this.#closed.opened;
+    return value;
+  }
+}
+
+/** A client returns to a server that has not answered after this number of timeouts. */
+const avoidedTimeouts = 3;
+
+const timedOut = { type: 'failed', failure: sendFailures.deadlineExceeded } as const;
+
+export class ClientBridge implements ActorCalls {
+  readonly #bridge: Bridge;
+  readonly #fabric: Pick<Fabric, 'after' | 'monotonicMs'>;
+  readonly #options: ClientOptions;
+  readonly #process = new Gate();
+  readonly #network = new Gate();
+  /** The time until which the client avoids each server that has not answered. */
+  readonly #avoidedUntilMs = new Map<string, number>();
+  #cuts = 0;
+
+  constructor(bridge: Bridge, fabric: Pick<Fabric, 'after' | 'monotonicMs'>, options: ClientOptions) {
+    this.#bridge = bridge;
+    this.#fabric = fabric;
+    this.#options = options;
+  }
+
+  get isClosed(): boolean {
+    return this.#bridge.isClosed;
+  }
+
+  pause(): void {
+    this.#process.close();
+  }
+
+  resume(): void {
+    this.#process.open();
+  }
+
+  cutOff(): void {
+    this.#cuts += 1;
+    this.#network.close();
+  }
+
+  reconnect(): void {
+    this.#cuts = Math.max(0, this.#cuts - 1);
+    if (this.#cuts === 0) this.#network.open();
+  }
+
+  /** Returns the servers that this client uses. With a place, that is the nearest one that it does not avoid. */
+  usable<Path extends string>(servers: readonly Path[]): readonly Path[] {
+    const { place } = this.#options;
+    if (place === undefined || servers.length === 0) return servers;
+    const answering = servers.filter((path) => (this.#avoidedUntilMs.get(path) ?? 0) <= this.#fabric.monotonicMs());
+    const all = answering.length > 0 ? answering : servers;
+    const leastMs = Math.min(...all.map(place.delayMs));
+    const nearest = all.filter((path) => place.delayMs(path) === leastMs);
+    return [nearest[place.number % nearest.length] as Path];
+  }
+
+  /** Resolves with `value` as soon as the client is not paused. */
+  whenRunning<T>(value: T): Promise<T> {
+    return this.#process.pass(value);
+  }
+
+  async ask<P extends Protocol, Type extends keyof P['asks'] & string>(
+    to: ActorRef<P>,
+    body: { readonly type: Type; readonly request: RequestOf<P['asks'][Type]> },
+    timeoutMs: number,
+  ): Promise<AskOutcome<ReplyOf<P['asks'][Type]>>> {
+    if (this.#process.isClosed) await this.whenRunning(null);
+    const endMs = this.#fabric.monotonicMs() + timeoutMs;
+    if (this.#network.isClosed && !(await this.#reconnectsBefore(endMs))) return this.whenRunning(timedOut);
+    const { place } = this.#options;
+    const delayMs = place?.delayMs(to) ?? 0;
+    if (delayMs > 0) await this.#travel(delayMs);
+    const outcome = await this.#bridge.ask(to, this.#signed(body), Math.min(timeoutMs, place?.timeoutMs ?? timeoutMs));
+    if (place !== undefined && outcome.type === 'failed' && outcome.failure.code === 'deadlineExceeded')
+      this.#avoidedUntilMs.set(to, this.#fabric.monotonicMs() + avoidedTimeouts * place.timeoutMs);
+    if (delayMs > 0) await this.#travel(delayMs);
+    if (this.#network.isClosed && !(await this.#reconnectsBefore(endMs))) return this.whenRunning(timedOut);
+    if (outcome.type !== 'failed') this.#options.onReply?.(outcome.reply);
+    return this.#process.isClosed ? this.whenRunning(outcome) : outcome;
+  }
+
+  stream<P extends Protocol, Type extends keyof P['streams'] & string>(
+    to: ActorRef<P>,
+    body: { readonly type: Type; readonly request: RequestOf<P['streams'][Type]> },
+  ): Observable<ItemOf<P['streams'][Type]>> {
+    const items$ = this.#bridge.stream(to, this.#signed(body));
+    const delayMs = this.#options.place?.delayMs(to) ?? 0;
+    const arriving$ =
+      delayMs === 0
+        ? items$
+        : items$.pipe(
+            map((item) => ({ item, arrived: this.#travel(delayMs) })),
+            concatMap(arrival),
+          );
+    const received$ = arriving$.pipe(
+      concatMap((item) => {
+        if (!this.#network.isClosed && !this.#process.isClosed) return of(item);
+        return from(this.#network.pass(item).then(() => this.whenRunning(item)));
+      }),
+    );
+    return inAsyncContext(received$);
+  }
+
+  #signed<Body extends { readonly request: unknown }>(body: Body): Body {
+    const { name } = this.#options;
+    const { request } = body;
+    if (name !== undefined && typeof request === 'object' && request !== null) this.#bridge.senders.set(request, name);
+    return body;
+  }
+
+  #reconnectsBefore(endMs: number): Promise<boolean> {
+    return new Promise((resolve) => {
+      const cancel = this.#fabric.after(Math.max(0, endMs - this.#fabric.monotonicMs()), () => resolve(false));
+      void this.#network.pass(true).then(resolve).then(cancel);
+    });
+  }
+
+  #travel(delayMs: number): Promise<void> {
+    return new Promise((resolve) => void this.#fabric.after(delayMs, resolve));
+  }
+}
+
+/** Subscribers keep their AsyncLocalStorage, as with the callbacks of Node.js. */
+function inAsyncContext<Item>(items$: Observable<Item>): Observable<Item> {
+  return new Observable((subscriber) => {
+    const context = new AsyncResource('ClientStream');
+    return items$.subscribe({
+      next: (item) => context.runInAsyncScope(() => subscriber.next(item)),
+      error: (error: unknown) => context.runInAsyncScope(() => subscriber.error(error)),
+      complete: () => context.runInAsyncScope(() => subscriber.complete()),
+    });
+  });
+}
+
+/** Items travel at the same time, and arrive in their order. */
+function arrival<Item>({ item, arrived }: { readonly item: Item; readonly arrived: Promise<void> }): Promise<Item> {
+  return arrived.then(() => item);
+}

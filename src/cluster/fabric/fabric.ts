@@ -1,0 +1,114 @@
+/**
+ * A fabric runs and links the threads and actors of a cluster, and can inject faults into both. There are two fabrics:
+ * worker-fabric.ts with real worker threads, and simulated-fabric.ts. The rest of this folder works with both.
+ *
+ * To start an actor on its own thread: call `startThread`, `link` the thread with the threads that it talks to, then
+ * call `startActors`. `Launcher` does all of this, and restarts the actor after a crash.
+ */
+import type { Observable } from 'rxjs';
+import type { WallMs } from '../../base/brand.ts';
+import type { ThreadEvent } from '../../platform/threads/thread-control.ts';
+import type { ActorSpec } from '../../runtime/host/cell.ts';
+import type { FaultRule } from '../../runtime/host/faults.ts';
+import type { HostReport } from '../../runtime/host/host.ts';
+import type { HostFaults } from '../../runtime/host/host-faults.ts';
+
+export interface ThreadPlan {
+  readonly name: string;
+  /**
+   * The type of thread. It decides which roles the actors can have: with workers through the bundled file, in
+   * simulation through `simulatedRoles`.
+   */
+  readonly entry: string;
+  /** The number of masters or nodes whose actors the thread runs. */
+  readonly members: number;
+  readonly memoryLimitMb?: number;
+}
+
+export interface LinkEnd {
+  readonly thread: string;
+  readonly paths: readonly string[];
+}
+
+/** A delayed task of a cluster, as data, so that forks of the cluster can do it; see RunningCluster.run. */
+export type ScheduledTask =
+  | { readonly type: 'resume'; readonly member: string }
+  /** A wait of a fault plan is over. */
+  | { readonly type: 'faultPlan'; readonly plan: number; readonly wait: string }
+  | { readonly type: 'startThread'; readonly thread: string }
+  | { readonly type: 'finishMasters' }
+  | { readonly type: 'lookAfterNodeGroups' };
+
+export interface FabricEvents {
+  /** Called for each event on a thread, and for each message while messages are observed. */
+  readonly onEvent: (thread: string, event: ThreadEvent) => void;
+  /** Called when a thread ended without being killed by the cluster. */
+  readonly onCrash: (thread: string, reason: string) => void;
+}
+
+export interface Fabric {
+  /** Resolves when the thread can start actors. Its name must not be in use. */
+  startThread(plan: ThreadPlan): Promise<void>;
+  /** Starts actors in order. Rejects with the error of an `init`, or if the thread has ended. */
+  startActors(thread: string, specs: readonly ActorSpec[]): Promise<void>;
+  stopActor(thread: string, path: string): Promise<void>;
+  killActor(thread: string, path: string): Promise<void>;
+  /** Sends new args to a running actor. Resolves when it is certain that the actor receives them. */
+  reconfigureActor(thread: string, path: string, args: unknown): Promise<void>;
+  suspendActor(thread: string, path: string): Promise<void>;
+  resumeActor(thread: string, path: string): Promise<void>;
+  /** Links two threads. A paused thread gets the link before it resumes. */
+  link(left: LinkEnd, right: LinkEnd): Promise<void>;
+  /**
+   * Returns a digest of all messages between threads. It is equal for equal simulated runs. Returns null for real
+   * threads.
+   */
+  traceHash(): string | null;
+  /** Ends a thread at once, like `kill -9`. Ignores unknown names. */
+  killThread(name: string): Promise<void>;
+  pauseThread(name: string): void;
+  resumeThread(name: string): void;
+  isPaused(name: string): boolean;
+  /**
+   * Stops all threads and their time, as if the whole machine were paused. The program that runs the cluster continues.
+   */
+  pauseAll(): void;
+  resumeAll(): void;
+  threads(): readonly string[];
+  /** Replaces the fault rules on all threads, including those that start later. */
+  setFaults(rules: readonly FaultRule[]): Promise<void>;
+  /** Replaces the faults of clocks, disks and processors on all threads, including those that start later. */
+  setHostFaults(faults: HostFaults): Promise<void>;
+  observeMessages(enabled: boolean): Promise<void>;
+  /**
+   * Resolves with a report about a thread, or with null if it has ended or does not answer because it is paused or
+   * blocked.
+   */
+  inspect(thread: string): Promise<HostReport | null>;
+  wallMs(): WallMs;
+  /** Returns the time for deadlines. It stops while the whole cluster is paused. */
+  monotonicMs(): number;
+  /** Returns the time for reports. It never stops. */
+  trueMs(): number;
+  /** Resolves after `durationMs` of the fabric's time. */
+  sleep(durationMs: number): Promise<void>;
+  /**
+   * Calls `run` after `delayMs` of the fabric's time. The returned function cancels the call. `task` describes the
+   * task for forks of the cluster. Tasks without it belong to the program, and forks do not repeat them.
+   */
+  after(delayMs: number, run: () => void, task?: ScheduledTask): () => void;
+  /**
+   * Calls `run` when the message with this number has been sent, unless the returned function is called before. Returns
+   * null on real threads, where messages have no numbers.
+   */
+  afterMessage(number: number, run: () => void): (() => void) | null;
+  /** Awaits a promise. In simulation, the clock advances only while something is awaited with this method. */
+  drive<T>(promise: Promise<T>): Promise<T>;
+  /**
+   * Returns an Observable for user code. In simulation, the clock advances while an idle program is subscribed to it;
+   * see idle-program.ts.
+   */
+  observable<T>(source$: Observable<T>): Observable<T>;
+  /** Ends all threads and releases the resources of the fabric. */
+  close(): Promise<void>;
+}

@@ -1,0 +1,403 @@
+/** Injects faults: kills, pauses and restarts members or parts of them, partitions and disturbs links. */
+import { Random } from '../../base/random.ts';
+import { memberOf } from '../../runtime/actor/address.ts';
+import { type FaultRule, isCut } from '../../runtime/host/faults.ts';
+import { etcdMember } from '../../runtime/host/faulty-calls.ts';
+import type { HostFaults } from '../../runtime/host/host-faults.ts';
+import type { ProcessorFault } from '../../runtime/host/slow-processor.ts';
+import type { ClusterEvent } from '../events.ts';
+import { ClusterOptionsError } from '../options/options.ts';
+import { storePath } from '../topology/names.ts';
+import { findTarget, type MemberTarget, membersOf, type ThreadDesign } from '../topology/topology.ts';
+import type { Fabric } from './fabric.ts';
+import type { Launcher } from './launcher.ts';
+import { checkGroups, partitionRules } from './partitions.ts';
+
+/** The name for pausing all members together, as if their machine were suspended. */
+export const wholeCluster = 'cluster';
+/** The name for pausing the program that uses the cluster. */
+export const wholeProgram = 'program';
+
+/** A client in this program. */
+interface FaultyClient {
+  pause(): void;
+  resume(): void;
+  cutOff(): void;
+  reconnect(): void;
+}
+
+/** How much a slow member works: for `runMs` in each period of `ofMs`. */
+export interface Slowness {
+  readonly runMs: number;
+  readonly ofMs: number;
+}
+
+export interface SlownessOptions extends Slowness {
+  /** The member is as fast as before after this time. Default: after `resume`. */
+  readonly forMs?: number;
+}
+
+export class Faults {
+  readonly #fabric: Fabric;
+  readonly #launcher: Launcher;
+  readonly #emit: (event: ClusterEvent) => void;
+  readonly #hasReplicas: boolean;
+  /** The program, and clients in it that can be paused or cut off by themselves, by name. */
+  readonly clients = new Map<string, FaultyClient>();
+  /** Checks that must see every change, each with the revision that it has reached. No fault compacts past them. */
+  readonly historyReaders = new Set<{ readonly through: number }>();
+  /** The members of each site, if an experiment has placed them. */
+  sites: ReadonlyMap<string, readonly string[]> = new Map();
+  /** Masters that a recovery is replacing. They must not start. */
+  readonly retiring = new Set<string>();
+  /** Returns the masters that a recovery has replaced. */
+  replaced: () => readonly string[] = () => [];
+  #partition: readonly FaultRule[] = [];
+  #disturbances: readonly FaultRule[] = [];
+  /** Rules in addition to those of `disturb` and partitions. Each list ends separately. */
+  readonly #added = new Set<readonly FaultRule[]>();
+
+  readonly #hostFaults = new Set<Partial<HostFaults>>();
+  /**
+   * The threads or actors that were paused, by the name that was used. The same name can mean other threads or actors
+   * when it is resumed, because masters join and leave.
+   */
+  readonly #paused = new Map<string, readonly MemberTarget[]>();
+  /** The members that `slow` made slow. */
+  readonly #slow = new Map<string, Partial<HostFaults>>();
+
+  /** `hasReplicas`: the masters have a store of their own. */
+  constructor(fabric: Fabric, launcher: Launcher, emit: (event: ClusterEvent) => void, hasReplicas: boolean) {
+    this.#fabric = fabric;
+    this.#launcher = launcher;
+    this.#emit = emit;
+    this.#hasReplicas = hasReplicas;
+  }
+
+  /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
+  inherit(former: Faults): void {
+    this.#partition = former.#partition;
+    this.#disturbances = former.#disturbances;
+    for (const [name, targets] of former.#paused) if (!former.clients.has(name)) this.#paused.set(name, targets);
+    for (const [name, faults] of former.#slow) this.#slow.set(name, faults);
+    for (const rules of former.#added) this.#added.add(rules);
+    for (const faults of former.#hostFaults) this.#hostFaults.add(faults);
+  }
+
+  async kill(name: string): Promise<void> {
+    this.#assertReplica(name);
+    const target = this.target(name);
+    this.#emit({ type: 'killed', wallMs: this.#fabric.wallMs(), name });
+    if (target.type === 'actors') {
+      await this.#launcher.killActors(target.thread.name, target.paths);
+      return;
+    }
+    await Promise.all(target.threads.map((thread) => this.#launcher.kill(thread.name)));
+  }
+
+  async pause(name: string, { forMs }: { readonly forMs?: number } = {}): Promise<void> {
+    if (name === wholeCluster) return this.#pauseAll(forMs);
+    const client = this.clients.get(name);
+    if (client !== undefined) return this.#pauseClient(name, client, forMs);
+    this.#assertReplica(name);
+    const target = this.target(name);
+    this.#paused.set(name, [...(this.#paused.get(name) ?? []), target]);
+    if (target.type === 'actors') {
+      await this.#launcher.suspendActors(target.thread.name, target.paths);
+    } else {
+      for (const thread of target.threads) this.#fabric.pauseThread(thread.name);
+    }
+    this.#emit({ type: 'paused', wallMs: this.#fabric.wallMs(), name });
+    // The member may have been removed since.
+    if (forMs !== undefined)
+      this.#fabric.after(forMs, () => void this.resume(name).catch(() => {}), { type: 'resume', member: name });
+  }
+
+  async resume(name: string): Promise<void> {
+    if (name === wholeCluster) {
+      this.#paused.delete(name);
+      this.#fabric.resumeAll();
+      this.#emit({ type: 'resumed', wallMs: this.#fabric.wallMs(), name });
+      return;
+    }
+    const client = this.clients.get(name);
+    if (client !== undefined) {
+      this.#paused.delete(name);
+      client.resume();
+      this.#emit({ type: 'resumed', wallMs: this.#fabric.wallMs(), name });
+      return;
+    }
+    const targets = [...(this.#paused.get(name) ?? []), this.target(name)];
+    this.#paused.delete(name);
+    await this.#endSlowness(name);
+    for (const target of targets) {
+      if (target.type === 'actors') await this.#launcher.resumeActors(target.thread.name, target.paths);
+      else for (const thread of target.threads) this.#fabric.resumeThread(thread.name);
+    }
+    this.#emit({ type: 'resumed', wallMs: this.#fabric.wallMs(), name });
+  }
+
+  /** Makes a member slow until `resume`. Replaces an earlier slowness. */
+  async slow(name: string, { runMs, ofMs, forMs }: SlownessOptions): Promise<void> {
+    if (!(runMs > 0 && runMs < ofMs))
+      throw new ClusterOptionsError(`runMs must be above 0 and below ofMs, not ${runMs} of ${ofMs}`);
+    this.#assertReplica(name);
+    const target = this.target(name);
+    if (target.type === 'actors')
+      throw new ClusterOptionsError(
+        `${name} shares the thread ${target.thread.name} with others, which would be slow, too`,
+      );
+    await this.#endSlowness(name);
+    const faults = { processors: this.slowProcessors([name], { runMs, ofMs }) };
+    this.#slow.set(name, faults);
+    this.#hostFaults.add(faults);
+    await this.#applyToHosts();
+    this.#emit({ type: 'slowed', wallMs: this.#fabric.wallMs(), name });
+    // The member may have been removed since.
+    if (forMs !== undefined)
+      this.#fabric.after(forMs, () => void this.resume(name).catch(() => {}), { type: 'resume', member: name });
+  }
+
+  /** Returns the faults that make the threads of some members or parts slow. */
+  slowProcessors(names: readonly string[], { runMs, ofMs }: Slowness): readonly ProcessorFault[] {
+    return names.flatMap((name) => {
+      const target = this.target(name);
+      // Members run at different moments. Otherwise slow members would never wait for each other.
+      const shiftMs = ofMs * new Random(0, 'slow processor', memberOf(name)).fraction();
+      const threads = target.type === 'threads' ? target.threads : [];
+      return threads.map(({ name: thread }) => ({ thread, runMs, ofMs, shiftMs }));
+    });
+  }
+
+  async #endSlowness(name: string): Promise<void> {
+    const faults = this.#slow.get(name);
+    if (faults === undefined) return;
+    this.#slow.delete(name);
+    this.#hostFaults.delete(faults);
+    await this.#applyToHosts();
+  }
+
+  #pauseClient(name: string, client: FaultyClient, forMs: number | undefined): void {
+    this.#paused.set(name, []);
+    client.pause();
+    this.#emit({ type: 'paused', wallMs: this.#fabric.wallMs(), name });
+    // Forks do not get this task, because the program stays with the original.
+    if (forMs !== undefined) this.#fabric.after(forMs, () => void this.resume(name).catch(() => {}));
+  }
+
+  #pauseAll(forMs: number | undefined): void {
+    this.#paused.set(wholeCluster, []);
+    this.#fabric.pauseAll();
+    this.#emit({ type: 'paused', wallMs: this.#fabric.wallMs(), name: wholeCluster });
+    if (forMs !== undefined)
+      this.#fabric.after(forMs, () => void this.resume(wholeCluster), { type: 'resume', member: wholeCluster });
+  }
+
+  async restart(name: string): Promise<void> {
+    if ([...this.retiring, ...this.replaced()].includes(memberOf(name))) throw replacedError(memberOf(name));
+    this.#assertReplica(name);
+    const target = this.target(name);
+    if (target.type === 'actors') {
+      await this.#launcher.killActors(target.thread.name, target.paths);
+      await this.#launcher.startActorsAgain(target.thread.name, target.paths);
+    } else {
+      const running = target.threads.filter((thread) => this.#launcher.isUp(thread.name));
+      await Promise.all(running.map((thread) => this.#launcher.kill(thread.name)));
+      this.#launcher.forgetDown(pathsOf(target.threads));
+      await Promise.all(target.threads.map((thread) => this.#launcher.startAgain(thread.name)));
+    }
+    this.#emit({ type: 'restarted', wallMs: this.#fabric.wallMs(), name });
+  }
+
+  async partition(groups: readonly (readonly string[])[]): Promise<void> {
+    for (const name of groups.flat()) this.assertEnd(name);
+    checkGroups(groups);
+    this.#partition = partitionRules(groups);
+    await this.#apply();
+    this.#emit({ type: 'partitioned', wallMs: this.#fabric.wallMs(), groups });
+  }
+
+  async disturb(rules: readonly FaultRule[]): Promise<void> {
+    this.#disturbances = rules;
+    await this.#apply();
+  }
+
+  /** Adds rules until `end` is called with them. `heal` and other partitions do not affect them. */
+  async add(rules: readonly FaultRule[]): Promise<void> {
+    this.#added.add(rules);
+    await this.#apply();
+  }
+
+  async end(rules: readonly FaultRule[]): Promise<void> {
+    this.#added.delete(rules);
+    await this.#apply();
+  }
+
+  /** Adds faults of clocks, disks and processors. `endOnHosts` ends them. */
+  async addToHosts(faults: Partial<HostFaults>): Promise<void> {
+    for (const { of } of faults.disks ?? []) this.#assertDisk(of);
+    this.#hostFaults.add(faults);
+    await this.#applyToHosts();
+  }
+
+  async endOnHosts(faults: Partial<HostFaults>): Promise<void> {
+    this.#hostFaults.delete(faults);
+    await this.#applyToHosts();
+  }
+
+  async heal(): Promise<void> {
+    this.#partition = [];
+    this.#disturbances = [];
+    await this.#apply();
+    this.#emit({ type: 'healed', wallMs: this.#fabric.wallMs() });
+  }
+
+  /** Returns all active rules. */
+  rules(): readonly FaultRule[] {
+    return [...this.#partition, ...this.#disturbances, ...[...this.#added].flat()];
+  }
+
+  /**
+   * Returns the actors that can reach most of the others, or all actors if there is no majority side. Clients outside
+   * use the same side.
+   */
+  majorityOf<Path extends string>(paths: readonly Path[]): readonly Path[] {
+    const rules = this.rules();
+    if (rules.length === 0) return paths;
+    const isLinked = (from: string, to: string): boolean => !isCut(rules, from, to) && !isCut(rules, to, from);
+    const found = paths.filter((path) => paths.filter((other) => isLinked(path, other)).length > paths.length / 2);
+    return found.length > 0 ? found : paths;
+  }
+
+  /**
+   * Returns the paths of the actors of a member or part that do not run, because the actors or their threads were
+   * killed or have crashed.
+   */
+  downParts(name: string): readonly string[] {
+    const target = this.target(name);
+    const threads = target.type === 'actors' ? [target.thread] : target.threads;
+    const down = threads.filter((thread) => !this.#launcher.isUp(thread.name));
+    return this.partsOf(name).filter((path) => this.#launcher.isActorKilled(path) || pathsOf(down).includes(path));
+  }
+
+  /** Returns the paths of the actors with a given name: of a member, a part or a thread. */
+  partsOf(name: string): readonly string[] {
+    const target = this.target(name);
+    return target.type === 'actors' ? target.paths : pathsOf(target.threads);
+  }
+
+  /** Returns whether all actors of a member or part are running. A very recent crash may not have been noticed yet. */
+  isRunning(name: string): boolean {
+    const target = this.target(name);
+    const threads = target.type === 'actors' ? [target.thread] : target.threads;
+    const isUp = threads.every((thread) => this.#launcher.isUp(thread.name) && !this.#fabric.isPaused(thread.name));
+    return isUp && !this.partsOf(name).some((path) => this.#launcher.isActorDown(path));
+  }
+
+  /** Returns whether an actor is killed or paused on purpose. A crash does not count. */
+  isStopped(path: string): boolean {
+    const target = this.target(path);
+    const threads = target.type === 'actors' ? [target.thread] : target.threads;
+    return !this.isRunning(path) && !threads.some(({ name }) => this.isMissing(name));
+  }
+
+  /** Returns whether a part of a member is stopped on purpose, or has a fault of its disk, clock or processor. */
+  isImpaired(member: string): boolean {
+    const isHit = (name: string): boolean => this.partsOf(name).some((path) => memberOf(path) === member);
+    const threads = this.#launcher.topology.threads;
+    return (
+      this.partsOf(member).some((path) => this.isStopped(path)) ||
+      [...this.#hostFaults].some(
+        ({ disks = [], clocks = [], processors = [] }) =>
+          disks.some(({ of }) => memberOf(of) === member) ||
+          [...clocks, ...processors].some(({ thread }) => threads.has(thread) && isHit(thread)),
+      )
+    );
+  }
+
+  /** True while an API server refuses writes. Its clients take that for an answer, and do not go elsewhere. */
+  get refusesWrites(): boolean {
+    return [...this.#hostFaults].some(({ refusals = [] }) => refusals.length > 0);
+  }
+
+  /** Returns whether the disk of a store is full or fails. */
+  hasUselessDisk(store: string): boolean {
+    const disks = [...this.#hostFaults].flatMap((faults) => faults.disks ?? []);
+    return disks.some(({ of, isFull, failure = 0 }) => of === store && (isFull || failure > 0));
+  }
+
+  /** True while the whole cluster, or the program that uses it, is paused. */
+  get stopsClients(): boolean {
+    return this.#paused.has(wholeCluster) || this.#paused.has(wholeProgram);
+  }
+
+  /** Resolves with true if an actor has ended permanently, without being killed, while its thread runs. */
+  async hasEnded(path: string): Promise<boolean> {
+    const target = this.target(path);
+    const thread = target.type === 'actors' ? target.thread : target.threads[0];
+    if (thread === undefined || !this.#launcher.isUp(thread.name) || this.#launcher.isActorDown(path)) return false;
+    const report = await this.#fabric.inspect(thread.name);
+    return report !== null && !report.actors.some((actor) => actor.path === path);
+  }
+
+  /** Returns whether a thread has crashed and is not running again yet. */
+  isMissing(thread: string): boolean {
+    return !this.#launcher.isUp(thread) && !this.#launcher.isDownOnPurpose(thread);
+  }
+
+  /** Returns the threads or actors with a given name. Throws ClusterOptionsError, with a list of the existing names. */
+  target(name: string): MemberTarget {
+    const { topology } = this.#launcher;
+    const target = findTarget(topology, name);
+    if (target !== undefined) return target;
+    if (this.replaced().includes(memberOf(name))) throw replacedError(memberOf(name));
+    const members = membersOf(topology);
+    throw new ClusterOptionsError(
+      `no member ${name}; there are ${members.join(', ')}, and parts such as ${members[0]}/store`,
+    );
+  }
+
+  /** Throws ClusterOptionsError if `name` can be no end of a link. An etcd outside of the cluster can be one. */
+  assertEnd(name: string): void {
+    if (name !== etcdMember || this.#hasReplicas) this.target(name);
+  }
+
+  /** Throws ClusterOptionsError if `name` means the store of a master, but an etcd has the data. */
+  #assertReplica(name: string): void {
+    if (this.#hasReplicas || name !== storePath(memberOf(name))) return;
+    throw new ClusterOptionsError(
+      `${name} has no data to lose: they are in an etcd outside of the cluster. Stop or pause a member of the etcd instead`,
+    );
+  }
+
+  #assertDisk(store: string): void {
+    if (this.#hasReplicas) return;
+    throw new ClusterOptionsError(
+      `${store} has no disk: the data are in an etcd outside of the cluster. Disturb the disk of that etcd instead`,
+    );
+  }
+
+  async #applyToHosts(): Promise<void> {
+    const all = [...this.#hostFaults];
+    await this.#fabric.setHostFaults({
+      clocks: all.flatMap(({ clocks = [] }) => clocks),
+      disks: all.flatMap(({ disks = [] }) => disks),
+      processors: all.flatMap(({ processors = [] }) => processors),
+      refusals: all.flatMap(({ refusals = [] }) => refusals),
+    });
+  }
+
+  async #apply(): Promise<void> {
+    await this.#fabric.setFaults(this.rules());
+  }
+}
+
+function replacedError(master: string): ClusterOptionsError {
+  return new ClusterOptionsError(
+    `${master} belongs to the cluster before the recovery. It cannot come back, because its log contradicts that of the new cluster. Add a new master instead`,
+  );
+}
+
+function pathsOf(threads: readonly ThreadDesign[]): readonly string[] {
+  return threads.flatMap(({ actors }) => actors.map(({ path }) => path));
+}

@@ -1,0 +1,86 @@
+/**
+ * Kills and pauses that overlap. A member that is killed or paused twice returns when both faults have ended. If a part
+ * has its own fault, the part stays down or paused when its member returns.
+ */
+
+import { isWithin } from '../../runtime/actor/address.ts';
+import type { Faults } from './faults.ts';
+import { wholeCluster } from './faults.ts';
+
+export class HeldMembers {
+  readonly #faults: Faults;
+  /** Contains each name once for each kill that is active. */
+  readonly #killed: string[] = [];
+  readonly #paused: string[] = [];
+  /** The pauses that have ended, but are within one that has not. */
+  readonly #ended = new Set<string>();
+  /** The actors that may have ended by themselves. While they are paused, nobody can tell. */
+  readonly #doubted = new Set<string>();
+
+  constructor(faults: Faults) {
+    this.#faults = faults;
+  }
+
+  /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
+  inherit(former: HeldMembers): void {
+    this.#killed.push(...former.#killed);
+    this.#paused.push(...former.#paused);
+    for (const name of former.#ended) this.#ended.add(name);
+    for (const path of former.#doubted) this.#doubted.add(path);
+  }
+
+  /** Kills a member or part until `endKill`. Throws if it is down already for another reason. */
+  async kill(name: string): Promise<void> {
+    const isOurs = this.#killed.some((held) => isWithin(name, held));
+    if (!isOurs && this.#faults.downParts(name).length === this.#faults.partsOf(name).length) {
+      throw new Error(`${name} is down already`);
+    }
+    this.#killed.push(name);
+    if (!isOurs) await this.#faults.kill(name);
+  }
+
+  /** Restarts a member or part, except for parts that another kill still holds. */
+  async endKill(name: string): Promise<void> {
+    this.#killed.splice(this.#killed.indexOf(name), 1);
+    await this.#startAgain(name);
+    await this.#pauseAgain(name);
+  }
+
+  /** Pauses a member, a part or a client until `endPause`. */
+  async pause(name: string): Promise<void> {
+    this.#paused.push(name);
+    await this.#faults.pause(name);
+  }
+
+  /** Resumes what was paused, unless another pause still holds it. */
+  async endPause(name: string): Promise<void> {
+    this.#paused.splice(this.#paused.indexOf(name), 1);
+    this.#ended.add(name);
+    for (const ended of this.#ended) {
+      if (this.#paused.some((held) => isWithin(ended, held))) continue;
+      this.#ended.delete(ended);
+      await this.#faults.resume(ended);
+      await this.#pauseAgain(ended);
+    }
+    for (const path of this.#doubted) await this.revive(path);
+  }
+
+  /** Restarts an actor if it has ended by itself. For a paused actor, this happens at the end of the pause. */
+  async revive(path: string): Promise<void> {
+    if (this.#paused.some((held) => held === wholeCluster || isWithin(path, held))) return void this.#doubted.add(path);
+    this.#doubted.delete(path);
+    if (await this.#faults.hasEnded(path)) await this.#faults.restart(path);
+  }
+
+  async #startAgain(name: string): Promise<void> {
+    const isHeld = (path: string): boolean => this.#killed.some((held) => isWithin(path, held));
+    const due = this.#faults.downParts(name).filter((path) => !isHeld(path));
+    if (due.length === this.#faults.partsOf(name).length) return this.#faults.restart(name);
+    for (const path of due) await this.#faults.restart(path);
+  }
+
+  async #pauseAgain(name: string): Promise<void> {
+    const held = this.#paused.filter((other) => isWithin(other, name) || isWithin(name, other));
+    for (const other of new Set(held)) await this.#faults.pause(other);
+  }
+}

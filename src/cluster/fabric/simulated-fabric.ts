@@ -1,0 +1,356 @@
+/**
+ * The simulated fabric. All threads are simulated on this thread. Virtual time passes only while user code awaits a
+ * call (`drive`) or an Observable (`observable`). User code runs between two events of the simulation. With the same
+ * seed, it always runs between the same two.
+ */
+import { Observable } from 'rxjs';
+import type { SimulatedRoles } from '../../../actors/entries/simulated-roles.ts';
+import { assert, must } from '../../base/assert.ts';
+import type { WallMs } from '../../base/brand.ts';
+import type { ReplicaFiles } from '../../platform/data-directory/replica-files.ts';
+import type { ThreadEvent } from '../../platform/threads/thread-control.ts';
+import type { Effect } from '../../runtime/actor/effect.ts';
+import type { Role } from '../../runtime/actor/role.ts';
+import type { ActorSpec } from '../../runtime/host/cell.ts';
+import { bodyTypeOf } from '../../runtime/host/envelope.ts';
+import type { FaultRule } from '../../runtime/host/faults.ts';
+import type { Host, HostReport } from '../../runtime/host/host.ts';
+import type { HostFaults } from '../../runtime/host/host-faults.ts';
+import type { Observe } from '../../runtime/host/transport.ts';
+import { type Act, type History, Outside } from '../../runtime/sim/outside.ts';
+import type { SimulatedThread } from '../../runtime/sim/simulated-thread.ts';
+import type { Universe } from '../../runtime/sim/universe.ts';
+import { storePath } from '../topology/names.ts';
+import type { Bridge } from './bridge.ts';
+import type { Fabric, FabricEvents, LinkEnd, ScheduledTask, ThreadPlan } from './fabric.ts';
+import { IdleProgram } from './idle-program.ts';
+import { type ServersWorld, SimulatedServers } from './simulated-servers.ts';
+
+export interface SimulatedFabricOptions extends FabricEvents {
+  readonly universe: Universe;
+  readonly bridge: Bridge;
+  readonly servers: ServersWorld;
+  readonly ownThread: string;
+  /** Needed for forks. */
+  readonly simulatedRoles: SimulatedRoles;
+  /** Returns the roles that a thread with this `entry` has. */
+  readonly rolesOf: (entry: string) => readonly Role[];
+  readonly ownRoles: readonly Role[];
+}
+
+/** The parts of a simulated cluster that can be changed from outside. */
+export interface SimulatedWorld extends ServersWorld {
+  readonly universe: Universe;
+  readonly rolesOf: (entry: string) => readonly Role[];
+  /** Sends effects to actors on behalf of user code. */
+  readonly emit: (effects: readonly Effect[]) => void;
+  readonly observe: (enabled: boolean) => void;
+  /** Observes a new thread if messages are observed. */
+  readonly observeNew: (thread: SimulatedThread) => void;
+}
+
+/**
+ * The maximum virtual time that passes while a program only waits for an Observable. It may never emit, or the program
+ * may no longer wait for it.
+ */
+const observingMsMax = 600_000;
+/** While the program only waits for an Observable, its timers and sockets can run after this number of events. */
+const observingStepsMax = 500;
+
+export class SimulatedFabric implements Fabric {
+  readonly universe: Universe;
+  readonly servers: SimulatedServers;
+  readonly simulatedRoles: SimulatedRoles;
+  readonly #options: SimulatedFabricOptions;
+  readonly #outside: Outside<SimulatedWorld, ScheduledTask>;
+  /** True while this cluster repeats the simulation of another one. Then no events are reported. */
+  #isFollowing = false;
+  /** The number of `whileStill` calls that wait or run. Time stands still for them. */
+  #lookers = 0;
+  /** The number of promises that user code awaits. Time passes while it is above zero. */
+  #waiting = 0;
+  #isPumping = false;
+  /** True if user code received something in this step. That code must run before the next step. */
+  #mustDrain = true;
+  readonly #program = new IdleProgram({
+    isCalling: () => this.#waiting > 0 || this.#isClosed,
+    letTimePass: () => this.#letTimePass(),
+  });
+  /** The virtual time until which the clock can advance for an Observable, without an awaited call. */
+  #observingUntilMs = Number.NEGATIVE_INFINITY;
+  #isClosed = false;
+  #isObserving = false;
+
+  constructor(options: SimulatedFabricOptions) {
+    this.#options = options;
+    const { universe, bridge, servers, rolesOf, ownThread, ownRoles } = options;
+    this.universe = universe;
+    this.simulatedRoles = options.simulatedRoles;
+    const emit = (effects: readonly Effect[]): void =>
+      this.#isFollowing ? bridge.emittedBefore(effects) : bridge.emitted(effects);
+    const observe = (enabled: boolean): void => this.#observe(enabled);
+    const observeNew = (thread: SimulatedThread): void => this.#observeThread(thread);
+    this.#outside = new Outside(universe, { universe, rolesOf, emit, observe, observeNew, ...servers });
+    this.servers = new SimulatedServers(this.#outside);
+    universe.onReport = (thread, event) => this.#tell(thread, event);
+    bridge.onDelivery = () => this.#reachedUserCode();
+    bridge.emit = (effects) => this.#outside.perform((world) => world.emit(effects));
+    universe.startThread(ownThread, ownRoles);
+  }
+
+  async startThread({ name, entry }: ThreadPlan): Promise<void> {
+    this.#perform(({ universe, rolesOf, observeNew }) => observeNew(universe.startThread(name, rolesOf(entry))));
+  }
+
+  async startActors(thread: string, specs: readonly ActorSpec[]): Promise<void> {
+    for (const spec of specs) this.#perform(({ universe }) => hostOf(universe, thread).start(spec));
+  }
+
+  async stopActor(thread: string, path: string): Promise<void> {
+    this.#perform(({ universe }) => hostOf(universe, thread).stop(path));
+  }
+
+  async killActor(thread: string, path: string): Promise<void> {
+    this.#perform(({ universe }) => universe.killActor(thread, path));
+  }
+
+  async reconfigureActor(thread: string, path: string, args: unknown): Promise<void> {
+    this.#perform(({ universe }) => hostOf(universe, thread).reconfigure(path, args));
+  }
+
+  async suspendActor(thread: string, path: string): Promise<void> {
+    this.#perform(({ universe }) => hostOf(universe, thread).suspend(path));
+  }
+
+  async resumeActor(thread: string, path: string): Promise<void> {
+    this.#perform(({ universe }) => hostOf(universe, thread).resume(path));
+  }
+
+  async link(left: LinkEnd, right: LinkEnd): Promise<void> {
+    this.#perform(({ universe }) => universe.connect(left.thread, left.paths, right.thread, right.paths));
+  }
+
+  async killThread(name: string): Promise<void> {
+    assert(name !== this.#options.ownThread, 'the own thread cannot be killed');
+    this.#perform(({ universe }) => universe.killThread(name));
+  }
+
+  pauseThread(name: string): void {
+    this.#perform(({ universe }) => universe.pauseThread(name));
+  }
+
+  resumeThread(name: string): void {
+    this.#perform(({ universe }) => universe.resumeThread(name));
+  }
+
+  pauseAll(): void {
+    this.#perform(({ universe }) => universe.pauseAll(this.#options.ownThread));
+  }
+
+  resumeAll(): void {
+    this.#perform(({ universe }) => universe.resumeAll());
+  }
+
+  isPaused(name: string): boolean {
+    return this.universe.thread(name)?.isPaused ?? false;
+  }
+
+  threads(): readonly string[] {
+    return this.universe.threads().flatMap(({ name }) => (name === this.#options.ownThread ? [] : [name]));
+  }
+
+  async setFaults(rules: readonly FaultRule[]): Promise<void> {
+    this.#perform(({ universe }) => universe.setFaults(rules));
+  }
+
+  async setHostFaults(faults: HostFaults): Promise<void> {
+    this.#perform(({ universe }) => universe.setHostFaults(faults));
+  }
+
+  async observeMessages(enabled: boolean): Promise<void> {
+    this.#perform(({ observe }) => observe(enabled));
+  }
+
+  async inspect(thread: string): Promise<HostReport | null> {
+    const known = this.universe.thread(thread);
+    return known === undefined || this.universe.isPaused(thread) ? null : known.host.inspect();
+  }
+
+  /** The files on the simulated disks of the masters. */
+  readonly replicaFiles: ReplicaFiles = {
+    read: async (master) => this.universe.disk(storePath(master)).contents(),
+    write: async (master, writes) => {
+      for (const write of writes) {
+        const chunks = write.type === 'replace' ? write.chunks : [write.bytes];
+        this.#perform(({ universe }) => universe.disk(storePath(master)).put(write.file, chunks));
+      }
+    },
+  };
+
+  traceHash(): string {
+    return this.universe.trace.digest();
+  }
+
+  wallMs(): WallMs {
+    return this.universe.wallMs;
+  }
+
+  monotonicMs(): number {
+    return this.universe.runningMs;
+  }
+
+  trueMs(): number {
+    return this.universe.nowMs;
+  }
+
+  sleep(durationMs: number): Promise<void> {
+    return this.drive(
+      new Promise((resolve) => {
+        this.after(durationMs, resolve);
+      }),
+    );
+  }
+
+  after(delayMs: number, run: () => void, task?: ScheduledTask): () => void {
+    const runInTime = (): void => {
+      this.#mustDrain = true;
+      run();
+    };
+    return this.#outside.wait(delayMs, runInTime, task);
+  }
+
+  afterMessage(number: number, run: () => void): () => void {
+    const delayMs = this.universe.messages.delayInsteadOf(number);
+    if (delayMs !== null) return this.after(delayMs, run);
+    return this.universe.messages.when(number, () => {
+      // User code runs after this event, at the same time.
+      this.#mustDrain = true;
+      run();
+    });
+  }
+
+  /** Calls `look` when all user code waits for the cluster. Time stands still until `look` has returned. */
+  async whileStill<T>(look: () => T): Promise<T> {
+    this.#lookers += 1;
+    try {
+      await new Promise((resolve) => setImmediate(resolve));
+      return look();
+    } finally {
+      this.#lookers -= 1;
+    }
+  }
+
+  /** Returns the recorded history of this simulation, or null if it is too long to be kept. */
+  history(): History<SimulatedWorld, ScheduledTask> | null {
+    return this.#outside.history();
+  }
+
+  /**
+   * Repeats another simulation with the same seed. Returns whether this simulation has reached the same state. `run` is
+   * called when a delayed task is due.
+   */
+  follow(history: History<SimulatedWorld, ScheduledTask>, run: (task: ScheduledTask) => void): boolean {
+    this.#isFollowing = true;
+    const isSame = this.#outside.follow(history, (task) => {
+      this.#mustDrain = true;
+      run(task);
+    });
+    this.#isFollowing = false;
+    return isSame;
+  }
+
+  /** From now on, derives all random numbers from another seed. */
+  divert(seed: number): void {
+    this.#perform(({ universe }) => universe.divert(seed));
+  }
+
+  async drive<T>(promise: Promise<T>): Promise<T> {
+    this.#waiting += 1;
+    this.#program.changed();
+    this.#mustDrain = true;
+    if (!this.#isPumping) void this.#pump();
+    try {
+      return await promise;
+    } finally {
+      this.#waiting -= 1;
+      this.#program.changed();
+    }
+  }
+
+  observable<T>(source$: Observable<T>): Observable<T> {
+    return new Observable((subscriber) => {
+      this.#program.subscribed();
+      subscriber.add(() => this.#program.unsubscribed());
+      return source$.subscribe({
+        next: (item) => {
+          // While user code also awaits a call, subscribers receive their items when that call lets user code run.
+          if (this.#program.isWaiting) this.#mustDrain = true;
+          subscriber.next(item);
+        },
+        error: (error: unknown) => subscriber.error(error),
+        complete: () => subscriber.complete(),
+      });
+    });
+  }
+
+  #letTimePass(): () => void {
+    this.#observingUntilMs = this.universe.nowMs + observingMsMax;
+    if (!this.#isPumping) void this.#pump();
+    return () => {
+      this.#observingUntilMs = Number.NEGATIVE_INFINITY;
+    };
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#program.changed();
+    for (const name of this.threads()) this.universe.killThread(name);
+    this.#outside.forget();
+  }
+
+  #perform(act: Act<SimulatedWorld>): void {
+    this.#outside.perform(act);
+  }
+
+  #tell(thread: string, event: ThreadEvent): void {
+    this.#outside.called();
+    if (!this.#isFollowing) this.#options.onEvent(thread, event);
+  }
+
+  #reachedUserCode(): void {
+    this.#outside.called();
+    this.#mustDrain = true;
+  }
+
+  #observe(enabled: boolean): void {
+    this.#isObserving = enabled;
+    for (const thread of this.universe.threads()) this.#observeThread(thread);
+  }
+
+  #observeThread({ name, host }: SimulatedThread): void {
+    const tell: Observe = (from, to, envelope, bytes) =>
+      this.#tell(name, { type: 'messageSent', from, to, operation: envelope[0], body: bodyTypeOf(envelope), bytes });
+    host.transport.observe = this.#isObserving ? tell : null;
+  }
+
+  async #pump(): Promise<void> {
+    this.#isPumping = true;
+    for (;;) {
+      if (this.#mustDrain || this.#lookers > 0) {
+        this.#mustDrain = false;
+        // An immediate runs after all microtasks, so user code has reacted before it.
+        await new Promise((resolve) => setImmediate(resolve));
+        this.#program.reacted();
+        continue;
+      }
+      if (this.#waiting === 0 && this.universe.nowMs >= this.#observingUntilMs) break;
+      if (!this.#outside.step()) break;
+      if (this.#waiting === 0 && this.universe.steps % observingStepsMax === 0) this.#mustDrain = true;
+    }
+    this.#isPumping = false;
+  }
+}
+
+function hostOf(universe: Universe, thread: string): Host {
+  return must(universe.thread(thread), `no thread ${thread}`).host;
+}

@@ -1,0 +1,288 @@
+/**
+ * Injects the faults of a plan. Each fault is added to those that are already active, and ends independently of them.
+ */
+
+import { InvariantError } from '../../base/assert.ts';
+import type { Random } from '../../base/random.ts';
+import { errorResponse } from '../../control-plane/apiserver/objects/calls/answer.ts';
+import { internalError } from '../../kubernetes/api/status-errors.ts';
+import { memberOf } from '../../runtime/actor/address.ts';
+import type { FaultRule } from '../../runtime/host/faults.ts';
+import type { DiskFault } from '../../runtime/host/faulty-disk.ts';
+import type { HostFaults } from '../../runtime/host/host-faults.ts';
+import type { LinkFault, PlannedAction } from '../core/faults/actions.ts';
+import type { PodChoice } from '../core/faults/pod-targets.ts';
+import { chooseTargets, type Membership, type Needs, needsOf, type TargetChoice } from '../core/faults/targets.ts';
+import { type Faults, wholeCluster } from '../fabric/faults.ts';
+import { HeldMembers } from '../fabric/held-members.ts';
+import { ownMember, partitionRules } from '../fabric/partitions.ts';
+import type { Masters } from '../membership/masters.ts';
+import { apiServerPath, storePath } from '../topology/names.ts';
+
+/** The parts of a cluster in which faults are injected and healed. */
+interface World {
+  readonly faults: Faults;
+  readonly held: HeldMembers;
+  readonly masters: Pick<Masters, 'add' | 'remove'>;
+}
+
+/**
+ * Ends a fault. It uses only the given parts, because a fork of the cluster ends the faults that began in its original.
+ */
+type Heal = (world: World) => Promise<void>;
+
+export interface Injection {
+  readonly targets: readonly string[];
+  readonly heal: Heal;
+}
+
+export interface InjectorSources {
+  readonly faults: Faults;
+  readonly masters: Pick<Masters, 'add' | 'remove'>;
+  /** Resolves with the members. If leaders are needed, waits up to a time limit for an election. */
+  readonly membership: (needs: Needs) => Promise<Membership>;
+  /** Compacts the store up to its newest revision. */
+  readonly compact: () => Promise<unknown>;
+  /** Deletes some pods, and resolves with their names. */
+  readonly deletePods: (choice: PodChoice, random: Random) => Promise<readonly string[]>;
+}
+
+const writeVerbs = ['create', 'update', 'patch', 'delete', 'deletecollection'];
+
+/** The fault cannot be injected. The message says why. */
+class NotInjectedError extends Error {}
+
+export class FaultInjector {
+  readonly #sources: InjectorSources;
+  readonly #world: World;
+
+  constructor(sources: InjectorSources) {
+    this.#sources = sources;
+    const { faults, masters } = sources;
+    this.#world = { faults, masters, held: new HeldMembers(faults) };
+  }
+
+  /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
+  inherit(former: FaultInjector): void {
+    this.#world.held.inherit(former.#world.held);
+  }
+
+  /** Ends a fault that this injector, or that of the original of a fork, has injected. */
+  heal({ heal }: Injection): Promise<void> {
+    return heal(this.#world);
+  }
+
+  /**
+   * Injects a fault into targets that `random` chooses. If that fails, rejects and undoes the parts that were injected.
+   */
+  async inject(action: PlannedAction, random: Random): Promise<Injection> {
+    const { faults } = this.#sources;
+    switch (action.type) {
+      case 'kill': {
+        const targets = await this.#choose(action.targets, random);
+        const kill = (name: string) => async (): Promise<Heal> => {
+          await this.#world.held.kill(name);
+          return ({ held }) => held.endKill(name);
+        };
+        return { targets, heal: await this.#all(targets.map(kill)) };
+      }
+      case 'pause': {
+        const isWhole = action.targets.some((choice) => choice.type === 'name' && choice.name === wholeCluster);
+        const targets = isWhole ? [wholeCluster] : await this.#choose(action.targets, random, true);
+        return { targets, heal: await this.#all(targets.map((name) => () => this.#pause(name))) };
+      }
+      case 'slow': {
+        const targets = await this.#choose(action.targets, random);
+        for (const name of targets) this.#threadsOf(name);
+        return { targets, heal: await this.#disturbHosts({ processors: faults.slowProcessors(targets, action) }) };
+      }
+      case 'isolate': {
+        const targets = await this.#choose(action.targets, random, true);
+        const members = targets.filter((name) => !faults.clients.has(name));
+        const clients = targets.filter((name) => faults.clients.has(name)).map((name) => () => this.#cutOff(name));
+        const rules = members.length === 0 ? [] : partitionRules([members], action);
+        return { targets, heal: await this.#all([() => this.#disturbLinks(rules), ...clients]) };
+      }
+      case 'partition': {
+        const groups = await this.#chooseGroups(action.groups, random);
+        return { targets: groups.flat(), heal: await this.#disturbLinks(partitionRules(groups, action)) };
+      }
+      case 'links': {
+        const targets = await this.#choose(action.targets, random);
+        const others = action.to === null ? null : await this.#choose(action.to, random);
+        const rules = linkRules(targets, others, action.fault, action.oneWay);
+        return { targets, heal: await this.#disturbLinks(rules) };
+      }
+      case 'disk': {
+        const targets = await this.#choose(action.targets, random);
+        return { targets, heal: await this.#disturbDisks(targets, action) };
+      }
+      case 'clock': {
+        const targets = await this.#choose(action.targets, random);
+        const { offsetMs, rate } = action;
+        const clocks = targets.flatMap((name) => this.#threadsOf(name)).map((thread) => ({ thread, offsetMs, rate }));
+        return { targets, heal: await this.#disturbHosts({ clocks }) };
+      }
+      case 'refuseWrites': {
+        const targets = await this.#choose(action.targets, random);
+        const reply = errorResponse(internalError('a fault plan has refused this write'));
+        const refusals = targets.map((name) => {
+          return { of: apiServerPath(memberOf(name)), chance: action.chance, verbs: writeVerbs, reply };
+        });
+        return { targets, heal: await this.#disturbHosts({ refusals }) };
+      }
+      default:
+        return this.#change(action, random);
+    }
+  }
+
+  /** Injects the faults that change the data or the members of the cluster. */
+  async #change(action: PlannedAction, random: Random): Promise<Injection> {
+    const { masters } = this.#sources;
+    switch (action.type) {
+      case 'compact':
+        await this.#sources.compact();
+        return { targets: [], heal: async () => {} };
+      case 'deletePods': {
+        const targets: string[] = [];
+        for (const choice of action.pods) targets.push(...(await this.#sources.deletePods(choice, random)));
+        return { targets, heal: async () => {} };
+      }
+      case 'addMasters': {
+        const targets: string[] = [];
+        const join = async (): Promise<Heal> => {
+          const name = await masters.add();
+          targets.push(name);
+          return (world) => world.masters.remove(name);
+        };
+        return { heal: await this.#all(Array.from({ length: action.count }, () => join)), targets };
+      }
+      case 'removeMasters': {
+        const targets = await this.#choose(action.targets, random);
+        const leave = (name: string) => async (): Promise<Heal> => {
+          await masters.remove(name);
+          return async (world) => void (await world.masters.add());
+        };
+        return { targets, heal: await this.#all(targets.map(leave)) };
+      }
+      default:
+        throw new InvariantError(`${action.type} changes neither data nor members`);
+    }
+  }
+
+  /** A client may end before it is connected again. */
+  async #cutOff(name: string): Promise<Heal> {
+    this.#world.faults.clients.get(name)?.cutOff();
+    return async ({ faults }) => faults.clients.get(name)?.reconnect();
+  }
+
+  /** Pauses a member or a client. A client may end before its pause does. */
+  async #pause(name: string): Promise<Heal> {
+    const isClient = this.#world.faults.clients.has(name);
+    await this.#world.held.pause(name);
+    return async ({ faults, held }) => {
+      if (!isClient || faults.clients.has(name)) await held.endPause(name);
+    };
+  }
+
+  async #disturbLinks(rules: readonly FaultRule[]): Promise<Heal> {
+    await this.#world.faults.add(rules);
+    return ({ faults }) => faults.end(rules);
+  }
+
+  async #disturbHosts(disturbed: Partial<HostFaults>): Promise<Heal> {
+    await this.#world.faults.addToHosts(disturbed);
+    return ({ faults }) => faults.endOnHosts(disturbed);
+  }
+
+  /**
+   * Disturbs disks. A store stops when its disk fails, because it cannot know what is durable. So it is restarted when
+   * the disk works again.
+   */
+  async #disturbDisks(targets: readonly string[], fault: Omit<DiskFault, 'of'>): Promise<Heal> {
+    const { faults } = this.#sources;
+    const stores = targets.flatMap((name) => {
+      const own = faults.partsOf(name).filter((path) => path === storePath(memberOf(path)));
+      if (own.length === 0) throw new NotInjectedError(`${name} has no disk: only the stores of masters have`);
+      return own;
+    });
+    const { slowerByMs, isFull, failure } = fault;
+    const heal = await this.#disturbHosts({ disks: stores.map((of) => ({ of, slowerByMs, isFull, failure })) });
+    return async (world) => {
+      await heal(world);
+      for (const path of stores) await world.held.revive(path);
+    };
+  }
+
+  /** Returns the threads of a member or part, because faults of clocks and processors apply to whole threads. */
+  #threadsOf(name: string): readonly string[] {
+    const target = this.#sources.faults.target(name);
+    if (target.type === 'threads') return target.threads.map((thread) => thread.name);
+    const option = target.thread.entry === 'node' ? 'nodesPerThread' : 'mastersPerThread';
+    const remedy = `start the cluster with ${option}: 1`;
+    throw new NotInjectedError(`${name} shares the thread ${target.thread.name} with others: ${remedy}`);
+  }
+
+  /** Injects several faults as one. If one of them fails, the others are healed. */
+  async #all(begins: readonly (() => Promise<Heal>)[]): Promise<Heal> {
+    const results = await Promise.allSettled(begins.map((begin) => begin()));
+    const heals = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+    const heal: Heal = async (world) => {
+      const healed = await Promise.allSettled(heals.map((each) => each(world)));
+      const stuck = healed.find((result) => result.status === 'rejected');
+      if (stuck !== undefined) throw stuck.reason;
+    };
+    const failed = results.find((result) => result.status === 'rejected');
+    if (failed === undefined) return heal;
+    await heal(this.#world);
+    throw failed.reason;
+  }
+
+  async #choose(choices: readonly TargetChoice[], random: Random, mayBeClients = false): Promise<readonly string[]> {
+    const [names = []] = await this.#chooseGroups([choices], random, mayBeClients);
+    return names;
+  }
+
+  /**
+   * Chooses the groups of a partition. A member is in two groups only if the plan names it in both. Only `pause` and
+   * `isolate` can have clients as targets.
+   */
+  async #chooseGroups(
+    groups: readonly (readonly TargetChoice[])[],
+    random: Random,
+    mayBeClients = false,
+  ): Promise<readonly (readonly string[])[]> {
+    const { membership: readMembership, faults } = this.#sources;
+    const membership = await readMembership(needsOf(groups.flat()));
+    const taken: string[] = [];
+    return groups.map((choices) => {
+      const chosen = chooseTargets(choices, membership, random, taken);
+      if (chosen.type === 'nobody') throw new NotInjectedError(chosen.reason);
+      for (const name of chosen.names) if (!mayBeClients || !faults.clients.has(name)) faults.assertEnd(name);
+      taken.push(...chosen.names);
+      return chosen.names;
+    });
+  }
+}
+
+/** Makes one rule for each link, also for links between two of the targets. */
+function linkRules(
+  targets: readonly string[],
+  others: readonly string[] | null,
+  fault: LinkFault,
+  oneWay: boolean,
+): FaultRule[] {
+  if (others === null) {
+    const except = [ownMember];
+    const out = targets.map((from): FaultRule => ({ from, to: '*', except, ...fault }));
+    const back = targets.map((to): FaultRule => ({ from: '*', to, except: [...except, ...targets], ...fault }));
+    return oneWay ? out : [...out, ...back];
+  }
+  const pairs = targets.flatMap((from) =>
+    others.flatMap((to) => (oneWay ? [`${from} ${to}`] : [`${from} ${to}`, `${to} ${from}`])),
+  );
+  return [...new Set(pairs)].map((pair) => {
+    const [from = '', to = ''] = pair.split(' ');
+    return { from, to, ...fault };
+  });
+}

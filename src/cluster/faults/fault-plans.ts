@@ -1,0 +1,284 @@
+/** `cluster.faults`: runs fault plans against a cluster. */
+
+import { filter, map, merge, type Observable, Subject } from 'rxjs';
+import type { StringMap } from '../../kubernetes/api/object-meta.ts';
+import { readStrictYaml } from '../../kubernetes/api/yaml/yaml-text.ts';
+import type { Revision } from '../../store/mvcc/key-value.ts';
+import { checkCalls } from '../actor-api/checked-calls.ts';
+import type { ApiClient } from '../api/api-client.ts';
+import { StoreClient } from '../api/store-client.ts';
+import { planCalls } from '../cluster-calls.ts';
+import { namedTargets } from '../core/faults/named-targets.ts';
+import { type PlannedFaults, parseFaultPlan } from '../core/faults/parse-plan.ts';
+import { type FaultMoment, type FaultPlan, faultMoments } from '../core/faults/plan.ts';
+import { FaultPlanError, shown } from '../core/faults/plan-error.ts';
+import type { FaultProgress, FaultReport } from '../core/faults/report.ts';
+import type { Membership, Needs } from '../core/faults/targets.ts';
+import type { ClusterEvent, Leadership } from '../events.ts';
+import type { Fabric } from '../fabric/fabric.ts';
+import { type Faults, wholeCluster, wholeProgram } from '../fabric/faults.ts';
+import type { Masters } from '../membership/masters.ts';
+import { ClusterOptionsError } from '../options/options.ts';
+import type { StatusReader } from '../reports/status.ts';
+import { FaultInjector } from './fault-injector.ts';
+import { FaultRun, type FaultRunSources } from './fault-run.ts';
+import { deletePods, nodeLabels } from './labelled-targets.ts';
+
+/** How many members an error message lists. */
+const namesShown = 6;
+
+export interface FaultPlanSources {
+  readonly fabric: Fabric;
+  readonly faults: Faults;
+  readonly status: StatusReader;
+  readonly masters: Pick<Masters, 'add' | 'remove'>;
+  readonly members: () => readonly string[];
+  readonly nodes: () => readonly string[];
+  readonly events$: Observable<ClusterEvent>;
+  readonly leadership$: Observable<Leadership>;
+  readonly emit: (event: ClusterEvent) => void;
+  readonly api: Pick<ApiClient, 'list' | 'delete'>;
+  readonly store: Pick<StoreClient, 'revision' | 'request'>;
+}
+
+export interface FaultRunOptions {
+  /**
+   * When the signal is aborted, all faults of the plan are healed at once and the run ends. The call still resolves
+   * with its report.
+   */
+  readonly signal?: AbortSignal;
+  /** Called when a fault begins, and again when it has ended. */
+  readonly onFault?: (fault: FaultProgress) => void;
+}
+
+/** How long a fault that needs a leader waits for an election. */
+const electionMs = 2_000;
+const pollMs = 20;
+const noLeaders: Membership['leaders'] = { store: null, controllers: null, scheduler: null };
+
+/** A leader of the store. */
+interface Leader {
+  readonly name: string;
+  readonly term: number;
+}
+
+/** The last known leader of the store. Only a later one is a new one. */
+interface Follow {
+  leader: Leader;
+}
+
+interface RunningPlan {
+  readonly run: FaultRun;
+  readonly report: Promise<FaultReport>;
+  readonly follow: Follow;
+}
+
+const noLeader: Leader = { name: '', term: 0 };
+
+export class FaultPlans {
+  readonly #sources: FaultPlanSources;
+  readonly #injector: FaultInjector;
+  readonly #running = new Map<number, RunningPlan>();
+  #lastNumber = 0;
+  /** The number of plans that are about to begin. */
+  #beginning = 0;
+  /** The number of calls of `run` that have not returned. */
+  #calls = 0;
+
+  constructor(sources: FaultPlanSources) {
+    this.#sources = sources;
+    this.#injector = new FaultInjector({
+      ...sources,
+      membership: (needs) => this.#membership(needs),
+      compact: () => this.#compact(),
+      deletePods: (choice, random) => deletePods(sources.api, choice, random),
+    });
+  }
+
+  /**
+   * Runs a plan, given as an object or as YAML. Resolves with a report when the last fault has healed. Several plans
+   * can run at once. Rejects with FaultPlanError, and injects nothing, if the plan is invalid.
+   * @example await cluster.faults.run({ steps: [{ at: '1s', kill: 'leader', for: '3s' }] });
+   */
+  async run(plan: FaultPlan | string, options: FaultRunOptions = {}): Promise<FaultReport> {
+    const planned = parseFaultPlan(typeof plan === 'string' ? planOf(plan) : plan);
+    this.#checkNames(planned);
+    this.#checkMessages(planned);
+    this.#calls += 1;
+    try {
+      return await this.#run(planned, options);
+    } finally {
+      this.#calls -= 1;
+    }
+  }
+
+  /**
+   * Resolves with the reports of the plans that are running now, when they have ended. In a fork of a cluster, these
+   * are the plans that were running in the original.
+   */
+  async ended(): Promise<readonly FaultReport[]> {
+    const reports = [...this.#running.values()].map(({ report }) => report);
+    return this.#sources.fabric.drive(Promise.all(reports));
+  }
+
+  /**
+   * Checks the names in a plan. Otherwise a wrong name would cause an error only when its step begins, in the middle of
+   * the run.
+   */
+  #checkNames(planned: PlannedFaults): void {
+    const { faults, members, nodes } = this.#sources;
+    for (const { path, name, isSite } of namedTargets(planned)) {
+      if (isSite && faults.sites.size > 0) continue;
+      if (isSite)
+        throw new FaultPlanError(path, 'a member, because only designs with regions have sites', `site ${name}`);
+      if (name === wholeCluster || (/\.(pause|isolate)$/.test(path) && faults.clients.has(name))) continue;
+      try {
+        faults.assertEnd(name);
+      } catch {
+        const known = [...members(), ...nodes()].slice(0, namesShown).join(', ');
+        throw new FaultPlanError(path, `a member of the cluster, such as ${known}`, shown(name));
+      }
+    }
+  }
+
+  #checkMessages({ steps }: PlannedFaults): void {
+    const step = steps.find(({ anchor }) => anchor.type === 'message');
+    if (step === undefined || this.#sources.fabric.traceHash() !== null) return;
+    throw new FaultPlanError(`steps[${step.index}].message`, 'a simulated cluster', 'one on real threads');
+  }
+
+  async #run(planned: PlannedFaults, { signal, onFault = () => {} }: FaultRunOptions): Promise<FaultReport> {
+    this.#lastNumber += 1;
+    const number = this.#lastNumber;
+    const running = this.#begin(number, { plan: planned, onFault, leader: await this.#leaderBefore(planned) });
+    const abort = (): void => running.run.abort();
+    signal?.addEventListener('abort', abort);
+    if (signal?.aborted === true) abort();
+    try {
+      return await this.#sources.fabric.drive(running.report);
+    } finally {
+      signal?.removeEventListener('abort', abort);
+    }
+  }
+
+  /**
+   * Resolves with the leader at the begin of a plan. A plan that only waits for messages must not send any, because
+   * that would change their numbers.
+   */
+  async #leaderBefore({ steps }: PlannedFaults): Promise<Leader> {
+    if (steps.every(({ anchor }) => anchor.type === 'message')) return noLeader;
+    this.#beginning += 1;
+    const leading = await this.#sources.status.leading().finally(() => {
+      this.#beginning -= 1;
+    });
+    return leading ?? noLeader;
+  }
+
+  /** Runs a plan, or continues it if `former` is its run in the original of a fork. */
+  #begin(
+    number: number,
+    { plan, onFault, leader }: Pick<FaultRunSources, 'plan' | 'onFault'> & { readonly leader: Leader },
+    former: FaultRun | null = null,
+  ): RunningPlan {
+    const { fabric, emit } = this.#sources;
+    const moments$ = new Subject<FaultMoment>();
+    const follow: Follow = { leader };
+    const run = new FaultRun({ plan, number, fabric, injector: this.#injector, moments$, emit, onFault }, former);
+    // A fork that follows the leadership sends other messages than its original.
+    const listening = run.needsMoments ? this.#moments(follow).subscribe(moments$) : null;
+    const report = run.run().finally(() => {
+      this.#running.delete(number);
+      listening?.unsubscribe();
+    });
+    const running = { run, report, follow };
+    this.#running.set(number, running);
+    return running;
+  }
+
+  /** True while a plan runs. */
+  get isRunning(): boolean {
+    return this.#calls > 0 || this.#running.size > 0;
+  }
+
+  /** True while a plan is about to begin, or a fault of a plan is being injected or healed. */
+  get isChanging(): boolean {
+    return this.#beginning > 0 || [...this.#running.values()].some(({ run }) => run.isChanging);
+  }
+
+  /** Continues the plans of `former`, when this cluster is a fork of its cluster. */
+  inherit(former: FaultPlans): void {
+    this.#injector.inherit(former.#injector);
+    this.#lastNumber = former.#lastNumber;
+    for (const [number, { run, follow }] of former.#running) {
+      const { report } = this.#begin(number, { plan: run.plan, onFault: () => {}, leader: follow.leader }, run);
+      // The program may never ask for the report.
+      void report.catch(() => {});
+    }
+  }
+
+  /** A wait is over that the original of this fork had begun. */
+  goOn(plan: number, wait: string): void {
+    this.#running.get(plan)?.run.goOn(wait);
+  }
+
+  /** Ends all plans without healing their faults, because the cluster stops. */
+  async stop(): Promise<void> {
+    const running = [...this.#running.values()];
+    for (const { run } of running) run.abort({ heals: false });
+    await this.#sources.fabric.drive(Promise.all(running.map(({ report }) => report)));
+  }
+
+  /** Emits the events for which steps can wait. */
+  #moments(follow: Follow): Observable<FaultMoment> {
+    const { events$, leadership$ } = this.#sources;
+    const elected$ = leadership$.pipe(
+      filter(({ leader, term }) => {
+        const { name, term: knownTerm } = follow.leader;
+        // If an etcd has the data, several leaders can have the same term.
+        if (term < knownTerm || (term === knownTerm && leader === name)) return false;
+        follow.leader = { name: leader, term };
+        return true;
+      }),
+      map((): FaultMoment => 'leaderElected'),
+    );
+    const happened$ = events$.pipe(
+      map(({ type }) => faultMoments.find((moment) => moment === type)),
+      filter((moment) => moment !== undefined),
+    );
+    return merge(elected$, happened$);
+  }
+
+  async #membership(needs: Needs): Promise<Membership> {
+    const { members, nodes, faults } = this.#sources;
+    const leaders = needs.leaders ? await this.#leaders() : noLeaders;
+    const labels = needs.labels ? await nodeLabels(this.#sources.api) : new Map<string, StringMap>();
+    const clients = [...faults.clients.keys()].filter((name) => name !== wholeProgram);
+    return { masters: members(), nodes: nodes(), clients, labels, leaders, sites: faults.sites };
+  }
+
+  async #compact(): Promise<unknown> {
+    const { store, faults } = this.#sources;
+    const newest = await store.revision();
+    const revision = Math.min(newest, ...[...faults.historyReaders].map(({ through }) => through)) as Revision;
+    return store.request({ type: 'compact', revision }, 'compacted');
+  }
+
+  async #leaders(): Promise<Membership['leaders']> {
+    const { fabric, status } = this.#sources;
+    const endMs = fabric.monotonicMs() + electionMs;
+    let store = await status.leader();
+    while (store === null && fabric.monotonicMs() < endMs) {
+      await fabric.sleep(pollMs);
+      store = await status.leader();
+    }
+    return { ...noLeaders, store, ...(store === null ? {} : await status.holders()) };
+  }
+}
+
+function planOf(text: string): unknown {
+  const read = readStrictYaml(text);
+  if (read.type === 'read') return read.value;
+  throw new FaultPlanError('', 'YAML', `a text that is none: ${read.message}`);
+}
+
+checkCalls(FaultPlans, (message) => new ClusterOptionsError(message), planCalls);

@@ -1,0 +1,297 @@
+/**
+ * Runs one fault plan in the cluster's time. Each step waits for its own event and each fault for its own end, so
+ * faults overlap as the plan says. Every fault that was injected is healed: at its end, when the run is aborted, or
+ * when the run fails.
+ *
+ * If the cluster is forked during the run, the fork runs the rest of the plan. It goes through the same steps again,
+ * with the record of what has already happened.
+ */
+import { filter, type Observable, Subject, take, takeUntil } from 'rxjs';
+import { Random } from '../../base/random.ts';
+import type { PlannedFaults, PlannedStep } from '../core/faults/parse-plan.ts';
+import type { FaultMoment } from '../core/faults/plan.ts';
+import type { FaultProgress, FaultReport, InjectedFault } from '../core/faults/report.ts';
+import { beginsOf, momentsOf } from '../core/faults/timing.ts';
+import type { ClusterEvent } from '../events.ts';
+import type { Fabric } from '../fabric/fabric.ts';
+import type { FaultInjector, Injection } from './fault-injector.ts';
+import { PlanWaits } from './plan-waits.ts';
+
+export interface FaultRunSources {
+  readonly plan: PlannedFaults;
+  /** The number of the run in its cluster. */
+  readonly number: number;
+  readonly fabric: Fabric;
+  readonly injector: FaultInjector;
+  /** The events for which steps can wait. */
+  readonly moments$: Observable<FaultMoment>;
+  readonly emit: (event: ClusterEvent) => void;
+  /** Called when a fault begins, and when it has ended. */
+  readonly onFault: (fault: FaultProgress) => void;
+}
+
+/** A fault that has begun. */
+interface BegunFault {
+  readonly number: number;
+  readonly fromMs: number;
+  readonly injection: Injection;
+  /** When it ends. Null for permanent changes. */
+  readonly untilMs: number | null;
+}
+
+const notInjected: Injection = { targets: [], heal: async () => {} };
+
+export class FaultRun {
+  readonly #sources: FaultRunSources;
+  readonly #waits: PlanWaits;
+  readonly #faults: InjectedFault[] = [];
+  /** The number of faults that have begun or could not begin. */
+  #count = 0;
+  readonly #startedMs: number;
+  /** When each round of each step began, by the index of the step. */
+  readonly #rounds = new Map<number, readonly number[]>();
+  /** The faults that have begun, by name, and the names of those that are over. */
+  readonly #begun = new Map<string, BegunFault>();
+  readonly #over = new Set<string>();
+  /** The indexes of the steps that have given up waiting for their message or event. */
+  readonly #givenUp = new Set<number>();
+  /** One promise for each step. It resolves when the last fault of the step has healed. */
+  readonly #steps: Promise<void>[] = [];
+  /** Ends all waits when it emits. */
+  readonly #over$ = new Subject<void>();
+  #isAborted = false;
+  /** True if faults are healed before the run ends. False if the run ends because the cluster stops. */
+  #heals = true;
+  /** The number of steps and faults in progress, without those that wait for an event. */
+  #busy = 0;
+  /** The number of faults that are just being injected or healed. */
+  #changing = 0;
+  #cancelPatience: () => void = () => {};
+  /** The end of the present time for events. */
+  #patienceEndsMs = 0;
+  /** When this run continued that of the original, and the end of the time for events there. */
+  readonly #takenOver: { readonly atMs: number; readonly patienceEndsMs: number } | null = null;
+
+  /** `former` is the run that this one continues in a fork of its cluster. */
+  constructor(sources: FaultRunSources, former: FaultRun | null = null) {
+    this.#sources = sources;
+    this.#waits = new PlanWaits(sources.fabric, sources.number, former === null ? [] : former.#waits.open());
+    this.#startedMs = former === null ? sources.fabric.trueMs() : former.#startedMs;
+    if (former === null) return;
+    this.#takenOver = {
+      atMs: sources.fabric.trueMs(),
+      patienceEndsMs: former.#busy === 0 ? former.#patienceEndsMs : 0,
+    };
+    this.#faults.push(...former.#faults);
+    this.#count = former.#count;
+    for (const [step, rounds] of former.#rounds) this.#rounds.set(step, rounds);
+    for (const [name, fault] of former.#begun) this.#begun.set(name, fault);
+    for (const name of former.#over) this.#over.add(name);
+    for (const step of former.#givenUp) this.#givenUp.add(step);
+  }
+
+  get plan(): PlannedFaults {
+    return this.#sources.plan;
+  }
+
+  /** True while a fault is being injected or healed. */
+  get isChanging(): boolean {
+    return this.#changing > 0;
+  }
+
+  /** True if a step still waits for events. */
+  get needsMoments(): boolean {
+    return this.plan.steps.some(
+      (step) => step.anchor.type === 'moment' && (this.#rounds.get(step.index)?.length ?? 0) < momentsOf(step),
+    );
+  }
+
+  async run(): Promise<FaultReport> {
+    const { plan, fabric } = this.#sources;
+    this.#busy += 1;
+    for (const step of plan.steps) this.#steps.push(this.#runStep(step));
+    this.#setBusy(-1);
+    await Promise.all(this.#steps);
+    this.#cancelPatience();
+    const faults = this.#faults.toSorted((left, right) => left.fromMs - right.fromMs || left.step - right.step);
+    return { seed: plan.seed, fromMs: this.#startedMs, untilMs: fabric.trueMs(), isAborted: this.#isAborted, faults };
+  }
+
+  /** A wait is over that the original of this fork had begun. */
+  goOn(wait: string): void {
+    this.#waits.end(wait);
+  }
+
+  /**
+   * Heals all faults and injects no more. With `heals: false`, nothing is healed or restarted, because the cluster
+   * stops.
+   */
+  abort({ heals = true }: { readonly heals?: boolean } = {}): void {
+    this.#isAborted = true;
+    this.#heals &&= heals;
+    this.#over$.next();
+    this.#waits.endAll();
+  }
+
+  async #runStep(step: PlannedStep): Promise<void> {
+    const { anchor } = step;
+    if (this.#givenUp.has(step.index)) return;
+    if (anchor.type === 'moment') return this.#runAtMoments(step, anchor.moment);
+    if (anchor.type === 'message') return this.#runAtMessage(step, anchor.number);
+    if (anchor.type === 'step') await this.#steps[anchor.step];
+    await this.#runFaults(step, 0);
+  }
+
+  async #runAtMessage(step: PlannedStep, number: number): Promise<void> {
+    const { fabric } = this.#sources;
+    if (this.#rounds.has(step.index)) return this.#runFaults(step, 0);
+    const wasSent = await new Promise<boolean>((resolve) => {
+      const cancel = fabric.afterMessage(number, () => {
+        over.unsubscribe();
+        resolve(true);
+      });
+      const over = this.#over$.pipe(take(1)).subscribe(() => {
+        cancel?.();
+        resolve(false);
+      });
+    });
+    if (wasSent) return this.#runFaults(step, 0);
+    this.#giveUp(step, `there was no message ${number}`);
+  }
+
+  #giveUp(step: PlannedStep, prevented: string): void {
+    this.#givenUp.add(step.index);
+    this.#note(step, this.#takeNumber(), { targets: [], fromMs: this.#sources.fabric.trueMs(), prevented });
+  }
+
+  /**
+   * Runs a step at each occurrence of an event, up to the number of times in the plan. Ends when the plan's time for
+   * waiting is over.
+   */
+  async #runAtMoments(step: PlannedStep, moment: FaultMoment): Promise<void> {
+    const before = this.#rounds.get(step.index) ?? [];
+    const running = before.map((_, round) => this.#runFaults(step, round));
+    await new Promise<void>((done, fail) => {
+      const moments$ = this.#sources.moments$.pipe(
+        filter((each) => each === moment),
+        take(momentsOf(step) - before.length),
+        takeUntil(this.#over$),
+      );
+      const next = (): unknown => running.push(this.#runFaults(step, running.length));
+      moments$.subscribe({ next, error: fail, complete: done });
+    });
+    if (running.length === 0) this.#giveUp(step, `${moment} did not happen`);
+    await Promise.all(running);
+  }
+
+  /** `round` is how often the step has run before. */
+  async #runFaults(step: PlannedStep, round: number): Promise<void> {
+    const random = new Random(this.plan.seed, 'step', step.index, round);
+    const rounds = this.#rounds.get(step.index) ?? [];
+    const beganMs = rounds[round] ?? this.#sources.fabric.trueMs();
+    if (rounds[round] === undefined) this.#rounds.set(step.index, [...rounds, beganMs]);
+    this.#setBusy(1);
+    const faults: Promise<unknown>[] = [];
+    // Only the next fault has a timer, so that faults cost no memory before they begin.
+    for (const [index, delayMs] of beginsOf(step, random).entries()) {
+      const own = random.fork('fault');
+      const name = `${step.index}/${round}/${index}`;
+      if (this.#over.has(name)) continue;
+      if (!this.#begun.has(name)) await this.#wait(`${name} begins`, beganMs + delayMs);
+      if (this.#isAborted && !this.#begun.has(name)) continue;
+      faults.push(this.#runFault(step, name, own).then(() => this.#over.add(name)));
+    }
+    await Promise.all(faults);
+    this.#setBusy(-1);
+  }
+
+  async #runFault(step: PlannedStep, name: string, random: Random): Promise<void> {
+    const known = this.#begun.get(name);
+    const fromMs = known?.fromMs ?? this.#sources.fabric.trueMs();
+    const number = known?.number ?? this.#takeNumber();
+    let injection = known?.injection ?? notInjected;
+    try {
+      const { untilMs, ...begun } = known ?? (await this.#begin(step, { name, number, fromMs, random }));
+      injection = begun.injection;
+      if (untilMs !== null) {
+        await this.#wait(`${name} ends`, untilMs);
+        if (this.#heals) {
+          await this.#change(() => this.#sources.injector.heal(injection));
+          this.#tell('faultHealed', step, injection);
+        }
+      }
+      this.#note(step, number, { targets: injection.targets, fromMs, prevented: null });
+    } catch (error) {
+      this.#note(step, number, { targets: injection.targets, fromMs, prevented: (error as Error).message });
+    }
+  }
+
+  async #begin(
+    step: PlannedStep,
+    {
+      name,
+      number,
+      fromMs,
+      random,
+    }: Pick<BegunFault, 'number' | 'fromMs'> & { readonly name: string; readonly random: Random },
+  ): Promise<BegunFault> {
+    const { fabric, injector, onFault } = this.#sources;
+    const injection = await this.#change(() => injector.inject(step.action, random));
+    const { index, fault, forMs } = step;
+    const begun = { number, fromMs, injection, untilMs: forMs === null ? null : fabric.trueMs() + forMs };
+    this.#begun.set(name, begun);
+    onFault({ number, step: index, fault, targets: injection.targets, fromMs, untilMs: null, prevented: null });
+    this.#tell('faultBegan', step, injection);
+    return begun;
+  }
+
+  async #change<Result>(run: () => Promise<Result>): Promise<Result> {
+    this.#changing += 1;
+    try {
+      return await run();
+    } finally {
+      this.#changing -= 1;
+    }
+  }
+
+  #takeNumber(): number {
+    this.#count += 1;
+    return this.#count - 1;
+  }
+
+  #tell(type: 'faultBegan' | 'faultHealed', { fault }: PlannedStep, { targets }: Injection): void {
+    const { emit, fabric } = this.#sources;
+    emit({ type, wallMs: fabric.wallMs(), fault, targets });
+  }
+
+  #note(
+    { index: step, fault }: PlannedStep,
+    number: number,
+    told: Pick<InjectedFault, 'targets' | 'fromMs' | 'prevented'>,
+  ): void {
+    const ended = { step, fault, untilMs: this.#sources.fabric.trueMs(), ...told };
+    this.#faults.push(ended);
+    this.#sources.onFault({ number, ...ended });
+  }
+
+  /** Resolves at the given time, or when the run is aborted. */
+  async #wait(name: string, untilMs: number): Promise<void> {
+    if (!this.#isAborted) await new Promise<void>((resolve) => void this.#waits.begin(name, untilMs, resolve));
+  }
+
+  /**
+   * Changes the number of steps and faults in progress. While it is zero, the time for events that have not happened
+   * runs out.
+   */
+  #setBusy(change: 1 | -1): void {
+    const { fabric, plan } = this.#sources;
+    this.#busy += change;
+    this.#cancelPatience();
+    if (this.#busy > 0 || this.#isAborted) return;
+    const nowMs = fabric.trueMs();
+    const endsMs = this.#takenOver?.atMs === nowMs ? this.#takenOver.patienceEndsMs : 0;
+    this.#patienceEndsMs = endsMs > 0 ? endsMs : nowMs + plan.patienceMs;
+    const name = `patience until ${this.#patienceEndsMs}`;
+    this.#cancelPatience = this.#waits.begin(name, this.#patienceEndsMs, () => this.#over$.next());
+  }
+}

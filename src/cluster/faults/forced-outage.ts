@@ -1,0 +1,19 @@
+/** Tells outages that no cluster could avoid from those that it should have survived. */
+
+import { isCut } from '../../runtime/host/faults.ts';
+import { etcdMember } from '../../runtime/host/faulty-calls.ts';
+import type { Faults } from '../fabric/faults.ts';
+import { apiServerPath, storePath } from '../topology/names.ts';
+
+/**
+ * Returns whether the present faults leave no way to serve clients: the clients or all API servers are stopped, or no
+ * replica of the store reaches a majority of the voters. `voters` is null if an etcd has the data.
+ */
+export function isOutageForced(faults: Faults, masters: readonly string[], voters: readonly string[] | null): boolean {
+  if (faults.stopsClients || masters.every((master) => faults.isStopped(apiServerPath(master)))) return true;
+  const rules = faults.rules();
+  const isLinked = (one: string, other: string): boolean => !isCut(rules, one, other) && !isCut(rules, other, one);
+  if (voters === null) return !masters.some((master) => isLinked(storePath(master), etcdMember));
+  const working = voters.map(storePath).filter((store) => !faults.isStopped(store) && !faults.hasUselessDisk(store));
+  return !working.some((store) => working.filter((other) => isLinked(store, other)).length > voters.length / 2);
+}

@@ -1,0 +1,112 @@
+/**
+ * Forks a simulated cluster. Closures and generators cannot be copied, so the fork repeats the simulation: it starts
+ * with the same seed, and receives all outside calls that the original received, at the same virtual times. When it has
+ * reached the present state of the original, it continues independently.
+ */
+
+import { simulatedFolder } from '../../platform/data-directory/data-folder.ts';
+import type { Inspector } from '../../runtime/host/inspector.ts';
+import { Bridge } from '../fabric/bridge.ts';
+import type { FabricEvents } from '../fabric/fabric.ts';
+import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
+import { ClusterOptionsError } from '../options/options.ts';
+import { MemberList } from '../topology/member-list.ts';
+import { bridgePath } from '../topology/names.ts';
+import { composeCluster, simulatedFabric } from './compose-cluster.ts';
+import { ForkError } from './fork-error.ts';
+import type { RunningCluster } from './running-cluster.ts';
+
+export interface ForkOptions {
+  /**
+   * The seed for all random numbers after the fork. Default: that of the original. The fork then has the same future as
+   * the original, as long as both receive the same calls.
+   */
+  readonly seed?: number;
+}
+
+/**
+ * Resolves with a new cluster in the present state of `original`. Rejects with ForkError or ClusterOptionsError. If an
+ * inspector has changed messages of the original, `inspector` must change them in the same way.
+ */
+export async function forkCluster(
+  original: RunningCluster,
+  { seed }: ForkOptions,
+  inspector?: Inspector,
+): Promise<RunningCluster> {
+  const { fabric, options } = original.parts;
+  if (seed !== undefined && !(Number.isSafeInteger(seed) && seed >= 0)) {
+    throw new ClusterOptionsError(`seed must be a whole number from 0 to ${Number.MAX_SAFE_INTEGER}, not ${seed}`);
+  }
+  if (!(fabric instanceof SimulatedFabric) || options.simulatedSeed === null) {
+    throw new ForkError(
+      'notSimulated',
+      'threads cannot be copied: only a cluster with the option simulated can be forked',
+    );
+  }
+  const { simulatedSeed } = options;
+  return fabric.whileStill(() => {
+    checkIsAtRest(original);
+    return copy(original, fabric, simulatedSeed, seed ?? fabric.universe.seed, inspector);
+  });
+}
+
+function checkIsAtRest({ isStopping, masters, faultPlans }: RunningCluster): void {
+  if (isStopping) throw new ForkError('stopped', 'the cluster has been stopped: fork it before');
+  const busy = masters.isChanging
+    ? 'a master joins or leaves'
+    : faultPlans.isChanging
+      ? 'a fault of a plan begins or ends'
+      : null;
+  if (busy === null) return;
+  throw new ForkError('busy', `${busy}, which the program of the original carries out: fork a moment later`);
+}
+
+function copy(
+  original: RunningCluster,
+  from: SimulatedFabric,
+  firstSeed: number,
+  seed: number,
+  inspector?: Inspector,
+): RunningCluster {
+  const { options, roster, importedModules } = original.parts;
+  const history = from.history();
+  if (history === null) {
+    throw new ForkError('tooLong', 'more has been done to this cluster than it remembers: fork it earlier');
+  }
+  let cluster: RunningCluster | undefined;
+  const events: FabricEvents = {
+    onEvent: (thread, event) => cluster?.onThreadEvent(thread, event),
+    onCrash: (thread, reason) => cluster?.onThreadCrash(thread, reason),
+  };
+  const bridge = new Bridge(bridgePath);
+  const modules = new Map(importedModules);
+  const fabric = simulatedFabric(from.simulatedRoles, firstSeed, bridge, events, modules, inspector);
+  if (!fabric.follow(history, (task) => cluster?.run(task))) {
+    throw new ForkError(
+      'diverged',
+      'the same seed and the same calls have led to another state: something in the cluster does not follow from them, such as an actor or a scheduler plugin of your own that uses Math.random, the time of day or a variable of its module',
+    );
+  }
+  // Subscribers of messages observe the original, not the fork.
+  void fabric.observeMessages(false);
+  const folder = simulatedFolder(firstSeed);
+  const ownRoster = new MemberList(roster.record, folder.saveRoster);
+  cluster = composeCluster({
+    options,
+    seed,
+    random: original.parts.random.copy(),
+    fabric,
+    bridge,
+    folder,
+    roster: ownRoster,
+    identity: null,
+    importedModules: modules,
+  }).cluster;
+  cluster.inherit(original);
+  if (seed !== from.universe.seed) {
+    fabric.divert(seed);
+    cluster.parts.supervisor.divert(seed);
+    cluster.parts.random.divert(seed);
+  }
+  return cluster;
+}

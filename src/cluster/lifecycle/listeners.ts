@@ -1,0 +1,81 @@
+/**
+ * Asks gateways, balancer and registry for their ports, and saves the ports in the data directory, so that they are the
+ * same after a restart.
+ */
+
+import type { GatewayProtocol } from '../../kubernetes/protocol/gateway.ts';
+import { type ClusterIdentity, saveIdentity } from '../../platform/data-directory/identity.ts';
+import type { ActorRef } from '../../runtime/actor/protocol.ts';
+import type { Bridge } from '../fabric/bridge.ts';
+import { balancerPath, gatewayPath } from '../topology/names.ts';
+
+/** All listeners tell their address like a gateway. */
+export type ListenerRef = ActorRef<GatewayProtocol>;
+
+/** How long a listener can take until it reports its address. The balancer does so when a master is ready. */
+const listenTimeoutMs = 15_000;
+
+export class Listeners {
+  readonly #bridge: Bridge;
+  readonly #identity: ClusterIdentity | null;
+  readonly #folder: string | null;
+  readonly #reconfigureAt: (paths: readonly string[]) => Promise<void>;
+  readonly #pathsOf: (master: string) => readonly ListenerRef[];
+
+  /**
+   * `identity` receives the ports; null means that no actor listens. `folder` is the data directory, or null.
+   * `reconfigureAt` sends new args to actors, so that they listen at the same port after a restart. `pathsOf` names the
+   * listeners of a master.
+   */
+  constructor(
+    bridge: Bridge,
+    identity: ClusterIdentity | null,
+    folder: string | null,
+    reconfigureAt: (paths: readonly string[]) => Promise<void>,
+    pathsOf: (master: string) => readonly ListenerRef[] = (master) => [gatewayPath(master)],
+  ) {
+    this.#bridge = bridge;
+    this.#identity = identity;
+    this.#folder = folder;
+    this.#reconfigureAt = reconfigureAt;
+    this.#pathsOf = pathsOf;
+  }
+
+  /**
+   * Waits for the listeners of these masters, for those at the paths in `others`, and for the balancer. Rejects if one
+   * cannot listen, or takes `patienceMs` longer than the normal time limit.
+   */
+  async openAll(masters: readonly string[], others: readonly ListenerRef[], patienceMs = 0): Promise<void> {
+    const paths = [...masters.flatMap(this.#pathsOf), ...others, balancerPath];
+    for (const path of paths) await this.#learn(path, listenTimeoutMs + patienceMs);
+    await this.#keep();
+    await this.#reconfigureAt(paths);
+  }
+
+  async open(master: string): Promise<void> {
+    if (this.#identity === null) return;
+    const paths = this.#pathsOf(master);
+    for (const path of paths) await this.#learn(path);
+    await this.#keep();
+    await this.#reconfigureAt(paths);
+  }
+
+  /** Deletes the port of a removed master. */
+  async close(master: string): Promise<void> {
+    if (this.#identity === null) return;
+    for (const path of this.#pathsOf(master)) delete this.#identity.ports[path];
+    await this.#keep();
+  }
+
+  async #learn(path: ListenerRef, timeoutMs = listenTimeoutMs): Promise<void> {
+    const body = { type: 'address', request: null } as const;
+    const outcome = await this.#bridge.ask(path, body, timeoutMs);
+    if (outcome.type === 'failed') throw new Error(`${path} does not listen: ${outcome.failure.code}`);
+    if ('failure' in outcome.reply) throw new Error(`${path} cannot listen: ${outcome.reply.failure}`);
+    if (this.#identity !== null) this.#identity.ports[path] = outcome.reply.port;
+  }
+
+  async #keep(): Promise<void> {
+    if (this.#folder !== null && this.#identity !== null) await saveIdentity(this.#folder, this.#identity);
+  }
+}

@@ -1,0 +1,42 @@
+/**
+ * Records the progress of stores that read their logs. With it, a slow start can be distinguished from one that hangs.
+ */
+
+import { isStoreReport, recoveringMessage } from '../../kubernetes/protocol/store.ts';
+import { memberOf } from '../../runtime/actor/address.ts';
+import type { LogEntry } from '../../runtime/host/cell.ts';
+import type { Fabric } from '../fabric/fabric.ts';
+
+/** How often the progress is reported to the user. */
+const tellEveryMs = 2_000;
+
+export class Recoveries {
+  readonly #fabric: Fabric;
+  readonly #progress: (text: string) => void;
+  readonly #readBytes = new Map<string, number>();
+  #toldAtMs: number;
+  #progressAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(fabric: Fabric, progress: (text: string) => void) {
+    this.#fabric = fabric;
+    this.#progress = progress;
+    this.#toldAtMs = fabric.monotonicMs();
+  }
+
+  /** Returns when a store last made progress, in the cluster's time. */
+  get progressAtMs(): number {
+    return this.#progressAtMs;
+  }
+
+  /** Processes a log entry. Returns whether the entry reports the progress of a store. */
+  take(entry: LogEntry): boolean {
+    if (!isStoreReport(entry, recoveringMessage)) return false;
+    this.#readBytes.set(memberOf(entry.actor), entry.fields.readBytes);
+    this.#progressAtMs = this.#fabric.monotonicMs();
+    if (this.#progressAtMs - this.#toldAtMs < tellEveryMs) return true;
+    this.#toldAtMs = this.#progressAtMs;
+    const parts = [...this.#readBytes].map(([master, bytes]) => `${Math.round(bytes / 1e6)} MB by ${master}`);
+    this.#progress(`reading the logs of the store: ${parts.toSorted().join(', ')}`);
+    return true;
+  }
+}

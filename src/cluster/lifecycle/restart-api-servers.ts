@@ -1,0 +1,40 @@
+/**
+ * Gives the API servers of a running cluster other settings, such as certificates, and another port. The API servers,
+ * their gateways and the balancer start again. The data stay.
+ */
+import { dirname } from 'node:path';
+import { must } from '../../base/assert.ts';
+import { openAccess } from '../../platform/cluster/open-access.ts';
+import { type ApiServerOptions, checkApiServerOptions } from '../options/api-server-options.ts';
+import { ClusterOptionsError } from '../options/options.ts';
+import { balancerPath, gatewayPath } from '../topology/names.ts';
+import type { RunningCluster } from './running-cluster.ts';
+
+export interface Serving {
+  /** 0 for any free port. */
+  readonly port: number;
+  readonly apiServer: ApiServerOptions;
+}
+
+/** Closes the port of the API, until `restartApiServers` opens another one. The data stay. */
+export async function stopServing({ parts }: RunningCluster): Promise<void> {
+  await parts.launcher.killActors(balancerPath, [balancerPath]);
+}
+
+const roles: ReadonlySet<string> = new Set(['apiserver', 'gateway', 'balancer']);
+
+/** Resolves when clients can connect at the new port. Rejects with ClusterOptionsError for invalid settings. */
+export async function restartApiServers(cluster: RunningCluster, { port, apiServer }: Serving): Promise<void> {
+  const { options, identity, launcher, listeners, roster, redesign } = cluster.parts;
+  if (identity === null) throw new ClusterOptionsError('this cluster has no address: it is simulated');
+  const checked = checkApiServerOptions(apiServer);
+  if (typeof checked === 'string') throw new ClusterOptionsError(checked);
+  const { kubeconfigPath, etcd } = must(cluster.access, 'a cluster that was started has an address');
+  identity.ports[balancerPath] = port;
+  // The former gateways may not have closed their ports yet.
+  for (const name of roster.members()) identity.ports[gatewayPath(name)] = 0;
+  await launcher.replaceActors(redesign(checked), ({ role }) => roles.has(role));
+  await listeners.openAll(roster.members(), []);
+  const changed = { ...options, apiServer: checked };
+  cluster.access = { ...(await openAccess(changed, dirname(kubeconfigPath), identity, cluster.api)), etcd };
+}

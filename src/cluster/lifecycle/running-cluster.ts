@@ -1,0 +1,371 @@
+/**
+ * A running cluster with all internal parts: threads and actors, clients of the store and the API, faults, masters and
+ * nodes.
+ * `startCluster` creates it. Users get it wrapped in a `Cluster`.
+ */
+
+import type { Random } from '../../base/random.ts';
+import { EventRecorder } from '../../kubernetes/kinds/event/event-recorder.ts';
+import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
+import type { StoreRef } from '../../kubernetes/protocol/store.ts';
+import type { PushedImage } from '../../platform/cluster/push-image.ts';
+import type { ClusterIdentity } from '../../platform/data-directory/identity.ts';
+import type { ReplicaFiles } from '../../platform/data-directory/replica-files.ts';
+import type { ImageContent } from '../../platform/io/images/image-push.ts';
+import { writeCodeCaches } from '../../platform/threads/code-cache.ts';
+import type { ThreadEvent } from '../../platform/threads/thread-control.ts';
+import { memberOf } from '../../runtime/actor/address.ts';
+import type { ModulesEvent } from '../../runtime/ports/modules-port.ts';
+import { type Access, registryOwner } from '../access.ts';
+import { ApiClient } from '../api/api-client.ts';
+import { CustomActors } from '../api/custom-actors.ts';
+import { ProgramClient } from '../api/program-client.ts';
+import type { Published, PublishedPorts, PublishOptions } from '../api/published-ports.ts';
+import { StoreClient } from '../api/store-client.ts';
+import type { ClusterStatus } from '../core/cluster-status.ts';
+import type { Bridge } from '../fabric/bridge.ts';
+import type { ClientOptions } from '../fabric/client-bridge.ts';
+import type { Fabric, ScheduledTask } from '../fabric/fabric.ts';
+import { Faults, wholeProgram } from '../fabric/faults.ts';
+import type { Launcher } from '../fabric/launcher.ts';
+import type { ThreadSupervisor } from '../fabric/thread-supervisor.ts';
+import { FaultPlans } from '../faults/fault-plans.ts';
+import { PlanObjects } from '../faults/plan-objects.ts';
+import { type MasterPlaces, Masters } from '../membership/masters.ts';
+import { NodeGroups } from '../membership/node-groups.ts';
+import { Nodes } from '../membership/nodes.ts';
+import { Refusals } from '../membership/refusals.ts';
+import type { CheckedApiServer } from '../options/api-server-options.ts';
+import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts';
+import type { SavedSnapshot } from '../recovery/files/save-snapshot.ts';
+import { leadershipOf } from '../reports/leadership.ts';
+import { Reports } from '../reports/reports.ts';
+import { StatusReader } from '../reports/status.ts';
+import type { MasterDesign } from '../topology/masters.ts';
+import type { MemberList } from '../topology/member-list.ts';
+import { apiServerPath, storePath } from '../topology/names.ts';
+import type { ThreadDesign, Topology } from '../topology/topology.ts';
+import type { Listeners } from './listeners.ts';
+import { Recoveries } from './replay-progress.ts';
+import { shutDown } from './shutdown.ts';
+
+/** The parts from which a cluster is made. */
+export interface ClusterParts {
+  readonly options: CheckedOptions;
+  /** Starts real or simulated threads and actors, and provides their clock. */
+  readonly fabric: Fabric;
+  /** Sends requests to actors on behalf of user code. */
+  readonly bridge: Bridge;
+  /** Manages the threads and actors of the topology: starts them, links them, and restarts them after a crash. */
+  readonly launcher: Launcher;
+  readonly supervisor: ThreadSupervisor;
+  readonly clusterId: string;
+  /** For the requests of user code. */
+  readonly random: Random;
+  readonly roster: MemberList;
+  readonly designMaster: (name: string) => MasterDesign;
+  /** Designs the cluster again, for other settings of its API servers. Masters that join later follow them, too. */
+  readonly redesign: (apiServer: CheckedApiServer) => Topology;
+  readonly listeners: Listeners;
+  readonly places: MasterPlaces;
+  readonly replicaFiles: ReplicaFiles;
+  /** Returns the thread of node number `index`. `group` is the group of the node, if it has one. */
+  readonly designNode: (index: number, group?: string) => ThreadDesign;
+  /** User modules that were imported on this thread for simulated actors; see openImportedModules. */
+  readonly importedModules: Map<string, ModulesEvent>;
+  readonly published: PublishedPorts;
+  /** Certificates and tokens. Null for a simulated cluster, which has no HTTP server. */
+  readonly identity: ClusterIdentity | null;
+  /** Releases resources outside the fabric, such as temporary folders. */
+  readonly cleanUp: () => Promise<void>;
+}
+
+export class RunningCluster {
+  readonly parts: ClusterParts;
+  readonly reports: Reports;
+  readonly faults: Faults;
+  readonly store: StoreClient;
+  readonly api: ApiClient;
+  /** The client of the user's program. It can be paused. The cluster itself uses `store` and `api`. */
+  readonly program: ProgramClient;
+  readonly nodes: Nodes;
+  readonly refusals: Refusals;
+  readonly recoveries: Recoveries;
+  readonly status: StatusReader;
+  readonly masters: Masters;
+  readonly customActors: CustomActors;
+  readonly faultPlans: FaultPlans;
+  readonly planObjects: PlanObjects;
+  /** The address and credentials for clients outside. Null until the cluster listens, and for a simulated cluster. */
+  access: Access | null = null;
+  readonly #nodeGroups: NodeGroups;
+  #stopping: Promise<void> | null = null;
+  #openedClients = 0;
+
+  constructor(parts: ClusterParts) {
+    const { options, fabric, bridge, launcher, roster, random } = parts;
+    this.parts = parts;
+    this.reports = new Reports(fabric, options.log);
+    this.faults = new Faults(fabric, launcher, (event) => this.reports.emit(event), options.etcd === null);
+    this.faults.replaced = () => roster.record.replaced ?? [];
+    this.store = new StoreClient(bridge, fabric, () => this.#replicas());
+    this.api = new ApiClient({ bridge, fabric, random }, () => this.apiServers());
+    this.program = this.#makeClient();
+    this.faults.clients.set(wholeProgram, this.program);
+    this.nodes = new Nodes({ ...parts, faults: this.faults, api: this.api });
+    this.#nodeGroups = this.#makeNodeGroups();
+    this.refusals = new Refusals(options.name, roster, options.dataDirectory);
+    this.recoveries = new Recoveries(fabric, options.progress);
+    this.status = new StatusReader({
+      ...parts,
+      store: this.store,
+      api: this.api,
+      faults: this.faults,
+      name: options.name,
+      topology: () => launcher.topology,
+      masters: () => roster.members(),
+      replicas: () => roster.replicas().filter((name) => launcher.holds(storePath(name))),
+      nodes: () => this.nodes.names(),
+      etcd: options.etcd?.endpoints ?? null,
+      hasMachines: options.bind !== null,
+      progressAtMs: () => this.recoveries.progressAtMs,
+    });
+    this.customActors = new CustomActors({ ...parts, end: (threads) => this.#endThreads(threads) });
+    this.masters = new Masters({
+      ...parts,
+      store: this.store,
+      status: this.status,
+      design: parts.designMaster,
+      hasReplicas: options.etcd === null,
+      end: (threads) => this.#endThreads(threads),
+      emit: (event) => this.reports.emit(event),
+      warn: (message, fields) => this.reports.log('masters', 'warn', message, fields),
+    });
+    this.faultPlans = this.#makeFaultPlans();
+    this.planObjects = new PlanObjects({
+      api: this.api,
+      fabric,
+      plans: this.faultPlans,
+      recorder: new EventRecorder({ component: 'fault-plans', host: '' }, random.fork('events')),
+      nodes: () => this.nodes.names(),
+      onError: ({ message, stack = '' }) => this.reports.log('fault-plans', 'error', message, { stack }),
+    });
+  }
+
+  #makeClient(options: ClientOptions = {}): ProgramClient {
+    const { bridge, fabric, random } = this.parts;
+    const [replicas, apiServers] = [() => this.#replicas(), () => this.apiServers()];
+    return new ProgramClient({ bridge, fabric, random, replicas, apiServers }, options);
+  }
+
+  /**
+   * Adds a client to the program, which can be paused by itself. A client with a place uses the nearest master
+   * that answers. `close` removes the client.
+   */
+  openClient(options: ClientOptions = {}): { readonly client: ProgramClient; readonly close: () => void } {
+    const { clients } = this.faults;
+    this.#openedClients += 1;
+    const { name = `client-${this.#openedClients - 1}` } = options;
+    const client = this.#makeClient({ ...options, name });
+    clients.set(name, client);
+    const close = (): void => {
+      client.resume();
+      clients.delete(name);
+    };
+    return { client, close };
+  }
+
+  #makeFaultPlans(): FaultPlans {
+    const { fabric, roster } = this.parts;
+    return new FaultPlans({
+      fabric,
+      faults: this.faults,
+      status: this.status,
+      masters: this.masters,
+      members: () => roster.members(),
+      nodes: () => this.nodes.names(),
+      events$: this.reports.events$,
+      leadership$: leadershipOf(this.parts),
+      api: this.api,
+      store: this.store,
+      emit: (event) => this.reports.emit(event),
+    });
+  }
+
+  #makeNodeGroups(): NodeGroups {
+    const { options, fabric } = this.parts;
+    return new NodeGroups({
+      groups: options.nodeGroups,
+      timing: options.timing.nodeGroups,
+      fabric,
+      api: this.api,
+      members: () => this.nodes.grouped(),
+      add: (group) => this.nodes.add(group),
+      remove: (name) => this.nodes.remove(name),
+      onError: ({ message, stack = '' }) =>
+        this.reports.log('node-groups', 'error', 'node groups cannot be looked after', { message, stack }),
+    });
+  }
+
+  /** True when the cluster is stopping or has stopped. */
+  get isStopping(): boolean {
+    return this.#stopping !== null;
+  }
+
+  /** Takes over the state of `former`, when this cluster is a fork of it. */
+  inherit(former: RunningCluster): void {
+    const { launcher, roster, designMaster, supervisor } = this.parts;
+    this.nodes.inherit(former.nodes);
+    this.customActors.inherit(former.customActors);
+    const masters = roster.record.masters.flatMap(({ name }) => Object.values(designMaster(name)).flat());
+    launcher.inherit(former.parts.launcher, [...masters, ...this.nodes.designs(), ...this.customActors.designs()]);
+    supervisor.inherit(former.parts.supervisor);
+    this.faults.inherit(former.faults);
+    this.refusals.inherit(former.refusals);
+    this.masters.inherit(former.masters);
+    this.store.inherit(former.store);
+    this.api.inherit(former.api);
+    this.program.inherit(former.program);
+    this.faultPlans.inherit(former.faultPlans);
+    this.#nodeGroups.inherit(former.#nodeGroups);
+  }
+
+  /** Runs a delayed task that the original of this fork had planned. */
+  run(task: ScheduledTask): void {
+    switch (task.type) {
+      case 'finishMasters':
+        return this.masters.finish();
+      case 'lookAfterNodeGroups':
+        return this.#nodeGroups.look();
+      case 'faultPlan':
+        return this.faultPlans.goOn(task.plan, task.wait);
+      case 'startThread':
+        return this.parts.supervisor.startAgain(task.thread);
+      case 'resume':
+        // The member may have been removed since.
+        void this.faults.resume(task.member).catch(() => {});
+    }
+  }
+
+  /** Returns the paths of the API servers that run. */
+  apiServers(): readonly ApiServerRef[] {
+    const paths = this.parts.roster.members().map(apiServerPath);
+    return this.faults.majorityOf(paths).filter((path) => this.faults.isRunning(path));
+  }
+
+  /** Returns the paths of the replicas that run, or of all replicas if none runs. */
+  #replicas(): readonly StoreRef[] {
+    const paths = this.faults.majorityOf(this.parts.roster.members().map(storePath));
+    const running = paths.filter((path) => this.faults.isRunning(path));
+    return running.length > 0 ? running : paths;
+  }
+
+  /** See Cluster.apiOf. */
+  apiOf(master: string, client: ProgramClient): ApiClient {
+    const server = apiServerPath(master);
+    this.faults.target(server);
+    return new ApiClient(client.parts, () => (this.faults.isRunning(server) ? [server] : []));
+  }
+
+  /** See Cluster.status. */
+  async statusWithAdvice(reader: StatusReader = this.status): Promise<ClusterStatus> {
+    const status = await reader.status();
+    return { ...status, notes: [...this.refusals.advice(), ...(status.notes ?? [])] };
+  }
+
+  /** See Cluster.access. */
+  mustHaveAccess(): Access {
+    if (this.access === null) throw new ClusterOptionsError('this cluster has no address: it is simulated');
+    return this.access;
+  }
+
+  /** See Cluster.pushImage. */
+  async pushImage(name: string, content: ImageContent): Promise<PushedImage> {
+    const { pushTo } = await import('../../platform/cluster/push-image.ts');
+    const { access } = this;
+    return pushTo(access?.registry ?? null, name, content, access === null ? null : registryOwner(access));
+  }
+
+  /** See Cluster.publish. */
+  async publish(service: string, options: PublishOptions): Promise<Published> {
+    if (this.parts.options.simulatedSeed !== null)
+      throw new ClusterOptionsError('a simulated cluster has no sockets: nothing can be published');
+    return this.parts.published.publish(service, options);
+  }
+
+  /** See Cluster.saveSnapshot. */
+  async saveSnapshot(path: string): Promise<SavedSnapshot> {
+    const { options, clusterId } = this.parts;
+    if (options.etcd !== null) throw new ClusterOptionsError('the data are in an etcd: use `etcdctl snapshot save`');
+    const { saveSnapshot } = await import('../recovery/files/save-snapshot.ts');
+    return saveSnapshot(this, clusterId, path);
+  }
+
+  /** Processes an event that the host of a thread reports. */
+  onThreadEvent(thread: string, event: ThreadEvent): void {
+    const { launcher, fabric } = this.parts;
+    if (event.type === 'started') {
+      launcher.noteStarted(event.path, event.incarnation);
+      if (event.path === storePath(memberOf(event.path))) this.refusals.forget(memberOf(event.path));
+    }
+    if (event.type === 'log' && this.recoveries.take(event.entry)) return;
+    if (event.type === 'log' && this.refusals.take(event.entry)) launcher.leaveDown(event.entry.actor);
+    this.reports.onThreadEvent(event);
+    if (event.type !== 'escalated') return;
+    void fabric.killThread(thread).then(() => this.onThreadCrash(thread, `${event.path} failed too often`));
+  }
+
+  /** Called when a thread ended unexpectedly. */
+  onThreadCrash(thread: string, reason: string): void {
+    if (this.#stopping !== null) return;
+    this.reports.emit({ type: 'threadCrashed', wallMs: this.parts.fabric.wallMs(), thread, reason });
+    this.parts.supervisor.onCrash(thread);
+  }
+
+  /** Reports that the cluster is ready, `startMs` after its start began. From now on, node groups grow and shrink. */
+  announceReady(startMs: number): void {
+    if (this.parts.options.nodeGroups.length > 0) this.#nodeGroups.start();
+    // A simulated cluster has no threads.
+    if (this.access !== null) writeCodeCaches();
+    this.reports.emit({ type: 'ready', wallMs: this.parts.fabric.wallMs(), startMs });
+  }
+
+  /** Stops everything that the cluster has started. A second call waits for the first one. */
+  stop(): Promise<void> {
+    this.#stopping ??= this.#end();
+    return this.#stopping;
+  }
+
+  async #end(): Promise<void> {
+    const { supervisor, fabric, bridge, launcher, cleanUp } = this.parts;
+    // While the whole cluster is paused, its time stands still, and requests would wait forever.
+    fabric.resumeAll();
+    for (const client of this.faults.clients.values()) client.resume();
+    this.planObjects.stop();
+    // A fault plan may wait for a master that is joining.
+    await Promise.all([this.faultPlans.stop(), this.masters.stop()]);
+    supervisor.close();
+    this.#nodeGroups.stop();
+    bridge.prepareToClose();
+    await this.#endThreads([...launcher.topology.threads.values()]);
+    bridge.close();
+    await fabric.close();
+    await cleanUp();
+    this.reports.emit({ type: 'stopped', wallMs: fabric.wallMs() });
+    this.reports.complete();
+  }
+
+  /** Stops the actors of some threads in the order of shutdown.ts. */
+  #endThreads(threads: readonly ThreadDesign[]): Promise<void> {
+    return shutDown({
+      ...this.parts,
+      threads,
+      events$: this.reports.events$,
+      isReachable: (path) => this.faults.isRunning(path),
+      leader: async () => {
+        const leader = await this.status.leader();
+        return leader === null ? null : storePath(leader);
+      },
+    });
+  }
+}

@@ -1,0 +1,50 @@
+/**
+ * A member of a cluster (`master-0`, `node-2`), or a part of one (`master-0/store`), that can be killed, paused and
+ * restarted.
+ */
+import { checkCalls } from './actor-api/checked-calls.ts';
+import { memberCalls } from './cluster-calls.ts';
+import type { Faults, SlownessOptions } from './fabric/faults.ts';
+import { ClusterOptionsError } from './options/options.ts';
+
+type MemberFaults = Pick<Faults, 'kill' | 'pause' | 'slow' | 'resume' | 'restart'>;
+
+export class Member {
+  readonly name: string;
+  readonly #faults: MemberFaults;
+
+  constructor(faults: MemberFaults, name: string) {
+    this.#faults = faults;
+    this.name = name;
+  }
+
+  /** Ends the threads of this member at once, like `kill -9`. They stay down until `restart`. */
+  kill(): Promise<void> {
+    return this.#faults.kill(this.name);
+  }
+
+  /**
+   * Stops this member at once, like SIGSTOP. The other members are not notified. With `forMs`, it resumes after that
+   * time.
+   */
+  pause(options: { readonly forMs?: number } = {}): Promise<void> {
+    return this.#faults.pause(this.name, options);
+  }
+
+  /** Makes this member slow, but not dead: it runs for `runMs` of every `ofMs` milliseconds, until `resume`. */
+  slow(options: SlownessOptions): Promise<void> {
+    return this.#faults.slow(this.name, options);
+  }
+
+  /** Ends the pause or the slowness of this member. */
+  resume(): Promise<void> {
+    return this.#faults.resume(this.name);
+  }
+
+  /** Starts this member again after a kill. If it is running, it is killed first. */
+  restart(): Promise<void> {
+    return this.#faults.restart(this.name);
+  }
+}
+
+checkCalls(Member, (message) => new ClusterOptionsError(message), memberCalls);

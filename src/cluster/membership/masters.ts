@@ -1,0 +1,390 @@
+/**
+ * Adds masters to a running cluster and removes them, one at a time. src/store/replica/member-plan.ts decides which
+ * request the store gets next. Each phase is saved in the roster before it begins, so that the next start can finish or
+ * undo it.
+ *
+ * To join, a replica starts without a log, becomes a learner, catches up by snapshot and log, and becomes a voter. Then
+ * the API server, controllers and scheduler start, and the other actors get the new list of masters. A master leaves in
+ * the reverse order. A failed join is undone. If that fails because there is no majority, it is retried until it
+ * succeeds.
+ */
+
+import { membersOf } from '../../store/raft/membership.ts';
+import { joinStep, leaveStep, lossComplaint, type MemberStep, strayStep } from '../../store/replica/member-plan.ts';
+import type { StoreReply, StoreStatus } from '../../store/replica/store-request.ts';
+import { type StoreClient, StoreRequestError } from '../api/store-client.ts';
+import { mastersMax } from '../core/options/table.ts';
+import type { ClusterEvent } from '../events.ts';
+import type { Fabric } from '../fabric/fabric.ts';
+import type { Launcher } from '../fabric/launcher.ts';
+import { ClusterOptionsError } from '../options/options.ts';
+import type { StatusReader } from '../reports/status.ts';
+import { type MasterDesign } from '../topology/masters.ts';
+import type { MemberList } from '../topology/member-list.ts';
+import { replicaIdOf } from '../topology/names.ts';
+import type { ThreadDesign } from '../topology/topology.ts';
+import { MembershipError } from './membership-error.ts';
+
+export interface MastersSources {
+  readonly roster: MemberList;
+  readonly fabric: Fabric;
+  readonly launcher: Launcher;
+  readonly store: StoreClient;
+  readonly status: StatusReader;
+  readonly design: (master: string) => MasterDesign;
+  /** False if an etcd has the data. Then masters join and leave without a change of the store. */
+  readonly hasReplicas: boolean;
+  /** The port and the log of each master. */
+  readonly places: MasterPlaces;
+  /** Stops the actors of these threads in the order in which a cluster stops. */
+  readonly end: (threads: readonly ThreadDesign[]) => Promise<void>;
+  readonly emit: (event: ClusterEvent) => void;
+  readonly warn: (message: string, fields: Readonly<Record<string, unknown>>) => void;
+}
+
+/** The port and the log of each master. */
+export interface MasterPlaces {
+  /** Asks a master for its port and saves the port for the next start. Rejects if the master cannot listen. */
+  open(master: string): Promise<void>;
+  /** Removes the log and the saved port of a master. */
+  clear(master: string): Promise<void>;
+}
+
+type Planner = (statuses: readonly StoreStatus[]) => MemberStep;
+type MemberStepRequest = Extract<MemberStep, { readonly type: 'request' }>['request'];
+
+interface CarryOutOptions {
+  /** The subject of error messages, such as the name of a master. */
+  readonly what: string;
+  readonly endMs: number;
+  /** Called before each request to the store, which waits for the result. */
+  readonly before?: (request: MemberStepRequest) => Promise<void>;
+  readonly isLast?: (reply: StoreReply) => boolean;
+}
+
+const quorumTimeoutMs = 5_000;
+/** The time limit for a whole join. Copying a large state takes a few seconds. */
+const joinTimeoutMs = 30_000;
+const leaveTimeoutMs = 15_000;
+/** The time limit for one attempt to finish an interrupted join or removal, and the pause before the next attempt. */
+const finishTimeoutMs = 3_000;
+const finishAgainMs = 1_000;
+const requestTimeoutMs = 1_000;
+const pollMs = 20;
+
+export class Masters {
+  readonly #sources: MastersSources;
+  /** The most recent change. The next one waits for it. */
+  #turn: Promise<unknown> = Promise.resolve();
+  #isFinishDue = false;
+  #cancelFinish: () => void = () => {};
+  #isOver = false;
+  /** The number of changes that are in progress or wait. */
+  #changes = 0;
+
+  constructor(sources: MastersSources) {
+    this.#sources = sources;
+  }
+
+  /** True while a master is joining or leaving. */
+  get isChanging(): boolean {
+    return this.#changes > 0;
+  }
+
+  /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
+  inherit(former: Masters): void {
+    this.#isFinishDue = former.#isFinishDue;
+  }
+
+  /**
+   * Adds a master and resolves with its name when it serves. With `isLearner`, its replica has no vote until `promote`.
+   */
+  add({ isLearner = false }: { readonly isLearner?: boolean } = {}): Promise<string> {
+    return this.inTurn(async () => {
+      const { roster, emit, fabric } = this.#sources;
+      if (isLearner) this.#assertReplicas();
+      if (roster.replicas().length >= mastersMax) {
+        throw new MembershipError('tooMany', `a cluster has at most ${mastersMax} masters`);
+      }
+      await this.#assertQuorum();
+      const name = await roster.add({ isLearner });
+      await this.#join(name, joinTimeoutMs);
+      emit({ type: 'masterAdded', wallMs: fabric.wallMs(), name });
+      this.#finishLater();
+      return name;
+    });
+  }
+
+  /** Gives the replica of a learner a vote. Does nothing if the replica has one. */
+  promote(name: string): Promise<void> {
+    return this.inTurn(async () => {
+      this.#assertReplicas();
+      const { roster, fabric } = this.#sources;
+      if (!roster.members().includes(name)) {
+        throw new ClusterOptionsError(`no master ${name}; there are ${roster.members().join(', ')}`);
+      }
+      await this.#assertQuorum();
+      const plan: Planner = (statuses) => joinStep(replicaIdOf(name), statuses);
+      await this.#carryOut(plan, { what: name, endMs: fabric.monotonicMs() + joinTimeoutMs });
+    });
+  }
+
+  /** Removes a master permanently. Does nothing if it was removed before. */
+  remove(name: string): Promise<void> {
+    return this.inTurn(async () => {
+      const { roster } = this.#sources;
+      if (roster.isFormer(name)) return;
+      if (roster.phaseOf(name) === undefined) {
+        throw new ClusterOptionsError(`no master ${name}; there are ${roster.members().join(', ')}`);
+      }
+      const isUnderWay = roster.in('leaving', 'abandoned').includes(name);
+      if (!isUnderWay && roster.members().length === 1) {
+        throw new MembershipError('lastMaster', `${name} is the last master: a cluster has at least one`);
+      }
+      if (!isUnderWay) await this.#assertDispensable(name);
+      try {
+        if (roster.phaseOf(name) === 'abandoned') await this.#finishRemoval(name, leaveTimeoutMs);
+        else {
+          await roster.set(name, 'leaving');
+          await this.#leave(name, leaveTimeoutMs);
+        }
+      } finally {
+        this.#finishLater();
+      }
+    });
+  }
+
+  /** Finishes joins and removals that an earlier process has not completed. If that fails, retries later. */
+  resume(): Promise<void> {
+    return this.inTurn(async () => {
+      const { roster, warn } = this.#sources;
+      for (const name of roster.in('joining', 'promoting')) {
+        await this.#join(name, joinTimeoutMs).catch((error: Error) => {
+          warn('a master that was joining is taken back', { master: name, reason: error.message });
+        });
+      }
+      await this.#finishPending();
+    });
+  }
+
+  /** Interrupts a join or removal. Resolves when it has stopped. The next start of the cluster finishes it. */
+  async stop(): Promise<void> {
+    this.#isOver = true;
+    this.#cancelFinish();
+    await this.#sources.fabric.drive(this.#turn);
+  }
+
+  /** Runs a change of the masters when the earlier ones have ended. */
+  inTurn<Result>(run: () => Promise<Result>): Promise<Result> {
+    const mine = this.#turn.then(() => {
+      this.#assertNotStopping();
+      return run();
+    });
+    this.#changes += 1;
+    this.#turn = mine
+      .catch(() => {})
+      .then(() => {
+        this.#changes -= 1;
+      });
+    return this.#sources.fabric.drive(mine);
+  }
+
+  #assertReplicas(): void {
+    if (this.#sources.hasReplicas) return;
+    throw new ClusterOptionsError('there are no learners: the data are in an etcd, so no master has a vote');
+  }
+
+  async #assertQuorum(): Promise<void> {
+    const { store, fabric } = this.#sources;
+    const endMs = fabric.monotonicMs() + quorumTimeoutMs;
+    for (;;) {
+      this.#assertNotStopping();
+      const outcome = await store.revision({ timeoutMs: requestTimeoutMs }).catch(storeFailure);
+      if (!(outcome instanceof StoreRequestError)) return;
+      if (fabric.monotonicMs() < endMs) continue;
+      throw new MembershipError('noQuorum', `no master can join: no majority of the masters answers (${outcome.code})`);
+    }
+  }
+
+  async #assertDispensable(name: string): Promise<void> {
+    const { status, fabric, hasReplicas } = this.#sources;
+    if (!hasReplicas) return;
+    const endMs = fabric.monotonicMs() + quorumTimeoutMs;
+    for (;;) {
+      this.#assertNotStopping();
+      const problem = lossComplaint(replicaIdOf(name), await status.storeStatuses());
+      if (problem === null) return;
+      // Retry, because there may be an election.
+      if (fabric.monotonicMs() >= endMs) throw new MembershipError('noQuorum', `${name} cannot leave: ${problem}`);
+      await fabric.sleep(pollMs);
+    }
+  }
+
+  async #join(name: string, timeoutMs: number): Promise<void> {
+    const { roster, launcher, fabric, design, places } = this.#sources;
+    const endMs = fabric.monotonicMs() + timeoutMs;
+    const { store, api, control, others } = design(name);
+    const nextStep = roster.beganAsLearner(name) ? learnerStep : joinStep;
+    try {
+      if (!launcher.holds(...pathsOf(store))) await launcher.add(store);
+      await launcher.reconfigure('replicas');
+      await this.#carryOut((statuses) => nextStep(replicaIdOf(name), statuses), {
+        what: name,
+        endMs,
+        // The phase is saved before the request, because the replica may get a vote even if the request seems to fail.
+        before: ({ type }) => (type === 'memberPromote' ? roster.set(name, 'promoting') : Promise.resolve()),
+      });
+      await launcher.add(api);
+      await launcher.add(control);
+      for (const other of others) await launcher.add(other);
+      await places.open(name);
+      await this.#untilServing(name, endMs);
+      await roster.set(name, 'member');
+      await launcher.reconfigure('replicas', 'masters');
+    } catch (error) {
+      if (this.#isOver) throw error;
+      await this.#undoJoin(name);
+      if (error instanceof MembershipError) throw error;
+      throw new MembershipError('failed', `${name} could not join: ${(error as Error).message}`);
+    }
+  }
+
+  /**
+   * Removes a master that could not join. If its replica never had a vote, its threads are ended at once. Otherwise the
+   * master is removed like any other.
+   */
+  async #undoJoin(name: string): Promise<void> {
+    const { roster } = this.#sources;
+    await roster.set(name, roster.phaseOf(name) === 'joining' ? 'abandoned' : 'leaving');
+    await this.#finishPending();
+  }
+
+  async #leave(name: string, timeoutMs: number): Promise<void> {
+    const { roster, launcher, fabric, end, emit } = this.#sources;
+    const endMs = fabric.monotonicMs() + timeoutMs;
+    await launcher.reconfigure('masters');
+    const { api, control, others } = this.#sources.design(name);
+    const serving = [api, control, ...others].filter((design) => launcher.holds(...pathsOf(design)));
+    await end(serving);
+    await launcher.removeDesigns(serving);
+    await this.#removeReplica(name, endMs);
+    await this.#removeParts(name);
+    await roster.remove(name);
+    emit({ type: 'masterRemoved', wallMs: fabric.wallMs(), name });
+  }
+
+  /** Ends the threads of a master without a vote, and removes its log. */
+  async #removeParts(name: string): Promise<void> {
+    const { roster, launcher, places } = this.#sources;
+    await roster.set(name, 'abandoned');
+    const { store, api, control, others } = this.#sources.design(name);
+    await launcher.removeDesigns([...others, control, api, store]);
+    await launcher.reconfigure('replicas');
+    await places.clear(name);
+  }
+
+  /** Finishes the removal of a master in the phase `abandoned`. */
+  async #finishRemoval(name: string, timeoutMs: number): Promise<void> {
+    const { roster, fabric } = this.#sources;
+    await this.#removeParts(name);
+    await this.#removeReplica(name, fabric.monotonicMs() + timeoutMs);
+    await roster.remove(name);
+  }
+
+  /** Tries once to finish all interrupted joins and removals. */
+  async #finishPending(): Promise<void> {
+    const { roster, fabric, warn } = this.#sources;
+    const attempt = async (name: string, run: () => Promise<void>): Promise<void> => {
+      await run().catch((error: Error) => {
+        if (!this.#isOver) warn('a master is not gone yet', { master: name, reason: error.message });
+        this.#finishLater();
+      });
+    };
+    for (const name of roster.in('leaving')) await attempt(name, () => this.#leave(name, finishTimeoutMs));
+    for (const name of roster.in('abandoned')) await attempt(name, () => this.#finishRemoval(name, finishTimeoutMs));
+    const known = roster.replicas().map(replicaIdOf);
+    const plan: Planner = (statuses) => strayStep(known, statuses);
+    if (this.#isFinishDue) return;
+    await attempt('', () => this.#carryOut(plan, { what: 'a stray', endMs: fabric.monotonicMs() + finishTimeoutMs }));
+  }
+
+  /** Removes the replica of a master, a voter or a learner, from the members of the store. */
+  async #removeReplica(name: string, endMs: number): Promise<void> {
+    const replica = replicaIdOf(name);
+    await this.#carryOut((statuses) => leaveStep(replica, statuses), {
+      what: name,
+      endMs,
+      isLast: (reply) => reply.type === 'members' && !membersOf(reply.membership).includes(replica),
+    });
+  }
+
+  #finishLater(): void {
+    if (this.#isFinishDue || this.#isOver) return;
+    this.#isFinishDue = true;
+    this.#cancelFinish = this.#sources.fabric.after(finishAgainMs, () => this.finish(), { type: 'finishMasters' });
+  }
+
+  /** Finishes interrupted joins and removals. If that fails, retries later. */
+  finish(): void {
+    this.#isFinishDue = false;
+    void this.inTurn(() => this.#finishPending()).catch(({ message }: Error) => {
+      this.#sources.warn('what masters left cannot be cleared away', { reason: message });
+    });
+  }
+
+  /**
+   * Sends the requests that `plan` returns, until it returns none, or until `isLast` returns true for a reply. Rejects
+   * if that is not done by `endMs`.
+   */
+  async #carryOut(plan: Planner, { what, endMs, before, isLast }: CarryOutOptions): Promise<void> {
+    const { status, fabric, store, hasReplicas } = this.#sources;
+    if (!hasReplicas) return;
+    let reason = 'the store does not answer';
+    for (;;) {
+      this.#assertNotStopping();
+      const step = plan(await status.storeStatuses());
+      if (step.type === 'done') return;
+      if (step.type === 'wait') reason = step.reason;
+      if (fabric.monotonicMs() >= endMs) throw new MembershipError('timeout', `${what}: ${reason}`);
+      if (step.type === 'request') {
+        await before?.(step.request);
+        const expected = step.request.type === 'transferLeadership' ? 'transferRequested' : 'members';
+        const outcome = await store
+          .request(step.request, expected, { timeoutMs: requestTimeoutMs })
+          .catch(storeFailure);
+        if (outcome instanceof StoreRequestError) reason = outcome.message;
+        else if (isLast?.(outcome) === true) return;
+      }
+      await fabric.sleep(pollMs);
+    }
+  }
+
+  async #untilServing(name: string, endMs: number): Promise<void> {
+    const { status, fabric } = this.#sources;
+    while (!(await status.isServing(name))) {
+      this.#assertNotStopping();
+      if (fabric.monotonicMs() >= endMs) throw new MembershipError('timeout', `${name}: its API server is not ready`);
+      await fabric.sleep(pollMs);
+    }
+  }
+
+  #assertNotStopping(): void {
+    if (this.#isOver) throw new MembershipError('failed', 'the cluster is stopping');
+  }
+}
+
+/** Does the same as `joinStep`, but stops before the replica would get a vote. */
+function learnerStep(...given: Parameters<typeof joinStep>): MemberStep {
+  const step = joinStep(...given);
+  return step.type === 'request' && step.request.type === 'memberPromote' ? { type: 'done' } : step;
+}
+
+function pathsOf({ actors }: ThreadDesign): readonly string[] {
+  return actors.map(({ path }) => path);
+}
+
+/** Returns a StoreRequestError as a value. Throws any other error, because it is a bug. */
+function storeFailure(error: unknown): StoreRequestError {
+  if (error instanceof StoreRequestError) return error;
+  throw error;
+}

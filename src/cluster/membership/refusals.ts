@@ -1,0 +1,116 @@
+/**
+ * Store replicas that do not start because their logs are damaged or missing, so that votes or acknowledged writes may
+ * be lost. The cluster continues if the other replicas are a majority. These replicas are not restarted automatically.
+ */
+
+import { firstValueFrom, Subject } from 'rxjs';
+import { inSequence } from '../../base/shell-word.ts';
+import { isStoreReport, refusalMessage, type StoreRefusal, stopMessage } from '../../kubernetes/protocol/store.ts';
+import { typedWord, userShell } from '../../platform/system/user-shell.ts';
+import { memberOf } from '../../runtime/actor/address.ts';
+import type { LogEntry } from '../../runtime/host/cell.ts';
+import type { Remains } from '../../store/replica/replica-start.ts';
+import { ClusterOptionsError } from '../options/options.ts';
+import type { MemberList } from '../topology/member-list.ts';
+
+/** Describes how much of the log can be kept. The replica may have lost more entries than are known. */
+function extentOf({ keptIndex, lostEntries }: Remains): string {
+  if (lostEntries === 0) return `every known entry of the log, up to ${keptIndex}`;
+  return `the log up to entry ${keptIndex}; at least ${lostEntries} later ${lostEntries === 1 ? 'entry is' : 'entries are'} lost`;
+}
+
+export class Refusals {
+  readonly #cluster: string;
+  readonly #dataDirectory: string | null;
+  readonly #roster: MemberList;
+  readonly #refused = new Map<string, StoreRefusal>();
+  /** Replicas that have stopped because of their disks, with the reason. */
+  readonly #stopped = new Map<string, string>();
+  readonly #unstartable$ = new Subject<string>();
+
+  constructor(cluster: string, roster: MemberList, dataDirectory: string | null = null) {
+    this.#dataDirectory = dataDirectory;
+    this.#cluster = cluster;
+    this.#roster = roster;
+  }
+
+  /** Awaits `start`. Rejects as soon as so many replicas refuse to start that no majority is possible. */
+  failIfUnstartable<Result>(start: () => Promise<Result>): Promise<Result> {
+    const refused = firstValueFrom(this.#unstartable$).then((problem): never => {
+      throw new ClusterOptionsError(problem);
+    });
+    return Promise.race([refused, start()]);
+  }
+
+  /** Processes a log entry. Returns whether the entry says that a replica does not start. */
+  take(entry: LogEntry): boolean {
+    if (isStoreReport(entry, stopMessage)) this.#stopped.set(memberOf(entry.actor), entry.fields.error);
+    if (!isStoreReport(entry, refusalMessage)) return false;
+    this.#refused.set(memberOf(entry.actor), entry.fields);
+    const problem = this.#problem();
+    if (problem !== null) this.#unstartable$.next(problem);
+    return true;
+  }
+
+  /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
+  inherit(former: Refusals): void {
+    for (const [master, refusal] of former.#refused) this.#refused.set(master, refusal);
+  }
+
+  /** Forgets the refusal of a replica, because it is started again. */
+  forget(master: string): void {
+    this.#refused.delete(master);
+    this.#stopped.delete(master);
+  }
+
+  /** Returns why the store cannot run, and what the user can do. Returns null if enough replicas can start. */
+  #problem(): string | null {
+    const replicas = this.#roster.replicas();
+    const refused = replicas.filter((name) => this.#refused.has(name));
+    if (refused.length === 0 || (replicas.length - refused.length) * 2 > replicas.length) return null;
+    const damage = refused.map((name) => this.#describe(name)).join('; ');
+    if (replicas.length > 1) {
+      return `too few of the ${replicas.length} masters can start: ${damage}. Put those files back from a copy of the data directory. If this is itself a copy, and the cluster ran while it was made, use \`threemaster snapshot save\` and \`snapshot restore\` instead${this.#recovery(refused.length < replicas.length)}`;
+    }
+    const remedy = `${damage}. Nothing was changed. Put the file back from a copy of the data directory`;
+    const remains = this.#refused.get(refused[0] as string)?.remains ?? null;
+    if (remains === null) return remedy;
+    // A first start that fails keeps no options.
+    const folder = this.#dataDirectory === null ? '' : ` --data-dir ${typedWord(this.#dataDirectory)}`;
+    const command = `threemaster start --name ${this.#cluster} --cut-damaged-log${folder}`;
+    return `${remedy}, or go on with what can be saved (${extentOf(remains)}): ${command}`;
+  }
+
+  #recovery(hasSurvivor: boolean): string {
+    if (!hasSurvivor || this.#dataDirectory === null) return '';
+    return `. If the files are lost for good, stop the cluster and use: threemaster recover --data-dir ${typedWord(this.#dataDirectory)}`;
+  }
+
+  /** Returns a text for each replica that does not start. It says what the user can do. */
+  advice(): string[] {
+    const problem = this.#problem();
+    if (problem !== null) return [problem];
+    const name = `--name ${this.#cluster}`;
+    const replicas = this.#roster.replicas();
+    const refused = replicas.filter((master) => this.#refused.has(master));
+    const stopped = replicas.flatMap((master) => {
+      const reason = this.#stopped.get(master);
+      return reason === undefined || this.#refused.has(master) ? [] : [{ master, reason }];
+    });
+    return [
+      ...refused.map(
+        (master) =>
+          `${this.#describe(master)}. The cluster runs without this replica; have a new master in its place: ${inSequence(`threemaster remove-master ${master} ${name}`, `threemaster add-master ${name}`, userShell())}`,
+      ),
+      ...stopped.map(
+        ({ master, reason }) =>
+          `the store of ${master} has stopped, because its disk has failed: ${reason}. When the disk works again: threemaster restart ${master} ${name}`,
+      ),
+    ];
+  }
+
+  #describe(master: string): string {
+    const refusal = this.#refused.get(master);
+    return `the store of ${master} does not start: ${refusal?.file}: ${refusal?.reason}`;
+  }
+}

@@ -1,0 +1,172 @@
+/** The option `apiServer`: what kube-apiserver takes as flags, for programs that start a cluster in its place. */
+
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { resolve } from 'node:path';
+import {
+  accepting,
+  type Check,
+  complaint,
+  exactFields,
+  listOf,
+  oneOf,
+  recordOf,
+  secret,
+  text,
+  trueOrFalse,
+  wholeNumber,
+} from '../../base/argument-checks.ts';
+import { checkAuditPolicy } from '../../control-plane/apiserver/objects/audit/policy.ts';
+import {
+  admissionPlugins,
+  type FlagSettings,
+  optionalPlugins,
+} from '../../control-plane/apiserver/objects/flag-settings.ts';
+import type { TokenUser } from '../../control-plane/apiserver/objects/settings.ts';
+import { checkServiceRanges } from '../../control-plane/apiserver/objects/storage/service-ranges.ts';
+import { isAddressV4 } from '../../kubernetes/api/names.ts';
+import { checkFeatureSettings } from '../../kubernetes/kinds/features/check-settings.ts';
+import { ineffectiveGates } from '../../kubernetes/kinds/features/effective-gates.ts';
+import { readAcceptedKeys, readTokenKey } from '../../platform/data-directory/token-keys.ts';
+import type { AcceptedKey, TokenKey } from '../../runtime/ports/crypto-port.ts';
+import { matching } from '../core/options/value-types.ts';
+
+export interface ApiServerOptions extends FlagSettings {
+  /** The address at which the cluster listens. Default: `127.0.0.1`. */
+  readonly host?: string;
+  /**
+   * The certificate that the cluster shows to its clients, and its key, as PEM. Default: a certificate of the cluster's
+   * own authority.
+   */
+  readonly certificate?: string;
+  readonly key?: string;
+  /** PEM. Client certificates of these authorities are accepted, as well as those of the cluster's own. */
+  readonly clientAuthorities?: string;
+  /** The private key that signs the tokens of service accounts, as PEM. Default: a key of the cluster. */
+  readonly tokenKey?: string;
+  /** PEM texts with more keys, whose tokens are accepted. */
+  readonly acceptedTokenKeys?: readonly string[];
+  /** More bearer tokens, and their users. */
+  readonly tokens?: readonly TokenUser[];
+  /** The first two numbers of the addresses of Services: `10.0`. Default: a network of the cluster's own. */
+  readonly serviceNetwork?: string;
+  /**
+   * A folder that keeps the cluster's own certificates for the next clusters, because making them takes a tenth of a
+   * second. Default: each cluster without a data directory makes its own.
+   */
+  readonly certificateFolder?: string;
+}
+
+export interface CheckedApiServer {
+  readonly host: string | null;
+  readonly serving: { readonly certificate: string; readonly key: string } | null;
+  /** Empty if there are none. */
+  readonly clientAuthorities: string;
+  readonly tokenKey: TokenKey | null;
+  readonly acceptedKeys: readonly AcceptedKey[];
+  readonly tokens: readonly TokenUser[];
+  readonly serviceNetwork: string | null;
+  readonly certificateFolder: string | null;
+  readonly flags: FlagSettings;
+}
+
+const seconds = wholeNumber(0, Number.MAX_SAFE_INTEGER);
+const pem = secret(text('the text of a PEM file'));
+
+const fields: Readonly<Record<keyof ApiServerOptions, Check>> = {
+  host: text('an address'),
+  certificate: pem,
+  key: pem,
+  clientAuthorities: pem,
+  tokenKey: pem,
+  acceptedTokenKeys: secret(listOf(pem)),
+  tokens: secret(listOf(exactFields({ token: text(), user: text(), groups: listOf(text()) }, { uid: text() }))),
+  serviceNetwork: matching(/^\d{1,3}\.\d{1,3}$/, 'the first two numbers of an address, such as 10.0').check,
+  certificateFolder: text('the path of a folder'),
+  isAlone: trueOrFalse,
+  disabledAdmission: listOf(oneOf(...admissionPlugins)),
+  allowsAll: trueOrFalse,
+  refusesAnonymous: trueOrFalse,
+  tokenIssuer: text(),
+  apiAudiences: listOf(text()),
+  emulatedVersion: text(),
+  binaryVersion: text(),
+  featureGates: recordOf(trueOrFalse),
+  runtimeConfig: recordOf(trueOrFalse),
+  refusesPrivileged: trueOrFalse,
+  enabledAdmission: listOf(oneOf(...optionalPlugins)),
+  serviceRanges: listOf(text()),
+  nodePortRange: accepting('the first and the last port, such as [30000, 32767]', isPortRange),
+  notReadyTolerationSeconds: seconds,
+  unreachableTolerationSeconds: seconds,
+  advertiseAddress: accepting('an IPv4 address', (value) => typeof value === 'string' && isAddressV4(value)),
+  omitsEndpoints: trueOrFalse,
+  audit: exactFields({ file: text('the path of a file'), policy: checkAuditPolicy }),
+  warnings: listOf(text()),
+};
+
+/** Returns the settings, or a text that says what is wrong. */
+export function checkApiServerOptions(options: ApiServerOptions): CheckedApiServer | string {
+  const wrong = complaint('apiServer', exactFields({}, fields), options);
+  if (wrong !== null) return wrong;
+  const { host, certificate, key, clientAuthorities, tokenKey, acceptedTokenKeys, tokens, ...others } = options;
+  const { serviceNetwork, certificateFolder, ...flags } = others;
+  if ((certificate === undefined) !== (key === undefined)) {
+    return 'apiServer.certificate and apiServer.key belong together: give both or none';
+  }
+  const problem = checkFeatureSettings(flags) ?? checkServiceRanges(flags.serviceRanges);
+  if (problem !== null) return problem;
+  try {
+    return {
+      host: host ?? null,
+      serving: certificate === undefined || key === undefined ? null : checkedServing(certificate, key),
+      clientAuthorities: checkedAuthorities(clientAuthorities ?? ''),
+      tokenKey: tokenKey === undefined ? null : named('tokenKey', () => readTokenKey(tokenKey)),
+      acceptedKeys: (acceptedTokenKeys ?? []).flatMap((keys) =>
+        named('acceptedTokenKeys', () => readAcceptedKeys(keys)),
+      ),
+      tokens: tokens ?? [],
+      serviceNetwork: serviceNetwork ?? null,
+      certificateFolder: certificateFolder ?? null,
+      flags: completedFlags(flags),
+    };
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
+function completedFlags(flags: FlagSettings): FlagSettings {
+  const { audit } = flags;
+  const gates = ineffectiveGates(flags).join(', ');
+  return {
+    ...(gates === '' ? {} : { warnings: [`feature gates without effect in threemaster: ${gates}`] }),
+    ...flags,
+    ...(audit === undefined ? {} : { audit: { ...audit, file: resolve(audit.file) } }),
+  };
+}
+
+function isPortRange(value: unknown): boolean {
+  const isPorts = listOf(wholeNumber(1, 65_535))(value) === null;
+  const [first = 0, last = 0, ...rest] = isPorts ? (value as readonly number[]) : [];
+  return first > 0 && first <= last && rest.length === 0;
+}
+
+function checkedServing(certificate: string, key: string): NonNullable<CheckedApiServer['serving']> {
+  const own = named('certificate', () => new X509Certificate(certificate));
+  const isOwn = own.checkPrivateKey(named('key', () => createPrivateKey(key)));
+  if (!isOwn) throw new Error('apiServer.key is not the key of apiServer.certificate');
+  return { certificate, key };
+}
+
+function checkedAuthorities(authorities: string): string {
+  if (authorities !== '') named('clientAuthorities', () => new X509Certificate(authorities));
+  return authorities;
+}
+
+/** Runs `read`, and names the option in its error. */
+function named<Result>(name: string, read: () => Result): Result {
+  try {
+    return read();
+  } catch (error) {
+    throw new Error(`apiServer.${name} cannot be read: ${(error as Error).message}`, { cause: error });
+  }
+}

@@ -1,0 +1,16 @@
+/** What all checks of options use. */
+import { type Check, complaint } from '../../base/argument-checks.ts';
+
+/** An invalid option. The message says in one line what is allowed. */
+export class ClusterOptionsError extends Error {
+  constructor(message: string) {
+    super(message);
+    this.name = 'ClusterOptionsError';
+  }
+}
+
+/** Throws ClusterOptionsError if the value of an option fails the check. */
+export function requireOption(name: string, check: Check, value: unknown): void {
+  const message = complaint(name, check, value);
+  if (message !== null) throw new ClusterOptionsError(message);
+}

@@ -1,0 +1,328 @@
+/** The options of `Cluster.start`, and the checks of them. */
+
+import { existsSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { exactFields, object, wholeNumber } from '../../base/argument-checks.ts';
+import type { BugName } from '../../base/bugs.ts';
+import { chooseControllers, defaultControllers } from '../../control-plane/controllers/choose-controllers.ts';
+import type { NodeGroup } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
+import type { RuntimeHandler } from '../../kubernetes/protocol/runtime-handlers.ts';
+import { mirrorProblem, type RegistryMirrors } from '../../node/images/mirrors.ts';
+import { type CniOptions, checkCniOptions } from '../../platform/cluster/cni-options.ts';
+import { system } from '../../platform/system/system.ts';
+import type { RaftSettings } from '../../store/raft/timing.ts';
+import type { ReplicaSettings } from '../../store/replica/replica-options.ts';
+import { collect, type Row } from '../core/options/row.ts';
+import { clusterOptions } from '../core/options/table.ts';
+import type { LogEntry } from '../events.ts';
+import { type ApiServerOptions, type CheckedApiServer, checkApiServerOptions } from './api-server-options.ts';
+import { type CheckedEtcd, checkEtcdOptions, type EtcdOptions } from './etcd-options.ts';
+import { checkMachines, type MachineProfile } from './machines.ts';
+import { checkNodeGroups, type NodeGroupOptions } from './node-group-options.ts';
+import { ClusterOptionsError, requireOption } from './options-error.ts';
+import { type CheckedScheduler, checkSchedulerOptions, type SchedulerOptions } from './scheduler-options.ts';
+import { type CheckedStages, checkStages } from './stage-options.ts';
+import { masterThreadsOf, startsAtOnceFor, usualNodesPerThread } from './thread-defaults.ts';
+import { type ProfileName, type TimingOptions, type TimingProfile, timingOf, withRaftSettings } from './timing.ts';
+
+export { ClusterOptionsError };
+
+export interface ClusterOptions {
+  /**
+   * The number of masters, 1 to 7. Each has a store replica, an API server, controllers and a scheduler. Default: 1, or
+   * the number in the data directory.
+   */
+  readonly masters?: number;
+  /**
+   * The number of masters without a vote in the store: the last ones. They serve requests and can run the controllers.
+   * Writes do not wait for them, and they never lead the store. Default: 0. In an existing data directory, the saved
+   * members count instead.
+   */
+  readonly learners?: number;
+  /** The number of worker nodes, 0 to 5,000. Default: 1. */
+  readonly nodes?: number;
+  /**
+   * The number of worker threads of a master. 3: one for the store, one for the API server, one for controllers and
+   * scheduler. 2: the store and the API server share a thread. This makes requests faster, but a long request can delay
+   * the store. 1: all share one. Default: 3. On a machine with up to two processors: 2 for a single master, and 1 for
+   * each of several. A simulated cluster always defaults to 3.
+   */
+  readonly threadsPerMaster?: 1 | 2 | 3;
+  /**
+   * The number of masters that share a worker thread, 1 to 7. The balancer is on the first of these threads. On a
+   * machine with few processors, sharing halves the processor time of several masters. `kill` and `pause` always affect
+   * a single master, but if the thread blocks or runs out of memory, all its masters fail. Default: 1.
+   */
+  readonly mastersPerThread?: number;
+  /**
+   * The number of nodes that share a worker thread. Default: 1 for up to 4 nodes, if the machine has more than two
+   * processors. Otherwise the nodes are divided among as many threads as the machine has processors, less one, but at
+   * most four. With more than 4,000 nodes, there is a thread for each 1,000. In a simulated cluster, up to 32 nodes
+   * have a thread each, and more nodes share four threads.
+   * `kill` and `pause` always affect a single node, but if a shared thread blocks or runs out of memory, all its nodes
+   * fail.
+   */
+  readonly nodesPerThread?: number;
+  /**
+   * Properties of the nodes. `node-N` gets the profile at index N; after the last profile, the list starts again.
+   * Default: 4 CPUs, 16 GiB, 110 pods.
+   */
+  readonly machines?: readonly MachineProfile[];
+  /** The name of the cluster, in lower case. Default: `default`. */
+  readonly name?: string;
+  readonly profile?: ProfileName;
+  /** Timings that decide how long a failover takes. They replace those of the profile. */
+  readonly timing?: TimingOptions;
+  /** A master asks the others whether it could win before it begins an election. Default: true. */
+  readonly preVote?: boolean;
+  /** A leader steps down without a majority, and its followers ignore other candidates. Default: true. */
+  readonly checkQuorum?: boolean;
+  /**
+   * How the store serves reads. `readIndex` asks a majority. `lease` trusts the clock of the leader. `local` trusts the
+   * replica that gets the read, whose answer can be old. Default: `readIndex`.
+   */
+  readonly readMode?: RaftSettings['readMode'];
+  /**
+   * The folder for the cluster's files. With it, every acknowledged write is synced to disk and survives the process.
+   * Without it, all data is lost when the cluster ends.
+   */
+  readonly dataDirectory?: string;
+  /**
+   * Starts the cluster even if the log of its only master is damaged. The log is cut at the damage. Writes after that
+   * point are lost, but the old log is kept in the data directory. Default: the cluster does not start.
+   */
+  readonly cutDamagedLog?: boolean;
+  /**
+   * Known bugs of control planes, which all masters then have. So you see whether your own program would survive them.
+   * `threemaster lab score` describes them.
+   */
+  readonly bugs?: readonly BugName[];
+  /**
+   * The port of the cluster's address on loopback, which stays the same when a master fails. Default: the port that is
+   * saved in the data directory, or any free port.
+   */
+  readonly port?: number;
+  /**
+   * The bearer token of the administrator, 8 to 256 visible ASCII characters. Default: the token that is saved in the
+   * data directory, or a random one.
+   */
+  readonly adminToken?: string;
+  /**
+   * An IPv4 address of this machine at which other machines can reach the cluster, in addition to the loopback address.
+   * With `etcd`, other machines can also join the cluster. Default: only this machine can reach it.
+   */
+  readonly bind?: string;
+  /** The seed of random choices, such as names and uids. Keys and tokens do not depend on it. */
+  readonly seed?: number;
+  /**
+   * Settings of the store, such as its quota and how often it takes snapshots. The store keeps old revisions for at
+   * least `historyMs`, by default five minutes.
+   */
+  readonly store?: StoreOptions;
+  /**
+   * The controllers that run, in the form of the flag --controllers of kube-controller-manager: `['*',
+   * '-job-controller']` means all but one, `[]` none. Default: all. Without `serviceaccount-controller`, new namespaces
+   * have no service account, and pods that name no service account are refused.
+   */
+  readonly controllers?: readonly string[];
+  /**
+   * The configuration of the scheduler: profiles as in KubeSchedulerConfiguration v1, and modules with your own
+   * plugins. `false`: no scheduler runs.
+   */
+  readonly scheduler?: SchedulerOptions | false;
+  /** What kube-apiserver takes as flags. Default: the settings of this project. */
+  readonly apiServer?: ApiServerOptions;
+  /** The release of Kubernetes whose APIs and default feature gates the cluster has: `1.33` to `1.36` (default). */
+  readonly emulatedVersion?: string;
+  /** Feature gates of the API servers, such as `{ MaxUnavailableStatefulSet: true }`. See docs/versions.md. */
+  readonly featureGates?: Readonly<Record<string, boolean>>;
+  /** APIs that are turned on or off, such as `{ 'resource.k8s.io/v1beta2': true }`. See docs/versions.md. */
+  readonly runtimeConfig?: Readonly<Record<string, boolean>>;
+  /** Groups of additional nodes. Nodes are added when pods cannot be scheduled, and removed when they are idle. */
+  readonly nodeGroups?: readonly NodeGroupOptions[];
+  /**
+   * How pods without a RuntimeClass run: `simulated` (default), with a `worker` thread for each container, with a
+   * `process` of this machine for each container, or with `containers` of Linux. See docs/runtimes.md.
+   */
+  readonly runtime?: RuntimeHandler;
+  /**
+   * Images for the runtime `worker`: the name of each image, with or without a tag, and the URL or path of its ES
+   * module.
+   */
+  readonly images?: Readonly<Record<string, string | URL>>;
+  /**
+   * The behaviour of simulated pods, as Stage objects of KWOK (kwok.x-k8s.io/v1alpha1): YAML or objects. Default: pods
+   * run simulated containers. See docs/simulated-containers.md.
+   */
+  readonly stages?: string | readonly object[];
+  /**
+   * Starts an image registry on loopback. `pushImage` and other registry clients can push to it, and pods with the
+   * runtime `worker` can run its images. A data directory keeps the images.
+   */
+  readonly registry?: boolean | RegistryOptions;
+  /**
+   * Registries from which the images of others are pulled first: `{ 'docker.io': '127.0.0.1:5000' }`. They apply to the
+   * runtimes `worker` and `containers`.
+   */
+  readonly registryMirrors?: RegistryMirrors;
+  /**
+   * Connects Linux containers to a network of your own, which plugins of the Container Network Interface set up.
+   * Default: the built-in network. See docs/network.md.
+   */
+  readonly cni?: CniOptions;
+  /**
+   * Serves etcd's v3 API on loopback, one server for each master, which `access.etcd` names. Default false. See
+   * docs/etcd.md.
+   */
+  readonly serveEtcd?: boolean;
+  /**
+   * Serves the kind FaultPlan (threemaster.dev/v1), with which clients in any language can run fault plans. Only users
+   * with all rights in the cluster can create them. Default false. See docs/fault-plans.md.
+   */
+  readonly serveFaultPlans?: boolean;
+  /**
+   * An etcd that has the data of the cluster. Without it, the masters have a store of their own. See
+   * docs/etcd-store.md.
+   */
+  readonly etcd?: EtcdOptions;
+  /** Runs the cluster on a virtual clock, a simulated network and simulated disks, on the calling thread. */
+  readonly simulated?: { readonly seed: number };
+  /** Is called with each log entry of the actors, also during the start. It must not throw. */
+  readonly log?: (entry: LogEntry) => void;
+  /**
+   * Is called with a line of text about the progress of the start, such as what the start waits for. It must not throw.
+   */
+  readonly progress?: (text: string) => void;
+}
+
+export interface RegistryOptions {
+  /** Default: the port that is saved in the data directory, or any free port. */
+  readonly port?: number;
+  /**
+   * Passwords by user name. With users, every request needs a password. Without users, everybody on this machine can
+   * pull, and only the administrator can push, with the name `admin` and the administrator's token.
+   */
+  readonly users?: Readonly<Record<string, string>>;
+}
+
+/** The compiler checks that the table has a row for each option. */
+const rows: Readonly<Record<keyof ClusterOptions, Row>> = clusterOptions;
+const checkRows = exactFields(
+  {},
+  collect(rows, ({ check }) => check),
+);
+const defaults = collect(rows, (row) => row.default ?? null);
+
+/** The options with their defaults. One that has no default is null. */
+type WithDefaults = {
+  readonly [Name in keyof ClusterOptions]-?:
+    | NonNullable<ClusterOptions[Name]>
+    | ((typeof clusterOptions)[Name] extends { default: unknown } ? never : null);
+};
+
+/** What is computed from options, or has another form than the option. */
+interface Derived {
+  readonly threadsPerMaster: number;
+  readonly nodesPerThread: number;
+  /** How many containers of a node can start at the same time. */
+  readonly startsAtOnce: number;
+  readonly timing: TimingProfile;
+  /** The number of this machine in its cluster. The first one has 0. */
+  readonly machine: number;
+  /** The names of the controllers that run. */
+  readonly controllers: readonly string[];
+  /** Null if no scheduler runs. */
+  readonly scheduler: CheckedScheduler | null;
+  readonly apiServer: CheckedApiServer;
+  readonly nodeGroups: readonly NodeGroup[];
+  /** `file:` URLs by image name. */
+  readonly images: Readonly<Record<string, string>>;
+  readonly stages: CheckedStages;
+  /** Null if there is no registry. Port 0 means any free port. */
+  readonly registry: Required<RegistryOptions> | null;
+  /** Null if the masters have a store of their own. */
+  readonly etcd: CheckedEtcd | null;
+  readonly simulatedSeed: number | null;
+}
+
+export type CheckedOptions = Omit<WithDefaults, keyof Derived | 'simulated'> & Derived;
+
+type StoreOptions = Partial<ReplicaSettings> & { readonly historyMs?: number };
+
+/** Fills in defaults. Throws ClusterOptionsError for anything that is not allowed. */
+export function checkOptions(options: ClusterOptions): CheckedOptions {
+  const given = checkAgainstTable(options);
+  const { simulated, ...all } = { ...defaults, ...given } as WithDefaults;
+  const { masters, nodes, scheduler, registry, cni, etcd } = all;
+  requireOption('learners', wholeNumber(0, masters - 1), all.learners);
+  refuse(dataDirectoryProblem(all.dataDirectory));
+  refuse(checkMachines(all.machines));
+  refuse(mirrorProblem(all.registryMirrors)?.replace(/^/, 'registryMirrors: ') ?? null);
+  for (const { runtime = 'simulated' } of [all, ...all.machines]) refuse(runtimeProblem(runtime, simulated !== null));
+  return {
+    ...all,
+    threadsPerMaster: masterThreadsOf(given),
+    nodesPerThread: all.nodesPerThread ?? usualNodesPerThread(nodes, given),
+    startsAtOnce: startsAtOnceFor(nodes),
+    timing: refuse(withRaftSettings(refuse(timingOf(all.profile, all.timing)), given)),
+    machine: 0,
+    controllers: refuse(chooseControllers(all.controllers ?? defaultControllers)),
+    scheduler: scheduler === false ? null : refuse(checkSchedulerOptions(scheduler)),
+    apiServer: refuse(checkApiServerOptions({ ...featureSettings(given), ...all.apiServer })),
+    nodeGroups: refuse(checkNodeGroups(all.nodeGroups)),
+    images: Object.fromEntries(Object.entries(all.images).map(([name, place]) => [name, fileUrl(String(place))])),
+    stages: refuse(checkStages(all.stages)),
+    registry: registry === false ? null : withRegistryDefaults(registry === true ? {} : registry),
+    cni: cni && refuse(checkCniOptions(cni)),
+    etcd: etcd && refuse(checkEtcdOptions(etcd)),
+    simulatedSeed: simulated?.seed ?? null,
+  };
+}
+
+/** Returns the options that are settings of the API servers. */
+function featureSettings({ emulatedVersion, featureGates, runtimeConfig }: ClusterOptions): ApiServerOptions {
+  const settings = Object.entries({ emulatedVersion, featureGates, runtimeConfig });
+  return Object.fromEntries(settings.filter(([, value]) => value !== undefined));
+}
+
+/** Checks each option alone, and those that exclude each other. Drops options that are undefined or null. */
+export function checkAgainstTable(options: ClusterOptions): ClusterOptions {
+  requireOption('', object(), options);
+  const given = Object.fromEntries(
+    Object.entries(options).filter(([, value]) => value !== undefined && value !== null),
+  );
+  requireOption('', checkRows, given);
+  const isUsed = (name: string): boolean =>
+    Array.isArray(given[name]) ? given[name].length > 0 : Boolean(given[name]);
+  for (const [name, { excludes = {} }] of Object.entries(rows)) {
+    const other = isUsed(name) ? Object.keys(excludes).find(isUsed) : undefined;
+    if (other !== undefined) refuse(`${name} and ${other} exclude each other: ${excludes[other]}`);
+  }
+  return given;
+}
+
+/** Throws the result of a check if it is a message, and returns it otherwise. */
+function refuse<Result>(result: Result | string): Result {
+  if (typeof result === 'string') throw new ClusterOptionsError(result);
+  return result;
+}
+
+function runtimeProblem(runtime: RuntimeHandler, isSimulated: boolean): string | null {
+  if (isSimulated && runtime !== 'simulated') return 'a simulated cluster runs simulated containers only';
+  if (runtime !== 'containers' || system.hasNamespaces) return null;
+  return 'the runtime "containers" needs Linux: use "worker", which runs JavaScript images and stand-ins for common images';
+}
+
+function dataDirectoryProblem(path: string | null): string | null {
+  const isFile = path !== null && existsSync(path) && !statSync(path).isDirectory();
+  return isFile ? `dataDirectory must be a folder, but ${resolve(path)} is a file` : null;
+}
+
+function fileUrl(place: string): string {
+  return place.startsWith('file:') ? place : pathToFileURL(resolve(place)).href;
+}
+
+function withRegistryDefaults({ port = 0, users = {} }: RegistryOptions): Required<RegistryOptions> {
+  return { port, users };
+}

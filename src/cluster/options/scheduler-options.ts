@@ -1,0 +1,27 @@
+/** The options of the scheduler. */
+import type { SchedulerConfiguration } from '../../control-plane/scheduler/configuration.ts';
+
+export interface SchedulerOptions extends SchedulerConfiguration {
+  /**
+   * URLs of ES modules: `file:`, `data:` or a package name. Each module exports `plugins`, an object with a function
+   * for each plugin. The function takes the arguments from pluginConfig and returns the plugin. The modules are loaded
+   * on each scheduler's thread, and once on the calling thread to check them.
+   */
+  readonly modules?: readonly (string | URL)[];
+}
+
+export interface CheckedScheduler {
+  readonly configuration: SchedulerConfiguration;
+  readonly modules: readonly string[];
+}
+
+/**
+ * Returns the options, or what is wrong with them. The configuration is checked when the modules with plugins are
+ * loaded.
+ */
+export function checkSchedulerOptions({ modules = [], ...configuration }: SchedulerOptions): CheckedScheduler | string {
+  const areUrls = Array.isArray(modules) && modules.every((each) => typeof each === 'string' || each instanceof URL);
+  return areUrls
+    ? { configuration, modules: modules.map(String) }
+    : 'scheduler.modules must be a list of URLs of ES modules';
+}

@@ -1,0 +1,168 @@
+/**
+ * Timing profiles. `fast` suits tests and laptops. `kubernetes` has the real defaults (Kubernetes 1.36, etcd 3.6).
+ * TimingOptions replaces the timings that decide how long a failover takes.
+ */
+
+import { type Check, complaint, exactFields, number } from '../../base/argument-checks.ts';
+import type { NodeGroupTiming } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
+import type { AutoscalerTiming } from '../../control-plane/controllers/podautoscaler/reconcile.ts';
+import { fastKubeletLimits, kubeletLimits } from '../../node/kubelet/limits.ts';
+import type { RaftSettings, RaftTiming } from '../../store/raft/timing.ts';
+
+export type ProfileName = 'fast' | 'kubernetes';
+
+/** Each field replaces the value of the profile. */
+export interface TimingOptions {
+  /**
+   * The time between two heartbeats of the store's leader: a multiple of 10. With the default, heartbeats are less
+   * frequent while the store is idle.
+   */
+  readonly heartbeatMs?: number;
+  /**
+   * A follower starts an election if it has heard nothing from the leader for this time, or for up to twice this time.
+   * On a busy machine it waits longer, and with the default also in the first seconds of a cluster.
+   * A multiple of 10, and at least five heartbeats.
+   */
+  readonly electionTimeoutMs?: number;
+  /** How long the leader of the controllers or of the scheduler keeps its lease without renewal. */
+  readonly roleLeaseSeconds?: number;
+  /**
+   * A node without a heartbeat for this time counts as not ready. At least two heartbeats: 2,000 with the profile
+   * `fast`, or 20,000 with `kubernetes`.
+   */
+  readonly nodeGraceMs?: number;
+  /** How long pods stay on a node that is not ready, unless their tolerations say otherwise. */
+  readonly evictionSeconds?: number;
+}
+
+export interface TimingProfile {
+  readonly tickMs: number;
+  readonly raft: RaftTiming;
+  /** How long the leader of the controllers or of the scheduler keeps its lease without renewal. */
+  readonly roleLeaseSeconds: number;
+  /** A node without a heartbeat for this time counts as not ready. */
+  readonly nodeGraceMs: number;
+  /** The same for a node that has not sent a heartbeat yet. */
+  readonly nodeStartupGraceMs: number;
+  readonly nodeMonitorMs: number;
+  /** The default of `tolerationSeconds` for the taints not-ready and unreachable. */
+  readonly evictionSeconds: number;
+  /** The delay before a job replaces its first failed pod. */
+  readonly jobBackoffMs: number;
+  /** How long it takes to attach a cloud disk to a node, or to detach it. */
+  readonly diskAttachMs: number;
+  readonly diskDetachMs: number;
+  /** How long a disk that no pod needs any more stays attached to a node that does not answer. */
+  readonly maxWaitForUnmountMs: number;
+  readonly autoscaler: AutoscalerTiming;
+  readonly nodeGroups: NodeGroupTiming;
+}
+
+export const timingProfiles: Readonly<Record<ProfileName, TimingProfile>> = {
+  fast: {
+    tickMs: 10,
+    raft: { heartbeatTicks: 4, idleHeartbeatTicks: 16, electionTicks: 20, expectedDelayTicks: 5 },
+    roleLeaseSeconds: 2,
+    nodeGraceMs: 4_000,
+    nodeStartupGraceMs: 8_000,
+    nodeMonitorMs: 500,
+    evictionSeconds: 2,
+    jobBackoffMs: 1_000,
+    diskAttachMs: 50,
+    diskDetachMs: 50,
+    maxWaitForUnmountMs: 6_000,
+    autoscaler: {
+      syncMs: 1_000,
+      downscaleWindowMs: 20_000,
+      cpuInitializationMs: 20_000,
+      readinessDelayMs: 2_000,
+    },
+    nodeGroups: { intervalMs: 500, idleMs: 5_000, drainMs: 60_000, provisionMs: 15_000 },
+  },
+  kubernetes: {
+    tickMs: 100,
+    raft: { heartbeatTicks: 1, electionTicks: 10 },
+    roleLeaseSeconds: 15,
+    nodeGraceMs: 50_000,
+    nodeStartupGraceMs: 60_000,
+    nodeMonitorMs: 5_000,
+    evictionSeconds: 300,
+    jobBackoffMs: 10_000,
+    diskAttachMs: 2_000,
+    diskDetachMs: 2_000,
+    maxWaitForUnmountMs: 360_000,
+    autoscaler: {
+      syncMs: 15_000,
+      downscaleWindowMs: 300_000,
+      cpuInitializationMs: 300_000,
+      readinessDelayMs: 30_000,
+    },
+    nodeGroups: { intervalMs: 10_000, idleMs: 600_000, drainMs: 600_000, provisionMs: 900_000 },
+  },
+};
+
+/** The shortest tick of the store. The store measures time in ticks. */
+const tickMsMin = 10;
+const electionMsMax = 60_000;
+const secondsMax = 3_600;
+/** The minimum that etcd demands. With fewer heartbeats, one or two late ones would cause an election. */
+const heartbeatsPerElection = 5;
+export const timingFields: Readonly<Record<keyof TimingOptions, Check>> = {
+  heartbeatMs: number,
+  electionTimeoutMs: number,
+  roleLeaseSeconds: number,
+  nodeGraceMs: number,
+  evictionSeconds: number,
+};
+
+/** Returns the timings of a profile, some of them replaced, or the first error as one line. */
+export function timingOf(name: ProfileName, options: TimingOptions): TimingProfile | string {
+  const malformed = complaint('timing', exactFields({}, timingFields), options);
+  if (malformed !== null) return malformed;
+  const profile = timingProfiles[name];
+  const { tickMs, raft } = profile;
+  const { heartbeatMs = raft.heartbeatTicks * tickMs } = options;
+  const leastElectionMs = heartbeatsPerElection * heartbeatMs;
+  const { electionTimeoutMs = Math.max(raft.electionTicks * tickMs, leastElectionMs) } = options;
+  const { roleLeaseSeconds = profile.roleLeaseSeconds, nodeGraceMs = profile.nodeGraceMs } = options;
+  const { evictionSeconds = profile.evictionSeconds } = options;
+  const renewMs = (name === 'fast' ? fastKubeletLimits : kubeletLimits).leaseRenewMs;
+  const problem =
+    problemOf('heartbeatMs', heartbeatMs, tickMsMin, electionMsMax / heartbeatsPerElection, tickMsMin) ??
+    problemOf('electionTimeoutMs', electionTimeoutMs, leastElectionMs, electionMsMax, tickMsMin) ??
+    problemOf('roleLeaseSeconds', roleLeaseSeconds, 1, secondsMax) ??
+    problemOf('nodeGraceMs', nodeGraceMs, 2 * renewMs, secondsMax * 1_000) ??
+    problemOf('evictionSeconds', evictionSeconds, 0, secondsMax);
+  if (problem !== null) return problem;
+  const isUsual = options.heartbeatMs === undefined && options.electionTimeoutMs === undefined;
+  const finestMs = [heartbeatMs, electionTimeoutMs].every((ms) => ms % tickMs === 0) ? tickMs : tickMsMin;
+  return {
+    ...profile,
+    tickMs: finestMs,
+    raft: {
+      heartbeatTicks: heartbeatMs / finestMs,
+      electionTicks: electionTimeoutMs / finestMs,
+      expectedDelayTicks: options.electionTimeoutMs === undefined ? (raft.expectedDelayTicks ?? 0) : 0,
+      ...(isUsual && raft.idleHeartbeatTicks !== undefined ? { idleHeartbeatTicks: raft.idleHeartbeatTicks } : {}),
+    },
+    roleLeaseSeconds,
+    nodeGraceMs,
+    nodeStartupGraceMs: Math.max(nodeGraceMs, profile.nodeStartupGraceMs),
+    evictionSeconds,
+  };
+}
+
+function problemOf(name: keyof TimingOptions, value: number, min: number, max: number, unit = 1): string | null {
+  if (Number.isSafeInteger(value) && value >= min && value <= max && value % unit === 0) return null;
+  const numbers = unit === 1 ? 'a whole number' : `a multiple of ${unit}`;
+  return `timing.${name} must be ${numbers} from ${min} to ${max}, not ${String(value)}`;
+}
+
+/** Adds the given settings of Raft, or returns why they do not fit together. */
+export function withRaftSettings(timing: TimingProfile, given: Partial<RaftSettings>): TimingProfile | string {
+  if ([given.preVote, given.checkQuorum, given.readMode].every((value) => value === undefined)) return timing;
+  const { preVote = true, checkQuorum = true, readMode = 'readIndex' } = given;
+  if (readMode === 'lease' && !checkQuorum)
+    return "readMode 'lease' needs checkQuorum: without it, followers vote for others while their leader has its lease";
+  return { ...timing, raft: { ...timing.raft, settings: { preVote, checkQuorum, readMode } } };
+}

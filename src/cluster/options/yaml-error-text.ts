@@ -1,0 +1,26 @@
+/** Error messages for YAML that cannot be parsed. */
+import type { YamlError } from '../../kubernetes/api/yaml/read-document.ts';
+
+const foreignSpaceBehindKey = /^[^#'"]*:[\u00A0\u2000-\u200B\u202F\u3000]/;
+
+/** Matches the part of a parser message that quotes the text. */
+const quotation = /(?:: "|characters: |(?<=escape )sequence |\n| at line \d).*$/s;
+
+/**
+ * Returns the error in a text, with its line. Special spaces from copied texts have their own message. The message
+ * never quotes the text: it may be a kubeconfig or a Secret, and the message may go to a public log.
+ */
+export function yamlErrorText({ code, message, line, column }: YamlError, text: string): string {
+  const lines = text.split('\n');
+  const found = lines[line - 1]?.trim() ?? '';
+  if (/^(```|~~~)/.test(found)) return `line ${line} is ${found}, which is Markdown; remove it`;
+  const directive = message.startsWith('Missing directives-end') ? lines.findIndex((each) => each.startsWith('%')) : -1;
+  if (directive >= 0) return `line ${directive + 1} is a directive, which kubectl refuses; remove it`;
+  if (code === 'TAB_AS_INDENT') return `line ${line} is indented with a tab; use spaces`;
+  // Without a plain space after the colon, a key has no value, and the parser reports the start of the mapping.
+  const glued = lines.findIndex((each, index) => index >= line - 1 && foreignSpaceBehindKey.test(each));
+  if (glued >= 0)
+    return `line ${glued + 1} has a special space after the colon, such as a no-break space; use a plain one`;
+  const problem = message.replace(quotation, '');
+  return line === 0 ? problem : `${problem} at line ${line}, column ${column}`;
+}

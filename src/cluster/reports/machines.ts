@@ -1,0 +1,24 @@
+/** The machines of a cluster, as its nodes show them. */
+import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
+import { machineLabel } from '../../kubernetes/kinds/node/machine-label.ts';
+import { hasCondition } from '../api/waits.ts';
+import type { MachineStatus } from '../core/cluster-status.ts';
+
+export function machinesOf(nodes: readonly KubernetesObject[]): readonly MachineStatus[] {
+  const machines = new Map<string, MachineStatus>();
+  for (const node of nodes) {
+    const address = node.metadata.labels?.[machineLabel] ?? '';
+    const { nodes: count, readyNodes } = machines.get(address) ?? { nodes: 0, readyNodes: 0 };
+    const isReady = hasCondition(node, 'Ready');
+    machines.set(address, { address, nodes: count + 1, readyNodes: readyNodes + Number(isReady) });
+  }
+  return [...machines.values()].filter(({ address }) => address !== '');
+}
+
+/** Returns which machine does not take part completely, or null. */
+export function machineTrouble(machines: readonly MachineStatus[] | null): string | null {
+  const missing = machines?.find(({ nodes, readyNodes }) => readyNodes < nodes);
+  if (missing === undefined) return null;
+  const { address, nodes, readyNodes } = missing;
+  return `${nodes - readyNodes} of ${nodes} nodes of the machine ${address} are not Ready`;
+}

@@ -1,0 +1,82 @@
+/** Makes the Observables `events$`, `logs$` and `messages$` of a cluster from the events of its threads. */
+import { Observable, Subject, type Subscription, share } from 'rxjs';
+import type { WallMs } from '../../base/brand.ts';
+import type { ThreadEvent } from '../../platform/threads/thread-control.ts';
+import type { ActorFault } from '../../runtime/host/host-world.ts';
+import type { ClusterEvent, LogEntry, ObservedMessage } from '../events.ts';
+import type { Fabric } from '../fabric/fabric.ts';
+
+export class Reports {
+  readonly #fabric: Fabric;
+  readonly #events$ = new Subject<ClusterEvent>();
+  readonly #logs$ = new Subject<LogEntry>();
+  readonly #messages$ = new Subject<ObservedMessage>();
+
+  constructor(fabric: Fabric, log: ((entry: LogEntry) => void) | null) {
+    this.#fabric = fabric;
+    if (log !== null) this.#logs$.subscribe(log);
+  }
+
+  get events$(): Observable<ClusterEvent> {
+    return this.#events$.asObservable();
+  }
+
+  get logs$(): Observable<LogEntry> {
+    return this.#logs$.asObservable();
+  }
+
+  /** Threads report messages only while there is a subscriber. */
+  get messages$(): Observable<ObservedMessage> {
+    return new Observable<ObservedMessage>((subscriber) => {
+      const subscription: Subscription = this.#messages$.subscribe(subscriber);
+      void this.#fabric.observeMessages(true);
+      return () => {
+        subscription.unsubscribe();
+        if (!this.#messages$.observed) void this.#fabric.observeMessages(false).catch(() => {});
+      };
+    }).pipe(share());
+  }
+
+  emit(event: ClusterEvent): void {
+    this.#events$.next(event);
+  }
+
+  /** Takes an event of a thread, and emits the events for users that result from it. */
+  onThreadEvent(event: ThreadEvent): void {
+    const wallMs = this.#fabric.wallMs();
+    switch (event.type) {
+      case 'started':
+        this.emit({ type: 'actorStarted', wallMs, path: event.path, incarnation: event.incarnation });
+        return;
+      case 'ended': {
+        const { path, incarnation, reason } = event;
+        this.emit({ type: 'actorEnded', wallMs, path, incarnation, reason });
+        return;
+      }
+      case 'fault':
+        this.emit({ type: 'actorFailed', wallMs, fault: event.fault });
+        this.#logs$.next(faultEntry(wallMs, event.fault));
+        return;
+      case 'log':
+        this.#logs$.next(event.entry);
+        return;
+      case 'messageSent':
+        this.#messages$.next(event);
+        return;
+      case 'escalated':
+    }
+  }
+
+  /** Logs an entry for a part of the main thread, such as `node-groups`. */
+  log(part: string, level: LogEntry['level'], message: string, fields: LogEntry['fields']): void {
+    this.#logs$.next({ wallMs: this.#fabric.wallMs(), actor: `main/${part}`, level, message, fields });
+  }
+
+  complete(): void {
+    for (const subject of [this.#events$, this.#logs$, this.#messages$]) subject.complete();
+  }
+}
+
+function faultEntry(wallMs: WallMs, { path: actor, ...fault }: ActorFault): LogEntry {
+  return { wallMs, actor, level: 'error', message: 'an actor failed', fields: fault };
+}

@@ -1,0 +1,463 @@
+/**
+ * Finds out the state of a cluster. The cluster is ready if every member that was not stopped on purpose runs and
+ * serves, the replicas of the store have caught up with the leader, controllers and scheduler have a leader, and each
+ * node is Ready. All parts are asked each time. Parts that do not answer in time count as not ready, so that there is a
+ * status even without a majority.
+ */
+
+import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
+import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
+import { memberOf } from '../../runtime/actor/address.ts';
+import { disturbedLinks } from '../../runtime/host/disturbed-links.ts';
+import type { HostReport } from '../../runtime/host/host.ts';
+import { membershipOf } from '../../store/raft/membership.ts';
+import { areMajority, furthestAmong, hasCaughtUp, leaderAmong } from '../../store/replica/member-plan.ts';
+import type { StoreStatus } from '../../store/replica/store-request.ts';
+import type { ApiClient } from '../api/api-client.ts';
+import { type StoreClient, textOf } from '../api/store-client.ts';
+import { hasCondition } from '../api/waits.ts';
+import type {
+  ClusterStatus,
+  LogPositions,
+  MachineStatus,
+  MemberStatus,
+  PartStatus,
+  ThreadStatus,
+} from '../core/cluster-status.ts';
+import type { Bridge } from '../fabric/bridge.ts';
+import { withinTime } from '../fabric/deadline.ts';
+import type { Fabric } from '../fabric/fabric.ts';
+import type { Faults } from '../fabric/faults.ts';
+import { apiServerPath, electionKeys, replicaIdOf, storePath } from '../topology/names.ts';
+import type { ThreadDesign, Topology } from '../topology/topology.ts';
+import { machinesOf, machineTrouble } from './machines.ts';
+
+export interface StoreMemberStatus extends StoreStatus {
+  /** Member name: `master-1`. */
+  readonly name: string;
+}
+
+export interface StatusSources {
+  readonly fabric: Fabric;
+  readonly bridge: Bridge;
+  readonly store: StoreClient;
+  readonly api: ApiClient;
+  readonly faults: Faults;
+  readonly topology: () => Topology;
+  /** The name of the cluster. */
+  readonly name: string;
+  readonly masters: () => readonly string[];
+  /** Masters whose replicas run or should run, including masters that are joining or leaving. */
+  readonly replicas: () => readonly string[];
+  readonly nodes: () => readonly string[];
+  /** The members of the etcd that has the data, or null if the masters have a store of their own. */
+  readonly etcd: readonly string[] | null;
+  /** Other machines can reach this one. */
+  readonly hasMachines: boolean;
+  /** When a store last made progress with reading its log. Timeouts start again from that time. */
+  readonly progressAtMs: () => number;
+}
+
+/**
+ * Answers of the cluster's parts. Each part is asked once, on first use, so that `missing` asks only the parts that it
+ * needs.
+ */
+interface Observation {
+  readonly stores: () => Promise<readonly StoreMemberStatus[]>;
+  /** Paths of API servers that are ready. */
+  readonly servers: () => Promise<ReadonlySet<string>>;
+  readonly holders: () => Promise<Readonly<Record<keyof typeof electionKeys, string | null>>>;
+  /**
+   * The reason why each node is not Ready, or null if the node is Ready. Null instead of the map if no API server
+   * answers.
+   */
+  readonly nodes: () => Promise<ReadonlyMap<string, string | null> | null>;
+}
+
+/** A member counts as slow if requests wait this long on average. */
+const slowMs = 20;
+/** A part that does not answer within this time counts as not ready. */
+const answerTimeoutMs = 1_000;
+const storeAnswerTimeoutMs = 300;
+/** The limits for an election, and for the whole cluster to become ready. */
+const leaderTimeoutMs = 10_000;
+/** The same limit after a store has read part of a large log, because it still has to build its state from the log. */
+const recoveryTimeoutMs = 60_000;
+const readyTimeoutMs = 30_000;
+/** Additional time for API servers, which have to read a large store, too. */
+const readyTimeoutMsPerMegabyte = 200;
+const readyTimeoutMsPerNode = 100;
+const pollMs = 5;
+const noLeader = 'the store has no leader';
+
+export class StatusReader {
+  readonly #sources: StatusSources;
+
+  constructor(sources: StatusSources) {
+    this.#sources = sources;
+  }
+
+  /** Returns a reader that looks only at masters, because thousands of nodes take long to read. */
+  withoutNodes(): StatusReader {
+    return new StatusReader({ ...this.#sources, nodes: () => [] });
+  }
+
+  /** Resolves with the state of each replica that answers, in the order of masters. */
+  async storeStatuses(): Promise<StoreMemberStatus[]> {
+    const { replicas, faults, store } = this.#sources;
+    const running = replicas().filter((master) => faults.isRunning(storePath(master)));
+    const statuses = running.map(async (name) => {
+      const options = { replica: storePath(name), timeoutMs: storeAnswerTimeoutMs };
+      const reply = await store.request({ type: 'status' }, 'status', options).catch(() => null);
+      return reply === null ? [] : [{ ...reply.status, name }];
+    });
+    return (await Promise.all(statuses)).flat();
+  }
+
+  /** Resolves with the name of the master whose replica leads the store, or null. */
+  async leader(): Promise<string | null> {
+    return (await this.leading())?.name ?? null;
+  }
+
+  /** Resolves with the state of the replica that leads the store, or undefined if no replica leads. */
+  async leading(): Promise<StoreMemberStatus | undefined> {
+    return leaderAmong(await this.storeStatuses());
+  }
+
+  /**
+   * Resolves with the masters that lead the controllers and the scheduler. A role is null if it has no leader or the
+   * store does not answer.
+   */
+  holders(): Promise<Omit<ClusterStatus['leaders'], 'store'>> {
+    return this.#look().holders();
+  }
+
+  /**
+   * Resolves with the masters whose replicas run, or are about to after a crash, and with whether they are a majority.
+   * `stores` are the states of the replicas that answer.
+   */
+  async survivors(stores: readonly StoreMemberStatus[]): Promise<{ names: string[]; areMajority: boolean }> {
+    const { replicas, masters, faults } = this.#sources;
+    const names: string[] = [];
+    for (const name of replicas()) {
+      if (!faults.isStopped(storePath(name)) && !(await faults.hasEnded(storePath(name)))) names.push(name);
+    }
+    const membership = furthestAmong(stores)?.membership ?? membershipOf(masters().map(replicaIdOf));
+    return { names, areMajority: areMajority(names.map(replicaIdOf), membership) };
+  }
+
+  /** Resolves with what the user can do if no majority of the masters runs. */
+  async #majorityNotes(stores: readonly StoreMemberStatus[]): Promise<string[]> {
+    const { etcd, masters, name } = this.#sources;
+    if (etcd !== null || leaderAmong(stores) !== undefined) return [];
+    const { names, areMajority: areEnough } = await this.survivors(stores);
+    if (areEnough) return [];
+    const lost = masters().filter((master) => !names.includes(master));
+    const furthest = furthestAmong(stores);
+    const kept = furthest === undefined ? '' : ` ${furthest.name} has the data up to revision ${furthest.revision}.`;
+    return [
+      `No majority of the masters runs, so the cluster serves no requests.${kept} Restart or resume ${lost.join(' or ')}. If that is not possible: threemaster recover --name ${name}`,
+    ];
+  }
+
+  /** Resolves with the leader of the store as soon as there is one other than `former`. Rejects after a timeout. */
+  async untilLeader(former?: string): Promise<string> {
+    const { fabric, progressAtMs } = this.#sources;
+    const beganMs = fabric.monotonicMs();
+    const timeoutMs = (): number => (progressAtMs() > beganMs ? recoveryTimeoutMs : leaderTimeoutMs);
+    for (;;) {
+      const leader = await this.leader();
+      if (leader !== null && leader !== former) return leader;
+      if (fabric.monotonicMs() >= Math.max(beganMs, progressAtMs()) + timeoutMs())
+        throw new Error(
+          `no ${former === undefined ? '' : 'new '}leader within ${timeoutMs()} ms: check that a majority of the masters runs`,
+        );
+      await fabric.sleep(pollMs);
+    }
+  }
+
+  /**
+   * Resolves when the cluster is ready. Rejects after a timeout, with the reason why it is not ready. Calls `progress`
+   * whenever that reason changes.
+   */
+  async untilReady(progress: (text: string) => void): Promise<void> {
+    const { fabric, nodes, progressAtMs } = this.#sources;
+    const beganMs = fabric.monotonicMs();
+    await this.untilLeader();
+    const timeoutMs = readyTimeoutMs + readyTimeoutMsPerNode * nodes().length + (await this.patienceMs());
+    let shown = '';
+    for (;;) {
+      const lookedAtMs = fabric.monotonicMs();
+      const missing = await this.missing();
+      if (missing === null) return;
+      if (missing !== shown) progress(`waiting: ${missing}`);
+      shown = missing;
+      if (fabric.monotonicMs() >= Math.max(beganMs, progressAtMs()) + timeoutMs)
+        throw new Error(`not ready within ${timeoutMs} ms: ${missing}`);
+      // A large cluster needs its time for the start, so it is asked less often.
+      await fabric.sleep(Math.max(pollMs, fabric.monotonicMs() - lookedAtMs));
+    }
+  }
+
+  /**
+   * Resolves with how much longer than an empty cluster this one may take until it serves, by the size of its store.
+   */
+  async patienceMs(): Promise<number> {
+    const bytes = (await this.leading())?.bytes ?? 0;
+    return Math.round((bytes / 1e6) * readyTimeoutMsPerMegabyte);
+  }
+
+  /** Resolves with the first reason why the cluster is not ready, or null if it is. */
+  async missing(): Promise<string | null> {
+    return this.#missingOf(this.#look());
+  }
+
+  /** Resolves with whether the API server of a master is ready. */
+  async isServing(master: string): Promise<boolean> {
+    return this.#isReady(apiServerPath(master));
+  }
+
+  /** Resolves with how long requests wait on average at each slow master, in milliseconds. */
+  async slowMasters(): Promise<ReadonlyMap<string, number>> {
+    const { topology, masters } = this.#sources;
+    const designs = [...topology().threads.values()];
+    const own = new Map(masters().map((name) => [name, designs.flatMap((design) => ownPart(design, name))]));
+    const reports = await this.#inspect([...own.values()].flat());
+    return new Map(
+      [...own].flatMap(([name, parts]) => {
+        const waitMs = waitOf(parts, reports);
+        return waitMs === null ? [] : [[name, waitMs] as const];
+      }),
+    );
+  }
+
+  async status(): Promise<ClusterStatus> {
+    const { topology, masters, nodes, faults, etcd } = this.#sources;
+    const shown = new Set([...masters(), ...nodes()]);
+    const designs = [...topology().threads.values()].filter(({ actors }) =>
+      actors.some(({ path }) => shown.has(memberOf(path))),
+    );
+    const look = this.#look();
+    const [stores, servers, holders, nodeTroubles, reports, machines] = await Promise.all([
+      look.stores(),
+      look.servers(),
+      look.holders(),
+      look.nodes(),
+      this.#inspect(designs),
+      this.#machines(),
+    ]);
+    const leader = leaderAmong(stores);
+    const furthest = leader ?? furthestAmong(stores);
+    // A store without space is the reason for much else, such as nodes that cannot report.
+    const missing = storeTrouble(stores) ?? (await this.#missingOf(look)) ?? machineTrouble(machines);
+    const links = disturbedLinks(faults.rules(), [...masters(), ...nodes()]);
+    const memberStatus = (name: string, trouble: string | null): MemberStatus => {
+      const own = designs.flatMap((design) => ownPart(design, name));
+      const threads = own.map(({ name: thread }) => this.#threadStatus(thread, reports.get(thread) ?? null));
+      const parts = own.flatMap((design) => this.#partStatuses(design, reports.get(design.name) ?? null));
+      const areRunning = parts.every(({ state }) => state === 'running');
+      const { cutOffFrom = [], disturbedWith = [] } = links.get(name) ?? {};
+      const log = logOf(stores, name);
+      const waitMs = waitOf(own, reports);
+      const isAlone = masters().includes(name) && name !== leader?.name && isCutOff(cutOffFrom, leader?.name);
+      return {
+        name,
+        ready: trouble === null && areRunning && !isAlone,
+        trouble: areRunning ? trouble : null,
+        ...(cutOffFrom.length === 0 ? {} : { cutOffFrom }),
+        ...(disturbedWith.length === 0 ? {} : { disturbedWith }),
+        ...(waitMs === null ? {} : { waitMs }),
+        ...(log === undefined ? {} : { log }),
+        parts,
+        threads,
+      };
+    };
+    return {
+      ready: missing === null,
+      missing,
+      leader: leader?.name ?? null,
+      ...(etcd === null ? {} : { etcdServers: etcd }),
+      leaders: { store: leader?.name ?? null, ...holders },
+      term: furthest?.term ?? 0,
+      commitIndex: furthest?.commit ?? 0,
+      revision: furthest?.revision ?? 0,
+      notes: await this.#majorityNotes(stores),
+      masters: masters().map((name) => {
+        const isFull = stores.some((store) => store.name === name && store.isFull);
+        const refusal = leader === undefined ? noLeader : isFull ? 'refuses writes' : null;
+        return memberStatus(name, this.#masterTrouble(name, stores, servers) ?? refusal);
+      }),
+      nodes: nodes().map((name) => memberStatus(name, nodeTrouble(nodeTroubles, name))),
+      ...(machines === null ? {} : { machines }),
+    };
+  }
+
+  /** Resolves with the machines of the cluster; null if it has only this one, or if no API server answers. */
+  async #machines(): Promise<readonly MachineStatus[] | null> {
+    if (!this.#sources.hasMachines) return null;
+    const nodes = await this.#within<KubernetesObject[] | null>(this.#sources.api.list('nodes'), null);
+    return nodes === null ? null : machinesOf(nodes);
+  }
+
+  #look(): Observation {
+    const { store, api, masters, faults } = this.#sources;
+    const holderOf = async (key: string): Promise<string | null> => {
+      const held = await store.get(key, { timeoutMs: answerTimeoutMs }).catch(() => undefined);
+      return held === undefined ? null : textOf(held);
+    };
+    return {
+      stores: once(() => this.storeStatuses()),
+      servers: once(async () => {
+        const running = masters()
+          .map(apiServerPath)
+          .filter((path) => faults.isRunning(path));
+        const ready = await Promise.all(running.map(async (path) => ((await this.#isReady(path)) ? [path] : [])));
+        return new Set(ready.flat());
+      }),
+      holders: once(async () => {
+        const [controllers, scheduler] = await Promise.all([
+          holderOf(electionKeys.controllers),
+          holderOf(electionKeys.scheduler),
+        ]);
+        return { controllers, scheduler };
+      }),
+      nodes: once(async () => {
+        if (this.#sources.nodes().length === 0) return new Map();
+        const nodes = await this.#within<KubernetesObject[] | null>(api.list('nodes'), null);
+        return nodes === null ? null : new Map(nodes.map((node) => [node.metadata.name ?? '', troubleOf(node)]));
+      }),
+    };
+  }
+
+  async #missingOf(look: Observation): Promise<string | null> {
+    const { faults, topology, masters, nodes, etcd } = this.#sources;
+    const down = [...topology().threads.keys()].find((thread) => faults.isMissing(thread));
+    if (down !== undefined) return `${down} is down`;
+    const stores = await look.stores();
+    if (leaderAmong(stores) === undefined) {
+      if (etcd === null) return noLeader;
+      return `no etcd with a leader answers at ${etcd.join(', ')}${await this.#etcdProblem()}`;
+    }
+    const servers = await look.servers();
+    for (const master of masters()) {
+      const trouble = this.#masterTrouble(master, stores, servers);
+      if (trouble !== null) return trouble;
+    }
+    const roles = new Set([...topology().threads.values()].flatMap(({ actors }) => actors.map(({ role }) => role)));
+    for (const [role, holder] of Object.entries(await look.holders()))
+      if (holder === null && roles.has(role)) return `no master leads the ${role}`;
+    const troubles = await look.nodes();
+    const absent = nodes().find((name) => faults.isRunning(name) && nodeTrouble(troubles, name) !== null);
+    return absent === undefined ? null : `${absent} is not Ready`;
+  }
+
+  /** Resolves with why no etcd answers, as the end of a sentence. The text is empty if the reason is not known. */
+  async #etcdProblem(): Promise<string> {
+    const asked = this.#sources.store.request({ type: 'status' }, 'status', { timeoutMs: answerTimeoutMs });
+    return asked.then(
+      () => '',
+      ({ message }: Error) => `: ${message}`,
+    );
+  }
+
+  /** Returns why a master does not serve, or null if it does. Parts that were stopped on purpose do not count. */
+  #masterTrouble(master: string, stores: readonly StoreMemberStatus[], servers: ReadonlySet<string>): string | null {
+    const { faults } = this.#sources;
+    const server = apiServerPath(master);
+    if (faults.isRunning(server) && !servers.has(server)) return `${server} is not ready`;
+    if (!faults.isRunning(storePath(master))) return null;
+    const leader = leaderAmong(stores);
+    const replica = stores.find(({ name }) => name === master);
+    if (replica === undefined && this.#sources.etcd !== null) return 'the etcd does not answer';
+    const isCaughtUp = replica !== undefined && (leader === undefined || hasCaughtUp(replica, leader));
+    return isCaughtUp ? null : `${storePath(master)} has not caught up`;
+  }
+
+  async #isReady(path: ApiServerRef): Promise<boolean> {
+    const { bridge, fabric } = this.#sources;
+    const outcome = await fabric.drive(bridge.ask(path, { type: 'readiness', request: null }, answerTimeoutMs));
+    return outcome.type === 'reply' && outcome.reply.isReady;
+  }
+
+  async #inspect(designs: readonly ThreadDesign[]): Promise<ReadonlyMap<string, HostReport | null>> {
+    const { fabric } = this.#sources;
+    return new Map(await Promise.all(designs.map(async ({ name }) => [name, await fabric.inspect(name)] as const)));
+  }
+
+  #threadStatus(name: string, report: HostReport | null): ThreadStatus {
+    const { fabric } = this.#sources;
+    if (report !== null) return { name, state: 'running' };
+    if (fabric.isPaused(name)) return { name, state: 'paused' };
+    return { name, state: fabric.threads().includes(name) ? 'silent' : 'down' };
+  }
+
+  #partStatuses(design: ThreadDesign, report: HostReport | null): PartStatus[] {
+    const { state } = this.#threadStatus(design.name, report);
+    return design.actors.map(({ path }) => {
+      if (report === null) return { path, state, incarnation: 0, waiting: 0 };
+      const actor = report.actors.find((each) => each.path === path);
+      if (actor === undefined) return { path, state: 'down', incarnation: 0, waiting: 0 };
+      const { status, incarnation, waiting } = actor;
+      return { path, state: status === 'running' ? 'running' : 'paused', incarnation, waiting };
+    });
+  }
+
+  /** Resolves with the result of `promise`, or with `fallback` if it fails or takes too long. */
+  #within<T>(promise: Promise<T>, fallback: T): Promise<T> {
+    const answered = promise.catch(() => fallback);
+    return withinTime(this.#sources.fabric, answered, answerTimeoutMs, fallback);
+  }
+}
+
+/**
+ * Returns the first trouble of a replica, or null. A cluster can start without space, because its user must be able to
+ * delete something.
+ */
+function storeTrouble(stores: readonly StoreMemberStatus[]): string | null {
+  return stores.find(({ trouble }) => trouble !== null)?.trouble ?? null;
+}
+
+function logOf(stores: readonly StoreMemberStatus[], master: string): LogPositions | undefined {
+  const store = stores.find(({ name }) => name === master);
+  return store === undefined ? undefined : { committed: store.commit, applied: store.applied, last: store.lastIndex };
+}
+
+/** True even if only the replica of the store is cut off. */
+function isCutOff(others: readonly string[], leader: string | undefined): boolean {
+  return others.some((other) => other === '*' || memberOf(other) === leader);
+}
+
+function nodeTrouble(troubles: ReadonlyMap<string, string | null> | null, name: string): string | null {
+  if (troubles === null) return 'no API server answers';
+  const trouble = troubles.get(name);
+  return trouble === undefined ? 'it has no Node object' : trouble;
+}
+
+/** Returns the reason why a node is not Ready, from its conditions, or null if it is Ready. */
+function troubleOf(node: KubernetesObject): string | null {
+  if (hasCondition(node, 'Ready')) return null;
+  const conditions: readonly { type: string; reason?: string; message?: string }[] = node.status?.conditions ?? [];
+  const { reason = 'NotReady', message = '' } = conditions.find(({ type }) => type === 'Ready') ?? {};
+  return message === '' ? reason : `${reason}: ${message}`;
+}
+
+/** Returns a function that calls `ask` once, and always returns that promise. */
+function once<Answer>(ask: () => Promise<Answer>): () => Promise<Answer> {
+  let asked: Promise<Answer> | undefined;
+  return () => {
+    asked ??= ask();
+    return asked;
+  };
+}
+
+/** Returns how long requests wait on average at the slowest of some threads. Null if none of them is slow. */
+function waitOf(designs: readonly ThreadDesign[], reports: ReadonlyMap<string, HostReport | null>): number | null {
+  const waitMs = Math.round(Math.max(0, ...designs.map(({ name }) => reports.get(name)?.waitMs ?? 0)));
+  return waitMs < slowMs ? null : waitMs;
+}
+
+/** Returns the thread with only the actors of one member, or nothing if the thread has none of them. */
+function ownPart(design: ThreadDesign, member: string): readonly ThreadDesign[] {
+  const actors = design.actors.filter(({ path }) => memberOf(path) === member);
+  return actors.length === 0 ? [] : [{ ...design, actors }];
+}

@@ -1,0 +1,139 @@
+/**
+ * The actors that serve programs of this machine: the balancer, the proxy for Services, the name server and the
+ * registry.
+ */
+import { join } from 'node:path';
+import type { BalancerArgs } from '../../../actors/balancer/balancer.ts';
+import type { DnsArgs } from '../../../actors/dns/dns.ts';
+import type { IngressArgs } from '../../../actors/proxy/ingress.ts';
+import type { ProxyArgs } from '../../../actors/proxy/proxy-args.ts';
+import type { TunnelArgs } from '../../../actors/proxy/tunnel.ts';
+import type { RegistryArgs } from '../../../actors/registry/step-machine.ts';
+import { ingressAddress, nameServerAddress } from '../../base/service-network.ts';
+import { machineProxyPath } from '../../kubernetes/protocol/proxy.ts';
+import type { ProxyPlace } from '../../node/network/service-routes.ts';
+import { registryFolder } from '../../platform/data-directory/data-folder.ts';
+import type { ClusterIdentity } from '../../platform/data-directory/identity.ts';
+import type { NameServerPlace } from '../../runtime/ports/programs-port.ts';
+import { registryOwner } from '../access.ts';
+import { type BlueprintOptions, networksOfCluster } from './blueprint.ts';
+import {
+  apiServerPath,
+  balancerPath,
+  gatewayPath,
+  listenHost,
+  nameServerPath,
+  registryPath,
+  tunnelPath,
+} from './names.ts';
+import { distantNetworks, type Networks } from './networks.ts';
+import type { ActorPlan, ThreadDesign } from './topology.ts';
+
+const balancerProbeMs = 250;
+
+export function proxyArgs(blueprint: BlueprintOptions, place: Omit<ProxyPlace, 'hasAddresses'>): ProxyArgs {
+  return {
+    ...place,
+    apiServers: blueprint.roster.members().map(apiServerPath),
+    hasAddresses: networksOfCluster(blueprint).hasAddresses,
+    ...placeAmongMachines(blueprint),
+  };
+}
+
+function placeAmongMachines({ options: { bind }, identity }: BlueprintOptions): Pick<ProxyArgs, 'machine'> {
+  if (bind === null || identity?.machine === undefined) return {};
+  return { machine: { address: bind, passagePort: identity.ports[tunnelPath] ?? 0 } };
+}
+
+/** Returns what this machine shows to the tunnels of others, if there can be others. */
+export function tunnelCredentials({ options, identity }: BlueprintOptions): Pick<ProxyArgs, 'tunnel'> {
+  if (options.bind === null || identity?.machine === undefined) return {};
+  return { tunnel: { ...identity.machine, authority: identity.certificates.authority } };
+}
+
+/** Returns the thread that gives programs of this machine access to the API, to Services and to names. */
+export function balancerThread(blueprint: BlueprintOptions): ThreadDesign[] {
+  const { identity, roster, options } = blueprint;
+  if (identity === null) return [];
+  const networks = networksOfCluster(blueprint);
+  const args = (): BalancerArgs => ({
+    host: options.apiServer.host ?? listenHost,
+    port: identity.ports[balancerPath] ?? 0,
+    ...(options.bind === null ? {} : { also: options.bind }),
+    masters: roster.members().map((name) => ({ name, gateway: gatewayPath(name), apiServer: apiServerPath(name) })),
+    probeMs: balancerProbeMs,
+  });
+  const machineArgs = (): ProxyArgs => ({
+    ...proxyArgs(blueprint, { nodeName: '', nodeAddress: listenHost, zone: '' }),
+    balancer: balancerPath,
+    published: blueprint.published?.all() ?? [],
+    ...tunnelCredentials(blueprint),
+  });
+  const ingressArgs = (): IngressArgs => ({
+    apiServers: roster.members().map(apiServerPath),
+    balancer: balancerPath,
+    address: networks.hasAddresses ? ingressAddress(networks.services) : listenHost,
+    certificate: identity.certificates.server,
+    key: identity.certificates.serverKey,
+  });
+  const dnsArgs = (): DnsArgs => ({
+    apiServers: roster.members().map(apiServerPath),
+    balancer: balancerPath,
+    ...nameServerPlace(networks, identity),
+  });
+  const balancer = { path: balancerPath, role: 'balancer', args, follows: 'masters' } as const;
+  // Without nodes and controllers, nothing is behind Services and names.
+  if (options.apiServer.flags.isAlone === true) return [{ name: balancerPath, entry: 'balancer', actors: [balancer] }];
+  return [
+    {
+      name: balancerPath,
+      entry: 'balancer',
+      actors: [
+        balancer,
+        { path: machineProxyPath, role: 'proxy', args: machineArgs, follows: 'masters' },
+        { path: 'machine/ingress', role: 'ingress', args: ingressArgs, follows: 'masters' },
+        { path: nameServerPath, role: 'dns', args: dnsArgs, follows: 'masters' },
+        ...tunnelOf(blueprint, networks),
+      ],
+    },
+  ];
+}
+
+/** Returns the actor by which other machines reach the pods of this one. */
+function tunnelOf({ options: { bind }, identity }: BlueprintOptions, networks: Networks): ActorPlan[] {
+  if (bind === null || identity === null || !networks.hasAddresses) return [];
+  const { server, serverKey, authority } = identity.certificates;
+  const args = (): TunnelArgs => ({
+    host: bind,
+    port: identity.ports[tunnelPath] ?? 0,
+    certificate: server,
+    key: serverKey,
+    authority,
+    group: 'system:masters',
+    networks: distantNetworks(networks),
+  });
+  return [{ path: tunnelPath, role: 'tunnel', args }];
+}
+
+/** Returns the address and port at which the name server listens. */
+export function nameServerPlace(
+  { services, hasAddresses }: Networks,
+  { ports }: Pick<ClusterIdentity, 'ports'>,
+): NameServerPlace {
+  const serviceAddress = nameServerAddress(services);
+  const address = hasAddresses ? serviceAddress : listenHost;
+  return { serviceAddress, address, port: ports[nameServerPath] ?? 0 };
+}
+
+export function registryThread({ options: { registry }, identity, dataFolder }: BlueprintOptions): ThreadDesign[] {
+  if (registry === null || identity === null) return [];
+  const { users, port } = registry;
+  const args = (): RegistryArgs => ({
+    host: listenHost,
+    port: port === 0 ? (identity.ports[registryPath] ?? 0) : port,
+    users,
+    owner: registryOwner({ token: identity.adminToken }),
+    folder: join(dataFolder, registryFolder),
+  });
+  return [{ name: registryPath, entry: 'registry', actors: [{ path: registryPath, role: 'registry', args }] }];
+}

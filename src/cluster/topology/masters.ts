@@ -1,0 +1,276 @@
+/** The threads and actors of a master, and the arguments of each actor. */
+import { join } from 'node:path';
+import type { ControllersArgs } from '../../../actors/controllers/controllers-args.ts';
+import type { EtcdArgs } from '../../../actors/etcd/etcd-args.ts';
+import type { EtcdStoreArgs } from '../../../actors/etcd-store/etcd-store-args.ts';
+import type { GatewayArgs } from '../../../actors/gateway/step-machine.ts';
+import type { SchedulerArgs } from '../../../actors/scheduler/scheduler.ts';
+import type { StoreArgs } from '../../../actors/store/store-args.ts';
+import type { ApiServerSettings } from '../../control-plane/apiserver/objects/settings.ts';
+import { certificateKeyOf } from '../../platform/data-directory/identity.ts';
+import { simulatedTokenKey } from '../../runtime/sim/simulated-crypto.ts';
+import { membershipOf } from '../../store/raft/membership.ts';
+import type { Membership } from '../../store/raft/message.ts';
+import type { StartIntent } from '../../store/replica/replica-start.ts';
+import type { CheckedEtcd } from '../options/etcd-options.ts';
+import type { CheckedOptions } from '../options/options.ts';
+import { type BlueprintOptions, networksOfCluster } from './blueprint.ts';
+import type { MemberList } from './member-list.ts';
+import {
+  apiServerPath,
+  balancerPath,
+  bridgePath,
+  controllersPath,
+  electionKeys,
+  etcdPath,
+  gatewayPath,
+  listenHost,
+  replicaIdOf,
+  schedulerPath,
+  storePath,
+} from './names.ts';
+import type { ThreadDesign } from './topology.ts';
+
+/** How long the store keeps history. kube-apiserver compacts every 5 minutes. */
+const historyMs = 5 * 60 * 1_000;
+
+/** The threads of one master, in the order in which they are started. Two fields can contain the same thread. */
+export interface MasterDesign {
+  readonly store: ThreadDesign;
+  readonly api: ThreadDesign;
+  readonly control: ThreadDesign;
+  /** Threads that only some clusters have. */
+  readonly others: readonly ThreadDesign[];
+}
+
+export function designMaster(blueprint: BlueprintOptions, master: string): MasterDesign {
+  const store = storeThread(blueprint, master);
+  const api = apiThread(blueprint, master);
+  const control = controlThread(blueprint, master);
+  const others = etcdThread(blueprint, master);
+  const { threadsPerMaster, etcd } = blueprint.options;
+  if (threadsPerMaster === 3) return { store, api, control, others };
+  const parts = threadsPerMaster === 2 ? [store, api] : [store, api, control];
+  const mayHold = parts.flatMap(({ actors }) => actors.map(({ path }) => path));
+  const shared = { name: `${master}/server`, entry: etcd === null ? 'master' : 'etcd-master', mayHold };
+  const together = ({ actors }: ThreadDesign): ThreadDesign => ({ ...shared, actors });
+  return {
+    store: together(store),
+    api: together(api),
+    control: threadsPerMaster === 2 ? control : together(control),
+    others,
+  };
+}
+
+function storeThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
+  const { options, roster, clusterId, dataFolder } = blueprint;
+  if (options.etcd !== null) return etcdStoreThread(options.etcd, roster, master);
+  const { tickMs, raft } = options.timing;
+  const args = (start: 'first' | 'again'): StoreArgs => ({
+    clusterId,
+    id: replicaIdOf(master),
+    peers: roster.replicas().map((name) => ({ id: replicaIdOf(name), path: storePath(name) })),
+    intent: start === 'again' ? { type: 'resume' } : intentOf(blueprint, master),
+    timing: raft,
+    tickMs,
+    folder: join(dataFolder, master),
+    // Simulated disks lose what is not synced.
+    isDurable: options.dataDirectory !== null || options.simulatedSeed !== null,
+    // Only at the first start. The user has not agreed to lose data through later damage.
+    cutsDamage: options.cutDamagedLog && start === 'first',
+    retentionMs: options.store.historyMs ?? historyMs,
+    settings: options.store,
+  });
+  return {
+    name: storePath(master),
+    entry: 'store',
+    actors: [{ path: storePath(master), role: 'store', args, follows: 'replicas' }],
+  };
+}
+
+/** Returns the thread that connects a master with the etcd. */
+function etcdStoreThread({ endpoints, ...etcd }: CheckedEtcd, roster: MemberList, master: string): ThreadDesign {
+  const id = replicaIdOf(master);
+  const first = (id - 1) % endpoints.length;
+  const args = (): EtcdStoreArgs => ({
+    ...etcd,
+    id,
+    peers: roster.replicas().map((name) => ({ id: replicaIdOf(name), path: storePath(name) })),
+    // The masters prefer different members.
+    endpoints: [...endpoints.slice(first), ...endpoints.slice(0, first)],
+    retentionMs: historyMs,
+  });
+  const actor = { path: storePath(master), role: 'etcdStore', args, follows: 'replicas' } as const;
+  return { name: storePath(master), entry: 'etcd-store', actors: [actor] };
+}
+
+/** Returns how a replica starts. Without a log, it can start only if it has never had a vote. */
+function intentOf({ options, roster, isExisting }: BlueprintOptions, master: string): StartIntent {
+  if (roster.phaseOf(master) === 'joining') return { type: 'join' };
+  return isExisting ? { type: 'resume' } : { type: 'found', membership: foundersOf(options, roster) };
+}
+
+/** Returns the first members of a new cluster. */
+export function foundersOf(options: Pick<CheckedOptions, 'learners'>, roster: MemberList): Membership {
+  const replicas = roster.members().map(replicaIdOf);
+  const voters = replicas.length - options.learners;
+  return membershipOf(replicas.slice(0, voters), replicas.slice(voters));
+}
+
+function apiThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
+  const { options, roster, identity } = blueprint;
+  const { evictionSeconds } = options.timing;
+  const { tokenKey, acceptedKeys, tokens, flags } = options.apiServer;
+  const apiServerArgs = (): ApiServerSettings => ({
+    replicas: preferring(master, roster.members()).map(storePath),
+    peers: roster.members().flatMap((other) => (other === master ? [] : [apiServerPath(other)])),
+    elections: {
+      controllers: options.controllers.length === 0 ? null : electionKeys.controllers,
+      scheduler: options.scheduler === null ? null : electionKeys.scheduler,
+    },
+    controllers: options.controllers,
+    ...(options.etcd === null ? {} : { usesEtcd: true }),
+    tokens: [
+      ...(identity === null
+        ? []
+        : [{ token: identity.adminToken, user: 'kubernetes-admin', groups: ['system:masters'] }]),
+      ...tokens,
+    ],
+    address: `${listenHost}:${identity?.ports[balancerPath] ?? 443}`,
+    ...(identity === null ? {} : { balancer: balancerPath }),
+    tolerationSeconds: evictionSeconds,
+    tokenKey: tokenKey ?? identity?.tokenKey ?? simulatedTokenKey,
+    ...(acceptedKeys.length === 0 ? {} : { acceptedKeys }),
+    ...(Object.keys(flags).length === 0 ? {} : { flags }),
+    rootCertificate: rootCertificateOf(blueprint),
+    ...(identity === null ? {} : { frontProxy: identity.frontProxy }),
+    serviceNetwork: networksOfCluster(blueprint).services,
+    ...(runsLinuxContainers(options) ? { hasLinuxContainers: true } : {}),
+    ...machineOf(blueprint),
+  });
+  const apiServer = {
+    path: apiServerPath(master),
+    role: 'apiserver',
+    args: apiServerArgs,
+    follows: 'masters',
+  } as const;
+  if (identity === null) return { name: `${master}/api`, entry: 'api', actors: [apiServer] };
+  const { certificates, ports } = identity;
+  const { serving, clientAuthorities } = options.apiServer;
+  const gatewayArgs = (): GatewayArgs => ({
+    apiServer: apiServerPath(master),
+    host: listenHost,
+    port: ports[gatewayPath(master)] ?? 0,
+    certificate: serving?.certificate ?? certificates.server,
+    key: serving?.key ?? certificates.serverKey,
+    // If two authorities have the same name, the first one counts.
+    authority: [clientAuthorities, certificates.authority].join('\n').trim(),
+  });
+  const gateway = { path: gatewayPath(master), role: 'gateway', args: gatewayArgs };
+  return { name: `${master}/api`, entry: 'api', actors: [apiServer, gateway] };
+}
+
+/** Returns whether the masters run neither controllers nor a scheduler. */
+function isServerOnly({ scheduler, controllers }: CheckedOptions): boolean {
+  return scheduler === null && controllers.length === 0;
+}
+
+/** Returns the certificate by which clients in pods recognize the API servers; empty without TLS. */
+function rootCertificateOf({ options: { apiServer }, identity }: BlueprintOptions): string {
+  return identity === null ? '' : (apiServer.serving?.certificate ?? identity.certificates.authority);
+}
+
+/** Returns whether pods without a RuntimeClass run in Linux containers, and none of them outside of one. */
+function runsLinuxContainers({ runtime: usual, machines }: Pick<CheckedOptions, 'runtime' | 'machines'>): boolean {
+  const runtimes = machines.length === 0 ? [usual] : machines.map(({ runtime = usual }) => runtime);
+  return runtimes.includes('containers') && !runtimes.some((each) => each === 'worker' || each === 'process');
+}
+
+/** Returns what the API servers need to reach those of other machines. */
+function machineOf({ options: { bind }, identity }: BlueprintOptions): Pick<ApiServerSettings, 'machine'> {
+  if (bind === null || identity?.machine === undefined) return {};
+  return { machine: { address: bind, port: identity.ports[balancerPath] ?? 0, client: identity.machine } };
+}
+
+function controlThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
+  const { options, roster, identity } = blueprint;
+  const { pods: podNetwork, services: serviceNetwork } = networksOfCluster(blueprint);
+  const { timing } = options;
+  const ordered = <Path>(path: (name: string) => Path): Path[] => preferring(master, roster.members()).map(path);
+  const controllersArgs = (): ControllersArgs => ({
+    servers: ordered(apiServerPath),
+    replicas: ordered(storePath),
+    candidate: master,
+    roleLeaseSeconds: timing.roleLeaseSeconds,
+    controllers: options.controllers,
+    authority: {
+      certificate: identity?.certificates.authority ?? '',
+      key: identity?.certificates.authorityKey ?? '',
+      ...(identity === null || options.bind === null ? {} : { secret: certificateKeyOf(identity).toString('base64') }),
+    },
+    settings: {
+      node: {
+        graceMs: timing.nodeGraceMs,
+        startupGraceMs: timing.nodeStartupGraceMs,
+        monitorMs: timing.nodeMonitorMs,
+        ...(podNetwork === undefined ? {} : { podNetwork }),
+      },
+      orphanQuarantineMs: timing.nodeGraceMs,
+      jobBackoffMs: timing.jobBackoffMs,
+      storage: {
+        diskAttachMs: timing.diskAttachMs,
+        diskDetachMs: timing.diskDetachMs,
+        maxWaitForUnmountMs: timing.maxWaitForUnmountMs,
+      },
+      serviceNetwork,
+      autoscaler: timing.autoscaler,
+      rootCertificate: rootCertificateOf(blueprint),
+      features: options.apiServer.flags,
+    },
+  });
+  const schedulerArgs = (): SchedulerArgs => ({
+    apiServers: ordered(apiServerPath),
+    replicas: ordered(storePath),
+    electionKey: electionKeys.scheduler,
+    candidate: master,
+    leaseSeconds: timing.roleLeaseSeconds,
+    ...(options.scheduler ?? { configuration: {}, modules: [] }),
+  });
+  const controllers = { path: controllersPath(master), role: 'controllers', args: controllersArgs } as const;
+  const scheduler = { path: schedulerPath(master), role: 'scheduler', args: schedulerArgs } as const;
+  const actors = options.scheduler === null ? [controllers] : [controllers, scheduler];
+  return {
+    name: `${master}/control`,
+    entry: 'control',
+    actors: isServerOnly(options) ? [] : actors.map((actor) => ({ ...actor, follows: 'masters' })),
+  };
+}
+
+/** A thread of its own, so that a cluster without it does not load what it needs. */
+function etcdThread({ options, roster, identity, clusterId }: BlueprintOptions, master: string): ThreadDesign[] {
+  if (!options.serveEtcd || identity === null) return [];
+  const { certificates, ports } = identity;
+  const args = (): EtcdArgs => ({
+    clusterId,
+    id: replicaIdOf(master),
+    store: storePath(master),
+    masters: bridgePath,
+    host: listenHost,
+    port: ports[etcdPath(master)] ?? 0,
+    certificate: certificates.server,
+    key: certificates.serverKey,
+    authority: certificates.authority,
+    members: roster.members().map((name) => {
+      const port = ports[etcdPath(name)];
+      const clientUrls = port === undefined ? [] : [`https://${listenHost}:${port}`];
+      return { id: replicaIdOf(name), name, clientUrls };
+    }),
+  });
+  const actor = { path: etcdPath(master), role: 'etcd', args, follows: 'masters' } as const;
+  return [{ name: etcdPath(master), entry: 'etcd', actors: [actor] }];
+}
+
+/** Returns the masters in order of preference, with `master` first. */
+function preferring(master: string, masters: readonly string[]): string[] {
+  return [master, ...masters.filter((other) => other !== master)];
+}

@@ -1,0 +1,101 @@
+/** The threads and actors of worker nodes, and the arguments of each actor. */
+
+import { join } from 'node:path';
+import type { KubeletArgs } from '../../../actors/kubelet/kubelet-args.ts';
+import type { NodeRuntimeArgs } from '../../../actors/kubelet/node-runtime.ts';
+import { nameServerAddress } from '../../base/service-network.ts';
+import { machineLabel } from '../../kubernetes/kinds/node/machine-label.ts';
+import { kubeletOf } from '../../kubernetes/protocol/kubelet.ts';
+import { proxyOf } from '../../kubernetes/protocol/proxy.ts';
+import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
+import { fastKubeletLimits, kubeletLimits } from '../../node/kubelet/limits.ts';
+import { defaultNodeCapacity, type NodeDescription } from '../../node/kubelet/node/node-object.ts';
+import type { ResolverSettings } from '../../node/names/resolver-file.ts';
+import { nodesFolder, volumesFolder } from '../../platform/data-directory/data-folder.ts';
+import type { CheckedOptions } from '../options/options.ts';
+import { type BlueprintOptions, networksOfCluster } from './blueprint.ts';
+import { nameServerPlace, proxyArgs, tunnelCredentials } from './machine.ts';
+import { apiServerPath, firstOfMachine, nodeName } from './names.ts';
+import { nodeAddress } from './networks.ts';
+import type { ThreadDesign } from './topology.ts';
+
+const zoneLabel = 'topology.kubernetes.io/zone';
+
+const nobody: ResolverSettings = { servers: [], searches: [], options: [] };
+
+/** Returns the threads of the first nodes. Each thread has one node, or `nodesPerThread` nodes. */
+export function nodeThreads(blueprint: BlueprintOptions): ThreadDesign[] {
+  const { nodes, nodesPerThread, machine } = blueprint.options;
+  const first = firstOfMachine(machine).node;
+  const designs = Array.from({ length: nodes }, (_, index) => designNode(blueprint, first + index));
+  if (nodesPerThread === 1) return designs;
+  return Array.from({ length: Math.ceil(nodes / nodesPerThread) }, (_, index) => {
+    const shared = designs.slice(index * nodesPerThread, (index + 1) * nodesPerThread);
+    return { name: `nodes-${index}`, entry: 'node', actors: shared.flatMap(({ actors }) => actors) };
+  });
+}
+
+/** Returns the labels of a node that other machines can reach. */
+function machineLabels(
+  { bind }: CheckedOptions,
+  labels: Readonly<Record<string, string>> = {},
+): Pick<NodeDescription, 'labels'> {
+  return bind === null ? {} : { labels: { ...labels, [machineLabel]: bind } };
+}
+
+/** Returns the thread of node number `index`. `group` is the group of the node, or empty. */
+export function designNode(blueprint: BlueprintOptions, index: number, group = ''): ThreadDesign {
+  const { options, roster, dataFolder, identity, machineResolver } = blueprint;
+  const name = nodeName(index);
+  const { runtime = options.runtime, ...machine } = options.machines[index % options.machines.length] ?? {};
+  const found = options.nodeGroups.find((each) => each.name === group);
+  const description = found === undefined ? machine : { capacity: found.capacity, labels: found.labels };
+  const capacity = { ...defaultNodeCapacity, ...description.capacity };
+  const networks = networksOfCluster(blueprint);
+  const address = nodeAddress(networks, index);
+  const zone = ('zone' in description ? description.zone : undefined) ?? description.labels?.[zoneLabel] ?? '';
+  const kubeletArgs = (): KubeletArgs => ({
+    node: { ...description, ...machineLabels(options, description.labels), capacity, name, address },
+    apiServers: roster.members().map(apiServerPath),
+    runtime: runtimeOf(name),
+    resolver: { cluster: [nameServerAddress(networks.services)], machine: machineResolver ?? nobody },
+    limits: options.profile === 'fast' ? fastKubeletLimits : kubeletLimits,
+    ...(options.stages.manifests.length === 0
+      ? {}
+      : { stages: { manifests: options.stages.manifests, isDefault: runtime === 'simulated' } }),
+  });
+  const programs = {
+    images: options.images,
+    registryMirrors: options.registryMirrors,
+    ...(options.cni === null ? {} : { cni: options.cni }),
+    folder: join(dataFolder, nodesFolder, name),
+    volumesFolder: join(dataFolder, volumesFolder),
+    proxy: proxyOf(name),
+    ...(identity === null ? {} : { nameServer: nameServerPlace(networks, identity) }),
+    hostAddress: address,
+    startsAtOnce: options.startsAtOnce,
+    ...tunnelCredentials(blueprint),
+  };
+  const runtimeArgs = (): NodeRuntimeArgs => ({
+    handler: runtime,
+    ...(options.simulatedSeed === null ? { programs } : {}),
+  });
+  return {
+    name,
+    entry: 'node',
+    // The runtime comes first, because the kubelet asks it for running containers as soon as it starts.
+    actors: [
+      { path: runtimeOf(name), role: 'runtime', args: runtimeArgs },
+      { path: kubeletOf(name), role: 'kubelet', args: kubeletArgs, follows: 'masters' },
+      {
+        path: proxyOf(name),
+        role: 'proxy',
+        args: () => ({
+          ...proxyArgs(blueprint, { nodeName: name, nodeAddress: address, zone }),
+          ...tunnelCredentials(blueprint),
+        }),
+        follows: 'masters',
+      },
+    ],
+  };
+}

@@ -1,0 +1,111 @@
+/** The messages between the server of a dashboard and its page: plain data, sent as JSON. */
+import type { LogPositions } from '../../cluster/core/cluster-status.ts';
+
+/** The state of the whole cluster. */
+export interface ClusterView {
+  readonly name: string;
+  readonly ready: boolean;
+  /** The first reason why the masters are not ready, or null. */
+  readonly missing: string | null;
+  readonly leader: string | null;
+  readonly term: number;
+  /** Null until the first nodes are known, and likewise for pods. */
+  readonly nodes: Tally | null;
+  readonly pods: Tally | null;
+  readonly notes: readonly string[];
+  readonly rollouts: readonly string[];
+}
+
+export interface Tally {
+  readonly count: number;
+  readonly ready: number;
+}
+
+export interface MasterView {
+  readonly name: string;
+  readonly ready: boolean;
+  /** The roles that this master leads: `store`, `controllers`, `scheduler`. */
+  readonly leads: readonly string[];
+  /** The parts that are down, paused or disconnected, in words, or an empty string. */
+  readonly trouble: string;
+  readonly isPaused: boolean;
+  readonly isDown: boolean;
+  readonly log: LogPositions | null;
+}
+
+export interface NodeView {
+  readonly ready: boolean;
+  /** The reason why the node is not ready, or an empty string. */
+  readonly trouble: string;
+  readonly pods: Tally;
+}
+
+/**
+ * The entries that have changed since the last message: `cluster` (a ClusterView), `master/NAME` (MasterView) and
+ * `node/NAME` (NodeView). The first message has all entries.
+ */
+export interface BoardChange {
+  readonly set: Readonly<Record<string, unknown>>;
+  readonly gone: readonly string[];
+}
+
+/** An entry of the timeline. */
+export interface TimelineRow {
+  /** Ids ascend. */
+  readonly id: number;
+  readonly wallMs: number;
+  readonly type: 'event' | 'leader' | 'log';
+  /** A member or a part of one. Empty for the whole cluster. */
+  readonly about: string;
+  readonly text: string;
+}
+
+/**
+ * The number of messages from one actor to another within the last second or so. All nodes are counted together, as
+ * `nodes/kubelet`.
+ */
+export interface MessageRate {
+  readonly from: string;
+  readonly to: string;
+  readonly messagesPerSecond: number;
+  readonly bytesPerSecond: number;
+}
+
+/** A kind of objects, with its name for requests. */
+export interface KindView {
+  readonly resource: string;
+  readonly kind: string;
+  readonly group: string;
+  readonly isNamespaced: boolean;
+}
+
+/** Why an object is in its present state. */
+export interface WhyView {
+  /** The state and its cause. */
+  readonly headline: string;
+  readonly steps: readonly {
+    /** Seconds since the first step. */
+    readonly after: string;
+    readonly who: string;
+    readonly what: string;
+    readonly revision: string;
+    /** The revisions that led to the step. */
+    readonly because: string;
+  }[];
+  /** Where the time went; empty if that is not known. */
+  readonly spent: string;
+}
+
+export interface LogView {
+  readonly containers: readonly string[];
+  /** The container of the lines. */
+  readonly container: string;
+  readonly text: string;
+}
+
+/** Objects in the columns of `kubectl get`. */
+export interface TableView {
+  readonly columns: readonly string[];
+  readonly rows: readonly { readonly namespace: string; readonly name: string; readonly cells: readonly string[] }[];
+  readonly isCut: boolean;
+}

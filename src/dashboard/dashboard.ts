@@ -1,0 +1,62 @@
+/** A web page that shows a running cluster and can inject faults. */
+import { X509Certificate } from 'node:crypto';
+import type { RunningCluster } from '../cluster/lifecycle/running-cluster.ts';
+import { ClusterOptionsError } from '../cluster/options/options.ts';
+import { listenHost } from '../cluster/topology/names.ts';
+
+export interface DashboardOptions {
+  /** The port on the loopback address. Default, and for 0: any free port. */
+  readonly port?: number;
+}
+
+export interface Dashboard extends AsyncDisposable {
+  /** The URL, including the access token. The token gives the same rights as the cluster's administrator has. */
+  readonly url: string;
+  readonly port: number;
+  /** The SHA-256 fingerprint of the dashboard's certificate, in the notation of browsers. */
+  readonly fingerprint: string;
+  /** Closes the dashboard and the connections of all open pages. */
+  close(): Promise<void>;
+}
+
+const open = new WeakMap<RunningCluster, Promise<Dashboard>>();
+
+/**
+ * Resolves with the dashboard of the cluster. There is only one until it is closed. Rejects with ClusterOptionsError.
+ */
+export async function openDashboard(cluster: RunningCluster, { port = 0 }: DashboardOptions): Promise<Dashboard> {
+  const there = open.get(cluster);
+  if (there !== undefined) {
+    const dashboard = await there;
+    if (port === 0 || port === dashboard.port) return dashboard;
+    throw new ClusterOptionsError(`the dashboard is at port ${dashboard.port} already`);
+  }
+  const opening = start(cluster, port);
+  open.set(cluster, opening);
+  opening.catch(() => open.delete(cluster));
+  return opening;
+}
+
+async function start(cluster: RunningCluster, askedPort: number): Promise<Dashboard> {
+  const { identity } = cluster.parts;
+  if (identity === null)
+    throw new ClusterOptionsError(
+      'a simulated cluster has no dashboard: its time stands still while nobody waits for it; record a Timeline instead',
+    );
+  const { serveDashboard } = await import('./server.ts');
+  const { port, token, close } = await serveDashboard(cluster, identity.certificates, askedPort);
+  const end = async (): Promise<void> => {
+    if (isOver.closed) return;
+    isOver.unsubscribe();
+    open.delete(cluster);
+    close();
+  };
+  const isOver = cluster.reports.events$.subscribe({ complete: () => void end() });
+  return {
+    url: `https://${listenHost}:${port}/?token=${token}`,
+    port,
+    fingerprint: new X509Certificate(identity.certificates.server).fingerprint256,
+    close: end,
+    [Symbol.asyncDispose]: end,
+  };
+}

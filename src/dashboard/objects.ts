@@ -1,0 +1,135 @@
+/** Answers requests of a dashboard about objects: kinds, tables, YAML and logs. */
+
+import { firstValueFrom, toArray } from 'rxjs';
+import { concatBytes, utf8Text } from '../base/bytes.ts';
+import { buildRequest } from '../cluster/api/build-request.ts';
+import { KnownKinds } from '../cluster/api/known-kinds.ts';
+import { explain } from '../cluster/api/why.ts';
+import type { RunningCluster } from '../cluster/lifecycle/running-cluster.ts';
+import { spentText } from '../control-plane/why/spent-time.ts';
+import { textOfProgram } from '../kubernetes/api/json/json-for-programs.ts';
+import { readJson } from '../kubernetes/api/json/json-text.ts';
+import type { KubernetesObject, ObjectMetadata } from '../kubernetes/api/kubernetes-object.ts';
+import { redactSecret } from '../kubernetes/api/redaction.ts';
+import { writeYaml } from '../kubernetes/api/yaml/write-yaml.ts';
+import { type DiscoveryDocument, discoveredKinds, discoveryRequest } from '../kubernetes/client/discovered-kinds.ts';
+import { mustFindResource } from '../kubernetes/client/find-kind.ts';
+import type { CustomResourceDefinition } from '../kubernetes/kinds/customresourcedefinition/types.ts';
+import type { Pod } from '../kubernetes/kinds/pod/types.ts';
+import type { ApiServerProtocol } from '../kubernetes/protocol/apiserver.ts';
+import { actorAt } from '../runtime/actor/protocol.ts';
+import { logBytesMax, logLinesMax, tableRowsMax } from './core/limits.ts';
+import type { KindView, LogView, TableView, WhyView } from './core/messages.ts';
+
+interface Table extends KubernetesObject {
+  readonly columnDefinitions: readonly { readonly name: string; readonly priority: number }[];
+  readonly rows: readonly {
+    readonly cells: readonly unknown[];
+    readonly object: { readonly metadata: { readonly name: string; readonly namespace?: string } };
+  }[];
+  readonly metadata: ObjectMetadata & { readonly continue?: string };
+}
+
+export class DashboardObjects {
+  readonly #cluster: RunningCluster;
+  readonly #kinds: KnownKinds;
+
+  constructor(cluster: RunningCluster) {
+    this.#cluster = cluster;
+    this.#kinds = new KnownKinds({
+      discover: () => this.#discover(),
+      definitions: () => cluster.api.list<CustomResourceDefinition>('customresourcedefinitions'),
+      sleep: (durationMs) => cluster.parts.fabric.sleep(durationMs),
+    });
+  }
+
+  /** Resolves with the kinds that can be listed, each in its preferred version. */
+  async kinds(): Promise<readonly KindView[]> {
+    const registry = discoveredKinds(await this.#discover());
+    return registry.resources
+      .filter((info) => info.verbs.includes('list') && registry.preferredResource(info) === info)
+      .map(({ resource, version, group, kind, isNamespaced }) => {
+        return { resource: `${resource}.${version}.${group}`, kind, group, isNamespaced };
+      });
+  }
+
+  /**
+   * Resolves with a table of objects, as `kubectl get` shows them. The parameters can limit it to one namespace, to one
+   * node, or to events about one object.
+   */
+  async table(asked: URLSearchParams): Promise<TableView> {
+    const [node, about] = [asked.get('node'), asked.get('about')];
+    const parameters = {
+      limit: String(tableRowsMax),
+      ...(node === null ? {} : { fieldSelector: `spec.nodeName=${node}` }),
+      ...(about === null
+        ? {}
+        : { fieldSelector: `involvedObject.name=${about},involvedObject.kind=${asked.get('kind')}` }),
+    };
+    const info = await this.#kinds.find(mustFindResource, asked.get('resource') ?? '');
+    const namespace = asked.get('namespace') ?? '';
+    const request = buildRequest('list', info, { namespace }, { parameters, output: 'table' });
+    const { columnDefinitions, rows, metadata } = (await this.#cluster.api.request(request)) as Table;
+    const shown = columnDefinitions.flatMap(({ priority }, index) => (priority === 0 ? [index] : []));
+    return {
+      columns: shown.map((index) => columnDefinitions[index]?.name ?? ''),
+      rows: rows.map(({ cells, object }) => ({
+        name: object.metadata.name,
+        namespace: object.metadata.namespace ?? '',
+        cells: shown.map((index) => String(cells[index] ?? '')),
+      })),
+      isCut: (metadata.continue ?? '') !== '',
+    };
+  }
+
+  /** Resolves with an object as YAML, without `managedFields`, and without the values of a Secret. */
+  async yaml(asked: URLSearchParams): Promise<string> {
+    const reference = `${asked.get('resource') ?? ''}/${asked.get('name') ?? ''}`;
+    const object = await this.#cluster.api.get(reference, { namespace: asked.get('namespace') ?? 'default' });
+    const metadata = Object.entries(object.metadata).filter(([field]) => field !== 'managedFields');
+    return writeYaml(readJson(textOfProgram(redactSecret({ ...object, metadata: Object.fromEntries(metadata) }))));
+  }
+
+  /** Resolves with the chain of causes of an object. */
+  async why(asked: URLSearchParams): Promise<WhyView> {
+    const reference = `${asked.get('resource') ?? ''}/${asked.get('name') ?? ''}`;
+    const namespace = asked.get('namespace') ?? 'default';
+    const { text, steps, spent } = await explain(this.#cluster.api, reference, { namespace });
+    const lines = text.trimEnd().split('\n');
+    return {
+      headline: lines[0] ?? '',
+      steps: steps.map(({ afterMs, who, what, revision, because }) => ({
+        after: `${(afterMs / 1_000).toFixed(3)} s`,
+        who: who ?? 'unknown',
+        what,
+        revision: String(revision ?? ''),
+        because: because.join(', '),
+      })),
+      spent: spent === null ? '' : spentText(spent),
+    };
+  }
+
+  /**
+   * Resolves with the last log lines of a container, or with the reason why there are none. Without a name, it is the
+   * first container of the pod.
+   */
+  async log(asked: URLSearchParams): Promise<LogView> {
+    const { namespace = 'default', name = '', container: wanted = '' } = Object.fromEntries(asked);
+    const { spec } = await this.#cluster.api.get<Pod>(`pod/${name}`, { namespace });
+    const containers = [...(spec.initContainers ?? []), ...spec.containers].map((container) => container.name);
+    const container = containers.includes(wanted) ? wanted : (spec.containers[0]?.name ?? '');
+    const parameters = { container, tailLines: String(logLinesMax), limitBytes: String(logBytesMax) };
+    const info = await this.#kinds.find(mustFindResource, 'pods');
+    const request = buildRequest('get', info, { namespace }, { name, subresource: 'log', parameters });
+    const server = this.#cluster.apiServers()[0] ?? actorAt<ApiServerProtocol>('');
+    const items$ = this.#cluster.parts.bridge.stream(server, { type: 'open', request });
+    const items = await firstValueFrom(items$.pipe(toArray()));
+    const text = utf8Text(concatBytes(items.flatMap((item) => (item.type === 'chunk' ? [item.bytes] : []))));
+    const isRefused = items.some((item) => item.type !== 'chunk' && item.status !== 200);
+    return { containers, container, text: isRefused ? (JSON.parse(text) as { message: string }).message : text };
+  }
+
+  async #discover(): Promise<DiscoveryDocument> {
+    return (await this.#cluster.api.request(discoveryRequest)) as DiscoveryDocument;
+  }
+}

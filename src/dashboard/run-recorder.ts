@@ -1,0 +1,160 @@
+/**
+ * Records a cluster for the picture of its run. In simulation it only listens, so the run is the same as without it.
+ * On real threads it asks the replicas for their roles, and knows their logs only from `noteLog`.
+ */
+
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { Subscription } from 'rxjs';
+import { faultKinds } from '../cluster/core/faults/kinds.ts';
+import type { ClusterEvent } from '../cluster/events.ts';
+import type { AskListener } from '../cluster/fabric/bridge.ts';
+import { SimulatedFabric } from '../cluster/fabric/simulated-fabric.ts';
+import { RunningCluster } from '../cluster/lifecycle/running-cluster.ts';
+import { replicaViews } from '../cluster/reports/leadership.ts';
+import { storePath } from '../cluster/topology/names.ts';
+import type { StoreLeadership } from '../kubernetes/protocol/store.ts';
+import { raftMessageOf } from '../lab/core/engine/flood.ts';
+import { operationOf } from '../lab/core/picture/operations.ts';
+import { pictureHtml } from '../lab/core/picture/picture.ts';
+import type { MasterRole, MasterState, Recording, StoreMessage } from '../lab/core/picture/recording.ts';
+import { RecordingBuilder } from '../lab/core/picture/recording-builder.ts';
+import { isStore, memberOf } from '../lab/core/replay/places.ts';
+import type { SentMessage } from '../runtime/host/inspector.ts';
+import { Universe } from '../runtime/sim/universe.ts';
+import type { Replica } from '../store/replica/replica.ts';
+
+const rolesOfEvents: Readonly<Partial<Record<ClusterEvent['type'], MasterRole | null>>> = {
+  killed: 'down',
+  paused: 'paused',
+  resumed: null,
+  restarted: 'follower',
+  masterRemoved: 'absent',
+};
+
+export class RunRecorder {
+  readonly #builder = new RecordingBuilder();
+  readonly #subscription = new Subscription();
+  readonly #cluster: RunningCluster;
+  readonly #startMs: number;
+  readonly #sites: ReadonlyMap<string, readonly string[]>;
+  #endMs: number | null = null;
+
+  /** With `clients: false`, the requests of the program are left out. */
+  constructor(cluster: RunningCluster, { clients = true }: { readonly clients?: boolean } = {}) {
+    const { parts, faults, reports } = cluster;
+    this.#cluster = cluster;
+    this.#startMs = parts.fabric.trueMs();
+    this.#sites = faults.sites;
+    for (const master of parts.roster.members()) this.#builder.noteRole(master, 0, 'follower');
+    this.#builder.noteRules(0, faults.rules());
+    if (parts.fabric instanceof SimulatedFabric) this.#listenTo(parts.fabric.universe);
+    else this.#subscription.add(replicaViews(parts).subscribe((view) => this.#noteReplica(view.master, view)));
+    this.#subscription.add(reports.events$.subscribe((event) => this.#noteEvent(event)));
+    if (clients) this.#listenToClients();
+  }
+
+  /** Takes the ends of the log of a master. A simulation needs no such call. */
+  noteLog(master: string, lastIndex: number, commit: number): void {
+    this.#builder.noteLog(master, this.#nowMs(), lastIndex, commit);
+  }
+
+  /** Takes a message between any two actors. A simulation needs no such call. */
+  noteMessage(from: string, to: string, carries: StoreMessage[3] = 0): void {
+    if (isStore(from) && isStore(to)) this.#builder.noteMessage(this.#nowMs(), memberOf(from), memberOf(to), carries);
+  }
+
+  recording(): Recording {
+    return this.#builder.recording(this.#endMs ?? this.#nowMs(), this.#sites);
+  }
+
+  /** Forgets all but the last `spanMs`. */
+  keepLast(spanMs: number): void {
+    this.#builder.forgetBefore(this.#nowMs() - spanMs);
+  }
+
+  close(): void {
+    this.#endMs ??= this.#nowMs();
+    this.#subscription.unsubscribe();
+  }
+
+  #nowMs(): number {
+    return this.#cluster.parts.fabric.trueMs() - this.#startMs;
+  }
+
+  #listenToClients(): void {
+    const { bridge } = this.#cluster.parts;
+    const onAsk: AskListener = (to, body) => {
+      const atMs = this.#nowMs();
+      return (outcome) => {
+        const operation = operationOf(to, body, outcome);
+        const client = bridge.senders.get(body.request as object) ?? `client at ${memberOf(to)}`;
+        if (operation !== null) this.#builder.noteOperation(client, { atMs, untilMs: this.#nowMs(), ...operation });
+      };
+    };
+    bridge.askListeners.add(onAsk);
+    this.#subscription.add(() => bridge.askListeners.delete(onAsk));
+  }
+
+  #listenTo(universe: Universe): void {
+    const look = (thread: string, path: string): void => {
+      const exposed = universe.thread(thread)?.host.cellAt(path)?.context.exposed ?? [];
+      for (const [replica, type] of exposed)
+        if (type === 'replica') this.#noteReplica(memberOf(path), (replica as Replica).status());
+    };
+    for (const { name } of universe.threads())
+      for (const master of this.#cluster.parts.roster.members()) look(name, storePath(master));
+    const listener = ({ thread, from, to, envelope }: SentMessage): void => {
+      if (!isStore(from)) return;
+      look(thread, from);
+      const raft = raftMessageOf(envelope);
+      const hasEntries = raft?.type === 'snapshot' || (raft?.type === 'append' && raft.entries.length > 0);
+      if (raft !== null) this.noteMessage(from, to, hasEntries ? 1 : /vote/i.test(raft.type) ? 2 : 0);
+    };
+    universe.messages.listeners.add(listener);
+    this.#subscription.add(() => universe.messages.listeners.delete(listener));
+  }
+
+  #noteReplica(
+    master: string,
+    { role, term, lastIndex, commit }: StoreLeadership & Pick<MasterState, 'lastIndex' | 'commit'>,
+  ): void {
+    const log = lastIndex === undefined || commit === undefined ? {} : { lastIndex, commit };
+    this.#builder.noteReplica(master, {
+      atMs: this.#nowMs(),
+      role: role === 'preCandidate' ? 'candidate' : role,
+      term,
+      ...log,
+    });
+  }
+
+  #noteEvent(event: ClusterEvent): void {
+    const [builder, atMs] = [this.#builder, this.#nowMs()];
+    if (event.type === 'stopped') return this.close();
+    const role = rolesOfEvents[event.type];
+    const [, master] = /^(master-\d+)(\/store)?$/.exec('name' in event ? event.name : '') ?? [];
+    if (role !== undefined && master !== undefined) builder.noteRole(master, atMs, role);
+    if (event.type === 'faultBegan' || event.type === 'faultHealed') {
+      const text = [event.fault, event.fault === 'partition' ? '' : event.targets.join(', ')].join(' ').trim();
+      if (event.type === 'faultBegan')
+        builder.beginFault(
+          atMs,
+          text,
+          event.targets.map((target) => target.replace(/\/.*/, '')),
+        );
+      if (event.type === 'faultHealed' || !('for' in faultKinds[event.fault].needs))
+        builder.endFault(atMs, (its) => its === text);
+    } else if (event.type === 'partitioned' || event.type === 'healed') {
+      builder.endFault(atMs, (text) => text.startsWith('partition: '));
+      const groups = event.type === 'healed' ? [] : event.groups.map((group) => group.join(', '));
+      if (groups.length > 0) builder.beginFault(atMs, `partition: ${groups.join(' | ')}`, []);
+    } else return;
+    builder.noteRules(atMs, this.#cluster.faults.rules());
+  }
+}
+
+/** Returns the picture as a part of a page that needs no other file. */
+export function pictureOnPage(recording: Recording, atMs?: number): string {
+  const player = readFileSync(createRequire(import.meta.url).resolve('#dashboard/run-player.js'), 'utf8');
+  return pictureHtml(recording, player, atMs);
+}

@@ -1,0 +1,236 @@
+/** The public entry point of the package: everything that programs can import from 'threemaster'. */
+import { clientNodeHint } from './platform/cluster/client-node-hint.ts';
+
+export type { BugName } from './base/bugs.ts';
+export type { Random } from './base/random.ts';
+export type { Access, EtcdAccess, KubeConfigOptions } from './cluster/access.ts';
+export type {
+  ActorApi,
+  ActorApplyOptions,
+  ActorPatchOptions,
+  ActorReference,
+  ActorWatchOptions,
+  ObjectChange,
+} from './cluster/actor-api/actor-api.ts';
+export type { CustomActor, CustomActorContext, CustomEffect } from './cluster/actor-api/custom-actor.ts';
+export type { Hold, Hold as ActorLockHandle } from './cluster/actor-api/locks.ts';
+export {
+  type ApiClient,
+  type ApiEvent,
+  type DeleteOptions,
+  type EvictionOptions,
+  type ListOptions,
+  type NamedKind,
+  type PatchOptions,
+  type ReadOptions,
+  type Reference,
+  StatusError,
+  type UpdateOptions,
+  type WatchError,
+  type WatchOptions,
+} from './cluster/api/api-client.ts';
+export type { Applied, ApplyOptions } from './cluster/api/apply-manifest.ts';
+export type { CoordinationOptions, Held, Held as LockHandle } from './cluster/api/coordination.ts';
+export type { SpawnOptions } from './cluster/api/custom-actors.ts';
+export type { MetricPublisher, MetricReference, MetricValue } from './cluster/api/metric-publisher.ts';
+export type { Published, PublishOptions } from './cluster/api/published-ports.ts';
+export {
+  StoreClient,
+  type StoreReplyOf,
+  StoreRequestError,
+  type StoreRequestOptions,
+  textOf,
+} from './cluster/api/store-client.ts';
+export { type WaitCondition, type WaitOptions, WaitTimeoutError } from './cluster/api/waits.ts';
+export type { WhyOptions } from './cluster/api/why.ts';
+export { Cluster } from './cluster/cluster.ts';
+export type { ClusterMembers } from './cluster/cluster-members.ts';
+export type {
+  ClusterStatus,
+  LifeState,
+  MemberStatus,
+  PartStatus,
+  ThreadStatus,
+} from './cluster/core/cluster-status.ts';
+export type { FaultName } from './cluster/core/faults/kinds.ts';
+export type {
+  FaultAction,
+  FaultDuration,
+  FaultMoment,
+  FaultPlan,
+  FaultPods,
+  FaultStep,
+  FaultTarget,
+  FaultTiming,
+} from './cluster/core/faults/plan.ts';
+export { FaultPlanError } from './cluster/core/faults/plan-error.ts';
+export { readyFaultPlans } from './cluster/core/faults/ready-plans.ts';
+export type { FaultProgress, FaultReport, InjectedFault } from './cluster/core/faults/report.ts';
+export type { RecoveryReport } from './cluster/core/recovery-report.ts';
+export type { ClusterEvent, Leadership, LogEntry, ObservedMessage } from './cluster/events.ts';
+export type { SlownessOptions } from './cluster/fabric/faults.ts';
+export type { FaultPlans, FaultRunOptions } from './cluster/faults/fault-plans.ts';
+export type { ForkOptions } from './cluster/lifecycle/fork-cluster.ts';
+export { ForkError, type ForkErrorCode } from './cluster/lifecycle/fork-error.ts';
+export { Member } from './cluster/member.ts';
+export { MembershipError, type MembershipErrorCode } from './cluster/membership/membership-error.ts';
+export type { ApiServerOptions } from './cluster/options/api-server-options.ts';
+export type { MachineProfile } from './cluster/options/machines.ts';
+export type { Manifest } from './cluster/options/manifest.ts';
+export type { NodeGroupOptions } from './cluster/options/node-group-options.ts';
+export {
+  type ClusterOptions,
+  ClusterOptionsError,
+  type RegistryOptions,
+} from './cluster/options/options.ts';
+export type { SchedulerOptions } from './cluster/options/scheduler-options.ts';
+export { type ProfileName, type TimingOptions, type TimingProfile, timingProfiles } from './cluster/options/timing.ts';
+export type { SavedSnapshot } from './cluster/recovery/files/save-snapshot.ts';
+export { recoverDataDirectory } from './cluster/recovery/recover.ts';
+export { RecoveryError, type RecoveryErrorCode } from './cluster/recovery/recovery-error.ts';
+export type { StoreMemberStatus } from './cluster/reports/status.ts';
+export type { ClusterExtensions } from './cluster/servers/extensions.ts';
+export type {
+  ClusterWebhooks,
+  InstalledWebhooks,
+  WebhookFiles,
+  WebhookInstallOptions,
+} from './cluster/servers/webhooks.ts';
+export type { SpawnedActor } from './cluster/spawned-actor.ts';
+export type {
+  ClusterEvent as SchedulingEvent,
+  ClusterEventType as SchedulingEventType,
+  NodeChangeType,
+  PlacedPodChangeType,
+} from './control-plane/scheduler/cluster-event.ts';
+export type {
+  ConfigurablePoint,
+  PluginReference,
+  PluginSet,
+  ProfileConfiguration,
+  SchedulerConfiguration,
+} from './control-plane/scheduler/configuration.ts';
+export type { DevicePlan, DevicePlans, PlannedDevice } from './control-plane/scheduler/device-plans.ts';
+export type { Listers, Listers as Surroundings } from './control-plane/scheduler/listers.ts';
+export type { MatchCounts, MatchScope } from './control-plane/scheduler/match-index.ts';
+export type { NodeInfo } from './control-plane/scheduler/node-info.ts';
+export type { Nominations } from './control-plane/scheduler/nominations.ts';
+export type * from './control-plane/scheduler/plugin.ts';
+/** `Verdict` is the former name of `PluginStatus`. */
+export type {
+  PluginStatus,
+  PluginStatus as Verdict,
+  Rejection,
+  RejectionType,
+} from './control-plane/scheduler/plugin-status.ts';
+export type { HostPort, PodInfo } from './control-plane/scheduler/pod-info.ts';
+export type { PluginArguments, PluginFactory, SchedulerPlugins } from './control-plane/scheduler/registry.ts';
+export type { Amounts } from './control-plane/scheduler/resources.ts';
+export type { Placement, Snapshot } from './control-plane/scheduler/snapshot.ts';
+export type { Tally } from './control-plane/scheduler/tally.ts';
+export type { PlacedTerm, TermGroup, TermIndex } from './control-plane/scheduler/term-index.ts';
+export type { VolumePlan, VolumePlans } from './control-plane/scheduler/volume-plans.ts';
+export type { Writer } from './control-plane/scheduler/writer.ts';
+export type { SpentTime } from './control-plane/why/spent-time.ts';
+export type { Why, WhyStep } from './control-plane/why/why.ts';
+export type { Dashboard, DashboardOptions } from './dashboard/dashboard.ts';
+export type { Json, JsonObject } from './kubernetes/api/json/json.ts';
+export type {
+  KubernetesObject,
+  NewMetadata,
+  NewObject,
+  ObjectManager,
+  ObjectMetadata,
+  ObjectName,
+  ObjectOwner,
+  TypedObject,
+} from './kubernetes/api/kubernetes-object.ts';
+export type { StringMap } from './kubernetes/api/object-meta.ts';
+export type { PatchType, Verb } from './kubernetes/api/request.ts';
+export type { LabelSelector } from './kubernetes/api/selectors/label-selector.ts';
+export type { Status, StatusCause, StatusDetails, StatusReason } from './kubernetes/api/status.ts';
+export type { Kubeconfig } from './kubernetes/http/kubeconfig.ts';
+export type { ConfigMap } from './kubernetes/kinds/configmap/strategy.ts';
+export type { ControllerRevision } from './kubernetes/kinds/controllerrevision/strategy.ts';
+export type { CronJob } from './kubernetes/kinds/cronjob/types.ts';
+export type { CustomResourceDefinition } from './kubernetes/kinds/customresourcedefinition/types.ts';
+export type { DaemonSet } from './kubernetes/kinds/daemonset/strategy.ts';
+export type { Deployment } from './kubernetes/kinds/deployment/strategy.ts';
+export type { Endpoints } from './kubernetes/kinds/endpoints/types.ts';
+export type { EndpointSlice } from './kubernetes/kinds/endpointslice/types.ts';
+export type { Event as KubernetesEvent } from './kubernetes/kinds/event/types.ts';
+export type { HorizontalPodAutoscaler } from './kubernetes/kinds/horizontalpodautoscaler/types.ts';
+export type { Ingress, IngressClass } from './kubernetes/kinds/ingress/types.ts';
+export type { Job } from './kubernetes/kinds/job/types.ts';
+export type { Lease } from './kubernetes/kinds/lease/strategy.ts';
+export type { LimitRange } from './kubernetes/kinds/limitrange/strategy.ts';
+export type { Namespace } from './kubernetes/kinds/namespace/strategy.ts';
+export type { NetworkPolicy } from './kubernetes/kinds/networkpolicy/strategy.ts';
+export type { Node } from './kubernetes/kinds/node/strategy.ts';
+export type { PersistentVolume } from './kubernetes/kinds/persistentvolume/types.ts';
+export type { PersistentVolumeClaim } from './kubernetes/kinds/persistentvolumeclaim/types.ts';
+export type { Taint } from './kubernetes/kinds/pod/scheduling-types.ts';
+export type { Pod } from './kubernetes/kinds/pod/types.ts';
+export type { PodDisruptionBudget } from './kubernetes/kinds/poddisruptionbudget/strategy.ts';
+export type { PriorityClass } from './kubernetes/kinds/priorityclass/strategy.ts';
+export type { ReplicaSet } from './kubernetes/kinds/replicaset/strategy.ts';
+export type { ReplicationController } from './kubernetes/kinds/replicationcontroller/strategy.ts';
+export type { ResourceQuota } from './kubernetes/kinds/resourcequota/types.ts';
+export type { Binding as RoleBinding, Role } from './kubernetes/kinds/role/strategy.ts';
+export type { RuntimeClass } from './kubernetes/kinds/runtimeclass/strategy.ts';
+export type { Secret } from './kubernetes/kinds/secret/strategy.ts';
+export type { Service } from './kubernetes/kinds/service/types.ts';
+export type { ServiceAccount } from './kubernetes/kinds/serviceaccount/types.ts';
+export type { StatefulSet } from './kubernetes/kinds/statefulset/strategy.ts';
+export type { StorageClass } from './kubernetes/kinds/storageclass/strategy.ts';
+export type {
+  ApiRequest,
+  ApiResponse,
+  NonResourceRequest,
+  ResourceRequest,
+} from './kubernetes/protocol/apiserver.ts';
+export type { RuntimeHandler } from './kubernetes/protocol/runtime-handlers.ts';
+export type { Credential } from './node/images/challenge.ts';
+export type { NodeDescription } from './node/kubelet/node/node-object.ts';
+export type { CniOptions } from './platform/cluster/cni-options.ts';
+export type { JoinOptions } from './platform/cluster/machines/join.ts';
+export type { InstalledServer, InstallFiles, InstallOptions } from './platform/cluster/own-server.ts';
+export type { PushedImage } from './platform/cluster/push-image.ts';
+export type { ImageLayer } from './platform/io/images/image-archive.ts';
+export type { ImageContent } from './platform/io/images/image-push.ts';
+export { TextFileError } from './platform/io/text-file.ts';
+export type { Container, ContainerMain } from './programs/container/container.ts';
+export type { ContainerFiles } from './programs/container/container-files.ts';
+export type {
+  Input as ContainerInput,
+  Output as ContainerOutput,
+  Waiting as ContainerInputChunk,
+} from './programs/container/container-streams.ts';
+export type { ShellFiles } from './programs/container/shell-files.ts';
+export type { FileStats, Files, OpenFile } from './programs/shell/files.ts';
+export type { LogLevel } from './runtime/actor/effect.ts';
+export type { SendFailure, SendFailureCode, StreamEndReason } from './runtime/actor/failure.ts';
+export { AskFailedError, StreamEndedError } from './runtime/actor/failure.ts';
+export type { Flow } from './runtime/actor/flow.ts';
+export type { FaultRule } from './runtime/host/faults.ts';
+export type { ActorFault } from './runtime/host/host-world.ts';
+export type { ProgramUser } from './runtime/ports/programs-port.ts';
+export type {
+  ForwardedAnswer,
+  ForwardedRequest,
+  SimulatedExtension,
+} from './runtime/sim/simulated-extensions.ts';
+export type { SimulatedWebhook, WebhookReview } from './runtime/sim/simulated-webhooks.ts';
+export type { Event as StoreEvent } from './store/mvcc/event.ts';
+export type { KeyRange } from './store/mvcc/key-range.ts';
+export type { KeyValue, LeaseId, Revision } from './store/mvcc/key-value.ts';
+export type { Compare, Operation, OperationResult, Transaction } from './store/mvcc/transaction.ts';
+export type { Fence } from './store/replica/recipes/election.ts';
+export type { ReplicaSettings } from './store/replica/replica-options.ts';
+export type { StoreReply, StoreRequest, StoreStatus } from './store/replica/store-request.ts';
+
+const hint = clientNodeHint(process.versions.node);
+// process.emitWarning would write a moment later, and the failed import may have ended the process by then.
+if (hint !== null) process.stderr.write(`threemaster: ${hint}\n`);
+
+export { deleteKey, isAbsent, putKey, readKey, valueIs } from './cluster/api/transaction-parts.ts';

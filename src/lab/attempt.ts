@@ -1,0 +1,84 @@
+/** The outcome of an operation, for the figures and for the checks. */
+
+import { StatusError } from '../cluster/api/api-client.ts';
+import { StoreRequestError } from '../cluster/api/store-client.ts';
+import { WaitTimeoutError } from '../cluster/api/waits.ts';
+import { Cluster, partsOf } from '../cluster/cluster.ts';
+import { withinTime } from '../cluster/fabric/deadline.ts';
+import { isNotFound } from '../kubernetes/api/status-errors.ts';
+import type { OutcomeKind } from './core/stress/meter.ts';
+
+export type Attempt<T> =
+  | { readonly type: 'done'; readonly value: T }
+  | { readonly type: Exclude<OutcomeKind, 'done' | 'seen'>; readonly error: Error };
+
+/**
+ * Returns the outcome for an error of a cluster. An error that a cluster cannot cause under faults counts as a failure.
+ */
+function kindOf(error: unknown): Exclude<OutcomeKind, 'done' | 'seen'> {
+  if (error instanceof WaitTimeoutError) return 'late';
+  if (error instanceof StoreRequestError) return error.definite ? 'refused' : 'unclear';
+  const code = error instanceof StatusError ? error.status.code : codeOfClientNode(error);
+  if (code === undefined) return 'failed';
+  if (code === 409) return 'conflict';
+  // After a 504, the outcome is unknown. All other codes are answers, or mean that the request had no effect.
+  return code === 504 ? 'unclear' : 'refused';
+}
+
+/** Returns the status of an ApiException of @kubernetes/client-node. */
+function codeOfClientNode(error: unknown): number | undefined {
+  if (!(error instanceof Error && 'code' in error && 'body' in error && 'headers' in error)) return undefined;
+  return typeof error.code === 'number' ? error.code : undefined;
+}
+
+export async function attempt<T>(run: () => Promise<T>): Promise<Attempt<T>> {
+  try {
+    return { type: 'done', value: await run() };
+  } catch (error) {
+    return { type: kindOf(error), error: error instanceof Error ? error : new Error(String(error)) };
+  }
+}
+
+export function hadNoEffect({ type }: Attempt<unknown>): boolean {
+  return type === 'refused' || type === 'conflict';
+}
+
+/** Resolves with null if the object of a request does not exist. */
+export function unlessAbsent<T>(answer: Promise<T>): Promise<T | null> {
+  return answer.catch((error: unknown) => (isNotFound(error) ? null : Promise.reject(error)));
+}
+
+/** Makes several attempts at the same moment. Resolves with the results of those that succeed within a time. */
+export async function atOnce<T>(
+  cluster: Cluster,
+  count: number,
+  withinMs: number,
+  run: (turn: number) => Promise<T>,
+): Promise<readonly T[]> {
+  const [results, endMs] = [[] as T[], cluster.nowMs() + withinMs];
+  const attempts = Array.from({ length: count }, async (_, turn) => {
+    const outcome = await attempt(() => run(turn));
+    if (outcome.type === 'done' && cluster.nowMs() < endMs) results.push(outcome.value);
+  });
+  await withinTime<unknown>(partsOf(cluster).fabric, Promise.all(attempts), withinMs, null);
+  return [...results];
+}
+
+/**
+ * Looks until a result is final or the time is over, and resolves with the last result. By default, each pause is a
+ * quarter of the time waited, so that a long wait is cheap.
+ */
+export async function poll<T>(
+  cluster: Cluster,
+  look: () => T | Promise<T>,
+  isFinal: (result: T) => boolean,
+  withinMs: number,
+  pauseMs?: number,
+): Promise<T> {
+  for (const startMs = cluster.nowMs(); ; ) {
+    const result = await look();
+    const waitedMs = cluster.nowMs() - startMs;
+    if (isFinal(result) || waitedMs >= withinMs) return result;
+    await cluster.sleep(pauseMs ?? Math.max(50, Math.min(waitedMs / 4, withinMs - waitedMs)));
+  }
+}

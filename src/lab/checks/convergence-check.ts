@@ -1,0 +1,256 @@
+/** Waits until a cluster has done all that it owes, and reports what is still missing after a long time. */
+
+import type { ApiClient } from '../../cluster/api/api-client.ts';
+import { buildRequest } from '../../cluster/api/build-request.ts';
+import { StoreRequestError } from '../../cluster/api/store-client.ts';
+import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
+import { storePath } from '../../cluster/topology/names.ts';
+import { type KubeObject, uidOf } from '../../kubernetes/api/object-meta.ts';
+import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
+import { builtInRegistry, type ResourceInfo } from '../../kubernetes/kinds/registry.ts';
+import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
+import { memberOf } from '../../runtime/actor/address.ts';
+import { everyKey, type KeyRange, prefixRange, singleKey } from '../../store/mvcc/key-range.ts';
+import type { KeyValue, LeaseId, Revision } from '../../store/mvcc/key-value.ts';
+import { attempt } from '../attempt.ts';
+import { ClusterState } from '../core/checks/cluster-state.ts';
+import { canJudgeObjects, convergenceClaims, type Debt, Debts, objectDebts } from '../core/checks/convergence.ts';
+import { type Core, findCore } from '../core/checks/core.ts';
+import { containerFaults } from '../core/checks/pod-rules.ts';
+import { prefixOf, StoredObjects, versionsFault, versionsOf, viewOf } from '../core/checks/view.ts';
+import { type Finding, unknownFinding } from '../core/stress/verdict.ts';
+import { WorkloadInvariant } from '../core/stress/workload-invariant.ts';
+import type { ModelCheck } from './model-check.ts';
+import { readAt } from './stored-state.ts';
+
+export interface ConvergenceSources {
+  readonly cluster: Cluster;
+  /** Null on real threads. */
+  readonly model: ModelCheck | null;
+  /** Objects up to this revision existed before the run. */
+  readonly startRevision: number;
+  /** The time for a step of the cluster, in addition to its own timeouts. */
+  readonly patienceMs: number;
+  readonly isOver: () => boolean;
+}
+
+const pauseMinMs = 100;
+/** The pause between two looks is this share of the time waited, so that a long wait is cheap. */
+const pauseShare = 0.25;
+/** Short faults may still be there when the clients end. */
+const coreWithinMs = 5_000;
+const answerWithinMs = 2_000;
+/** Only the leader can answer that this lease does not exist. */
+const absentLease = Number.MAX_SAFE_INTEGER as LeaseId;
+/** Watch caches are compared for these resources, and for those that have changed. */
+const usualResources: ReadonlySet<string> = new Set(['configmaps', 'pods']);
+
+export class ConvergenceCheck {
+  readonly #sources: ConvergenceSources;
+  readonly #cluster: Cluster;
+  readonly #objects: StoredObjects;
+  readonly #servers = new Map<string, ApiClient>();
+  /** The claims that a look has tested. */
+  readonly #tested = new Set<Debt['claim']>();
+
+  constructor(sources: ConvergenceSources) {
+    this.#sources = sources;
+    this.#cluster = sources.cluster;
+    this.#objects = sources.model?.objects ?? new StoredObjects();
+  }
+
+  /** `duringFaults`: tests only a cluster that has faults and a core, and returns only violations. */
+  async findings(duringFaults: boolean): Promise<readonly Finding[]> {
+    const cluster = this.#cluster;
+    const { timing, etcd } = partsOf(cluster).options;
+    const patienceMs = this.#sources.patienceMs + timing.nodeGraceMs + 4 * timing.jobBackoffMs;
+    const debts = new Debts();
+    let [startMs, fewest, former] = [cluster.nowMs(), Number.POSITIVE_INFINITY, ''];
+    const firstMs = startMs;
+    for (let core = coreOf(cluster); !this.#sources.isOver(); core = coreOf(cluster)) {
+      const hasCore = core.masters.length > 0;
+      if (duringFaults ? core.isWhole || (!hasCore && cluster.nowMs() - firstMs > coreWithinMs) : !hasCore) return [];
+      const found = hasCore ? await this.#look(core) : [];
+      debts.take(found, cluster.nowMs());
+      if (hasCore && found.length === 0) break;
+      // The cluster gets the whole time again after each change of its faults, and while it works off a backlog.
+      const shape = JSON.stringify([core.masters, [...core.nodes]]);
+      if (shape !== former || found.length < fewest) [startMs, fewest, former] = [cluster.nowMs(), found.length, shape];
+      const waitedMs = cluster.nowMs() - startMs;
+      if (waitedMs >= patienceMs) break;
+      await cluster.sleep(Math.max(pauseMinMs, waitedMs * pauseShare));
+    }
+    const lasting = this.#sources.isOver() ? [] : debts.since(cluster.nowMs() - patienceMs / 2);
+    const findings = Object.entries(convergenceClaims).flatMap(([name, text]) => {
+      const claim = new WorkloadInvariant('cluster', text, () => cluster.nowMs());
+      const own = lasting.filter((debt) => debt.claim === name);
+      if (etcd !== null && name === 'progress' && own[0]) return [unknownFinding('cluster', text, own[0].text)];
+      for (const debt of own) claim.note(duringFaults ? `${debt.text}, while faults of a minority last` : debt.text);
+      return own.length > 0 || this.#tested.has(name as Debt['claim']) ? [claim.finding()] : [];
+    });
+    return findings.filter(({ outcome }) => !duringFaults || outcome === 'violated');
+  }
+
+  /** Asks the members only when the objects are in order, because that takes many messages. */
+  async #look(core: Core): Promise<readonly Debt[]> {
+    const { model, startRevision } = this.#sources;
+    this.#tested.add('progress');
+    const read = await attempt(async () => {
+      const revision = model?.log.revision ?? (await this.#cluster.store.revision());
+      return { revision: revision as Revision, keyValues: await this.#read(everyKey, revision) };
+    });
+    if (read.type !== 'done') return [debt('progress', 'the store does not answer', read.error.message)];
+    const { revision, keyValues } = read.value;
+    const stored = keyValues.filter(({ key }) => key.startsWith('/registry/'));
+    const state = this.#stateOf(stored, core);
+    const older = stored
+      .filter((each) => each.createRevision <= startRevision)
+      .map((each) => uidOf(this.#objects.of(each)));
+    const isJudged = canJudgeObjects(state) && !(await this.#isFull());
+    const debts = isJudged ? objectDebts(state, new Set(older)) : [];
+    if (isJudged && core.nodes.size > 0) this.#tested.add('pods');
+    if (isJudged && partsOf(this.#cluster).options.controllers.length > 0)
+      this.#tested.add('workloads').add('deletions');
+    if (debts.length > 0) return debts;
+    this.#tested.add('leases').add('caches');
+    const live = [...core.nodes.keys()].filter((node) => core.nodes.get(node) === 'live');
+    const found = await Promise.all([
+      ...core.masters.map((master) => this.#masterDebts(master, stored)),
+      ...(isJudged && state.facts.components.has('kubelet') ? live : []).map((node) => this.#nodeDebts(node, state)),
+      this.#storeDebts(core, keyValues, revision),
+    ]);
+    return [...found.flat(), ...this.#informerDebts(new Set([...core.masters, ...live]))];
+  }
+
+  #stateOf(stored: readonly KeyValue[], { nodes }: Core): ClusterState {
+    const { options, fabric } = partsOf(this.#cluster);
+    const { scheduler, stages, runtime, machines } = options;
+    const isDefault = scheduler?.modules.length === 0 && Object.keys(scheduler.configuration).length === 0;
+    const components = [
+      ...options.controllers,
+      isDefault ? 'scheduler' : '',
+      stages.manifests.length > 0 ? '' : 'kubelet',
+    ];
+    const hasSimulatedContainers = [{ runtime }, ...machines].every(
+      (each) => (each.runtime ?? runtime) === 'simulated',
+    );
+    const objects = stored.map((each) => this.#objects.of(each)).filter(({ metadata }) => metadata.uid !== undefined);
+    return new ClusterState(objects, {
+      components: new Set(components),
+      nodes,
+      hasSimulatedContainers,
+      wallMs: fabric.wallMs(),
+    });
+  }
+
+  /** A full store refuses the writes of controllers and kubelets. */
+  async #isFull(): Promise<boolean> {
+    const read = await attempt(() => this.#cluster.store.request({ type: 'status' }, 'status'));
+    return read.type === 'done' && read.value.status.isFull;
+  }
+
+  /** The API server answers with the present state, which is that of the store. */
+  async #masterDebts(master: string, stored: readonly KeyValue[]): Promise<readonly Debt[]> {
+    const api = this.#servers.get(master) ?? this.#cluster.apiOf(master);
+    this.#servers.set(master, api);
+    const changed = stored.filter(({ modRevision }) => modRevision > this.#sources.startRevision);
+    const isCompared = (info: ResourceInfo): boolean =>
+      usualResources.has(info.resource) || changed.some(({ key }) => key.startsWith(prefixOf(info)));
+    const resources = ['', 'apps', 'batch'].flatMap((group) => builtInRegistry().resourcesOf({ group, version: 'v1' }));
+    const compared = resources
+      .filter((info) => info.resource !== 'events' && isCompared(info))
+      .map(async (info) => {
+        const read = await attempt(async () => {
+          const list = await api.request(buildRequest('list', info, { namespace: '' }, { output: 'leanMetadata' }));
+          const wanted = await this.#read(prefixRange(prefixOf(info)), Number(list.metadata.resourceVersion));
+          return versionsFault(versionsOf(prefixOf(info), list['items'] as readonly KubeObject[]), wanted);
+        });
+        if (read.type !== 'done')
+          return [debt('progress', `${master} does not list ${info.resource}`, read.error.message)];
+        return read.value === null ? [] : [debt('caches', `the cache of ${info.resource} at ${master}`, read.value)];
+      });
+    return (await Promise.all(compared)).flat();
+  }
+
+  async #nodeDebts(node: string, state: ClusterState): Promise<readonly Debt[]> {
+    const { bridge, fabric } = partsOf(this.#cluster);
+    const outcome = await fabric.drive(bridge.ask(runtimeOf(node), { type: 'list', request: null }, answerWithinMs));
+    if (outcome.type !== 'reply') return [debt('pods', `the runtime of ${node} does not answer`, outcome.failure.code)];
+    const changes = this.#sources.model?.log.between(0, Infinity, '/registry/pods/') ?? [];
+    const deleted = changes.flatMap(({ type, previous }) =>
+      type === 'delete' && previous ? [this.#objects.of(previous) as Pod] : [],
+    );
+    const faults = containerFaults(node, outcome.reply.containers, state, deleted);
+    return Array.from(faults, ([id, text]) => ({ claim: 'pods', id, text }));
+  }
+
+  /** Each replica commits a write that changes nothing, passes on a renewal, and has the same keys and leases. */
+  async #storeDebts({ masters }: Core, keyValues: readonly KeyValue[], revision: Revision): Promise<readonly Debt[]> {
+    const { store } = this.#cluster;
+    const hasReplicas = partsOf(this.#cluster).options.etcd === null;
+    const digests = new Set<string>();
+    const asked = masters.map(async (master) => {
+      const options = { replica: storePath(master), timeoutMs: answerWithinMs };
+      const read = await attempt(async () => {
+        const nothing = { type: 'deleteRange', range: singleKey('\0no such key'), previous: false } as const;
+        await store.transaction({ compares: [], success: [nothing], failure: [] }, options);
+        await store.request({ type: 'leaseKeepAlive', id: absentLease }, 'leaseKept', options).catch((error) => {
+          if (!(error instanceof StoreRequestError && error.code === 'leaseNotFound')) throw error;
+        });
+        if (hasReplicas) digests.add((await store.request({ type: 'hash', revision }, 'hash', options)).digest);
+        return new Set((await store.request({ type: 'leaseList' }, 'leases', options)).ids);
+      });
+      if (read.type !== 'done') return [debt('progress', `${options.replica} does not serve`, read.error.message)];
+      const stray = keyValues.filter(({ lease }) => lease !== 0 && !read.value.has(lease));
+      return stray.map(({ key, lease }) => debt('leases', key, `its lease ${lease} is gone at ${master}`));
+    });
+    const debts = (await Promise.all(asked)).flat();
+    return digests.size > 1 ? [...debts, debt('caches', 'the replicas differ', `at revision ${revision}`)] : debts;
+  }
+
+  /** An informer has the objects of the store, and has told its subscriber of them. Only a simulation shows them. */
+  #informerDebts(members: ReadonlySet<string>): readonly Debt[] {
+    const { model } = this.#sources;
+    if (model === null) return [];
+    return model.informers().flatMap(({ path, informer, told }) => {
+      const isDue = informer.revision > 0 && members.has(memberOf(path));
+      const view = isDue ? viewOf(model.log, model.objects, informer.selection) : null;
+      if (view === null) return [];
+      const stored = view.at(model.log.revision);
+      const faultOf = (objects: Iterable<KubeObject>): string | null =>
+        versionsFault(versionsOf(view.prefix, objects), stored);
+      const [cached, known] = [faultOf(informer.indexer.values()), faultOf(told.values())];
+      const text = `${cached === null ? 'the subscriber of ' : ''}an informer of ${path} ${cached ?? known}`;
+      return known === null && cached === null
+        ? []
+        : [{ claim: 'caches', id: `${path} ${view.prefix}`, text } as const];
+    });
+  }
+
+  async #read(range: KeyRange, revision: number): Promise<readonly KeyValue[]> {
+    return this.#sources.model?.log.range(range, revision) ?? readAt(this.#cluster, range, revision);
+  }
+}
+
+/** Returns the part of the cluster that must work with the present faults. */
+function coreOf(cluster: Cluster): Core {
+  const { faults, parts } = runningOf(cluster);
+  const { roster, options } = parts;
+  const [masters, nodes] = [cluster.masters(), cluster.nodes()];
+  return findCore({
+    masters,
+    voters: masters.filter((master) => !roster.beganAsLearner(master)),
+    // With an etcd, any master is enough.
+    possibleVoters: options.etcd === null ? roster.replicas() : [],
+    nodes,
+    rules: faults.rules(),
+    isImpaired: (member) => faults.stopsClients || faults.refusesWrites || faults.isImpaired(member),
+    isStopped: (path) => faults.isStopped(path),
+    // A master that joins or leaves may have no actors.
+    partsOf: (member) => (masters.includes(member) || nodes.includes(member) ? faults.partsOf(member) : [member]),
+  });
+}
+
+function debt(claim: Debt['claim'], id: string, detail: string): Debt {
+  return { claim, id, text: `${id}: ${detail}` };
+}

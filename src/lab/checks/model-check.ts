@@ -1,0 +1,205 @@
+/**
+ * Compares every answer and watch event in a simulated cluster with the committed log, whoever the client is, and the
+ * messages between replicas with the rules of Raft. It only listens, so the run is the same as without it.
+ */
+
+import { filter, type Observable, Subject, startWith } from 'rxjs';
+import type { ExposedInformer } from '../../kubernetes/informers/exposed-informer.ts';
+import { parseWatchEvents } from '../../kubernetes/informers/watch-event.ts';
+import type { ApiResponse, ApiStreamItem } from '../../kubernetes/protocol/apiserver.ts';
+import type { WatchRequest } from '../../kubernetes/protocol/store.ts';
+import { sendFailures } from '../../runtime/actor/failure.ts';
+import type { Body } from '../../runtime/actor/protocol.ts';
+import { operation } from '../../runtime/host/envelope.ts';
+import type { SentMessage } from '../../runtime/host/inspector.ts';
+import type { Universe } from '../../runtime/sim/universe.ts';
+import type { Event } from '../../store/mvcc/event.ts';
+import { prefixRange } from '../../store/mvcc/key-range.ts';
+import type { Replica } from '../../store/replica/replica.ts';
+import type { StoreReply, StoreRequest } from '../../store/replica/store-request.ts';
+import { ApiModel } from '../core/checks/api-model.ts';
+import { CommittedLog } from '../core/checks/committed-log.ts';
+import { RaftModel } from '../core/checks/raft-model.ts';
+import { StoreLedger } from '../core/checks/store-ledger.ts';
+import { ReplicaFollower, storeReplyFault, storeWatchJudge } from '../core/checks/store-model.ts';
+import { StoredObjects } from '../core/checks/view.ts';
+import { raftMessageOf } from '../core/engine/flood.ts';
+import { apiRequestIn } from '../core/replay/messages/describe.ts';
+import { isStore } from '../core/replay/places.ts';
+import { namesInText } from '../core/stress/names.ts';
+import type { Sight } from '../core/stress/verdict.ts';
+
+/** An open question or watch. `judge` returns what is wrong with an answer or an item, or null. */
+interface Exchange {
+  readonly client: string;
+  readonly server: string;
+  readonly judge: (body: never, serverThread: string) => string | null;
+  /** Judges the news that the question has not arrived. */
+  readonly judgeLoss?: () => string | null;
+}
+
+type Claim = { readonly note: (violation: string, sight: Partial<Sight>) => void };
+
+type Judges = Pick<Exchange, 'judge' | 'judgeLoss'>;
+
+export class ModelCheck {
+  readonly log = new CommittedLog();
+  readonly objects = new StoredObjects();
+  /** The error that has ended the check, or null. */
+  failure: string | null = null;
+  readonly #universe: Universe;
+  readonly #claim: Claim;
+  readonly #confirmsReads: boolean;
+  readonly #api = new ApiModel(this.log, this.objects);
+  readonly #changes$ = new Subject<Event>();
+  readonly #ledger = new StoreLedger();
+  readonly #raft = new RaftModel();
+  readonly #known = new WeakSet<Replica>();
+  readonly #replicas = new ReplicaFollower(this.log, (change) => {
+    this.#note('the store', this.#ledger.committed(change, this.#universe.nowMs));
+    this.#changes$.next(change);
+  });
+  /** Once a clock has run too fast, leases can end early. */
+  #hasDrifted = false;
+  /** By the thread of the client and its number for the exchange. */
+  readonly #asks = new Map<string, Exchange>();
+  readonly #streams = new Map<string, Exchange>();
+
+  /** `confirmsReads` is false if leaders trust their leases. */
+  constructor(universe: Universe, claim: Claim, confirmsReads: boolean) {
+    this.#confirmsReads = confirmsReads;
+    this.#universe = universe;
+    this.#claim = claim;
+    for (const { thread, path } of this.#actors()) this.#follow(thread, path);
+    for (const message of universe.messages.subscriptions.values()) this.#take(message, false);
+    universe.messages.listeners.add(this.#listener);
+  }
+
+  close(): void {
+    this.#universe.messages.listeners.delete(this.#listener);
+  }
+
+  /** Emits the existing keys with a prefix, and then each change when the first replica has applied it. */
+  changesOf(prefix: string): Observable<Event> {
+    const existing = this.log.range(prefixRange(prefix), this.log.revision);
+    return this.#changes$.pipe(
+      filter(({ keyValue }) => keyValue.key.startsWith(prefix)),
+      startWith(...existing.map((keyValue): Event => ({ type: 'put', keyValue, previous: null }))),
+    );
+  }
+
+  /** Returns the informers of all actors, each with the path of its actor. */
+  informers(): readonly (ExposedInformer & { readonly path: string })[] {
+    return this.#actors().flatMap(({ thread, path }) =>
+      this.#exposed<ExposedInformer>(thread, path, 'informer').map((exposed) => ({ path, ...exposed })),
+    );
+  }
+
+  #actors(): readonly { readonly thread: string; readonly path: string }[] {
+    return this.#universe
+      .threads()
+      .flatMap(({ name, host }) => host.inspect().actors.map(({ path }) => ({ thread: name, path })));
+  }
+
+  #exposed<T>(thread: string, path: string, type: string): T[] {
+    const exposed = this.#universe.thread(thread)?.host.cellAt(path)?.context.exposed ?? [];
+    return [...exposed].filter(([, its]) => its === type).map(([state]) => state as T);
+  }
+
+  /** An error here would count as one of the sender. */
+  readonly #listener = (message: SentMessage): void => {
+    try {
+      this.#hasDrifted ||= this.#universe.hostFaults.clocks.some(({ rate }) => rate > 1);
+      if (this.#hasDrifted) this.#ledger.forgetLeases();
+      this.#follow(message.thread, message.from, raftMessageOf(message.envelope));
+      this.#take(message, true);
+    } catch (error) {
+      this.failure = String(error);
+      this.close();
+    }
+  };
+
+  #follow(thread: string, path: string, raft: ReturnType<typeof raftMessageOf> = null): void {
+    const [replica] = isStore(path) ? this.#exposed<Replica>(thread, path, 'replica') : [];
+    if (replica === undefined) return;
+    if (!this.#known.has(replica)) this.#note(path, this.#raft.restarted(replica.status()));
+    this.#known.add(replica);
+    this.#note(path, this.#replicas.follow(replica.keyspace));
+    this.#note(path, raft && this.#raft.sent(raft, () => replica.status()));
+  }
+
+  #take({ thread, peer, from, to, envelope }: SentMessage, isNew: boolean): void {
+    switch (envelope[0]) {
+      case operation.ask:
+      case operation.subscribe: {
+        const exchanges = envelope[0] === operation.ask ? this.#asks : this.#streams;
+        const judges = isStore(to)
+          ? this.#storeJudges(to, envelope[6], isNew)
+          : this.#apiJudges(to, envelope[6], isNew);
+        if (judges === null) exchanges.delete(`${thread} ${envelope[4]}`);
+        else exchanges.set(`${thread} ${envelope[4]}`, { client: from, server: to, ...judges });
+        return;
+      }
+      case operation.reply:
+        this.#judge(this.#asks.get(`${peer} ${envelope[1]}`), thread, from, envelope[2]);
+        return void this.#asks.delete(`${peer} ${envelope[1]}`);
+      case operation.askFailed:
+        if (sendFailures[envelope[2]].definite)
+          this.#note(from, this.#asks.get(`${peer} ${envelope[1]}`)?.judgeLoss?.() ?? null);
+        return void this.#asks.delete(`${peer} ${envelope[1]}`);
+      case operation.item:
+        return this.#judge(this.#streams.get(`${peer} ${envelope[1]}`), thread, from, envelope[3]);
+      case operation.ended:
+        return void this.#streams.delete(`${peer} ${envelope[1]}`);
+    }
+  }
+
+  #judge(exchange: Exchange | undefined, thread: string, from: string, body: unknown): void {
+    if (exchange?.server === from)
+      this.#note(from, exchange.judge(body as never, thread), `; its client is ${exchange.client}`);
+  }
+
+  /** Stories name an object by its resource, namespace and name. */
+  #note(culprit: string, fault: string | null, rest = ''): void {
+    if (fault === null) return;
+    const names = namesInText(fault.replace(/\/registry\/(apps\/|batch\/|policy\/|\w+\.[\w.]+\/)?/g, ''));
+    this.#claim.note(`${culprit} ${fault}${rest}`, { names, message: this.#universe.messages.last });
+  }
+
+  #storeJudges(server: string, { type, request }: Body, isNew: boolean): Judges | null {
+    const { log } = this;
+    const known = log.revision;
+    if (type === 'watch') return { judge: storeWatchJudge(log, (request as WatchRequest).options, isNew) };
+    if (type !== 'request') return null;
+    const settle = this.#ledger.asked(request as StoreRequest, this.#universe.nowMs);
+    const leaderFault = this.#confirmsReads && needsLeader(request as StoreRequest) ? this.#raft.asked() : null;
+    const judge = (reply: StoreReply, thread: string): string | null => {
+      const fault = settle(reply) ?? storeReplyFault(log, request as StoreRequest, reply, known);
+      if (fault !== null || leaderFault === null || reply.type === 'failed') return fault;
+      const [replica] = this.#exposed<Replica>(thread, server, 'replica');
+      return replica === undefined ? null : leaderFault(replica.status());
+    };
+    return { judge, judgeLoss: () => settle(null) };
+  }
+
+  #apiJudges(server: string, body: Body, isNew: boolean): Judges | null {
+    const known = this.log.revision;
+    const asked = apiRequestIn(server, body);
+    if (asked?.type !== 'resource') return null;
+    if (body.type === 'call') return { judge: (response: ApiResponse) => this.#api.replyFault(asked, response, known) };
+    if (asked.verb !== 'watch') return null;
+    const judgeEvent = this.#api.watchJudge(asked, isNew ? known : null);
+    let isRefused = false;
+    const judge = (item: ApiStreamItem): string | null => {
+      if (item.type === 'head') isRefused = item.status !== 200;
+      if (item.type === 'head' || isRefused) return null;
+      const faults = parseWatchEvents(item.bytes, this.#universe.memo).map(judgeEvent);
+      return faults.find((fault) => fault !== null) ?? null;
+    };
+    return { judge };
+  }
+}
+
+function needsLeader(request: StoreRequest): boolean {
+  return request.type === 'range' ? !request.serializable : ['readRevision', 'leaseKeepAlive'].includes(request.type);
+}

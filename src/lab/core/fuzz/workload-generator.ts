@@ -1,0 +1,220 @@
+/**
+ * Generates the trials of `fuzz` for workloads. All set-ups get about the same CPU time, measured in messages, and
+ * begin with short runs. Some trials are an earlier run that reached something new, with one more fault. The run is the
+ * same up to the new fault, so its messages have known numbers.
+ */
+
+import { assert, must } from '../../../base/assert.ts';
+import { Random } from '../../../base/random.ts';
+import type { TargetType } from '../../../cluster/core/faults/kinds.ts';
+import type { FaultStep } from '../../../cluster/core/faults/plan.ts';
+import type { Trial } from '../engine/trial.ts';
+import { clusterFaults } from '../engine/trial.ts';
+import type { InjectionPoint } from './coverage.ts';
+import type { FaultChoice, TargetNames } from './draw-faults.ts';
+import {
+  drawChoice,
+  drawFault,
+  drawLasting,
+  drawSteps,
+  faultChoices,
+  faultLabel,
+  oneBehind,
+  targetType,
+} from './draw-faults.ts';
+import type { Feedback, FuzzGenerator } from './feedback.ts';
+
+/** A kind of trial, without seed and faults. */
+export interface Setup extends Pick<Trial, 'module' | 'options'> {
+  /** Null if each trial chooses its masters and learners. */
+  readonly masters: number | null;
+  readonly nodes: number;
+  /** The parts of each master, such as `store`. */
+  readonly parts: readonly string[];
+  /** The length of the longest runs. */
+  readonly seconds: number;
+}
+
+/** A run that has ended. */
+interface KnownRun extends Pick<Feedback, 'injectionPoints' | 'newPoints'> {
+  readonly trial: Trial;
+  /** How often a trial was made from this run. */
+  draws: number;
+}
+
+/** The runs of one set-up. */
+interface Corpus {
+  readonly setup: Setup;
+  known: KnownRun[];
+  /** Known after the first run. */
+  clients: readonly string[];
+  /** How often a fault was injected at each kind of message. */
+  readonly tried: Map<string, number>;
+  begun: number;
+  ended: number;
+  messages: number;
+}
+
+/** The chance that a trial is a new one, and not an earlier run with one more fault. */
+const freshChance = 0.6;
+/** The first runs of a set-up are new ones, and have these shares of its length. Many bugs show at once. */
+const firstShares = [0.125, 0.5, 1];
+/** A short run with a light load has about this many messages. */
+const messagesUsual = 3_000;
+const stepsMax = 25;
+const seedMax = 2 ** 31;
+/** The number of runs of a set-up that are kept for further trials. */
+const knownMax = 100;
+/** Most bugs of replication need three voters, and larger clusters cost more. */
+const sizes = [
+  [1, 0],
+  [2, 0],
+  [3, 1],
+  [4, 0],
+  [4, 1],
+  [5, 0],
+  [5, 2],
+] as const;
+const otherSizeChance = 0.35;
+const clientChoices = faultChoices.filter(({ target }) => target === 'client');
+/** The chance that a member has a fault until the others have converged without it. */
+const lastingChance = 0.3;
+
+export class WorkloadGenerator implements FuzzGenerator {
+  readonly aims: readonly string[];
+  readonly #random: Random;
+  readonly #corpora: readonly Corpus[];
+  readonly #running = new Map<Trial, Corpus>();
+  #undrawn = faultChoices;
+  #otherSizes = 0;
+
+  /** Earlier set-ups get their first runs sooner. */
+  constructor(setups: readonly Setup[], random: Random) {
+    assert(setups.length > 0, 'a search needs a set-up');
+    const empty = { clients: [], begun: 0, ended: 0, messages: 0 };
+    this.#corpora = setups.map((setup) => ({ setup, known: [], tried: new Map(), ...empty }));
+    this.#random = random;
+    const ofSizes = setups.some(({ masters }) => masters === null) ? sizes : [];
+    const faults = faultChoices.map(({ fault, target }) => faultLabel(fault, target));
+    this.aims = [
+      ...new Set([...faults, ...ofSizes.flatMap(([masters, learners]) => sizeLabels({ masters, learners }))]),
+    ];
+  }
+
+  next(): Trial {
+    const spent = this.#corpora.map(spentBy);
+    const corpus = this.#corpora[spent.indexOf(Math.min(...spent))] as Corpus;
+    corpus.begun += 1;
+    const [best] = corpus.known.toSorted(byWorth);
+    const isFresh = best === undefined || corpus.begun <= firstShares.length || this.#random.chance(freshChance);
+    const trial = (isFresh ? null : this.#continued(corpus, best)) ?? this.#fresh(corpus);
+    this.#running.set(trial, corpus);
+    return trial;
+  }
+
+  learn(trial: Trial, { messages, newPoints, hasFailed, injectionPoints, clients }: Feedback): void {
+    const corpus = must(this.#running.get(trial), 'a trial was generated, and ends once');
+    this.#running.delete(trial);
+    corpus.ended += 1;
+    corpus.messages += messages;
+    if (clients.length > corpus.clients.length) corpus.clients = clients;
+    if (!hasFailed && injectionPoints.length > 0) corpus.known.push({ trial, injectionPoints, newPoints, draws: 0 });
+    if (corpus.known.length > knownMax) corpus.known = corpus.known.toSorted(byWorth).slice(0, knownMax / 2);
+  }
+
+  #fresh({ setup, begun, clients }: Corpus): Trial {
+    const random = this.#random;
+    const { module, nodes, parts } = setup;
+    const seconds = Math.ceil(setup.seconds * 10 * (firstShares[begun - 1] ?? 1)) / 10;
+    const [masters, learners] = this.#size(begun);
+    const options = { ...setup.options, ...(setup.masters === null ? { masters, learners } : {}), seconds };
+    const names = {
+      master: numbered('master', setup.masters ?? masters),
+      node: numbered('node', nodes),
+      part: parts,
+      client: clients,
+    };
+    // Many bugs need no failure, and failures would only keep the clients from their work.
+    const steps =
+      begun === 1 ? [oneBehind(seconds)] : drawSteps(this.#choose(names, module !== null), names, seconds, random);
+    const trial = { seed: random.integer(1, seedMax), subject: 'workloads', module, options, steps } as const;
+    if (module !== null || begun === 1 || !random.chance(lastingChance)) return trial;
+    const victim = random.pick(['leader', 'random master', ...names.node.slice(0, 1)]);
+    const lasting = drawLasting(victim, seconds, random);
+    return { ...trial, options: { ...options, liveness: true }, steps: [...steps, lasting] };
+  }
+
+  /** Returns the number of masters, and of the learners among them. The other sizes take turns. */
+  #size(begun: number): readonly [number, number] {
+    if (begun <= firstShares.length || !this.#random.chance(otherSizeChance)) return [3, 0];
+    this.#otherSizes += 1;
+    return sizes[this.#otherSizes % sizes.length] ?? [3, 0];
+  }
+
+  /**
+   * Chooses the faults of a run. One of them is new, until all have been drawn. The cluster is not the suspect in the
+   * test of a user, so half of its runs have faults of its clients.
+   */
+  #choose(names: TargetNames, isOwn: boolean): readonly [FaultChoice, FaultChoice] {
+    const random = this.#random;
+    const any = (): FaultChoice => must(drawChoice(names, random), 'every cluster has a master');
+    const first = isOwn && random.chance(0.5) ? drawChoice(names, random, clientChoices) : undefined;
+    const chosen = [first ?? any(), drawChoice(names, random, this.#undrawn) ?? any()] as const;
+    this.#undrawn = this.#undrawn.filter((choice) => !chosen.includes(choice));
+    return chosen;
+  }
+
+  #continued(corpus: Corpus, known: KnownRun): Trial | null {
+    known.draws += 1;
+    const { trial, injectionPoints } = known;
+    // A fault before an earlier one at a message would change which message that is.
+    const last = Math.max(0, ...(clusterFaults(trial)?.steps ?? []).map(({ message = 0 }) => message));
+    const later = injectionPoints.filter(({ number }) => number > last);
+    if (later.length === 0 || trial.steps.length >= stepsMax) return null;
+    // The former steps keep their places in the plan, from which their random choices follow.
+    return { ...trial, steps: [...trial.steps, this.#stepAt(later, corpus, trial)] };
+  }
+
+  /** Chooses a kind of message that had the fewest faults. Otherwise it would nearly always be a heartbeat. */
+  #stepAt(points: readonly InjectionPoint[], { tried, setup }: Corpus, { options }: Trial): FaultStep {
+    const countOf = ({ kind }: InjectionPoint): number => tried.get(kind) ?? 0;
+    const fewest = Math.min(...points.map(countOf));
+    const { number, kind, members } = this.#random.pick(points.filter((point) => countOf(point) === fewest));
+    tried.set(kind, fewest + 1);
+    // A plan can only name the masters that exist when it begins.
+    const masters = numbered('master', setup.masters ?? Number(options['masters']));
+    const of = (type: TargetType): readonly string[] => members.filter((member) => targetType(member) === type);
+    const master = of('master').filter((name) => masters.includes(name));
+    const names = {
+      master: master.length > 0 ? master : masters,
+      node: of('node'),
+      client: of('client'),
+      part: setup.parts,
+    };
+    const choice = must(drawChoice(names, this.#random), 'every cluster has a master');
+    return { message: number, ...drawFault(choice, names, Number(options['seconds']), this.#random) };
+  }
+}
+
+/** Returns the size of a cluster in the words of a report. */
+export function sizeLabels({ masters, learners = 0 }: Trial['options']): readonly string[] {
+  return [masters === 1 ? '1 master' : `${masters} masters`, ...(learners === 0 ? [] : ['learners'])];
+}
+
+function numbered(type: string, count: number): readonly string[] {
+  return Array.from({ length: count }, (_, index) => `${type}-${index}`);
+}
+
+/** Returns the messages of a set-up so far, with an estimate for the runs that have not ended. */
+function spentBy({ begun, ended, messages }: Corpus, index: number): number {
+  return (ended === 0 ? messagesUsual : messages / ended) * begun + index;
+}
+
+/** Prefers runs that reached something new, and that were used less often. */
+function byWorth(one: KnownRun, other: KnownRun): number {
+  return worthOf(other) - worthOf(one);
+}
+
+function worthOf({ newPoints, draws }: KnownRun): number {
+  return (newPoints + 1) / (draws + 1) ** 2;
+}

@@ -1,0 +1,76 @@
+/** A controller with its scenario as the subject of a trial. */
+
+import type { Cluster } from '../../cluster/cluster.ts';
+import { poll } from '../attempt.ts';
+import { crashGrammar } from '../core/crashes/crash-point.ts';
+import type { CrashRun } from '../core/crashes/crash-report.ts';
+import type { Trial } from '../core/engine/trial.ts';
+import { controllerPath } from '../core/replay/places.ts';
+import { bareVerdict, type StressVerdict } from '../core/stress/verdict.ts';
+import { WorkloadInvariant } from '../core/stress/workload-invariant.ts';
+import { errorText } from '../core/texts.ts';
+import type { TrialSubject } from '../subject.ts';
+import { withTimers } from '../timers/with-timers.ts';
+import { ControllerRun } from './controller-run.ts';
+import { type CrashOptions, completeOptions } from './options.ts';
+import { whileTakingUncaught } from './uncaught.ts';
+
+/** A controller without requests for this time is done. It is longer than the delay of a late watch. */
+const quietMs = 2_000;
+const checkAgainMs = 1_000;
+
+/** Rejects with ClusterOptionsError for invalid options, and with RangeError for an invalid fault. */
+export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
+  const options = await completeOptions<CrashOptions>('controller', trial.module, trial.options);
+  const points = crashGrammar.faultsOf(trial);
+  const explore: TrialSubject['run'] = async (cluster, { faults, tell }) => {
+    const over = new AbortController();
+    const failing = faults === null ? null : cluster.faults.run(faults, { signal: over.signal });
+    // Its error is thrown after the run, and is not the controller's.
+    failing?.catch(() => {});
+    const controller = new ControllerRun(cluster, options.controller, points, tell);
+    await options.prepare?.(cluster);
+    const play = (): Promise<string | null> => runScenario(options, cluster, controller);
+    const wrong = await whileTakingUncaught((error) => controller.fail(error), play);
+    // Must come before the stop of the cluster, which the controller would notice.
+    controller.end();
+    const { asked: requests, isHit, steps } = controller;
+    const run: CrashRun = { point: points[0] ?? null, points, isHit, steps, wrong };
+    const verdict = crashVerdict(run, trial.seed ?? 0, cluster.nowMs());
+    over.abort();
+    await failing;
+    return { verdict, controller: { run, requests } };
+  };
+  return {
+    cluster: { ...options.cluster, ...(options.bugs === undefined ? {} : { bugs: options.bugs }) },
+    run: (cluster, context) => withTimers(cluster, options.fakeTimers ?? false, () => explore(cluster, context)),
+  };
+}
+
+/** Resolves with the error of the scenario or of the check, or null. A check that fails is repeated. */
+async function runScenario(options: CrashOptions, cluster: Cluster, controller: ControllerRun): Promise<string | null> {
+  const { scenario, check, settleMs = 10_000 } = options;
+  const errorOf = (run: (cluster: Cluster) => unknown): Promise<string | null> =>
+    Promise.resolve(cluster)
+      .then(run)
+      .then(() => null, errorText);
+  controller.start();
+  const failure = await errorOf(scenario);
+  if (failure !== null) return `the scenario failed: ${failure}`;
+  const deadlineMs = cluster.nowMs() + settleMs;
+  const look = async (): Promise<string | null> => {
+    while (controller.quietMs < quietMs && cluster.nowMs() < deadlineMs)
+      // Rounds up to whole milliseconds. The clock has fractions, and a very short sleep would not advance it.
+      await cluster.sleep(Math.ceil(quietMs - controller.quietMs));
+    return errorOf(check);
+  };
+  return poll(cluster, look, (wrong) => wrong === null, settleMs, checkAgainMs);
+}
+
+/** Returns one run in the form of a stress run, which `replay` can explain. `endMs` is the time of the last check. */
+function crashVerdict({ points, wrong }: CrashRun, seed: number, endMs: number): StressVerdict {
+  const claim = points.length === 0 ? 'it works if nothing goes wrong' : `it survives '${crashGrammar.text(points)}'`;
+  const invariant = new WorkloadInvariant('controller', claim, () => endMs);
+  invariant.note(wrong, { names: [controllerPath] });
+  return bareVerdict([invariant.finding()], seed, endMs);
+}

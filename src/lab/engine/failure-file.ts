@@ -1,0 +1,94 @@
+/** Writes and reads the files of failed runs. */
+
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { prepareOutputFile } from '../../platform/io/output-file.ts';
+import { readTextFile, type TextFileError } from '../../platform/io/text-file.ts';
+import { type Failure, FailureFileError, failureText, parseFailure } from '../core/engine/failure.ts';
+import type { Trial } from '../core/engine/trial.ts';
+import { pathOfModule, type TestModule } from '../test-module.ts';
+import type { FailedTrial } from './reduce.ts';
+
+/** Options that do not affect the run, or that the file has in another place. */
+const leftOut: ReadonlySet<string> = new Set([
+  'module',
+  'simulated',
+  'adminToken',
+  'failureFile',
+  'historyFile',
+  'reportFile',
+  'keepHistory',
+  'onProgress',
+  'log',
+  'progress',
+]);
+
+/** Throws ClusterOptionsError if a failure of a test with these options could not be written to the file. */
+export function checkSavable(file: string, given: object): void {
+  const place = functionIn(plainOptions(given), 'options');
+  if (place === null) return prepareOutputFile(file);
+  const remedy = "export them from a module by default, and pass its name: module: './my-test.mjs'";
+  throw new ClusterOptionsError(`failureFile needs options without functions, but ${place} has one; ${remedy}`);
+}
+
+/** Returns the part of a trial that names the test which a user has given. */
+export function testOf(given: Partial<TestModule>): Pick<Trial, 'module' | 'options'> {
+  return { module: given.module === undefined ? null : pathOfModule(given.module), options: plainOptions(given) };
+}
+
+/**
+ * Writes the file of a failed trial, and returns its path. A failure can take hours to find: if `file` cannot be
+ * written, it goes to a temporary folder.
+ */
+export function writeFailure(file: string, { trial, trace, violation }: FailedTrial): string {
+  const failure = { version: packageVersion(), violated: [violation.claim], ...trial, trace: trace ?? '' };
+  try {
+    return writeAt(file, failure);
+  } catch {
+    return writeAt(join(mkdtempSync(join(tmpdir(), 'failure-')), basename(file)), failure);
+  }
+}
+
+/** The path of the module is written relative to the file, so that both can be moved together. */
+function writeAt(file: string, failure: Failure): string {
+  const module = failure.module === null ? null : relative(dirname(resolve(file)), failure.module).replaceAll(sep, '/');
+  prepareOutputFile(file);
+  writeFileSync(file, failureText({ ...failure, module }));
+  return file;
+}
+
+/** Throws FailureFileError if the file cannot be used. */
+export async function readFailure(file: string): Promise<Failure> {
+  const text = await readTextFile(file).catch(({ code, message }: TextFileError) => {
+    const reason = code === 'ENOENT' ? `${file} does not exist` : message;
+    throw new FailureFileError(`${reason}; a violated simulated run of \`threemaster lab stress\` writes such a file`);
+  });
+  const failure = parseFailure(text, file, packageVersion());
+  return failure.module === null ? failure : { ...failure, module: resolve(dirname(file), failure.module) };
+}
+
+/** Returns the version of this package. */
+function packageVersion(): string {
+  const worker = createRequire(import.meta.url).resolve('#workers/history');
+  const { version } = JSON.parse(readFileSync(join(worker, '../../../package.json'), 'utf8')) as { version: string };
+  return version;
+}
+
+/** Returns the options that a file needs. */
+function plainOptions(given: object): Readonly<Record<string, unknown>> {
+  return Object.fromEntries(Object.entries(given).filter(([name, value]) => !leftOut.has(name) && value !== undefined));
+}
+
+/** Returns the place of the first function, such as `options.workloads.0`, or null. */
+export function functionIn(value: unknown, place: string): string | null {
+  if (typeof value === 'function') return place;
+  if (typeof value !== 'object' || value === null) return null;
+  for (const [name, part] of Object.entries(value)) {
+    const found = functionIn(part, `${place}.${name}`);
+    if (found !== null) return found;
+  }
+  return null;
+}

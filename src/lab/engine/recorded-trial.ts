@@ -1,0 +1,72 @@
+/** Runs a trial on any thread, and returns what it has recorded as plain data. */
+
+import { Random } from '../../base/random.ts';
+import { Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
+import { describeEvent } from '../../cluster/reports/event-feed.ts';
+import { RunRecorder } from '../../dashboard/run-recorder.ts';
+import type { RecordedDelays } from '../core/engine/recorded-delays.ts';
+import type { Trial } from '../core/engine/trial.ts';
+import type { Coverage } from '../core/fuzz/coverage.ts';
+import { CoverageRecorder } from '../core/fuzz/coverage.ts';
+import type { Recording } from '../core/picture/recording.ts';
+import { MessageLog } from '../core/replay/message-log.ts';
+import type { RunRecord } from '../core/replay/run-message.ts';
+import type { StressVerdict } from '../core/stress/verdict.ts';
+import type { TrialResult } from './run-trial.ts';
+import { runTrial } from './run-trial.ts';
+
+export interface TrialTask {
+  readonly trial: Trial;
+  /** Default: only the result. */
+  readonly record?: 'coverage' | 'messages';
+  /** The delays of an earlier run, which are used again. Default: those of the seed. */
+  readonly delays?: RecordedDelays;
+}
+
+export interface RecordedTrial extends TrialResult {
+  readonly coverage?: Coverage;
+  readonly log?: RunLog;
+}
+
+export interface RunLog extends RunRecord {
+  readonly delays: RecordedDelays;
+  /** The picture of the run, and the time at which it begins. */
+  readonly recording: Recording;
+  readonly recordedFromMs: number;
+}
+
+export async function recordTrial({ trial, record, delays }: TrialTask): Promise<RecordedTrial> {
+  const log = record === 'messages' ? new MessageLog() : null;
+  const coverage = record === 'coverage' ? new CoverageRecorder(new Random(trial.seed ?? 0, 'places')) : null;
+  const recorder = log ?? coverage;
+  const pictures: { readonly recorder: RunRecorder; readonly fromMs: number }[] = [];
+  const onCluster = (cluster: Cluster): void => {
+    if (log !== null) pictures.push({ recorder: new RunRecorder(runningOf(cluster)), fromMs: cluster.nowMs() });
+    const { bridge } = partsOf(cluster);
+    recorder?.open((request) => bridge.senders.get(request));
+    // A subscription of user code to `cluster.events$` could change when time passes.
+    runningOf(cluster).reports.events$.subscribe((event) => {
+      coverage?.happened(event);
+      const told = describeEvent(event);
+      if (told !== null) log?.tell(cluster.nowMs(), told.about, told.text);
+    });
+  };
+  const result = await runTrial(trial, {
+    delays: delays ?? null,
+    inspect: (interceptor) => recorder?.around(interceptor) ?? interceptor,
+    onCluster,
+    tell: (...event) => log?.tell(...event),
+  });
+  const [picture] = pictures;
+  const drawn =
+    picture === undefined ? null : { recording: picture.recorder.recording(), recordedFromMs: picture.fromMs };
+  return {
+    ...result,
+    // The result of a user's fault function may be something that cannot be sent to another thread.
+    verdict: JSON.parse(JSON.stringify(result.verdict)) as StressVerdict,
+    ...(log === null || drawn === null
+      ? {}
+      : { log: { messages: log.messages, events: log.events, delays: log.delays, ...drawn } }),
+    ...(coverage === null ? {} : { coverage: coverage.coverage() }),
+  };
+}

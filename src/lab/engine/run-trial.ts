@@ -1,0 +1,90 @@
+/** Runs a trial on this thread, in a new cluster. Every experiment runs its trials here. */
+
+import { Cluster, partsOf, startInspected } from '../../cluster/cluster.ts';
+import type { ClusterOptions } from '../../cluster/options/options.ts';
+import type { Inspector } from '../../runtime/host/inspector.ts';
+import { FloodMeter } from '../core/engine/flood.ts';
+import { MessageInterceptor } from '../core/engine/interceptor.ts';
+import type { RecordedDelays } from '../core/engine/recorded-delays.ts';
+import type { TrialPlan } from '../core/engine/trial.ts';
+import { clusterFaults, type Trial } from '../core/engine/trial.ts';
+import { bareVerdict, findingOf } from '../core/stress/verdict.ts';
+import { controllerSubject } from '../crashes/controller-subject.ts';
+import { workloadsSubject } from '../stress/workloads-subject.ts';
+import type { SubjectResult, TrialSubject } from '../subject.ts';
+
+export interface TrialResult extends SubjectResult {
+  /** The digest of all messages between threads. Null on real threads. */
+  readonly trace: string | null;
+}
+
+export interface TrialObserver {
+  /** The delays of an earlier run, which are used again. Default: those of the seed. */
+  readonly delays?: RecordedDelays | null;
+  /** Returns an inspector that sees all messages, and passes them to the given one. */
+  readonly inspect?: (interceptor: Inspector) => Inspector;
+  /** Is called before the subject begins. */
+  readonly onCluster?: (cluster: Cluster) => void;
+  readonly tell?: (atMs: number, about: string, text: string) => void;
+}
+
+/** Rejects with ClusterOptionsError for invalid options, and with FaultPlanError for an invalid plan. */
+export async function runTrial(trial: Trial, observer: TrialObserver = {}): Promise<TrialResult> {
+  const subject = await (trial.subject === 'controller' ? controllerSubject : workloadsSubject)(trial);
+  return runSubject(subject, trial, observer);
+}
+
+/**
+ * Runs a subject that has a result of its own in place of a verdict: a program, or a measurement. Rejects like `work`,
+ * and if the cluster floods itself with messages.
+ */
+export async function runWork<Result>(
+  cluster: ClusterOptions,
+  work: (cluster: Cluster) => Promise<Result>,
+): Promise<Result> {
+  const run = async (started: Cluster) => ({ value: await work(started), verdict: bareVerdict([], 0, 0) });
+  const result = await runSubject({ cluster, run }, { seed: cluster.simulated?.seed ?? null, steps: [] }, {});
+  if (!('value' in result)) throw new Error(result.verdict.text);
+  return result.value as Result;
+}
+
+async function runSubject(subject: TrialSubject, trial: TrialPlan, observer: TrialObserver): Promise<TrialResult> {
+  const { seed } = trial;
+  const interceptor = new MessageInterceptor(trial, observer.delays ?? null);
+  const inspector = observer.inspect?.(interceptor) ?? interceptor;
+  const cluster = await (seed === null
+    ? Cluster.start(subject.cluster)
+    : startInspected({ ...subject.cluster, simulated: { seed } }, inspector));
+  const flooded = new AbortController();
+  try {
+    observer.onCluster?.(cluster);
+    const flood = firstFlood(cluster, interceptor, seed ?? 0).finally(() => flooded.abort());
+    const tell = (about: string, text: string): void => observer.tell?.(cluster.nowMs(), about, text);
+    const running = subject.run(cluster, { faults: clusterFaults(trial), signal: flooded.signal, tell });
+    const result = await Promise.race([flood, running]);
+    return { trace: partsOf(cluster).fabric.traceHash(), ...result };
+  } finally {
+    // The threads of a flooded cluster are gone, so its stop would wait for ever.
+    if (!flooded.signal.aborted) await cluster.stop();
+  }
+}
+
+/** Ends a cluster that floods itself with messages. Its clients would otherwise wait for hours. */
+function firstFlood(cluster: Cluster, interceptor: MessageInterceptor, seed: number): Promise<TrialResult> {
+  const { fabric, options } = partsOf(cluster);
+  const meter = new FloodMeter(options.nodes);
+  return new Promise((resolve) => {
+    interceptor.onMessage = (message) => {
+      if (!meter.isFlood(message)) return;
+      interceptor.onMessage = () => {};
+      const { number, from, to, atMs } = message;
+      const detail = `members send messages again and again, such as ${from} to ${to}`;
+      const finding = findingOf('cluster', 'it does not flood itself with messages', [detail]);
+      fabric.afterMessage(number + 1, () => {
+        const verdict = bareVerdict([{ ...finding, seen: [{ atMs, names: [from, to] }] }], seed, atMs);
+        resolve({ verdict, trace: fabric.traceHash() });
+        void fabric.close();
+      });
+    };
+  });
+}

@@ -1,0 +1,46 @@
+/** Runs simulated trials on other threads, by default as many at a time as there are processors. */
+
+import { availableParallelism } from 'node:os';
+import { FaultPlanError } from '../../cluster/core/faults/plan-error.ts';
+import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
+import { WorkerPool } from '../../platform/io/worker-pool.ts';
+import { bareVerdict, unknownFinding } from '../core/stress/verdict.ts';
+import type { RecordedTrial, TrialTask } from './recorded-trial.ts';
+
+/** A run can take for ever, for example if a workload does not end. Others take a tenth of this time. */
+const runMaxMs = 120_000;
+
+export class TrialPool implements Disposable {
+  readonly threads: number;
+  readonly #pool: WorkerPool;
+
+  /** `signal` ends the running trials. Their results then say nothing. */
+  constructor(threads = availableParallelism(), signal?: AbortSignal) {
+    this.threads = threads;
+    this.#pool = new WorkerPool('#workers/lab', threads);
+    signal?.addEventListener('abort', () => this.#pool.close(), { once: true });
+  }
+
+  /** Rejects with the error of the test. A run that does not end is undecided, and has no trace. */
+  async run(task: TrialTask): Promise<RecordedTrial> {
+    try {
+      return await this.#pool.run<TrialTask, RecordedTrial>('recordTrial', task, runMaxMs);
+    } catch (caught: unknown) {
+      if ((caught as Error).name !== 'AbortError') rethrowTyped(caught as Error);
+      const reason = 'the run was given up after two minutes; the test may contain a loop';
+      const verdict = bareVerdict([unknownFinding('cluster', 'a run ends', reason)], task.trial.seed ?? 0, 0);
+      return { verdict, trace: null };
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#pool.close();
+  }
+}
+
+/** An error from another thread has lost its class, and has its name only in its stack. */
+export function rethrowTyped(error: Error): never {
+  if (error.stack?.startsWith('ClusterOptionsError:') === true) throw new ClusterOptionsError(error.message);
+  if (error.stack?.startsWith('FaultPlanError:') === true) Object.setPrototypeOf(error, FaultPlanError.prototype);
+  throw error;
+}

@@ -1,0 +1,106 @@
+/**
+ * Searches for failures of a test with all processors. Each run has its own seed and faults, and ends at its first
+ * violation. Each failure is reduced to the fewest faults that still cause it, and written to a file for `replay`.
+ */
+
+import { join, parse } from 'node:path';
+import type { Check } from '../../base/argument-checks.ts';
+import { callback, either, exactly, numberFrom, options, pathOrUrl, text } from '../../base/argument-checks.ts';
+import type { BugName } from '../../base/bugs.ts';
+import { Random } from '../../base/random.ts';
+import { signal } from '../../cluster/cluster-calls.ts';
+import { prepareOutputFolder } from '../../platform/io/output-file.ts';
+import type { Trial } from '../core/engine/trial.ts';
+import { Fuzzer } from '../core/fuzz/fuzzer.ts';
+import type { FuzzProgress, FuzzReport } from '../core/fuzz/report.ts';
+import { fuzzReport } from '../core/fuzz/report.ts';
+import type { RecordedTrial } from '../engine/recorded-trial.ts';
+import { reduceTrial } from '../engine/reduce.ts';
+import { search } from '../engine/search.ts';
+import { TrialPool } from '../engine/trial-pool.ts';
+import type { Fields } from '../lab-calls.ts';
+import { bugs, checkArguments, positive, seed, threads } from '../lab-calls.ts';
+import { pathOfModule } from '../test-module.ts';
+import { Findings } from './findings.ts';
+import { generatorFor } from './setups.ts';
+
+export interface FuzzOptions {
+  /** How long to search, in real time. Default: 5. */
+  readonly minutes?: number;
+  /** Another name for `minutes`. */
+  readonly minutesMax?: number;
+  /** Begin no further run after this number. Default: no limit. */
+  readonly runsMax?: number;
+  /** End after this number of different failures. Default: no limit. */
+  readonly failuresMax?: number;
+  /** The number of threads. Default: one for each processor. */
+  readonly threads?: number;
+  /** The seed of the choices. With one thread, the same seed gives the same search. Default: 1. */
+  readonly seed?: number;
+  /** The folder for the files of failures. Default: the working directory. */
+  readonly folder?: string;
+  /** Known bugs that the clusters have, to see whether the search finds them. */
+  readonly bugs?: readonly BugName[];
+  /** Is called after each run. It must not throw. */
+  readonly onProgress?: (progress: FuzzProgress) => void;
+  /** Ends the search at once. The report has what was found until then. */
+  readonly signal?: AbortSignal;
+}
+
+const fuzzOptions: Check = options({
+  signal,
+  minutes: positive,
+  minutesMax: positive,
+  runsMax: numberFrom(1),
+  failuresMax: numberFrom(1),
+  threads,
+  seed,
+  folder: text('the path of a folder'),
+  bugs,
+  onProgress: callback,
+} satisfies Fields<FuzzOptions>);
+
+/**
+ * `module` exports the options of a test by default, as for `stress` or for a controller of `exploreCrashes`. Null:
+ * the built-in workloads. Rejects with ClusterOptionsError for invalid options.
+ * @example console.log((await fuzz('seats.mjs', { minutes: 5 })).text);
+ */
+export async function fuzz(module: string | URL | null, options: FuzzOptions = {}): Promise<FuzzReport> {
+  checkArguments({
+    module: [module, either('a path, a URL or null', pathOrUrl, exactly(null))],
+    options: [options, fuzzOptions],
+  });
+  const { minutesMax = 5, minutes = minutesMax, runsMax, failuresMax = Infinity, signal } = options;
+  const { seed = 1, folder = '', bugs = [] } = options;
+  prepareOutputFolder(folder);
+  const path = module === null ? null : pathOfModule(module);
+  const fuzzer = new Fuzzer(await generatorFor(path, bugs, new Random(seed, 'hunt')));
+  using pool = new TrialPool(options.threads, signal);
+  const { threads } = pool;
+  const files = join(folder, path === null ? 'hunt' : parse(path).name);
+  const findings = new Findings(files, (failed) => reduceTrial(failed, (trial) => pool.run({ trial }), signal));
+  const startedMs = performance.now();
+  const counts = { runs: 0, endless: 0, situations: 0 };
+  let newPointMs = startedMs;
+  const progress = (): FuzzProgress => {
+    const [seconds, quietSeconds] = [(performance.now() - startedMs) / 1_000, (performance.now() - newPointMs) / 1_000];
+    return { seconds, quietSeconds, threads, ...counts, rare: fuzzer.rare, failures: findings.violated.size };
+  };
+  await search<Trial, RecordedTrial>(fuzzer, (trial) => pool.run({ trial, record: 'coverage' }), {
+    threads,
+    minutes,
+    runsMax,
+    signal,
+    isOver: () => findings.violated.size >= failuresMax,
+    onResult: async (trial, result) => {
+      if (fuzzer.points.size > counts.situations) newPointMs = performance.now();
+      counts.situations = fuzzer.points.size;
+      counts.runs += 1;
+      if (result.trace === null) counts.endless += 1;
+      const reducing = findings.add(trial, result, counts.runs);
+      options.onProgress?.(progress());
+      await reducing;
+    },
+  });
+  return fuzzReport([...findings.violated.values()], [...findings.undecided.values()], progress(), fuzzer.gaps());
+}

@@ -1,0 +1,95 @@
+/** The set-ups of `fuzz`, for a module or for the built-in workloads. Its options replace those of the test. */
+
+import type { BugName } from '../../base/bugs.ts';
+import type { Random } from '../../base/random.ts';
+import { ControllerGenerator } from '../core/fuzz/controller-generator.ts';
+import type { FuzzGenerator } from '../core/fuzz/feedback.ts';
+import { type Setup, WorkloadGenerator } from '../core/fuzz/workload-generator.ts';
+import type { CrashOptions } from '../crashes/options.ts';
+import { bareCluster, paced, wholeCluster } from '../stress/catalog.ts';
+import type { TestOptions } from '../stress/workloads-subject.ts';
+import { importOptions, type ModuleForm } from '../test-module.ts';
+
+const secondsUsual = 4;
+/** With so little history, caches and informers that were cut off must list again. */
+const forgetful = { ...wholeCluster.store, historyMs: 500 };
+
+/** Each group of workloads has only the parts of a cluster that it needs. The most useful come first. */
+const builtIn: readonly TestOptions[] = [
+  {
+    ...bareCluster,
+    threadsPerMaster: 1,
+    // Leases take seconds to end.
+    seconds: 10,
+    workloads: paced(['registers', 'transfers', 'locks', 'elections', 'leases', 'replicas', 'ranges']),
+  },
+  { ...bareCluster, workloads: paced(['objects', 'counters', 'pages', 'finalizers', 'races', 'watchers', 'reads']) },
+  // Nodes take seconds to count as dead.
+  { ...wholeCluster, nodes: 3, seconds: 8, workloads: paced(['apps', 'reads']) },
+  {
+    ...bareCluster,
+    controllers: ['garbage-collector', 'resourcequota-controller'],
+    store: forgetful,
+    workloads: paced(['owners', 'quotas', 'reads']),
+  },
+  {
+    ...wholeCluster,
+    workloads: [
+      { run: 'rollouts', rate: 1 },
+      { run: 'pods', rate: 3 },
+      ...paced(['jobs', 'ordinals', 'placements', 'evictions']),
+    ],
+  },
+  { ...wholeCluster, store: forgetful, seconds: 6, workloads: paced(['apps']) },
+  // Without replication, the same CPU time is enough for many more changes of apps.
+  {
+    ...wholeCluster,
+    masters: 1,
+    nodes: 3,
+    store: forgetful,
+    seconds: 5,
+    workloads: [{ run: 'apps', clients: 4, rate: 10 }],
+  },
+  // With little load, the same processor time is enough for many more elections.
+  {
+    ...bareCluster,
+    threadsPerMaster: 1,
+    seconds: 12,
+    workloads: [{ run: 'registers', clients: 4, rate: 20 }, ...paced(['handovers'])],
+  },
+];
+
+const huntModule: ModuleForm = {
+  needed: ['workloads', 'controller'],
+  example: '{ masters: 3, workloads: [buy] } or { controller, scenario, check }',
+};
+
+/** Without a module, the search has the built-in workloads. Rejects with ClusterOptionsError for an unusable module. */
+export async function generatorFor(
+  module: string | null,
+  bugs: readonly BugName[],
+  random: Random,
+): Promise<FuzzGenerator> {
+  const planted = bugs.length === 0 ? {} : { bugs };
+  const given = module === null ? null : await importOptions<TestOptions | CrashOptions>(module, huntModule);
+  if (given !== null && 'controller' in given) return new ControllerGenerator({ module, options: planted }, random);
+  // The search chooses the faults itself.
+  const common = { ...planted, faults: null, endsEarly: true };
+  if (given !== null) return new WorkloadGenerator([{ module, options: common, ...sizeOf(given) }], random);
+  const setups = builtIn.map((options) => {
+    return {
+      module,
+      options: { ...options, ...common },
+      ...sizeOf(options),
+      masters: options.masters === 1 ? 1 : null,
+    };
+  });
+  return new WorkloadGenerator(setups, random);
+}
+
+function sizeOf(test: TestOptions): Omit<Setup, 'module' | 'options'> {
+  const { masters = 1, nodes = 1, seconds = secondsUsual, controllers, scheduler = true } = test;
+  const hasControllers = !Array.isArray(controllers) || controllers.length > 0;
+  const roles = [...(hasControllers ? ['controllers'] : []), ...(scheduler === false ? [] : ['scheduler'])];
+  return { masters, nodes, parts: ['store', 'apiserver', ...roles], seconds };
+}

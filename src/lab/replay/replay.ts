@@ -1,0 +1,211 @@
+/** Repeats a failed simulated run from its file, with all messages, and runs it with changes. */
+import {
+  accepting,
+  type Check,
+  callback,
+  either,
+  exactFields,
+  listOf,
+  numberFrom,
+  options,
+  text,
+  wholeNumber,
+} from '../../base/argument-checks.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { pictureOnPage } from '../../dashboard/run-recorder.ts';
+import { FailureFileError } from '../core/engine/failure.ts';
+import { hasViolation, type RunViolation, violationsOf } from '../core/engine/violation.ts';
+import { htmlPage } from '../core/page/html.ts';
+import { withoutChecks } from '../core/picture/recording.ts';
+import { changedTrial, placeOfChange, type RunChange } from '../core/replay/changed-trial.ts';
+import { type Comparison, comparisonOf } from '../core/replay/comparison.ts';
+import { type FoundMoment, findMoment } from '../core/replay/moment.ts';
+import { storyHtml } from '../core/replay/page.ts';
+import { changesToTry, type Preventing, type Prevention, preventionOf } from '../core/replay/preventions.ts';
+import type { RunMessage } from '../core/replay/run-message.ts';
+import { type Story, storyAbout, storyOf, storyUntil } from '../core/replay/story.ts';
+import { Subject } from '../core/replay/subject.ts';
+import type { StressVerdict } from '../core/stress/verdict.ts';
+import { readFailure } from '../engine/failure-file.ts';
+import type { RecordedTrial, RunLog, TrialTask } from '../engine/recorded-trial.ts';
+import { runEach } from '../engine/search.ts';
+import { TrialPool } from '../engine/trial-pool.ts';
+import { checkArguments, positive } from '../lab-calls.ts';
+import { clusterAt } from './cluster-at.ts';
+
+export interface PreventionOptions {
+  /** The largest number of runs. Default: 40. */
+  readonly runsMax?: number;
+  /** Is called after each run. It must not throw. */
+  readonly onProgress?: (progress: { readonly done: number; readonly runs: number }) => void;
+}
+
+const preventionOptions: Check = options({ runsMax: numberFrom(0), onProgress: callback });
+
+const message = wholeNumber(0, Number.MAX_SAFE_INTEGER);
+
+const runChange: Check = either(
+  'one of { lose }, { late, byMs }, { first } and { kill: { member, at, forMs } }',
+  exactFields({ lose: message }),
+  exactFields({ late: message, byMs: numberFrom(0) }),
+  exactFields({ first: message }),
+  exactFields({ kill: exactFields({ member: text(), at: message }, { forMs: positive }) }),
+);
+
+/**
+ * Replays the run of a file that `stress`, `fuzz` or `exploreCrashes` has written. Rejects with FailureFileError if
+ * the file cannot be used. If the test has changed since, the run can be another one: see `isSame`.
+ * @example using run = await replay('failure.json');
+ */
+export async function replay(file: string): Promise<Run> {
+  checkArguments({ file: [file, text('the path of a failure file')] });
+  const failure = await readFailure(file);
+  if (failure.subject === 'program')
+    throw new FailureFileError(`${file} is of a program, whose run has no messages: use \`threemaster lab replay\``);
+  const pool = new TrialPool();
+  const task: TrialTask = { trial: failure, record: 'messages' };
+  return new Run(pool, task, await pool.run(task), failure.trace);
+}
+
+export class Run implements Disposable {
+  readonly verdict: StressVerdict;
+  /** The digest of all messages between threads. Equal runs have equal digests. */
+  readonly trace: string;
+  /** Whether this is the run that failed. Always false for changed runs. */
+  readonly isSame: boolean;
+  /** The first violation, or null. */
+  readonly violation: RunViolation | null;
+  readonly violations: readonly RunViolation[];
+  readonly #pool: TrialPool;
+  readonly #task: TrialTask;
+  readonly #log: RunLog;
+
+  /** Throws FailureFileError for a run that did not end. */
+  constructor(pool: TrialPool, task: TrialTask, { verdict, trace, log }: RecordedTrial, expected: string | null) {
+    if (log === undefined || trace === null) throw new FailureFileError(verdict.findings[0]?.details[0] ?? '');
+    this.#pool = pool;
+    this.#task = task;
+    this.#log = log;
+    this.verdict = verdict;
+    this.trace = trace;
+    this.isSame = trace === expected;
+    this.violations = violationsOf(verdict);
+    this.violation = this.violations[0] ?? null;
+  }
+
+  get outcome(): StressVerdict['outcome'] {
+    return this.verdict.outcome;
+  }
+
+  /** All messages, in the order in which they were sent. */
+  get messages(): readonly RunMessage[] {
+    return this.#log.messages;
+  }
+
+  /** Returns the messages that led to a violation, and the faults and elections between them. */
+  before(violation: RunViolation | null): Story {
+    if (violation !== null) return storyOf(this.#log, violation);
+    return { messages: [], events: [], remarks: [], text: this.#withoutViolation() };
+  }
+
+  /**
+   * Returns the messages that led to a moment; see `at`. They are about the key or object of the moment, or else about
+   * those of the violation. Throws ClusterOptionsError if the run has no such moment.
+   */
+  until(moment: string): Story {
+    const found = this.#find(moment);
+    return storyUntil(this.#log, found, found.names.length > 0 ? found.names : (this.violation?.names ?? []));
+  }
+
+  /**
+   * Returns all messages about a key, an object or a value, and the faults and elections between them. With `until`,
+   * only those up to this moment.
+   */
+  about(name: string, until?: string): Story {
+    checkArguments({ name: [name, text('a key, an object or a value')] });
+    return storyAbout(this.#log, name, until === undefined ? undefined : this.#find(until).number);
+  }
+
+  /**
+   * Resolves with a simulated cluster in the state of a moment: `3.040 s`, `message 4711`, `pod/web-1 deleted` or
+   * `master-0 killed`. It is a fork: fault plans continue in it, but the clients of the test do not. Rejects with
+   * ClusterOptionsError if the run has no such moment, and with ForkError.
+   */
+  async at(moment: string): Promise<Cluster> {
+    return clusterAt(this.#task.trial, this.#task.delays ?? null, this.#find(moment).atMs);
+  }
+
+  /** Returns a page with the picture of the run, and the messages that led to the violation. */
+  toHtml(): string {
+    const title = this.violation === null ? `Outcome: ${this.outcome}` : `Violated: "${this.violation.claim}"`;
+    const { recordedFromMs } = this.#log;
+    const recording = withoutChecks(this.#log.recording, this.verdict.seconds);
+    const story = this.before(this.violation);
+    const endMs = story.messages.at(-1)?.atMs;
+    const picture = pictureOnPage(recording, endMs === undefined ? undefined : Math.max(0, endMs - recordedFromMs));
+    return htmlPage(title, `${picture}\n${storyHtml(this.#log, story)}`);
+  }
+
+  /**
+   * Resolves with the same run after one or more changes. It has the same random delays, so it differs only where the
+   * changes have an effect. Rejects with ClusterOptionsError if there is no message with that number.
+   */
+  async change(...changes: readonly RunChange[]): Promise<Run> {
+    checkArguments({ changes: [changes, listOf(runChange)] });
+    const { length } = this.messages;
+    const unknown = changes.map(placeOfChange).find((number) => number < 1 || number > length);
+    if (unknown !== undefined)
+      throw new ClusterOptionsError(`there is no message ${unknown}: this run has messages 1 to ${length}`);
+    const task: TrialTask = { ...this.#changed(changes), record: 'messages' };
+    return new Run(this.#pool, task, await this.#pool.run(task), null);
+  }
+
+  /** Returns the first difference between two runs, and what followed in each. */
+  compare(other: Run): Comparison {
+    checkArguments({ other: [other, accepting('a Run', (value) => value instanceof Run)] });
+    const names = (this.violation ?? other.violation)?.names ?? [];
+    return comparisonOf({ ...this.#log, outcome: this.outcome }, { ...other.#log, outcome: other.outcome }, names);
+  }
+
+  /**
+   * Tries which single message would have prevented the first violation, by losing it or letting it arrive at once.
+   * This takes some tens of runs, on all processors.
+   */
+  async preventions(options: PreventionOptions = {}): Promise<Prevention> {
+    checkArguments({ options: [options, preventionOptions] });
+    const { violation } = this;
+    if (violation === null) return { changes: [], runs: 0, text: this.#withoutViolation() };
+    const story = this.before(violation);
+    const tries = changesToTry(story).slice(0, options.runsMax ?? 40);
+    let done = 0;
+    const tryOne = async (changes: Preventing['changes']): Promise<readonly Preventing[]> => {
+      const { verdict, trace } = await this.#pool.run(this.#changed(changes));
+      done += 1;
+      options.onProgress?.({ done, runs: tries.length });
+      // A changed run that does not end prevents nothing.
+      return trace === null || hasViolation(verdict, violation) ? [] : [{ changes, isOk: verdict.ok }];
+    };
+    const found = await runEach(tries, tryOne, { threads: this.#pool.threads });
+    return preventionOf(found.flat(), story, new Subject(violation.names, story.messages), tries.length);
+  }
+
+  /** Ends the threads for changed runs. They also end by themselves when they are idle. */
+  [Symbol.dispose](): void {
+    this.#pool[Symbol.dispose]();
+  }
+
+  #changed(changes: readonly RunChange[]): TrialTask {
+    return { trial: changedTrial(this.#task.trial, changes, this.messages), delays: this.#log.delays };
+  }
+
+  #withoutViolation(): string {
+    return this.outcome === 'ok' ? 'Nothing was violated.' : this.verdict.text;
+  }
+
+  #find(moment: string): FoundMoment {
+    const found = findMoment(this.#log, String(moment));
+    if (typeof found === 'string') throw new ClusterOptionsError(found);
+    return found;
+  }
+}

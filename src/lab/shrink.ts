@@ -1,0 +1,37 @@
+/** Finds the smallest fault plan that still causes a failure. */
+
+import { callback } from '../base/argument-checks.ts';
+import { parseFaultPlan } from '../cluster/core/faults/parse-plan.ts';
+import type { FaultPlan } from '../cluster/core/faults/plan.ts';
+import { FaultPlanError } from '../cluster/core/faults/plan-error.ts';
+import { reduce } from './engine/reduce.ts';
+import { checkArguments } from './lab-calls.ts';
+
+/**
+ * Resolves with a plan that fails, but no longer fails if any step is removed or any of its times is halved. `fails`
+ * tries a plan. It must always use the same conditions, such as a simulated cluster with one seed. Rejects with
+ * RangeError if the plan itself does not fail.
+ * @example await shrink({ steps: [] }, async (faults) => !(await stress({ module: 'seats.mjs', faults })).ok);
+ */
+export async function shrink(
+  plan: FaultPlan,
+  fails: (plan: FaultPlan) => boolean | Promise<boolean>,
+): Promise<FaultPlan> {
+  checkArguments({ fails: [fails, callback] });
+  parseFaultPlan(plan);
+  if (!(await fails(plan))) throw new RangeError('this plan does not fail, so there is no smaller plan that fails');
+  const failsWith = (steps: FaultPlan['steps']): boolean | Promise<boolean> =>
+    isPlan({ ...plan, steps }) && fails({ ...plan, steps });
+  return { ...plan, steps: await reduce(plan.steps, failsWith) };
+}
+
+/** A plan needs a step, and a removed step may have been named by another one. */
+function isPlan(plan: FaultPlan): boolean {
+  try {
+    parseFaultPlan(plan);
+    return true;
+  } catch (error: unknown) {
+    if (error instanceof FaultPlanError) return false;
+    throw error;
+  }
+}

@@ -1,0 +1,42 @@
+/**
+ * The clients of a workload. Each does one operation after another until the time is over, without a pause or at a
+ * given rate.
+ */
+
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { OutcomeKind } from '../core/stress/meter.ts';
+
+/**
+ * The pause after a failure. A cluster without a leader refuses at once, and would get thousands of requests a second.
+ */
+const pauseMs = 20;
+/** The pause after an operation that took no time. Without it, other clients would never run. */
+const instantMs = 0.01;
+
+export interface Pace {
+  readonly endMs: number;
+  /** Operations a second of all clients. Null if there is no limit. */
+  readonly rate: number | null;
+}
+
+/** Runs one of several clients, and resolves when it has ended. Rejects like `operate`. */
+export async function runClient(
+  cluster: Cluster,
+  operate: () => Promise<{ readonly type: OutcomeKind }>,
+  { endMs, rate }: Pace,
+  { client, clients }: { readonly client: number; readonly clients: number },
+): Promise<void> {
+  const everyMs = rate === null ? 0 : (clients * 1_000) / rate;
+  // The clients start one after another, so that the rate is even.
+  let nextMs = cluster.nowMs() + (everyMs * client) / clients;
+  for (;;) {
+    const waitMs = nextMs - cluster.nowMs();
+    if (waitMs > 0) await cluster.sleep(Math.min(waitMs, endMs - cluster.nowMs()));
+    if (cluster.nowMs() >= endMs) return;
+    const startMs = cluster.nowMs();
+    const { type } = await operate();
+    const hasFailed = type !== 'done' && type !== 'conflict';
+    const isInstant = cluster.nowMs() - startMs < instantMs;
+    nextMs = Math.max(startMs + everyMs, cluster.nowMs() + (hasFailed ? pauseMs : isInstant ? 1 : 0));
+  }
+}

@@ -1,0 +1,33 @@
+/** The faults during a stress run. */
+
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { FaultPlan } from '../../cluster/core/faults/plan.ts';
+import type { FaultReport } from '../../cluster/core/faults/report.ts';
+
+/**
+ * A fault plan, or a function that causes any faults. The function should end soon after the signal is aborted, and
+ * resolve when all faults have ended. The verdict contains its result.
+ */
+export type StressFaults = FaultPlan | ((cluster: Cluster, signal: AbortSignal) => Promise<unknown>);
+
+/**
+ * Starts the faults of a run, and those of `placed`. Resolves when all faults have ended, soon after the signal is
+ * aborted.
+ */
+export async function runFaults(
+  faults: StressFaults | undefined,
+  placed: FaultPlan | null,
+  cluster: Cluster,
+  signal: AbortSignal,
+): Promise<unknown> {
+  const asked =
+    typeof faults === 'function' ? faults(cluster, signal) : faults && cluster.faults.run(faults, { signal });
+  if (placed === null) return asked;
+  const [report, more] = await Promise.all([asked, cluster.faults.run(placed, { signal })]);
+  return typeof faults === 'object' ? joined(report as FaultReport, more) : (report ?? more);
+}
+
+function joined(report: FaultReport, more: FaultReport): FaultReport {
+  const faults = [...report.faults, ...more.faults].toSorted((left, right) => left.fromMs - right.fromMs);
+  return { ...report, faults };
+}

@@ -1,0 +1,138 @@
+/**
+ * The histories of keys: calls with their times and answers. The history of a key is checked and dropped as soon as the
+ * key is not used any more, so the memory use does not grow with the length of a run. On real threads, Piscina checks
+ * histories on other threads. In simulation, this thread does it, so that runs are repeatable.
+ */
+
+import { appendFileSync } from 'node:fs';
+import { textOf } from '../../cluster/api/store-client.ts';
+import { WorkerPool } from '../../platform/io/worker-pool.ts';
+import type { KeyValue } from '../../store/mvcc/key-value.ts';
+import { attempt, hadNoEffect } from '../attempt.ts';
+import { addTo } from '../core/collections.ts';
+import type { HistoryRecord, HistoryVerdict } from '../core/linearizability/history.ts';
+import { judgeHistory, judgeUsedKey } from '../core/linearizability/windows.ts';
+import { type Finding, findingOf, type Sight, unknownFinding } from '../core/stress/verdict.ts';
+
+/** A call for a key. Values should be unique, so that each read identifies the write that it saw. */
+export interface KeyCall {
+  readonly op: 'put' | 'get' | 'cas' | 'delete';
+  readonly key: string;
+  /** The new value, for put and cas. */
+  readonly value?: string;
+  /** The expected value, for cas. Null for an absent key. */
+  readonly expected?: string | null;
+}
+
+/**
+ * The result of a call: the value for get, or nothing if the key is absent. For cas and delete: whether the call
+ * changed the key.
+ */
+export type KeyAnswer = KeyValue | string | number | boolean | null | undefined | { readonly succeeded: boolean };
+
+export interface HistoryOptions {
+  readonly isSimulated: boolean;
+  /** The times of records count from this time. */
+  readonly startMs: number;
+  /** The file for all records, with one JSON object per line. */
+  readonly file: string | null;
+  /** Keeps all records, not only those of keys with violations. */
+  readonly keepsAll: boolean;
+  /** Allows that keys had values before the run. */
+  readonly areKeysUsed?: boolean;
+}
+
+const judges = { judgeHistory, judgeUsedKey };
+const judgingThreads = 1;
+const nanosecondsPerMs = 1e6;
+
+export class Histories {
+  /** The records of keys with violations or undecided results, or all records. */
+  readonly kept: HistoryRecord[] = [];
+  readonly #options: HistoryOptions;
+  readonly #nowMs: () => number;
+  readonly #open = new Map<string, HistoryRecord[]>();
+  readonly #pool = new WorkerPool('#workers/history', judgingThreads);
+  readonly #judging: Promise<void>[] = [];
+  readonly #illegal: string[] = [];
+  /** The same operations with their times. */
+  readonly #seen: Sight[] = [];
+  readonly #undecided: string[] = [];
+  #judged = 0;
+
+  constructor(nowMs: () => number, options: HistoryOptions) {
+    this.#options = options;
+    this.#nowMs = nowMs;
+  }
+
+  /** Runs a call and records it. Rejects like the call. */
+  async record<Answer extends KeyAnswer>(client: string, call: KeyCall, run: () => Promise<Answer>): Promise<Answer> {
+    const { startMs } = this.#options;
+    const call_ns = Math.floor((this.#nowMs() - startMs) * nanosecondsPerMs);
+    const outcome = await attempt(run);
+    const return_ns = Math.ceil((this.#nowMs() - startMs) * nanosecondsPerMs);
+    if (outcome.type === 'done') {
+      this.#add({ ...call, client, call_ns, return_ns, ...resultOf(call, outcome.value) });
+      return outcome.value;
+    }
+    // The user's function can fail in any way. Only refusals by the cluster prove that the call had no effect.
+    if (!hadNoEffect(outcome) && call.op !== 'get') this.#add({ ...call, client, call_ns, unknown: true });
+    throw outcome.error;
+  }
+
+  /** Checks the history of a key that is not used any more. */
+  retire(key: string): void {
+    const records = this.#open.get(key);
+    if (records === undefined) return;
+    this.#open.delete(key);
+    if (this.#options.file !== null) {
+      appendFileSync(this.#options.file, records.map((record) => `${JSON.stringify(record)}\n`).join(''));
+    }
+    this.#judging.push(this.#judge(key, records));
+  }
+
+  /** Checks the remaining histories. Resolves with the finding, or null if nothing was recorded. */
+  async finish(about: string): Promise<Finding | null> {
+    for (const key of this.#open.keys()) this.retire(key);
+    await Promise.all(this.#judging);
+    this.#pool.close();
+    if (this.#judged === 0) return null;
+    const claim = `${this.#judged} operations are linearizable`;
+    if (this.#illegal.length > 0) return { ...findingOf(about, claim, this.#illegal), seen: this.#seen };
+    const [first] = this.#undecided;
+    return first === undefined ? findingOf(about, claim, []) : unknownFinding(about, claim, first);
+  }
+
+  #add(record: HistoryRecord): void {
+    addTo(this.#open, record.key, record);
+  }
+
+  async #judge(key: string, records: readonly HistoryRecord[]): Promise<void> {
+    const name = this.#options.areKeysUsed ? 'judgeUsedKey' : 'judgeHistory';
+    const verdict = this.#options.isSimulated
+      ? judges[name](records)
+      : await this.#pool.run<readonly HistoryRecord[], HistoryVerdict>(name, records);
+    this.#judged += records.length;
+    if (verdict.type !== 'OK' || this.#options.keepsAll) this.kept.push(...records);
+    if (verdict.type === 'ILLEGAL') this.#addIllegal(key, verdict.stuck);
+    if (verdict.type === 'UNKNOWN') this.#undecided.push(`${key}: too many of its operations overlap to be judged`);
+  }
+
+  #addIllegal(key: string, stuck: HistoryRecord): void {
+    this.#illegal.push(`${key}: nothing explains ${JSON.stringify(stuck)}`);
+    const atMs = this.#options.startMs + (stuck.return_ns ?? stuck.call_ns) / nanosecondsPerMs;
+    this.#seen.push({ atMs, names: [key] });
+  }
+}
+
+function resultOf({ op }: KeyCall, answer: KeyAnswer): Pick<HistoryRecord, 'value' | 'ok'> {
+  if (op === 'get') return { value: valueOf(answer) };
+  if (typeof answer === 'boolean') return { ok: answer };
+  if (typeof answer === 'object' && answer !== null && 'succeeded' in answer) return { ok: answer.succeeded };
+  return op === 'delete' ? {} : { ok: true };
+}
+
+function valueOf(answer: KeyAnswer): string | null {
+  if (answer === null || answer === undefined) return null;
+  return typeof answer === 'object' && 'modRevision' in answer ? textOf(answer) : String(answer);
+}

@@ -1,0 +1,42 @@
+/**
+ * Claims about the objects of a workload. A feed shows each change, because a wrong state often lasts only a moment.
+ */
+
+import { registryPrefix } from '../../control-plane/apiserver/objects/storage/storage-prefix.ts';
+import { History, unbrokenNodes, untouchedNodes, type Violation } from '../core/checks/history.ts';
+import { type HistoryClaim, historyChecks } from '../core/checks/history-checks.ts';
+import type { WorkloadInvariant } from '../core/stress/workload-invariant.ts';
+import { Workload } from './workload.ts';
+
+export class HistoryInvariants {
+  /** The uids of the pods that the workload deletes without a grace period. */
+  readonly forced = new Set<string>();
+  readonly #workload: Workload;
+  /** The violations that a fault of a node would excuse, each once. */
+  readonly #suspected = new Map<string, readonly [WorkloadInvariant, Exclude<Violation, string>]>();
+
+  /** By default, the checks see the objects whose names begin with the prefix of the workload. */
+  constructor(workload: Workload, claims: readonly HistoryClaim[], scope = `default/${workload.prefix}-`) {
+    this.#workload = workload;
+    const history = new History(scope);
+    const checks = claims.map((claim) => [workload.invariant(claim), historyChecks[claim](this.forced)] as const);
+    workload.follow(registryPrefix, (change) => {
+      const entry = history.add(change, workload.cluster.nowMs());
+      if (entry === null) return;
+      for (const [invariant, check] of checks) {
+        const violation = check(entry);
+        if (typeof violation === 'string') invariant.note(`${violation}, at revision ${change.revision}`);
+        else if (violation !== null) this.#suspected.set(violation.text, [invariant, violation]);
+      }
+    });
+  }
+
+  /** Waits for all changes so far. */
+  async judge(): Promise<void> {
+    await this.#workload.catchUp();
+    const [nodes, faults] = [this.#workload.cluster.nodes(), this.#workload.faults];
+    const spared = { untouched: untouchedNodes(nodes, faults), unbroken: unbrokenNodes(nodes, faults) };
+    for (const [invariant, { text, node, ifNodeIs }] of this.#suspected.values())
+      if (spared[ifNodeIs].has(node)) invariant.note(text);
+  }
+}

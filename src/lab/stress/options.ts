@@ -1,0 +1,154 @@
+/** The options of `stress`, and the checks of them. */
+
+import type { Check } from '../../base/argument-checks.ts';
+import {
+  callback,
+  either,
+  exactFields,
+  exactly,
+  listOf,
+  object,
+  pathOrUrl,
+  text,
+  trueOrFalse,
+  wholeNumber,
+} from '../../base/argument-checks.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { parseFaultPlan } from '../../cluster/core/faults/parse-plan.ts';
+import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import type { Invariant } from '../core/invariants/operators.ts';
+import type { WorkloadFigures } from '../core/stress/verdict.ts';
+import type { Fields } from '../lab-calls.ts';
+import { checkArguments, clusterFields, file, finite, positive, seed } from '../lab-calls.ts';
+import type { KnownWorkload, WorkloadName } from './catalog.ts';
+import { catalog } from './catalog.ts';
+import type { StressFaults } from './faults.ts';
+import { Own, type OwnWorkload } from './workloads/own.ts';
+
+export interface WorkloadOptions {
+  readonly run: WorkloadName | OwnWorkload;
+  /** The name in the verdict. Default: the name of the workload. */
+  readonly name?: string;
+  readonly clients?: number;
+  /**
+   * Operations a second of all clients together. Default: no limit, but 50 for `watchers`, 25 for `service`, 10 for
+   * `quotas`, `races`, `reads` and `ranges`, 4 for `apps`, 2 for `masters`, and 1 for `replicas`, `evictions` and
+   * `handovers`.
+   */
+  readonly rate?: number;
+}
+
+export interface StressOptions {
+  /** The workloads: names of built-in ones, your own functions, or either with options. */
+  readonly workloads: readonly (WorkloadName | OwnWorkload | WorkloadOptions)[];
+  /** How long clients start new operations, in the time of the cluster. Default: 10. */
+  readonly seconds?: number;
+  /** The faults during the run: a fault plan or a function. */
+  readonly faults?: StressFaults;
+  /**
+   * With true, faults that are still there when the time is over stay until the rest of the cluster has converged, if
+   * they leave a majority of the masters alone. Default: all faults end before the checks.
+   */
+  readonly liveness?: boolean;
+  /** Claims that must hold during the whole run, by name. */
+  readonly invariants?: (cluster: Cluster) => Readonly<Record<string, Invariant>>;
+  /**
+   * The longest time that a workload may be without a successful operation, in milliseconds. Default: no limit, but the
+   * outcome is `unknown` if nothing succeeded for more than half of the time, although a majority of the masters was
+   * available.
+   */
+  readonly outageMaxMs?: number;
+  /**
+   * In simulation, gives your workloads `setTimeout`, `setInterval`, `Date` and `performance.now` in the time of the
+   * cluster. The timers of a paused client wait. Default: false.
+   */
+  readonly fakeTimers?: boolean;
+  /** The seed of the workloads' random choices. Default: the seed of a simulated cluster, or a random one. */
+  readonly seed?: number;
+  /** Is called each half second of the cluster's time. It must not throw. */
+  readonly onProgress?: (progress: StressProgress) => void;
+  /** A file for all operations on keys, with one JSON object per line. `checkHistory` reads it. */
+  readonly historyFile?: string;
+  /** A file for an HTML page with the picture of the run and its verdict. */
+  readonly reportFile?: string;
+  /** Keeps all operations on keys in the verdict, not only those that are not linearizable. */
+  readonly keepHistory?: boolean;
+  /**
+   * If a simulated run is violated, a file is written here, with which `replay` and `threemaster lab replay` repeat it.
+   * Options with functions must then come from a `module`.
+   */
+  readonly failureFile?: string;
+}
+
+export interface StressProgress {
+  /** The seconds since the clients started. */
+  readonly seconds: number;
+  /** The figures of each workload in the last half second. */
+  readonly workloads: readonly WorkloadFigures[];
+}
+
+const workloadFields: Fields<Omit<WorkloadOptions, 'run'>> = {
+  name: text(),
+  clients: wholeNumber(1, 10_000),
+  rate: positive,
+};
+const workloadName = either('the name of a workload, or a function', text(), callback);
+const workloadWithOptions = exactFields({ run: workloadName }, workloadFields, 'a name, a function, or { run }');
+
+const stressFields: Fields<StressOptions> = {
+  workloads: listOf((value) => (workloadName(value) === null ? null : workloadWithOptions(value))),
+  seconds: finite,
+  faults: either('a fault plan or a function', object(), callback, exactly(null)),
+  liveness: trueOrFalse,
+  invariants: callback,
+  outageMaxMs: positive,
+  fakeTimers: trueOrFalse,
+  seed,
+  onProgress: callback,
+  historyFile: file,
+  reportFile: file,
+  keepHistory: trueOrFalse,
+  failureFile: file,
+};
+
+export const stressOptions: Check = exactFields({}, stressFields);
+export const testOptions: Check = exactFields(
+  {},
+  { ...stressFields, module: pathOrUrl, endsEarly: trueOrFalse, ...clusterFields },
+);
+
+const workloadNames = Object.keys(catalog).join(', ');
+
+export interface CheckedWorkload extends KnownWorkload {
+  readonly name: string;
+}
+
+/** Throws ClusterOptionsError for invalid options, and FaultPlanError for an invalid plan. */
+export function checkOptions(options: StressOptions): readonly CheckedWorkload[] {
+  checkArguments({ options: [options, testOptions] });
+  const { workloads, faults } = options;
+  if (!Array.isArray(workloads) || workloads.length === 0)
+    throw new ClusterOptionsError(`workloads must name at least one of ${workloadNames}, or be functions`);
+  if (typeof faults === 'object' && faults !== null) parseFaultPlan(faults);
+  const names = new Map<string, number>();
+  return workloads.map((workload) => {
+    const checked = checkWorkload(typeof workload === 'object' ? workload : { run: workload });
+    const before = names.get(checked.name) ?? 0;
+    names.set(checked.name, before + 1);
+    return before === 0 ? checked : { ...checked, name: `${checked.name}-${before + 1}` };
+  });
+}
+
+function checkWorkload({ run, name, clients, rate }: WorkloadOptions): CheckedWorkload {
+  if (typeof run === 'function')
+    return {
+      make: (context) => new Own(context, run),
+      name: name ?? (run.name || 'own'),
+      clients: clients ?? 1,
+      rate: rate ?? null,
+    };
+  if (!Object.hasOwn(catalog, run))
+    throw new ClusterOptionsError(`there is no workload ${JSON.stringify(run)}; there are ${workloadNames}`);
+  const known = catalog[run];
+  return { make: known.make, name: name ?? run, clients: clients ?? known.clients, rate: rate ?? known.rate };
+}

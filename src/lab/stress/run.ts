@@ -1,0 +1,324 @@
+/** One stress run: runs clients and faults at the same time, and checks the findings when all faults have ended. */
+
+import { randomInt } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { interval, Subscription } from 'rxjs';
+import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
+import type { FaultPlan } from '../../cluster/core/faults/plan.ts';
+import type { FaultReport } from '../../cluster/core/faults/report.ts';
+import { withinTime } from '../../cluster/fabric/deadline.ts';
+import { SimulatedFabric } from '../../cluster/fabric/simulated-fabric.ts';
+import { isOutageForced } from '../../cluster/faults/forced-outage.ts';
+import { prepareOutputFile } from '../../platform/io/output-file.ts';
+import type { Attempt } from '../attempt.ts';
+import { attempt } from '../attempt.ts';
+import { ConvergenceCheck } from '../checks/convergence-check.ts';
+import { ModelCheck } from '../checks/model-check.ts';
+import { oneLeaderATerm } from '../core/invariants/built-in.ts';
+import { each, type Invariant, never } from '../core/invariants/operators.ts';
+import { LongestGap } from '../core/stress/longest-gap.ts';
+import type { MeterReading } from '../core/stress/meter.ts';
+import { namesIn } from '../core/stress/names.ts';
+import {
+  type Finding,
+  findingOf,
+  type StressVerdict,
+  unknownFinding,
+  verdictOf,
+  type WorkloadFigures,
+} from '../core/stress/verdict.ts';
+import { WorkloadInvariant } from '../core/stress/workload-invariant.ts';
+import { schedulerOf } from '../invariants/clock.ts';
+import { leaders$ } from '../invariants/streams.ts';
+import { type InvariantWatch, type Violation, watchInvariants } from '../invariants/watch-invariants.ts';
+import { runClient } from './clients.ts';
+import { runFaults } from './faults.ts';
+import { type CheckedWorkload, checkOptions, type StressOptions } from './options.ts';
+import { SlowMasters } from './slow-masters.ts';
+import { patienceMs, Workload } from './workload.ts';
+
+const secondsDefault = 10;
+const progressMs = 500;
+/** A single operation, such as a rollout, can take this long. */
+const slowestMs = 5_000;
+const seedMax = 2 ** 32;
+const agreement = 'all replicas, answers and watches agree with the committed log';
+
+/** How a run on a cluster of its own differs. */
+export interface RunConduct {
+  /** Faults in addition to those of the options. */
+  readonly placed: FaultPlan | null;
+  /** The first violation ends the run, as `end` does. The run leaves its objects behind. */
+  readonly endsEarly: boolean;
+}
+
+export class StressRun {
+  readonly #cluster: Cluster;
+  readonly #options: StressOptions;
+  readonly #conduct: RunConduct;
+  readonly #checked: readonly CheckedWorkload[];
+  readonly #seed: number;
+  readonly #durationMs: number;
+  readonly #over = new AbortController();
+  readonly #faultsOver = new AbortController();
+  readonly #agreement = new WorkloadInvariant(
+    'cluster',
+    agreement,
+    () => this.#cluster.nowMs(),
+    (finding) => this.#violated(finding),
+  );
+  readonly #workloads: Workload[] = [];
+  /** The time until the last client of each workload had its answer. */
+  readonly #workedMs = new Map<Workload, number>();
+  #model: ModelCheck | null = null;
+  #startRevision = 0;
+  readonly #findings: Finding[] = [];
+  readonly #slowMasters: SlowMasters;
+  readonly #subscriptions = new Subscription();
+  #hasEnded = false;
+  #onEnd = (): void => {};
+  readonly #ended = new Promise<undefined>((resolve) => {
+    this.#onEnd = () => resolve(undefined);
+  });
+
+  /** Throws ClusterOptionsError for invalid options, and FaultPlanError for an invalid plan. */
+  constructor(cluster: Cluster, options: StressOptions, conduct: RunConduct = { placed: null, endsEarly: false }) {
+    this.#cluster = cluster;
+    this.#slowMasters = new SlowMasters(cluster);
+    this.#options = options;
+    this.#conduct = conduct;
+    this.#checked = checkOptions(options);
+    this.#seed = options.seed ?? partsOf(cluster).options.simulatedSeed ?? randomInt(seedMax);
+    this.#durationMs = (options.seconds ?? secondsDefault) * 1_000;
+  }
+
+  async run(): Promise<StressVerdict> {
+    const workloads = this.#workloads;
+    const working = this.#begin().then(() => Promise.race([this.#work(), this.#ended]));
+    const report = await working.finally(() => this.#close());
+    const verdict = verdictOf({
+      seed: this.#seed,
+      seconds: this.#durationMs / 1_000,
+      workloads: workloads.map((each) =>
+        figuresOf(each, each.meter.total(this.#workedMs.get(each) ?? this.#durationMs)),
+      ),
+      findings: [...this.#findings],
+      slowMasters: this.#slowMasters.found(),
+      faults: report,
+      history: workloads.flatMap(({ histories }) => histories.kept),
+    });
+    // After a violation, the objects are kept, so that the user can inspect them.
+    const mustClear = verdict.ok && !this.#conduct.endsEarly && !this.#hasEnded;
+    if (mustClear) for (const workload of workloads) await attempt(() => workload.clear());
+    return verdict;
+  }
+
+  /** Ends the run at once, with the findings so far. It does not wait for clients and faults, so stop the cluster. */
+  end(): void {
+    this.#hasEnded = true;
+    this.#onEnd();
+  }
+
+  /** Runs clients and faults, and then the checks. Resolves with the result of the faults. */
+  async #work(): Promise<unknown> {
+    const cluster = this.#cluster;
+    const invariants = this.#invariants();
+    const watch = watchInvariants(cluster, invariants);
+    this.#subscriptions.add(
+      watch.violations$.subscribe({
+        next: (violation) => this.#violated(invariantFinding(violation.invariant, [violation])),
+        // The verdict reports it.
+        error: () => {},
+      }),
+    );
+    const startMs = cluster.nowMs();
+    for (const workload of this.#workloads) workload.gap = new LongestGap(startMs);
+    const progress = this.#tellProgress(startMs);
+    this.#subscriptions.add(progress);
+    const working = this.#workloads.map((workload, index) => this.#runClients(workload, index, startMs));
+    const { faults } = this.#options;
+    const failing = attempt(() => runFaults(faults, this.#conduct.placed, cluster, this.#faultsOver.signal));
+    await cluster.sleep(this.#durationMs);
+    if (this.#hasEnded) return undefined;
+    this.#over.abort();
+    this.#judgeService();
+    if (this.#options.liveness === true) this.#add(...(await this.#convergence(true)));
+    this.#faultsOver.abort();
+    const report = await this.#finish(working, failing);
+    progress.unsubscribe();
+    const injected = typeof faults === 'function' ? null : ((report as FaultReport | undefined)?.faults ?? []);
+    for (const workload of this.#workloads) {
+      workload.faults = injected;
+      if (!this.#hasEnded) this.#add(...(await workload.findings()));
+    }
+    this.#add(...(await this.#convergence(false)));
+    this.#agreement.doubt = this.#model?.failure ?? null;
+    if (this.#model !== null) this.#add(this.#agreement.finding());
+    if (!this.#hasEnded) await this.#judgeInvariants(Object.keys(invariants), watch);
+    return report;
+  }
+
+  /** After a long outage, controllers wait about as long again before their next attempt. */
+  #convergence(duringFaults: boolean): Promise<readonly Finding[]> {
+    const check = new ConvergenceCheck({
+      cluster: this.#cluster,
+      model: this.#model?.failure === null ? this.#model : null,
+      startRevision: this.#startRevision,
+      patienceMs: patienceMs + this.#durationMs,
+      isOver: () => this.#hasEnded,
+    });
+    return check.findings(duringFaults);
+  }
+
+  async #runClients(workload: Workload, index: number, startMs: number): Promise<void> {
+    const { clients } = workload;
+    const pace = { endMs: startMs + this.#durationMs, rate: this.#checked[index]?.rate ?? null };
+    // The clients of a run that has ended early do nothing more.
+    const operate = (client: number): ReturnType<Workload['operate']> =>
+      this.#hasEnded ? new Promise(() => {}) : workload.operate(client, workload.randomOf(client));
+    const run = (_: unknown, client: number) =>
+      runClient(this.#cluster, () => operate(client), pace, { client, clients });
+    await Promise.all(Array.from({ length: clients }, run)).catch((error) => this.#hasEnded || Promise.reject(error));
+    this.#workedMs.set(workload, this.#cluster.nowMs() - startMs);
+  }
+
+  #close(): void {
+    this.#subscriptions.unsubscribe();
+    this.#over.abort();
+    this.#faultsOver.abort();
+    this.#model?.close();
+    for (const { subscriptions } of this.#workloads) subscriptions.unsubscribe();
+  }
+
+  /** Takes a violation that was noticed before its claim is judged. */
+  #violated(finding: Finding): void {
+    if (this.#conduct.endsEarly) this.#add(finding);
+  }
+
+  #add(...findings: readonly Finding[]): void {
+    if (this.#hasEnded) return;
+    this.#findings.push(...findings);
+    if (this.#conduct.endsEarly && findings.some(({ outcome }) => outcome === 'violated')) this.end();
+  }
+
+  async #begin(): Promise<void> {
+    const cluster = this.#cluster;
+    const { historyFile = null, keepHistory = false } = this.#options;
+    if (historyFile !== null) {
+      prepareOutputFile(historyFile);
+      writeFileSync(historyFile, '');
+    }
+    const { fabric, options } = partsOf(cluster);
+    const isSimulated = fabric instanceof SimulatedFabric;
+    const history = { isSimulated, startMs: cluster.nowMs(), file: historyFile, keepsAll: keepHistory };
+    // The name is unique: no other run on this cluster begins at the same revision.
+    this.#startRevision = await cluster.store.revision();
+    const run = `stress-${this.#startRevision}`;
+    const confirmsReads = options.timing.raft.settings?.readMode !== 'lease';
+    if (isSimulated) this.#model = new ModelCheck(fabric.universe, this.#agreement, confirmsReads);
+    const onViolation = (finding: Finding): void => this.#violated(finding);
+    const hasConverged = async () => (await this.#convergence(false)).every(({ outcome }) => outcome === 'holds');
+    const shared = { cluster, seed: this.#seed, history, model: this.#model, signal: this.#over.signal, onViolation };
+    for (const [index, { make, name, clients }] of this.#checked.entries())
+      this.#workloads.push(make({ name, clients, prefix: `${run}-${index}`, hasConverged, ...shared }));
+    for (const workload of this.#workloads) {
+      // A feed that began late could miss a deleted object.
+      await workload.catchUp();
+      await workload.begin();
+    }
+  }
+
+  /** The built-in claims and the claims of the user. */
+  #invariants(): Readonly<Record<string, Invariant>> {
+    const cluster = this.#cluster;
+    return {
+      'one leader a term': each(leaders$(cluster), oneLeaderATerm()),
+      'nothing crashes by itself': never(
+        cluster.events$,
+        ({ type }) => type === 'actorFailed' || type === 'threadCrashed',
+      ),
+      ...this.#options.invariants?.(cluster),
+    };
+  }
+
+  #tellProgress(startMs: number): Subscription {
+    const { onProgress } = this.#options;
+    return interval(progressMs, schedulerOf(this.#cluster)).subscribe(() => {
+      const workloads = this.#workloads.map((each) => figuresOf(each, each.meter.takeRecent(progressMs)));
+      if (this.#isOutageForced()) for (const { gap } of this.#workloads) gap?.excuse(progressMs);
+      // A search only asks whether a run fails.
+      if (!this.#conduct.endsEarly) void this.#slowMasters.look().catch(() => {});
+      onProgress?.({ seconds: (this.#cluster.nowMs() - startMs) / 1_000, workloads });
+    });
+  }
+
+  #isOutageForced(): boolean {
+    const { faults, parts } = runningOf(this.#cluster);
+    const { roster, options } = parts;
+    const voters = roster.members().filter((master) => !roster.beganAsLearner(master));
+    return isOutageForced(faults, roster.members(), options.etcd === null ? voters : null);
+  }
+
+  /**
+   * Waits until clients and faults have ended and the cluster is ready again. Resolves with the result of the faults.
+   */
+  async #finish(working: readonly Promise<void>[], failing: Promise<Attempt<unknown>>): Promise<unknown> {
+    const faults = await this.#inTime(failing);
+    const reason = faults === null ? 'they did not end in time' : 'error' in faults ? String(faults.error) : null;
+    if (reason !== null) this.#add(unknownFinding('cluster', 'the faults ended without an error', reason));
+    // A member that fails again and again keeps a cluster from being ready for ever.
+    const ready = await this.#inTime(attempt(() => this.#cluster.ready()));
+    if (ready?.type !== 'done') {
+      const trouble = ready === null ? 'it was not ready in time' : ready.error.message;
+      this.#add(unknownFinding('cluster', 'it is ready after the run', trouble));
+    }
+    for (const [index, clients] of working.entries()) {
+      const name = this.#workloads[index]?.name ?? '';
+      if ((await this.#inTime(clients.then(() => true))) === null)
+        this.#add(unknownFinding(name, 'its clients end', 'some clients still wait for an answer'));
+    }
+    return faults?.type === 'done' ? faults.value : undefined;
+  }
+
+  /** A cluster that did not serve cannot show that it keeps its promises, unless the faults left it no way. */
+  #judgeService(): void {
+    const [{ outageMaxMs }, nowMs] = [this.#options, this.#cluster.nowMs()];
+    for (const { name, gap } of this.#workloads) {
+      const gapMs = gap?.upTo(nowMs) ?? 0;
+      const lasted = `nothing succeeded for ${Math.round(gapMs)} ms`;
+      if (outageMaxMs !== undefined) {
+        const claim = `it is never without service for more than ${outageMaxMs} ms`;
+        this.#add(findingOf(name, claim, gapMs > outageMaxMs ? [lasted] : []));
+      } else if ((gap?.avoidableUpTo(nowMs) ?? 0) > Math.max(this.#durationMs / 2, slowestMs)) {
+        this.#add(unknownFinding(name, 'it was served most of the time', lasted));
+      }
+    }
+  }
+
+  async #judgeInvariants(names: readonly string[], watch: InvariantWatch): Promise<void> {
+    const watched = await attempt(() => watch.violations());
+    for (const name of names) {
+      if (watched.type !== 'done') {
+        this.#add(unknownFinding('cluster', name, watched.error.message));
+        continue;
+      }
+      const violations = watched.value.filter(({ invariant }) => invariant === name);
+      this.#add(invariantFinding(name, violations));
+    }
+  }
+
+  /** Resolves with null if the promise takes too long. */
+  #inTime<T>(promise: Promise<T>): Promise<T | null> {
+    return withinTime<T | null>(partsOf(this.#cluster).fabric, promise, patienceMs, null);
+  }
+}
+
+function invariantFinding(name: string, violations: readonly Violation[]): Finding {
+  const texts = violations.map(({ text }) => text);
+  const seen = violations.map(({ atMs, item }) => ({ atMs, names: namesIn(item) }));
+  return { ...findingOf('cluster', name, texts), ...(seen.length === 0 ? {} : { seen }) };
+}
+
+function figuresOf({ name, clients }: Workload, reading: MeterReading): WorkloadFigures {
+  return { workload: name, clients, ...reading };
+}

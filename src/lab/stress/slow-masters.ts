@@ -1,0 +1,31 @@
+/** Notes the masters at which requests wait, during a stress run. */
+
+import { type Cluster, runningOf } from '../../cluster/cluster.ts';
+import type { SlowMaster } from '../core/stress/verdict.ts';
+
+export class SlowMasters {
+  readonly #cluster: Cluster;
+  readonly #worst = new Map<string, SlowMaster>();
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  /** Must be called about once a second. */
+  async look(): Promise<void> {
+    const { status } = runningOf(this.#cluster);
+    const slow = await status.slowMasters();
+    if (slow.size === 0) return;
+    const leader = await status.leader();
+    for (const [name, waitMs] of slow) {
+      const known = this.#worst.get(name);
+      const isLeader = name === leader || known?.isLeader === true;
+      this.#worst.set(name, { name, waitMs: Math.max(waitMs, known?.waitMs ?? 0), isLeader });
+    }
+  }
+
+  /** Returns the slow masters by name. */
+  found(): readonly SlowMaster[] {
+    return [...this.#worst.values()].toSorted((left, right) => (left.name < right.name ? -1 : 1));
+  }
+}

@@ -1,0 +1,230 @@
+/** A workload has clients that repeat an operation, and claims about what they see and about the final state. */
+
+import { map, Subscription } from 'rxjs';
+import { Random } from '../../base/random.ts';
+import type { ApiClient } from '../../cluster/api/api-client.ts';
+import { StatusError } from '../../cluster/api/api-client.ts';
+import { type Cluster, clientOf, runningOf } from '../../cluster/cluster.ts';
+import type { FaultReport } from '../../cluster/core/faults/report.ts';
+import type { KubernetesObject, NewObject } from '../../kubernetes/api/kubernetes-object.ts';
+import type { ObjectMeta } from '../../kubernetes/api/object-meta.ts';
+import { prefixRange } from '../../store/mvcc/key-range.ts';
+import { type Attempt, attempt, poll, unlessAbsent } from '../attempt.ts';
+import type { ModelCheck } from '../checks/model-check.ts';
+import type { LongestGap } from '../core/stress/longest-gap.ts';
+import type { Kind } from '../core/stress/manifests.ts';
+import { manifest } from '../core/stress/manifests.ts';
+import { Meter, type OutcomeKind } from '../core/stress/meter.ts';
+import type { Finding } from '../core/stress/verdict.ts';
+import { unknownFinding } from '../core/stress/verdict.ts';
+import { WorkloadInvariant } from '../core/stress/workload-invariant.ts';
+import { feedsCaughtUp, type KeyChange, keyChangeOf, keys$ } from '../invariants/feed.ts';
+import { Histories, type HistoryOptions } from './histories.ts';
+
+/** How long the final reads and the final state may take. A minute is enough for nodes that are restarted. */
+export const patienceMs = 60_000;
+/** The object is gone or has changed, its version is too old, a budget forbids it, or nobody can serve. */
+const expectedCodes: ReadonlySet<number> = new Set([404, 409, 410, 429, 503, 504]);
+
+/** What a run gives to one of its workloads. */
+export interface WorkloadContext
+  extends Pick<Workload, 'cluster' | 'name' | 'prefix' | 'clients' | 'signal' | 'hasConverged'> {
+  readonly seed: number;
+  readonly history: HistoryOptions;
+  /** Null on real threads. */
+  readonly model: ModelCheck | null;
+  readonly onViolation: (finding: Finding) => void;
+}
+
+export abstract class Workload {
+  readonly cluster: Cluster;
+  readonly name: string;
+  /** The prefix for the names of all objects and keys of the workload, such as `stress-42-0`. */
+  readonly prefix: string;
+  readonly clients: number;
+  /** Aborted when clients must not start new operations. */
+  readonly signal: AbortSignal;
+  /** Waits until the cluster has done all that it owes. Resolves with false if it does not. */
+  readonly hasConverged: () => Promise<boolean>;
+  readonly isSimulated: boolean;
+  readonly meter = new Meter();
+  readonly histories: Histories;
+  /** Its watches. They end with the run. */
+  readonly subscriptions = new Subscription();
+  /** The time without service. Set when the clients start. */
+  gap: LongestGap | null = null;
+  /** The faults of the run, when they have ended. Null if a function has caused them. */
+  faults: FaultReport['faults'] | null = null;
+  readonly #context: WorkloadContext;
+  readonly #invariants: WorkloadInvariant[] = [];
+  readonly #random: readonly Random[];
+  readonly #servers = new Map<string, ApiClient>();
+  readonly #kinds = new Set<string>();
+  #made = 0;
+  #lostFeed: string | null = null;
+
+  constructor(context: WorkloadContext) {
+    const { cluster, name, clients, seed } = context;
+    this.#context = context;
+    this.cluster = cluster;
+    this.name = name;
+    this.prefix = context.prefix;
+    this.clients = clients;
+    this.signal = context.signal;
+    this.hasConverged = context.hasConverged;
+    this.isSimulated = context.model !== null;
+    this.histories = new Histories(() => cluster.nowMs(), context.history);
+    this.#random = Array.from({ length: clients }, (_, client) => new Random(seed, name, client));
+  }
+
+  /** Creates what must exist before the first operation. */
+  async begin(): Promise<void> {}
+
+  /** Does one operation for a client, and resolves with its outcome. Errors that faults explain are not thrown. */
+  abstract operate(client: number, random: Random): Promise<{ readonly type: OutcomeKind }>;
+
+  /** Checks the final state, after all clients and faults have ended. */
+  protected async judge(): Promise<void> {}
+
+  /** Judges the workload, and resolves with a finding for each of its claims. */
+  async findings(): Promise<readonly Finding[]> {
+    await this.judge();
+    const linearizable = await this.histories.finish(this.name);
+    const isTested = this.meter.countOf('done') > 0;
+    return [
+      ...this.#invariants.map((invariant) => invariant.finding()),
+      ...(linearizable === null ? [] : [linearizable]),
+      ...(isTested ? [] : [unknownFinding(this.name, 'it was tested', 'none of its operations succeeded')]),
+    ];
+  }
+
+  /** Removes the objects of `own`, and the keys with the prefix. */
+  async clear(): Promise<void> {
+    for (const kind of this.#kinds)
+      for (const { metadata } of await this.listOwn(kind)) await this.remove(`${kind}/${metadata.name}`);
+    const range = prefixRange(`${this.prefix}/`);
+    const deletion = { type: 'deleteRange', range, previous: false } as const;
+    await this.cluster.store.transaction({ compares: [], success: [deletion], failure: [] });
+  }
+
+  /** Returns a new claim of this workload. */
+  invariant(text: string): WorkloadInvariant {
+    const { onViolation } = this.#context;
+    const invariant = new WorkloadInvariant(this.name, text, () => this.cluster.nowMs(), onViolation);
+    this.#invariants.push(invariant);
+    return invariant;
+  }
+
+  /** Makes a claim about the final state, which may take some time to hold. It is undecided without an answer. */
+  async eventually(claim: string, faultOf: () => Promise<string | null>, withinMs = patienceMs): Promise<void> {
+    const invariant = this.invariant(claim);
+    const look = async (): Promise<string | null> => {
+      const found = await this.read(faultOf);
+      if (found === null) invariant.doubt = 'the cluster does not answer';
+      return found?.value ?? null;
+    };
+    invariant.conclude(await this.settle(look, withinMs));
+  }
+
+  /** Waits until there is no fault, by default for up to a minute. Resolves with the last fault, or null. */
+  settle(faultOf: () => Promise<string | null> | string | null, withinMs = patienceMs): Promise<string | null> {
+    return poll(this.cluster, faultOf, (fault) => fault === null || this.subscriptions.closed, withinMs);
+  }
+
+  /** Reads the final state, with repeated attempts for a minute. Null if the cluster did not answer. */
+  async read<T>(run: () => Promise<T>): Promise<{ readonly value: T } | null> {
+    const isOver = ({ type }: Attempt<T>): boolean => type === 'done' || type === 'failed' || this.subscriptions.closed;
+    const outcome = await poll(this.cluster, () => attempt(run), isOver, patienceMs);
+    if (outcome.type === 'failed') throw outcome.error;
+    return outcome.type === 'done' ? outcome : null;
+  }
+
+  /** Runs one operation and counts it by its outcome. */
+  async measure<T>(run: () => Promise<T>): Promise<Attempt<T>> {
+    const startMs = this.cluster.nowMs();
+    const outcome = await attempt(run);
+    this.meter.add(outcome.type, this.cluster.nowMs() - startMs);
+    if (outcome.type === 'done' || outcome.type === 'conflict') this.gap?.note(this.cluster.nowMs());
+    return outcome;
+  }
+
+  /** Like `measure`. An error that no fault explains violates the invariant. */
+  async request(invariant: WorkloadInvariant, run: () => Promise<unknown>): Promise<Attempt<unknown>> {
+    const outcome = await this.measure(run);
+    if (outcome.type === 'done') return outcome;
+    const { type, error } = outcome;
+    const isOdd = error instanceof StatusError ? !expectedCodes.has(error.status.code ?? 0) : type === 'failed';
+    if (isOdd && !/fault plan|no (member|master) /.test(error.message))
+      invariant.note(`a request failed with ${error}`);
+    return outcome;
+  }
+
+  /** Passes on the existing keys with a prefix, and then their changes. In simulation, no fault can keep them back. */
+  follow(prefix: string, next: (change: KeyChange) => void): void {
+    const error = (cause: unknown): void => {
+      this.#lostFeed = String(cause);
+    };
+    const changes$ = this.#context.model?.changesOf(prefix).pipe(map(keyChangeOf)) ?? keys$(this.cluster, prefix);
+    this.subscriptions.add(changes$.subscribe({ next, error }));
+  }
+
+  /** Waits until `follow` has passed on all that was committed. If that fails, all claims are undecided. */
+  async catchUp(): Promise<boolean> {
+    const isReached = this.isSimulated || (await this.read(() => feedsCaughtUp(this.cluster))) !== null;
+    const doubt = this.#lostFeed ?? (isReached ? null : 'the store does not answer');
+    for (const invariant of this.#invariants) invariant.doubt ??= doubt;
+    return doubt === null;
+  }
+
+  /** Returns the cluster as each client sees it. Faults can pause or cut off such a client by itself. */
+  protected openClients(): readonly Cluster[] {
+    // One operation can last for the whole run, as that of a leader does.
+    const onReply = (reply: unknown): void => {
+      const { type, status = 0 } = (reply ?? {}) as { readonly type?: string; readonly status?: number };
+      if (type !== 'failed' && status < 500) this.gap?.noteService(this.cluster.nowMs());
+    };
+    return this.#random.map(() => {
+      const { client, close } = runningOf(this.cluster).openClient({ onReply });
+      this.subscriptions.add(close);
+      return clientOf(this.cluster, client);
+    });
+  }
+
+  randomOf(client: number): Random {
+    return this.#random[client] as Random;
+  }
+
+  /** Returns a master for any whole number, each in turn. */
+  masterAt(turn: number): string {
+    const masters = this.cluster.masters();
+    return masters[turn % masters.length] ?? '';
+  }
+
+  /** Returns a client of the API server of one master. */
+  apiOf(master: string): ApiClient {
+    const api = this.#servers.get(master) ?? this.cluster.apiOf(master);
+    this.#servers.set(master, api);
+    return api;
+  }
+
+  nextName(): string {
+    this.#made += 1;
+    return `${this.prefix}-${this.#made}`;
+  }
+
+  /** Returns a new object with the label of the workload, by which `listOwn` and `clear` find it. */
+  own(kind: Kind, name: string, fields: object = {}, metadata: Partial<ObjectMeta> = {}): NewObject {
+    this.#kinds.add(kind.toLowerCase());
+    return manifest(kind, { name, ...metadata, labels: { stress: this.prefix, ...metadata.labels } }, fields);
+  }
+
+  listOwn<T = KubernetesObject>(resource: string): Promise<readonly T[]> {
+    return this.cluster.api.list<T>(resource, { selector: `stress=${this.prefix}` });
+  }
+
+  /** Deletes an object if it exists, and its dependents, with repeated attempts. Resolves with false if that fails. */
+  async remove(reference: string): Promise<boolean> {
+    const body = { propagationPolicy: 'Background' };
+    return (await this.read(() => unlessAbsent(this.cluster.api.delete(reference, { body })))) !== null;
+  }
+}

@@ -1,0 +1,31 @@
+/** Moves the leadership of the store from master to master. When the faults have ended, each voter must get it. */
+
+import { Random } from '../../../base/random.ts';
+import { partsOf } from '../../../cluster/cluster.ts';
+import { ClusterOptionsError } from '../../../cluster/options/options-error.ts';
+import type { Attempt } from '../../attempt.ts';
+import { handOver } from '../../hand-over.ts';
+import { Workload } from '../workload.ts';
+
+const handedOverWithinMs = 10_000;
+
+export class Handovers extends Workload {
+  override async begin(): Promise<void> {
+    if (partsOf(this.cluster).options.etcd !== null)
+      throw new ClusterOptionsError('the workload handovers needs masters with a store of their own: leave out etcd');
+  }
+
+  operate(_client: number, random: Random): Promise<Attempt<boolean>> {
+    return this.measure(() => handOver(this.cluster, random.pick(this.cluster.masters())));
+  }
+
+  override judge(): Promise<void> {
+    const { roster } = partsOf(this.cluster);
+    const voters = roster.members().filter((master) => !roster.beganAsLearner(master));
+    const faultOf = async (): Promise<string | null> => {
+      while (voters[0] !== undefined && (await handOver(this.cluster, voters[0]))) voters.shift();
+      return voters.length === 0 ? null : `${voters[0]} does not become the leader`;
+    };
+    return this.eventually('the leader hands over to any voter', faultOf, handedOverWithinMs);
+  }
+}

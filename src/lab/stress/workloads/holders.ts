@@ -1,0 +1,117 @@
+/**
+ * Clients that compete for locks or for leadership. The holder writes under its fence, and these writes prove who held
+ * the lock at what time. Some holders write once more after they have released the lock, like a write that was late: to
+ * the store, or through an API server.
+ */
+
+import { utf8 } from '../../../base/bytes.ts';
+import { Random } from '../../../base/random.ts';
+import type { RequestDetails } from '../../../cluster/api/build-request.ts';
+import { buildRequest } from '../../../cluster/api/build-request.ts';
+import type { Held } from '../../../cluster/api/coordination.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { putOperation } from '../../../store/mvcc/transaction.ts';
+import { type Fence, fenced } from '../../../store/replica/recipes/election.ts';
+import type { Attempt } from '../../attempt.ts';
+import { attempt } from '../../attempt.ts';
+import { checkHoldings, type Holding } from '../../core/stress/holdings.ts';
+import { configMaps } from '../reader.ts';
+import { Workload } from '../workload.ts';
+
+const contendersPerLock = 4;
+/** How long the others wait after a holder has died or was disconnected. */
+const ttlSeconds = 2;
+const writesMax = 4;
+const workMs = 20;
+const lateWriteChance = 0.2;
+
+export class Locks extends Workload {
+  readonly #clusters = this.openClients();
+  readonly #exclusive = this.invariant(`one ${this.role} at a time`);
+  readonly #fenced = this.invariant('nobody writes without the lock');
+  readonly #holdings: Holding[] = [];
+  #written = 0;
+
+  protected get role(): string {
+    return 'holder';
+  }
+
+  protected win(cluster: Cluster, lock: string, _contender: string): Promise<Held> {
+    return cluster.acquireLock(lock, { ttlSeconds });
+  }
+
+  async operate(client: number, random: Random): Promise<Attempt<Held>> {
+    const cluster = this.#clusters[client] as Cluster;
+    const [lock, holder] = [`${this.prefix}-${Math.floor(client / contendersPerLock)}`, `${this.name}-${client}`];
+    const won = await this.measure(() => this.win(cluster, lock, holder));
+    if (won.type !== 'done') return won;
+    const { fence } = won.value;
+    const times = { fromMs: cluster.nowMs(), untilMs: cluster.nowMs(), firstRevision: 0, lastRevision: 0 };
+    const holding: Holding = { lock, holder, fence: fence.createRevision, ...times };
+    this.#holdings.push(holding);
+    // After a refusal, another client may hold the lock.
+    for (let writes = random.integer(1, writesMax); writes > 0; writes -= 1) {
+      const sentMs = cluster.nowMs();
+      const revision = await this.#write(cluster, holding, fence);
+      if (revision === null) break;
+      holding.untilMs = sentMs;
+      holding.lastRevision = revision;
+      holding.firstRevision ||= revision;
+      await cluster.sleep(random.fraction() * workMs);
+    }
+    if ((await attempt(() => won.value.release())).type !== 'done' || !random.chance(lateWriteChance)) return won;
+    const late = await (random.chance(0.7)
+      ? this.#write(cluster, holding, fence)
+      : this.#request(cluster, fence, random));
+    if (late !== null) this.#fenced.note(`${holder} wrote to ${lock} after it had released the lock`);
+    return won;
+  }
+
+  override async judge(): Promise<void> {
+    this.#exclusive.conclude(checkHoldings(this.#holdings));
+  }
+
+  override async clear(): Promise<void> {
+    for (const lock of new Set(this.#holdings.map((each) => each.lock)))
+      await this.cluster.store.delete(`${lock}/work`);
+    await super.clear();
+  }
+
+  /** Writes under a fence. Resolves with the revision, or null if the write was not accepted. */
+  async #write({ store }: Cluster, { lock, holder }: Holding, fence: Fence): Promise<number | null> {
+    this.#written += 1;
+    const put = putOperation(`${lock}/work`, utf8(`${holder} ${this.#written}`));
+    const written = await attempt(() =>
+      store.transaction(fenced(fence, { compares: [], success: [put], failure: [] })),
+    );
+    return written.type === 'done' && written.value.succeeded ? written.value.revision : null;
+  }
+
+  /** Sends a request of any writing verb under a fence, as controllers do. Resolves with null if it is refused. */
+  async #request({ api }: Cluster, fence: Fence, random: Random): Promise<unknown> {
+    const verb = random.pick(['create', 'update', 'patch', 'delete'] as const);
+    const name = this.nextName();
+    const body = this.own('ConfigMap', name, { data: { isLate: 'yes' } });
+    const details = {
+      create: { body },
+      update: { name, body },
+      patch: { name, body, patch: 'merge' },
+      delete: { name },
+    };
+    const written = await attempt(async () => {
+      if (verb !== 'create') await api.create(this.own('ConfigMap', name));
+      return api.request({ ...buildRequest(verb, configMaps, {}, details[verb] as RequestDetails), fence });
+    });
+    return written.type === 'done' ? written.value : null;
+  }
+}
+
+export class Elections extends Locks {
+  protected override get role(): string {
+    return 'leader';
+  }
+
+  protected override win(cluster: Cluster, election: string, candidate: string): Promise<Held> {
+    return cluster.winElection(election, candidate, { ttlSeconds });
+  }
+}

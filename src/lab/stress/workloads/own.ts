@@ -1,0 +1,64 @@
+/**
+ * Runs a function of the user as a workload. The function is called repeatedly. An error that a cluster cannot cause is
+ * a finding.
+ */
+
+import type { Random } from '../../../base/random.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { clientBehind } from '../../../cluster/cluster.ts';
+import type { Attempt } from '../../attempt.ts';
+import { attempt } from '../../attempt.ts';
+import type { TimerOwner } from '../../timers/timer-scope.ts';
+import { asTimerOwner } from '../../timers/timer-scope.ts';
+import type { KeyAnswer, KeyCall } from '../histories.ts';
+import type { WorkloadContext } from '../workload.ts';
+import { Workload } from '../workload.ts';
+
+export interface OwnWorkloadContext {
+  readonly cluster: Cluster;
+  /** The number of the client, from 0. */
+  readonly client: number;
+  /** Seeded random numbers. */
+  readonly random: Random;
+  /** Aborted at the end of the run. The current call should then end. */
+  readonly signal: AbortSignal;
+  /**
+   * Runs and records a call that reads or writes one value. All recorded calls together must be linearizable. Returns
+   * the result of the call, and fails like the call.
+   */
+  readonly record: <Answer extends KeyAnswer>(call: KeyCall, run: () => Promise<Answer>) => Promise<Answer>;
+}
+
+/** Does one operation and resolves. Errors of the cluster are counted. Any other error is reported as a finding. */
+export type OwnWorkload = (context: OwnWorkloadContext) => Promise<unknown>;
+
+export class Own extends Workload {
+  readonly #run: OwnWorkload;
+  readonly #invariant = this.invariant('nothing went wrong');
+  readonly #clusters = this.openClients();
+
+  constructor(context: WorkloadContext, run: OwnWorkload) {
+    super({ ...context, history: { ...context.history, areKeysUsed: true } });
+    this.#run = run;
+  }
+
+  async operate(client: number, random: Random): Promise<Attempt<unknown>> {
+    const { signal, histories, name } = this;
+    const cluster = this.#clusters[client] as Cluster;
+    const record: OwnWorkloadContext['record'] = (call, run) => histories.record(`${name}-${client}`, call, run);
+    const owner: TimerOwner = {
+      whenRunning: () => clientBehind(cluster).whenRunning(),
+      onError: (error) => void attempt(() => Promise.reject(error)).then((outcome) => this.#take(outcome)),
+    };
+    const run = (): Promise<unknown> => this.#run({ cluster, client, random, signal, record });
+    return this.#take(await this.measure(() => asTimerOwner(owner, run)));
+  }
+
+  /** The user's objects and keys stay. */
+  override async clear(): Promise<void> {}
+
+  #take(outcome: Attempt<unknown>): Attempt<unknown> {
+    if (outcome.type === 'failed' && outcome.error.name !== 'AbortError') this.#invariant.note(String(outcome.error));
+    return outcome;
+  }
+}

@@ -1,0 +1,45 @@
+/**
+ * Reads and watches ranges of the store at single replicas, from old and new revisions, with all options. It sees the
+ * writes of the other workloads. A simulation compares each answer and event with the committed log.
+ */
+
+import { takeUntil, timer } from 'rxjs';
+import { Random } from '../../../base/random.ts';
+import { partsOf } from '../../../cluster/cluster.ts';
+import { storePath } from '../../../cluster/topology/names.ts';
+import { registryPrefix } from '../../../control-plane/apiserver/objects/storage/storage-prefix.ts';
+import { everyKey, prefixRange, singleKey } from '../../../store/mvcc/key-range.ts';
+import type { Revision } from '../../../store/mvcc/key-value.ts';
+import { rangeQuery } from '../../../store/mvcc/transaction.ts';
+import { type Attempt } from '../../attempt.ts';
+import { schedulerOf } from '../../invariants/clock.ts';
+import { Workload } from '../workload.ts';
+
+const revisionsBack = 60;
+
+export class Ranges extends Workload {
+  #revision = 1;
+
+  operate(_client: number, random: Random): Promise<Attempt<void>> {
+    const { cluster } = this;
+    const replica = storePath(random.pick(cluster.masters()));
+    const revision = random.pick([0, Math.max(1, this.#revision - random.integer(0, revisionsBack))]) as Revision;
+    const range = random.pick([prefixRange('stress-'), prefixRange(registryPrefix)]);
+    const query = rangeQuery(range, { revision, limit: random.integer(1, 8), keysOnly: random.chance(0.2) });
+    return this.measure(async () => {
+      const request = { type: 'range', query, serializable: random.chance(0.5) } as const;
+      const { keyValues, revision: newest } = await cluster.store.request(request, 'range', { replica });
+      this.#revision = newest;
+      const options = {
+        range: random.pick([everyKey, range, ...keyValues.slice(-1).map(({ key }) => singleKey(key))]),
+        startRevision: revision,
+        previous: random.chance(0.5),
+        noPut: random.chance(0.1),
+        noDelete: random.chance(0.1),
+      };
+      const items$ = partsOf(cluster).bridge.stream(replica, { type: 'watch', request: { options, progressMs: 150 } });
+      const end$ = timer(random.pick([50, 300, 1_500]), schedulerOf(cluster));
+      this.subscriptions.add(items$.pipe(takeUntil(end$)).subscribe({ error: () => {} }));
+    });
+  }
+}

@@ -1,0 +1,29 @@
+/** The subject of a trial is what it tests: workloads, a controller, a program, or the figures of a cluster. */
+
+import { Cluster } from '../cluster/cluster.ts';
+import type { FaultPlan } from '../cluster/core/faults/plan.ts';
+import type { ClusterOptions } from '../cluster/options/options.ts';
+import type { RecordedRequests } from './core/crashes/crash-point.ts';
+import type { CrashRun } from './core/crashes/crash-report.ts';
+import type { StressVerdict } from './core/stress/verdict.ts';
+
+export interface TrialSubject {
+  readonly cluster: ClusterOptions;
+  /** Works with a cluster that has just started, and resolves when the result is judged. */
+  run(cluster: Cluster, context: SubjectContext): Promise<SubjectResult>;
+}
+
+export interface SubjectContext {
+  /** The faults of the cluster, which begin when the subject does. */
+  readonly faults: FaultPlan | null;
+  /** Ends the run at once. Its result then says nothing. */
+  readonly signal: AbortSignal;
+  /** Takes what happens to the subject, for the story of the run. */
+  readonly tell: (about: string, text: string) => void;
+}
+
+export interface SubjectResult {
+  readonly verdict: StressVerdict;
+  /** What a controller did. Absent for other subjects. */
+  readonly controller?: { readonly run: CrashRun; readonly requests: RecordedRequests };
+}

@@ -1,0 +1,39 @@
+/** Loads the code of simulated actors, from the same files that worker threads run. */
+
+import type { SimulatedRoles } from '../../../actors/entries/simulated-roles.ts';
+import type { BugName, switchBugs } from '../../base/bugs.ts';
+import { hostActor } from '../../cluster/actor-api/host-actor.ts';
+import { defineRole } from '../../runtime/actor/role.ts';
+import { openImportedModules } from '../../runtime/sim/simulated-modules.ts';
+import { runBundle } from '../threads/bundle.ts';
+
+interface SimulationBundle {
+  readonly simulatedRoles: SimulatedRoles;
+  readonly switchBugs: typeof switchBugs;
+}
+
+/** Each set of bugs has a copy of the code, so that clusters with different bugs can exist at the same time. */
+const rolesByBugs = new Map<string, SimulatedRoles>();
+
+/** Gives clusters without bugs other code than that of the bundle, until the returned function is called. */
+export function replaceSimulatedRoles(roles: SimulatedRoles): () => void {
+  rolesByBugs.set('', roles);
+  return () => void rolesByBugs.delete('');
+}
+
+export function loadSimulatedRoles(bugs: readonly BugName[]): SimulatedRoles {
+  const key = bugs.toSorted().join();
+  const roles = rolesByBugs.get(key) ?? rolesWith(bugs);
+  rolesByBugs.set(key, roles);
+  // The actors of users are not in the bundle, so that their errors and Observables have the classes that users import.
+  return (entry, universe, code) =>
+    entry === 'custom'
+      ? [defineRole({ name: 'custom', actor: hostActor, ports: { modules: openImportedModules(code.modules) } })]
+      : roles(entry, universe, code);
+}
+
+function rolesWith(bugs: readonly BugName[]): SimulatedRoles {
+  const bundle = runBundle('simulation', { isCached: false }) as SimulationBundle;
+  bundle.switchBugs(bugs);
+  return bundle.simulatedRoles;
+}

@@ -1,0 +1,128 @@
+/**
+ * What a machine needs to join a cluster: the etcd, and what all masters share. It is a Secret that only holders of a
+ * join token can read, and it is encrypted with a key that only the token has.
+ *
+ * The key of the authority is not part of it. A machine that joins makes its own key, and asks for a certificate with a
+ * CertificateSigningRequest. The key of the authority is in another Secret. Only the master that runs the controllers
+ * reads it, when there is something to sign, so any master can take over if the first machine fails.
+ */
+
+import type { EtcdOptions } from '../../../cluster/options/etcd-options.ts';
+import type { ProfileName } from '../../../cluster/options/timing.ts';
+import type { NewObject } from '../../../kubernetes/api/kubernetes-object.ts';
+import { formatKubeconfig, kubeconfig } from '../../../kubernetes/http/kubeconfig.ts';
+import { authoritySecret } from '../../../runtime/ports/certificate-port.ts';
+import type { SharedIdentity } from '../../data-directory/identity.ts';
+import { seal } from '../../io/sealed-text.ts';
+import type { JoinToken } from './join-token.ts';
+
+export interface Invitation {
+  readonly name: string;
+  readonly profile: ProfileName;
+  readonly etcd: EtcdOptions;
+  readonly identity: SharedIdentity;
+}
+
+export const invitationName = 'threemaster-invitation';
+const guests = 'system:bootstrappers:threemaster:machines';
+const rightsGroup = 'rbac.authorization.k8s.io';
+const rightsVersion = `${rightsGroup}/v1`;
+
+/** Returns the objects for machines that join, in the form in which kubeadm makes them. */
+export function invitingObjects(
+  invitation: Invitation,
+  { bearer, key }: JoinToken,
+  authorityKey: string,
+  endMs: number,
+  url: string,
+): NewObject[] {
+  const [id = '', secret = ''] = bearer.split('.');
+  const place = {
+    name: '',
+    server: url,
+    authorityCertificate: invitation.identity.certificates.authority,
+    namespace: '',
+  };
+  return [
+    publicObject('ConfigMap', 'cluster-info', {
+      data: { kubeconfig: formatKubeconfig(kubeconfig({ ...place, userName: '' })) },
+    }),
+    ...readableBy('kube-public', 'kubeadm:bootstrap-signer-clusterinfo', 'configmaps', 'cluster-info', [
+      'system:unauthenticated',
+      'system:bootstrappers',
+    ]),
+    sealedSecret(invitationName, 'invitation', JSON.stringify(invitation), key),
+    // A machine that has joined does not have the key of the authority, so it leaves this Secret as it is.
+    ...(authorityKey === '' ? [] : [sealedSecret(authoritySecret.name, authoritySecret.field, authorityKey, key)]),
+    ...signingRights(),
+    ...readableBy('kube-system', 'threemaster:machines', 'secrets', invitationName, [guests]),
+    {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name: `bootstrap-token-${id}`, namespace: 'kube-system' },
+      type: 'bootstrap.kubernetes.io/token',
+      stringData: {
+        description: 'lets machines join the cluster',
+        'token-id': id,
+        'token-secret': secret,
+        expiration: new Date(endMs).toISOString(),
+        'usage-bootstrap-authentication': 'true',
+        'auth-extra-groups': guests,
+      },
+    },
+  ];
+}
+
+function publicObject(kind: string, name: string, content: object): NewObject {
+  return { apiVersion: 'v1', kind, metadata: { name, namespace: 'kube-public' }, ...content };
+}
+
+/** Returns a Secret with a field that only holders of the key can read. */
+function sealedSecret(name: string, field: string, text: string, key: Buffer): NewObject {
+  const data = { [field]: Buffer.from(seal(text, key)).toString('base64') };
+  return { apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace: 'kube-system' }, data };
+}
+
+/** Returns a role and its binding, which let machines that join get their certificate. */
+function signingRights(): NewObject[] {
+  const metadata = { name: 'threemaster:machines' };
+  const apiGroups = ['certificates.k8s.io'];
+  const rules = [
+    { apiGroups, resources: ['certificatesigningrequests'], verbs: ['create', 'get'] },
+    { apiGroups, resources: ['certificatesigningrequests/machine'], verbs: ['create'] },
+  ];
+  return [
+    { apiVersion: rightsVersion, kind: 'ClusterRole', metadata, rules },
+    {
+      apiVersion: rightsVersion,
+      kind: 'ClusterRoleBinding',
+      metadata,
+      roleRef: { apiGroup: rightsGroup, kind: 'ClusterRole', name: metadata.name },
+      subjects: [{ apiGroup: rightsGroup, kind: 'Group', name: guests }],
+    },
+  ];
+}
+
+/** Returns a role and its binding, which let groups read one object. */
+function readableBy(
+  namespace: string,
+  name: string,
+  resource: string,
+  resourceName: string,
+  groups: readonly string[],
+): NewObject[] {
+  const apiVersion = rightsVersion;
+  const apiGroup = rightsGroup;
+  const metadata = { name, namespace };
+  const rules = [{ apiGroups: [''], resources: [resource], resourceNames: [resourceName], verbs: ['get'] }];
+  return [
+    { apiVersion, kind: 'Role', metadata, rules },
+    {
+      apiVersion,
+      kind: 'RoleBinding',
+      metadata,
+      roleRef: { apiGroup, kind: 'Role', name },
+      subjects: groups.map((group) => ({ apiGroup, kind: 'Group', name: group })),
+    },
+  ];
+}

@@ -1,0 +1,75 @@
+/**
+ * Reads the invitation from the API of a cluster, as `kubeadm join` does: first the certificate authority, which must
+ * have the hash in the token, and then, over a connection that this authority vouches for, the invitation.
+ */
+import { must } from '../../../base/assert.ts';
+import { ClusterOptionsError } from '../../../cluster/options/options.ts';
+import { findFirst, parseJsonPath } from '../../../kubernetes/api/json/json-path.ts';
+import { readDocument } from '../../../kubernetes/api/yaml/read-document.ts';
+import type { KeyedCertificate } from '../../data-directory/certificates.ts';
+import { unseal } from '../../io/sealed-text.ts';
+import { type Answer, ask } from './ask.ts';
+import { type Invitation, invitationName } from './invitation.ts';
+import { hashOfAuthority, type JoinToken } from './join-token.ts';
+import { requestCertificate } from './request-certificate.ts';
+
+/** An invitation that this machine has accepted. */
+export interface AcceptedInvitation extends Invitation {
+  /** Resolves with a certificate for this machine. The first address is that at which the others reach it. */
+  readonly certify: (addresses: readonly string[]) => Promise<KeyedCertificate>;
+}
+
+export interface ReadInvitation extends AcceptedInvitation {
+  /** The address of this machine from which it has reached the cluster. */
+  readonly ownAddress: string;
+}
+
+interface DataObject {
+  readonly data?: Readonly<Record<string, string>>;
+}
+
+const authorityField = must(parseJsonPath('.clusters[0].cluster.certificate-authority-data'), 'a path');
+const authorityPath = '/api/v1/namespaces/kube-public/configmaps/cluster-info';
+const invitationPath = `/api/v1/namespaces/kube-system/secrets/${invitationName}`;
+
+/** Throws ClusterOptionsError if the server is not the one that has made the token, or refuses it. */
+export async function readInvitation(server: string, token: JoinToken): Promise<ReadInvitation> {
+  if (!URL.canParse(server) || new URL(server).protocol !== 'https:') {
+    throw new ClusterOptionsError(`server must be a URL such as https://10.0.0.1:6443, not ${server}`);
+  }
+  const ca = await readAuthority(server, token);
+  const headers = { authorization: `Bearer ${token.bearer}` };
+  const { status, object, ownAddress } = await ask<DataObject>(server, invitationPath, { ca, headers });
+  if (status === 401) {
+    throw new ClusterOptionsError(
+      `${server} does not know this token any more; make a new one with \`threemaster token\``,
+    );
+  }
+  const { invitation = '' } = object.data ?? {};
+  if (status !== 200 || invitation === '') throw unexpected(server, { status, object });
+  const opened = JSON.parse(unseal(Buffer.from(invitation, 'base64').toString(), token.key)) as Invitation;
+  return {
+    ...opened,
+    ownAddress,
+    certify: (addresses) => requestCertificate(server, { ca, headers }, addresses),
+  };
+}
+
+async function readAuthority(server: string, { authorityHash }: JoinToken): Promise<string> {
+  const { status, object } = await ask<DataObject>(server, authorityPath, { rejectUnauthorized: false });
+  const text = object.data?.['kubeconfig'];
+  if (status !== 200 || text === undefined) throw unexpected(server, { status, object });
+  const authority = Buffer.from(String(findFirst(authorityField, readDocument(text).tree)), 'base64').toString();
+  if (hashOfAuthority(authority).equals(authorityHash)) return authority;
+  throw new ClusterOptionsError(
+    `${server} is not the cluster that has made this token: it has another certificate authority`,
+  );
+}
+
+function unexpected(
+  server: string,
+  { status, object }: Pick<Answer<DataObject>, 'status' | 'object'>,
+): ClusterOptionsError {
+  const reason = object.message ?? 'without a reason';
+  return new ClusterOptionsError(`${server} does not let machines join: it answers ${status}, ${reason}`);
+}

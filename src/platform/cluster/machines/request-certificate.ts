@@ -1,0 +1,54 @@
+/**
+ * Gets a certificate for a machine that joins, with a CertificateSigningRequest. The machine makes the key itself, and
+ * nobody else sees it.
+ */
+import type { RequestOptions } from 'node:https';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ClusterOptionsError } from '../../../cluster/options/options.ts';
+import { machineSigner } from '../../../control-plane/controllers/certificatesigning/signers.ts';
+import type { CertificateSigningRequest } from '../../../kubernetes/kinds/certificatesigningrequest/types.ts';
+import type { KeyedCertificate } from '../../data-directory/certificates.ts';
+import { ask } from './ask.ts';
+
+const path = '/apis/certificates.k8s.io/v1/certificatesigningrequests';
+const pollMs = 200;
+/** Longer than it takes another master to become the leader. */
+const patienceMs = 60_000;
+
+/** `options` has the credentials of the machine. Throws ClusterOptionsError if the cluster does not sign. */
+export async function requestCertificate(
+  server: string,
+  options: RequestOptions,
+  addresses: readonly string[],
+): Promise<KeyedCertificate> {
+  const { makeMachineRequest } = await import('../../data-directory/certificates.ts');
+  const { request, key } = await makeMachineRequest(addresses);
+  const spec = {
+    signerName: machineSigner,
+    usages: ['digital signature', 'client auth', 'server auth'],
+    request: Buffer.from(request).toString('base64'),
+  };
+  const metadata = { generateName: 'threemaster-machine-' };
+  const body = { apiVersion: 'certificates.k8s.io/v1', kind: 'CertificateSigningRequest', metadata, spec };
+  let answer = await ask<CertificateSigningRequest>(server, path, options, body);
+  const endMs = performance.now() + patienceMs;
+  for (;;) {
+    const { status, object } = answer;
+    const refusal = status >= 400 ? object : object.status?.conditions?.find(({ type }) => type !== 'Approved');
+    if (refusal !== undefined) throw unsigned(server, refusal.message ?? `it answers ${status}`);
+    const { certificate = '' } = object.status ?? {};
+    if (certificate !== '') return { certificate: Buffer.from(certificate, 'base64').toString(), key };
+    if (performance.now() > endMs) {
+      throw unsigned(
+        server,
+        `no certificate within ${patienceMs / 1_000} s; the controllers for certificates must run`,
+      );
+    }
+    await sleep(pollMs);
+    answer = await ask<CertificateSigningRequest>(server, `${path}/${object.metadata.name}`, options);
+  }
+}
+
+function unsigned(server: string, reason: string): ClusterOptionsError {
+  return new ClusterOptionsError(`${server} does not sign the certificate of this machine: ${reason}`);
+}

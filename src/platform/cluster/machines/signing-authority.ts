@@ -1,0 +1,19 @@
+/** The authority of the cluster, for certificates that a program asks for. */
+
+import type { ApiClient } from '../../../cluster/api/api-client.ts';
+import { authoritySecret } from '../../../runtime/ports/certificate-port.ts';
+import type { ClusterCertificates } from '../../data-directory/certificates.ts';
+import { type ClusterIdentity, certificateKeyOf } from '../../data-directory/identity.ts';
+import { unseal } from '../../io/sealed-text.ts';
+
+/** Resolves with the authority and its key. A machine that has joined reads the key from the API. */
+export async function signingAuthority(identity: ClusterIdentity, api: ApiClient): Promise<ClusterCertificates> {
+  const { certificates } = identity;
+  if (certificates.authorityKey !== '') return certificates;
+  const { name, field } = authoritySecret;
+  const secret = await api.get<{ readonly data?: Readonly<Record<string, string>> }>(`secret/${name}`, {
+    namespace: 'kube-system',
+  });
+  const sealed = Buffer.from(secret.data?.[field] ?? '', 'base64').toString();
+  return { ...certificates, authorityKey: unseal(sealed, certificateKeyOf(identity)) };
+}

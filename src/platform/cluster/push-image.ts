@@ -1,0 +1,53 @@
+/** Pushes an image. This module is imported on first use. */
+
+import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import type { Credential } from '../../node/images/challenge.ts';
+import { type ImageReference, parseReference } from '../../node/images/reference.ts';
+import { type ImageContent, push } from '../io/images/image-push.ts';
+
+/** An image in a registry. */
+export interface PushedImage {
+  /** The name including the registry, for the field `image` of a container. */
+  readonly image: string;
+  /** The name including the digest. It always refers to exactly this image. */
+  readonly imageId: string;
+}
+
+/**
+ * Pushes an image. `registry` is used if the name contains no registry. `owner` is the user name and password of the
+ * registry's owner.
+ */
+export async function pushTo(
+  registry: string | null,
+  name: string,
+  content: ImageContent,
+  owner: Credential | null,
+): Promise<PushedImage> {
+  const { reference, image, credentials } = placeForImage(registry, name, owner);
+  const [own] = credentials;
+  return { image, imageId: await push(reference, { ...(own === undefined ? {} : { credentials: own }), ...content }) };
+}
+
+/** Returns where an image is pushed to. The owner's credentials are only for the owner's registry. */
+export function placeForImage(
+  registry: string | null,
+  name: string,
+  owner: Credential | null,
+): { readonly reference: ImageReference; readonly image: string; readonly credentials: readonly Credential[] } {
+  const isWhole = parseReference(name) !== null;
+  if (!isWhole && registry === null) {
+    throw new ClusterOptionsError(
+      `${JSON.stringify(name)} tells no registry, and the cluster has none of its own: start it with registry: true, or with --registry`,
+    );
+  }
+  const image = isWhole ? name : `${registry}/${name}`;
+  const reference = parseReference(image);
+  if (reference === null) throw new ClusterOptionsError(`${JSON.stringify(name)} is no name of an image`);
+  const isOwn = registry !== null && owner !== null && onThisMachine(reference.registry) === onThisMachine(registry);
+  return { reference, image, credentials: isOwn ? [owner] : [] };
+}
+
+/** Normalizes the address of a registry, because `localhost` and `127.0.0.1` lead to the same one. */
+export function onThisMachine(registry: string): string {
+  return registry.replace(/^localhost:/, '127.0.0.1:');
+}

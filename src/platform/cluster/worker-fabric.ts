@@ -1,0 +1,282 @@
+/** The fabric of real threads. Each thread is a Worker, except for the main thread, which can run actors, too. */
+
+import { performance } from 'node:perf_hooks';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Observable } from 'rxjs';
+import { must } from '../../base/assert.ts';
+import type { WallMs } from '../../base/brand.ts';
+import type { BugName } from '../../base/bugs.ts';
+import { timerDelayMs, timerMsMax } from '../../base/timer-limit.ts';
+import { withinTime } from '../../cluster/fabric/deadline.ts';
+import type { Fabric, FabricEvents, LinkEnd, ThreadPlan } from '../../cluster/fabric/fabric.ts';
+import type { Role } from '../../runtime/actor/role.ts';
+import type { ActorSpec } from '../../runtime/host/cell.ts';
+import type { FaultRule } from '../../runtime/host/faults.ts';
+import type { HostReport } from '../../runtime/host/host.ts';
+import { type HostFaults, noHostFaults } from '../../runtime/host/host-faults.ts';
+import { PortTable } from '../system/port-table.ts';
+import { system } from '../system/system.ts';
+import { linkThreads, OwnThread, type Thread, WorkerThread } from '../threads/thread.ts';
+import { ThreadClocks } from '../threads/thread-clocks.ts';
+import type { ThreadControl } from '../threads/thread-control.ts';
+import { ThreadWorld } from '../threads/thread-world.ts';
+
+export interface WorkerFabricOptions extends FabricEvents {
+  readonly clusterSeed: number;
+  /** The known bugs that the masters have. */
+  readonly bugs: readonly BugName[];
+  /** The name of the main thread, and the roles that its actors can have. */
+  readonly ownThread: string;
+  readonly ownRoles: readonly Role[];
+}
+
+/** If a thread needs longer than this to report on its actors, it counts as not responding. */
+const inspectTimeoutMs = 500;
+
+/**
+ * A thread that needs longer than this for a link, new arguments or a fault gets them later, in the order of its
+ * messages. The actor of a user may never yield, and must not keep the rest of the cluster from going on.
+ */
+const patienceMs = 1_000;
+
+/**
+ * Memory for the young generation of a thread's heap. By default, V8 takes 48 MB for it under load and never returns
+ * them. Half as much is equally fast. A thread with few nodes does little work.
+ */
+const youngGenerationMb = 24;
+const fewNodesYoungGenerationMb = 6;
+const fewNodes = 4;
+
+export class WorkerFabric implements Fabric {
+  readonly #options: WorkerFabricOptions;
+  readonly #world: ThreadWorld;
+  readonly #own: OwnThread;
+  readonly #workers = new Map<string, WorkerThread>();
+  readonly #clocks = new ThreadClocks();
+  readonly #podPorts = system.hasLoopbackNetwork ? null : new PortTable();
+  /** Threads that were paused by name. They remain paused when the whole cluster resumes. */
+  readonly #paused = new Set<string>();
+  #isPausedWhole = false;
+  #rules: readonly FaultRule[] = [];
+  #hostFaults = noHostFaults;
+  #isObserving = false;
+
+  constructor(options: WorkerFabricOptions) {
+    this.#options = options;
+    const { ownThread, ownRoles, clusterSeed } = options;
+    this.#world = new ThreadWorld({
+      thread: ownThread,
+      clusterSeed,
+      roles: ownRoles,
+      report: (event) => options.onEvent(ownThread, event),
+      clock: this.#clocks.take(),
+    });
+    this.#own = new OwnThread(this.#world);
+  }
+
+  async startThread(plan: ThreadPlan): Promise<void> {
+    const { name, entry, members, memoryLimitMb } = plan;
+    const { bugs } = this.#options;
+    const clock = this.#clocks.take();
+    const worker = new WorkerThread({
+      name,
+      entry,
+      clusterSeed: this.#options.clusterSeed,
+      bugs,
+      clock,
+      podPorts: this.#podPorts,
+      onEvent: (event) => this.#options.onEvent(name, event),
+      onExit: (exit) => {
+        this.#clocks.giveBack(clock);
+        if (this.#workers.get(name) === worker) {
+          this.#workers.delete(name);
+          this.#paused.delete(name);
+        }
+        if (exit.reason !== 'killed') this.#options.onCrash(name, `${exit.reason} ${exit.message}`.trim());
+      },
+      resourceLimits: {
+        maxYoungGenerationSizeMb:
+          entry === 'node' && members <= fewNodes ? fewNodesYoungGenerationMb : youngGenerationMb,
+        ...(memoryLimitMb === undefined ? {} : { maxOldGenerationSizeMb: memoryLimitMb }),
+      },
+    });
+    this.#workers.set(name, worker);
+    await worker.call((control) => control.setFaults(this.#rules));
+    if (this.#hostFaults !== noHostFaults) await worker.call((control) => control.setHostFaults(this.#hostFaults));
+    if (this.#isObserving) await worker.call((control) => control.observe(true));
+  }
+
+  startActors(thread: string, specs: readonly ActorSpec[]): Promise<void> {
+    return this.#call(thread, (control) => control.start(specs));
+  }
+
+  stopActor(thread: string, path: string): Promise<void> {
+    return this.#call(thread, (control) => control.stop(path));
+  }
+
+  killActor(thread: string, path: string): Promise<void> {
+    return this.#call(thread, (control) => control.kill(path));
+  }
+
+  reconfigureActor(thread: string, path: string, args: unknown): Promise<void> {
+    return this.#notify(thread, (control) => control.reconfigure(path, args));
+  }
+
+  suspendActor(thread: string, path: string): Promise<void> {
+    return this.#call(thread, (control) => control.suspend(path));
+  }
+
+  resumeActor(thread: string, path: string): Promise<void> {
+    return this.#call(thread, (control) => control.resume(path));
+  }
+
+  async link(left: LinkEnd, right: LinkEnd): Promise<void> {
+    const opened = linkThreads(
+      { thread: this.#thread(left.thread), paths: left.paths },
+      { thread: this.#thread(right.thread), paths: right.paths },
+    );
+    if (!this.#standsStill(left.thread) && !this.#standsStill(right.thread)) {
+      return withinTime(this, opened, patienceMs, undefined);
+    }
+    void opened.catch(() => {});
+  }
+
+  async killThread(name: string): Promise<void> {
+    await this.#workers.get(name)?.kill();
+  }
+
+  pauseThread(name: string): void {
+    const worker = this.#workers.get(name);
+    if (worker === undefined) return;
+    worker.pause();
+    this.#paused.add(name);
+  }
+
+  resumeThread(name: string): void {
+    this.#paused.delete(name);
+    if (!this.#isPausedWhole) this.#workers.get(name)?.resume();
+  }
+
+  pauseAll(): void {
+    if (this.#isPausedWhole) return;
+    this.#isPausedWhole = true;
+    this.#clocks.stop();
+    for (const worker of this.#workers.values()) worker.pause();
+  }
+
+  resumeAll(): void {
+    if (!this.#isPausedWhole) return;
+    this.#isPausedWhole = false;
+    this.#clocks.goOn();
+    for (const [name, worker] of this.#workers) if (!this.#paused.has(name)) worker.resume();
+  }
+
+  isPaused(name: string): boolean {
+    return this.#paused.has(name);
+  }
+
+  threads(): readonly string[] {
+    return [...this.#workers.keys()];
+  }
+
+  async setFaults(rules: readonly FaultRule[]): Promise<void> {
+    this.#rules = rules;
+    await this.#callAll((control) => control.setFaults(rules));
+  }
+
+  async setHostFaults(faults: HostFaults): Promise<void> {
+    this.#hostFaults = faults;
+    await this.#callAll((control) => control.setHostFaults(faults));
+  }
+
+  async observeMessages(enabled: boolean): Promise<void> {
+    this.#isObserving = enabled;
+    await this.#callAll((control) => control.observe(enabled));
+  }
+
+  async inspect(thread: string): Promise<HostReport | null> {
+    const worker = this.#workers.get(thread);
+    if (worker === undefined || worker.isPaused) return null;
+    const silence = delay(inspectTimeoutMs, null, { ref: false });
+    return Promise.race([worker.call((control) => control.inspect()).catch(() => null), silence]);
+  }
+
+  traceHash(): null {
+    return null;
+  }
+
+  wallMs(): WallMs {
+    return Date.now() as WallMs;
+  }
+
+  monotonicMs(): number {
+    return this.#world.now().monotonicMs;
+  }
+
+  trueMs(): number {
+    return performance.now();
+  }
+
+  sleep(durationMs: number): Promise<void> {
+    return new Promise((resolve) => void this.after(durationMs, resolve));
+  }
+
+  after(delayMs: number, run: () => void): () => void {
+    const wait = (leftMs: number): NodeJS.Timeout =>
+      setTimeout(leftMs > timerMsMax ? () => (timer = wait(leftMs - timerMsMax)) : run, timerDelayMs(leftMs));
+    let timer = wait(delayMs);
+    return () => clearTimeout(timer);
+  }
+
+  afterMessage(): null {
+    return null;
+  }
+
+  drive<T>(promise: Promise<T>): Promise<T> {
+    return promise;
+  }
+
+  observable<T>(source$: Observable<T>): Observable<T> {
+    return source$;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#workers.values()].map((worker) => worker.finish()));
+    this.#world.close();
+  }
+
+  #standsStill(name: string): boolean {
+    return this.#workers.get(name)?.isPaused ?? false;
+  }
+
+  #thread(name: string): Thread {
+    if (name === this.#own.name) return this.#own;
+    return must(this.#workers.get(name), `no thread ${name}`);
+  }
+
+  async #call<Result>(thread: string, use: (control: ThreadControl) => Result | Promise<Result>): Promise<Result> {
+    return this.#thread(thread).call(use);
+  }
+
+  /** Calls a thread. A paused thread handles the call first when it resumes. */
+  async #notify(thread: string, use: (control: ThreadControl) => void | Promise<void>): Promise<void> {
+    const called = this.#thread(thread).call(use);
+    if (!this.#standsStill(thread)) return withinTime(this, called, patienceMs, undefined);
+    void called.catch(() => {});
+  }
+
+  /** Calls all threads. Paused threads handle the call first when they resume. */
+  async #callAll(use: (control: ThreadControl) => void | Promise<void>): Promise<void> {
+    const workers = [...this.#workers.values()];
+    const answering = workers.filter((worker) => !worker.isPaused);
+    // Paused threads are not awaited, because the caller may be about to resume them.
+    for (const worker of workers.filter(({ isPaused }) => isPaused)) void worker.call(use).catch(() => {});
+    const answered = Promise.all([this.#own.call(use), ...answering.map((worker) => worker.call(use).catch(() => {}))]);
+    await withinTime(
+      this,
+      answered.then(() => {}),
+      patienceMs,
+      undefined,
+    );
+  }
+}

@@ -1,0 +1,295 @@
+/**
+ * The folder with the files of a cluster: its data directory, or a temporary folder.
+ *
+ *   cluster.json    the cluster's id, its masters (member-list.ts), and whether its first start was finished
+ *   identity.json   certificate authority, token, ports (identity.ts)
+ *   kubeconfig      for kubectl
+ *   lock            names the process that uses the folder; lock.held is locked by it (process-lock.ts)
+ *   reserve         space for the files above, so that a cluster can start on a full disk
+ *   master-N/       the log of a replica; removed when that master leaves, but kept when a recovery replaces it
+ *   nodes/          the files of real programs in pods; removed at the next start
+ *   volumes/        persistent volumes of real programs
+ *   registry/       images that were pushed to the cluster's own registry
+ *   etcd/           certificates for clients of etcd
+ *   webhooks/       certificate and key for the user's webhook server (webhooks.ts)
+ *   extensions/     certificate and key for the user's extension API server (extensions.ts)
+ *
+ * A cluster serves only after `cluster.json` says that it is founded and each master has a log (bootstrap.ts). If the
+ * first start was interrupted before that, no write was acknowledged, and the next start begins again. After the
+ * founding, a log must never be missing, because a replica without its log could vote twice.
+ */
+import { randomBytes, randomUUID } from 'node:crypto';
+import { chmod, mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { firstMemberList, type MemberListRecord } from '../../cluster/topology/member-list.ts';
+import type { EtcdOwner } from '../../store/etcd/client/suitability.ts';
+import type { Membership } from '../../store/raft/message.ts';
+import { segmentLengthsFile } from '../../store/replica/segment-lengths.ts';
+import { isNoSpace } from '../io/disk/no-space.ts';
+import { removeTree } from '../system/files.ts';
+import { servedMembership, writeBootstrapLogs } from './bootstrap.ts';
+import { readKept, writeKept } from './kept-file.ts';
+import { lockFolder } from './process-lock.ts';
+import { makeTemporaryFolder, removeTemporaryFolder } from './temporary-folders.ts';
+
+/** The folder of a cluster, opened for this run. */
+export interface DataFolder {
+  readonly path: string;
+  readonly clusterId: string;
+  /** The masters of the existing cluster in this folder, or null for a new cluster. */
+  readonly roster: MemberListRecord | null;
+  /** The replicas have logs from an earlier run. */
+  readonly isExisting: boolean;
+  /** How often the cluster was started, including this time. */
+  readonly starts: number;
+  /**
+   * Makes the logs of a new cluster and records that it is founded. The cluster must not serve before this resolves.
+   */
+  found(record: MemberListRecord, membership: Membership): Promise<void>;
+  /** Saves the masters. */
+  saveRoster(record: MemberListRecord): Promise<void>;
+  /** Reserves disk space for the next start. Call it when this start is complete. */
+  keepReserve(): Promise<void>;
+  /** Removes the log of a replica that will never run again. */
+  eraseReplica(master: string): Promise<void>;
+  /** Unlocks the folder, or removes it if it is temporary. */
+  readonly cleanUp: () => Promise<void>;
+}
+
+interface ClusterFile {
+  readonly clusterId: string;
+  /** A number in files of earlier versions, in which masters could not join or leave. */
+  readonly masters: number | MemberListRecord;
+  readonly isFounded: boolean;
+  /** Absent in files of earlier versions. */
+  readonly starts?: number;
+  /** Absent if the masters have a store of their own. */
+  readonly store?: 'etcd';
+  /** The inode of the data directory, by which a copy of it is recognized. Absent in files of earlier versions. */
+  readonly inode?: number;
+}
+
+/** The etcd that has the data of the cluster, and the cluster whose data it has. */
+export interface DataElsewhere {
+  /** For messages. */
+  readonly place: string;
+  readonly owner: EtcdOwner | null;
+}
+
+const clusterFileName = 'cluster.json';
+const reserveName = 'reserve';
+const reserveBytes = 256 * 1024;
+const replicaFolder = /^master-\d+$/;
+/** Files of this module, and temporary files that a killed process may have left. */
+const ownFile = /^(cluster\.json|identity\.json|kubeconfig|lock|reserve)(\..*)?$/;
+
+/** The folders for the files of real programs in pods, and for their persistent volumes. */
+export const nodesFolder = 'nodes';
+export const volumesFolder = 'volumes';
+export const registryFolder = 'registry';
+export const etcdFolder = 'etcd';
+export const webhooksFolder = 'webhooks';
+export const extensionsFolder = 'extensions';
+
+const ownFolders: ReadonlySet<string> = new Set([
+  nodesFolder,
+  volumesFolder,
+  registryFolder,
+  etcdFolder,
+  webhooksFolder,
+  extensionsFolder,
+]);
+
+/** Makes a folder that is removed when the cluster stops. */
+export async function temporaryFolder(name: string, etcd: DataElsewhere | null = null): Promise<DataFolder> {
+  const path = await makeTemporaryFolder(name);
+  return {
+    path,
+    clusterId: etcd?.owner?.clusterId ?? randomUUID(),
+    roster: null,
+    isExisting: false,
+    starts: (etcd?.owner?.starts ?? 0) + 1,
+    found: async () => {},
+    keepReserve: async () => {},
+    saveRoster: async () => {},
+    eraseReplica: (master) => removeTree(join(path, master)),
+    // Another process may be removing the files of a killed node at the same time.
+    cleanUp: () => removeTemporaryFolder(path),
+  };
+}
+
+/** Returns a folder that does not exist on disk, because simulated disks are in memory. */
+export function simulatedFolder(seed: number): DataFolder {
+  return {
+    path: 'simulated',
+    clusterId: `simulated-${seed}`,
+    roster: null,
+    isExisting: false,
+    starts: 1,
+    found: async () => {},
+    keepReserve: async () => {},
+    saveRoster: async () => {},
+    eraseReplica: async () => {},
+    cleanUp: async () => {},
+  };
+}
+
+/**
+ * Opens a data directory. `newId` is the id of the cluster if the folder has none. Throws ClusterOptionsError if
+ * another process uses it, or if it has logs but no cluster.json.
+ */
+export async function persistentFolder(
+  path: string,
+  etcd: DataElsewhere | null = null,
+  newId: string = randomUUID(),
+): Promise<DataFolder> {
+  await mkdir(path, { recursive: true, mode: 0o700 });
+  const outcome = await lockFolder(path);
+  if (outcome.type === 'taken') {
+    throw new ClusterOptionsError(`the data directory ${path} is in use by ${outcome.holder}; ${outcome.remedy}`);
+  }
+  const { lock } = outcome;
+  try {
+    await rm(join(path, reserveName), { force: true });
+    const written = await readCluster(path);
+    const replicas = (await readdir(path)).filter((name) => replicaFolder.test(name));
+    if (written === null && replicas.length > 0) {
+      const found = replicas.join(', ');
+      throw new ClusterOptionsError(
+        `${path} holds ${found} but no ${clusterFileName}: it cannot be told which cluster's`,
+      );
+    }
+    const known = written?.isFounded === false ? await foundedLate(path, written, replicas) : written;
+    const isExisting = known?.isFounded === true;
+    const { ino: inode } = await stat(path);
+    if (isExisting && known.inode !== undefined && known.inode !== inode) await acceptCopy(path, rosterOf(known));
+    if (isExisting) checkStore(path, known, etcd);
+    for (const name of [...ownFolders, ...replicas]) await closeToOthers(join(path, name));
+    await removeTree(join(path, nodesFolder));
+    if (!isExisting) for (const name of replicas) await rm(join(path, name), { recursive: true });
+    const clusterId = (isExisting ? null : etcd?.owner?.clusterId) ?? known?.clusterId ?? newId;
+    const store = etcd === null ? {} : ({ store: 'etcd' } as const);
+    const starts = isExisting ? (known.starts ?? 1) + 1 : 1;
+    if (known === null) await writeCluster(path, { clusterId, masters: 0, isFounded: false });
+    else if (isExisting) await writeCluster(path, { ...known, starts, ...store, inode });
+    return {
+      path,
+      clusterId,
+      roster: isExisting ? rosterOf(known) : null,
+      isExisting,
+      starts,
+      found: async (masters, membership) => {
+        if (etcd === null) await writeBootstrapLogs(path, clusterId, membership);
+        await writeCluster(path, { clusterId, masters, isFounded: true, starts, ...store, inode });
+      },
+      keepReserve: () => writeReserve(join(path, reserveName)),
+      saveRoster: (masters) => writeCluster(path, { clusterId, masters, isFounded: true, starts, ...store, inode }),
+      eraseReplica: (master) => removeTree(join(path, master)),
+      cleanUp: () => lock.release(),
+    };
+  } catch (error) {
+    await lock.release();
+    if (isNoSpace(error)) throw new ClusterOptionsError(fullMessage(path));
+    throw error;
+  }
+}
+
+/**
+ * Lets a cluster start from a copy of its data directory that was made while it ran. The log of a single master is
+ * whole up to the time at which it was copied, but the lengths of its segments were copied later. Several masters need
+ * their lengths: their logs were copied one after another, and together might have forgotten an acknowledged write.
+ */
+async function acceptCopy(path: string, { masters }: MemberListRecord): Promise<void> {
+  const [only, ...others] = masters.map(({ name }) => name);
+  if (only !== undefined && others.length === 0) await rm(join(path, only, segmentLengthsFile), { force: true });
+}
+
+/** Throws ClusterOptionsError if the data of the cluster in this folder are not where the options say. */
+function checkStore(path: string, { store, clusterId }: ClusterFile, etcd: DataElsewhere | null): void {
+  if (etcd === null && store === 'etcd') {
+    throw new ClusterOptionsError(
+      `${path} belongs to a cluster whose data are in an etcd: name the servers of that etcd`,
+    );
+  }
+  // A cluster that has moved to the etcd with a snapshot keeps its certificates, tokens and ports.
+  if (etcd === null || etcd.owner?.clusterId === clusterId) return;
+  if (store !== 'etcd') {
+    throw new ClusterOptionsError(
+      `${path} has the data of a cluster with a store of its own: use another data directory, or leave out the etcd`,
+    );
+  }
+  const found = etcd.owner === null ? 'no data' : 'data of another cluster';
+  throw new ClusterOptionsError(`${path} belongs to another etcd or prefix: ${etcd.place} has ${found}`);
+}
+
+/** Writes the reserve. If the disk has too little space, writes nothing and leaves the space to other files. */
+async function writeReserve(path: string): Promise<void> {
+  await writeFile(path, randomBytes(reserveBytes), { mode: 0o600 }).catch(() => rm(path, { force: true }));
+}
+
+/**
+ * Returns the content of a folder that is not marked as founded. Earlier versions served before they marked it. If
+ * anything was written to the logs, the cluster continues, and masters without a log get their first one now.
+ */
+async function foundedLate(path: string, found: ClusterFile, replicas: readonly string[]): Promise<ClusterFile> {
+  const membership = await servedMembership(path, found.clusterId, replicas);
+  if (membership === null) return found;
+  await writeBootstrapLogs(path, found.clusterId, membership);
+  const { voters, learners } = membership;
+  const masters = firstMemberList(voters.length + learners.length, 0, learners.length);
+  const founded = { ...found, masters, isFounded: true };
+  await writeCluster(path, founded);
+  return founded;
+}
+
+export function fullMessage(path: string): string {
+  return `the disk of ${path} is full. The data are whole; free some space and start again`;
+}
+
+/**
+ * Removes the files of a cluster from its data directory. Then removes the directory if it is empty. No process may use
+ * it.
+ */
+export async function removeDataFolder(path: string): Promise<void> {
+  const names = await readdir(path).catch(() => []);
+  for (const name of names) {
+    const isOwnFolder = replicaFolder.test(name) || ownFolders.has(name);
+    if (ownFile.test(name) || isOwnFolder) await removeTree(join(path, name));
+  }
+  if ((await readdir(path).catch(() => ['?'])).length === 0) await rm(path, { recursive: true });
+}
+
+/** Returns how many masters the cluster in this folder has, or null if there is no cluster. */
+export async function mastersIn(path: string): Promise<number | null> {
+  const known = await readCluster(path);
+  if (known?.isFounded !== true) return null;
+  return rosterOf(known).masters.filter(({ phase }) => phase === 'member').length;
+}
+
+function rosterOf({ masters }: ClusterFile): MemberListRecord {
+  return typeof masters === 'number' ? firstMemberList(masters) : masters;
+}
+
+/**
+ * Makes a folder accessible only to its owner, if it exists, because it contains all Secrets. The user may have created
+ * the data directory with read access for others, and earlier versions created these folders in the same way.
+ */
+async function closeToOthers(path: string): Promise<void> {
+  await chmod(path, 0o700).catch((error: NodeJS.ErrnoException) => {
+    // Only the owner of a folder can change its mode, and some file systems have no modes.
+    if (!['ENOENT', 'EPERM', 'ENOTSUP'].includes(error.code ?? '')) throw error;
+  });
+}
+
+function readCluster(path: string): Promise<ClusterFile | null> {
+  return readKept({
+    path: join(path, clusterFileName),
+    fields: ['clusterId', 'masters', 'isFounded'],
+    remedy: 'Put it back from a copy of the data directory: it tells whose logs these are',
+  });
+}
+
+function writeCluster(path: string, content: ClusterFile): Promise<void> {
+  return writeKept(join(path, clusterFileName), content);
+}

@@ -1,0 +1,136 @@
+/**
+ * Checks an etcd before a cluster starts on it, and records which cluster has its data there. Nothing is written if the
+ * etcd cannot be used, or if it has data of another cluster.
+ */
+import { must } from '../../base/assert.ts';
+import type { CheckedEtcd } from '../../cluster/options/etcd-options.ts';
+import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { KeySpace } from '../../store/etcd/client/key-space.ts';
+import {
+  connectionProblem,
+  type EtcdOwner,
+  ownerBytes,
+  ownerKey,
+  readOwner,
+  refusalText,
+  unsuitability,
+} from '../../store/etcd/client/suitability.ts';
+import type { Draft, MessageType } from '../../store/etcd/codec.ts';
+import { statusResponse } from '../../store/etcd/maintenance-messages.ts';
+import { rangeRequest, rangeResponse, transactionRequest, transactionResponse } from '../../store/etcd/messages.ts';
+import { type CallOutcome, GrpcCalls } from '../io/etcd/grpc-calls.ts';
+
+/** The state of the key that names the owner. */
+interface Examined {
+  /** Null: the cluster is new. */
+  readonly owner: EtcdOwner | null;
+  /** 0 if the key does not exist. */
+  readonly modRevision: number;
+}
+
+const timeoutMs = 5_000;
+
+export class EtcdClaim {
+  readonly #etcd: CheckedEtcd;
+  readonly #space: KeySpace;
+  readonly #calls: GrpcCalls;
+  #endpoint = '';
+  #examined: Examined | null = null;
+
+  constructor(etcd: CheckedEtcd) {
+    this.#etcd = etcd;
+    this.#space = new KeySpace(etcd.prefix);
+    this.#calls = new GrpcCalls(etcd.credentials);
+  }
+
+  /**
+   * Returns the cluster that has its data in the etcd, or null if there is none. Throws ClusterOptionsError if no
+   * cluster can use the etcd.
+   */
+  async examine(): Promise<EtcdOwner | null> {
+    await this.#findMember();
+    const { prefix } = this.#etcd;
+    const key = this.#space.outside(ownerKey);
+    const found = await this.#ask('KV/Range', rangeRequest, { key }, rangeResponse);
+    const [marker] = found.keyValues;
+    if (marker === undefined) {
+      const any = { ...this.#space.everything, limit: 1, keysOnly: true };
+      const { keyValues } = await this.#ask('KV/Range', rangeRequest, any, rangeResponse);
+      if (keyValues.length > 0) {
+        throw this.#error(
+          `has data of another program under ${prefix}, such as the key ${keyValues[0]?.key}; use another prefix`,
+        );
+      }
+    }
+    const owner = marker === undefined ? null : readOwner(marker.value);
+    this.#examined = { owner, modRevision: marker?.modRevision ?? 0 };
+    return owner;
+  }
+
+  /** Records that `owner` has its data in the etcd. Throws ClusterOptionsError if another cluster was faster. */
+  async take({ clusterId, starts }: EtcdOwner): Promise<void> {
+    const machines = this.#examined?.owner?.machines ?? 1;
+    if (await this.#record({ clusterId, starts, machines })) return;
+    throw this.#error(`was just taken by another cluster under ${this.#etcd.prefix}`);
+  }
+
+  /** Adds a machine to the cluster and returns its number. Several machines can do this at the same time. */
+  async addMachine(): Promise<number> {
+    for (;;) {
+      const owner = await this.examine();
+      if (owner === null) throw this.#error(`has no cluster under ${this.#etcd.prefix} that a machine could join`);
+      const { machines = 1, starts } = owner;
+      if (await this.#record({ ...owner, starts: starts + 1, machines: machines + 1 })) return machines;
+    }
+  }
+
+  /** Returns false if another process has changed the key in the meantime. */
+  async #record(owner: EtcdOwner): Promise<boolean> {
+    const { modRevision } = must(this.#examined, 'the etcd was examined');
+    const key = this.#space.outside(ownerKey);
+    const compares = [{ key, target: 2, modRevision }];
+    const request = { compares, success: [{ put: { key, value: ownerBytes(owner) } }] };
+    const { succeeded } = await this.#ask('KV/Txn', transactionRequest, request, transactionResponse);
+    return succeeded;
+  }
+
+  close(): void {
+    this.#calls.close();
+  }
+
+  /** Finds a member that answers and can be used. */
+  async #findMember(): Promise<void> {
+    const failures: string[] = [];
+    for (const endpoint of this.#etcd.endpoints) {
+      this.#endpoint = endpoint;
+      const answer = await this.#call('Maintenance/Status', new Uint8Array(0));
+      if (answer.type === 'failed') {
+        failures.push(`${endpoint} (${connectionProblem(answer.message)})`);
+        continue;
+      }
+      const problem = unsuitability(statusResponse.decode(answer.bytes));
+      if (problem !== null) throw this.#error(`cannot be used: ${problem}`);
+      return;
+    }
+    throw new ClusterOptionsError(`no etcd answers at ${failures.join(', ')}`);
+  }
+
+  async #ask<Request, Answer>(
+    method: string,
+    type: MessageType<Request>,
+    request: Draft<Request>,
+    answerType: MessageType<Answer>,
+  ): Promise<Answer> {
+    const answer = await this.#call(method, type.encode(request));
+    if (answer.type === 'failed') throw this.#error(refusalText(this.#etcd.prefix, answer.message));
+    return answerType.decode(answer.bytes);
+  }
+
+  #error(text: string): ClusterOptionsError {
+    return new ClusterOptionsError(`the etcd at ${this.#endpoint} ${text}`);
+  }
+
+  #call(method: string, bytes: Uint8Array): Promise<CallOutcome> {
+    return this.#calls.call(this.#endpoint, `/etcdserverpb.${method}`, bytes, timeoutMs);
+  }
+}

@@ -1,0 +1,159 @@
+/**
+ * The identity of a cluster: its certificate authority, server certificate, admin token and ports. It is saved in the
+ * data directory, if there is one, so that a kubeconfig still works after a restart.
+ */
+import { createHmac, createPrivateKey, randomBytes, X509Certificate } from 'node:crypto';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import type { FrontProxy } from '../../control-plane/apiserver/objects/settings.ts';
+import type { TokenKey } from '../../runtime/ports/crypto-port.ts';
+import type { ClusterCertificates, KeyedCertificate } from './certificates.ts';
+import { readKept, writeKept } from './kept-file.ts';
+import { makeTokenKey } from './token-keys.ts';
+
+export interface ClusterIdentity {
+  /** The key of the authority is empty on machines that have joined. */
+  readonly certificates: ClusterCertificates;
+  /** Encrypts what masters send each other through the API (base64). Absent: it follows from the authority's key. */
+  readonly certificateKey?: string;
+  readonly adminToken: string;
+  readonly tokenKey: TokenKey;
+  readonly frontProxy: FrontProxy;
+  /** The client certificate for other machines of the cluster. Absent if the cluster has only this machine. */
+  readonly machine?: KeyedCertificate;
+  /**
+   * The ports by the paths of the actors that listen. Without a port, or with 0, an actor chooses a free one, which is
+   * then saved here.
+   */
+  readonly ports: Record<string, number>;
+}
+
+/** What all machines of a cluster have in common. */
+export interface SharedIdentity extends Omit<ClusterIdentity, 'certificates' | 'machine'> {
+  readonly certificates: Pick<ClusterCertificates, 'authority'>;
+  readonly certificateKey: string;
+}
+
+/** The fields that all versions have written. */
+type KeptIdentity = Pick<ClusterIdentity, 'certificates' | 'adminToken' | 'ports'>;
+
+/** The object identifier 2.5.29.14 in DER. */
+const subjectKeyIdentifier = Buffer.from('0603551d0e', 'hex');
+const fileName = 'identity.json';
+const renewal =
+  'remove it: then the cluster gets a new authority and new tokens, and every kubeconfig of before is refused';
+
+/** Makes a new identity. `address` is the address of the Service `kubernetes`. */
+export async function makeIdentity(address?: string): Promise<ClusterIdentity> {
+  const { makeCertificates, makeFrontProxy } = await import('./certificates.ts');
+  return {
+    certificates: await makeCertificates(address),
+    frontProxy: await makeFrontProxy(),
+    ...newSecrets(),
+  };
+}
+
+/**
+ * Makes a new identity with the certificates of the last cluster that used `folder`. Tokens of that cluster are not
+ * valid.
+ */
+export async function identityWithKept(folder: string, address?: string): Promise<ClusterIdentity> {
+  // Another process may be writing the file, and a damaged one is no reason to fail.
+  const { certificates, frontProxy } = await loadIdentity(folder, () => {}, address).catch(() => makeIdentity(address));
+  return { certificates, frontProxy, ...newSecrets() };
+}
+
+function newSecrets(): Pick<ClusterIdentity, 'adminToken' | 'tokenKey' | 'ports'> {
+  return { adminToken: randomBytes(24).toString('base64url'), tokenKey: makeTokenKey(), ports: {} };
+}
+
+/**
+ * Reads the identity from `folder`. If there is none, makes one, saves it and calls `onMade`. `address` is the address
+ * of the Service `kubernetes` for a new identity. Throws ClusterOptionsError if the file is damaged.
+ */
+export async function loadIdentity(
+  folder: string,
+  onMade: (path: string) => void = () => {},
+  address?: string,
+): Promise<ClusterIdentity> {
+  const path = join(folder, fileName);
+  const kept = await readKept<ClusterIdentity | KeptIdentity>({
+    path,
+    fields: ['certificates', 'adminToken', 'ports'],
+    remedy: `Put it back from a copy of the data directory, or ${renewal}`,
+  });
+  if (kept !== null) checkCertificates(path, kept.certificates);
+  if (kept !== null && 'tokenKey' in kept && 'frontProxy' in kept && hasKeyIdentifier(kept.certificates.authority))
+    return kept;
+  if (kept === null) onMade(path);
+  const identity = kept === null ? await makeIdentity(address) : await completed(kept);
+  await saveIdentity(folder, identity);
+  return identity;
+}
+
+/**
+ * Adds the parts that earlier versions did not save: the key for service account tokens, the front proxy certificate,
+ * and key identifiers. The key of the front proxy's CA is not saved, so that CA is replaced.
+ */
+async function completed(kept: Partial<ClusterIdentity> & KeptIdentity): Promise<ClusterIdentity> {
+  const { makeFrontProxy, withKeyIdentifiers } = await import('./certificates.ts');
+  const { certificates, tokenKey = makeTokenKey(), frontProxy } = kept;
+  return {
+    ...kept,
+    certificates: hasKeyIdentifier(certificates.authority) ? certificates : await withKeyIdentifiers(certificates),
+    tokenKey,
+    frontProxy:
+      frontProxy !== undefined && hasKeyIdentifier(frontProxy.authority) ? frontProxy : await makeFrontProxy(),
+  };
+}
+
+/** Looks for the extension in the DER bytes, because loading a parser would slow down each start. */
+function hasKeyIdentifier(certificate: string): boolean {
+  return new X509Certificate(certificate).raw.includes(subjectKeyIdentifier);
+}
+
+/**
+ * Checks that certificates and keys belong together. This also finds damage in files of earlier versions, which have no
+ * checksum.
+ */
+function checkCertificates(path: string, { authority, authorityKey, server, serverKey }: ClusterCertificates): void {
+  try {
+    const issuer = new X509Certificate(authority);
+    const isWhole =
+      [issuer, new X509Certificate(server)].every((certificate) => certificate.verify(issuer.publicKey)) &&
+      issuer.checkPrivateKey(createPrivateKey(authorityKey)) &&
+      new X509Certificate(server).checkPrivateKey(createPrivateKey(serverKey));
+    if (isWhole) return;
+  } catch {
+    // If it cannot be parsed, it is damaged, too.
+  }
+  throw new ClusterOptionsError(
+    `${path} is damaged: its certificates and keys do not fit. Put it back from a copy of the data directory, or ${renewal}`,
+  );
+}
+
+export function certificateKeyOf({ certificates, certificateKey }: ClusterIdentity): Buffer {
+  if (certificateKey !== undefined) return Buffer.from(certificateKey, 'base64');
+  return createHmac('sha256', certificates.authorityKey).update('invitation').digest();
+}
+
+/** Returns what a machine that joins receives. */
+export function sharedOf(identity: ClusterIdentity): SharedIdentity {
+  const { certificates, adminToken, tokenKey, frontProxy, ports } = identity;
+  const certificateKey = certificateKeyOf(identity).toString('base64');
+  return {
+    certificates: { authority: certificates.authority },
+    certificateKey,
+    adminToken,
+    tokenKey,
+    frontProxy,
+    ports,
+  };
+}
+
+/** Writes the identity to `folder`. Only the owner can read the file. */
+export async function saveIdentity(folder: string, identity: ClusterIdentity): Promise<void> {
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  await writeKept(join(folder, fileName), identity);
+}

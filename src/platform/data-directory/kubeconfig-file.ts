@@ -1,0 +1,135 @@
+/** Adds a cluster to the user's own kubeconfig file, which may contain other clusters, and removes it again. */
+
+import { access, chmod, chown, constants, mkdir, readFile, readlink, rm, stat, writeFile } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
+import { decodeText } from '../../base/text-file.ts';
+import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { yamlErrorText } from '../../cluster/options/yaml-error-text.ts';
+import { YamlError } from '../../kubernetes/api/yaml/read-document.ts';
+import {
+  formatKubeconfig,
+  type Kubeconfig,
+  type KubeconfigEntries,
+  mergeKubeconfig,
+  removeFromKubeconfig,
+} from '../../kubernetes/http/kubeconfig.ts';
+import { readTextFile } from '../io/text-file.ts';
+import { replaceFile } from '../system/files.ts';
+
+/** A file of the user. `encode` returns a changed text in the encoding of the file. */
+interface OpenFile {
+  readonly text: string;
+  readonly encode: (text: string) => Uint8Array;
+}
+
+const plain = { mark: Buffer.alloc(0), encode: (text: string): Buffer => Buffer.from(text) };
+/** The encodings that begin with a byte order mark. PowerShell writes the second one. */
+const encodings = [
+  { mark: Buffer.from([0xef, 0xbb, 0xbf]), encode: plain.encode },
+  { mark: Buffer.from([0xff, 0xfe]), encode: (text: string): Buffer => Buffer.from(text, 'utf16le') },
+  { mark: Buffer.from([0xfe, 0xff]), encode: (text: string): Buffer => Buffer.from(text, 'utf16le').swap16() },
+];
+
+/**
+ * The error codes if a file can be written, but not replaced: in a folder that is read-only, with another owner, or
+ * mounted into a container.
+ */
+const unreplaceable: ReadonlySet<string> = new Set(['EACCES', 'EBUSY', 'EPERM', 'EROFS', 'EXDEV']);
+/** As many symbolic links as Linux follows. */
+const linksMax = 40;
+
+/**
+ * Creates the folder of the file. Throws ClusterOptionsError if a cluster could not be added to the file. Call this
+ * before the cluster starts.
+ */
+export async function checkFile(path: string): Promise<void> {
+  const file = await open(path);
+  const none = { clusters: [], users: [], contexts: [] };
+  if (file !== null) edited(path, file.text, (given) => removeFromKubeconfig(given, none));
+  const target = await targetOf(path);
+  const folder = dirname(target);
+  try {
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    await access(file === null ? folder : target, constants.W_OK);
+  } catch (error) {
+    throw new ClusterOptionsError(`${path} cannot be written: ${(error as Error).message}`);
+  }
+}
+
+/**
+ * Adds the cluster to the file and makes it the current context. Throws ClusterOptionsError if the file is not a
+ * kubeconfig.
+ */
+export async function addToFile(path: string, config: Kubeconfig): Promise<void> {
+  const file = await open(path);
+  if (file === null) return replace(path, plain.encode(formatKubeconfig(config)));
+  await replace(path, file.encode(edited(path, file.text, (given) => mergeKubeconfig(given, config))));
+}
+
+/** Removes the cluster from the file, if the file contains it. */
+export async function removeFromFile(path: string, entries: KubeconfigEntries): Promise<void> {
+  const file = await open(path);
+  if (file === null) return;
+  const text = edited(path, file.text, (given) => removeFromKubeconfig(given, entries));
+  if (text !== file.text) await replace(path, file.encode(text));
+}
+
+function edited(path: string, text: string, edit: (text: string) => string): string {
+  try {
+    return edit(text);
+  } catch (error) {
+    const reason = error instanceof YamlError ? yamlErrorText(error, text) : (error as Error).message;
+    throw new ClusterOptionsError(`${path} cannot be changed: ${reason}`);
+  }
+}
+
+/** Resolves with null if there is no file. */
+async function open(path: string): Promise<OpenFile | null> {
+  const bytes = await readFile(path).catch(async (error: NodeJS.ErrnoException) => {
+    if (error.code === 'ENOENT') return null;
+    // This function has messages for all other problems.
+    await readTextFile(path).catch(({ message }: Error) => {
+      throw new ClusterOptionsError(message);
+    });
+    throw error;
+  });
+  if (bytes === null) return null;
+  const decoded = decodeText(bytes);
+  if (decoded.type === 'refused') throw new ClusterOptionsError(`${path} ${decoded.reason}`);
+  const encoding = encodings.find(({ mark }) => bytes.subarray(0, mark.length).equals(mark)) ?? plain;
+  return { text: decoded.text, encode: (text) => Buffer.concat([encoding.mark, encoding.encode(text)]) };
+}
+
+/**
+ * Replaces the file atomically. Keeps its mode and owner. If the file is a symbolic link, replaces the target of the
+ * link.
+ */
+async function replace(path: string, content: Uint8Array): Promise<void> {
+  const target = await targetOf(path);
+  const before = await stat(target).catch(() => null);
+  const draft = `${target}.threemaster-${process.pid}`;
+  try {
+    await writeFile(draft, content, { mode: 0o600 });
+    if (before !== null) {
+      await chown(draft, before.uid, before.gid);
+      await chmod(draft, before.mode & 0o7777);
+    }
+    await replaceFile(draft, target);
+  } catch (error) {
+    if (before === null || !unreplaceable.has((error as NodeJS.ErrnoException).code ?? '')) throw error;
+    await writeFile(target, content);
+  } finally {
+    await rm(draft, { force: true }).catch(() => {});
+  }
+}
+
+/** Resolves with the path to which symbolic links lead, also if there is no file yet. */
+async function targetOf(path: string): Promise<string> {
+  let target = resolve(path);
+  for (let links = 0; links < linksMax; links += 1) {
+    const next = await readlink(target).catch(() => null);
+    if (next === null) return target;
+    target = resolve(dirname(target), next);
+  }
+  throw new ClusterOptionsError(`${path} cannot be written: its symbolic links lead nowhere`);
+}

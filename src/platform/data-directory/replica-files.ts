@@ -1,0 +1,40 @@
+/** The files of the replicas of a cluster, for those who read or write them while the replicas do not run. */
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type DiskWrite, readDirectory } from '../../store/replica/disk-plan.ts';
+import { segmentLengthsFile } from '../../store/replica/segment-lengths.ts';
+import { syncFolder } from '../io/disk/sync-folder.ts';
+import { writeLog } from './bootstrap.ts';
+
+export interface ReplicaFiles {
+  /** Resolves with the content of the files of a master's log, by name. There are none if its folder is gone. */
+  read(master: string): Promise<ReadonlyMap<string, Uint8Array>>;
+  /** Writes the first files of a master. Resolves when they are durable. */
+  write(master: string, writes: readonly DiskWrite[]): Promise<void>;
+}
+
+/** Returns the files in the folder of a cluster. */
+export function replicaFilesIn(path: string): ReplicaFiles {
+  return {
+    read: (master) => readLogFiles(join(path, master)),
+    write: async (master, writes) => {
+      await writeLog(join(path, master), writes);
+      await syncFolder(path);
+    },
+  };
+}
+
+async function readLogFiles(folder: string): Promise<ReadonlyMap<string, Uint8Array>> {
+  const names = await readdir(folder).catch((error: NodeJS.ErrnoException): string[] => {
+    if (error.code === 'ENOENT') return [];
+    throw error;
+  });
+  const { segments, snapshots } = readDirectory(names);
+  // The lengths come first, because a thread that was just killed may still be writing.
+  const lengths = names.filter((name) => name === segmentLengthsFile);
+  const files = new Map<string, Uint8Array>();
+  for (const name of [...lengths, ...[...segments, ...snapshots].map(({ file }) => file)]) {
+    files.set(name, await readFile(join(folder, name)));
+  }
+  return files;
+}

@@ -1,0 +1,170 @@
+/** The Grpc port on @grpc/grpc-js. */
+import {
+  logVerbosity,
+  Server,
+  ServerCredentials,
+  type ServerDuplexStream,
+  type ServerUnaryCall,
+  type sendUnaryData,
+  setLogVerbosity,
+  status,
+} from '@grpc/grpc-js';
+import { unreachable } from '../../../base/assert.ts';
+import type { Port } from '../../../runtime/actor/port.ts';
+import type { GrpcCommand, GrpcCredentials, GrpcEvent } from '../../../runtime/ports/grpc-port.ts';
+import { organizationsOf } from '../organizations.ts';
+
+type ListenCommand = Extract<GrpcCommand, { type: 'listen' }>;
+
+type Caller = Pick<ServerUnaryCall<Uint8Array, Uint8Array>, 'getAuthContext' | 'metadata'>;
+
+/** A call whose answer is not complete yet. */
+type OpenCall =
+  | { readonly type: 'call'; readonly answer: sendUnaryData<Uint8Array> }
+  | { readonly type: 'stream'; readonly stream: ServerDuplexStream<Uint8Array, Uint8Array> };
+
+const refusal = { code: status.PERMISSION_DENIED, details: 'etcdserver: permission denied' };
+
+// Otherwise the library would write to the output of the user's program.
+setLogVerbosity(logVerbosity.NONE);
+
+export function openGrpcServer(emit: (event: GrpcEvent) => void): Port<GrpcCommand> {
+  const server = new GrpcServer(emit);
+  return { handle: (command) => server.handle(command), close: () => server.close() };
+}
+
+class GrpcServer {
+  readonly #emit: (event: GrpcEvent) => void;
+  readonly #calls = new Map<number, OpenCall>();
+  #server: Server | undefined;
+  #lastCall = 0;
+  #isClosed = false;
+
+  constructor(emit: (event: GrpcEvent) => void) {
+    this.#emit = emit;
+  }
+
+  handle(command: GrpcCommand): void {
+    switch (command.type) {
+      case 'listen':
+        return this.#listen(command);
+      case 'write':
+        return this.#write(command.call, command.bytes);
+      case 'end':
+        return this.#end(command.call, command.bytes);
+      case 'fail':
+        return this.#fail(command.call, { code: command.code, details: command.message });
+      case 'drain':
+        return this.#server?.tryShutdown(() => this.#tell({ type: 'drained' }));
+      default:
+        return unreachable(command);
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#server?.forceShutdown();
+  }
+
+  #tell(event: GrpcEvent): void {
+    if (!this.#isClosed) this.#emit(event);
+  }
+
+  #listen(command: ListenCommand): void {
+    const { host, port, certificate, key, authority, group, messageBytesMax } = command;
+    const server = new Server({
+      'grpc.max_receive_message_length': messageBytesMax,
+      'grpc.max_send_message_length': -1,
+      // Without it, a second server of this machine could listen at the same port.
+      'grpc.so_reuseport': 0,
+    });
+    this.#server = server;
+    const isAdmitted = (call: Caller): boolean =>
+      organizationsOf(call.getAuthContext().sslPeerCertificate?.subject).includes(group);
+    for (const method of command.calls) {
+      const handler = (call: ServerUnaryCall<Uint8Array, Uint8Array>, answer: sendUnaryData<Uint8Array>): void => {
+        if (isAdmitted(call)) this.#called(method, call, answer);
+        else answer(refusal);
+      };
+      server.register(method, handler, toBuffer, asItIs, 'unary');
+    }
+    for (const method of command.streams) {
+      const handler = (stream: ServerDuplexStream<Uint8Array, Uint8Array>): void => {
+        if (isAdmitted(stream)) this.#opened(method, stream);
+        else stream.emit('error', refusal);
+      };
+      server.register(method, handler, toBuffer, asItIs, 'bidi');
+    }
+    const credentials = ServerCredentials.createSsl(
+      Buffer.from(authority),
+      [{ cert_chain: Buffer.from(certificate), private_key: Buffer.from(key) }],
+      true,
+    );
+    server.bindAsync(`${host}:${port}`, credentials, (error, bound) => {
+      if (error === null) this.#tell({ type: 'listening', host, port: bound });
+      else this.#tell({ type: 'failed', message: error.message });
+    });
+  }
+
+  #called(method: string, call: ServerUnaryCall<Uint8Array, Uint8Array>, answer: sendUnaryData<Uint8Array>): void {
+    const number = this.#open({ type: 'call', answer });
+    call.on('cancelled', () => this.#close(number));
+    this.#tell({ type: 'called', call: number, method, credentials: credentialsOf(call), bytes: call.request });
+  }
+
+  #opened(method: string, stream: ServerDuplexStream<Uint8Array, Uint8Array>): void {
+    const call = this.#open({ type: 'stream', stream });
+    const metadata = Object.fromEntries(
+      Object.entries(stream.metadata.getMap()).map(([name, value]) => [name, String(value)]),
+    );
+    this.#tell({ type: 'opened', call, method, credentials: credentialsOf(stream), metadata });
+    stream.on('data', (bytes: Uint8Array) => this.#tell({ type: 'received', call, bytes }));
+    stream.on('end', () => this.#tell({ type: 'finished', call }));
+    stream.on('cancelled', () => this.#close(call));
+    stream.on('close', () => this.#close(call));
+  }
+
+  #open(call: OpenCall): number {
+    this.#lastCall += 1;
+    this.#calls.set(this.#lastCall, call);
+    return this.#lastCall;
+  }
+
+  #close(call: number): void {
+    if (this.#calls.delete(call)) this.#tell({ type: 'closed', call });
+  }
+
+  #write(call: number, bytes: Uint8Array): void {
+    const open = this.#calls.get(call);
+    if (open?.type === 'stream') open.stream.write(bytes, () => this.#tell({ type: 'written', call }));
+  }
+
+  #end(call: number, bytes: Uint8Array | undefined): void {
+    const open = this.#calls.get(call);
+    this.#close(call);
+    if (open?.type === 'call') open.answer(null, bytes ?? new Uint8Array(0));
+    else open?.stream.end();
+  }
+
+  #fail(call: number, failure: { readonly code: number; readonly details: string }): void {
+    const open = this.#calls.get(call);
+    this.#close(call);
+    if (open?.type === 'call') open.answer(failure);
+    else open?.stream.emit('error', failure);
+  }
+}
+
+/** Returns the bytes as a Buffer, which the library needs. They are not copied. */
+function toBuffer(bytes: Uint8Array): Buffer {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+}
+
+function asItIs(bytes: Buffer): Uint8Array {
+  return bytes;
+}
+
+function credentialsOf(call: Caller): GrpcCredentials {
+  const [token = null] = [...call.metadata.get('token'), ...call.metadata.get('authorization')].map(String);
+  const name: string | readonly string[] | undefined = call.getAuthContext().sslPeerCertificate?.subject.CN;
+  return { token, commonName: typeof name === 'string' ? name : null };
+}

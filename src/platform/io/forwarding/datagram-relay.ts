@@ -1,0 +1,53 @@
+/**
+ * Exchanges datagrams between programs that can only reach addresses of this machine and pods of other machines. Each
+ * datagram names its pod (`src/node/network/relayed-datagram.ts`), so all programs of a node share one relay.
+ */
+import { createSocket } from 'node:dgram';
+import { readRelayedDatagram, relayHeader } from '../../../node/network/relayed-datagram.ts';
+import type { SocketAddress } from '../../../runtime/ports/routes.ts';
+import type { TunnelCredentials } from '../../../runtime/ports/tunnel-port.ts';
+import { DatagramExchanges } from './datagram-exchanges.ts';
+
+export interface RelayOptions {
+  readonly credentials: TunnelCredentials;
+  /** Returns the tunnel to a pod; undefined if it is not on another machine. Its datagrams are then lost. */
+  readonly tunnelTo: (host: string) => SocketAddress | undefined;
+  /** Called with the address at which the relay takes datagrams. */
+  readonly listening: (address: SocketAddress) => void;
+  /** Called if there can be no relay now. */
+  readonly failed: () => void;
+}
+
+const host = '127.0.0.1';
+
+export class DatagramRelay {
+  readonly #options: RelayOptions;
+  readonly #socket = createSocket('udp4');
+  readonly #exchanges: DatagramExchanges;
+
+  constructor(options: RelayOptions) {
+    this.#options = options;
+    this.#exchanges = new DatagramExchanges(options.credentials);
+    this.#socket.on('error', options.failed);
+    this.#socket.on('message', (bytes, { address, port }) => this.#take(bytes, { host: address, port }));
+    this.#socket.bind({ address: host, port: 0, exclusive: true }, () =>
+      options.listening({ host, port: this.#socket.address().port }),
+    );
+  }
+
+  close(): void {
+    this.#exchanges.close();
+    this.#socket.close();
+  }
+
+  #take(relayed: Uint8Array, client: SocketAddress): void {
+    const datagram = readRelayedDatagram(relayed);
+    const via = datagram === null ? undefined : this.#options.tunnelTo(datagram.pod.host);
+    if (datagram === null || via === undefined) return;
+    const { pod, bytes } = datagram;
+    this.#exchanges.send(`${client.host}:${client.port} ${pod.host}:${pod.port}`, bytes, () => ({
+      endpoints: [{ ...pod, via }],
+      answer: (answer) => this.#socket.send([relayHeader(pod), answer], client.port, client.host),
+    }));
+  }
+}

@@ -1,0 +1,108 @@
+/** The Tunnel port on an HTTPS server that answers CONNECT, and upgrades to `connect-udp` for datagrams. */
+import { createServer, type Server, type ServerOptions } from 'node:https';
+import { isIPv4, type Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import type { TLSSocket } from 'node:tls';
+import type { Port } from '../../../runtime/actor/port.ts';
+import type { SocketAddress } from '../../../runtime/ports/routes.ts';
+import type { TunnelCommand, TunnelEvent } from '../../../runtime/ports/tunnel-port.ts';
+import { readByStream } from '../http/http1-servers.ts';
+import { listenAt } from '../listening.ts';
+import { organizationsOf } from '../organizations.ts';
+import { reset } from '../resets.ts';
+import { datagramProtocol, datagramTarget, linkDatagrams, readCapsules, writeCapsule } from './datagram-link.ts';
+import { connectEndpoint } from './endpoint-connection.ts';
+import { joinSockets } from './joined-sockets.ts';
+import { connectionsMax } from './limits.ts';
+
+export function openTunnel(emit: (event: TunnelEvent) => void): Port<TunnelCommand> {
+  const sockets = new Set<Socket>();
+  let server: Server | undefined;
+  return {
+    handle: (command) => {
+      server = listen(command, sockets, emit);
+    },
+    close: () => {
+      server?.close();
+      for (const socket of sockets) reset(socket);
+    },
+  };
+}
+
+function listen(options: TunnelCommand, sockets: Set<Socket>, tell: (event: TunnelEvent) => void): Server {
+  const { host, port, certificate, key, authority, group, networks } = options;
+  const trust = { cert: certificate, key, ca: authority, requestCert: true };
+  const server = createServer({ ...trust, noDelay: true, allowHalfOpen: true } as ServerOptions);
+  server.maxConnections = connectionsMax;
+  server.on('secureConnection', (socket) => {
+    readByStream(socket);
+    sockets.add(socket);
+    socket.on('close', () => sockets.delete(socket));
+  });
+  server.on('request', (_request, response) => response.writeHead(405, { allow: 'CONNECT' }).end());
+  /** Returns the address of a pod or node. If the client may not reach it, refuses the request and returns null. */
+  const admit = (client: TLSSocket, address: string): SocketAddress | null => {
+    client.on('error', ignore);
+    const target = targetOf(address, networks);
+    if (!groupsOf(client).includes(group)) refuse(client, '403 Forbidden');
+    else if (target === null) refuse(client, '400 Bad Request');
+    else return target;
+    return null;
+  };
+  server.on('upgrade', ({ url = '', headers }, stream, first) => {
+    const client = stream as TLSSocket;
+    const isForDatagrams = headers.upgrade === datagramProtocol;
+    const target = admit(client, (isForDatagrams ? datagramTarget(url) : null) ?? '');
+    if (target !== null) exchangeDatagrams(client, first, target);
+  });
+  server.on('connect', ({ url = '' }, stream, first) => {
+    const client = stream as TLSSocket;
+    const target = admit(client, url);
+    if (target === null) return undefined;
+    const join = (endpoint: Socket): void => {
+      if (client.destroyed) return reset(endpoint);
+      sockets.add(endpoint);
+      endpoint.on('close', () => sockets.delete(endpoint));
+      client.write('HTTP/1.1 200 Connection Established\r\n\r\n');
+      if (first.length > 0) client.unshift(first);
+      joinSockets(client, endpoint);
+    };
+    return connectEndpoint(target, null, join, () => refuse(client, '502 Bad Gateway'));
+  });
+  listenAt(server, { host, port }, tell, (message) => tell({ type: 'failed', message }));
+  return server;
+}
+
+function exchangeDatagrams(client: TLSSocket, first: Buffer, target: SocketAddress): void {
+  const link = linkDatagrams(target, null, {
+    connected: () => {
+      client.write(
+        `HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${datagramProtocol}\r\nCapsule-Protocol: ?1\r\n\r\n`,
+      );
+      readCapsules(client, first, (datagram) => link.send(datagram));
+    },
+    received: (datagram) => writeCapsule(client, datagram),
+    // Nobody listens there. The other side then tries another endpoint.
+    failed: () => client.destroy(),
+  });
+  client.on('close', () => link.close());
+}
+
+function refuse(client: Duplex, status: string): void {
+  client.end(`HTTP/1.1 ${status}\r\nContent-Length: 0\r\nConnection: close\r\n\r\n`);
+}
+
+/** Returns the address that the client names; null if it is not in these networks. */
+function targetOf(text: string, networks: readonly string[]): SocketAddress | null {
+  const [host = '', port = ''] = text.split(':');
+  const isWithin = isIPv4(host) && networks.some((network) => host.startsWith(network));
+  return isWithin && /^\d{1,5}$/.test(port) ? { host, port: Number(port) } : null;
+}
+
+/** Returns the organizations in the certificate of the client; none if the authority has not signed it. */
+function groupsOf(client: TLSSocket): readonly string[] {
+  if (!client.authorized) return [];
+  return organizationsOf(client.getPeerCertificate().subject);
+}
+
+function ignore(): void {}

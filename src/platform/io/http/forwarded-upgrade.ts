@@ -1,0 +1,56 @@
+/** An upgrade request that is forwarded to the port of a pod, through a session with its kubelet. */
+import type { IncomingMessage } from 'node:http';
+import type { Socket } from 'node:net';
+import { returnedHeaders } from '../../../kubernetes/http/forwarding.ts';
+import type { ProxyRequest } from '../../../runtime/ports/extensions-port.ts';
+import type { HttpHeaders, ListenerEvent } from '../../../runtime/ports/listener-port.ts';
+import { PassedUpgrade } from './passed-upgrade.ts';
+import { type ForwardCommand, PortRequest } from './port-request.ts';
+import type { PortSocket } from './port-socket.ts';
+import { ServerUpgrade } from './server-upgrade.ts';
+
+export class ForwardedUpgrade {
+  readonly #method: string | undefined;
+  readonly #arrived: { readonly request: IncomingMessage; readonly socket: Socket; readonly head: Buffer };
+  readonly #passed: PassedUpgrade;
+  #elsewhere: ServerUpgrade | null = null;
+  readonly #upstream: PortRequest;
+
+  constructor(
+    exchange: number,
+    request: IncomingMessage,
+    socket: Socket,
+    head: Buffer,
+    emit: (event: ListenerEvent) => void,
+  ) {
+    this.#method = request.method;
+    this.#arrived = { request, socket, head };
+    this.#passed = new PassedUpgrade(request, socket, head, (error) => this.#upstream.fail(error));
+    this.#upstream = new PortRequest(exchange, emit, () => this.#passed.isAnswered);
+    socket.on('close', () => this.#upstream.close());
+  }
+
+  get port(): PortSocket {
+    return this.#upstream.socket;
+  }
+
+  forward(command: ForwardCommand): void {
+    const { headers, prefix } = command;
+    const asking = { ...headers, ...this.#passed.askingHeaders };
+    this.#upstream.open(command, this.#method, asking, (upstream) =>
+      this.#passed.begin(upstream, ({ rawHeaders }) => returnedHeaders(rawHeaders, prefix, headers['host'] ?? '')),
+    );
+  }
+
+  /** Sends the request to an API server of another machine, which forwards it to the port. */
+  pass(order: ProxyRequest): void {
+    const { request, socket, head } = this.#arrived;
+    this.#elsewhere = new ServerUpgrade(request, socket, head, order, (message) =>
+      this.#upstream.fail(new Error(message)),
+    );
+  }
+
+  respond(status: number, headers: HttpHeaders, body: Uint8Array): void {
+    (this.#elsewhere ?? this.#passed).respond(status, headers, body);
+  }
+}

@@ -1,0 +1,210 @@
+/**
+ * One request to the ingress. It waits until a backend is chosen. If the backend does not accept the connection, it
+ * waits for another one, because the body has not been read yet. Then bodies are piped in both directions with
+ * back-pressure.
+ */
+import { type IncomingMessage, request as openRequest, type ServerResponse } from 'node:http';
+import type { Http2ServerRequest, Http2ServerResponse } from 'node:http2';
+import { connect, type Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { endToEndHeaders } from '../../../kubernetes/http/forwarding.ts';
+import { switchedProtocols } from '../../../kubernetes/http/switched-protocols.ts';
+import { breakOff } from './break-off.ts';
+import { PassedUpgrade } from './passed-upgrade.ts';
+import { framingOf, keepUntilSent, sendBody } from './request-body.ts';
+
+/** How long a backend can take to accept a connection. */
+const connectTimeoutMs = 5_000;
+/** How long a backend can take until its response begins, as in nginx. */
+const answerTimeoutMs = 60_000;
+
+export type IngressRequest = IncomingMessage | Http2ServerRequest;
+type IngressResponse = ServerResponse | Http2ServerResponse;
+
+export interface IngressExchange {
+  forward(host: string, port: number): void;
+  answer(status: number, text: string): void;
+  /** Called when the client has disconnected. */
+  close(): void;
+}
+
+/** Connects to a backend. `failed` is called at most once, and never after `connected`. */
+function reach(
+  { host, port }: { readonly host: string; readonly port: number },
+  connected: (socket: Socket) => void,
+  failed: (message: string) => void,
+): Socket {
+  const socket = connect({ host, port, noDelay: true, allowHalfOpen: true });
+  const onError = (error: Error): void => failed(error.message);
+  socket.setTimeout(connectTimeoutMs, () => socket.destroy(new Error(`${host}:${port} does not answer`)));
+  socket.once('error', onError);
+  socket.once('connect', () => {
+    socket.off('error', onError);
+    socket.setTimeout(0);
+    socket.removeAllListeners('timeout');
+    connected(socket);
+  });
+  return socket;
+}
+
+/** Returns the headers for the backend: those of the client, and the X-Forwarded headers. */
+function passedHeaders(request: IngressRequest, isSecure: boolean): Record<string, string | readonly string[]> {
+  const headers = Object.fromEntries(
+    Object.entries(endToEndHeaders(request.rawHeaders)).filter(([name]) => !name.startsWith(':') && name !== 'expect'),
+  );
+  const host = hostOf(request);
+  const client = request.socket.remoteAddress ?? '';
+  const former = headers['x-forwarded-for'] ?? [];
+  return {
+    ...headers,
+    ...(host === '' ? {} : { host }),
+    'x-forwarded-for': [...former, client].join(', '),
+    'x-forwarded-host': host,
+    'x-forwarded-proto': isSecure ? 'https' : 'http',
+    'x-forwarded-port': String(request.socket.localPort ?? ''),
+    'x-real-ip': client,
+  };
+}
+
+/** Returns the host in the request, which can include a port. Empty if there is none. */
+export function hostOf({ headers }: IngressRequest): string {
+  const { ':authority': authority, host } = headers as { readonly ':authority'?: string; readonly host?: string };
+  return authority ?? host ?? '';
+}
+
+export class PlainExchange implements IngressExchange {
+  readonly #request: IngressRequest;
+  readonly #response: IngressResponse;
+  readonly #isSecure: boolean;
+  readonly #unreached: (message: string) => void;
+  #socket: Socket | null = null;
+  #isAnswered = false;
+
+  constructor(
+    request: IngressRequest,
+    response: IngressResponse,
+    isSecure: boolean,
+    unreached: (message: string) => void,
+  ) {
+    this.#request = request;
+    this.#response = response;
+    this.#isSecure = isSecure;
+    this.#unreached = unreached;
+  }
+
+  forward(host: string, port: number): void {
+    this.#socket = reach({ host, port }, (socket) => this.#send(socket), this.#unreached);
+  }
+
+  answer(status: number, text: string): void {
+    if (this.#response.headersSent || this.#response.destroyed) return;
+    const body = Buffer.from(text);
+    const headers = { 'content-type': 'text/plain; charset=utf-8', 'content-length': body.length };
+    keepUntilSent(this.#request, this.#response);
+    (this.#response as ServerResponse).writeHead(status, headers);
+    this.#response.end(body);
+    // The rest of the request is read and ignored.
+    this.#request.resume();
+  }
+
+  close(): void {
+    this.#socket?.destroy();
+  }
+
+  #send(socket: Socket): void {
+    try {
+      const upstream = openRequest({
+        method: this.#request.method ?? 'GET',
+        path: this.#request.url ?? '/',
+        headers: { ...passedHeaders(this.#request, this.#isSecure), ...framingOf(this.#request), connection: 'close' },
+        createConnection: () => socket,
+      });
+      upstream.on('response', (answer) => this.#answered(answer));
+      // After the response has begun, its own stream reports errors.
+      upstream.on('error', () => {
+        if (!this.#isAnswered) this.#broken(502, 'the backend broke the connection off');
+      });
+      upstream.setTimeout(answerTimeoutMs, () => {
+        if (!this.#response.headersSent) this.#broken(504, 'the backend does not answer');
+      });
+      sendBody(this.#request, upstream);
+    } catch {
+      // HTTP/2 allows headers that HTTP/1.1 cannot represent.
+      this.#broken(400, 'the request cannot be passed on');
+    }
+  }
+
+  #answered(answer: IncomingMessage): void {
+    this.#isAnswered = true;
+    const response = this.#response as ServerResponse;
+    keepUntilSent(this.#request, response);
+    try {
+      response.writeHead(answer.statusCode ?? 502, endToEndHeaders(answer.rawHeaders));
+    } catch {
+      answer.destroy();
+      return this.#broken(502, 'the answer of the backend cannot be passed on');
+    }
+    // An interrupted response must not look like a complete one.
+    answer.on('error', () => breakOff(this.#request, response));
+    answer.on('aborted', () => breakOff(this.#request, response));
+    answer.pipe(response);
+    return undefined;
+  }
+
+  #broken(status: number, text: string): void {
+    this.#socket?.destroy();
+    if (this.#response.headersSent) breakOff(this.#request, this.#response);
+    else this.answer(status, `${text}\n`);
+  }
+}
+
+/**
+ * A request for a WebSocket or another protocol. If the backend accepts the upgrade, the bytes of client and backend
+ * are forwarded unchanged.
+ */
+export class UpgradeExchange implements IngressExchange {
+  readonly #request: IncomingMessage;
+  readonly #isSecure: boolean;
+  readonly #unreached: (message: string) => void;
+  readonly #passed: PassedUpgrade;
+  #socket: Socket | null = null;
+
+  constructor(
+    request: IncomingMessage,
+    client: Duplex,
+    head: Buffer,
+    isSecure: boolean,
+    unreached: (message: string) => void,
+  ) {
+    this.#request = request;
+    this.#isSecure = isSecure;
+    this.#unreached = unreached;
+    this.#passed = new PassedUpgrade(request, client as Socket, head, () => this.#broken());
+  }
+
+  forward(host: string, port: number): void {
+    this.#socket = reach({ host, port }, (socket) => this.#send(socket), this.#unreached);
+  }
+
+  answer(status: number, text: string): void {
+    this.#passed.respond(status, { 'content-type': 'text/plain; charset=utf-8' }, Buffer.from(text));
+  }
+
+  close(): void {
+    this.#socket?.destroy();
+  }
+
+  #send(socket: Socket): void {
+    const upgrade = switchedProtocols(this.#request.headers.upgrade);
+    const headers = { ...passedHeaders(this.#request, this.#isSecure), ...this.#passed.askingHeaders, upgrade };
+    const { method = 'GET', url = '/' } = this.#request;
+    const upstream = openRequest({ method, path: url, headers, createConnection: () => socket });
+    upstream.on('error', () => this.#broken());
+    this.#passed.begin(upstream, ({ rawHeaders }) => endToEndHeaders(rawHeaders));
+  }
+
+  #broken(): void {
+    this.#socket?.destroy();
+    this.answer(502, 'the backend broke the connection off\n');
+  }
+}

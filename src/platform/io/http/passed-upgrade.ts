@@ -1,0 +1,103 @@
+/**
+ * An upgrade request that is forwarded to another server. If the server accepts, the bytes of both sides are forwarded
+ * unchanged. If it refuses, the client gets its response.
+ */
+import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders } from 'node:http';
+import type { Socket } from 'node:net';
+import type { Duplex, Readable } from 'node:stream';
+import { switchedHeaders } from '../../../kubernetes/http/forwarding.ts';
+import type { HttpHeaders } from '../../../runtime/ports/listener-port.ts';
+import { writeRawAnswer, writeRawHead } from './raw-answer.ts';
+
+const noBytes = Buffer.alloc(0);
+
+export class PassedUpgrade {
+  readonly #request: IncomingMessage;
+  readonly #socket: Socket;
+  /** Called if the response of the server cannot be forwarded and the client has received no response yet. */
+  readonly #failed: (error: Error) => void;
+  #head: Buffer;
+  isAnswered = false;
+
+  constructor(request: IncomingMessage, socket: Socket, head: Buffer, failed: (error: Error) => void) {
+    this.#request = request;
+    this.#socket = socket;
+    this.#head = head;
+    this.#failed = failed;
+  }
+
+  /** The headers for the upgrade, and those for the length of the body. */
+  get askingHeaders(): OutgoingHttpHeaders {
+    const { upgrade = '', 'transfer-encoding': encoding, 'content-length': length } = this.#request.headers;
+    return {
+      ...(encoding === undefined ? {} : { 'transfer-encoding': encoding }),
+      ...(length === undefined ? {} : { 'content-length': length }),
+      connection: 'Upgrade',
+      upgrade,
+    };
+  }
+
+  /**
+   * Sends the body and waits for the response. `refusalHeaders` returns the headers for the client if the server
+   * refuses.
+   */
+  begin(upstream: ClientRequest, refusalHeaders: (answer: IncomingMessage) => HttpHeaders): void {
+    upstream.on('upgrade', (answer, port, ahead) => this.#pass(port, () => this.#switched(answer, port, ahead)));
+    upstream.on('response', (answer) => this.#pass(answer, () => this.#refused(answer, refusalHeaders(answer))));
+    const { 'transfer-encoding': encoding, 'content-length': length } = this.#request.headers;
+    if (encoding === undefined && length === undefined) upstream.end();
+    else this.#sendBody(upstream);
+  }
+
+  /**
+   * Node.js leaves the body of such a request on its socket, without decoding it. So the body is forwarded unchanged,
+   * including its framing, before the server has accepted.
+   */
+  #sendBody(upstream: ClientRequest): void {
+    upstream.flushHeaders();
+    upstream.chunkedEncoding = false;
+    if (this.#head.length > 0) upstream.write(this.#head);
+    this.#head = noBytes;
+    this.#socket.pipe(upstream);
+  }
+
+  /** Responds to the client without the server. */
+  respond(status: number, headers: HttpHeaders, body: Uint8Array): void {
+    if (this.isAnswered) return;
+    this.isAnswered = true;
+    writeRawAnswer(this.#socket, status, headers, body);
+    this.#socket.end();
+    // The remaining data is ignored, but it must be read in order to notice the end.
+    this.#socket.resume();
+  }
+
+  /** Forwards a response. An invalid response must not end this thread. */
+  #pass(from: Readable, pass: () => void): void {
+    try {
+      pass();
+    } catch (error) {
+      from.destroy();
+      if (this.isAnswered) this.#socket.destroy();
+      else this.#failed(error as Error);
+    }
+  }
+
+  #refused(answer: IncomingMessage, headers: HttpHeaders): void {
+    this.isAnswered = true;
+    writeRawHead(this.#socket, answer.statusCode ?? 502, { ...headers, connection: 'close' });
+    answer.on('error', () => this.#socket.destroy());
+    answer.pipe(this.#socket);
+  }
+
+  #switched({ rawHeaders }: IncomingMessage, port: Duplex, ahead: Buffer): void {
+    const headers = switchedHeaders(rawHeaders);
+    this.isAnswered = true;
+    const socket = this.#socket;
+    writeRawHead(socket, 101, headers);
+    if (ahead.length > 0) socket.write(ahead);
+    if (this.#head.length > 0) port.write(this.#head);
+    port.on('error', () => socket.destroy());
+    socket.unpipe();
+    socket.pipe(port).pipe(socket);
+  }
+}

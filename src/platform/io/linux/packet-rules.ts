@@ -1,0 +1,161 @@
+/**
+ * Keeps the nftables rules of a node up to date. They belong to one process of nft: when it ends, Linux removes them.
+ * Many changes at once become one change of the rules.
+ */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { setTimeout as setTimeoutAsync } from 'node:timers/promises';
+import { type PacketRulesInput, type PodLink, packetRules } from '../../../node/network/packet-rules.ts';
+import { RefusedRules } from '../../../node/network/refused-rules.ts';
+import { noTunnels, type RouteChanges } from '../../../runtime/ports/routes.ts';
+import { type NodeNamespaces, toolPath } from './node-namespaces.ts';
+
+/** The rules are written at most once in this time. */
+const writeEveryMs = 20;
+/** How often the first pod of a node looks for the rules. */
+const loadAttemptsMax = 100;
+
+export class PacketRules {
+  readonly #nodeAddress: string;
+  readonly #pods = new Map<string, PodLink>();
+  readonly #refused = new RefusedRules();
+  #routes: RouteChanges = { isWhole: true, set: [], removed: [] };
+  #node: NodeNamespaces | undefined;
+  #nft: ChildProcess | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #error = '';
+  #isSearching = false;
+  /** True once Linux has had the rules of this node. */
+  #isLoaded = false;
+
+  constructor(nodeAddress: string) {
+    this.#nodeAddress = nodeAddress;
+  }
+
+  /** Adds the link of a new pod. Throws if the last rules were refused. */
+  add(node: NodeNamespaces, pod: PodLink): void {
+    if (this.#error !== '') {
+      const message = `nft has refused the rules for Services and NetworkPolicies: ${this.#error}`;
+      this.#error = '';
+      this.#writeSoon();
+      throw new Error(message);
+    }
+    this.#node = node;
+    this.#pods.set(pod.link, pod);
+    this.#writeSoon();
+  }
+
+  /** Resolves when the node has rules. Without them, its first pod would be open. Rejects with a message for users. */
+  async whenLoaded(node: NodeNamespaces): Promise<void> {
+    for (let attempt = 0; !this.#isLoaded; attempt += 1) {
+      if (attempt === loadAttemptsMax) {
+        throw new Error(`nft has not loaded the rules for Services and NetworkPolicies: ${this.#error}`);
+      }
+      await setTimeoutAsync(writeEveryMs);
+      const found = node.run('nft list table ip "$1" > /dev/null', [tableOf(node)]);
+      this.#isLoaded = await found.then(
+        () => true,
+        () => false,
+      );
+    }
+  }
+
+  /** Takes the address that CNI plugins have chosen for a pod. */
+  setOuterAddress(link: string, outerAddress: string): void {
+    const pod = this.#pods.get(link);
+    if (pod !== undefined) this.#pods.set(link, { ...pod, outerAddress });
+    this.#writeSoon();
+  }
+
+  remove(link: string): void {
+    this.#pods.delete(link);
+    this.#writeSoon();
+  }
+
+  /** `routes` are all present ones. */
+  setRoutes(routes: RouteChanges): void {
+    this.#routes = routes;
+    this.#writeSoon();
+  }
+
+  close(): void {
+    clearTimeout(this.#timer);
+    this.#node = undefined;
+    this.#nft?.stdin?.end();
+  }
+
+  #writeSoon(): void {
+    if (this.#node === undefined) return;
+    this.#timer ??= setTimeout(() => this.#write(), writeEveryMs);
+  }
+
+  #write(): void {
+    this.#timer = undefined;
+    if (this.#node === undefined) return;
+    this.#nft ??= this.#start(this.#node);
+    this.#nft.stdin?.write(`${packetRules(this.#refused.without(this.#input(this.#node)))}\n`);
+  }
+
+  #input(node: NodeNamespaces): PacketRulesInput {
+    const { set, limits = null, tunnels = noTunnels } = this.#routes;
+    return {
+      table: tableOf(node),
+      linkPrefix: node.linkPrefix,
+      nodeAddress: this.#nodeAddress,
+      pods: [...this.#pods.values()],
+      routes: set,
+      limits,
+      tunnels,
+    };
+  }
+
+  /** nft has loaded nothing of the last rules. Finds out which part it refuses, and loads the others. */
+  async #recover(error: string): Promise<void> {
+    const node = this.#node;
+    if (node === undefined || this.#isSearching) return;
+    this.#isSearching = true;
+    const input = this.#input(node);
+    const search = this.#refused.find(input);
+    let next = search.next();
+    while (next.done !== true) {
+      const rules = packetRules({ ...next.value, table: `${input.table}_check` });
+      next = search.next(await isAccepted(node, rules).catch(() => false));
+    }
+    this.#isSearching = false;
+    if (next.value > 0) this.#writeSoon();
+    else this.#error ||= error;
+  }
+
+  #start(node: NodeNamespaces): ChildProcess {
+    const [file = '', ...args] = node.enter(['nft', '-i']);
+    const nft = spawn(file, args, {
+      env: { PATH: toolPath(), HOME: '/nonexistent' },
+      detached: true,
+      stdio: ['pipe', 'ignore', 'pipe'],
+    });
+    nft.stderr?.on('data', (bytes: Buffer) => void this.#recover(bytes.toString().split('\n')[0] ?? ''));
+    nft.on('error', () => {});
+    nft.stdin?.on('error', () => {});
+    nft.once('exit', () => {
+      this.#nft = undefined;
+      this.#writeSoon();
+    });
+    nft.unref();
+    return nft;
+  }
+}
+
+function tableOf({ linkPrefix }: NodeNamespaces): string {
+  return `threemaster_${linkPrefix}`;
+}
+
+/** Asks nft whether it could load the rules. */
+function isAccepted(node: NodeNamespaces, rules: string): Promise<boolean> {
+  const [file = '', ...args] = node.enter(['nft', '--check', '--file', '-']);
+  return new Promise((resolve) => {
+    const nft = spawn(file, args, { env: { PATH: toolPath() }, stdio: ['pipe', 'ignore', 'ignore'] });
+    nft.once('error', () => resolve(false));
+    nft.once('close', (code) => resolve(code === 0));
+    nft.stdin.on('error', () => {});
+    nft.stdin.end(`${rules}\n`);
+  });
+}

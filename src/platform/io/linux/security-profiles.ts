@@ -1,0 +1,35 @@
+/** Reads the security profiles of the machine that containers name. */
+import { readFileSync } from 'node:fs';
+import { join, normalize } from 'node:path';
+import { findAppArmor } from '../../../node/oci/apparmor.ts';
+import { parseSeccomp, type Seccomp } from '../../../node/oci/seccomp.ts';
+import type { SecurityPlan } from '../../../node/oci/specification.ts';
+import type { ContainerRights } from '../../../runtime/ports/programs-port.ts';
+import { ownArchitecture } from '../images/architecture.ts';
+import { textOf } from './node-namespaces.ts';
+
+/** The folder in which kubelets look for the profiles of `localhostProfile`. */
+const seccompFolder = '/var/lib/kubelet/seccomp';
+const appArmorState = '/sys/module/apparmor/parameters/enabled';
+const appArmorProfiles = '/sys/kernel/security/apparmor/profiles';
+
+/** Throws an error with a message for users if a profile does not exist. */
+export function securityOf({ seccomp, appArmor, isPrivileged = false }: ContainerRights): SecurityPlan {
+  const loaded = textOf(appArmorState).startsWith('Y') ? textOf(appArmorProfiles) : null;
+  return {
+    seccomp: seccomp?.type === 'named' && !isPrivileged ? readSeccomp(seccomp.name) : null,
+    appArmor: findAppArmor(appArmor, isPrivileged, loaded),
+    architecture: ownArchitecture,
+  };
+}
+
+function readSeccomp(name: string): Seccomp {
+  const path = join(seccompFolder, normalize(`/${name}`));
+  let text: string;
+  try {
+    text = readFileSync(path, 'utf8');
+  } catch {
+    throw new Error(`cannot load seccomp profile "${path}": there is no such file`);
+  }
+  return parseSeccomp(text, path);
+}

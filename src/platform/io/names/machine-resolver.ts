@@ -1,0 +1,18 @@
+/** Finds the name servers of this machine. */
+
+import { getServers } from 'node:dns';
+import { readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
+import { parseResolverFile, type ResolverSettings } from '../../../node/names/resolver-file.ts';
+import { system } from '../../system/system.ts';
+
+/** Returns the settings in resolv.conf. Windows does not have this file, but tells Node.js its name servers. */
+export function machineResolver(): ResolverSettings {
+  try {
+    return parseResolverFile(readFileSync('/etc/resolv.conf', 'utf8'));
+  } catch {
+    // The address of a server with another port than the usual one is no line of resolv.conf.
+    const servers = system.hasPosixShell ? [] : getServers().filter((server) => isIP(server) !== 0);
+    return { ...parseResolverFile(''), servers };
+  }
+}

@@ -1,0 +1,25 @@
+/**
+ * The Documents port, with compressed files (NAME.br) next to the bundles. They are read when they are first needed, on
+ * the thread of the actor, which takes a few milliseconds.
+ */
+import { readFileSync } from 'node:fs';
+import { brotliDecompressSync } from 'node:zlib';
+import type { Port } from '../../runtime/actor/port.ts';
+import type { DocumentCommand, DocumentEvent } from '../../runtime/ports/document-port.ts';
+
+/** Opens the port. The documents are in the parent folder of the thread bundles. */
+export function openPackageDocuments(emit: (event: DocumentEvent) => void): Port<DocumentCommand> {
+  return {
+    handle: ({ name }) => emit({ type: 'read', name, text: read(name) }),
+    close: () => {},
+  };
+}
+
+function read(name: string): string | null {
+  try {
+    return brotliDecompressSync(readFileSync(new URL(`../${name}.br`, import.meta.url))).toString('utf8');
+  } catch (error: unknown) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
+    throw error;
+  }
+}

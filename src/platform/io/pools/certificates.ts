@@ -1,0 +1,2 @@
+/** A Piscina thread that signs certificates. */
+export { issue } from '../certificate-work.ts';

@@ -1,0 +1,58 @@
+/**
+ * Represents a connection to a port of a pod as a program. Received data is its output, written data is its input, and
+ * the end of the connection is its exit.
+ */
+import { connect, type Socket } from 'node:net';
+import { outputWindowBytes } from '../../../runtime/ports/programs-port.ts';
+import type { Program, ProgramListener } from './program.ts';
+
+export class ConnectionProgram implements Program {
+  readonly #socket: Socket;
+  #outputBytes = 0;
+  #isConnected = false;
+
+  constructor(host: string, port: number, listener: ProgramListener) {
+    this.#socket = connect({ host, port, noDelay: true, allowHalfOpen: true });
+    this.#socket.once('connect', () => {
+      this.#isConnected = true;
+      listener.started();
+    });
+    this.#socket.on('data', (bytes) => {
+      this.#outputBytes += bytes.length;
+      if (this.#outputBytes >= outputWindowBytes) this.#socket.pause();
+      listener.output('stdout', bytes);
+    });
+    // If the other side has ended, it gets no more input, either.
+    this.#socket.once('end', () => this.#socket.end());
+    let failure = '';
+    this.#socket.on('error', (error) => (failure = error.message));
+    this.#socket.once('close', () => {
+      if (this.#isConnected) listener.exited(0, false);
+      else listener.startFailed(failure === '' ? 'the connection was closed' : failure);
+    });
+  }
+
+  write(bytes: Uint8Array, isEnd: boolean, taken: (isTaken: boolean) => void): void {
+    if (this.#socket.destroyed || this.#socket.writableEnded) return taken(false);
+    this.#socket.write(bytes, (error) => taken(error === null || error === undefined));
+    if (isEnd) this.#socket.end();
+    return undefined;
+  }
+
+  taken(bytes: number): void {
+    this.#outputBytes -= bytes;
+    if (this.#outputBytes < outputWindowBytes) this.#socket.resume();
+  }
+
+  signal(): void {
+    this.#socket.destroy();
+  }
+
+  resize(): void {
+    // Connections have no terminal size.
+  }
+
+  async usage(): Promise<null> {
+    return null;
+  }
+}

@@ -1,0 +1,144 @@
+/**
+ * A program that is a process of the machine, with its own process group. ProcessTable enforces its limits from
+ * outside.
+ */
+
+import type { ChildProcess } from 'node:child_process';
+import { constants } from 'node:os';
+import type { ProgramLimits } from '../../../runtime/ports/programs-port.ts';
+import { signalTree, startTree } from '../../system/processes.ts';
+import { system } from '../../system/system.ts';
+import { ChildStreams } from './child-streams.ts';
+import { type Guard, markVariable } from './guard.ts';
+import type { ProcessTable } from './process-table.ts';
+import { exitCodes, type Program, type ProgramListener, type ProgramUsage } from './program.ts';
+
+export interface ProcessProgramOptions {
+  readonly argv: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly workingDirectory: string;
+  readonly stdin: boolean;
+  /** In bytes. 0 means no limit. */
+  readonly memoryLimitBytes: number;
+  /** The mark that distinguishes this program from others of the node. */
+  readonly mark: string;
+  readonly guard: Guard;
+  readonly table: ProcessTable;
+  readonly listener: ProgramListener;
+}
+
+/** What to do on a machine with one loopback address. */
+export const sharedPortsAdvice =
+  'On this system, all processes share the ports of 127.0.0.1. Listen there, not at status.podIP, and give each pod ' +
+  'another port. Replicas of a server need the runtime "worker", whose pods have their own ports.';
+/** How Node.js, Go, Python and Java say that they cannot listen. */
+const listenErrors =
+  /EADDRINUSE|EADDRNOTAVAIL|address already in use|assign requested address|one usage of each socket|not valid in its context/i;
+/** How long output can follow the exit of a program, if its descendants cannot be ended. */
+const lastOutputMs = 1_000;
+
+export class ProcessProgram implements Program {
+  readonly #options: ProcessProgramOptions;
+  readonly #child: ChildProcess;
+  readonly #streams: ChildStreams;
+  /** The id of its process group, or 0 if it has not started. */
+  readonly #group: number;
+  #isOutOfMemory = false;
+  #hasEnded = false;
+  #couldNotListen = false;
+  /** On systems without signals, the one for which the program was ended. */
+  #endedFor: 'SIGTERM' | 'SIGKILL' | null = null;
+
+  constructor(options: ProcessProgramOptions) {
+    this.#options = options;
+    const { argv, env, workingDirectory, stdin, guard, table, mark, memoryLimitBytes } = options;
+    this.#child = startTree(argv, {
+      cwd: workingDirectory,
+      env: { ...env, [markVariable]: mark },
+      stdio: [stdin ? 'pipe' : 'ignore', 'pipe', 'pipe'],
+    });
+    this.#streams = new ChildStreams(this.#child, (stream, bytes) => {
+      if (!system.hasLoopbackNetwork) this.#couldNotListen ||= listenErrors.test(Buffer.from(bytes).toString('latin1'));
+      options.listener.output(stream, bytes);
+    });
+    this.#group = this.#child.pid ?? 0;
+    if (this.#group > 0) {
+      guard.add(this.#group);
+      const onExcess = (excess: 'memory' | 'processes'): void => this.#exceeded(excess);
+      table.watch(this.#group, { mark: `${markVariable}=${mark}`, memoryLimitBytes, onExcess });
+    }
+    this.#listen();
+  }
+
+  write(bytes: Uint8Array, isEnd: boolean, taken: (isTaken: boolean) => void): void {
+    this.#streams.write(bytes, isEnd, taken);
+  }
+
+  taken(bytes: number): void {
+    this.#streams.taken(bytes);
+  }
+
+  signal(signal: 'SIGTERM' | 'SIGKILL'): void {
+    if (this.#group === 0 || this.#hasEnded) return;
+    if (!system.hasSignals && this.#child.exitCode === null) this.#endedFor ??= signal;
+    signalTree(this.#child, signal);
+    // Processes that have left the group are found by the mark in their environment.
+    if (signal === 'SIGKILL') this.#options.table.killMarked(this.#group);
+  }
+
+  limit({ memoryLimitBytes }: ProgramLimits): void {
+    this.#options.table.limit(this.#group, memoryLimitBytes);
+  }
+
+  resize(): void {
+    // The process has no terminal, so there is nothing to resize.
+  }
+
+  async usage(): Promise<ProgramUsage | null> {
+    return this.#options.table.usageOf(this.#group);
+  }
+
+  #listen(): void {
+    const child = this.#child;
+    const { listener } = this.#options;
+    child.once('spawn', () => listener.started());
+    child.once('error', (error) => {
+      if (this.#group === 0) listener.startFailed(startError(this.#options.argv[0] ?? '', error));
+    });
+    child.once('exit', () => {
+      // When the first process ends, the container ends. So the rest of its group is killed.
+      signalTree(child, 'SIGKILL');
+      this.#options.table.killMarked(this.#group);
+      if (system.hasSignals) return;
+      // Windows has no way to find them now, and they keep the pipes open.
+      this.#options.guard.remove(this.#group);
+      setTimeout(() => child.stdio.map((stream) => stream?.destroy()), lastOutputMs).unref();
+    });
+    child.once('close', (code, signal) => {
+      if (this.#group === 0) return;
+      this.#hasEnded = true;
+      this.#options.table.forget(this.#group);
+      this.#options.guard.remove(this.#group);
+      if (this.#couldNotListen && code !== 0) this.#streams.wrote('stderr', Buffer.from(`${sharedPortsAdvice}\n`));
+      const exitCode = this.#endedFor === null ? codeOf(code, signal) : codeOf(null, this.#endedFor);
+      listener.exited(this.#isOutOfMemory ? exitCodes.killed : exitCode, this.#isOutOfMemory);
+    });
+  }
+
+  #exceeded(excess: 'memory' | 'processes'): void {
+    this.#isOutOfMemory = excess === 'memory';
+    if (excess === 'processes') this.#streams.wrote('stderr', Buffer.from('killed: too many processes\n'));
+    this.signal('SIGKILL');
+  }
+}
+
+function codeOf(code: number | null, signal: NodeJS.Signals | null): number {
+  if (code !== null) return code;
+  return signal === null ? 1 : 128 + (constants.signals[signal] ?? 0);
+}
+
+function startError(program: string, error: NodeJS.ErrnoException): string {
+  if (error.code === 'ENOENT') return `exec: "${program}": executable file not found in $PATH`;
+  if (error.code === 'EACCES') return `exec: "${program}": permission denied`;
+  return `exec: "${program}": ${error.message}`;
+}

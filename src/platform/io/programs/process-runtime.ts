@@ -1,0 +1,140 @@
+/** Runs the programs of the type `process`: programs of this machine, with the rights of its user. */
+
+import { existsSync, mkdirSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { threadId } from 'node:worker_threads';
+import { defaultServiceNetwork } from '../../../base/service-network.ts';
+import type { MountedImage, ProgramSpec, SandboxSpec } from '../../../runtime/ports/programs-port.ts';
+import { ContainerPath } from '../../system/container-path.ts';
+import { isMapped, portTable } from '../../system/port-mapping.ts';
+import { searchPath, systemVariables } from '../../system/processes.ts';
+import { system } from '../../system/system.ts';
+import { environmentOf } from './environment.ts';
+import { filesOf, layOutFiles } from './image-files.ts';
+import { findImage } from './images.ts';
+import { ProcessProgram, sharedPortsAdvice } from './process-program.ts';
+import { ProcessTable } from './process-table.ts';
+import type { Program, ProgramListener } from './program.ts';
+import type { FoundImage, MakeFolder, NodeParts, ProgramRuntime } from './program-runtime.ts';
+
+const note = 'The runtime "process" runs programs of the machine: the image is a name only.';
+
+export class ProcessRuntime implements ProgramRuntime {
+  readonly #node: NodeParts;
+  readonly #table = new ProcessTable();
+  /** The addresses of pods that lead to the ports of the machine, by container, with the function that ends this. */
+  readonly #shared = new Map<string, () => void>();
+
+  constructor(node: NodeParts) {
+    this.#node = node;
+  }
+
+  async findImage(): Promise<FoundImage> {
+    return { imageId: '', sizeBytes: 0, note: system.hasLoopbackNetwork ? note : `${note} ${sharedPortsAdvice}` };
+  }
+
+  async makeSandbox(sandbox: string, spec: SandboxSpec): Promise<null> {
+    await this.#node.ports.open(sandbox, spec);
+    return null;
+  }
+
+  async removeSandbox(sandbox: string): Promise<void> {
+    this.#node.ports.close(sandbox);
+  }
+
+  async makeFolder({ container, podUid, mounts, files }: MakeFolder): Promise<void> {
+    const { folders } = this.#node;
+    await folders.addImages(podUid, mounts, async (image, folder) => this.#writeImage(image, folder));
+    await folders.makeRoot(container, podUid, mounts, { files, isForProcess: true });
+  }
+
+  /** Writes the files of a built-in image that is a volume, and returns their folder. */
+  #writeImage({ name }: MountedImage, folder: string): string {
+    const found = findImage(name, this.#node.settings.images);
+    if (found.type !== 'builtIn') throw new Error(`image "${name}" has no files`);
+    mkdirSync(folder, { recursive: true });
+    layOutFiles(folder, filesOf(found.name), []);
+    return folder;
+  }
+
+  removeFolder(container: string): Promise<void> {
+    this.#shared.get(container)?.();
+    this.#shared.delete(container);
+    return this.#node.folders.removeRoot(container);
+  }
+
+  start(program: number, spec: ProgramSpec, listener: ProgramListener): Program {
+    const { container, command, args, stdin, memoryLimitBytes } = spec;
+    const { folders, guard } = this.#node;
+    const argv = [...command, ...args];
+    if (argv.length === 0) throw new Error('the runtime "process" starts programs of the machine: name one as command');
+    const root = folders.root(container);
+    const own = withoutOuterServices(environmentOf(spec, searchPath(), root));
+    const env = { ...systemVariables(), ...this.#addresses(), ...own };
+    const workingDirectory = ContainerPath.of(spec.workingDirectory).below(root);
+    if (!existsSync(workingDirectory))
+      throw new Error(`chdir to cwd ("${spec.workingDirectory}") set in config failed`);
+    const [name = '', ...rest] = argv;
+    this.#sharePorts(spec);
+    return new ProcessProgram({
+      argv: [inRoot(name, root, env['PATH'] ?? ''), ...rest],
+      env,
+      workingDirectory,
+      stdin,
+      memoryLimitBytes,
+      mark: `${folders.base()}/${program}`,
+      guard: guard(),
+      table: this.#table,
+      listener,
+    });
+  }
+
+  read(container: string, path: string, bytesMax: number): string {
+    return this.#node.folders.read(container, path, bytesMax);
+  }
+
+  close(): void {
+    this.#table.close();
+    for (const unshare of this.#shared.values()) unshare();
+    this.#shared.clear();
+  }
+
+  /** The sockets of a process cannot be mapped, so the address of its pod has to stand for 127.0.0.1. */
+  #sharePorts({ container, address }: ProgramSpec): void {
+    const ports = portTable();
+    if (ports === null || address === null || !isMapped(address) || this.#shared.has(container)) return;
+    this.#shared.set(container, ports.share(address, { thread: threadId, parent: threadId }));
+  }
+
+  /**
+   * Returns a variable with the address of the name server. The lookups of a process cannot be redirected, so it has to
+   * use this address itself.
+   */
+  #addresses(): Readonly<Record<string, string>> {
+    const { nameServer } = this.#node.settings;
+    return nameServer === undefined ? {} : { THREEMASTER_DNS: `${nameServer.address}:${nameServer.port}` };
+  }
+}
+
+/**
+ * Removes variables with Service addresses that this machine does not have. Clusters of version 0.1.0 used such
+ * addresses. Connections of processes are not redirected, so they would leave the machine.
+ */
+function withoutOuterServices(env: Readonly<Record<string, string>>): Record<string, string> {
+  const isOuter = ([name, value]: readonly [string, string]): boolean =>
+    /_(SERVICE_HOST|PORT|ADDR|TCP|UDP)$/.test(name) &&
+    value.replace(/^\w+:\/\//, '').startsWith(`${defaultServiceNetwork}.`);
+  return Object.fromEntries(Object.entries(env).filter((variable) => !isOuter(variable)));
+}
+
+/** Finds the program of a process. A file in the container's root takes precedence over one on the machine. */
+function inRoot(name: string, root: string, path: string): string {
+  if (name.startsWith('/')) {
+    const own = ContainerPath.of(name).below(root);
+    return existsSync(own) ? own : name;
+  }
+  // On Windows, the file has an extension that the name lacks. It is found when it is started.
+  if (name.includes('/') || !system.hasPosixShell) return name;
+  const folder = path.split(delimiter).find((each) => existsSync(join(each, name)));
+  return folder === undefined ? name : join(folder, name);
+}

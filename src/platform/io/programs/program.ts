@@ -1,0 +1,35 @@
+/** The interface between the port and a running program, for all types of programs. */
+
+import type { ProgramLimits, ProgramReading } from '../../../runtime/ports/programs-port.ts';
+import type { RouteChanges } from '../../../runtime/ports/routes.ts';
+
+/** The events of a program. The last one is either `startFailed` or `exited`. */
+export interface ProgramListener {
+  started(): void;
+  startFailed(message: string): void;
+  output(stream: 'stdout' | 'stderr', bytes: Uint8Array): void;
+  exited(exitCode: number, isOutOfMemory: boolean): void;
+}
+
+/** The usage in a ProgramReading. */
+export type ProgramUsage = Omit<ProgramReading, 'program'>;
+
+export interface Program {
+  /**
+   * `taken` is called with true when the program has received the bytes, and with false if it will not receive them.
+   */
+  write(bytes: Uint8Array, isEnd: boolean, taken: (isTaken: boolean) => void): void;
+  /** Reports how many bytes of its output were processed. */
+  taken(bytes: number): void;
+  signal(signal: 'SIGTERM' | 'SIGKILL'): void;
+  /** Only for programs whose limit can be changed while they run. */
+  limit?(limits: ProgramLimits): void;
+  resize(columns: number, rows: number): void;
+  /** Only for programs that connect to Services by themselves. */
+  setRoutes?(changes: RouteChanges): void;
+  /** Resolves soon. Resolves with null if the usage is unknown. */
+  usage(): Promise<ProgramUsage | null>;
+}
+
+/** The exit codes that shells use for programs that were ended by a signal. */
+export const exitCodes = { killed: 137, terminated: 143 } as const;

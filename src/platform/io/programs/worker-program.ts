@@ -1,0 +1,217 @@
+/** A program that is a worker thread. If the thread blocks, runs out of memory or throws, others are not affected. */
+
+import { createRequire } from 'node:module';
+import { setTimeout as delay } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
+import { type ResourceLimits, threadId, Worker } from 'node:worker_threads';
+import { ownBytes } from '../../../base/bytes.ts';
+import type { ContainerBirth, FromContainer, ToContainer } from '../../../runtime/ports/container-thread.ts';
+import type { RouteChanges } from '../../../runtime/ports/routes.ts';
+import { portTable } from '../../system/port-mapping.ts';
+import { killWaitMs, measureWaitMs, workerHeapMbMin } from './limits.ts';
+import { exitCodes, type Program, type ProgramListener, type ProgramUsage } from './program.ts';
+import type { SharedMemory } from './shared-memory.ts';
+import { threadNanoseconds } from './thread-time.ts';
+import type { WorkerRoutes } from './worker-routes.ts';
+
+export interface WorkerProgramOptions {
+  readonly birth: Omit<ContainerBirth, 'outputBytes' | 'routes' | 'podPorts'>;
+  readonly env: Readonly<Record<string, string>>;
+  /** In bytes. 0 means no limit. */
+  readonly memoryLimitBytes: number;
+  readonly memory: SharedMemory;
+  readonly routes: WorkerRoutes;
+  readonly podUid: string;
+  readonly listener: ProgramListener;
+}
+
+const bytesPerMb = 1024 * 1024;
+const nanosecondsPerMs = 1_000_000;
+const entry = '#workers/container';
+/** By default, V8 lets the young generation of each thread grow to 48 MB. A limit of memory allows more. */
+const youngGenerationMb = 4;
+
+export class WorkerProgram implements Program {
+  readonly #worker: Worker;
+  readonly #options: WorkerProgramOptions;
+  readonly #outputBytes: Int32Array;
+  readonly #inputs = new Map<number, (isTaken: boolean) => void>();
+  #lastInput = 0;
+  #isKilled = false;
+  #isOutOfMemory = false;
+  #refusal: string | null = null;
+  #hasStarted = false;
+  #thread = 0;
+  /** The memory in its last report. */
+  #memoryBytes = 0;
+  /** Functions that wait for its next report. */
+  readonly #measuring: (() => void)[] = [];
+  /**
+   * The output in this turn of the event loop. It is collected, so that a program with many small writes causes few
+   * events.
+   */
+  #output: { readonly stream: 'stdout' | 'stderr'; readonly parts: Uint8Array[] }[] = [];
+
+  constructor(options: WorkerProgramOptions) {
+    this.#options = options;
+    const { birth, env, memoryLimitBytes } = options;
+    const outputBytes = new SharedArrayBuffer(4);
+    this.#outputBytes = new Int32Array(outputBytes);
+    const ports = portTable();
+    const mapping = ports === null ? {} : { podPorts: { memory: ports.memory, nodeThread: threadId } };
+    const workerData: ContainerBirth = { ...birth, ...mapping, outputBytes, routes: options.routes.whole() };
+    const { resolve } = createRequire(import.meta.url);
+    this.#worker = new Worker(pathToFileURL(resolve(entry)), {
+      name: birth.container,
+      workerData,
+      env: { ...env },
+      argv: [...birth.argv],
+      execArgv: [],
+      // The output of the program has its own channel with back-pressure. These streams only have messages from Node.js
+      // itself.
+      stdout: true,
+      stderr: true,
+      resourceLimits: limitsOf(memoryLimitBytes),
+    });
+    const { threadId: own } = this.#worker;
+    this.#worker.once('exit', () => ports?.forgetThread(own));
+    this.#listen();
+  }
+
+  write(bytes: Uint8Array, isEnd: boolean, taken: (isTaken: boolean) => void): void {
+    this.#lastInput += 1;
+    this.#inputs.set(this.#lastInput, taken);
+    // The thread would get the whole buffer of a view, with messages for other pods.
+    this.#tell({ type: 'input', id: this.#lastInput, bytes: ownBytes(bytes), isEnd });
+  }
+
+  taken(bytes: number): void {
+    Atomics.sub(this.#outputBytes, 0, bytes);
+    Atomics.notify(this.#outputBytes, 0);
+  }
+
+  /**
+   * A killed thread ends by itself if it can. In the middle of some functions of Node.js, such as those that start to
+   * compress, `terminate` would abort the process.
+   */
+  signal(signal: 'SIGTERM' | 'SIGKILL'): void {
+    this.#tell({ type: 'signal', signal });
+    if (signal === 'SIGTERM' || this.#isKilled) return;
+    this.#isKilled = true;
+    const impatient = setTimeout(() => void this.#worker.terminate(), killWaitMs);
+    this.#worker.once('exit', () => clearTimeout(impatient));
+  }
+
+  resize(columns: number, rows: number): void {
+    this.#tell({ type: 'resize', columns, rows });
+  }
+
+  setRoutes(changes: RouteChanges): void {
+    this.#tell({ type: 'routes', changes });
+  }
+
+  async usage(): Promise<ProgramUsage | null> {
+    if (!this.#hasStarted) return null;
+    const told = new Promise<void>((resolve) => this.#measuring.push(resolve));
+    this.#tell({ type: 'measure' });
+    await Promise.race([told, delay(measureWaitMs, undefined, { ref: false })]);
+    return { cpuNanoseconds: this.#cpuNanoseconds(), memoryBytes: this.#memoryBytes };
+  }
+
+  /**
+   * Returns the CPU time of its thread. Where threads have no ids, returns the time in which its event loop was active.
+   */
+  #cpuNanoseconds(): number {
+    const onProcessor = this.#thread === 0 ? null : threadNanoseconds(this.#thread);
+    return onProcessor ?? Math.round(this.#worker.performance.eventLoopUtilization().active * nanosecondsPerMs);
+  }
+
+  #tell(message: ToContainer): void {
+    this.#worker.postMessage(message);
+  }
+
+  #listen(): void {
+    const { listener } = this.#options;
+    const worker = this.#worker;
+    worker.on('message', (message: FromContainer) => this.#heard(message));
+    worker.on('error', (error: Error & { readonly code?: string }) => {
+      this.#isOutOfMemory = error.code === 'ERR_WORKER_OUT_OF_MEMORY';
+      const text = error instanceof Error ? (error.stack ?? error.message) : `Uncaught ${String(error)}`;
+      this.#write('stderr', Buffer.from(`${text}\n`));
+    });
+    worker.stdout.on('data', (bytes: Buffer) => this.#write('stdout', bytes));
+    worker.stderr.on('data', (bytes: Buffer) => this.#write('stderr', bytes));
+    worker.once('exit', (code) => {
+      for (const taken of this.#inputs.values()) taken(false);
+      this.#inputs.clear();
+      this.#tellOutput();
+      if (this.#refusal !== null) return listener.startFailed(this.#refusal);
+      if (!this.#hasStarted) listener.started();
+      const isKilled = this.#isKilled || this.#isOutOfMemory;
+      return listener.exited(isKilled ? exitCodes.killed : code, this.#isOutOfMemory);
+    });
+  }
+
+  #heard(message: FromContainer): void {
+    switch (message.type) {
+      case 'output':
+        return this.#gather(message.stream, message.bytes);
+      case 'inputTaken':
+        this.#inputs.get(message.id)?.(true);
+        this.#inputs.delete(message.id);
+        return undefined;
+      case 'wantMemory': {
+        const buffer = this.#options.memory.get(this.#options.podUid, message.key, message.bytes);
+        return this.#tell({ type: 'memory', id: message.id, buffer });
+      }
+      case 'wantEndpoints': {
+        const endpoints = this.#options.routes.endpoints(message.route, this.#options.birth.address);
+        return this.#tell({ type: 'endpoints', id: message.id, endpoints });
+      }
+      case 'wantPod': {
+        const { id, pod } = message;
+        return this.#options.routes.reach(pod, (endpoints) => this.#tell({ type: 'endpoints', id, endpoints }));
+      }
+      case 'started':
+        this.#hasStarted = true;
+        this.#thread = message.thread;
+        this.#memoryBytes = message.memoryBytes;
+        return this.#options.listener.started();
+      case 'holds':
+        this.#memoryBytes = message.memoryBytes;
+        for (const resolve of this.#measuring.splice(0)) resolve();
+        return undefined;
+      case 'notFound':
+        this.#refusal = message.message;
+        return undefined;
+    }
+  }
+
+  /** Adds output that the counter of the thread does not include. */
+  #write(stream: 'stdout' | 'stderr', bytes: Uint8Array): void {
+    Atomics.add(this.#outputBytes, 0, bytes.length);
+    this.#gather(stream, bytes);
+  }
+
+  #gather(stream: 'stdout' | 'stderr', bytes: Uint8Array): void {
+    const last = this.#output.at(-1);
+    if (last === undefined) setImmediate(() => this.#tellOutput());
+    if (last?.stream === stream) last.parts.push(bytes);
+    else this.#output.push({ stream, parts: [bytes] });
+  }
+
+  #tellOutput(): void {
+    const gathered = this.#output;
+    this.#output = [];
+    for (const { stream, parts } of gathered) this.#options.listener.output(stream, Buffer.concat(parts));
+  }
+}
+
+function limitsOf(memoryLimitBytes: number): ResourceLimits {
+  if (memoryLimitBytes === 0) return { maxYoungGenerationSizeMb: youngGenerationMb };
+  const heapMb = Math.max(workerHeapMbMin, Math.floor(memoryLimitBytes / bytesPerMb));
+  return {
+    maxOldGenerationSizeMb: heapMb,
+    maxYoungGenerationSizeMb: Math.max(youngGenerationMb, Math.floor(heapMb / 8)),
+  };
+}

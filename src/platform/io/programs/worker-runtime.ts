@@ -1,0 +1,181 @@
+/** Runs the programs of the type `worker` on threads: JavaScript modules, built-in programs, images of registries. */
+
+import { mkdirSync, statSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import type { ImageConfig } from '../../../node/images/manifest.ts';
+import { parseReference } from '../../../node/images/reference.ts';
+import type { ContainerBirth } from '../../../runtime/ports/container-thread.ts';
+import type { MountedImage, ProgramSpec, SandboxSpec } from '../../../runtime/ports/programs-port.ts';
+import { withPathAsText } from '../../system/container-path.ts';
+import type { ImageStore, StoredImage } from '../images/image-store.ts';
+import { environmentOf } from './environment.ts';
+import { filesOf, layOutFiles } from './image-files.ts';
+import { nodeImage, startOfImage, withImageVolumes } from './image-launch.ts';
+import { findImage } from './images.ts';
+import type { Program, ProgramListener } from './program.ts';
+import type { FindImage, FoundImage, MakeFolder, NodeParts, ProgramRuntime } from './program-runtime.ts';
+import { SharedMemory } from './shared-memory.ts';
+import { WorkerProgram } from './worker-program.ts';
+
+/** The default PATH of a container, if neither its image nor its pod sets one. */
+const imagePath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+export class WorkerRuntime implements ProgramRuntime {
+  readonly #node: NodeParts;
+  readonly #images: ImageStore;
+  /** The images of containers, if they were pulled. */
+  readonly #imageOf = new Map<string, StoredImage>();
+  readonly #memory = new SharedMemory();
+
+  constructor(node: NodeParts) {
+    this.#node = node;
+    this.#images = node.images(null);
+  }
+
+  async findImage({ image, credentials }: FindImage): Promise<FoundImage> {
+    const found = findImage(image, this.#node.settings.images);
+    if (found.type === 'builtIn' || found.type === 'node') return { imageId: '', sizeBytes: 0, note: found.note };
+    if (found.type === 'module') return { imageId: '', sizeBytes: sizeOfModule(found.url), note: found.note };
+    const reference = parseReference(image);
+    if (reference === null) throw new Error(found.message);
+    const outcome = await this.#images.pull(reference, credentials);
+    if (outcome.type === 'failed') throw new Error(outcome.message);
+    return { imageId: outcome.imageId, sizeBytes: outcome.sizeBytes, note: '' };
+  }
+
+  async makeSandbox(sandbox: string, spec: SandboxSpec): Promise<null> {
+    await this.#node.ports.open(sandbox, spec);
+    return null;
+  }
+
+  async removeSandbox(sandbox: string): Promise<void> {
+    this.#node.ports.close(sandbox);
+  }
+
+  async makeFolder({ container, podUid, imageId, mounts, files }: MakeFolder): Promise<void> {
+    const { folders } = this.#node;
+    await folders.addImages(podUid, mounts, (mounted, folder) => this.#writeImage(mounted, folder));
+    const image = this.#images.find(imageId);
+    if (image !== undefined) {
+      this.#imageOf.set(container, image);
+      await this.#images.layOut(image, folders.root(container));
+    }
+    const own = image === undefined ? [] : [image.config.workingDirectory];
+    await folders.makeRoot(container, podUid, mounts, { folders: own, files });
+  }
+
+  /** Writes the files of an image that is a volume, and returns their folder. */
+  async #writeImage({ id, name }: MountedImage, folder: string): Promise<string> {
+    const image = this.#images.find(id);
+    const found = findImage(name, this.#node.settings.images);
+    mkdirSync(folder, { recursive: true });
+    if (image !== undefined) await this.#images.layOut(image, folder);
+    else if (found.type === 'builtIn') layOutFiles(folder, filesOf(found.name), []);
+    else throw new Error(`image "${name}" has no files`);
+    return folder;
+  }
+
+  removeFolder(container: string): Promise<void> {
+    this.#imageOf.delete(container);
+    return this.#node.folders.removeRoot(container);
+  }
+
+  start(_program: number, spec: ProgramSpec, listener: ProgramListener): Program {
+    const { container, podUid, command, args, hostname, address, stdin, tty, user } = spec;
+    const { folders, routes, boundAddress } = this.#node;
+    const { nameServer } = this.#node.settings;
+    const image = this.#imageOf.get(container);
+    const asked = spec.workingDirectory === '' ? (image?.config.workingDirectory ?? '') : spec.workingDirectory;
+    const workingDirectory = asked === '' ? '/' : asked;
+    const env = environmentOf(spec, imagePath, '/root', image?.config.env);
+    const root = folders.root(container);
+    const path = env['PATH'] ?? '';
+    const isExec = spec.image === null;
+    const config = image?.config ?? this.#nodeImageOf(spec);
+    const started =
+      config === null
+        ? { start: this.#startOf(spec, root), argv: [...command, ...args], complaint: '' }
+        : startOfImage(root, config, {
+            isExec,
+            command,
+            args,
+            workingDirectory,
+            path,
+            mounts: folders.mounts(container),
+          });
+    const { start, argv, complaint } = started;
+    if (!isExec && image === undefined) {
+      // Tools in the same container find the command line of the program in this file.
+      const line = start.type === 'tool' ? argv : [start.type === 'builtIn' ? start.name : 'node', ...argv];
+      layOutFiles(root, { 'proc/1/cmdline': line.join('\0') }, folders.mounts(container));
+    }
+    return new WorkerProgram({
+      birth: {
+        container,
+        root,
+        mounts: withImageVolumes(root, config, folders.mounts(container)).map(withPathAsText),
+        onlyWritableFile: spec.isRootReadOnly ? spec.messagePath : null,
+        start,
+        argv,
+        workingDirectory,
+        hostname,
+        user,
+        address: boundAddress(address),
+        hasOwnNetwork: address !== null,
+        stdin,
+        tty,
+        ...(nameServer === undefined ? {} : { nameServer }),
+      },
+      env,
+      memoryLimitBytes: spec.memoryLimitBytes,
+      memory: this.#memory,
+      routes,
+      podUid,
+      listener: complaint === '' ? listener : { ...listener, startFailed: () => listener.startFailed(complaint) },
+    });
+  }
+
+  read(container: string, path: string, bytesMax: number): string {
+    return this.#node.folders.read(container, path, bytesMax);
+  }
+
+  forgetPod(podUid: string): void {
+    this.#memory.forget(podUid);
+  }
+
+  close(): void {
+    this.#images.close();
+  }
+
+  #nodeImageOf({ image }: ProgramSpec): ImageConfig | null {
+    return image !== null && findImage(image, this.#node.settings.images).type === 'node' ? nodeImage : null;
+  }
+
+  /** Returns what a worker starts: the program of the image, or a built-in tool that the command names. */
+  #startOf({ image, command, container }: ProgramSpec, root: string): ContainerBirth['start'] {
+    if (image === null) return { type: 'tool' };
+    const found = findImage(image, this.#node.settings.images);
+    if (found.type === 'unknown') throw new Error(found.message);
+    if (found.type === 'module') return { type: 'module', url: found.url };
+    if (found.type === 'node') return { type: 'tool' };
+    layOutFiles(root, filesOf(found.name), this.#node.folders.mounts(container));
+    // As in Kubernetes, a command replaces the program of the image.
+    if (command.length > 0) return { type: 'tool' };
+    return { type: 'builtIn', name: found.name };
+  }
+}
+
+function sizeOfModule(url: string): number {
+  const file = pathOfUrl(url);
+  const stats = file === null ? undefined : statSync(file, { throwIfNoEntry: false });
+  if (stats === undefined) throw new Error(`no module at ${url}`);
+  return stats.size;
+}
+
+function pathOfUrl(url: string): string | null {
+  try {
+    return url.startsWith('file:') ? fileURLToPath(url) : url;
+  } catch {
+    return null;
+  }
+}

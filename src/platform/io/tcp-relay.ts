@@ -1,0 +1,129 @@
+/** The Relay port, with node:net. */
+import { connect, createServer, type Server, type Socket } from 'node:net';
+import { unreachable } from '../../base/assert.ts';
+import type { Port } from '../../runtime/actor/port.ts';
+import type { RelayCommand, RelayEvent } from '../../runtime/ports/relay-port.ts';
+import { joinSockets } from './forwarding/joined-sockets.ts';
+import { closeAfterAccepting, type Listening, listenAt } from './listening.ts';
+import { reset } from './resets.ts';
+
+type Emit = (event: RelayEvent) => void;
+
+export function openTcpRelay(emit: Emit): Port<RelayCommand> {
+  const relay = new TcpRelay(emit);
+  return { handle: (command) => relay.handle(command), close: () => relay.close() };
+}
+
+interface Connection {
+  readonly client: Socket;
+  backend: string;
+  server: Socket | null;
+}
+
+class TcpRelay {
+  readonly #emit: Emit;
+  readonly #connections = new Map<number, Connection>();
+  readonly #servers: Server[] = [];
+  #lastConnection = 0;
+  #isDraining = false;
+
+  constructor(emit: Emit) {
+    this.#emit = emit;
+  }
+
+  handle(command: RelayCommand): void {
+    switch (command.type) {
+      case 'listen':
+        return this.#listen(command);
+      case 'join':
+        return this.#join(command);
+      case 'refuse': {
+        const client = this.#connections.get(command.connection)?.client;
+        if (client !== undefined) reset(client);
+        return;
+      }
+      case 'reset':
+        // The reset waits for one turn of the event loop, so that responses which have already arrived are still
+        // forwarded.
+        setImmediate(() => this.#reset(command.backend));
+        return;
+      case 'drain':
+        return this.#drain();
+      default:
+        return unreachable(command);
+    }
+  }
+
+  #reset(backend: string): void {
+    for (const connection of this.#connections.values())
+      if (connection.backend === backend && connection.server?.readableEnded !== true) resetBoth(connection);
+  }
+
+  #tellIfDrained(): void {
+    if (this.#isDraining && this.#connections.size === 0) this.#emit({ type: 'drained' });
+  }
+
+  close(): void {
+    for (const server of this.#servers) server.close();
+    for (const connection of this.#connections.values()) resetBoth(connection);
+  }
+
+  #listen({ host, port, also }: Extract<RelayCommand, { type: 'listen' }>): void {
+    const failed = (message: string): void => this.#emit({ type: 'failed', message });
+    const listening = (event: Listening): void => {
+      if (also === undefined) return this.#emit(event);
+      return listenAt(this.#serve(), { host: also, port: event.port }, () => this.#emit(event), failed);
+    };
+    listenAt(this.#serve(), { host, port }, listening, failed);
+  }
+
+  #serve(): Server {
+    // Half-open connections are allowed, because a client can end its side and still wait for the response.
+    const server = createServer({ noDelay: true, allowHalfOpen: true, pauseOnConnect: true }, (client) =>
+      this.#accept(client),
+    );
+    this.#servers.push(server);
+    return server;
+  }
+
+  #drain(): void {
+    let open = this.#servers.length;
+    for (const server of this.#servers) {
+      closeAfterAccepting(server, () => {
+        open -= 1;
+        this.#isDraining = open === 0;
+        this.#tellIfDrained();
+      });
+    }
+  }
+
+  #accept(client: Socket): void {
+    this.#lastConnection += 1;
+    const connection = this.#lastConnection;
+    const entry: Connection = { client, backend: '', server: null };
+    this.#connections.set(connection, entry);
+    client.on('error', () => resetBoth(entry));
+    client.on('close', () => {
+      this.#connections.delete(connection);
+      this.#tellIfDrained();
+      // After the connections are joined, the data that the client has sent is still forwarded to the backend.
+      if (entry.server?.connecting === true) entry.server.destroy();
+    });
+    this.#emit({ type: 'accepted', connection });
+  }
+
+  #join({ connection, backend, host, port }: Extract<RelayCommand, { type: 'join' }>): void {
+    const entry = this.#connections.get(connection);
+    if (entry === undefined) return;
+    const server = connect({ host, port, noDelay: true, allowHalfOpen: true });
+    entry.backend = backend;
+    entry.server = server;
+    server.on('error', () => resetBoth(entry));
+    server.on('connect', () => joinSockets(entry.client, server));
+  }
+}
+
+function resetBoth({ client, server }: Connection): void {
+  reset(client);
+  if (server !== null) reset(server);
+}

@@ -1,0 +1,145 @@
+/**
+ * Gives pods their own ports on a machine with one loopback address. The addresses are translated where Node.js passes
+ * them to the operating system, so all sockets of a thread use and see those of pods. Only the threads of a cluster do
+ * this, not the thread of the user.
+ */
+import { threadId } from 'node:worker_threads';
+import { isInDefaultPodNetwork } from '../../base/pod-network.ts';
+import type { PodPort, PortTable, Protocol } from './port-table.ts';
+import {
+  type BoundHandle,
+  errorNumber,
+  type SocketEnd,
+  type TcpHandle,
+  tcpPrototype,
+  type UdpHandle,
+  udpPrototype,
+} from './socket-handles.ts';
+
+const loopback = '127.0.0.1';
+/** An IPv4 address has this prefix in the notation of IPv6. */
+const sixPrefix = '::ffff:';
+
+let table: PortTable | null = null;
+let parent = threadId;
+
+/**
+ * Makes the sockets of this thread use a table. A later call replaces it. `creator` is the id of the thread that has
+ * started this one, if its end also ends this one.
+ */
+export function mapPodPorts(ports: PortTable, creator = threadId): void {
+  const isFirst = table === null;
+  table = ports;
+  parent = creator;
+  if (!isFirst) return;
+  const [streams, datagrams] = [tcpPrototype(), udpPrototype()];
+  if (streams === null || datagrams === null)
+    throw new Error(`Node.js ${process.version} cannot map the ports of pods`);
+  mapOwnEnd('tcp', streams);
+  mapOwnEnd('udp', datagrams);
+  mapConnections(streams);
+  mapDatagrams(datagrams);
+}
+
+/** Returns the table of this thread, or null if it does not map ports. */
+export function portTable(): PortTable | null {
+  return table;
+}
+
+/** Returns whether this thread translates an address. */
+export function isMapped(host: string): boolean {
+  return table !== null && isInDefaultPodNetwork(host.replace(sixPrefix, ''));
+}
+
+/** Returns where the operating system has a port, in the same notation. Returns null if no program has it. */
+function onMachine(protocol: Protocol, host: string, port: number): PodPort | null {
+  if (!isMapped(host)) return { host, port };
+  const found = table?.machinePortOf(protocol, { host: host.replace(sixPrefix, ''), port }) ?? null;
+  return found === null ? null : { host: like(host, loopback), port: found };
+}
+
+/** Replaces an address of the machine with that of the pod for which it stands. */
+function showPod(protocol: Protocol, end: Partial<SocketEnd>): void {
+  const { address = '', port = 0 } = end;
+  const pod = address.replace(sixPrefix, '') === loopback ? table?.podPortOf(protocol, port) : null;
+  if (pod) Object.assign(end, { address: like(address, pod.host), port: pod.port });
+}
+
+function like(notation: string, host: string): string {
+  return notation.startsWith(sixPrefix) ? `${sixPrefix}${host}` : host;
+}
+
+function mapOwnEnd(protocol: Protocol, prototype: BoundHandle): void {
+  const { close, getsockname } = prototype;
+  const removals = new WeakMap<BoundHandle, () => void>();
+  for (const name of ['bind', 'bind6'] as const) {
+    const bind = prototype[name];
+    prototype[name] = function (this: BoundHandle, host, port, flags): number {
+      if (table === null || !isMapped(host)) return bind.call(this, host, port, flags);
+      const end: Partial<SocketEnd> = {};
+      const error = bind.call(this, like(host, loopback), 0, flags) || getsockname.call(this, end);
+      if (error !== 0) return error;
+      const { port: machinePort = 0 } = end;
+      const pod = { host: host.replace(sixPrefix, ''), port: port || machinePort };
+      const added = table.add(protocol, pod, machinePort, { thread: threadId, parent });
+      if (typeof added === 'string') return errorNumber(added);
+      removals.set(this, added);
+      return 0;
+    };
+  }
+  prototype.close = function (this: BoundHandle, ...args): void {
+    removals.get(this)?.();
+    removals.delete(this);
+    close.apply(this, args);
+  };
+  for (const name of ['getsockname', 'getpeername'] as const) {
+    const get = prototype[name];
+    prototype[name] = function (this: BoundHandle, end): number {
+      const error = get.call(this, end);
+      if (error === 0) showPod(protocol, end);
+      return error;
+    };
+  }
+}
+
+function mapConnections(prototype: TcpHandle): void {
+  for (const name of ['connect', 'connect6'] as const) {
+    const connect = prototype[name];
+    prototype[name] = function (this: TcpHandle, request, host, port): number {
+      const to = onMachine('tcp', host, port);
+      if (to !== null) return connect.call(this, request, to.host, to.port);
+      setImmediate(() => request.oncomplete(errorNumber('ECONNREFUSED'), this, request, false, false));
+      return 0;
+    };
+  }
+}
+
+function mapDatagrams(prototype: UdpHandle): void {
+  for (const name of ['connect', 'connect6'] as const) {
+    const connect = prototype[name];
+    prototype[name] = function (this: UdpHandle, host, port): number {
+      const to = onMachine('udp', host, port);
+      return to === null ? errorNumber('ECONNREFUSED') : connect.call(this, to.host, to.port);
+    };
+  }
+  for (const name of ['send', 'send6'] as const) {
+    const send = prototype[name];
+    prototype[name] = function (this: UdpHandle, request, list, count, ...rest): number {
+      const [port, host, hasCallback] = rest;
+      if (typeof port !== 'number' || typeof host !== 'string') return send.call(this, request, list, count, ...rest);
+      const to = onMachine('udp', host, port);
+      // A datagram that nobody takes counts as sent.
+      if (to === null) return list.reduce((sum, { length }) => sum + length, 1);
+      return send.call(this, request, list, count, to.port, to.host, hasCallback);
+    };
+  }
+  const { recvStart } = prototype;
+  prototype.recvStart = function (this: UdpHandle): number {
+    const { onmessage } = this;
+    this.onmessage = (bytes, handle, buffer, from): void => {
+      if (from !== undefined) showPod('udp', from);
+      onmessage.call(this, bytes, handle, buffer, from);
+    };
+    return recvStart.call(this);
+  };
+}

@@ -1,0 +1,34 @@
+/** Assigns each thread of a process a number in the shared clock. */
+import { ProcessClock, processClockMemory } from '../../runtime/host/process-clock.ts';
+import type { ClockShare } from './thread-control.ts';
+import { trueMs } from './thread-world.ts';
+
+export class ThreadClocks {
+  readonly #memory = processClockMemory();
+  readonly #clock = new ProcessClock(this.#memory, 0);
+  readonly #taken = new Set<number>();
+
+  /** Returns the number for a new thread. It must be returned with `giveBack` after the thread has ended. */
+  take(): ClockShare {
+    let thread = 0;
+    while (this.#taken.has(thread)) thread += 1;
+    this.#taken.add(thread);
+    return { memory: this.#memory, thread };
+  }
+
+  /** Stops the time of all threads until `goOn`. */
+  stop(): void {
+    this.#clock.stop(trueMs());
+  }
+
+  goOn(): void {
+    this.#clock.goOn(trueMs());
+  }
+
+  giveBack({ thread }: ClockShare): void {
+    // The timer of the ended thread never fires. Without this call, other threads would take that for a pause of the
+    // process.
+    new ProcessClock(this.#memory, thread).rests();
+    this.#taken.delete(thread);
+  }
+}

@@ -1,0 +1,87 @@
+/**
+ * The interface for the control of one thread. Its creator calls it through Comlink. Messages between actors use other
+ * channels.
+ */
+import type { MessagePort } from 'node:worker_threads';
+import type { BugName } from '../../base/bugs.ts';
+import type { ActorSpec } from '../../runtime/host/cell.ts';
+import type { DeadLetter } from '../../runtime/host/dead-letters.ts';
+import type { FaultRule } from '../../runtime/host/faults.ts';
+import type { HostReport } from '../../runtime/host/host.ts';
+import type { HostFaults } from '../../runtime/host/host-faults.ts';
+import type { HostEvent } from '../../runtime/host/host-world.ts';
+
+export interface ThreadControl {
+  /**
+   * Starts actors in order. Rejects with the error of the first `init` that fails, and does not start the following
+   * actors.
+   */
+  start(specs: readonly ActorSpec[]): void | Promise<void>;
+  /** Asks an actor to stop. */
+  stop(path: string): void | Promise<void>;
+  /** Kills an actor at once. */
+  kill(path: string): void | Promise<void>;
+  /** Sends new args to an actor. They are also used when it restarts. */
+  reconfigure(path: string, args: unknown): void | Promise<void>;
+  suspend(path: string): void | Promise<void>;
+  resume(path: string): void | Promise<void>;
+  /** Creates the direct link to another thread. `port` is one end of a channel, and that thread gets the other end. */
+  connect(peer: string, paths: readonly string[], port: MessagePort): void | Promise<void>;
+  setFaults(rules: readonly FaultRule[]): void | Promise<void>;
+  setHostFaults(faults: HostFaults): void | Promise<void>;
+  inspect(): HostReport | Promise<HostReport>;
+  deadLetters(): readonly DeadLetter[] | Promise<readonly DeadLetter[]>;
+  /** Starts or stops reporting each message that leaves an actor of this thread (`messageSent` events). */
+  observe(enabled: boolean): void | Promise<void>;
+}
+
+/** What the creator of a thread wants of it, in a cell that both share. */
+export const threadStates = { running: 0, paused: 1, killed: 2 } as const;
+
+/** The events that a thread reports to its creator: those of its host, and messages while they are observed. */
+export type ThreadEvent =
+  | HostEvent
+  | {
+      readonly type: 'messageSent';
+      readonly from: string;
+      readonly to: string;
+      readonly operation: number;
+      readonly body: string;
+      readonly bytes: number;
+    };
+
+/** A thread's access to the clock that all threads of a process share. */
+export interface ClockShare {
+  readonly memory: SharedArrayBuffer;
+  /** The number of this thread in the clock. */
+  readonly thread: number;
+}
+
+/** What a worker thread needs to know of the cluster that it works for. */
+export interface ThreadLife {
+  readonly thread: string;
+  readonly clusterSeed: number;
+  /** The known bugs that this cluster has. Only the bundles with the laboratory's bugs know them. */
+  readonly bugs: readonly BugName[];
+  /** One 32-bit cell with one of `threadStates`. */
+  readonly state: SharedArrayBuffer;
+  readonly clock: ClockShare;
+  /** The memory of the cluster's PortTable. Null if the machine has the addresses of pods. */
+  readonly podPorts: SharedArrayBuffer | null;
+  readonly reports: MessagePort;
+}
+
+/** The initial data of a worker thread. */
+export interface ThreadBirth {
+  /** The name of the bundle that the thread runs. It is in the same folder as the entry point. */
+  readonly bundle: string;
+  readonly life: ThreadLife;
+}
+
+/** The control of a worker thread. It can work for several clusters, one after the other. */
+export interface WorkerControl extends ThreadControl {
+  /** Begins to work for another cluster. */
+  begin(life: ThreadLife): void | Promise<void>;
+  /** Ends all actors. Returns whether nothing of them is left, so that the thread can work for another cluster. */
+  finish(): Promise<boolean>;
+}

@@ -1,0 +1,214 @@
+/** Connects the host of a real thread with its environment: clocks, event loop, timers, and links to other threads. */
+
+import { performance } from 'node:perf_hooks';
+import type { MessagePort } from 'node:worker_threads';
+import type { MonotonicMs, WallMs } from '../../base/brand.ts';
+import { timerDelayMs } from '../../base/timer-limit.ts';
+import type { ClockReading } from '../../runtime/actor/input.ts';
+import { bodyTypeOf, type Envelope } from '../../runtime/host/envelope.ts';
+import { Host, type HostOptions } from '../../runtime/host/host.ts';
+import type { HostEvent, HostWorld } from '../../runtime/host/host-world.ts';
+import { ProcessClock, processClockMemory } from '../../runtime/host/process-clock.ts';
+import { type ProcessorFault, restMs } from '../../runtime/host/slow-processor.ts';
+import { type ClockShare, type ThreadControl, type ThreadEvent, threadStates } from './thread-control.ts';
+
+export interface ThreadWorldOptions extends Omit<HostOptions, 'world'> {
+  /** Default: a clock for this thread alone. */
+  readonly clock?: ClockShare;
+  readonly report: (event: ThreadEvent) => void;
+  /** A shared cell with one of `threadStates`. Absent on the main thread, which is never paused. */
+  readonly state?: Int32Array;
+}
+
+/** A timer that is due this much too early is left, because a new one in each turn would cost more than one turn. */
+const earlyMs = 10;
+
+/**
+ * Returns the time of a clock that is equal on all threads of the process. `performance.now` counts from the start of
+ * each thread.
+ */
+export function trueMs(): number {
+  return performance.now() + threadStartMs;
+}
+
+const [startSeconds, startNanoseconds] = process.hrtime();
+const threadStartMs = startSeconds * 1_000 + startNanoseconds / 1_000_000 - performance.now();
+
+export class ThreadWorld implements HostWorld {
+  readonly host: Host;
+  readonly sharesHeap = false;
+  readonly #report: (event: ThreadEvent) => void;
+  readonly #state: Int32Array | undefined;
+  readonly #share: ClockShare;
+  readonly #clock: ProcessClock;
+  readonly #ports = new Map<string, MessagePort>();
+  readonly #peerClocks = new Map<string, ProcessClock>();
+  #slowProcessors: readonly ProcessorFault[] = [];
+  #immediate: NodeJS.Immediate | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #timerAtMs = Number.POSITIVE_INFINITY;
+  /** The true time at which the timer fires. */
+  #alarmMs = 0;
+  /** The true time at which the present turn began. Node.js counts the delay of a timer from there. */
+  #turnAtMs = 0;
+  #isClosed = false;
+
+  constructor(options: ThreadWorldOptions) {
+    this.#report = options.report;
+    this.#state = options.state;
+    this.#share = options.clock ?? { memory: processClockMemory(), thread: 0 };
+    this.#clock = new ProcessClock(this.#share.memory, this.#share.thread);
+    this.host = new Host({ ...options, world: this });
+  }
+
+  now(): ClockReading {
+    return { monotonicMs: this.#clock.read(trueMs()) as MonotonicMs, wallMs: Date.now() as WallMs };
+  }
+
+  turnMs(): number {
+    return trueMs() - this.#turnAtMs;
+  }
+
+  lagMs(peer: string): number {
+    return this.#peerClocks.get(peer)?.lagMs(trueMs()) ?? 0;
+  }
+
+  wake(): void {
+    if (this.#isClosed) return;
+    // An immediate runs after the event loop has polled for I/O. So all waiting messages are processed in the same
+    // turn.
+    this.#immediate ??= setImmediate(() => {
+      this.#immediate = undefined;
+      this.#turn();
+    });
+  }
+
+  wakeAt(atMs: MonotonicMs): void {
+    const isSet = this.#timer !== undefined && this.#timerAtMs <= atMs && atMs < this.#timerAtMs + earlyMs;
+    if (this.#isClosed || isSet) return;
+    clearTimeout(this.#timer);
+    this.#timerAtMs = atMs;
+    const nowMs = trueMs();
+    // Whole milliseconds, as in Node.js. Otherwise the timer would fire a little too early, and once more.
+    const sinceMs = Math.floor(this.#turnAtMs === 0 ? nowMs : this.#turnAtMs);
+    const dueMs = nowMs + atMs - this.#clock.read(nowMs);
+    const delayMs = timerDelayMs(Math.ceil(dueMs - sinceMs));
+    this.#alarmMs = sinceMs + delayMs;
+    this.#timer = setTimeout(() => {
+      this.#timer = undefined;
+      this.#timerAtMs = Number.POSITIVE_INFINITY;
+      this.wake();
+    }, delayMs);
+  }
+
+  post(peer: string, batch: Uint8Array): void {
+    this.#ports.get(peer)?.postMessage(batch, [batch.buffer as ArrayBuffer]);
+  }
+
+  report(event: HostEvent): void {
+    this.#report(event);
+  }
+
+  connect(peer: string, paths: readonly string[], port: MessagePort): void {
+    this.#ports.get(peer)?.close();
+    this.#ports.set(peer, port);
+    this.#peerClocks.delete(peer);
+    this.host.connect(peer, paths);
+    port.postMessage(this.#share);
+    port.on('message', (message: Uint8Array | ClockShare) => {
+      if (this.#ports.get(peer) !== port) return;
+      if (ArrayBuffer.isView(message)) this.host.receive(peer, message);
+      else this.#peerClocks.set(peer, new ProcessClock(message.memory, message.thread));
+    });
+    port.on('close', () => {
+      if (this.#ports.get(peer) !== port) return;
+      this.#ports.delete(peer);
+      this.#peerClocks.delete(peer);
+      this.host.disconnected(peer);
+    });
+  }
+
+  /**
+   * Returns the interface for the creator of the thread, which calls it through Comlink. On the main thread, it is
+   * called directly.
+   */
+  control(): ThreadControl {
+    const { host } = this;
+    return {
+      start: (specs) => {
+        for (const spec of specs) host.start(spec);
+      },
+      stop: (path) => host.stop(path),
+      kill: (path) => host.kill(path),
+      reconfigure: (path, args) => host.reconfigure(path, args),
+      suspend: (path) => host.suspend(path),
+      resume: (path) => host.resume(path),
+      connect: (peer, paths, port) => this.connect(peer, paths, port),
+      setFaults: (rules) => host.setFaults(rules),
+      setHostFaults: (faults) => {
+        this.#slowProcessors = faults.processors.filter(({ thread }) => thread === host.thread);
+        host.setHostFaults(faults);
+      },
+      inspect: () => host.inspect(),
+      deadLetters: () => host.deadLetters.newest(),
+      observe: (enabled) => {
+        host.transport.observe = enabled ? (...seen) => this.#observed(...seen) : null;
+      },
+    };
+  }
+
+  /** Closes all links and stops the host. For hosts on a thread that continues. */
+  close(): void {
+    this.#isClosed = true;
+    for (const port of this.#ports.values()) port.close();
+    this.#ports.clear();
+    clearImmediate(this.#immediate);
+    clearTimeout(this.#timer);
+  }
+
+  /** Ends all actors, and then does the same as `close`. */
+  end(): void {
+    this.host.endAll();
+    this.close();
+  }
+
+  endIfKilled(): void {
+    if (this.#state !== undefined && Atomics.load(this.#state, 0) === threadStates.killed) process.exit();
+  }
+
+  #turn(): void {
+    this.#standStill();
+    this.#rest();
+    this.#turnAtMs = trueMs();
+    this.#clock.turnBegins(this.#turnAtMs);
+    this.host.turn();
+    const alarmMs = this.#timer === undefined ? null : this.#alarmMs;
+    this.#clock.turnEnds(trueMs(), { beganMs: this.#turnAtMs, alarmMs, hasWork: this.#immediate !== undefined });
+    this.#turnAtMs = 0;
+  }
+
+  /** Blocks while the thread is paused. */
+  #standStill(): void {
+    const state = this.#state;
+    if (state === undefined || Atomics.load(state, 0) === threadStates.running) return;
+    this.#clock.rests();
+    while (Atomics.load(state, 0) === threadStates.paused) Atomics.wait(state, 0, threadStates.paused);
+    this.endIfKilled();
+    this.host.continues();
+  }
+
+  /** Blocks while the slow processor of the thread rests. A change of the state ends the rest early. */
+  #rest(): void {
+    const state = this.#state;
+    if (state === undefined || this.#slowProcessors.length === 0) return;
+    for (let ms = restMs(this.#slowProcessors, trueMs()); ms > 0; ms = restMs(this.#slowProcessors, trueMs())) {
+      this.#clock.rests();
+      Atomics.wait(state, 0, threadStates.running, ms);
+      this.#standStill();
+    }
+  }
+
+  #observed(from: string, to: string, envelope: Envelope, bytes: number): void {
+    this.#report({ type: 'messageSent', from, to, operation: envelope[0], body: bodyTypeOf(envelope), bytes });
+  }
+}

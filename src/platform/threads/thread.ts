@@ -1,0 +1,217 @@
+/**
+ * Threads, from the view of their creator. Comlink does not notice when a worker ends, so its calls would never settle.
+ * Therefore each call also waits for the end of the worker.
+ */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { MessageChannel, type MessagePort, type ResourceLimits } from 'node:worker_threads';
+import { transfer } from 'comlink';
+import type { BugName } from '../../base/bugs.ts';
+import { processClockMemory } from '../../runtime/host/process-clock.ts';
+import { PortTable } from '../system/port-table.ts';
+import { type ControlledWorker, employWorker, keepWorker } from './spare-workers.ts';
+import { type ClockShare, type ThreadControl, type ThreadEvent, threadStates } from './thread-control.ts';
+import { ThreadWorld } from './thread-world.ts';
+
+/** The thread ended before it responded. */
+export class ThreadEndedError extends Error {
+  readonly thread: string;
+
+  constructor(thread: string) {
+    super(`thread ${thread} has ended`);
+    this.name = 'ThreadEndedError';
+    this.thread = thread;
+  }
+}
+
+export interface ThreadExit {
+  readonly thread: string;
+  /** `killed`: by `kill()` or `finish()`. In all other cases, the thread ended by itself. */
+  readonly reason: 'killed' | 'outOfMemory' | 'crashed';
+  readonly message: string;
+}
+
+/** A thread that runs actors: a worker, or the main thread. */
+export interface Thread {
+  readonly name: string;
+  /** Calls the control interface of the thread. Rejects with ThreadEndedError if the thread ends first. */
+  call<Result>(use: (control: ThreadControl) => Result | Promise<Result>): Promise<Result>;
+  openLink(peer: string, paths: readonly string[], port: MessagePort): Promise<void>;
+}
+
+export interface WorkerOptions {
+  readonly name: string;
+  /** The bundle in `#workers/` that the thread runs. */
+  readonly entry: string;
+  readonly clusterSeed: number;
+  /** Default: none. */
+  readonly bugs?: readonly BugName[];
+  /** Default: a clock for this thread alone. */
+  readonly clock?: ClockShare;
+  /** Default: the thread does not map the ports of pods. */
+  readonly podPorts?: PortTable | null;
+  readonly onEvent: (event: ThreadEvent) => void;
+  readonly onExit: (exit: ThreadExit) => void;
+  readonly resourceLimits?: ResourceLimits;
+}
+
+/** The time in which a killed thread can end by itself. */
+const killWaitMs = 200;
+/** The time in which the thread of a stopped cluster can end its last work. */
+const finishWaitMs = 500;
+
+export class WorkerThread implements Thread {
+  readonly name: string;
+  readonly exited: Promise<ThreadExit>;
+  readonly #entry: string;
+  readonly #employed: ControlledWorker;
+  readonly #state: Int32Array;
+  readonly #onError = (error: unknown): void => {
+    this.#error = error as Error;
+  };
+  readonly #onExit: () => void;
+  #hasEnded = false;
+  #wasKilled = false;
+  #error: (Error & { code?: string }) | undefined;
+
+  constructor(options: WorkerOptions) {
+    const { name: thread, entry, clusterSeed, bugs = [], podPorts, resourceLimits = {} } = options;
+    this.name = thread;
+    this.#entry = entry;
+    const state = new SharedArrayBuffer(4);
+    this.#state = new Int32Array(state);
+    const { port1: reports, port2 } = new MessageChannel();
+    const clock = options.clock ?? { memory: processClockMemory(), thread: 0 };
+    const life = { thread, clusterSeed, bugs, state, clock, podPorts: podPorts?.memory ?? null, reports: port2 };
+    this.#employed = employWorker({ entry, resourceLimits }, life);
+    const { threadId } = this.#employed.worker;
+    reports.on('message', (events: readonly ThreadEvent[]) => {
+      for (const event of events) options.onEvent(event);
+    });
+    let resolve = (_exit: ThreadExit): void => {};
+    this.exited = new Promise((settle) => {
+      resolve = settle;
+    });
+    this.#onExit = () => {
+      this.#hasEnded = true;
+      reports.close();
+      podPorts?.forgetThread(threadId);
+      const exit = this.#describeExit();
+      resolve(exit);
+      options.onExit(exit);
+    };
+    this.#employed.worker.on('error', this.#onError).on('exit', this.#onExit);
+  }
+
+  get hasEnded(): boolean {
+    return this.#hasEnded;
+  }
+
+  async call<Result>(use: (control: ThreadControl) => Result | Promise<Result>): Promise<Result> {
+    if (this.#hasEnded) throw new ThreadEndedError(this.name);
+    const ended = this.exited.then(() => {
+      throw new ThreadEndedError(this.name);
+    });
+    return Promise.race([use(this.#employed.control as ThreadControl), ended]);
+  }
+
+  openLink(peer: string, paths: readonly string[], port: MessagePort): Promise<void> {
+    return this.call((control) => control.connect(peer, paths, transfer(port, [port as never])));
+  }
+
+  /** Pauses the thread from its next turn on. Messages wait until it resumes. */
+  pause(): void {
+    this.#setState('paused');
+  }
+
+  resume(): void {
+    this.#setState('running');
+  }
+
+  get isPaused(): boolean {
+    return Atomics.load(this.#state, 0) === threadStates.paused;
+  }
+
+  /**
+   * Ends the thread at once, like `kill -9`. Resolves when it has ended. Unless it blocks, the thread ends by itself:
+   * in the middle of some functions of Node.js, such as those that start to compress, `terminate` would abort the
+   * process.
+   */
+  async kill(): Promise<void> {
+    if (this.#hasEnded) return;
+    this.#wasKilled = true;
+    this.#setState('killed');
+    // Comlink ignores an empty message, but it wakes the thread.
+    this.#employed.worker.postMessage(null);
+    const impatient = setTimeout(() => void this.#employed.worker.terminate(), killWaitMs);
+    await this.exited;
+    clearTimeout(impatient);
+  }
+
+  /**
+   * Ends the work for this cluster. The thread itself can remain for the next one. Resolves when nothing of the cluster
+   * is left in it.
+   */
+  async finish(): Promise<void> {
+    if (this.#hasEnded) return;
+    if (this.isPaused) return this.kill();
+    const { control, worker } = this.#employed;
+    const late = delay(finishWaitMs, false, { ref: false });
+    const finished = this.call(() => control.finish()).catch(() => false);
+    const isFinished = await Promise.race([finished, late]);
+    if (this.#hasEnded) return;
+    if (!isFinished || !keepWorker(this.#employed, this.#entry, this.name)) return this.kill();
+    worker.off('error', this.#onError).off('exit', this.#onExit);
+    this.#wasKilled = true;
+    this.#onExit();
+  }
+
+  /** A killed thread stays so. */
+  #setState(state: keyof typeof threadStates): void {
+    if (Atomics.load(this.#state, 0) === threadStates.killed) return;
+    Atomics.store(this.#state, 0, threadStates[state]);
+    Atomics.notify(this.#state, 0);
+  }
+
+  #describeExit(): ThreadExit {
+    const reason = this.#wasKilled
+      ? 'killed'
+      : this.#error?.code === 'ERR_WORKER_OUT_OF_MEMORY'
+        ? 'outOfMemory'
+        : 'crashed';
+    return { thread: this.name, reason, message: this.#error?.stack ?? '' };
+  }
+}
+
+/** The present thread, with the same interface as the others. */
+export class OwnThread implements Thread {
+  readonly name: string;
+  readonly #world: ThreadWorld;
+  readonly #control: ThreadControl;
+
+  constructor(world: ThreadWorld) {
+    this.name = world.host.thread;
+    this.#world = world;
+    this.#control = world.control();
+  }
+
+  async call<Result>(use: (control: ThreadControl) => Result | Promise<Result>): Promise<Result> {
+    return use(this.#control);
+  }
+
+  async openLink(peer: string, paths: readonly string[], port: MessagePort): Promise<void> {
+    this.#world.connect(peer, paths, port);
+  }
+}
+
+/** Creates a direct link between two threads. `paths` contains the paths of the actors on each of them. */
+export async function linkThreads(
+  left: { readonly thread: Thread; readonly paths: readonly string[] },
+  right: { readonly thread: Thread; readonly paths: readonly string[] },
+): Promise<void> {
+  const { port1, port2 } = new MessageChannel();
+  await Promise.all([
+    left.thread.openLink(right.thread.name, right.paths, port1),
+    right.thread.openLink(left.thread.name, left.paths, port2),
+  ]);
+}

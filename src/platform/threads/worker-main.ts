@@ -1,0 +1,55 @@
+/**
+ * Runs in every worker thread: one host, whose control interface is available over Comlink. The entry points of threads
+ * call `runWorker` with their roles.
+ */
+
+import { parentPort, workerData } from 'node:worker_threads';
+import { expose } from 'comlink';
+import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
+import { must } from '../../base/assert.ts';
+import { switchBugs } from '../../base/bugs.ts';
+import type { Role } from '../../runtime/actor/role.ts';
+import { mapPodPorts } from '../system/port-mapping.ts';
+import { PortTable } from '../system/port-table.ts';
+import { isAtRest } from './at-rest.ts';
+import type { ThreadBirth, ThreadEvent, ThreadLife, WorkerControl } from './thread-control.ts';
+import { ThreadWorld } from './thread-world.ts';
+
+/** Runs a host that can start actors of these `roles`, until the thread is terminated. */
+export function runWorker(roles: readonly Role[]): void {
+  const { life } = workerData as ThreadBirth;
+  let world: ThreadWorld | null = worldOf(life, roles);
+  const lives: Pick<WorkerControl, 'begin' | 'finish'> = {
+    begin: (next) => {
+      world = worldOf(next, roles);
+    },
+    finish: () => {
+      world?.end();
+      // Nothing else refers to the world, so its memory is free.
+      world = null;
+      return isAtRest();
+    },
+  };
+  const control = new Proxy(lives, {
+    get: (own, name) => Reflect.get(own, name) ?? Reflect.get(world?.control() ?? own, name),
+  });
+  const creator = must(parentPort, 'runWorker runs in a worker thread');
+  creator.on('message', () => world?.endIfKilled());
+  expose(control, nodeEndpoint(creator));
+}
+
+function worldOf(life: ThreadLife, roles: readonly Role[]): ThreadWorld {
+  const { thread, clusterSeed, bugs, state, clock, podPorts, reports } = life;
+  if (podPorts !== null) mapPodPorts(new PortTable(podPorts));
+  switchBugs(bugs);
+  let waiting: ThreadEvent[] = [];
+  const report = (event: ThreadEvent): void => {
+    if (waiting.length === 0) setImmediate(flush);
+    waiting.push(event);
+  };
+  const flush = (): void => {
+    reports.postMessage(waiting);
+    waiting = [];
+  };
+  return new ThreadWorld({ thread, clusterSeed, roles, report, state: new Int32Array(state), clock });
+}

@@ -1,0 +1,193 @@
+/**
+ * The interface of a program in a container's thread: its arguments, environment, streams, files, signals and network.
+ * An image can be an ES module whose default export is a function. It is called with this object. If it returns a
+ * number, this is the exit code. Otherwise the program runs until nothing keeps its thread alive.
+ *
+ *   export default async function main(container) {
+ *     container.onSignal((signal) => container.exit(0));
+ *     container.stdout.write(`hello from ${container.hostname}\n`);
+ *   }
+ */
+
+import { readlinkSync } from 'node:fs';
+import type { Server } from 'node:net';
+import { isIP } from 'node:net';
+import { posix } from 'node:path';
+import type { MessagePort } from 'node:worker_threads';
+import { system } from '../../platform/system/system.ts';
+import type { ContainerBirth, FromContainer, ToContainer } from '../../runtime/ports/container-thread.ts';
+import type { ProgramUser } from '../../runtime/ports/programs-port.ts';
+import { ContainerFiles } from './container-files.ts';
+import { ContainerPaths } from './container-paths.ts';
+import { Input, Output } from './container-streams.ts';
+import { ShellFiles } from './shell-files.ts';
+
+/** The default export of a module that is an image. */
+export type ContainerMain = (container: Container) => number | void | Promise<number | void>;
+
+export class Container {
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly hostname: string;
+  /** The user and the groups from the security context of the container. The program has the rights of the cluster. */
+  readonly user: ProgramUser;
+  /**
+   * The address of the pod. The program listens at it, and `localhost` means this address. All containers of a pod
+   * share it.
+   */
+  readonly address: string;
+  /** False for a pod with `hostNetwork`. For such a pod, 127.0.0.1 is also that of the machine. */
+  readonly hasOwnNetwork: boolean;
+  readonly workingDirectory: string;
+  readonly tty: boolean;
+  readonly stdin: Input;
+  readonly stdout: Output;
+  readonly stderr: Output;
+  readonly fs: ContainerFiles;
+  /** The same files for the built-in shell. */
+  readonly shellFiles: ShellFiles;
+  readonly #port: MessagePort;
+  readonly #memory = new Map<number, (buffer: SharedArrayBuffer | null) => void>();
+  #lastMemory = 0;
+  #onSignal: ((signal: 'SIGTERM') => void) | null = null;
+  #onResize: ((columns: number, rows: number) => void) | null = null;
+
+  constructor(birth: ContainerBirth, env: Readonly<Record<string, string>>, port: MessagePort) {
+    this.#port = port;
+    this.args = birth.argv;
+    this.env = env;
+    this.hostname = birth.hostname;
+    this.user = birth.user;
+    this.address = birth.address;
+    this.hasOwnNetwork = birth.hasOwnNetwork;
+    this.workingDirectory = birth.workingDirectory;
+    this.tty = birth.tty;
+    const paths = new ContainerPaths(birth);
+    this.fs = new ContainerFiles(paths, birth.workingDirectory);
+    this.shellFiles = new ShellFiles(paths, birth.workingDirectory);
+    const underWay = new Int32Array(birth.outputBytes);
+    const output = (stream: 'stdout' | 'stderr') =>
+      new Output((bytes) => this.#tell({ type: 'output', stream, bytes }), underWay, birth.tty);
+    this.stdout = output('stdout');
+    // A terminal has a single output stream.
+    this.stderr = birth.tty ? this.stdout : output('stderr');
+    this.stdin = new Input(birth.stdin, (isWaiting) => (isWaiting ? port.ref() : port.unref()));
+    port.on('message', (message: ToContainer) => this.#heard(message));
+    port.unref();
+  }
+
+  /**
+   * Reports to the node that the program is running. If `missing` is a reason why it cannot run, reports this and ends
+   * the thread.
+   */
+  started(missing: string | null): void {
+    if (missing === null) return this.#tell({ type: 'started', thread: ownThread(), memoryBytes: heldBytes() });
+    this.#tell({ type: 'notFound', message: missing });
+    return this.exit(1);
+  }
+
+  /** Ends the program at once. */
+  exit(code = 0): never {
+    return process.exit(code);
+  }
+
+  /**
+   * Sets the handler for the request to stop. Without a handler, the program ends with the exit code 143. It is killed
+   * when its grace period is over.
+   */
+  onSignal(handler: ((signal: 'SIGTERM') => void) | null): void {
+    this.#onSignal = handler;
+  }
+
+  onResize(handler: (columns: number, rows: number) => void): void {
+    this.#onResize = handler;
+  }
+
+  /** Returns the address for a host name. `localhost`, the pod's own name and its address mean the pod. */
+  resolve(host: string): string {
+    const isOwn = host === 'localhost' || host === '127.0.0.1' || host === '::1' || host === this.hostname;
+    return isOwn && isIP(this.address) !== 0 ? this.address : host;
+  }
+
+  /**
+   * Listens at the pod's address and resolves with the port. Rejects with EADDRINUSE if another container of the pod
+   * uses the port.
+   */
+  listen(server: Server, port: number): Promise<number> {
+    return new Promise((resolve, reject) => {
+      server.once('error', reject);
+      server.listen(port, this.address, () => {
+        server.off('error', reject);
+        const bound = server.address();
+        resolve(typeof bound === 'object' && bound !== null ? bound.port : port);
+      });
+    });
+  }
+
+  /**
+   * Resolves with memory that all containers of this pod share under `key`. Rejects if it exists with another size, or
+   * if the limit is reached.
+   */
+  async sharedMemory(key: string, bytes: number): Promise<SharedArrayBuffer> {
+    this.#lastMemory += 1;
+    const id = this.#lastMemory;
+    this.#port.ref();
+    const answer = new Promise<SharedArrayBuffer | null>((resolve) => this.#memory.set(id, resolve));
+    this.#tell({ type: 'wantMemory', id, key, bytes });
+    const buffer = await answer;
+    this.#port.unref();
+    if (buffer === null) throw new Error(`no shared memory "${key}" of ${bytes} bytes`);
+    return buffer;
+  }
+
+  #tell(message: FromContainer): void {
+    this.#port.postMessage(message);
+  }
+
+  #heard(message: ToContainer): void {
+    switch (message.type) {
+      case 'input': {
+        const taken = (): void => this.#tell({ type: 'inputTaken', id: message.id });
+        return this.stdin.push({ bytes: message.bytes, isEnd: message.isEnd, taken });
+      }
+      case 'signal':
+        if (message.signal === 'SIGKILL') {
+          process.removeAllListeners('exit');
+          return this.exit();
+        }
+        if (this.#onSignal !== null) return this.#onSignal(message.signal);
+        // Programs that were written for their own process use `process.on` for signals.
+        if (process.emit(message.signal, message.signal)) return undefined;
+        return this.exit(exitCodeOfTerm);
+      case 'measure':
+        return this.#tell({ type: 'holds', memoryBytes: heldBytes() });
+      case 'resize':
+        this.stdout.columns = message.columns;
+        this.stdout.rows = message.rows;
+        return this.#onResize?.(message.columns, message.rows);
+      case 'memory':
+        this.#memory.get(message.id)?.(message.buffer);
+        this.#memory.delete(message.id);
+        return undefined;
+    }
+  }
+}
+
+/** Returns the id of this thread in the operating system, or 0 if it is unknown. */
+function ownThread(): number {
+  if (!system.hasProc) return 0;
+  try {
+    return Number(posix.basename(readlinkSync('/proc/thread-self'))) || 0;
+  } catch {
+    return 0;
+  }
+}
+
+/** Returns the memory of this thread in bytes: its heap, and memory outside of the heap, such as buffers. */
+function heldBytes(): number {
+  const { heapTotal, external } = process.memoryUsage();
+  return heapTotal + external;
+}
+
+/** The exit code that shells use for a program that SIGTERM has ended. */
+const exitCodeOfTerm = 143;

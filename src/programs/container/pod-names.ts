@@ -1,0 +1,163 @@
+/**
+ * Resolves names with the pod's files, as a program in the pod's own namespace would: first with /etc/hosts, then with
+ * the name servers and search domains in /etc/resolv.conf. Answers are cached only for their TTL.
+ * Models getaddrinfo of glibc.
+ */
+import type { LookupAddress } from 'node:dns';
+import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { HostsFile } from '../../node/names/hosts-file.ts';
+import { namesToTry, parseResolverFile, type ResolverSettings } from '../../node/names/resolver-file.ts';
+import type { NameServerPlace } from '../../runtime/ports/programs-port.ts';
+
+export type Family = 0 | 4 | 6;
+
+/** Sends a question to one name server after another, like Resolver of Node.js. Rejects with its error. */
+export type AskServers = (name: string, family: 4 | 6, settings: ServerSettings) => Promise<readonly Answer[]>;
+
+export interface Answer {
+  readonly address: string;
+  /** The time to live in seconds. */
+  readonly ttl: number;
+}
+
+export interface ServerSettings {
+  /** Each is `address` or `address:port`. */
+  readonly servers: readonly string[];
+  readonly timeoutMs: number;
+  readonly attempts: number;
+}
+
+interface Kept {
+  readonly addresses: readonly LookupAddress[];
+  readonly untilMs: number;
+}
+
+const keptMax = 1_000;
+/** How much of /etc/hosts and /etc/resolv.conf counts. */
+const fileBytesMax = 1024 * 1024;
+/** The defaults of resolv.conf(5). */
+const timeoutSecondsDefault = 5;
+const attemptsDefault = 2;
+
+export class PodNames {
+  readonly #pathOf: (path: string) => string;
+  readonly #nameServer: NameServerPlace | undefined;
+  readonly #ask: AskServers;
+  readonly #kept = new Map<string, Kept>();
+  readonly #hosts: FileView<HostsFile>;
+  readonly #resolver: FileView<ResolverSettings>;
+
+  /** `pathOf` returns the path on the machine for a file of the container. */
+  constructor(pathOf: (path: string) => string, nameServer: NameServerPlace | undefined, ask: AskServers) {
+    this.#pathOf = pathOf;
+    this.#nameServer = nameServer;
+    this.#ask = ask;
+    this.#hosts = new FileView((text) => new HostsFile(text));
+    this.#resolver = new FileView(parseResolverFile);
+  }
+
+  /**
+   * Returns the name servers and their options. The address of the cluster's name server is replaced, because the
+   * server cannot listen at its Service address on every machine.
+   */
+  get servers(): ServerSettings {
+    const { servers, options } = this.#settings();
+    const place = this.#nameServer;
+    const numberOf = (name: string, value: number): number =>
+      Number(options.find((option) => option.startsWith(`${name}:`))?.slice(name.length + 1)) || value;
+    return {
+      servers: servers.map((server) => (server === place?.serviceAddress ? `${place.address}:${place.port}` : server)),
+      timeoutMs: numberOf('timeout', timeoutSecondsDefault) * 1_000,
+      attempts: numberOf('attempts', attemptsDefault),
+    };
+  }
+
+  /**
+   * Resolves with all addresses. Rejects with the errors of getaddrinfo: ENOTFOUND, or EAI_AGAIN if no server has
+   * answered.
+   */
+  async find(name: string, family: Family): Promise<readonly LookupAddress[]> {
+    const listed = this.#hosts.read(this.#pathOf('/etc/hosts')).addressesOf(name).map(withFamily);
+    const own = listed.filter((found) => family === 0 || found.family === family);
+    if (own.length > 0) return own;
+    const key = `${family} ${name}`;
+    const kept = this.#kept.get(key);
+    if (kept !== undefined && kept.untilMs > Date.now()) return kept.addresses;
+    const { addresses, ttl } = await this.#askForAny(name, family);
+    this.#kept.delete(key);
+    const [oldest] = this.#kept.keys();
+    if (oldest !== undefined && this.#kept.size >= keptMax) this.#kept.delete(oldest);
+    this.#kept.set(key, { addresses, untilMs: Date.now() + ttl * 1_000 });
+    return addresses;
+  }
+
+  async #askForAny(name: string, family: Family): Promise<{ addresses: readonly LookupAddress[]; ttl: number }> {
+    const families = family === 0 ? ([4, 6] as const) : [family];
+    let isUnclear = false;
+    for (const whole of namesToTry(name, this.#settings())) {
+      const { servers } = this;
+      const outcomes = await Promise.allSettled(families.map((each) => this.#ask(whole, each, servers)));
+      const answers = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []));
+      if (answers.length > 0) {
+        return {
+          addresses: answers.map(({ address }) => withFamily(address)),
+          ttl: Math.min(...answers.map(({ ttl }) => ttl)),
+        };
+      }
+      isUnclear ||= outcomes.some((outcome) => outcome.status === 'rejected' && !saysNo(outcome.reason));
+    }
+    throw lookupError(isUnclear ? 'EAI_AGAIN' : 'ENOTFOUND', name);
+  }
+
+  #settings(): ResolverSettings {
+    return this.#resolver.read(this.#pathOf('/etc/resolv.conf'));
+  }
+}
+
+/** The parsed content of a file. It is read again when the file has changed. */
+class FileView<Content> {
+  readonly #parse: (text: string) => Content;
+  #state = '';
+  #content: Content;
+
+  constructor(parse: (text: string) => Content) {
+    this.#parse = parse;
+    this.#content = parse('');
+  }
+
+  read(path: string): Content {
+    const stats = statSync(path, { throwIfNoEntry: false });
+    const state = `${path} ${stats?.mtimeMs} ${stats?.size}`;
+    if (state === this.#state) return this.#content;
+    this.#state = state;
+    this.#content = this.#parse(stats?.isFile() === true ? beginningOf(path, stats.size) : '');
+    return this.#content;
+  }
+}
+
+/** Reads a file that programs of the pod can make as large as they like. */
+function beginningOf(path: string, sizeBytes: number): string {
+  const bytes = Buffer.alloc(Math.min(sizeBytes, fileBytesMax));
+  const file = openSync(path, 'r');
+  try {
+    return bytes.toString('utf8', 0, readSync(file, bytes, 0, bytes.length, 0));
+  } finally {
+    closeSync(file);
+  }
+}
+
+function withFamily(address: string): LookupAddress {
+  return { address, family: address.includes(':') ? 6 : 4 };
+}
+
+/** Returns whether the server has answered that the name, or the requested type of address, does not exist. */
+function saysNo(error: unknown): boolean {
+  return ['ENOTFOUND', 'ENODATA'].includes((error as NodeJS.ErrnoException).code ?? '');
+}
+
+const errorNumbers = { ENOTFOUND: -3008, EAI_AGAIN: -3001 } as const;
+
+function lookupError(code: keyof typeof errorNumbers, hostname: string): Error {
+  const error = new Error(`getaddrinfo ${code} ${hostname}`);
+  return Object.assign(error, { errno: errorNumbers[code], code, syscall: 'getaddrinfo', hostname });
+}

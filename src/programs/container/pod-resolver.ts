@@ -1,0 +1,140 @@
+/**
+ * Redirects the module `dns` of Node.js in a container's thread to the name servers in the pod's files. `lookup`, which
+ * all connections to names use, supports the hosts file and short names. `resolve` and related functions only send full
+ * names to name servers, as in pods of any cluster. This is not a security boundary: threads and processes that a
+ * module starts use the original module.
+ */
+import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
+import { syncBuiltinESMExports } from 'node:module';
+import { isIP } from 'node:net';
+import type { ContainerBirth } from '../../runtime/ports/container-thread.ts';
+import { ContainerPaths } from './container-paths.ts';
+import { type Answer, type Family, PodNames, type ServerSettings } from './pod-names.ts';
+
+type Callback = (error: Error | null, found?: string | readonly LookupAddress[], family?: number) => void;
+type Functions = Record<string, (...args: unknown[]) => unknown>;
+
+/** The functions that use the shared resolver of the module. */
+const sharedResolver = [
+  'getServers',
+  'reverse',
+  'resolve',
+  ...Object.keys(dns).filter((name) => /^resolve./.test(name)),
+];
+
+/**
+ * Redirects the name lookups of this thread to the name servers in its container's files. Until the program resolves a
+ * name, this sends no question and opens no socket.
+ */
+export function resolveAsPod(birth: ContainerBirth): void {
+  const paths = new ContainerPaths(birth);
+  const names = new PodNames((path) => paths.find('/', path).host, birth.nameServer, askServers);
+  if (names.servers.servers.length === 0) return;
+  leadLookups(names);
+  leadResolvers(names);
+  syncBuiltinESMExports();
+}
+
+function leadLookups(names: PodNames): void {
+  const { lookup, promises } = dns;
+  const { lookup: lookupLater } = promises;
+  dns.lookup = ((hostname: unknown, ...rest: [unknown, unknown?]): unknown => {
+    const callback = rest.at(-1) as Callback;
+    const asked = askedFor(hostname, rest.length > 1 ? rest[0] : undefined);
+    // The original function reports invalid arguments and handles addresses.
+    if (asked === null || typeof callback !== 'function') return Reflect.apply(lookup, dns, [hostname, ...rest]);
+    names.find(asked.name, asked.family).then(
+      (found) => {
+        const sorted = inOrder(found, asked.isSixFirst);
+        // An error in the callback belongs to the program, not to this promise.
+        process.nextTick(() =>
+          asked.isAll ? callback(null, sorted) : callback(null, sorted[0]?.address, sorted[0]?.family),
+        );
+      },
+      (error: Error) => process.nextTick(callback, error),
+    );
+    return {};
+  }) as typeof lookup;
+  promises.lookup = (async (hostname: unknown, options?: unknown): Promise<unknown> => {
+    const asked = askedFor(hostname, options);
+    if (asked === null) return Reflect.apply(lookupLater, promises, [hostname, options]);
+    const sorted = inOrder(await names.find(asked.name, asked.family), asked.isSixFirst);
+    return asked.isAll ? sorted : sorted[0];
+  }) as typeof lookupLater;
+}
+
+interface Asked {
+  readonly name: string;
+  readonly family: Family;
+  readonly isAll: boolean;
+  readonly isSixFirst: boolean;
+}
+
+/** Returns null if the name is an address, or if the arguments are invalid. */
+function askedFor(hostname: unknown, given: unknown): Asked | null {
+  if (typeof hostname !== 'string' || hostname === '' || isIP(hostname) !== 0) return null;
+  const options = (typeof given === 'number' ? { family: given } : (given ?? {})) as LookupOptions;
+  const family = Number(String(options.family ?? 0).replace('IPv', ''));
+  if (typeof options !== 'object' || (family !== 0 && family !== 4 && family !== 6)) return null;
+  return { name: hostname, family, isAll: options.all === true, isSixFirst: options.order === 'ipv6first' };
+}
+
+function inOrder(found: readonly LookupAddress[], isSixFirst: boolean): readonly LookupAddress[] {
+  return isSixFirst ? found.toSorted((left, right) => right.family - left.family) : found;
+}
+
+/**
+ * Sets the name servers of the shared resolver when it is first used. Creating a resolver takes longer than the start
+ * of many programs.
+ */
+function leadResolvers(names: PodNames): void {
+  const { setServers } = dns;
+  let isLed = false;
+  const lead = (): void => {
+    if (isLed) return;
+    isLed = true;
+    // `setServers` also restores the original functions, which then use these servers.
+    setServers(names.servers.servers);
+    syncBuiltinESMExports();
+  };
+  // The types of Node.js have no common signature for these functions.
+  for (const module of [dns, dns.promises] as unknown as Functions[]) {
+    for (const name of [...sharedResolver, 'setServers']) {
+      const own = module[name];
+      if (own === undefined) continue;
+      module[name] = (...args) => {
+        lead();
+        const current = name === 'setServers' ? own : module[name];
+        return current?.(...args);
+      };
+    }
+  }
+  const serversOf = (): readonly string[] => names.servers.servers;
+  dns.Resolver = class extends dns.Resolver {
+    constructor(...args: ConstructorParameters<typeof dns.Resolver>) {
+      super(...args);
+      this.setServers(serversOf());
+    }
+  };
+  dns.promises.Resolver = class extends dns.promises.Resolver {
+    constructor(...args: ConstructorParameters<typeof dns.promises.Resolver>) {
+      super(...args);
+      this.setServers(serversOf());
+    }
+  };
+}
+
+const OwnResolver = dns.promises.Resolver;
+let asker: { readonly resolver: InstanceType<typeof OwnResolver>; readonly key: string } | undefined;
+
+async function askServers(name: string, family: 4 | 6, settings: ServerSettings): Promise<readonly Answer[]> {
+  const { servers, timeoutMs, attempts } = settings;
+  const key = `${timeoutMs} ${attempts} ${servers.join()}`;
+  if (asker?.key !== key) {
+    const resolver = new OwnResolver({ timeout: timeoutMs, tries: attempts });
+    resolver.setServers(servers);
+    asker = { resolver, key };
+  }
+  const { resolver } = asker;
+  return family === 4 ? resolver.resolve4(name, { ttl: true }) : resolver.resolve6(name, { ttl: true });
+}

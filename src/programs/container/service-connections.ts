@@ -1,0 +1,209 @@
+/**
+ * Connects this thread directly to the endpoints of Services. This is done where Node.js passes an address to the
+ * operating system: below all variants of `connect`, and after names are resolved. The kernel of a node does the same
+ * in Kubernetes. So no bytes are copied, errors contain the address of the Service, and `remoteAddress` is that of the
+ * endpoint.
+ *
+ * If an endpoint refuses the connection, the next one is tried before the program gets an error. All datagrams of one
+ * socket go to the same endpoint, as long as it exists.
+ *
+ * The system cannot connect to pods of other machines. The node does that, and this thread connects to the node. For
+ * datagrams, see `relayed-datagrams.ts`.
+ */
+
+import { performance } from 'node:perf_hooks';
+import { defaultServiceNetwork } from '../../base/service-network.ts';
+import {
+  type ConnectRequest,
+  errorNumber,
+  type TcpHandle,
+  tcpPrototype,
+  type UdpHandle,
+  udpPrototype,
+} from '../../platform/system/socket-handles.ts';
+import { inUsualNotation } from '../../runtime/ports/connection-rules.ts';
+import { routeKey, type SocketAddress } from '../../runtime/ports/routes.ts';
+import { DatagramPeers } from './datagram-peers.ts';
+import { relayDatagrams } from './relayed-datagrams.ts';
+import type { ServiceRoutes } from './service-routes.ts';
+
+const refused = errorNumber('ECONNREFUSED');
+const timedOut = errorNumber('ETIMEDOUT');
+const aborted = errorNumber('ECONNABORTED');
+const canceled = errorNumber('ECANCELED');
+const closed = errorNumber('EBADF');
+
+/** Takes effect for the whole thread, from now on. */
+export function leadToServices(routes: ServiceRoutes): void {
+  leadStreams(routes);
+  leadDatagrams(routes);
+}
+
+function leadStreams(routes: ServiceRoutes): void {
+  const prototype = tcpPrototype();
+  if (prototype === null) return;
+  const { connect: open, connect6: open6 } = prototype;
+  // A connection that a NetworkPolicy forbids fails with a timeout, but at once, so that the program does not have to
+  // wait.
+  const refuse = (handle: TcpHandle, request: ConnectRequest): number => {
+    setImmediate(() => request.oncomplete(timedOut, handle, request, false, false));
+    return 0;
+  };
+  const connect: TcpHandle['connect'] = function (this: TcpHandle, request, host, port): number {
+    if (!routes.permits('TCP', { host, port })) return refuse(this, request);
+    if (!routes.isDistant(host)) return open.call(this, request, host, port);
+    routes.reach({ host, port }, (address) => {
+      const start = (each: ConnectRequest): number =>
+        address === null ? refused : open.call(this, each, address.host, address.port);
+      const first = start(request);
+      const error = first === aborted ? start(renewed(request)) : first;
+      if (error === 0) showPort(this, port);
+      // The program has closed its socket in the meantime.
+      else request.oncomplete(error === closed ? canceled : error, this, request, false, false);
+    });
+    return 0;
+  };
+  prototype.connect = function (this: TcpHandle, request, host, port): number {
+    const key = routeKey({ protocol: 'tcp', host, port });
+    const known = routes.choose(key);
+    const others = isForServices(host) ? [] : [{ host, port }];
+    if (known === null && others.length > 0) return connect.call(this, request, host, port);
+    const attempt = new Attempt(this, connect, request);
+    if (known !== undefined) attempt.next(known ?? others);
+    else routes.ask(key, (endpoints) => attempt.next(endpoints ?? others));
+    return 0;
+  };
+  // An address such as `::ffff:127.0.0.1` is one of IPv4, for which the same rules apply.
+  prototype.connect6 = function (this: TcpHandle, request, host, port): number {
+    const usual = inUsualNotation(host);
+    if (usual !== null) return this.connect(request, usual, port);
+    const isPermitted = host === '::1' || routes.permits('TCP', { host, port });
+    return isPermitted ? open6.call(this, request, host, port) : refuse(this, request);
+  };
+}
+
+/** Makes `port` the remote port of a connection, instead of that of the node. */
+function showPort(handle: TcpHandle, port: number): void {
+  const { getpeername } = handle;
+  handle.getpeername = (end) => {
+    const error = getpeername.call(handle, end);
+    if (error === 0) end.port = port;
+    return error;
+  };
+}
+
+/** Returns a copy of a request. The system accepts each request object only once. */
+function renewed(request: ConnectRequest): ConnectRequest {
+  const { constructor, oncomplete } = request;
+  return Object.assign(new (constructor as new () => ConnectRequest)(), { oncomplete });
+}
+
+/** One connection attempt of a program. */
+class Attempt {
+  readonly #handle: TcpHandle;
+  readonly #connect: TcpHandle['connect'];
+  readonly #request: ConnectRequest;
+  readonly #oncomplete: ConnectRequest['oncomplete'];
+  #isFirst = true;
+
+  constructor(handle: TcpHandle, connect: TcpHandle['connect'], request: ConnectRequest) {
+    this.#handle = handle;
+    this.#connect = connect;
+    this.#request = request;
+    this.#oncomplete = request.oncomplete;
+  }
+
+  /** Tries the endpoints in order, beginning with `index`. `status` is the result of the previous one. */
+  next(endpoints: readonly SocketAddress[], index = 0, status = refused): void {
+    const endpoint = endpoints[index];
+    if (endpoint === undefined) return this.#complete(status);
+    const error = this.#start(endpoint, endpoints, index);
+    // The system reports the previous refusal at the next call. The call after that connects.
+    if (error === aborted && this.#start(endpoint, endpoints, index) === 0) return undefined;
+    if (error !== 0) this.#complete(status);
+    return undefined;
+  }
+
+  #start({ host, port }: SocketAddress, endpoints: readonly SocketAddress[], index: number): number {
+    const request = this.#isFirst ? this.#request : renewed(this.#request);
+    this.#isFirst = false;
+    request.oncomplete = (status, _handle, _request, ...ends) => {
+      const isLast = status === 0 || status === canceled || index + 1 >= endpoints.length;
+      if (isLast) this.#oncomplete.call(this.#request, status, this.#handle, this.#request, ...ends);
+      else this.next(endpoints, index + 1, status);
+    };
+    return this.#connect.call(this.#handle, request, host, port);
+  }
+
+  /** Reports the result asynchronously, as the operating system does. */
+  #complete(status: number): void {
+    setImmediate(() => this.#oncomplete.call(this.#request, status, this.#handle, this.#request, false, false));
+  }
+}
+
+function leadDatagrams(routes: ServiceRoutes): void {
+  const prototype = udpPrototype();
+  if (prototype === null) return;
+  // What follows sees the addresses of pods, not that of the relay.
+  relayDatagrams(prototype, routes);
+  const { connect, send, recvStart } = prototype;
+  const peers = new DatagramPeers();
+  prototype.recvStart = function (this: UdpHandle): number {
+    const { onmessage } = this;
+    this.onmessage = (bytes, handle, buffer, from): void => {
+      if (from !== undefined) peers.note(this, { host: from.address, port: from.port }, performance.now());
+      onmessage.call(this, bytes, handle, buffer, from);
+    };
+    return recvStart.call(this);
+  };
+  const flows = new WeakMap<UdpHandle, Map<string, SocketAddress>>();
+  /**
+   * Returns the endpoint for the datagrams of this socket. Returns null if the Service does not accept connections from
+   * this pod.
+   */
+  const lead = (handle: UdpHandle, host: string, port: number): SocketAddress | null => {
+    const key = routeKey({ protocol: 'udp', host, port });
+    const route = routes.get(key);
+    if (route === undefined) return { host, port };
+    if (!routes.admits(route)) return null;
+    const known = flows.get(handle) ?? new Map<string, SocketAddress>();
+    flows.set(handle, known);
+    const last = known.get(key);
+    const isThere =
+      last !== undefined && route.endpoints.some((each) => each.host === last.host && each.port === last.port);
+    const endpoint = isThere ? last : (routes.next(key) ?? { host, port });
+    known.set(key, endpoint);
+    return endpoint;
+  };
+  const isForbidden = (endpoint: SocketAddress): boolean =>
+    !routes.permits('UDP', endpoint) || isForServices(endpoint.host);
+  prototype.connect = function (this: UdpHandle, host, port): number {
+    const endpoint = lead(this, host, port);
+    if (endpoint === null || isForbidden(endpoint)) return refused;
+    return connect.call(this, endpoint.host, endpoint.port);
+  };
+  prototype.send = function (this: UdpHandle, request, list, count, ...rest): number {
+    const [port, host, hasCallback] = rest;
+    // For a connected socket, the arguments contain no address.
+    if (typeof port !== 'number' || typeof host !== 'string') return send.call(this, request, list, count, ...rest);
+    const endpoint = lead(this, host, port);
+    // A forbidden datagram is dropped without an error. The return value is the number of sent bytes plus one, which
+    // means that the operation is complete.
+    const isDropped =
+      endpoint === null || (isForbidden(endpoint) && !peers.canAnswer(this, endpoint, performance.now()));
+    if (isDropped) return bytesOf(list) + 1;
+    return send.call(this, request, list, count, endpoint.port, endpoint.host, hasCallback);
+  };
+}
+
+/**
+ * Returns whether an address belongs to the network of Services. If no such Service exists, the connection must not
+ * leave the machine.
+ */
+function isForServices(host: string): boolean {
+  return host.startsWith(`${defaultServiceNetwork}.`);
+}
+
+function bytesOf(list: unknown): number {
+  return (list as readonly Uint8Array[]).reduce((sum, { length }) => sum + length, 0);
+}

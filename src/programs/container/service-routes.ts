@@ -1,0 +1,168 @@
+/**
+ * The routes to Services and to pods of other machines, in a container's thread. It gets all routes when it starts, or
+ * a moment later, and after that only changes.
+ */
+import { randomInt } from 'node:crypto';
+import { performance } from 'node:perf_hooks';
+import type { MessagePort } from 'node:worker_threads';
+import { Random } from '../../base/random.ts';
+import { admits, RouteTable } from '../../node/network/route-table.ts';
+import { isPermitted, unlimited } from '../../runtime/ports/connection-rules.ts';
+import type { ContainerBirth, FromContainer, ToContainer } from '../../runtime/ports/container-thread.ts';
+import { noTunnels, type Route, type RouteChanges, type SocketAddress, tunnelTo } from '../../runtime/ports/routes.ts';
+
+type Endpoints = readonly SocketAddress[];
+
+/** How long a connection waits for an answer of the node. */
+const answerMs = 2_000;
+
+export class ServiceRoutes {
+  readonly #table = new RouteTable(new Random(randomInt(2 ** 32)));
+  readonly #address: string;
+  readonly #port: MessagePort;
+  readonly #hasOwnNetwork: boolean;
+  /**
+   * The functions that wait for an answer of the node, by the number of the question. 0 stands for the routes and
+   * NetworkPolicies.
+   */
+  readonly #waiting = new Map<number, ((endpoints: Endpoints | undefined) => void)[]>();
+  #limits = unlimited;
+  #tunnels = noTunnels;
+  #relay: SocketAddress | null = null;
+  #areRoutesKnown = false;
+  /** If there are NetworkPolicies, the node first has to evaluate them for a new pod. */
+  #areLimitsKnown = true;
+  #lastQuestion = 0;
+
+  constructor(birth: Pick<ContainerBirth, 'address' | 'hasOwnNetwork' | 'routes'>, port: MessagePort) {
+    const { address, hasOwnNetwork, routes } = birth;
+    this.#address = address;
+    this.#hasOwnNetwork = hasOwnNetwork;
+    this.#port = port;
+    if (routes !== null) this.#apply(routes);
+    port.on('message', (message: ToContainer) => this.#heard(message));
+    port.unref();
+  }
+
+  get #isKnown(): boolean {
+    return this.#areRoutesKnown && this.#areLimitsKnown;
+  }
+
+  /** Returns whether the NetworkPolicies allow this connection. */
+  permits(protocol: 'TCP' | 'UDP', { host, port }: SocketAddress): boolean {
+    return this.#limits === unlimited || isPermitted(this.#limits, protocol, host, port);
+  }
+
+  /** Returns whether the Service accepts connections from this pod at that address. */
+  admits(route: Route): boolean {
+    return admits(route, this.#address);
+  }
+
+  get(key: string): Route | undefined {
+    return this.#table.get(key);
+  }
+
+  /** Returns the next endpoint. Each thread has its own round robin. */
+  next(key: string): SocketAddress | undefined {
+    return this.#table.choose(key, this.#address, performance.now())?.[0];
+  }
+
+  /**
+   * Returns the endpoints to try for a connection, in order. Returns null if the address does not belong to a Service,
+   * and undefined if only the node can decide. Use `ask` then.
+   */
+  choose(key: string): Endpoints | null | undefined {
+    if (!this.#isKnown) return undefined;
+    const route = this.#table.get(key);
+    if (route === undefined) return null;
+    return route.affinityMs > 0 ? undefined : this.#table.choose(key, this.#address, 0);
+  }
+
+  /**
+   * Does the same as `choose`, with the answer of the node. So the containers and commands of a pod use the same
+   * endpoint if the Service has session affinity.
+   */
+  ask(key: string, take: (endpoints: Endpoints | null) => void): void {
+    if (!this.#isKnown) {
+      return this.#wait(0, () => {
+        const endpoints = this.choose(key);
+        if (endpoints === undefined) this.ask(key, take);
+        else take(endpoints);
+      });
+    }
+    const id = this.#nextQuestion();
+    this.#port.postMessage({ type: 'wantEndpoints', id, route: key } satisfies FromContainer);
+    return this.#wait(id, (endpoints) =>
+      take(endpoints ?? this.#table.choose(key, this.#address, performance.now()) ?? []),
+    );
+  }
+
+  /** Returns where this thread sends datagrams for an address; null if that is the address itself. */
+  relayFor(host: string): SocketAddress | null {
+    return this.isDistant(host) ? this.#relay : null;
+  }
+
+  /** Returns whether an address is that of the relay, which passes on the answers. */
+  isRelay({ host, port }: SocketAddress): boolean {
+    return this.#relay?.port === port && this.#relay.host === host;
+  }
+
+  /** Returns whether an address belongs to a pod of another machine. Use `reach` for connections to it. */
+  isDistant(host: string): boolean {
+    return tunnelTo(host, this.#tunnels) !== undefined;
+  }
+
+  /** Passes on an address of this machine for one connection to a pod of another machine; null if it is refused. */
+  reach(pod: SocketAddress, take: (address: SocketAddress | null) => void): void {
+    const id = this.#nextQuestion();
+    this.#port.postMessage({ type: 'wantPod', id, pod } satisfies FromContainer);
+    this.#wait(id, (endpoints) => take(endpoints?.[0] ?? null));
+  }
+
+  #nextQuestion(): number {
+    this.#lastQuestion += 1;
+    return this.#lastQuestion;
+  }
+
+  /**
+   * Calls `go` with the answer, or with undefined after the time limit. The timer keeps the thread alive until then.
+   */
+  #wait(question: number, go: (endpoints: Endpoints | undefined) => void): void {
+    const timer = setTimeout(() => this.#answered(question, undefined), answerMs);
+    const waiting = this.#waiting.get(question) ?? [];
+    this.#waiting.set(question, waiting);
+    waiting.push((endpoints) => {
+      clearTimeout(timer);
+      go(endpoints);
+    });
+  }
+
+  #answered(question: number, endpoints: Endpoints | undefined): void {
+    if (question === 0) {
+      this.#areRoutesKnown = true;
+      this.#areLimitsKnown = true;
+    }
+    const waiting = this.#waiting.get(question) ?? [];
+    this.#waiting.delete(question);
+    for (const go of waiting) go(endpoints);
+  }
+
+  #apply(changes: RouteChanges): void {
+    this.#table.apply(changes);
+    this.#tunnels = changes.tunnels ?? this.#tunnels;
+    this.#relay = changes.relay ?? this.#relay;
+    this.#areRoutesKnown ||= changes.isWhole;
+    const { limits } = changes;
+    if (limits === undefined || !this.#hasOwnNetwork) return;
+    const own = limits === null ? unlimited : limits[this.#address];
+    this.#areLimitsKnown = own !== undefined;
+    this.#limits = own ?? unlimited;
+  }
+
+  #heard(message: ToContainer): void {
+    if (message.type === 'endpoints') this.#answered(message.id, message.endpoints);
+    if (message.type !== 'routes') return;
+    this.#apply(message.changes);
+    if (this.#isKnown) this.#answered(0, undefined);
+  }
+}

@@ -1,0 +1,81 @@
+/** Runs in the thread of a container: creates its Container object and starts its program. */
+
+import { getPriority, setPriority } from 'node:os';
+import { fileURLToPath } from 'node:url';
+import { parentPort, workerData } from 'node:worker_threads';
+import { must } from '../../base/assert.ts';
+import { mapPodPorts } from '../../platform/system/port-mapping.ts';
+import { PortTable } from '../../platform/system/port-table.ts';
+import { system } from '../../platform/system/system.ts';
+import type { ContainerBirth } from '../../runtime/ports/container-thread.ts';
+import { Container, type ContainerMain } from '../container/container.ts';
+import { confineToPod } from '../container/pod-network.ts';
+import { resolveAsPod } from '../container/pod-resolver.ts';
+import { leadToServices } from '../container/service-connections.ts';
+import { ServiceRoutes } from '../container/service-routes.ts';
+import { builtIns } from './built-ins.ts';
+import { missingTool, runTool } from './run-tool.ts';
+
+/** The niceness of containers. They then get about a third of the processor time of a busy master. */
+const containerNiceness = 5;
+
+/** Runs the program of this thread. */
+export function runContainer(): void {
+  yieldToMasters();
+  const birth = workerData as ContainerBirth;
+  const env = process.env as Readonly<Record<string, string>>;
+  const container = new Container(birth, { ...env }, must(parentPort, 'a container runs in a worker thread'));
+  captureOutput(container);
+  // This comes first, so that all other redirections see the addresses of pods.
+  if (birth.podPorts !== undefined) mapPodPorts(new PortTable(birth.podPorts.memory), birth.podPorts.nodeThread);
+  if (birth.hasOwnNetwork) confineToPod(birth.address, birth.hostname);
+  leadToServices(new ServiceRoutes(birth, must(parentPort, 'a container runs in a worker thread')));
+  resolveAsPod(birth);
+  (globalThis as { container?: Container }).container = container;
+  void start(birth, container);
+}
+
+/** Lowers the priority of this thread. Only Linux has priorities for single threads. */
+function yieldToMasters(): void {
+  if (!system.hasThreadPriorities || getPriority() >= containerNiceness) return;
+  try {
+    setPriority(containerNiceness);
+  } catch {
+    // A sandbox around the whole cluster can forbid it.
+  }
+}
+
+async function start({ start: how }: ContainerBirth, container: Container): Promise<void> {
+  try {
+    container.started(how.type === 'tool' ? missingTool(container) : null);
+    const main = how.type === 'module' ? await mainOf(how.url) : how.type === 'tool' ? runTool : builtIns[how.name];
+    const code = await main?.(container);
+    if (typeof code === 'number') process.exit(code);
+  } catch (error) {
+    container.stderr.write(`${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
+    process.exit(1);
+  }
+}
+
+/** Imports a module. If it has no default export, the import itself is the whole program. */
+async function mainOf(url: string): Promise<ContainerMain | undefined> {
+  // Command line programs expect their own path here.
+  if (url.startsWith('file:')) process.argv[1] = fileURLToPath(url);
+  const exports = (await import(url)) as { readonly default?: unknown };
+  return typeof exports.default === 'function' ? (exports.default as ContainerMain) : undefined;
+}
+
+/** Redirects `console` and `process.stdout` to the container's streams, with back-pressure. */
+function captureOutput({ stdout, stderr }: Container): void {
+  for (const [stream, output] of [
+    [process.stdout, stdout],
+    [process.stderr, stderr],
+  ] as const) {
+    stream.write = ((chunk: string | Uint8Array, ...rest: unknown[]) => {
+      output.write(chunk);
+      const callback = rest.at(-1);
+      if (typeof callback === 'function') process.nextTick(callback as () => void);
+      return true;
+    }) as typeof stream.write;
+  }
+}
