@@ -298,15 +298,15 @@ test('a watch from a compacted revision is cancelled with the compaction revisio
 });
 
 test('beyond the quota puts are refused with noSpace, and deleting and compacting makes room again', () => {
-  const mvcc = new Mvcc({ quotaBytes: 5000 });
+  const mvcc = new Mvcc();
   run(mvcc, putOperation('big', new Uint8Array(4000)));
-  const refused = mvcc.transact({ compares: [], success: [putOperation('more', new Uint8Array(4000))], failure: [] });
-  expect(refused.type).toBe('noSpace');
+  const more = { compares: [], success: [putOperation('more', new Uint8Array(4000))], failure: [] };
+  expect(mvcc.transact(more, 5000).type).toBe('noSpace');
   expect(mvcc.revision).toBe(2);
-  run(mvcc, remove('big'));
+  mvcc.transact({ compares: [], success: [remove('big')], failure: [] }, 1);
   run(mvcc, { type: 'range', query: rangeQuery(everyKey) });
   mvcc.compact(3 as Revision);
-  run(mvcc, putOperation('more', new Uint8Array(4000)));
+  mvcc.transact(more, 5000);
   expect(mvcc.revision).toBe(4);
 });
 

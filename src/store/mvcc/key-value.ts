@@ -34,7 +34,10 @@ export interface KeyValue {
  */
 const overheadBytes = 256;
 
-/** Returns the bytes by which a version counts against the quota. */
+/**
+ * Returns the bytes by which a version counts against the quota. This decides which entries of a log are refused, so
+ * another rule needs another format of entries.
+ */
 export function costBytes(keyValue: KeyValue): number {
   return keyValue.key.length + keyValue.value.length + overheadBytes;
 }

@@ -5,7 +5,7 @@
  * has no clock and no I/O, so leases end only by revocation. A refused call changes nothing. Follows etcd
  * server/storage/mvcc and server/etcdserver/apply.
  */
-import { assert, must } from '../../base/assert.ts';
+import { must } from '../../base/assert.ts';
 import { emptyBytes } from '../../base/bytes.ts';
 import { RunningHash } from '../../base/hash.ts';
 import type { MvccFailure } from './failure.ts';
@@ -13,7 +13,6 @@ import { everyKey, isSingleKey } from './key-range.ts';
 import { type KeyValue, type LeaseId, noLease, noRevision, type Revision } from './key-value.ts';
 import { Keyspace } from './keyspace.ts';
 import { LeaseTable } from './lease-table.ts';
-import { quotaBytesDefault } from './limits.ts';
 import type {
   Operation,
   OperationResult,
@@ -26,8 +25,8 @@ import { findDuplicateKey } from './transaction-check.ts';
 import {
   checkPlan,
   checkRevision,
+  neededQuota,
   type PlanContext,
-  planBytes,
   planTransaction,
   type TransactionPlan,
 } from './transaction-plan.ts';
@@ -36,12 +35,9 @@ import { WatchHub } from './watch-hub.ts';
 export class Mvcc implements PlanContext {
   readonly leases = new LeaseTable();
   readonly watches: WatchHub;
-  readonly quotaBytes: number;
   #keyspace = new Keyspace();
 
-  constructor(options: { readonly quotaBytes?: number } = {}) {
-    this.quotaBytes = options.quotaBytes ?? quotaBytesDefault;
-    assert(this.quotaBytes > 0, 'quota', { quotaBytes: this.quotaBytes });
+  constructor() {
     this.watches = new WatchHub(this.#keyspace);
   }
 
@@ -68,12 +64,13 @@ export class Mvcc implements PlanContext {
 
   /**
    * Executes a transaction at one revision. If it fails, nothing changes. Without writes, the revision does not change.
+   * Fails with `noSpace` if its puts would take the keyspace beyond `quotaBytes`.
    */
-  transact(transaction: Transaction): TransactionResult | MvccFailure {
+  transact(transaction: Transaction, quotaBytes: number = Number.POSITIVE_INFINITY): TransactionResult | MvccFailure {
     const duplicate = findDuplicateKey(transaction);
     if (duplicate !== null) return { type: 'duplicateKey', key: duplicate };
     const plan = planTransaction(this, transaction);
-    const failure = checkPlan(this, plan) ?? this.#checkSpace(plan);
+    const failure = checkPlan(this, plan) ?? this.#checkSpace(plan, quotaBytes);
     if (failure !== null) return failure;
     const results = this.#execute(plan);
     this.#commit();
@@ -147,10 +144,9 @@ export class Mvcc implements PlanContext {
     return { keyValues, count, more: !query.countOnly && keyValues.length < count };
   }
 
-  #checkSpace(plan: TransactionPlan): MvccFailure | null {
-    const added = planBytes(plan);
-    if (added === 0 || this.#keyspace.bytes + added <= this.quotaBytes) return null;
-    return { type: 'noSpace', bytes: this.#keyspace.bytes, quotaBytes: this.quotaBytes };
+  #checkSpace(plan: TransactionPlan, quotaBytes: number): MvccFailure | null {
+    if (neededQuota(this, plan) <= quotaBytes) return null;
+    return { type: 'noSpace', bytes: this.#keyspace.bytes, quotaBytes };
   }
 
   #execute(plan: TransactionPlan): OperationResult[] {

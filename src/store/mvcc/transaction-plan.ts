@@ -49,8 +49,14 @@ export function checkPlan(context: PlanContext, plan: TransactionPlan): MvccFail
   return null;
 }
 
+/** Returns the smallest quota that allows the plan. Like `costBytes`, this rule is a part of the format of the log. */
+export function neededQuota({ keyspace }: PlanContext, plan: TransactionPlan): number {
+  const added = planBytes(plan);
+  return added === 0 ? 0 : keyspace.bytes + added;
+}
+
 /** Returns the number of bytes that the puts of the plan add. */
-export function planBytes(plan: TransactionPlan): number {
+function planBytes(plan: TransactionPlan): number {
   let bytes = 0;
   for (const operation of plan.operations) {
     if (operation.type === 'put') bytes += operation.key.length + operation.value.length;

@@ -1,6 +1,6 @@
 /**
- * The binary format of a log entry: version (one byte), origin, number of the first command, count, commands. It is
- * deterministic and compact. The version comes first, so that later formats can be distinguished.
+ * The binary format of a log entry: version (one byte), origin, number of the first command, quota, count, commands.
+ * It is deterministic and compact. Format 1, of versions up to 0.3.0, lacks the quota.
  */
 
 import { ByteReader } from '../../base/byte-reader.ts';
@@ -11,7 +11,8 @@ import type { ReplicaId } from '../raft/message.ts';
 import type { Command, CommandBatch, ProposalNumber, Session } from './command.ts';
 import { readList, readTransaction, writeTransaction } from './transaction-codec.ts';
 
-const formatVersion = 1;
+const formatVersion = 2;
+const formatWithoutQuota = 1;
 const commandTypes: readonly Command['type'][] = [
   'transaction',
   'leaseGrant',
@@ -50,13 +51,14 @@ export function encodeCommand(command: Command): Uint8Array {
 
 /** Joins encoded commands into the bytes of an entry. */
 export function joinBatch(header: Omit<CommandBatch, 'commands'>, encoded: readonly Uint8Array[]): Uint8Array {
-  let length = 40;
+  let length = 48;
   for (const part of encoded) length += part.length;
   const writer = new ByteWriter(length);
-  writer.byte(formatVersion);
+  writer.byte(header.quotaBytes === null ? formatWithoutQuota : formatVersion);
   writer.varint(header.origin.replica);
   writer.varint(header.origin.session);
   writer.varint(header.firstNumber);
+  if (header.quotaBytes !== null) writer.varint(header.quotaBytes);
   writer.varint(encoded.length);
   for (const part of encoded) writer.raw(part);
   // The buffer has the exact size and no other user, so a view is enough, and the bytes are not copied.
@@ -70,11 +72,13 @@ export function encodeBatch(batch: CommandBatch): Uint8Array {
 /** Decodes an entry. Returns null if it is malformed. The result owns its memory, so the entry can be dropped. */
 export function decodeBatch(bytes: Uint8Array): CommandBatch | null {
   const reader = new ByteReader(bytes);
-  if (reader.byte() !== formatVersion) return null;
+  const format = reader.byte();
+  if (format !== formatVersion && format !== formatWithoutQuota) return null;
   const origin = { replica: reader.varint() as ReplicaId, session: reader.varint() as Session };
   const firstNumber = reader.varint() as ProposalNumber;
+  const quotaBytes = format === formatWithoutQuota ? null : reader.varint();
   const commands = readList(reader, () => readCommand(reader));
-  return reader.isComplete ? { origin, firstNumber, commands } : null;
+  return reader.isComplete ? { origin, firstNumber, quotaBytes, commands } : null;
 }
 
 function readCommand(reader: ByteReader): Command {

@@ -42,6 +42,11 @@ export interface Origin {
 export interface CommandBatch {
   readonly origin: Origin;
   readonly firstNumber: ProposalNumber;
+  /**
+   * The quota of the proposer, by which every replica decides whether the commands fit. Null in entries of format 1;
+   * see former-quota.ts.
+   */
+  readonly quotaBytes: number | null;
   readonly commands: readonly Command[];
 }
 

@@ -12,6 +12,7 @@ import type { Term } from '../raft/message.ts';
 import type { Origin, ProposalNumber } from './command.ts';
 import { joinBatch } from './command-codec.ts';
 import { entryBytesTarget } from './limits.ts';
+import { wholeQuota } from './quota.ts';
 import type { RequestHandle } from './store-request.ts';
 
 export interface Proposal {
@@ -33,12 +34,14 @@ export interface ProposedBatch {
 
 export class ProposalQueue {
   readonly #origin: Origin;
+  readonly #quotaBytes: number;
   #waiting: Proposal[] = [];
   #hasLeaderOnly = false;
   readonly #inFlight = new Map<ProposalNumber, Proposal>();
   #nextNumber = 1;
 
-  constructor(origin: Origin) {
+  constructor(origin: Origin, quotaBytes: number) {
+    this.#quotaBytes = wholeQuota(quotaBytes);
     this.#origin = origin;
   }
 
@@ -145,6 +148,9 @@ export class ProposalQueue {
   }
 
   #join(encoded: readonly Uint8Array[]): Uint8Array {
-    return joinBatch({ origin: this.#origin, firstNumber: this.#nextNumber as ProposalNumber }, encoded);
+    return joinBatch(
+      { origin: this.#origin, firstNumber: this.#nextNumber as ProposalNumber, quotaBytes: this.#quotaBytes },
+      encoded,
+    );
   }
 }

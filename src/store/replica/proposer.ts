@@ -29,11 +29,11 @@ export class Proposer {
   #isNoopDue = false;
   #proposedAtMs: MonotonicMs;
 
-  constructor(origin: Origin, raft: RaftNode, effects: EffectQueue, nowMs: MonotonicMs) {
+  constructor(origin: Origin, quotaBytes: number, raft: RaftNode, effects: EffectQueue, nowMs: MonotonicMs) {
     this.#origin = origin;
     this.#raft = raft;
     this.#effects = effects;
-    this.#queue = new ProposalQueue(origin);
+    this.#queue = new ProposalQueue(origin, quotaBytes);
     this.#proposedAtMs = nowMs;
   }
 

@@ -46,8 +46,13 @@ export class Quota {
     }
     const keptBytes = Math.min(quotaReserveBytes, this.#quotaBytes / 10);
     if (stateBytes + keptBytes <= this.#quotaBytes) return null;
-    return `the store is full: it has ${megabytes(stateBytes)} of ${megabytes(this.#quotaBytes)}; delete objects`;
+    return `the store is full: it has ${megabytes(stateBytes)} of ${megabytes(this.#quotaBytes)}; delete objects, or raise store.quotaBytes`;
   }
+}
+
+/** Returns a quota with the same effect that can be stored: no fraction, and not infinite. */
+export function wholeQuota(quotaBytes: number): number {
+  return Math.min(Math.floor(quotaBytes), Number.MAX_SAFE_INTEGER);
 }
 
 function megabytes(bytes: number): string {

@@ -16,10 +16,7 @@ import {
 } from './limits.ts';
 import type { ReplicaStart } from './replica-start.ts';
 
-/**
- * `quotaBytes` must be the same on all replicas of a cluster, because each replica decides itself whether the quota is
- * used up.
- */
+/** These can differ between replicas and between starts. None of them changes what an entry of the log does. */
 export interface ReplicaSettings {
   readonly quotaBytes: number;
   readonly segmentBytesMax: number;
@@ -41,6 +38,8 @@ export interface ReplicaOptions {
   readonly tickMs: number;
   readonly nowMs: MonotonicMs;
   readonly settings?: Partial<ReplicaSettings>;
+  /** The quota for entries that record none; see former-quota.ts. */
+  readonly formerQuotaBytes?: number | undefined;
   readonly raftLimits?: RaftLimits;
 }
 

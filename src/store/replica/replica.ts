@@ -54,7 +54,7 @@ export class Replica {
   readonly #reads: LinearizableReads;
   readonly #members: MemberChanges;
   #nowMs: MonotonicMs;
-  readonly #room: Quota;
+  readonly #quota: Quota;
   /** Why new data are refused, as the host knows it; null if they are accepted. */
   #noSpace: string | null = null;
   /** Ticks since the last check of deadlines. */
@@ -67,8 +67,8 @@ export class Replica {
     this.#settings = { ...defaultReplicaSettings, ...options.settings };
     this.#random = options.random;
     this.#nowMs = nowMs;
-    this.#machine = new StateMachine(this.#settings);
-    this.#room = new Quota(this.#settings.quotaBytes);
+    this.#machine = new StateMachine(options.formerQuotaBytes);
+    this.#quota = new Quota(this.#settings.quotaBytes);
     const effects = this.#effects;
     const emit = (effect: ReplicaEffect): void => effects.add(effect);
     this.#log = new ReplicatedLog(options, this.#settings, this.#machine, emit, this.#listener());
@@ -76,7 +76,7 @@ export class Replica {
     const { mvcc } = this.#machine;
     const { requestTimeoutMs, leaseCheckpointMs } = this.#settings;
     this.#origin = { replica: id, session: session as Session };
-    this.#proposer = new Proposer(this.#origin, raft, effects, nowMs);
+    this.#proposer = new Proposer(this.#origin, this.#settings.quotaBytes, raft, effects, nowMs);
     const electionMs = timing.electionTicks * tickMs;
     this.#lessor = new Lessor(mvcc, this.#proposer, { electionMs, requestTimeoutMs, leaseCheckpointMs });
     this.#reads = new LinearizableReads({ id, session, requestTimeoutMs, raft, mvcc, lessor: this.#lessor, effects });
@@ -110,7 +110,7 @@ export class Replica {
     this.#proposer.retry(nowMs);
     this.#log.dropStalledTransfers(nowMs);
     this.#lessor.tick(nowMs);
-    this.#checkRoom();
+    this.#checkSpace();
   }
 
   /** Reports how many ticks later than planned the host ran, and how many the hosts of the others are behind. */
@@ -168,8 +168,8 @@ export class Replica {
 
   /** Sets the free space on the disk. Requests that store data are refused if it is low. */
   setFreeBytes(bytes: number): void {
-    this.#room.setFree(bytes);
-    this.#checkRoom();
+    this.#quota.setFree(bytes);
+    this.#checkSpace();
   }
 
   /** Reports that all writes up to `number` are durable. */
@@ -277,7 +277,7 @@ export class Replica {
       revision: mvcc.revision,
       compactRevision: mvcc.compactRevision,
       bytes: mvcc.keyspace.bytes,
-      quotaBytes: mvcc.quotaBytes,
+      quotaBytes: this.#settings.quotaBytes,
       isFull: this.#noSpace !== null,
       trouble: this.#noSpace === null ? null : `the store refuses writes: ${this.#noSpace}`,
       keys: mvcc.keyspace.liveKeys,
@@ -339,9 +339,9 @@ export class Replica {
   }
 
   /** Finds out whether there is room for new data, and reports a change. */
-  #checkRoom(): void {
-    const noSpace = this.#room.refusal(this.#machine.mvcc.keyspace.bytes);
-    this.#log.diskSpace = this.#room.disk;
+  #checkSpace(): void {
+    const noSpace = this.#quota.refusal(this.#machine.mvcc.keyspace.bytes);
+    this.#log.diskSpace = this.#quota.disk;
     if ((noSpace === null) !== (this.#noSpace === null)) this.#effects.add({ type: 'space', noSpace });
     this.#noSpace = noSpace;
   }

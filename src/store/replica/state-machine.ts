@@ -1,10 +1,12 @@
 /**
  * Applies the log to the keyspace. It is deterministic: the same entries give the same state and outcomes on every
- * replica. It also stores the last applied number of the newest session of each replica; see command.ts.
+ * replica, with any options and at any time. It also stores the last applied number of the newest session of each
+ * replica; see command.ts.
  */
 import { assert, must } from '../../base/assert.ts';
 import type { MvccFailure } from '../mvcc/failure.ts';
 import type { LeaseId, Revision } from '../mvcc/key-value.ts';
+import { quotaBytesDefault } from '../mvcc/limits.ts';
 import { Mvcc } from '../mvcc/mvcc.ts';
 import type { TransactionResult } from '../mvcc/transaction.ts';
 import type { ReplicaId } from '../raft/message.ts';
@@ -48,18 +50,20 @@ export interface SessionState {
 }
 
 export class StateMachine {
-  readonly mvcc: Mvcc;
+  readonly mvcc = new Mvcc();
+  readonly #formerQuotaBytes: number;
   #sessions = new Map<ReplicaId, SessionState>();
 
-  constructor(options: { readonly quotaBytes?: number } = {}) {
-    this.mvcc = new Mvcc(options);
+  /** `formerQuotaBytes` completes the entries of format 1. It never changes for a cluster. */
+  constructor(formerQuotaBytes: number = quotaBytesDefault) {
+    this.#formerQuotaBytes = formerQuotaBytes;
   }
 
   /**
    * Applies the bytes of one entry. Throws InvariantError if they are malformed, which is a bug of the replica that
-   * proposed them.
+   * proposed them. `observe` is called before each command that is carried out.
    */
-  apply(data: Uint8Array): AppliedBatch {
+  apply(data: Uint8Array, observe?: (command: Command, batch: CommandBatch) => void): AppliedBatch {
     const batch = must(decodeBatch(data), 'a committed entry is well-formed');
     const { replica, session } = batch.origin;
     assert(session > 0 && batch.firstNumber > 0, 'sessions and numbers count from 1', { replica, session });
@@ -68,7 +72,8 @@ export class StateMachine {
     this.#sessions.set(replica, { replica, session, lastNumber: lastNumberOf(batch) });
     const outcomes = batch.commands.map((command): CommandOutcome => {
       const before = this.mvcc.revision;
-      const result = this.#applyCommand(command);
+      observe?.(command, batch);
+      const result = this.#applyCommand(command, batch.quotaBytes ?? this.#formerQuotaBytes);
       const { revision } = this.mvcc;
       assert(revision === before || revision === before + 1, 'a command takes one revision at most', { before });
       return { revision, result };
@@ -93,10 +98,10 @@ export class StateMachine {
     assert(this.#sessions.size === sessions.length, 'a replica has one session', { sessions: sessions.length });
   }
 
-  #applyCommand(command: Command): CommandResult {
+  #applyCommand(command: Command, quotaBytes: number): CommandResult {
     switch (command.type) {
       case 'transaction':
-        return this.mvcc.transact(command.transaction);
+        return this.mvcc.transact(command.transaction, quotaBytes);
       case 'leaseGrant': {
         const result = this.mvcc.leaseGrant(command.id, command.ttlSeconds);
         return result.type === 'leaseGranted' ? { ...result, id: command.id, ttlSeconds: command.ttlSeconds } : result;

@@ -60,7 +60,7 @@ export function committedMembership({ log }: SurvivingLog): Membership {
 
 /** Applies all entries, and returns the keys and leases. Call it once for a log. */
 export function finalState({ log, state }: SurvivingLog, quotaBytes: number): Omit<InheritedState, 'term'> {
-  const machine = new StateMachine({ quotaBytes });
+  const machine = new StateMachine(quotaBytes);
   state?.install(machine);
   for (const { type, data } of log.entries) if (type !== 'membership' && data.length > 0) machine.apply(data);
   const { keyspace, leases, revision } = machine.mvcc;

@@ -71,6 +71,7 @@ const batch: fc.Arbitrary<CommandBatch> = fc.record({
     session: number.map((value) => value as Session),
   }),
   firstNumber: number.map((value) => value as ProposalNumber),
+  quotaBytes: fc.option(number),
   commands: fc.array(command, { maxLength: 4 }),
 });
 
@@ -103,6 +104,7 @@ test('what is decoded does not hold on to the entry', () => {
   const entry = encodeBatch({
     origin: { replica: 1 as ReplicaId, session: 1 as Session },
     firstNumber: 1 as ProposalNumber,
+    quotaBytes: 1_000,
     commands: [{ type: 'transaction', transaction: { compares: [], success: [put as Operation], failure: [] } }],
   });
   const decoded = decodeBatch(entry);

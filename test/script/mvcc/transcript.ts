@@ -18,7 +18,7 @@ import {
 import type { WatcherId } from '../../../src/store/mvcc/watcher.ts';
 
 export class Transcript {
-  readonly #mvcc = new Mvcc({ quotaBytes: 4000 });
+  readonly #mvcc = new Mvcc();
   readonly #watchers = new Map<string, WatcherId>();
 
   /** Carries out one command line and returns its output. */
@@ -57,11 +57,14 @@ export class Transcript {
     const [condition = '', success = '', failure = ''] = (isTransaction ? line.slice(4) : ` ? ${line}`).split(
       / ?[?:] ?/,
     );
-    const result = this.#mvcc.transact({
-      compares: condition.trim() === '' ? [] : condition.split(' & ').map(parseCompare),
-      success: parseOperations(success),
-      failure: parseOperations(failure),
-    });
+    const result = this.#mvcc.transact(
+      {
+        compares: condition.trim() === '' ? [] : condition.split(' & ').map(parseCompare),
+        success: parseOperations(success),
+        failure: parseOperations(failure),
+      },
+      4000,
+    );
     if (result.type !== 'transaction') return describe(result);
     const outcomes = result.results.map(describeResult).join('; ');
     return `${isTransaction ? `${result.succeeded} ` : ''}revision ${this.#mvcc.revision}${outcomes === '' ? '' : `: ${outcomes}`}`;

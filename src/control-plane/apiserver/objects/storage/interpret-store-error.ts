@@ -8,7 +8,6 @@ import {
   expired,
   internalError,
   requestEntityTooLarge,
-  serviceUnavailable,
   timeout,
   tooManyRequests,
 } from '../../../../kubernetes/api/status-errors.ts';
@@ -33,9 +32,10 @@ export function interpretStoreError(error: StoreError, isRead: boolean): StoreVe
     case 'tooManyOperations':
       return { type: 'refuse', error: requestEntityTooLarge(error.message) };
     case 'noSpace':
+      // Not 503, which clients would repeat until their deadline.
       return {
         type: 'refuse',
-        error: serviceUnavailable(`etcdserver: mvcc: database space exceeded: ${error.message}`),
+        error: internalError(`etcdserver: mvcc: database space exceeded: ${error.message}`),
       };
     case 'tooManyRequests':
       return { type: 'refuse', error: tooManyRequests('the store has too many requests', 1) };
