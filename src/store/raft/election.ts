@@ -10,6 +10,7 @@ import { isVoter, votersOf } from './membership.ts';
 import type { Message, ReplicaId, Term } from './message.ts';
 import { noReplica } from './message.ts';
 import { voteResult } from './quorum.ts';
+import { mayHaveGrantedLease } from './read-lease.ts';
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './roles.ts';
 import type { RaftState } from './state.ts';
 import { settingsOf } from './timing.ts';
@@ -37,14 +38,6 @@ export function maybeCampaign(state: RaftState, type: CampaignType): void {
   if (type !== 'transfer' && mayHaveGrantedLease(state)) return;
   if (type === 'preVote' && settingsOf(state).preVote) campaignForPreVotes(state);
   else campaignForVotes(state, type === 'transfer');
-}
-
-/**
- * Returns whether this replica has restarted so recently that a leader may still serve reads on the strength of an
- * answer from its former life. It then takes part in no election. The first leader of a group has the term 2.
- */
-export function mayHaveGrantedLease(state: RaftState): boolean {
-  return settingsOf(state).readMode === 'lease' && state.tick < state.timing.electionTicks && state.term > 1;
 }
 
 /** Counts the answer of `from` to the current campaign. Only the first answer of each replica counts. */

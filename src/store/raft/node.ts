@@ -91,6 +91,11 @@ export class RaftNode {
     tick(this.#state);
   }
 
+  /** Reports how many ticks have passed since the start, counted or not. Call it before a batch of inputs. */
+  setClock(ticks: number): void {
+    this.#state.clockTick = ticks;
+  }
+
   /**
    * Reports how many ticks later than planned the host ran, and how many the hosts of other replicas are behind right
    * now. Call it for each planned run, also without a delay.
@@ -330,6 +335,9 @@ function initialState(options: RaftOptions, log: RaftLog, limits: RaftLimits): R
     leader: noReplica,
     membership,
     tick: 0,
+    clockTick: 0,
+    leaseHolder: noReplica,
+    leaseGrantedTick: 0,
     electionElapsed: 0,
     heartbeatElapsed: 0,
     awaitedTicks: 0,

@@ -16,6 +16,7 @@ import type { RaftState } from './state.ts';
  */
 export function onPeerGone(state: RaftState, peer: ReplicaId): void {
   assert(peer !== state.id, 'a replica outlives itself', { peer });
+  if (state.leaseHolder === peer) state.leaseHolder = noReplica;
   if (state.role === 'leader') {
     abandon(state, peer);
   } else if (state.role === 'follower' && state.leader === peer) {

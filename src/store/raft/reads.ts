@@ -9,6 +9,7 @@ import { hasBug } from '../../base/bugs.ts';
 import type { LogIndex, ReadContext, ReplicaId } from './message.ts';
 import { noReplica } from './message.ts';
 import { quorumInfinity, quorumValue } from './quorum.ts';
+import { presentTick } from './read-lease.ts';
 import { beginRound, hasCommittedInTerm } from './replication.ts';
 import type { RaftState } from './state.ts';
 import { settingsOf } from './timing.ts';
@@ -63,7 +64,7 @@ export function isLeaseValid(state: RaftState): boolean {
   if (confirmedRound(state) >= quorumInfinity) return true;
   const { confirmedTick } = state.rounds;
   const leaseTicks = state.timing.electionTicks - state.limits.leaseMarginTicks;
-  return confirmedTick !== null && state.tick - confirmedTick < leaseTicks;
+  return confirmedTick !== null && presentTick(state) - confirmedTick < leaseTicks;
 }
 
 /** Returns whether a quorum has answered the heartbeats of the latest round. */

@@ -9,6 +9,7 @@ import { isVoter, membersOf } from './membership.ts';
 import type { LogIndex, ReplicaId, Term } from './message.ts';
 import { noReplica } from './message.ts';
 import { Progress } from './progress.ts';
+import { grantLease } from './read-lease.ts';
 import { ReadRounds } from './read-rounds.ts';
 import { appendOwn } from './replication.ts';
 import type { RaftState } from './state.ts';
@@ -105,6 +106,7 @@ function hurry(state: RaftState): void {
 
 /** Notes a message of the current leader. After that, this replica no longer hurries to replace the last leader. */
 export function hearLeader(state: RaftState, leader: ReplicaId): void {
+  grantLease(state, leader);
   state.leader = leader;
   state.electionElapsed = 0;
   state.askedTick = null;

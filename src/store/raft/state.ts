@@ -32,8 +32,13 @@ export interface RaftState {
   /** The membership after the last applied change. Changes that are only appended do not count. */
   membership: Membership;
 
-  /** Ticks since this replica started, for leases. */
+  /** Ticks since this replica started. */
   tick: number;
+  /** The same by the host's clock, which is ahead after a pause. */
+  clockTick: number;
+  /** The leader that this replica heard last, unless it has died, and the time of that; see read-lease.ts. */
+  leaseHolder: ReplicaId;
+  leaseGrantedTick: number;
   /**
    * Ticks since the last message of the leader or the last granted vote. On a leader: ticks since the last check of the
    * quorum.

@@ -6,12 +6,12 @@
 
 import { assert, unreachable } from '../../base/assert.ts';
 import { onAppend, onAppendReply } from './append.ts';
-import { mayHaveGrantedLease } from './election.ts';
 import { onHeartbeat, onHeartbeatReply } from './heartbeat.ts';
 import { type Message, noReplica } from './message.ts';
 import { onPropose } from './on-propose.ts';
 import { onReadIndex, onReadIndexReply } from './on-read-index.ts';
 import { onSnapshot } from './on-snapshot.ts';
+import { mayHaveGrantedLease } from './read-lease.ts';
 import { noRound } from './read-rounds.ts';
 import { becomeFollower, hearLeader } from './roles.ts';
 import type { RaftState } from './state.ts';

@@ -7,6 +7,7 @@ import { assert, must } from '../../base/assert.ts';
 import { hasBug } from '../../base/bugs.ts';
 import { isPromotable, recordVote } from './election.ts';
 import { type Message, noReplica, type Term } from './message.ts';
+import { firstElectionTerm, mayHaveGrantedLease } from './read-lease.ts';
 import { becomeFollower } from './roles.ts';
 import type { RaftState } from './state.ts';
 
@@ -18,6 +19,8 @@ type VoteRequest = Extract<Message, { type: 'vote' | 'preVote' }>;
 export function onVote(state: RaftState, message: VoteRequest): void {
   assert(message.term === state.term, 'term of a vote request', { message: message.term, current: state.term });
   BUG: if (hasBug('two-leaders')) [state.votedFor, state.leader] = [noReplica, noReplica];
+  // This replica can have learnt of the term from another message, which the lease does not stop.
+  if (!message.transfer && state.term > firstElectionTerm && mayHaveGrantedLease(state)) return;
   const free = state.votedFor === noReplica && state.leader === noReplica;
   const granted = (free || state.votedFor === message.from) && isLogSufficient(state, message);
   if (!granted) return reply(state, message, state.term, false);

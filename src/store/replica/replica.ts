@@ -53,6 +53,8 @@ export class Replica {
   readonly #lessor: Lessor;
   readonly #reads: LinearizableReads;
   readonly #members: MemberChanges;
+  readonly #startMs: MonotonicMs;
+  readonly #tickMs: number;
   #nowMs: MonotonicMs;
   readonly #quota: Quota;
   /** Why new data are refused, as the host knows it; null if they are accepted. */
@@ -66,6 +68,8 @@ export class Replica {
     this.id = id;
     this.#settings = { ...defaultReplicaSettings, ...options.settings };
     this.#random = options.random;
+    this.#startMs = nowMs;
+    this.#tickMs = tickMs;
     this.#nowMs = nowMs;
     this.#machine = new StateMachine(options.formerQuotaBytes);
     this.#quota = new Quota(this.#settings.quotaBytes);
@@ -91,6 +95,7 @@ export class Replica {
   setTime(nowMs: MonotonicMs): void {
     assert(nowMs >= this.#nowMs, 'the clock goes forward', { nowMs, before: this.#nowMs });
     this.#nowMs = nowMs;
+    this.#log.raft.setClock(Math.floor((nowMs - this.#startMs) / this.#tickMs));
   }
 
   /**
