@@ -45,6 +45,13 @@ export function fnv1a(text: string): number {
   return hash >>> 0;
 }
 
+/** Continues a 32-bit hash with a safe integer. */
+export function mixNumber(hash: number, value: number): number {
+  const low = Math.imul(hash ^ value, 0x85ebca6b);
+  const high = Math.imul(low ^ (low >>> 15) ^ (value / 2 ** 32), 0xc2b2ae35);
+  return (high ^ (high >>> 13)) >>> 0;
+}
+
 /**
  * An incremental 64-bit hash with two lanes, similar to FNV-1a. Each lane also changes the other. For tests, equal
  * digests mean equal histories.

@@ -30,6 +30,7 @@ import type { Fabric } from '../fabric/fabric.ts';
 import type { Faults } from '../fabric/faults.ts';
 import { apiServerPath, electionKeys, replicaIdOf, storePath } from '../topology/names.ts';
 import type { ThreadDesign, Topology } from '../topology/topology.ts';
+import { reportDivergence } from './divergence.ts';
 import { machinesOf, machineTrouble } from './machines.ts';
 
 export interface StoreMemberStatus extends StoreStatus {
@@ -248,8 +249,10 @@ export class StatusReader {
     ]);
     const leader = leaderAmong(stores);
     const furthest = leader ?? furthestAmong(stores);
+    const divergence = reportDivergence(stores, this.#sources.name);
     // A store without space is the reason for much else, such as nodes that cannot report.
-    const missing = storeTrouble(stores) ?? (await this.#missingOf(look)) ?? machineTrouble(machines);
+    const missing =
+      divergence?.trouble ?? storeTrouble(stores) ?? (await this.#missingOf(look)) ?? machineTrouble(machines);
     const links = disturbedLinks(faults.rules(), [...masters(), ...nodes()]);
     const memberStatus = (name: string, trouble: string | null): MemberStatus => {
       const own = designs.flatMap((design) => ownPart(design, name));
@@ -281,8 +284,9 @@ export class StatusReader {
       term: furthest?.term ?? 0,
       commitIndex: furthest?.commit ?? 0,
       revision: furthest?.revision ?? 0,
-      notes: await this.#majorityNotes(stores),
+      notes: [...(divergence === null ? [] : [divergence.advice]), ...(await this.#majorityNotes(stores))],
       masters: masters().map((name) => {
+        if (divergence?.masters.includes(name)) return memberStatus(name, 'its data differ');
         const isFull = stores.some((store) => store.name === name && store.isFull);
         const refusal = leader === undefined ? noLeader : isFull ? 'refuses writes' : null;
         return memberStatus(name, this.#masterTrouble(name, stores, servers) ?? refusal);

@@ -13,6 +13,7 @@ import { assert, must } from '../../base/assert.ts';
 import { OrderedMap } from '../../base/ordered-map.ts';
 import type { Event } from './event.ts';
 import { EventLog } from './event-log.ts';
+import { HistoryHash } from './history-hash.ts';
 import { appendVersion, type KeyHistory, liveVersion, nextChange, versionAt } from './key-history.ts';
 import type { KeyRange } from './key-range.ts';
 import {
@@ -28,6 +29,7 @@ import {
 
 export class Keyspace {
   readonly #index = new OrderedMap<KeyHistory>();
+  readonly #hash = new HistoryHash();
   #events: EventLog;
   #revision: Revision;
   #floor: Revision;
@@ -63,6 +65,11 @@ export class Keyspace {
   /** The bytes of all versions that reads or watchers can still reach. */
   get bytes(): number {
     return this.#bytes;
+  }
+
+  /** A hash of the same versions. */
+  get hash(): number {
+    return this.#hash.value;
   }
 
   get liveKeys(): number {
@@ -163,6 +170,7 @@ export class Keyspace {
     // This also holds during the restore of a snapshot, whose first revision is the floor.
     assert(this.#floor <= this.#revision, 'the floor is not above the revision', { floor: this.#floor });
     this.#events.append(this.#revision, events);
+    this.#hash.addRevision(events);
     this.#open = [];
     return events;
   }
@@ -179,6 +187,7 @@ export class Keyspace {
       this.#bytes -= costBytes(keyValue);
     });
     assert(this.#bytes >= 0, 'what is compacted was counted', { bytes: this.#bytes });
+    this.#hash.compact(this.#revision - revision);
     this.#floor = revision;
     if (this.#pins === 0) this.#prune();
   }
@@ -202,6 +211,7 @@ export class Keyspace {
     appendVersion(this.#historyOf(keyValue.key), keyValue);
     this.#liveKeys += 1;
     this.#bytes += costBytes(keyValue);
+    this.#hash.addBase(keyValue);
   }
 
   /** Restores the events of the next revision. Only for the restore of a snapshot. */

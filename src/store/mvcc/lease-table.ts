@@ -5,6 +5,7 @@
  * times.
  */
 import { assert, must } from '../../base/assert.ts';
+import { mixNumber } from '../../base/hash.ts';
 import { type LeaseId, noLease } from './key-value.ts';
 
 export interface Lease {
@@ -21,6 +22,12 @@ interface LeaseEntry {
 
 export class LeaseTable {
   readonly #leases = new Map<LeaseId, LeaseEntry>();
+  #hash = 0;
+
+  /** The sum of the checksums of all leases. */
+  get hash(): number {
+    return this.#hash;
+  }
 
   get size(): number {
     return this.#leases.size;
@@ -49,6 +56,7 @@ export class LeaseTable {
     assert(lease.id !== noLease && !this.#leases.has(lease.id), 'a lease is new', { id: lease.id });
     assert(lease.ttlSeconds > 0, 'a lease has a time to live', { id: lease.id, ttl: lease.ttlSeconds });
     this.#leases.set(lease.id, { lease, keys: new Set() });
+    this.#count(lease, 1);
   }
 
   /** Removes a lease whose keys are already deleted. */
@@ -56,17 +64,22 @@ export class LeaseTable {
     const held = this.#leases.get(id);
     assert(held !== undefined && held.keys.size === 0, 'a removed lease has no keys', { id });
     this.#leases.delete(id);
+    this.#count(held.lease, -1);
   }
 
   /** Removes all leases, before a snapshot is loaded. */
   clear(): void {
     this.#leases.clear();
+    this.#hash = 0;
   }
 
   /** Records the remaining time of a lease. Ignores unknown leases, which may have been revoked before. */
   checkpoint(id: LeaseId, remainingTtlSeconds: number): void {
     const held = this.#leases.get(id);
-    if (held !== undefined) held.lease = { ...held.lease, remainingTtlSeconds };
+    if (held === undefined) return;
+    this.#count(held.lease, -1);
+    held.lease = { ...held.lease, remainingTtlSeconds };
+    this.#count(held.lease, 1);
   }
 
   /** Moves `key` from one lease to another. 0 means no lease. */
@@ -77,5 +90,9 @@ export class LeaseTable {
       assert(wasAttached, 'a key is attached to its lease', { key, lease: before });
     }
     if (after !== noLease) must(this.#leases.get(after), 'a key is attached to a lease that exists').keys.add(key);
+  }
+
+  #count({ id, ttlSeconds, remainingTtlSeconds }: Lease, sign: 1 | -1): void {
+    this.#hash = (this.#hash + sign * [id, ttlSeconds, remainingTtlSeconds].reduce(mixNumber, 0)) >>> 0;
   }
 }

@@ -289,6 +289,7 @@ export class Replica {
       leases: mvcc.leases.size,
       watchers: mvcc.watches.size,
       membership: this.#log.membership,
+      hashes: this.#log.hashes(),
     };
   }
 

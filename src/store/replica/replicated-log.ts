@@ -12,6 +12,7 @@ import type { MonotonicMs } from '../../base/brand.ts';
 import type { Entry, LogIndex, Membership, Message, ReplicaId, SnapshotMetadata, Term } from '../raft/message.ts';
 import { RaftNode } from '../raft/node.ts';
 import type { Ready } from '../raft/ready.ts';
+import { hashEveryEntries, hashState, keptHashes, type StateHash } from './corruption-check.ts';
 import { DiskPlan, type DiskWrite, snapshotFile } from './disk-plan.ts';
 import { snapshotRetryMsMax, snapshotRetryMsMin, snapshotStaggerMs } from './limits.ts';
 import type { PeerMessage } from './peer-message.ts';
@@ -53,6 +54,7 @@ export class ReplicatedLog {
   readonly #listener: LogListener;
   #membership: Membership;
   #applied: { index: LogIndex; term: Term };
+  #roundHashes: readonly StateHash[] = [];
   #received: ReceivedSnapshot | null = null;
   #saving: StateExport | null = null;
   #nowMs: MonotonicMs;
@@ -112,6 +114,12 @@ export class ReplicatedLog {
 
   get membership(): Membership {
     return this.#membership;
+  }
+
+  /** Returns the hashes of the present state and of some earlier ones, the oldest first. */
+  hashes(): readonly StateHash[] {
+    const earlier = this.#roundHashes.filter(({ index }) => index < this.#applied.index);
+    return [...earlier, hashState(this.#machine, this.#position())];
   }
 
   /** Carries out everything that Raft requests after the inputs so far. */
@@ -259,6 +267,7 @@ export class ReplicatedLog {
       this.#setMembership(this.raft.applyMembership(entry));
       memberships.push({ entry, membership: this.#membership });
     } else if (entry.data.length > 0) this.#listener.batchApplied(this.#machine.apply(entry.data));
+    if (entry.index % hashEveryEntries === 0) this.#roundHashes = this.hashes().slice(-keptHashes);
   }
 
   /** Replaces the state with the one that was received for this snapshot. Returns the writes that make it durable. */
@@ -273,6 +282,7 @@ export class ReplicatedLog {
       applied: this.#applied.index,
     });
     received.state.install(this.#machine);
+    this.#roundHashes = [];
     this.#applied = { index: snapshot.index, term: snapshot.term };
     this.#setMembership(snapshot.membership);
     this.#listener.snapshotInstalled();
@@ -285,7 +295,11 @@ export class ReplicatedLog {
   }
 
   #export(): StateExport {
-    return new StateExport(this.#machine, { ...this.#applied, membership: this.#membership });
+    return new StateExport(this.#machine, this.#position());
+  }
+
+  #position(): SnapshotMetadata {
+    return { ...this.#applied, membership: this.#membership };
   }
 
   /** Raft's snapshot message names an index. The state that is sent is the current one, which is at least as new. */

@@ -98,5 +98,7 @@ export interface StoreStatus {
   readonly keys: number;
   readonly leases: number;
   readonly watchers: number;
+  /** Hashes of the whole state at some entries, to compare replicas. Absent if an etcd serves as the store. */
+  readonly hashes?: readonly { readonly index: LogIndex; readonly hash: number }[];
   readonly membership: Membership;
 }

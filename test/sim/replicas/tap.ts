@@ -27,6 +27,8 @@ export class Tap {
   readonly #evidence: Evidence;
   readonly #nowMs: () => number;
   readonly #listening = new Map<Replica, Listening>();
+  /** The hash of the state after each entry, from the replica that applied it first. */
+  readonly #hashes = new Map<number, number>();
   readonly #leaders = new Map<number, number>();
   readonly #readLeases: ReadLeases;
   readonly #keepAlives = new KeepAlives();
@@ -115,6 +117,7 @@ export class Tap {
     const status = replica.status();
     this.statuses.set(replica.id, status);
     this.#noteLeader(status);
+    this.#compareHashes(status);
     const listening = this.#listening.get(replica) ?? this.#begin(replica, status);
     if (status.lastIndex < listening.lastIndex) this.#evidence.marks.add('log truncated');
     listening.lastIndex = status.lastIndex;
@@ -149,6 +152,13 @@ export class Tap {
       const wrong = this.#journal.add(revision, changes.slice(start, end), this.#nowMs());
       if (wrong !== null) this.#evidence.violations.push(`replica ${replica}: ${wrong}`);
       start = end;
+    }
+  }
+
+  #compareHashes({ id, hashes = [] }: StoreStatus): void {
+    for (const { index, hash } of hashes) {
+      if (!this.#hashes.has(index)) this.#hashes.set(index, hash);
+      if (this.#hashes.get(index) !== hash) this.#evidence.violations.push(`replica ${id} differs at entry ${index}`);
     }
   }
 
