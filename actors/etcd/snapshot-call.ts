@@ -2,22 +2,17 @@
 import { concatBytes } from '../../src/base/bytes.ts';
 import { Sha256 } from '../../src/base/sha256.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
-import { withoutBook } from '../../src/store/etcd/auth/auth-store.ts';
 import { needsOfMethod } from '../../src/store/etcd/auth/permission.ts';
-import { type EtcdFailure, failures } from '../../src/store/etcd/failure.ts';
 import { snapshotResponse } from '../../src/store/etcd/maintenance-messages.ts';
 import { snapshotFile } from '../../src/store/etcd/snapshot-file.ts';
-import type { KeyValue, LeaseId, Revision } from '../../src/store/mvcc/key-value.ts';
-import { rangeQuery } from '../../src/store/mvcc/transaction.ts';
-import type { StoreReply } from '../../src/store/replica/store-request.ts';
+import { type Backup, type BackupSteps, readBackup } from '../../src/store/replica/backup.ts';
+import type { StoreRequest } from '../../src/store/replica/store-request.ts';
 import { finish, grpc } from './grpc-effects.ts';
 import type { StoreAccess } from './store-access.ts';
 import type { StreamCall, StreamCheck } from './stream-call.ts';
 
 export const snapshotMethod = '/etcdserverpb.Maintenance/Snapshot';
 
-/** Keys of one read. Between two reads, the store can answer other requests. */
-const keysPerRead = 500;
 /** The size of a message in bytes. It consists of several pages. */
 const blobBytes = 64 * 1024;
 
@@ -25,8 +20,6 @@ export class SnapshotCall implements StreamCall {
   readonly #call: number;
   readonly #store: StoreAccess;
   readonly #check: StreamCheck;
-  readonly #keyValues: KeyValue[] = [];
-  readonly #leases = new Map<LeaseId, number>();
   readonly #digest = new Sha256();
   /** The data that is still to be sent. The hash comes last. */
   #blobs: Iterator<Uint8Array> | null = null;
@@ -42,20 +35,8 @@ export class SnapshotCall implements StreamCall {
   received(): readonly Effect[] {
     return this.#check(needsOfMethod(snapshotMethod), (refusal) => {
       if (refusal !== null) return [finish(this.#call, refusal)];
-      if (this.#store.leader === null) {
-        return [
-          this.#ask({ type: 'status' }, (reply) =>
-            reply.type === 'status'
-              ? this.#readKeys('', reply.status.revision)
-              : [finish(this.#call, failures.stopped)],
-          ),
-        ];
-      }
-      return [
-        this.#ask({ type: 'readRevision' }, (reply) =>
-          reply.type === 'revision' ? this.#readKeys('', reply.revision) : [finish(this.#call, failures.stopped)],
-        ),
-      ];
+      const steps = readBackup(this.#store.leader === null);
+      return this.#read(steps, steps.next());
     });
   }
 
@@ -77,34 +58,18 @@ export class SnapshotCall implements StreamCall {
     return [];
   }
 
-  #readKeys(start: string, revision: Revision): readonly Effect[] {
-    const query = rangeQuery(withoutBook({ start, end: null }), { revision, limit: keysPerRead });
+  #read(steps: BackupSteps, { done, value }: IteratorResult<StoreRequest, Backup>): readonly Effect[] {
+    if (done === true) return this.#begin(value);
     return [
-      this.#ask({ type: 'range', query, serializable: true }, (reply) => {
-        if (reply.type !== 'range') return [finish(this.#call, failures.stopped)];
-        for (const keyValue of reply.keyValues) this.#keyValues.push(keyValue);
-        const last = reply.keyValues.at(-1);
-        if (reply.more && last !== undefined) return this.#readKeys(`${last.key}\0`, revision);
-        // Only a leader can tell about leases.
-        if (this.#store.leader === null) return this.#begin(revision);
-        return [this.#ask({ type: 'leaseList' }, (leases) => this.#readLeases(idsOf(leases), revision))];
+      this.#store.ask(value, (reply) => {
+        if (this.#isClosed) return [];
+        return reply.type === 'failure' ? [finish(this.#call, reply)] : this.#read(steps, steps.next(reply));
       }),
     ];
   }
 
-  #readLeases([id, ...others]: readonly LeaseId[], revision: Revision): readonly Effect[] {
-    if (id === undefined) return this.#begin(revision);
-    return [
-      this.#store.ask({ type: 'leaseTimeToLive', id, withKeys: false }, (reply) => {
-        // The lease may have ended in the meantime.
-        if (reply.type === 'leaseTimeToLive') this.#leases.set(id, reply.grantedTtlSeconds);
-        return this.#isClosed ? [] : this.#readLeases(others, revision);
-      }),
-    ];
-  }
-
-  #begin(revision: Revision): readonly Effect[] {
-    const pages = snapshotFile({ revision, keyValues: this.#keyValues, leases: this.#leases });
+  #begin(backup: Backup): readonly Effect[] {
+    const pages = snapshotFile({ ...backup, clusterId: this.#store.cluster });
     this.#leftBytes = pages.reduce((bytes, page) => bytes + page.length, 0);
     this.#blobs = this.#blobsOf(pages);
     return this.written();
@@ -125,15 +90,4 @@ export class SnapshotCall implements StreamCall {
     }
     yield this.#digest.digest();
   }
-
-  #ask(request: Parameters<StoreAccess['ask']>[0], answered: (reply: StoreReply) => readonly Effect[]): Effect {
-    return this.#store.ask(request, (reply: StoreReply | EtcdFailure) => {
-      if (this.#isClosed) return [];
-      return reply.type === 'failure' ? [finish(this.#call, reply)] : answered(reply);
-    });
-  }
-}
-
-function idsOf(reply: StoreReply): readonly LeaseId[] {
-  return reply.type === 'leases' ? reply.ids : [];
 }

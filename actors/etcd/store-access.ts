@@ -29,6 +29,8 @@ type Streams = StoreProtocol['streams'];
 
 export class StoreAccess {
   readonly exchanges = new Exchanges();
+  /** The id of the cluster as its data directory has it. */
+  readonly cluster: string;
   readonly #store: StoreRef;
   #identity: Omit<Identity, 'raftTerm'>;
   #revision = firstRevision;
@@ -37,7 +39,8 @@ export class StoreAccess {
     leader: noReplica,
   };
 
-  constructor({ store, id, members }: EtcdArgs, clusterId: number) {
+  constructor({ store, id, members, clusterId: cluster }: EtcdArgs, clusterId: number) {
+    this.cluster = cluster;
     this.#store = store;
     this.#identity = { clusterId, memberId: id, members };
   }

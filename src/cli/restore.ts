@@ -19,10 +19,11 @@ export async function restoreFromEtcd(
   const { restoreSnapshot } = await import('../cluster/recovery/files/restore-snapshot.ts');
   const folder = resolve(dataDirectory);
   const options = { dataDirectory: folder, masters, ...(prefix === undefined ? {} : { prefix }) };
-  const { keys, ignored } = await restoreSnapshot(resolve(path), options);
-  for (const key of ignored.slice(0, shownMax)) terminal.warn(`${key} cannot be read, and is left out`);
-  if (ignored.length > shownMax) terminal.warn(`and ${ignored.length - shownMax} more`);
+  const restored = await restoreSnapshot(resolve(path), options);
+  const { keys, warnings } = restored;
+  for (const warning of warnings.slice(0, shownMax)) terminal.warn(warning);
+  if (warnings.length > shownMax) terminal.warn(`and ${warnings.length - shownMax} more, which --output json lists`);
   const text = `restored ${keys} keys to ${folder}; start the cluster with: ${command} start --data-dir ${typedWord(folder)}`;
-  printResult(terminal, output, text, { ok: true, keys, ignored, dataDirectory: folder });
+  printResult(terminal, output, text, { ok: true, ...restored, dataDirectory: folder });
   return 0;
 }

@@ -92,6 +92,18 @@ export function integer(number: number): Field<number> {
   };
 }
 
+/** An int64 as decimal digits, for ids that differ only in digits that a number cannot hold. */
+export function exactInteger(number: number): Field<string> {
+  return {
+    number,
+    absent: '0',
+    read: (reader) => String(reader.int64()),
+    write: (writer, value) => {
+      if (value !== '0') tag(writer, number, wireTypes.varint).int64(value);
+    },
+  };
+}
+
 export function flag(number: number): Field<boolean> {
   return {
     number,

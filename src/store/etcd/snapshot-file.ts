@@ -4,25 +4,31 @@
  */
 
 import { utf8 } from '../../base/bytes.ts';
-import type { KeyValue, LeaseId, Revision } from '../mvcc/key-value.ts';
-import { noLease } from '../mvcc/key-value.ts';
+import type { KeyValue } from '../mvcc/key-value.ts';
+import { type Backup } from '../replica/backup.ts';
+import { authKey } from './auth/auth-store.ts';
 import { type BoltEntry, boltFile } from './bolt-file.ts';
-import { integer, message } from './codec.ts';
+import { exactInteger, integer, message } from './codec.ts';
 import { keyValue as keyValueMessage } from './messages.ts';
 
-export interface SnapshotContent {
-  readonly revision: Revision;
-  readonly keyValues: readonly KeyValue[];
-  /** The time to live of each lease in seconds. */
-  readonly leases: ReadonlyMap<LeaseId, number>;
+export interface SnapshotContent extends Backup {
+  /** The addresses of Services and pods follow from it. Null: not known. */
+  readonly clusterId: string | null;
 }
 
-const leaseRecord = message({ id: integer(1), ttlSeconds: integer(2) });
+export const leaseRecord = message({ id: exactInteger(1), ttlSeconds: integer(2), remainingTtlSeconds: integer(3) });
 
-/** Returns the file in pieces. Keys whose lease has ended since the revision are left out. */
-export function snapshotFile({ revision, keyValues, leases }: SnapshotContent): Uint8Array[] {
-  const kept = keyValues.filter(({ lease }) => lease === noLease || leases.has(lease));
-  const granted = [...leases].sort(([left], [right]) => left - right);
+/** The bucket for data that clients cannot see as keys: `auth` and `clusterId`. etcd ignores it. */
+export const ownBucket = 'threemaster';
+
+/** Returns the file in pieces. */
+export function snapshotFile({ revision, keyValues, leases, clusterId }: SnapshotContent): Uint8Array[] {
+  const granted = leases.toSorted((left, right) => left.id - right.id);
+  const auth = keyValues.find(({ key }) => key === authKey);
+  const own = [
+    ...(auth === undefined ? [] : [{ key: utf8('auth'), value: keyValueMessage.encode(auth) }]),
+    ...(clusterId === null ? [] : [{ key: utf8('clusterId'), value: utf8(clusterId) }]),
+  ];
   const compacted = revisionBytes(revision, 0);
   return boltFile([
     ['alarm', []],
@@ -30,10 +36,13 @@ export function snapshotFile({ revision, keyValues, leases }: SnapshotContent): 
     ['authRoles', []],
     ['authUsers', []],
     ['cluster', []],
-    ['key', versions(kept)],
+    ['key', versions(keyValues.filter((keyValue) => keyValue !== auth))],
     [
       'lease',
-      granted.map(([id, ttlSeconds]) => ({ key: bigEndian(id), value: leaseRecord.encode({ id, ttlSeconds }) })),
+      granted.map(({ id, ...times }) => ({
+        key: bigEndian(id),
+        value: leaseRecord.encode({ id: String(id), ...times }),
+      })),
     ],
     ['members', []],
     ['members_removed', []],
@@ -44,6 +53,7 @@ export function snapshotFile({ revision, keyValues, leases }: SnapshotContent): 
         { key: utf8('scheduledCompactRev'), value: compacted },
       ],
     ],
+    [ownBucket, own],
   ]);
 }
 

@@ -3,8 +3,8 @@
  * starts. After that, a replica without a log must have lost it.
  */
 import { type KeyValue, noLease, type Revision } from '../mvcc/key-value.ts';
-import type { Lease } from '../mvcc/lease-table.ts';
 import type { LogIndex, Membership, Term } from '../raft/message.ts';
+import { type Backup } from './backup.ts';
 import { DiskPlan, type DiskWrite, snapshotFile } from './disk-plan.ts';
 import type { LogOwner, SegmentFile } from './log-replay.ts';
 import { wholeRecords } from './log-salvage.ts';
@@ -19,10 +19,7 @@ export function bootstrapLog(owner: LogOwner, membership: Membership): readonly 
 }
 
 /** The data of a backup or of a survivor, with which a new cluster begins. */
-export interface InheritedState {
-  readonly revision: Revision;
-  readonly keyValues: readonly KeyValue[];
-  readonly leases: readonly Lease[];
+export interface InheritedState extends Backup {
   /** The highest term of the former cluster, as far as it is known. */
   readonly term: Term;
 }
@@ -34,7 +31,7 @@ export interface InheritedState {
 export const revisionBump = 1_000_000_000;
 
 /** The only key that is written in the revision after the jump. */
-const markerKey = '/threemaster/restored';
+export const markerKey = '/threemaster/restored';
 
 /** Returns the writes for a founding replica of a cluster that begins with data from elsewhere. */
 export function restoredLog(owner: LogOwner, membership: Membership, inherited: InheritedState): readonly DiskWrite[] {

@@ -305,6 +305,7 @@ export class Replica {
   #accept(handle: RequestHandle, request: StoreRequest, deadlineMs: MonotonicMs): void {
     switch (request.type) {
       case 'range':
+      case 'leaseList':
         if (request.serializable) this.#effects.reply(handle, readReply(this.#machine.mvcc, request, this.#isLeader));
         else this.#reads.read(handle, request, deadlineMs);
         return;
@@ -312,7 +313,6 @@ export class Replica {
         this.#effects.reply(handle, readReply(this.#machine.mvcc, request, this.#isLeader));
         return;
       case 'readRevision':
-      case 'leaseList':
         this.#reads.read(handle, request, deadlineMs);
         return;
       case 'transaction':

@@ -2,7 +2,6 @@
 
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
-import type { LeaseId } from '../mvcc/key-value.ts';
 import type { Mvcc } from '../mvcc/mvcc.ts';
 import type { LeaseClock } from './lease-clock.ts';
 import type { CommandOutcome } from './state-machine.ts';
@@ -55,8 +54,8 @@ export function readReply(mvcc: Mvcc, request: ReadRequest, isLeader: boolean): 
     case 'readRevision':
       return { type: 'revision', revision, isLeader };
     case 'leaseList': {
-      const ids: LeaseId[] = mvcc.leases.all().map((lease) => lease.id);
-      return { type: 'leases', revision, ids };
+      const leases = mvcc.leases.all();
+      return { type: 'leases', revision, ids: leases.map(({ id }) => id), leases };
     }
     case 'hash': {
       const result = mvcc.hash(request.revision);

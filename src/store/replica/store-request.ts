@@ -1,6 +1,7 @@
 /** The requests to a replica and its answers. Every replica takes every request, and finds the leader itself. */
 import type { Brand } from '../../base/brand.ts';
 import type { KeyValue, LeaseId, Revision } from '../mvcc/key-value.ts';
+import { type Lease } from '../mvcc/lease-table.ts';
 import type { OperationResult, RangeQuery, Transaction } from '../mvcc/transaction.ts';
 import type { LogIndex, Membership, ReplicaId, Term } from '../raft/message.ts';
 import type { Role } from '../raft/ready.ts';
@@ -32,7 +33,7 @@ export type StoreRequest =
   /** With id 0, the store chooses the id. */
   | { readonly type: 'leaseGrant'; readonly id: LeaseId; readonly ttlSeconds: number }
   | { readonly type: 'leaseRevoke'; readonly id: LeaseId }
-  | { readonly type: 'leaseList' }
+  | { readonly type: 'leaseList'; readonly serializable?: boolean }
   | LeaderAsk
   | { readonly type: 'compact'; readonly revision: Revision }
   /** Returns the current revision, which is at least that of every write that was acknowledged before the request. */
@@ -60,7 +61,13 @@ export type StoreReply =
     }
   | { readonly type: 'leaseGranted'; readonly revision: Revision; readonly id: LeaseId; readonly ttlSeconds: number }
   | { readonly type: 'leaseRevoked'; readonly revision: Revision }
-  | { readonly type: 'leases'; readonly revision: Revision; readonly ids: readonly LeaseId[] }
+  | {
+      readonly type: 'leases';
+      readonly revision: Revision;
+      readonly ids: readonly LeaseId[];
+      /** Absent if an etcd serves as the store. */
+      readonly leases?: readonly Lease[];
+    }
   | { readonly type: 'leaseKept'; readonly revision: Revision; readonly ttlSeconds: number }
   | {
       readonly type: 'leaseTimeToLive';

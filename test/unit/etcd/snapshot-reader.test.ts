@@ -21,7 +21,7 @@ const keyValues = Array.from({ length: 3_000 }, (_, index): KeyValue => {
 const revision = 3_001 as Revision;
 
 function saved(): Uint8Array {
-  const database = concatBytes(snapshotFile({ revision, keyValues, leases: new Map() }));
+  const database = concatBytes(snapshotFile({ revision, keyValues, leases: [], clusterId: null }));
   const hash = new Sha256();
   hash.add(database);
   return concatBytes([database, hash.digest()]);

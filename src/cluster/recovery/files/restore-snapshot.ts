@@ -6,26 +6,22 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { apiServerAddress } from '../../../base/service-network.ts';
-import { ownKeys } from '../../../control-plane/apiserver/objects/storage/kubernetes-keys.ts';
-import { registryPrefix } from '../../../control-plane/apiserver/objects/storage/storage-prefix.ts';
-import { readStoredValue } from '../../../kubernetes/kinds/decoding/foreign-value.ts';
-import { builtInSchemas } from '../../../kubernetes/kinds/decoding/schema.ts';
 import { writeLog } from '../../../platform/data-directory/bootstrap.ts';
-import { persistentFolder } from '../../../platform/data-directory/data-folder.ts';
+import { mastersIn, persistentFolder } from '../../../platform/data-directory/data-folder.ts';
 import { loadIdentity } from '../../../platform/data-directory/identity.ts';
 import { unreadableText } from '../../../platform/io/text-file.ts';
 import { system } from '../../../platform/system/system.ts';
-import { defaultEtcdPrefix, KeySpace } from '../../../store/etcd/client/key-space.ts';
-import { ownerKey, readOwner } from '../../../store/etcd/client/suitability.ts';
+import { defaultEtcdPrefix } from '../../../store/etcd/client/key-space.ts';
 import { readSnapshotFile, type SavedState } from '../../../store/etcd/snapshot-reader.ts';
-import { type KeyValue, noLease } from '../../../store/mvcc/key-value.ts';
 import { membershipOf } from '../../../store/raft/membership.ts';
 import type { Term } from '../../../store/raft/message.ts';
+import { type Backup } from '../../../store/replica/backup.ts';
 import { restoredLog } from '../../../store/replica/bootstrap-log.ts';
 import { ClusterOptionsError } from '../../options/options.ts';
 import { firstMemberList } from '../../topology/member-list.ts';
 import { replicaIdOf } from '../../topology/names.ts';
 import { networksOf } from '../../topology/networks.ts';
+import { restoredKeys } from '../restored-keys.ts';
 
 export interface RestoreOptions {
   readonly dataDirectory: string;
@@ -37,8 +33,11 @@ export interface RestoreOptions {
 
 export interface RestoredSnapshot {
   readonly keys: number;
-  /** Objects that cannot be read: they are encrypted, or of unknown kinds. */
+  readonly leases: number;
+  /** The keys that are left out. */
   readonly ignored: readonly string[];
+  /** Everything in which the data differ from the file, for people. */
+  readonly warnings: readonly string[];
 }
 
 /** Throws ClusterOptionsError if the file is no snapshot, or if the data directory has a cluster. */
@@ -46,25 +45,28 @@ export async function restoreSnapshot(
   file: string,
   { dataDirectory, masters, prefix = defaultEtcdPrefix }: RestoreOptions,
 ): Promise<RestoredSnapshot> {
-  const { revision, keyValues } = await read(file);
-  const space = new KeySpace(prefix);
-  const toOwn = ownKeys();
-  const ignored: string[] = [];
-  const kept: KeyValue[] = [];
-  for (const keyValue of keyValues) {
-    const inside = space.inside(keyValue.key);
-    // Keys with a lease are events, locks and elections of processes that do not run any more.
-    if (inside === null || inside === ownerKey || keyValue.lease !== noLease) continue;
-    const isObject = inside.startsWith(registryPrefix);
-    const value = isObject ? readStoredValue(keyValue.value, builtInSchemas) : keyValue.value;
-    if (value === null) ignored.push(keyValue.key);
-    else kept.push({ ...keyValue, key: isObject ? toOwn(inside) : inside, value });
-  }
-  if (kept.length === 0) throw new ClusterOptionsError(`${file} has no cluster under the prefix ${prefix}`);
-  const owner = keyValues.find(({ key }) => key === space.outside(ownerKey));
-  const clusterId = owner === undefined ? undefined : readOwner(owner.value)?.clusterId;
-  await found({ dataDirectory, masters, clusterId, revision, keyValues: kept });
-  return { keys: kept.length, ignored };
+  // Opening the folder would count as a start of its cluster.
+  if ((await mastersIn(dataDirectory)) !== null) throw occupied(dataDirectory);
+  const saved = await read(file);
+  const restored = restoredKeys(saved.keyValues, prefix);
+  if (restored === null)
+    throw new ClusterOptionsError(`${file} has no cluster under the prefix ${prefix}: use --prefix`);
+  const { revision, leases, renumberedLeases, etcdUsers } = saved;
+  const { keyValues, leftOut } = restored;
+  const clusterId = restored.clusterId ?? saved.clusterId ?? undefined;
+  await found({ dataDirectory, masters, clusterId, revision, keyValues, leases });
+  const warnings = [
+    ...(etcdUsers.length === 0
+      ? []
+      : [`the users and roles of etcd are left out; add them again: ${etcdUsers.join(', ')}`]),
+    ...(renumberedLeases === 0 ? [] : [`leases with an id above 2^53 have a new one: ${renumberedLeases}`]),
+    ...leftOut.map(({ key, reason }) => `${key} ${reason}, and is left out`),
+  ];
+  return { keys: keyValues.length, leases: leases.length, ignored: leftOut.map(({ key }) => key), warnings };
+}
+
+function occupied(dataDirectory: string): ClusterOptionsError {
+  return new ClusterOptionsError(`${dataDirectory} has a cluster already: use another folder`);
 }
 
 async function read(file: string): Promise<SavedState> {
@@ -78,21 +80,21 @@ async function read(file: string): Promise<SavedState> {
   }
 }
 
-interface Founding extends SavedState {
+interface Founding extends Backup {
   readonly dataDirectory: string;
   readonly masters: number;
   readonly clusterId: string | undefined;
 }
 
 /** Writes the logs of the masters, and then marks the directory as one of a cluster. */
-async function found({ dataDirectory, masters, clusterId, revision, keyValues }: Founding): Promise<void> {
+async function found({ dataDirectory, masters, clusterId, ...backup }: Founding): Promise<void> {
   const folder = await persistentFolder(dataDirectory, null, clusterId);
   try {
-    if (folder.isExisting) throw new ClusterOptionsError(`${dataDirectory} has a cluster already: use another folder`);
+    if (folder.isExisting) throw occupied(dataDirectory);
     const roster = firstMemberList(masters);
     const replicas = roster.masters.map(({ name }) => replicaIdOf(name));
     const membership = membershipOf(replicas);
-    const inherited = { revision, keyValues, leases: [], term: 0 as Term };
+    const inherited = { ...backup, term: 0 as Term };
     for (const { name } of roster.masters) {
       const log = { clusterId: folder.clusterId, replica: replicaIdOf(name) };
       await writeLog(join(dataDirectory, name), restoredLog(log, membership, inherited));

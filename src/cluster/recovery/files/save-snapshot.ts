@@ -11,11 +11,13 @@ import { replaceFile } from '../../../platform/system/files.ts';
 import { defaultEtcdPrefix, KeySpace } from '../../../store/etcd/client/key-space.ts';
 import { ownerBytes, ownerKey } from '../../../store/etcd/client/suitability.ts';
 import { snapshotFile } from '../../../store/etcd/snapshot-file.ts';
-import { type KeyValue, type LeaseId, noLease, type Revision } from '../../../store/mvcc/key-value.ts';
-import { rangeQuery } from '../../../store/mvcc/transaction.ts';
+import { type KeyValue, noLease } from '../../../store/mvcc/key-value.ts';
+import { type Lease } from '../../../store/mvcc/lease-table.ts';
+import { type Backup, readBackup } from '../../../store/replica/backup.ts';
+import { leaseTtlSecondsMin } from '../../../store/replica/limits.ts';
 import { furthestAmong } from '../../../store/replica/member-plan.ts';
-import type { StoreStatus } from '../../../store/replica/store-request.ts';
-import type { StoreClient } from '../../api/store-client.ts';
+import type { StoreReply, StoreStatus } from '../../../store/replica/store-request.ts';
+import type { StoreClient, StoreRequestError } from '../../api/store-client.ts';
 import { ClusterOptionsError } from '../../options/options.ts';
 import { storePath } from '../../topology/names.ts';
 
@@ -24,8 +26,7 @@ export interface SavedSnapshot {
   readonly revision: number;
   readonly keys: number;
   /**
-   * Present if no majority of the masters answered: the master whose data were saved. The last writes can be missing,
-   * and so are the keys with a lease.
+   * Present if no majority of the masters answered: the master whose data were saved. The last writes can be missing.
    */
   readonly survivor?: string;
 }
@@ -35,23 +36,13 @@ interface SnapshotSources {
   readonly status: { storeStatuses(): Promise<readonly (StoreStatus & { readonly name: string })[]> };
 }
 
-const keysPerRead = 500;
-
 /** Writes the file. Resolves when it is complete. An existing file is replaced only then. */
 export async function saveSnapshot(sources: SnapshotSources, clusterId: string, path: string): Promise<SavedSnapshot> {
   const { store } = sources;
-  const origin = await originOf(sources);
-  const { revision, survivor } = origin;
-  // Only a leader can tell how long a lease lasts.
-  const keyValues = (await readAll(store, origin)).filter(({ lease }) => survivor === undefined || lease === noLease);
-  const leases = new Map<LeaseId, number>();
-  for (const id of new Set(keyValues.map(({ lease }) => lease))) {
-    if (id === noLease) continue;
-    const request = { type: 'leaseTimeToLive', id, withKeys: false } as const;
-    // The lease may have ended since that revision.
-    const found = await store.request(request, 'leaseTimeToLive').catch(() => null);
-    if (found !== null) leases.set(id, found.grantedTtlSeconds);
-  }
+  const survivor = await findSurvivor(sources);
+  const backup = await read(store, survivor);
+  const { revision, keyValues } = backup;
+  const leases = [...backup.leases, ...(await unlistedLeases(store, backup))];
   const space = new KeySpace(defaultEtcdPrefix);
   const toKubernetes = kubernetesKeys();
   const moved = keyValues.map((keyValue) => ({ ...keyValue, key: space.outside(toKubernetes(keyValue.key)) }));
@@ -63,7 +54,7 @@ export async function saveSnapshot(sources: SnapshotSources, clusterId: string, 
     version: 1,
     lease: noLease,
   };
-  const pages = snapshotFile({ revision, keyValues: [...moved, owner], leases });
+  const pages = snapshotFile({ revision, keyValues: [...moved, owner], leases, clusterId });
   const digest = createHash('sha256');
   for (const page of pages) digest.update(page);
   const draft = `${path}.draft`;
@@ -75,31 +66,40 @@ export async function saveSnapshot(sources: SnapshotSources, clusterId: string, 
     await rm(draft, { force: true }).catch(() => {});
     throw new ClusterOptionsError(`${path} cannot be written: ${(error as Error).message}`);
   }
-  return { ...origin, keys: moved.length };
+  return { revision, keys: moved.length, ...(survivor === null ? {} : { survivor }) };
 }
 
-type Origin = Pick<SavedSnapshot, 'survivor'> & { readonly revision: Revision };
-
-/** Resolves with the current revision. Without a majority, takes that of the replica that has applied the most. */
-async function originOf({ store, status }: SnapshotSources): Promise<Origin> {
+/** Resolves with null if a majority answers, and otherwise with the master that has applied the most. */
+async function findSurvivor({ store, status }: SnapshotSources): Promise<string | null> {
   try {
-    return { revision: await store.revision() };
+    await store.revision();
+    return null;
   } catch (error) {
     const furthest = furthestAmong(await status.storeStatuses());
     if (furthest === undefined) throw error;
-    return { revision: furthest.revision, survivor: furthest.name };
+    return furthest.name;
   }
 }
 
-async function readAll(store: StoreClient, { revision, survivor }: Origin): Promise<readonly KeyValue[]> {
-  const options = survivor === undefined ? {} : { replica: storePath(survivor) };
-  const keyValues: KeyValue[] = [];
-  for (let start = ''; ; ) {
-    const query = rangeQuery({ start, end: null }, { revision, limit: keysPerRead });
-    const page = await store.request({ type: 'range', query, serializable: survivor !== undefined }, 'range', options);
-    keyValues.push(...page.keyValues);
-    const last = page.keyValues.at(-1);
-    if (!page.more || last === undefined) return keyValues;
-    start = `${last.key}\0`;
+async function read(store: StoreClient, survivor: string | null): Promise<Backup> {
+  const options = survivor === null ? {} : { replica: storePath(survivor) };
+  const steps = readBackup(survivor !== null);
+  let step = steps.next();
+  while (step.done !== true) step = steps.next(await store.request<StoreReply['type']>(step.value, 'range', options));
+  return step.value;
+}
+
+/** An etcd lists only the ids of leases. A lease that has ended since the revision is saved with the shortest time. */
+async function unlistedLeases(store: StoreClient, { keyValues, leases }: Backup): Promise<readonly Lease[]> {
+  const listed = new Set([noLease, ...leases.map(({ id }) => id)]);
+  const found: Lease[] = [];
+  for (const id of new Set(keyValues.map(({ lease }) => lease))) {
+    if (listed.has(id)) continue;
+    const ttlSeconds = await store.request({ type: 'leaseTimeToLive', id, withKeys: false }, 'leaseTimeToLive').then(
+      ({ grantedTtlSeconds }) => grantedTtlSeconds,
+      (error: StoreRequestError) => (error.code === 'leaseNotFound' ? leaseTtlSecondsMin : Promise.reject(error)),
+    );
+    found.push({ id, ttlSeconds, remainingTtlSeconds: 0 });
   }
+  return found;
 }
