@@ -334,8 +334,9 @@ function tick(
  * and it is set again.
  */
 function setTimer({ tickMs }: StoreArgs, running: Running, nowMs: MonotonicMs, effects: Effect[]): void {
-  const isBusy = running.saving !== null || running.watches.tellsProgress;
-  const atMs = running.lastTickMs + tickMs * (isBusy ? 1 : running.replica.quietTicks() + 1);
+  const toProgress = Math.max(1, Math.ceil((running.watches.progressAtMs - running.lastTickMs) / tickMs));
+  const ticks = running.saving === null ? Math.min(running.replica.quietTicks() + 1, toProgress) : 1;
+  const atMs = running.lastTickMs + tickMs * ticks;
   if (atMs >= running.timerAtMs) return;
   running.timerAtMs = atMs;
   effects.push({ type: 'timer', key: 'tick', afterMs: Math.max(0, atMs - nowMs), tellsLag: true });

@@ -33,7 +33,7 @@ export class WatchStreams {
   readonly #leaderlessMs: number;
   readonly #streams = new Map<StreamId, Stream>();
   readonly #byWatcher = new Map<WatcherId, Stream>();
-  #progressStreams = 0;
+  #progressAtMs = Number.POSITIVE_INFINITY;
   #hasLeader = true;
   /** True if there has been no leader for `#leaderlessMs`. */
   #isLeaderless = false;
@@ -43,9 +43,9 @@ export class WatchStreams {
     this.#leaderlessMs = leaderlessMs;
   }
 
-  /** Whether a subscriber requests progress items. */
-  get tellsProgress(): boolean {
-    return this.#progressStreams > 0;
+  /** No progress item is due before this time. */
+  get progressAtMs(): number {
+    return this.#progressAtMs;
   }
 
   open(id: StreamId, credit: number, request: WatchRequest, nowMs: MonotonicMs): Effect[] {
@@ -56,8 +56,8 @@ export class WatchStreams {
     const stream: Stream = { id, watcher, progressMs, requiresLeader, credit, isReady: false, toldAtMs: nowMs };
     this.#streams.set(id, stream);
     this.#byWatcher.set(watcher, stream);
-    if (progressMs > 0) this.#progressStreams += 1;
-    return [this.#item(stream, { type: 'watching', revision: this.#replica.status().revision }, nowMs)];
+    if (progressMs > 0) this.#progressAtMs = Math.min(this.#progressAtMs, nowMs + progressMs);
+    return [this.#item(stream, { type: 'watching', revision: this.#replica.revision }, nowMs)];
   }
 
   addCredit(id: StreamId, messages: number, nowMs: MonotonicMs): Effect[] {
@@ -72,7 +72,6 @@ export class WatchStreams {
     if (stream === undefined) return;
     this.#streams.delete(id);
     this.#byWatcher.delete(stream.watcher);
-    if (stream.progressMs > 0) this.#progressStreams -= 1;
     this.#replica.cancelWatch(stream.watcher);
   }
 
@@ -104,10 +103,13 @@ export class WatchStreams {
   /** Sends progress items to the subscribers that have received nothing for their interval. */
   tellProgress(nowMs: MonotonicMs): Effect[] {
     const effects: Effect[] = [];
+    this.#progressAtMs = Number.POSITIVE_INFINITY;
     for (const stream of this.#streams.values()) {
-      if (stream.progressMs === 0 || stream.credit === 0 || nowMs - stream.toldAtMs < stream.progressMs) continue;
-      const revision = this.#replica.watchProgress(stream.watcher);
+      if (stream.progressMs === 0) continue;
+      const isDue = stream.credit > 0 && nowMs - stream.toldAtMs >= stream.progressMs;
+      const revision = isDue ? this.#replica.watchProgress(stream.watcher) : null;
       if (revision !== null) effects.push(this.#item(stream, { type: 'progress', revision }, nowMs));
+      this.#progressAtMs = Math.min(this.#progressAtMs, stream.toldAtMs + stream.progressMs);
     }
     return effects;
   }

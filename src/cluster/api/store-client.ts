@@ -4,7 +4,7 @@
  * (StoreRequestError.definite).
  */
 
-import { concatMap, from, type Observable, throwError } from 'rxjs';
+import { concatMap, defer, EMPTY, from, merge, type Observable, tap, throwError } from 'rxjs';
 import { must } from '../../base/assert.ts';
 import { utf8, utf8Text } from '../../base/bytes.ts';
 import { FailoverList } from '../../base/failover-list.ts';
@@ -22,6 +22,7 @@ import { checkCalls } from '../actor-api/checked-calls.ts';
 import { storeCalls } from '../cluster-calls.ts';
 import type { ActorCalls } from '../fabric/client-bridge.ts';
 import type { Fabric } from '../fabric/fabric.ts';
+import { resumingWatch, type WatchSources } from './store-watch.ts';
 
 /** The store refused a request, or no replica answered in time. */
 export class StoreRequestError extends Error {
@@ -147,8 +148,8 @@ export class StoreClient {
 
   /**
    * Watches a range, or all keys with a prefix. Emits the events from `fromRevision` on (0: from now on), in order and
-   * without gaps. Errors with StreamEndedError if the replica dies. To continue, watch again from the revision of the
-   * last event + 1.
+   * without gaps. It continues at another replica after a failover, and errors with the code `compacted` if the history
+   * that it needs is gone. With the option `replica`, it errors with StreamEndedError when that replica dies.
    * @example cluster.store.watch('seat/').subscribe(console.log);
    */
   watch(range: KeyRange | string, fromRevision = 0, options?: StoreRequestOptions): Observable<Event> {
@@ -156,7 +157,10 @@ export class StoreClient {
     const request = { options: { range: watched, startRevision: fromRevision as Revision }, progressMs: 0 };
     const problem = watchProblem(request.options);
     if (problem !== null) return throwError(() => invalidRequest(problem));
-    const items = this.#bridge.stream(this.#target(options), { type: 'watch', request });
+    const items =
+      options?.replica === undefined
+        ? resumingWatch(request.options, this.#watchSources(watched), this.#fabric)
+        : this.#bridge.stream(this.#target(options), { type: 'watch', request });
     return this.#fabric.observable(items.pipe(concatMap((item) => eventsOf(item))));
   }
 
@@ -169,6 +173,28 @@ export class StoreClient {
     const problem = requestProblem(request);
     if (problem !== null) throw invalidRequest(problem);
     return this.#fabric.drive(this.#persist(request, expected, options));
+  }
+
+  #watchSources(range: KeyRange): WatchSources {
+    const askAll = (request: StoreRequest): Observable<StoreReply> =>
+      defer(() => merge(...this.#running().map((to) => this.#ask(to, request, attemptTimeoutMs)))).pipe(
+        concatMap((outcome) => (outcome.type === 'reply' ? [outcome.reply] : [])),
+      );
+    return {
+      open: (request) => {
+        const to = this.#target(undefined);
+        const items$ = this.#bridge.isClosed ? EMPTY : this.#bridge.stream(to, { type: 'watch', request });
+        return { items$, avoid: () => this.#replicas.next(to) };
+      },
+      revisions$: askAll({ type: 'status' }).pipe(
+        concatMap((reply) => (reply.type === 'status' ? [reply.status.revision] : [])),
+      ),
+      rangeCheck$: askAll({ type: 'range', query: rangeQuery(range, { countOnly: true }), serializable: true }).pipe(
+        tap((reply) => {
+          if (reply.type === 'failed' && reply.error.code === 'unsupported') throw new StoreRequestError(reply.error);
+        }),
+      ),
+    };
   }
 
   async #persist<Type extends StoreReply['type']>(

@@ -1,0 +1,84 @@
+/** A watch of the store that continues at another replica if its replica dies, is cut off, or falls silent. */
+import { Observable, Subscription } from 'rxjs';
+import type { WatchItem, WatchRequest } from '../../kubernetes/protocol/store.ts';
+import { type StreamEndedError } from '../../runtime/actor/failure.ts';
+import type { Revision } from '../../store/mvcc/key-value.ts';
+import type { WatchOptions } from '../../store/mvcc/watcher.ts';
+import type { Fabric } from '../fabric/fabric.ts';
+
+/** A stream from one replica. After `avoid`, the next stream comes from another one. */
+export interface ReplicaStream {
+  readonly items$: Observable<WatchItem>;
+  readonly avoid: () => void;
+}
+
+export interface WatchSources {
+  readonly open: (request: WatchRequest) => ReplicaStream;
+  /** Asks all replicas for their revisions. */
+  readonly revisions$: Observable<Revision>;
+  /** Errors if the store supports no such range. */
+  readonly rangeCheck$: Observable<unknown>;
+}
+
+/** Progress shows that the replica lives, and keeps the position of a quiet watch ahead of compactions. */
+const progressMs = 500;
+/** A replica is given up after one to two times this silence. */
+const silenceMs = 1_000;
+const retryMs = 50;
+
+/** Emits the items of all streams. Each event comes once. Completes after `compacted`, or when the cluster stops. */
+export function resumingWatch(
+  options: WatchOptions,
+  { open, revisions$, rangeCheck$ }: WatchSources,
+  fabric: Pick<Fabric, 'after'>,
+): Observable<WatchItem> {
+  return new Observable((subscriber) => {
+    let { startRevision } = options;
+    let attempt = Subscription.EMPTY;
+    let cancelTimer = (): void => {};
+    // The first replica can fail before it has told where a watch from now on begins.
+    let fallback = startRevision;
+    const noteRevision = (revision: Revision): void => {
+      fallback = Math.max(fallback, revision + 1) as Revision;
+    };
+    if (startRevision === 0) subscriber.add(revisions$.subscribe(noteRevision));
+    const stop = (): void => {
+      cancelTimer();
+      attempt.unsubscribe();
+    };
+    const connect = (): void => {
+      startRevision ||= fallback;
+      const { items$, avoid } = open({ options: { ...options, startRevision }, progressMs, requiresLeader: true });
+      let isHeard = true;
+      const retry = (): void => {
+        stop();
+        avoid();
+        cancelTimer = fabric.after(retryMs, connect);
+      };
+      const checkSilence = (): void => {
+        if (!isHeard) return retry();
+        isHeard = false;
+        cancelTimer = fabric.after(silenceMs, checkSilence);
+      };
+      const next = (item: WatchItem): void => {
+        isHeard = true;
+        startRevision = resumeFrom(startRevision, item);
+        subscriber.next(item);
+      };
+      const error = ({ reason }: StreamEndedError): void => {
+        retry();
+        if (reason === 'rejected') subscriber.add(rangeCheck$.subscribe({ error: (cause) => subscriber.error(cause) }));
+      };
+      checkSilence();
+      attempt = items$.subscribe({ next, error, complete: () => subscriber.complete() });
+    };
+    connect();
+    return stop;
+  });
+}
+
+/** Returns the first revision that is still to come after an item. 0: the watch is from now on, and has not begun. */
+function resumeFrom(before: Revision, item: WatchItem): Revision {
+  if (item.type === 'compacted' || (item.type === 'watching' && before !== 0)) return before;
+  return Math.max(before, (item.type === 'events' ? item.throughRevision : item.revision) + 1) as Revision;
+}
