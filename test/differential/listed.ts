@@ -1,5 +1,5 @@
 /**
- * The differences from kube-apiserver 1.34 that are known and stay. Each title stands in docs/deviations.md,
+ * The differences from kube-apiserver 1.34 that are known and stay. Each topic has a row in docs/deviations.md,
  * which a test checks. Whatever is not listed here fails the comparison.
  */
 

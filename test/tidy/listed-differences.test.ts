@@ -1,16 +1,20 @@
-/** The manual names each difference that the comparison with kube-apiserver accepts. */
+/** The manual has a row for each difference that the comparison with kube-apiserver accepts. */
 import { listedDifferences } from '../differential/listed.ts';
-import { fileRule } from './rule.ts';
+import { fileRule, matches } from './rule.ts';
 
-const listed = listedDifferences.map(({ title }) => title);
-const start = 'They are about:';
+const topics = [...new Set(listedDifferences.map(({ topic }) => topic))];
+const heading = '## Compared with kube-apiserver\n';
+
+function pageWith(rows: readonly string[]): string {
+  return heading + ['topic', '---', ...rows].map((row) => `| ${row} |\n`).join('');
+}
 
 fileRule('docs/deviations.md agrees with the listed differences', {
   files: /^docs\/deviations\.md$/,
   faults({ text }) {
-    const [, titles = ''] = text.replace(/\s+/g, ' ').split(start);
-    const named = titles.trim().replace(/\.$/, '').split('; ');
-    return [...listed, ...named].filter((title) => !listed.includes(title) || !named.includes(title));
+    const [, section = ''] = text.split(heading);
+    const rows = matches(section, /^\| (.+?) +\|/gm).slice(2);
+    return [...topics, ...rows].filter((topic) => !topics.includes(topic) || !rows.includes(topic));
   },
-  bad: ['docs/deviations.md', start + listed.slice(1).join('; '), start + [...listed, 'Another one'].join('; ')],
+  bad: ['docs/deviations.md', pageWith(topics.slice(1)), pageWith([...topics, 'another one'])],
 });

@@ -11,6 +11,7 @@ import type { ListedDifference } from './entry.ts';
 export const ofFaults: readonly ListedDifference[] = [
   {
     title: 'Faults of kube-apiserver',
+    topic: 'malformed requests',
     reason:
       'It can lose the resourceVersion of a precondition in a second deletion or eviction. It answers 500 for a repeated node port and for a Service without a valid name, loses node ports until it repairs them, and gives IPAddresses a cell without a column. A write to the status creates a Service or a ValidatingAdmissionPolicy that does not exist. It answers a dry run of the last deletion with an empty object, warns about the former template of a ReplicationController, gives bookmarks zero values from its internal types, and checks the options of a path with `/watch/` as those of a list. The `test` of a JSON patch fails for an object into which the same patch has written null.',
     matches: ({ request, place, real, ours, responses }) =>
@@ -42,12 +43,14 @@ export const ofFaults: readonly ListedDifference[] = [
   },
   {
     title: 'The traffic policy of an ExternalName',
+    topic: 'ExternalName Services',
     reason: 'It is dropped. Kubernetes stores `internalTrafficPolicy`, and hides it in most answers.',
     matches: ({ request, place }, earlier) =>
       place.endsWith('internalTrafficPolicy') && lastState(request, earlier)?.spec?.type === 'ExternalName',
   },
   {
     title: 'Repeated finalizers',
+    topic: 'order of lists',
     reason:
       'A strategic patch keeps the order of the others. Kubernetes overwrites its list while it removes the repetition.',
     matches({ request, place, real, ours }, earlier) {
@@ -58,6 +61,7 @@ export const ofFaults: readonly ListedDifference[] = [
   },
   {
     title: 'The data of a ControllerRevision',
+    topic: 'ControllerRevisions',
     reason: 'They are compared as values. Kubernetes compares their text, so it refuses a patch that sorts their keys.',
     matches: ({ request, real, responses: { ours } }, earlier) =>
       request.path.includes('/controllerrevisions/') &&
@@ -66,6 +70,7 @@ export const ofFaults: readonly ListedDifference[] = [
   },
   {
     title: 'A patch that removes the apiVersion',
+    topic: 'malformed requests',
     reason:
       'The object keeps the version of the request, or gets 422. Kubernetes reads it as its internal type, or answers 500. For a scale, it records no owner.',
     matches: ({ request, responses }) => movesApiVersion(request) && responses.real.code >= 400,
@@ -73,6 +78,7 @@ export const ofFaults: readonly ListedDifference[] = [
   },
   {
     title: 'Faults that an object already has',
+    topic: 'invalid stored objects',
     reason:
       'They do not refuse a change. In Kubernetes, a pod cannot be changed after a Binding has given it an invalid node or annotation, and neither can an object after a write to its status has given it an invalid generateName, finalizer or size of swap. A pod with two statuses of a container may not be evicted.',
     matches({ request, real }, earlier) {
@@ -92,6 +98,7 @@ export const ofFaults: readonly ListedDifference[] = [
   },
   {
     title: 'Malformed requests',
+    topic: 'malformed requests',
     reason:
       'Kubernetes answers 500 for some errors of the client. Here they get 400, so that clients do not retry, or 403 or 422 for a RuntimeClass whose name fits into no path. The error for a body that is not an object of the kind has other words, and a method that does not fit a path can get 405 in place of 400 or 404, or of 200 for a health check. A time must follow RFC 3339 strictly, and the first one of the year 1 does not count as unset. JSON may begin with a byte order mark, a repeated field replaces the former one as a whole, and half of a surrogate pair is kept.',
     matches: ({ place, responses: { real, ours } }) =>
@@ -106,6 +113,7 @@ export const ofFaults: readonly ListedDifference[] = [
   },
   {
     title: 'A scale that changes nothing',
+    topic: '`managedFields`',
     reason: 'It leaves the owners alone. Kubernetes splits the entry that owns `replicas`, and then loses one half.',
     matches: ({ request, place, responses: { ours } }, earlier) =>
       place === 'isChanged' && isIdleScale({ request, ours }, earlier),
@@ -113,6 +121,7 @@ export const ofFaults: readonly ListedDifference[] = [
   },
   {
     title: 'Panics',
+    topic: 'malformed requests',
     reason:
       'A few patches make kube-apiserver panic, or fail on a field that cannot be merged. So do CEL rules that compare sets of bytes or objects. Here they are answered.',
     matches: ({ responses: { real, ours } }) =>
@@ -124,6 +133,7 @@ export const ofFaults: readonly ListedDifference[] = [
   },
   {
     title: 'Wrong options of an eviction',
+    topic: 'malformed requests',
     reason:
       'They are refused at once. Kubernetes looks at them late, also at an empty uid, may have marked the pod by then, and answers 500 for a repeated dryRun.',
     matches: ({ request, responses }) =>
@@ -135,6 +145,7 @@ export const ofFaults: readonly ListedDifference[] = [
   },
   {
     title: 'List items without their key',
+    topic: '`managedFields`',
     reason: 'Their fields get owners. Kubernetes drops all managedFields of an object with such an item.',
     matches: ({ request, place, real, ours }) =>
       place.endsWith('.managedFields') &&
@@ -144,6 +155,7 @@ export const ofFaults: readonly ListedDifference[] = [
   },
   {
     title: 'Metadata that only the server sets',
+    topic: 'fields that the server sets',
     reason:
       'They are always dropped. Kubernetes repeats `selfLink` in the answer to a dry run, and lets an apply or an update create an object that is being deleted.',
     matches: ({ request, place, ours, responses }) =>
@@ -153,6 +165,7 @@ export const ofFaults: readonly ListedDifference[] = [
   },
   {
     title: 'The QoS class of a new pod',
+    topic: 'fields that the server sets',
     reason:
       'It is always computed. Kubernetes believes the class that a client sends in the status, and ignores the containers beside empty resources of the pod.',
     matches: ({ request, place, real, responses }) =>
@@ -163,6 +176,7 @@ export const ofFaults: readonly ListedDifference[] = [
   },
   {
     title: 'The Service of a webhook',
+    topic: 'texts of errors',
     reason:
       'If its name is missing, Kubernetes asks for its namespace, and the other way round. Here the error is right.',
     matches: ({ real, ours }) =>
@@ -170,6 +184,7 @@ export const ofFaults: readonly ListedDifference[] = [
   },
   {
     title: 'Owners in a mistyped custom resource',
+    topic: '`managedFields`',
     reason:
       'They stay. Kubernetes drops all managedFields if a write has a value of a wrong type that is not refused, and answers 500 to an apply while it is stored.',
     matches: ({ request, place, responses: { real } }) =>
@@ -181,6 +196,7 @@ export const ofFaults: readonly ListedDifference[] = [
   },
   {
     title: 'Changes that nobody sees',
+    topic: 'writes without a visible change',
     reason:
       'They are not stored or counted. Kubernetes does both if it has stored something else than it shows, such as an applied custom resource that it prunes only for reading.',
     matches({ request, place, real, ours, responses }) {
@@ -199,6 +215,7 @@ export const ofFaults: readonly ListedDifference[] = [
   },
   {
     title: 'The turn of a second',
+    topic: 'writes without a visible change',
     reason:
       'A write whose changes are dropped renews the time of its manager if a new second has begun. Kubernetes stores that. Here it is stored only if it changes the order of the managers.',
     matches: ({ place, real, responses }) =>
@@ -209,6 +226,7 @@ export const ofFaults: readonly ListedDifference[] = [
   },
   {
     title: 'Misleading errors about definitions',
+    topic: 'texts of errors',
     reason: 'Kubernetes swaps the name and the namespace of a webhook service, and has errors that follow from others.',
     rewrites: [
       [/(webhookClientConfig\.service\.name)space/g, '$1'],

@@ -22,6 +22,7 @@ const undecodable = /: (json: cannot unmarshal|illegal base64 data|parsing time|
 export const ofGo: readonly ListedDifference[] = [
   {
     title: 'Null for unset fields',
+    topic: 'unset and empty fields',
     reason:
       'Go writes null for some unset times, lists and pointers. Clients read null and absence in the same way. In Kubernetes, such a null has an owner, a JSON patch can name or move it, and an apply without it changes a reference or the conditions of a Job.',
     adjust(real, ours, { path }) {
@@ -32,6 +33,7 @@ export const ofGo: readonly ListedDifference[] = [
   },
   {
     title: "Go's types in messages",
+    topic: 'texts of errors',
     reason:
       "Kubernetes prints its internal structs, their differences, the names of Go types, and errors of Go's parsers.",
     rewrites: [
@@ -52,6 +54,7 @@ export const ofGo: readonly ListedDifference[] = [
   },
   {
     title: 'Several faults',
+    topic: 'texts of errors',
     reason:
       'The error may name another fault if a read has several wrong options, if a body has several values of wrong types or forms, if a wrong Service asks for a node port that is taken, or if several embedded objects are malformed. Kubernetes picks one of the last at random.',
     matches({ request: { method, query = {}, headers = {}, edits = [] }, responses: { real, ours } }) {
@@ -74,6 +77,7 @@ export const ofGo: readonly ListedDifference[] = [
   },
   {
     title: 'Random orders',
+    topic: 'order of lists',
     reason:
       'In Kubernetes, hash maps decide the order of conflicts, of the rules in a review and of the finalizers of a deleted namespace, the binding that a review names, which of several equally expensive CEL rules an error names, and the indexes in errors about the volumes for the claims of a StatefulSet.',
     matches({ request, place, real, ours, responses }) {
@@ -90,6 +94,7 @@ export const ofGo: readonly ListedDifference[] = [
   },
   {
     title: 'Empty lists and maps',
+    topic: 'unset and empty fields',
     reason:
       'They count as absent. Kubernetes does not store them either, but may count a new generation or owner for one, and refuses one in a few places.',
     matches(difference, earlier) {
@@ -111,11 +116,13 @@ export const ofGo: readonly ListedDifference[] = [
   },
   {
     title: 'Keys in storage errors',
+    topic: 'texts of errors',
     reason: 'The error about a wrong uid names the key of the object, which has the API group here.',
     rewrites: [[/(Code: 4, Key: )[^,]+/g, '$1<key>']],
   },
   {
     title: 'Another spelling of a quantity',
+    topic: 'writes without a visible change',
     reason:
       'It is no change. In a list with one owner as a whole, Kubernetes compares its structs, so `1000m` in place of `1` takes the list over.',
     matches: (difference) =>
@@ -125,6 +132,7 @@ export const ofGo: readonly ListedDifference[] = [
   },
   {
     title: 'Errors of the CEL compiler',
+    topic: 'CEL',
     reason:
       'Only the first error of an expression is reported, and syntax errors and object types have other words. A missing overload is not named.',
     rewrites: [
@@ -137,11 +145,13 @@ export const ofGo: readonly ListedDifference[] = [
   },
   {
     title: 'Corners of CEL',
+    topic: 'CEL',
     reason:
       'Here a wrong conversion of a constant fails at run time, and all libraries are there in each version. Values of different types are unequal, also lists and objects of the request. `isInteger` holds for each whole quantity such as `1.5Gi`, and none exceeds 63 bits. An int is compared exactly with a double, strings are ordered by UTF-16, and the sum of no durations is 0. `orValue` needs an optional. Errors about malformed URLs, addresses, versions and keys have other words, as do the results for the URLs `*` and `//a/b`, and for times in a zone near the years 1 and 9999.',
   },
   {
     title: 'Unknown fields',
+    topic: 'unknown fields',
     reason:
       'They are named in the order of the client. Kubernetes drops them without a warning below items and additionalProperties of a schema. After a strategic patch, it leaves the keys of maps out of their paths.',
     adjust(real, ours, request) {

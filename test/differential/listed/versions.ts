@@ -14,6 +14,7 @@ const ruleMessages = 'failed rule|is not allowed|padded|computed|1 of a';
 export const ofVersions: readonly ListedDifference[] = [
   {
     title: 'Resizing',
+    topic: 'an emulated older version',
     reason:
       'Version 1.34 refuses it for every container with claims. It lets it add claims, and any resource to a container without requests or limits.',
     matches({ request, real, ours }, earlier) {
@@ -28,6 +29,7 @@ export const ofVersions: readonly ListedDifference[] = [
   },
   {
     title: 'Metadata in a write to the status',
+    topic: 'an emulated older version',
     reason: 'As in 1.36, the writer does not own metadata that it cannot change. In 1.34, it does for some kinds.',
     matches: ({ request, place, responses: { real } }) =>
       /\/(kites|resourceclaims|volumeattachments)\/.*\/status$/.test(request.path) &&
@@ -40,18 +42,21 @@ export const ofVersions: readonly ListedDifference[] = [
   },
   {
     title: 'Errors of dynamic resource allocation',
+    topic: 'an emulated older version',
     reason:
       'They are those of 1.36. Errors about repeated items and about the names of attributes have other places and words, and an empty driver, a changed spec and a request with both forms have only one error. Tolerations of results are checked.',
     matches: isRewordedDeviceError,
   },
   {
     title: 'Gated fields of devices',
+    topic: 'an emulated older version',
     reason:
       'They are dropped first, as in 1.36. Version 1.34 keeps `distinctAttribute` and tolerations, and counts a generation or matches a status with other fields before it drops them.',
     matches: isAboutGatedDeviceField,
   },
   {
     title: 'Columns of 1.36',
+    topic: 'an emulated older version',
     reason: 'ServiceAccounts have no column Secrets. Rows of pods have no conditions.',
     matches: ({ request, place }) =>
       /\.rows\[\d+\]\.conditions$/.test(place) ||
@@ -59,6 +64,7 @@ export const ofVersions: readonly ListedDifference[] = [
   },
   {
     title: 'The status of ServiceCIDRs',
+    topic: 'an emulated older version',
     reason: 'As in 1.36, only the subresource changes it, and changes nothing else, whichever version is emulated.',
     matches: ({ request, place, responses: { real } }) =>
       request.path.includes('/servicecidrs') &&
@@ -66,6 +72,7 @@ export const ofVersions: readonly ListedDifference[] = [
   },
   {
     title: 'Initial objects',
+    topic: 'initial objects',
     reason:
       'The roles of components are those of 1.36, and admin, edit and view have their rules without a controller. Some objects have other field managers. API servers have no Leases. Under envtest, the target port of the Service kubernetes is 443.',
     matches: ({ request: { path }, place }) =>
@@ -75,6 +82,7 @@ export const ofVersions: readonly ListedDifference[] = [
   },
   {
     title: 'The wording of 1.36',
+    topic: 'an emulated older version',
     reason:
       'An emulated version changes what is served, but not the texts, as in kube-apiserver. For example, a broken CEL rule shows the value instead of its type.',
     rewrites: [
@@ -91,6 +99,7 @@ export const ofVersions: readonly ListedDifference[] = [
   },
   {
     title: 'Custom kinds follow 1.36',
+    topic: 'an emulated older version',
     reason: 'Since 1.35, formats are checked for all types.',
     matches: ({ place, ours, responses }) =>
       (place === 'warning' && /unrecognized format/.test(ours)) ||
