@@ -3,14 +3,18 @@
  *
  *   npm run sim -- --seeds 1000 [--from 1] [--scenario store] [--threads 2]
  *   npm run sim -- --scenario store --seed 42 --trace        repeats one seed and prints its events
+ *   npm run sim -- search [--from 1] [--times 1]             runs all scenarios, and demands their marks
+ *   npm run sim -- corpus [--candidates 20]                  chooses the seeds of `npm test` again
  *
  * If an invariant is violated, exits with 1 and prints the command that repeats the run.
  */
+import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { Command, InvalidArgumentError } from 'commander';
+import { chooseSeeds, corpusFile } from '../test/sim/corpus.ts';
 import { describeViolation, type Scenario, type ScenarioResult } from '../test/sim/scenario.ts';
 import { scenarios } from '../test/sim/scenarios/scenarios.ts';
-import { runSeeds, type SeedSummary } from '../test/sim/seeds.ts';
+import { runSeeds, type SeedSummary, seedRange, spareSeedRange } from '../test/sim/seeds.ts';
 import { tallyText } from '../test/sim/tally.ts';
 
 interface Options {
@@ -22,7 +26,8 @@ interface Options {
   readonly threads: number;
 }
 
-const options = new Command('npm run sim --')
+const program = new Command('npm run sim --')
+  .enablePositionalOptions()
   .description('Runs seeds of a simulated scenario and says what was injected.')
   .option('--scenario <name>', [...scenarios.keys()].join(' or '), scenarioOf, scenarioOf('store'))
   .option('--seeds <count>', 'how many seeds', wholeNumber, 200)
@@ -30,10 +35,58 @@ const options = new Command('npm run sim --')
   .option('--seed <seed>', 'this one seed, on this thread', wholeNumber)
   .option('--trace', 'tell what happens, with --seed')
   .option('--threads <count>', 'threads that run seeds', wholeNumber, availableParallelism())
-  .parse()
-  .opts<Options>();
+  .action(async (options: Options) => {
+    const hasPassed = await (options.seed === undefined ? runMany(options) : runOne(options, options.seed));
+    process.exitCode = hasPassed ? 0 : 1;
+  });
+program
+  .command('search')
+  .description('Runs all scenarios, and fails for a violation or for a mark that no seed reaches.')
+  .option('--from <seed>', 'the first seed', wholeNumber, 1)
+  .option('--times <count>', 'multiplies the numbers of seeds', wholeNumber, 1)
+  .action(search);
+program
+  .command('corpus')
+  .description(`Writes cheap seeds that reach all marks to ${corpusFile}.`)
+  .option('--candidates <count>', 'the seeds of each scenario to choose from, at least', wholeNumber, 20)
+  .action(writeCorpus);
+await program.parseAsync();
 
-process.exitCode = (await (options.seed === undefined ? runMany(options) : runOne(options, options.seed))) ? 0 : 1;
+async function search({ from, times }: { readonly from: number; readonly times: number }): Promise<void> {
+  for (const scenario of scenarios.values()) await runUntilMarks(scenario, from, scenario.searchSeeds * times);
+  if (process.exitCode === 1)
+    console.error(`To repeat the search: npm run sim -- search --from ${from} --times ${times}`);
+}
+
+async function writeCorpus({ candidates }: { readonly candidates: number }): Promise<void> {
+  const lines: string[] = [];
+  for (const scenario of scenarios.values()) {
+    const seeds = chooseSeeds(await runUntilMarks(scenario, 1, candidates), scenario.expectedMarks);
+    lines.push(`  "${scenario.name}": [${seeds.join(', ')}]`);
+  }
+  if (process.exitCode !== 1) writeFileSync(corpusFile, `{\n${lines.join(',\n')}\n}\n`);
+}
+
+/** Runs `count` seeds, and more while a mark is missing. Sets the exit code for a violation or a missing mark. */
+async function runUntilMarks(scenario: Scenario, from: number, count: number): Promise<readonly ScenarioResult[]> {
+  const startedMs = Date.now();
+  const results: ScenarioResult[] = [];
+  const summary = await runSeeds(scenario, {
+    seeds: seedRange(from, count),
+    spareSeeds: spareSeedRange(scenario, from + count),
+    threads: availableParallelism(),
+    onResult: (result) => results.push(result),
+  });
+  const reached = scenario.expectedMarks.map((mark) => `${mark} ${results.filter(({ marks }) => marks[mark]).length}`);
+  console.log(`${scenario.name}: ${summary.seeds} seeds from ${from} in ${seconds(Date.now() - startedMs)} s`);
+  console.log(`  seeds with each mark: ${reached.join(', ')}`);
+  const missing = summary.missing(scenario.expectedMarks).map((mark) => `${scenario.name}: no seed reached "${mark}"`);
+  for (const failure of [...summary.describeFailures(), ...missing]) {
+    console.error(failure);
+    process.exitCode = 1;
+  }
+  return results;
+}
 
 async function runOne({ scenario, trace }: Options, seed: number): Promise<boolean> {
   const result = await scenario.run(seed, trace === true ? (line) => console.log(line) : undefined);
@@ -55,7 +108,7 @@ async function runMany({ scenario, seeds, from, threads }: Options): Promise<boo
     console.log(progressText(soFar, seeds, startedMs));
   };
   const failuresMax = Number.POSITIVE_INFINITY;
-  const summary = await runSeeds(scenario, { from, count: seeds, threads, failuresMax, onResult });
+  const summary = await runSeeds(scenario, { seeds: seedRange(from, seeds), threads, failuresMax, onResult });
   console.log(progressText(summary, seeds, startedMs));
   console.log(`injected: ${tallyText(summary.injected.toRecord())}`);
   console.log(`reached: ${tallyText(summary.marks.toRecord())}`);

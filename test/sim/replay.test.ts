@@ -2,8 +2,9 @@
  * The same seed gives exactly the same run, and another seed gives a different one. So a seed is a complete bug report.
  */
 import { expect, test } from 'vitest';
-import { replayCommand } from './scenario.ts';
-import { clusterScenario, storeScenario } from './scenarios/scenarios.ts';
+import { replayCommand, type ScenarioResult } from './scenario.ts';
+import { clusterScenario, mastersScenario, storeScenario } from './scenarios/scenarios.ts';
+import { runSeeds } from './seeds.ts';
 
 test('a seed of the store scenario gives the same run twice', async () => {
   const first = await storeScenario.run(3);
@@ -17,6 +18,13 @@ test('a seed of the cluster scenario gives the same run twice, user code include
   const first = await clusterScenario.run(2);
   expect(await clusterScenario.run(2)).toEqual(first);
   expect(first.traceHash).toMatch(/^[0-9a-f]{16}$/);
+});
+
+test('a seed gives the same run, whatever ran on its thread before', async () => {
+  const results: ScenarioResult[] = [];
+  await runSeeds(mastersScenario, { seeds: [1, 2, 1], onResult: (result) => results.push(result) });
+  expect(results).toHaveLength(3);
+  expect(results[2]).toEqual(results[0]);
 });
 
 test('two seeds give two runs', async () => {

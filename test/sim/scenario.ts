@@ -2,7 +2,6 @@
  * The type of simulated scenarios. A scenario receives a seed and returns a verdict with all injected faults and
  * reached marks. The test suite and `npm run sim` run the same scenarios.
  */
-import type { Trial } from '../../src/lab/core/engine/trial.ts';
 import { tallyText } from './tally.ts';
 
 export interface ScenarioResult {
@@ -31,7 +30,8 @@ export interface Scenario {
   readonly name: string;
   /** Marks that a run over many seeds must reach. */
   readonly expectedMarks: readonly string[];
-  trial(seed: number): Trial;
+  /** The number of seeds in `npm run sim -- search`. */
+  readonly searchSeeds: number;
   run(seed: number, trace?: Trace): Promise<ScenarioResult>;
 }
 

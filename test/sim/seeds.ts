@@ -44,8 +44,9 @@ const youngMegabytes = 16;
 const seedTimeoutMs = 600_000;
 
 export interface SeedOptions {
-  readonly from: number;
-  readonly count: number;
+  readonly seeds: readonly number[];
+  /** Further seeds, which run only while a mark of the scenario is missing. */
+  readonly spareSeeds?: readonly number[];
   /** Default: one. */
   readonly threads?: number;
   /** No seed is begun any more once so many have failed. Default: 3, which say enough. */
@@ -57,29 +58,37 @@ export interface SeedOptions {
 /** The threads stay for a moment, so that the next scenario finds their code compiled. */
 const pools = new Map<number, WorkerPool>();
 
+/** Returns `count` seeds in a row. */
+export function seedRange(from: number, count: number): number[] {
+  return Array.from({ length: count }, (_, index) => from + index);
+}
+
+/** Returns enough seeds that a mark which none of them reaches is lost, and not just rare. */
+export function spareSeedRange({ searchSeeds }: Scenario, from: number): number[] {
+  return seedRange(from, 3 * searchSeeds);
+}
+
 /** Runs seeds of a scenario, each a universe of its own on one of the pool's threads. Rejects when a run throws. */
-export async function runSeeds({ name: scenario }: Scenario, options: SeedOptions): Promise<SeedSummary> {
-  const { from, count, threads = 1, failuresMax = 3, onResult } = options;
+export async function runSeeds(
+  { name: scenario, expectedMarks }: Scenario,
+  options: SeedOptions,
+): Promise<SeedSummary> {
+  const { seeds, spareSeeds = [], threads = 1, failuresMax = 3, onResult } = options;
   // Holds for threads that start from now on.
   setFlagsFromString(`--min-semi-space-size=${youngMegabytes}`);
   const pool = pools.get(threads) ?? new WorkerPool('#workers/run-seed', threads);
   pools.set(threads, pool);
   const summary = new SeedSummary();
-  const run = (task: SeedTask): Promise<ScenarioResult> =>
-    pool.run<SeedTask, ScenarioResult>('runSeed', task, seedTimeoutMs).catch((cause: Error) => {
-      throw new Error(`${scenario}, seed ${task.seed}: ${cause.message}\n  replay: ${replayCommand(task)}`, { cause });
+  const run = async (seed: number): Promise<void> => {
+    const task = { scenario, seed };
+    const result = await pool.run<SeedTask, ScenarioResult>('runSeed', task, seedTimeoutMs).catch((cause: Error) => {
+      throw new Error(`${scenario}, seed ${seed}: ${cause.message}\n  replay: ${replayCommand(task)}`, { cause });
     });
-  await runEach(
-    Array.from({ length: count }, (_, index) => ({ scenario, seed: from + index })),
-    run,
-    {
-      threads,
-      isOver: () => summary.failures.length >= failuresMax,
-      onResult: (_task, result) => {
-        summary.add(result);
-        onResult?.(result, summary);
-      },
-    },
-  );
+    summary.add(result);
+    onResult?.(result, summary);
+  };
+  const hasFailed = (): boolean => summary.failures.length >= failuresMax;
+  await runEach(seeds, run, { threads, isOver: hasFailed });
+  await runEach(spareSeeds, run, { threads, isOver: () => hasFailed() || summary.missing(expectedMarks).length === 0 });
   return summary;
 }

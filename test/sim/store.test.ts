@@ -9,10 +9,13 @@ import { SimulatedDisk } from '../../src/runtime/sim/simulated-disk.ts';
 import { segmentFile } from '../../src/store/replica/disk-plan.ts';
 import { decodeSegmentLengths, segmentLengthsFile } from '../../src/store/replica/segment-lengths.ts';
 import { storeScenario } from './scenarios/scenarios.ts';
-import { runSeeds } from './seeds.ts';
+import { runSeeds, seedRange, spareSeedRange } from './seeds.ts';
 
 test('the store keeps its promises under faults, for seeds 1 to 12', async () => {
-  const summary = await runSeeds(storeScenario, { from: 1, count: 12 });
+  const summary = await runSeeds(storeScenario, {
+    seeds: seedRange(1, 12),
+    spareSeeds: spareSeedRange(storeScenario, 13),
+  });
   expect(summary.describeFailures()).toEqual([]);
   // Seeds in which nothing interesting happened would prove nothing.
   expect(summary.missing(storeScenario.expectedMarks)).toEqual([]);

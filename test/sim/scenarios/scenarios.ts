@@ -7,22 +7,23 @@ import type { FaultStep } from '../../../src/cluster/core/faults/plan.ts';
 import type { FaultReport } from '../../../src/cluster/core/faults/report.ts';
 import type { SimulatedFabric } from '../../../src/cluster/fabric/simulated-fabric.ts';
 import type { ClusterOptions } from '../../../src/cluster/options/options.ts';
-import type { ApiRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
-import { raftMessageOf } from '../../../src/lab/core/engine/flood.ts';
+import { convergenceClaims } from '../../../src/lab/core/checks/convergence.ts';
 import type { Trial } from '../../../src/lab/core/engine/trial.ts';
 import { undecidedOf, violationsOf } from '../../../src/lab/core/engine/violation.ts';
 import type { FaultChoice } from '../../../src/lab/core/fuzz/draw-faults.ts';
 import { drawChoice, drawLasting, drawSteps, faultChoices } from '../../../src/lab/core/fuzz/draw-faults.ts';
-import { rareMessage } from '../../../src/lab/core/fuzz/rare-situations.ts';
 import { writeFailure } from '../../../src/lab/engine/failure-file.ts';
 import { runTrial } from '../../../src/lab/engine/run-trial.ts';
 import { bareCluster, paced } from '../../../src/lab/stress/catalog.ts';
-import { operation } from '../../../src/runtime/host/envelope.ts';
-import type { SentMessage } from '../../../src/runtime/host/inspector.ts';
 import type { Scenario, ScenarioResult, Trace } from '../scenario.ts';
 import { Tally } from '../tally.ts';
+import { ClusterMarks } from './marks.ts';
 
-interface Design {
+interface TrialScenario extends Scenario {
+  trial(seed: number): Trial;
+}
+
+interface Design extends Omit<Scenario, 'run'> {
   readonly masters: readonly number[];
   readonly nodes: readonly number[];
   readonly workloads: Parameters<typeof paced>[0];
@@ -36,50 +37,76 @@ const majorityChance = 0.3;
 const lastingChance = 0.4;
 
 /** Sizes are small, so that snapshots, compactions and new segments are frequent. */
-export const storeScenario = scenarioOf(
-  'store',
-  ['a snapshot sent to a follower', 'a refused vote', 'compacted', 'leaseNotFound', 'outcomeUnknown', 'stopped'],
-  {
-    masters: [1, 3, 3, 3, 3, 5],
-    nodes: [0],
-    workloads: ['registers', 'transfers', 'leases', 'elections', 'handovers', 'ranges'],
-    cluster: (random) => ({
-      ...bareCluster,
-      store: {
-        snapshotEveryEntries: random.integer(10, 80),
-        catchUpEntries: random.pick([0, 5, 20, 100]),
-        segmentBytesMax: random.pick([500, 2_000, 20_000]),
-        requestTimeoutMs: random.pick([500, 1_500]),
-        leaseCheckpointMs: random.pick([150, 700, 60_000]),
-        historyMs: random.pick([800, 60_000]),
-      },
-    }),
-  },
-);
+export const storeScenario = trialScenario({
+  name: 'store',
+  searchSeeds: 60,
+  expectedMarks: [
+    'leader killed',
+    'majority killed',
+    'a snapshot sent to a follower',
+    'a refused vote',
+    'compacted',
+    'leaseNotFound',
+    'outcomeUnknown',
+    'stopped',
+  ],
+  masters: [1, 3, 3, 3, 3, 5],
+  nodes: [0],
+  workloads: ['registers', 'transfers', 'leases', 'elections', 'handovers', 'ranges'],
+  cluster: (random) => ({
+    ...bareCluster,
+    store: {
+      snapshotEveryEntries: random.integer(10, 80),
+      catchUpEntries: random.pick([0, 5, 20, 100]),
+      segmentBytesMax: random.pick([500, 2_000, 20_000]),
+      requestTimeoutMs: random.pick([500, 1_500]),
+      leaseCheckpointMs: random.pick([150, 700, 60_000]),
+      historyMs: random.pick([800, 60_000]),
+    },
+  }),
+});
 
-export const clusterScenario = scenarioOf(
-  'cluster',
-  ['patch deployments', 'status 504', 'evicted by the node controller'],
-  {
-    masters: [3],
-    nodes: [3, 4, 5],
-    workloads: ['apps', 'reads'],
-  },
-);
+export const clusterScenario = trialScenario({
+  name: 'cluster',
+  searchSeeds: 60,
+  expectedMarks: [
+    'leader killed',
+    'majority killed',
+    'rolled deployments',
+    'evicted by the node controller',
+    'status 504',
+    'converged',
+  ],
+  masters: [3],
+  nodes: [3, 4, 5],
+  workloads: ['apps', 'reads'],
+});
 
 /** With these faults, the pods on the last node must not be disturbed. */
-export const workloadsScenario = scenarioOf(
-  'workloads',
-  ['patch deployments', 'patch statefulsets', 'patch daemonsets', 'create pods/eviction', 'create volumeattachments'],
-  {
-    masters: [3],
-    nodes: [3, 4, 5],
-    workloads: ['apps', 'service', 'reads'],
-    faults: ['kill', 'pause', 'isolate', 'partition'],
-  },
-);
+const workloadsScenario = trialScenario({
+  name: 'workloads',
+  searchSeeds: 40,
+  expectedMarks: [
+    'leader killed',
+    'rolled deployments',
+    'rolled statefulsets',
+    'rolled daemonsets',
+    'evicted by request',
+    'drained',
+    'disk attachment requested',
+    'evicted by the node controller',
+    'converged',
+  ],
+  masters: [3],
+  nodes: [3, 4, 5],
+  workloads: ['apps', 'service', 'reads'],
+  faults: ['kill', 'pause', 'isolate', 'partition'],
+});
 
-export const mastersScenario = scenarioOf('masters', ['masterAdded', 'masterRemoved'], {
+export const mastersScenario = trialScenario({
+  name: 'masters',
+  searchSeeds: 30,
+  expectedMarks: ['masterAdded', 'masterRemoved', 'leader removed', 'converged'],
   masters: [1, 1, 2, 3],
   nodes: [1],
   workloads: ['masters', 'registers', 'counters', 'pods', 'reads'],
@@ -90,9 +117,10 @@ export const scenarios: ReadonlyMap<string, Scenario> = new Map(
   [storeScenario, clusterScenario, workloadsScenario, mastersScenario].map((one) => [one.name, one]),
 );
 
-function scenarioOf(name: string, expectedMarks: readonly string[], design: Design): Scenario {
+function trialScenario(design: Design): TrialScenario {
+  const { name, searchSeeds, expectedMarks } = design;
   const trial = (seed: number): Trial => drawTrial(design, seed);
-  return { name, expectedMarks, trial, run: (seed, trace) => run(name, trial(seed), trace) };
+  return { name, searchSeeds, expectedMarks, trial, run: (seed, trace) => run(name, trial(seed), trace) };
 }
 
 function drawTrial(design: Design, seed: number): Trial {
@@ -128,22 +156,24 @@ function drawTrial(design: Design, seed: number): Trial {
 }
 
 async function run(scenario: string, trial: Trial, trace: Trace = () => {}): Promise<ScenarioResult> {
-  const marks = new Tally();
+  const marks = new ClusterMarks();
   let [virtualMs, steps] = [0, 0];
   const onCluster = (cluster: Cluster): void => {
     const { reports } = runningOf(cluster);
     const say = (line: string): void => trace(`${cluster.nowMs().toFixed(1).padStart(9)} ${line}`);
-    reports.events$.subscribe(({ type }) => marks.add(type));
+    reports.events$.subscribe((event) => marks.takeEvent(event, cluster.masters()));
     reports.logs$.subscribe(({ actor, level, message, fields }) => {
       if (level !== 'debug') say(`${actor} ${level} ${message} ${JSON.stringify(fields)}`);
     });
     (partsOf(cluster).fabric as SimulatedFabric).universe.messages.listeners.add((message) => {
       [virtualMs, steps] = [message.atMs, message.number];
-      for (const mark of marksOf(message)) marks.add(mark);
+      marks.takeMessage(message);
     });
   };
   const { verdict, trace: traceHash } = await runTrial(trial, { onCluster });
   trace(verdict.text);
+  if (verdict.findings.some(({ claim, outcome }) => claim === convergenceClaims.pods && outcome === 'holds'))
+    marks.reached.add('converged');
   const found = [...violationsOf(verdict), ...undecidedOf(verdict)];
   const [violation] = found;
   const file = violation && writeFailure(`${scenario}-${trial.seed}.json`, { trial, trace: traceHash, violation });
@@ -154,7 +184,7 @@ async function run(scenario: string, trial: Trial, trace: Trace = () => {}): Pro
     seed: trial.seed ?? 0,
     options: trial.options,
     injected: injected.toRecord(),
-    marks: marks.toRecord(),
+    marks: marks.reached.toRecord(),
     operations: Object.fromEntries(
       verdict.workloads.map(({ workload, outcomes }) => [workload, outcomes.done?.count ?? 0]),
     ),
@@ -164,22 +194,4 @@ async function run(scenario: string, trial: Trial, trace: Trace = () => {}): Pro
     violations: found.map(({ claim, text }) => `${claim}: ${text}`),
     ...(file === undefined ? {} : { file }),
   };
-}
-
-/** Names the writes of workloads and of volumes, rare messages, errors of stores and API servers, and evictions. */
-function marksOf({ envelope }: SentMessage): readonly string[] {
-  const rare = rareMessage(envelope, raftMessageOf(envelope));
-  if (rare !== null) return [rare];
-  const reply = (envelope[0] === operation.reply && envelope[2]) || {};
-  const { status, error } = reply as { status?: unknown; error?: { code: string } };
-  if (typeof status === 'number' && status >= 500) return [`status ${status}`];
-  if (error !== undefined) return [error.code];
-  const request =
-    envelope[0] === operation.ask && envelope[6].type === 'call' ? (envelope[6].request as ApiRequest) : null;
-  if (request?.type !== 'resource') return [];
-  const { verb, resource, subresource, userAgent } = request;
-  if (verb === 'delete' && resource === 'pods' && userAgent.includes('node-controller'))
-    return ['evicted by the node controller'];
-  const mark = `${verb} ${resource}${subresource && `/${subresource}`}`;
-  return /^(create|patch) (\w+sets|deployments|jobs|volumeattachments|pods\/eviction)$/.test(mark) ? [mark] : [];
 }
