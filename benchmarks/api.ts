@@ -1,6 +1,6 @@
 /** Measures the Kubernetes API over HTTPS: requests a second, and the delay of watches. `npm run bench -- api`. */
 import { Cluster } from '../src/index.ts';
-import { EtcdServers, hasEtcd } from '../test/threads/etcd-servers.ts';
+import { EtcdServers, hasEtcd } from '../test/external/etcd/etcd-servers.ts';
 import type { ApiAddress } from './api-client.ts';
 import { measureRequests, measureWatches } from './api-load.ts';
 import { startByCommand } from './command-cluster.ts';

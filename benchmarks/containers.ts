@@ -1,7 +1,7 @@
 /**
  * Measures Linux containers: how soon a pod runs, alone and with many others, how long an image takes compared with
  * podman, and requests to a Service compared with those to its pod. `npm run bench -- containers`. Needs root and the
- * packages that test/kubectl/debian-images.ts names.
+ * packages that test/external/containers/debian-images.ts names.
  */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -12,7 +12,7 @@ import { promisify } from 'node:util';
 import { Cluster } from '../src/index.ts';
 import type { Pod } from '../src/kubernetes/kinds/pod/types.ts';
 import { obstacleToContainers } from '../src/platform/io/linux/node-namespaces.ts';
-import { ImageRoot, missingPackages } from '../test/kubectl/debian-images.ts';
+import { ImageRoot, missingPackages } from '../test/external/containers/debian-images.ts';
 import { type Compared, client, server } from './services.ts';
 import { type Figure, median, quantile } from './statistics.ts';
 

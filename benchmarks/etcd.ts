@@ -9,7 +9,7 @@ import { Client, credentials } from '@grpc/grpc-js';
 import { Cluster } from '../src/index.ts';
 import { putRequest, rangeRequest, transactionRequest } from '../src/store/etcd/messages.ts';
 import { type WatchResponse, watchRequest, watchResponse } from '../src/store/etcd/watch-messages.ts';
-import { EtcdServers, hasEtcd } from '../test/threads/etcd-servers.ts';
+import { EtcdServers, hasEtcd } from '../test/external/etcd/etcd-servers.ts';
 import type { Figure } from './statistics.ts';
 
 interface Place {

@@ -3,7 +3,7 @@
  * `npm run bench -- programs`.
  */
 import { performance } from 'node:perf_hooks';
-import { RuntimeHarness } from '../test/threads/runtime-harness.ts';
+import { RuntimeHarness } from '../test/integration/platform/runtime-harness.ts';
 import { type Figure, median } from './statistics.ts';
 
 const containers = 20;

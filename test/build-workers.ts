@@ -6,7 +6,7 @@ const builtVariable = 'THREEMASTER_WORKERS_BUILT';
 
 export default function setup(): void {
   if (process.env[builtVariable] !== undefined) return;
-  const folders = ['test/threads/workers', 'test/sim/workers'];
+  const folders = ['test/integration/platform/workers', 'test/sim/workers'];
   execFileSync(process.execPath, ['scripts/run.mjs', 'scripts/build.ts', ...folders], { stdio: 'inherit' });
   process.env[builtVariable] = 'yes';
 }

@@ -11,7 +11,7 @@ import { ProgramRuntime } from '../../../src/node/containers/real/program-runtim
 import type { RuntimeInput } from '../../../src/node/kubelet/container-runtime.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import type { ProgramsCommand, ProgramsEvent } from '../../../src/runtime/ports/programs-port.ts';
-import { containerConfig } from '../../threads/runtime-harness.ts';
+import { containerConfig } from '../../integration/platform/runtime-harness.ts';
 
 const step = fc.record({
   type: fc.constantFrom(

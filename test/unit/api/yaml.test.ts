@@ -1,5 +1,5 @@
 /**
- * YAML as kubectl and kube-apiserver read and write it (sigs.k8s.io/yaml). test/kubectl/yaml.test.ts compares many more
+ * YAML as kubectl and kube-apiserver read and write it (sigs.k8s.io/yaml). test/external/kubectl/yaml.test.ts compares many more
  * texts with kubectl itself.
  */
 import { describe, expect, test } from 'vitest';

@@ -9,7 +9,7 @@ import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import { Memo } from '../../../src/runtime/actor/memo.ts';
 import type { RequestOf } from '../../../src/runtime/actor/protocol.ts';
 import type { ProgramsCommand, ProgramsEvent } from '../../../src/runtime/ports/programs-port.ts';
-import { containerConfig } from '../../threads/runtime-harness.ts';
+import { containerConfig } from '../../integration/platform/runtime-harness.ts';
 
 type Asks = RuntimeProtocol['asks'];
 

@@ -1,5 +1,5 @@
 /**
- * The language of the shell: the parsing of scripts, arithmetic, patterns. test/threads/runtime-worker.test.ts tests
+ * The language of the shell: the parsing of scripts, arithmetic, patterns. test/integration/platform/runtime-worker.test.ts tests
  * running them.
  */
 import { describe, expect, test } from 'vitest';

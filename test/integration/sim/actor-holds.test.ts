@@ -1,0 +1,63 @@
+/** Locks and leaderships of spawned actors that are paused for longer than their leases. */
+import { expect, test } from 'vitest';
+import { Cluster } from '../../../src/index.ts';
+import { builtActor } from './built-actor.ts';
+
+interface Owner {
+  readonly data: { readonly by: string; readonly token: string };
+}
+
+test.each([
+  ['lock$', 1],
+  ['lock$', 2],
+  ['leadership$', 1],
+  ['leadership$', 2],
+] as const)('%s, seed %i: an actor writes nothing after another one has taken over', async (args, seed) => {
+  const holder = await builtActor(new URL('./holding-actor.ts', import.meta.url));
+  await using cluster = await Cluster.start({ masters: 3, nodes: 0, simulated: { seed } });
+  await cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'owner' } });
+  const actors = new Map<string, Awaited<ReturnType<Cluster['spawn']>>>();
+  for (const name of ['alice', 'bob']) actors.set(name, await cluster.spawn(name, holder, { args }));
+  const tokens: number[] = [];
+  cluster.api.watch<Owner>('configmaps', { name: 'owner' }).subscribe(({ object: { data } }) => {
+    if (data?.token !== undefined) tokens.push(Number(data.token));
+  });
+  await cluster.sleep(3_000);
+  const ownerNow = async (): Promise<string> => (await cluster.api.get<Owner>('configmap/owner')).data.by;
+  const first = await ownerNow();
+  await cluster.pause(first, { forMs: 4_000 });
+  await cluster.sleep(8_000);
+  expect(await ownerNow()).not.toBe(first);
+  expect(tokens).toEqual(tokens.toSorted((one, other) => one - other));
+  expect(new Set(tokens).size).toBe(2);
+  expect(await actors.get(first)?.ask<string[]>('refusals')).toEqual(expect.not.arrayContaining(['TypeError']));
+});
+
+test('programs and actors wait for the same lock, and an actor releases it when it stops', async () => {
+  const holder = await builtActor(new URL('./holding-actor.ts', import.meta.url));
+  await using cluster = await Cluster.start({ masters: 3, nodes: 0, simulated: { seed: 3 } });
+  await cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'owner' } });
+  const own = await cluster.acquireLock('job');
+  const actor = await cluster.spawn('alice', holder, { args: 'lock$' });
+  await cluster.sleep(3_000);
+  expect((await cluster.api.get<Partial<Owner>>('configmap/owner')).data).toBe(undefined);
+  await own.release();
+  const releasedMs = cluster.nowMs();
+  await cluster.waitFor<Owner>('configmap/owner', ({ data }) => data?.by === 'alice');
+  expect(cluster.nowMs() - releasedMs).toBeLessThan(500);
+  expect(await cluster.tryLock('job')).toBe(null);
+  const stoppedMs = cluster.nowMs();
+  await actor.stop();
+  await (await cluster.acquireLock('job')).release();
+  expect(cluster.nowMs() - stoppedMs).toBeLessThan(1_000);
+});
+
+test('an actor tells another one something', async () => {
+  const holder = await builtActor(new URL('./holding-actor.ts', import.meta.url));
+  await using cluster = await Cluster.start({ masters: 1, nodes: 0, simulated: { seed: 4 } });
+  const options = { args: 'lock$' };
+  const [alice, bob] = [await cluster.spawn('alice', holder, options), await cluster.spawn('bob', holder, options)];
+  alice.tell('greet', 'bob');
+  await cluster.sleep(100);
+  expect(await bob.ask('greetings')).toEqual(['alice']);
+});

@@ -1,0 +1,44 @@
+/** A master that loses a part of its messages can still renew its leases, but cannot do the work of a leader. */
+import { expect, test } from 'vitest';
+import { runningOf } from '../../../../src/cluster/cluster.ts';
+import { Cluster } from '../../../../src/index.ts';
+import type { FaultRule } from '../../../../src/runtime/host/faults.ts';
+
+/** Returns who has stepped down for lossy links within a time, while master-0 leads all but the store. */
+async function stepDowns(rules: readonly FaultRule[], forMs: number): Promise<readonly string[]> {
+  const options = { masters: 3, nodes: 0, controllers: ['replicaset-controller'], timing: { roleLeaseSeconds: 15 } };
+  await using cluster = await Cluster.start({ simulated: { seed: 1 }, ...options });
+  await cluster.kill('master-0/store');
+  await cluster.store.put('elected', 'another');
+  await cluster.restart('master-0/store');
+  const actors: string[] = [];
+  runningOf(cluster).reports.logs$.subscribe(({ actor, fields }) => {
+    if (String(fields?.['reason']).includes('lose messages')) actors.push(actor);
+  });
+  await cluster.disturb(...rules);
+  await cluster.sleep(forMs);
+  return actors.toSorted();
+}
+
+function around(master: string, fault: Partial<FaultRule>): readonly FaultRule[] {
+  return [
+    { from: master, to: '*', ...fault },
+    { from: '*', to: master, ...fault },
+  ];
+}
+
+test.each([0.2, 0.5])('the leaders on a master that loses %d of its messages step down', async (drop) => {
+  expect(await stepDowns(around('master-0', { drop }), 25_000)).toEqual(['master-0/controllers', 'master-0/scheduler']);
+});
+
+test('they stay if their links are only slow, or if another master loses messages', async () => {
+  expect(await stepDowns(around('master-0', { delayMinMs: 100, delayMaxMs: 600 }), 20_000)).toEqual([]);
+  const slow = around('master-0', { delayMinMs: 150 });
+  expect(await stepDowns([...slow, ...around('master-2', { drop: 0.5 })], 20_000)).toEqual([]);
+});
+
+test('if all masters lose messages, each leader steps down only once in a while', async () => {
+  const actors = await stepDowns([{ from: '*', to: '*', drop: 0.2, delayMinMs: 110 }], 29_000);
+  expect(actors.length).toBeGreaterThan(0);
+  expect(actors).toEqual([...new Set(actors)]);
+});

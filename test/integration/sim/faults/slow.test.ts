@@ -1,0 +1,59 @@
+/** A master that is slow but not dead: it still leads, requests wait for it, and the status and `stress` say so. */
+import { expect, test } from 'vitest';
+import { troubleOf } from '../../../../src/cli/core/reports.ts';
+import { Cluster } from '../../../../src/index.ts';
+import { stress } from '../../../../src/lab/index.ts';
+
+const options = { masters: 3, nodes: 0, controllers: [], simulated: { seed: 5 } };
+
+/** The longest of some writes, in milliseconds. */
+async function longestWriteMs(cluster: Cluster): Promise<number> {
+  let longestMs = 0;
+  for (let count = 0; count < 10; count += 1) {
+    const beganMs = cluster.nowMs();
+    await cluster.store.put('key', 'value');
+    longestMs = Math.max(longestMs, cluster.nowMs() - beganMs);
+  }
+  return longestMs;
+}
+
+test('a slow leader stays leader, and the status tells it from a dead one', async () => {
+  await using cluster = await Cluster.start(options);
+  const { name } = await cluster.leader();
+  await cluster.slow(name, { runMs: 10, ofMs: 200 });
+  await cluster.sleep(2_000);
+  expect(await longestWriteMs(cluster)).toBeGreaterThan(100);
+  const { leader, masters } = await cluster.status();
+  expect(leader).toBe(name);
+  const troubles = new Map(masters.map((master) => [master.name, troubleOf(master)]));
+  expect(troubles.get(name)).toMatch(/^slow: requests wait \d\d ms$/);
+  troubles.delete(name);
+  expect([...troubles.values()]).toEqual(['-', '-']);
+  await cluster.resume(name);
+  expect(await longestWriteMs(cluster)).toBeLessThan(50);
+  await cluster.sleep(3_000);
+  expect((await cluster.status()).masters.map(troubleOf)).toEqual(['-', '-', '-']);
+  await cluster.member(name).slow({ runMs: 10, ofMs: 200, forMs: 500 });
+  await cluster.sleep(600);
+  expect(await longestWriteMs(cluster)).toBeLessThan(50);
+});
+
+test('a stress run with a slow leader says which master was slow, and one without does not', async () => {
+  const slow = { steps: [{ slow: 'leader', run: '10ms', of: '200ms', for: '3s' }] } as const;
+  const run = { ...options, workloads: ['registers'], seconds: 3 } as const;
+  const verdict = await stress({ ...run, faults: slow });
+  expect(verdict.ok).toBe(true);
+  expect(verdict.slowMasters).toMatchObject([{ isLeader: true }]);
+  expect(verdict.text).toMatch(/slow {6}master-\d, while it led the store: requests waited \d\d ms on average/);
+  expect((await stress(run)).slowMasters).toEqual([]);
+});
+
+test('a slowness that is none is refused', async () => {
+  await using cluster = await Cluster.start(options);
+  await expect(cluster.slow('master-0', { runMs: 200, ofMs: 200 })).rejects.toThrow(
+    'runMs must be above 0 and below ofMs, not 200 of 200',
+  );
+  await expect(cluster.slow('master-0', {} as never)).rejects.toThrow('runMs');
+  const steps = [{ slow: 'leader', run: '300ms', of: '200ms', for: '1s' }] as const;
+  await expect(cluster.faults.run({ steps })).rejects.toThrow('steps[0].run');
+});

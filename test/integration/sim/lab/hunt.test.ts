@@ -1,0 +1,99 @@
+/** A hunt finds a bug that needs a kill at the right message, and reduces the faults. */
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { quoted } from '../../../../src/base/shell-word.ts';
+import type { Trial } from '../../../../src/lab/core/engine/trial.ts';
+import { bareVerdict, findingOf } from '../../../../src/lab/core/stress/verdict.ts';
+import { reduceTrial } from '../../../../src/lab/engine/reduce.ts';
+import { runTrial } from '../../../../src/lab/engine/run-trial.ts';
+import { again, hunt } from '../../../../src/lab/index.ts';
+import { bareCluster } from '../../../../src/lab/stress/catalog.ts';
+
+const module = new URL('seats.mjs', import.meta.url);
+
+test('a hunt finds the moment of a kill, and its file repeats the failure', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'hunt-'));
+  try {
+    const report = await hunt(module, { minutes: 5, runsMax: 100, failuresMax: 1, threads: 1, folder });
+    const [failure] = report.failures;
+    expect(failure?.claim).toBe('buy: nothing went wrong');
+    // The kill, and perhaps faults that delay the answer until then.
+    expect(failure?.placed?.steps.length).toBeLessThanOrEqual(3);
+    // This cluster has no nodes, and the failure needs a kill during a request.
+    expect(report.neverTried).toContain('kill of a node');
+    expect(report.neverReached).not.toContain('a request whose receiver died');
+    expect(report.text).toContain(`again: threemaster lab replay ${quoted(join(folder, 'seats-1.json'))}`);
+    using run = await again(failure?.file ?? '');
+    expect(run.isSame).toBe(true);
+    expect(run.violation?.text).toMatch(/customer-\d+ has seat/);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
+
+test('a hunt finds the fault that a controller does not survive, and its file repeats the failure', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'hunt-'));
+  try {
+    const report = await hunt(new URL('pages.mjs', import.meta.url), { runsMax: 5, threads: 1, folder });
+    // A crash and a lost answer have the same effect, so they are one failure.
+    expect(report.failures).toMatchObject([{ runs: 2, wrong: '2 pages' }]);
+    expect(report.text).toMatch(/it survives '(crash after|lost answer to) request 1' \(2 runs\). In the end: 2 pages/);
+    expect(report.neverReached).toEqual([]);
+    using run = await again(report.failures[0]?.file ?? '');
+    expect(run.isSame).toBe(true);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
+
+test('faults are left out as long as the run fails in the same way', async () => {
+  const steps = Array.from({ length: 12 }, (_, index) => ({ message: index, kill: 'leader', for: '1s' }));
+  const needed = steps.filter(({ message }) => message === 2 || message === 9);
+  const run = async (trial: Trial) => {
+    const fails = needed.every((step) => trial.steps.includes(step));
+    return {
+      trace: 'smaller',
+      verdict: bareVerdict([findingOf('a', fails ? 'seat 7' : 'another claim', ['no'])], 1, 0),
+    };
+  };
+  const trial: Trial = { seed: 1, subject: 'workloads', module: null, options: {}, steps };
+  const violation = { claim: 'a: seat 1', text: '', atMs: null, names: [] };
+  const smallest = await reduceTrial({ trial, trace: '', violation }, run);
+  expect(smallest).toMatchObject({ trace: 'smaller', trial: { steps: needed } });
+});
+
+test('a run of a search ends at its first violation, and its clients do nothing more', async () => {
+  let calls = 0;
+  const failThird = async (): Promise<void> => {
+    calls += 1;
+    if (calls === 3) throw new Error('wrong');
+  };
+  const workloads = [
+    { run: failThird, rate: 10 },
+    { run: 'watchers', clients: 4 },
+  ] as const;
+  const options = { ...bareCluster, seconds: 60, workloads, endsEarly: true };
+  const { verdict } = await runTrial({ seed: 1, subject: 'workloads', module: null, options, steps: [] });
+  expect(verdict.findings).toMatchObject([{ about: 'failThird', outcome: 'violated', details: ['Error: wrong'] }]);
+  expect(calls).toBe(3);
+});
+
+test('a hunt with the built-in workloads finds a write without a fence', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'hunt-'));
+  try {
+    const { failures } = await hunt(null, { bugs: ['no-fence'], runsMax: 99, failuresMax: 1, threads: 1, folder });
+    expect(failures).toMatchObject([{ claim: expect.stringContaining('agree with the committed log') }]);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
+
+test('a hunt refuses unknown bugs, and modules without a test', async () => {
+  await expect(hunt(null, { bugs: ['nosuch' as 'lost-event'] })).rejects.toThrow(
+    'bugs[0] must be one of stale-follower,',
+  );
+  await expect(hunt('no-such-file.mjs')).rejects.toThrow('cannot be imported');
+});

@@ -1,0 +1,45 @@
+/**
+ * Goal: for each known bug, the story of its failure has the message or the decision at the bug's switch, and a correct
+ * cluster gets no remark. Method: a short test for each bug, with seeds until it fails. The story does not know the bug.
+ */
+import { afterAll, expect, test } from 'vitest';
+import { type BugName, bugNames } from '../../../../src/base/bugs.ts';
+import { violationsOf } from '../../../../src/lab/core/engine/violation.ts';
+import { rules } from '../../../../src/lab/core/replay/selection.ts';
+import { storyOf } from '../../../../src/lab/core/replay/story.ts';
+import { TrialPool } from '../../../../src/lab/engine/trial-pool.ts';
+import { atSwitch, testFor } from './planted-runs.ts';
+
+const seedsMax = 20;
+const linesMax = 45;
+const pool = new TrialPool(1);
+
+afterAll(() => pool[Symbol.dispose]());
+
+async function storyWith(bug: BugName): Promise<string> {
+  for (let seed = 1; seed <= seedsMax; seed += 1) {
+    const { verdict, log } = await pool.run({ trial: testFor(bug, seed), record: 'messages' });
+    const [violation] = violationsOf(verdict);
+    if (violation !== undefined && log !== null) return storyOf(log, violation).text;
+  }
+  throw new Error(`none of ${seedsMax} seeds fails`);
+}
+
+test.for(bugNames)('the story of %s shows what went wrong', async (bug) => {
+  const story = await storyWith(bug);
+  expect(story).toMatch(atSwitch[bug]);
+  expect(story.split('\n').length).toBeLessThan(linesMax);
+});
+
+test.for<BugName>([
+  'stale-api',
+  'no-fence',
+  'two-leaders',
+  'unseen-deletion',
+  'early-answer',
+  'lost-update',
+  'old-owner',
+])('without %s, the same test has no message with a remark', async (bug) => {
+  const { log } = await pool.run({ trial: testFor(bug, 1, false), record: 'messages' });
+  expect(rules.flatMap((rule) => rule({ messages: log?.messages ?? [] }))).toEqual([]);
+});

@@ -1,0 +1,32 @@
+/**
+ * Goal: typical operators continue in simulation when the leading master dies, and a seed repeats the run. Method: the
+ * operators of test/operators, with functions instead of their servers.
+ */
+import { expect, test } from 'vitest';
+import { Cluster } from '../../../src/index.ts';
+import { kubeConfigFor } from '../../../src/lab/index.ts';
+import { backups } from '../../operators/backups.ts';
+import { flunderNotes } from '../../operators/flunder-notes.ts';
+import { sites } from '../../operators/sites.ts';
+import type { Operator } from '../../operators/work.ts';
+
+async function run(operator: Operator, seed: number): Promise<string | null> {
+  await using cluster = await Cluster.start({ simulated: { seed }, masters: 3, nodes: 1 });
+  const end = await operator.install(cluster, false);
+  const life = new AbortController();
+  const running = operator.run({
+    kubeConfig: (KubeConfig) => kubeConfigFor(cluster, KubeConfig),
+    sleep: (durationMs) => cluster.sleep(durationMs),
+    signal: life.signal,
+  });
+  await operator.trial(cluster, async () => (await cluster.leader()).kill());
+  life.abort();
+  await running;
+  end();
+  return cluster.traceHash();
+}
+
+test.each([sites, backups, flunderNotes])('an operator $name outlives the master that leads', async (operator) => {
+  expect(await run(operator, 21)).toBe(await run(operator, 21));
+  await run(operator, 22);
+});

@@ -1,0 +1,85 @@
+/** A fault plan on real threads, with the same text as in a simulated cluster. */
+import { expect, test } from 'vitest';
+import { Cluster } from '../../../src/index.ts';
+
+const plan = `
+seed: 3
+steps:
+  - {name: killed, kill: leader, for: 300ms}
+  - {when: leaderElected, isolate: leader, for: 500ms}
+  - {name: paused, after: killed, at: 500ms, pause: random master, for: 300ms}
+  - {name: slow, after: paused, at: 500ms, slowDisk: every master, by: 300ms, for: 2s}
+  - {name: full, after: slow, fullDisk: follower, for: 500ms}
+  - {name: wrong, after: full, at: 500ms, skewClock: random master, by: 1h, for: 2s}
+  - {after: slow, delay: random node, by: [1ms, 5ms], for: 500ms}
+`;
+
+/** The reason why faults of disks do not happen if an etcd has the data. */
+const noDisk = process.env['TEST_ETCD'] === undefined ? null : expect.stringContaining('the data are in an etcd');
+
+test('a plan runs on threads, and the cluster is whole afterwards', async () => {
+  await using cluster = await Cluster.start({ masters: 3, nodes: 1 });
+  const running = cluster.faults.run(plan);
+  const slow: number[] = [];
+  const clocks: number[] = [];
+  const over = new AbortController();
+  const looking = (async () => {
+    while (!over.signal.aborted) {
+      const beganMs = cluster.nowMs();
+      await cluster.store.put('key', 'value').catch(() => {});
+      slow.push(cluster.nowMs() - beganMs);
+      for (const master of cluster.masters()) {
+        const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'made-' } };
+        const made = await cluster
+          .apiOf(master)
+          .create(object)
+          .catch(() => null);
+        if (made !== null) clocks.push(Date.parse(made.metadata.creationTimestamp ?? '') - Date.now());
+      }
+    }
+  })();
+  const { faults } = await running;
+  over.abort();
+  await looking;
+  expect(faults.map(({ fault, prevented }) => [fault, prevented])).toEqual([
+    ['kill', null],
+    ['isolate', null],
+    ['pause', null],
+    ['slowDisk', noDisk],
+    ['fullDisk', noDisk],
+    ['delay', null],
+    ['skewClock', null],
+  ]);
+  if (noDisk === null) expect(Math.max(...slow)).toBeGreaterThan(300);
+  expect(Math.max(...clocks)).toBeGreaterThan(3_500_000);
+  await cluster.ready();
+  const made = await cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'after' } });
+  expect(Math.abs(Date.parse(made.metadata.creationTimestamp ?? '') - Date.now())).toBeLessThan(60_000);
+});
+
+test('a leader whose threads run only for a part of the time still leads, and requests wait for it', async () => {
+  await using cluster = await Cluster.start({ masters: 3, nodes: 0 });
+  const steps = [{ slow: 'leader', run: '10ms', of: '200ms', for: '4s' }] as const;
+  const { name } = await cluster.leader();
+  const running = cluster.faults.run({ steps });
+  const waitMs = async () => (await cluster.status()).masters.find((master) => master.name === name)?.waitMs;
+  // With an etcd, masters have too few timers to show it.
+  if (noDisk === null) await expect.poll(waitMs).toBeGreaterThan(20);
+  expect((await running).faults).toMatchObject([{ targets: [name], prevented: null }]);
+  expect((await cluster.status()).leader).toBe(name);
+  await cluster.ready();
+});
+
+test('a program that is paused for longer than its lease cannot write under its lock', async () => {
+  await using cluster = await Cluster.start({ masters: 3, nodes: 0 });
+  const lock = await cluster.acquireLock('printer', { ttlSeconds: 1 });
+  await lock.put('user', 'ann');
+  let hasBegun = false;
+  const running = cluster.faults.run(
+    { steps: [{ pause: 'program', for: '4s' }] },
+    { onFault: () => (hasBegun = true) },
+  );
+  await expect.poll(() => hasBegun).toBe(true);
+  await expect(lock.put('user', 'ann, late')).rejects.toMatchObject({ code: 'lockLost' });
+  expect((await running).faults).toMatchObject([{ targets: ['program'], prevented: null }]);
+});

@@ -1,0 +1,25 @@
+/** `threemaster lock` runs one command at a time, and releases the lock when its process ends. */
+import { expect, test } from 'vitest';
+import { CommandLine } from '../../command.ts';
+
+test('commands take turns with a lock, and their exit codes are passed on', async () => {
+  await using command = new CommandLine();
+  await command.json('start --detach --name lab --masters 1 --nodes 0');
+  const inTurn = async (line: string): Promise<[number, string]> => {
+    const { code, stdout, stderr } = await command.run(`lock --name lab ${line}`);
+    return [code, stdout + stderr];
+  };
+  const script = 'console.log("begins");setTimeout(()=>{console.log("ends");process.exitCode=3},300)';
+  const print = `turn -- ${process.execPath} -e ${script}`;
+  const both = await Promise.all([inTurn(print), inTurn(print)]);
+  expect(both).toEqual([
+    [3, 'begins\nends\n'],
+    [3, 'begins\nends\n'],
+  ]);
+  const nested = `turn -- ${process.execPath} dist/command.js lock --name lab --try turn -- echo never`;
+  expect(await inTurn(nested)).toEqual([1, 'threemaster: the lock turn is taken\n']);
+  expect(await inTurn('--try turn -- echo free')).toEqual([0, 'free\n']);
+  const [code, text] = await inTurn('turn -- no-such-program');
+  expect([code, text]).toEqual([1, expect.stringContaining('the command cannot be run')]);
+  await command.run('stop --name lab');
+});
