@@ -10,14 +10,18 @@ import { runSeeds, spareSeedRange } from './seeds.ts';
 
 const corpus: Readonly<Record<string, readonly number[]>> = JSON.parse(readFileSync(corpusFile, 'utf8'));
 
-test.for([...scenarios])('%s keeps its invariants under faults, and reaches its marks', async ([name, scenario]) => {
-  const seeds = corpus[name] ?? [];
-  const spareSeeds = spareSeedRange(scenario, 1).filter((seed) => !seeds.includes(seed));
-  const summary = await runSeeds(scenario, { seeds, spareSeeds });
-  expect(summary.describeFailures()).toEqual([]);
-  expect(summary.missing(scenario.expectedMarks)).toEqual([]);
-  if (summary.seeds > seeds.length) console.warn(`The corpus of ${name} is outdated: run "npm run sim -- corpus".`);
-});
+test.for([...scenarios])(
+  '%s keeps its invariants under faults, and reaches its marks',
+  { timeout: 1_200_000 },
+  async ([name, scenario]) => {
+    const seeds = corpus[name] ?? [];
+    const spareSeeds = spareSeedRange(scenario, 1).filter((seed) => !seeds.includes(seed));
+    const summary = await runSeeds(scenario, { seeds, spareSeeds });
+    expect(summary.describeFailures()).toEqual([]);
+    expect(summary.missing(scenario.expectedMarks)).toEqual([]);
+    if (summary.seeds > seeds.length) console.warn(`The corpus of ${name} is outdated: run "npm run sim -- corpus".`);
+  },
+);
 
 test('spare seeds run only while a mark is missing', async () => {
   const seeds = { seeds: [], spareSeeds: [1, 2] };

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { findProgram } from '../../installed.ts';
 
-/** Returns the folder of a client, or null if it is not installed. In CI, a missing client is an error. */
+/** Returns the folder of a client, like `findProgram`. */
 export function findClient(name: 'python' | 'java' | 'helm'): string | null {
   const folder = resolve(process.env['PEERS'] ?? '/PEERS', name);
   return findProgram(join(folder, 'bin', name), 'export PEERS=$(.ci/peers)') === null ? null : folder;

@@ -1,7 +1,7 @@
 /**
- * Goal: `why` also names the cause in clusters on real threads. Method: the situations that test/integration/sim/why.test.ts
- * prepares, one after another in one cluster. They use the same names, so the cluster also remembers earlier objects
- * with these names.
+ * Goal: `why` also names the cause in clusters on real threads. Method: the situations that
+ * test/integration/sim/why.test.ts prepares, one after another in one cluster. They use the same names, so the cluster
+ * also remembers earlier objects with these names.
  */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';

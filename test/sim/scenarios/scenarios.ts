@@ -1,4 +1,4 @@
-/** The scenarios of `npm run sim`. Each seed draws a trial of the laboratory: a cluster, workloads and a fault plan. */
+/** The scenarios of `npm run sim`. In all but `replicas`, a seed draws a trial of the laboratory. */
 
 import { must } from '../../../src/base/assert.ts';
 import { Random } from '../../../src/base/random.ts';
@@ -15,6 +15,7 @@ import { drawChoice, drawLasting, drawSteps, faultChoices } from '../../../src/l
 import { writeFailure } from '../../../src/lab/engine/failure-file.ts';
 import { runTrial } from '../../../src/lab/engine/run-trial.ts';
 import { bareCluster, paced } from '../../../src/lab/stress/catalog.ts';
+import { replicaMarks, runReplicas } from '../replicas/run.ts';
 import type { Scenario, ScenarioResult, Trace } from '../scenario.ts';
 import { Tally } from '../tally.ts';
 import { ClusterMarks } from './marks.ts';
@@ -113,8 +114,15 @@ export const mastersScenario = trialScenario({
   faults: ['kill', 'pause', 'isolate'],
 });
 
+const replicasScenario: Scenario = {
+  name: 'replicas',
+  searchSeeds: 300,
+  expectedMarks: replicaMarks,
+  run: async (seed, trace) => runReplicas(seed, trace),
+};
+
 export const scenarios: ReadonlyMap<string, Scenario> = new Map(
-  [storeScenario, clusterScenario, workloadsScenario, mastersScenario].map((one) => [one.name, one]),
+  [replicasScenario, storeScenario, clusterScenario, workloadsScenario, mastersScenario].map((one) => [one.name, one]),
 );
 
 function trialScenario(design: Design): TrialScenario {

@@ -1,6 +1,6 @@
 /**
- * YAML as kubectl and kube-apiserver read and write it (sigs.k8s.io/yaml). test/external/kubectl/yaml.test.ts compares many more
- * texts with kubectl itself.
+ * YAML as kubectl and kube-apiserver read and write it (sigs.k8s.io/yaml). test/external/kubectl/yaml.test.ts compares
+ * many more texts with kubectl itself.
  */
 import { describe, expect, test } from 'vitest';
 import { readDocument, YamlError } from '../../../src/kubernetes/api/yaml/read-document.ts';

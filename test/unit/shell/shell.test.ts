@@ -1,6 +1,6 @@
 /**
- * The language of the shell: the parsing of scripts, arithmetic, patterns. test/integration/platform/runtime-worker.test.ts tests
- * running them.
+ * The language of the shell: the parsing of scripts, arithmetic, patterns.
+ * test/integration/platform/runtime-worker.test.ts tests running them.
  */
 import { describe, expect, test } from 'vitest';
 import { calculate } from '../../../src/programs/shell/arithmetic.ts';

@@ -1,6 +1,7 @@
 /**
  * The scheduling of pods with volumes, with the real API server and kubelets in a simulated universe. The test replaces
- * the binder and the provisioner, so that it can delay them. test/integration/sim/controllers/volumes.test.ts uses the real ones.
+ * the binder and the provisioner, so that it can delay them. test/integration/sim/controllers/volumes.test.ts uses the
+ * real ones.
  */
 import { expect, test } from 'vitest';
 import { isReady, NodeWorld, podNamed } from '../nodes/node-world.ts';
