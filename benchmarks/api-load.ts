@@ -37,7 +37,8 @@ export async function measureRequests(
   address: ApiAddress,
   { seconds, connections = [1, 16, 64], listed = 1_000 }: LoadSize,
 ): Promise<Throughput[]> {
-  const [maps, list] = [await newCollection(address, 'load'), await newCollection(address, 'load-list')];
+  const maps = await newCollection(address, 'load');
+  const list = await newCollection(address, 'load-list');
   const results: Throughput[] = [];
   /** Returns the number of requests. Their numbers go on from one row to the next. */
   const measure = async (operation: string, send: Send, total = Number.POSITIVE_INFINITY): Promise<number> => {

@@ -32,7 +32,8 @@ export async function benchApiPeer(): Promise<Figure[]> {
   return pairs.flatMap(({ masters, results, peerResults }) =>
     operations.flatMap((op) =>
       connections.map((count) => {
-        const [own, real] = [rateOf(results, op, count), rateOf(peerResults, op, count)];
+        const own = rateOf(results, op, count);
+        const real = rateOf(peerResults, op, count);
         const note = `${Math.round(own)}/s and ${Math.round(real)}/s`;
         return {
           name: `${masters} of each, ${op}, ${count} connections`,

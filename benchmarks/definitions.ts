@@ -96,7 +96,8 @@ function measure(definitionCount: number, objectCount: number): Measured {
 }
 
 export async function benchDefinitions(): Promise<Figure[]> {
-  const [without, full] = [measure(0, 0), measure(definitions, objects)];
+  const without = measure(0, 0);
+  const full = measure(definitions, objects);
   const note = `with ${definitions} definitions and ${objects} custom resources`;
   return [
     { name: 'start from a data directory, empty', value: without.startMs, unit: 'ms' },

@@ -60,7 +60,8 @@ export async function benchEtcd(): Promise<Figure[]> {
   if (!hasEtcd) throw new Error('etcd and etcdctl must be installed');
   const figures: Figure[] = [];
   for (const isSynced of [true, false]) {
-    const [real, own] = [await measureEtcd(isSynced), await measureStore(isSynced)];
+    const real = await measureEtcd(isSynced);
+    const own = await measureStore(isSynced);
     for (const [name, rate] of own) {
       const other = real.get(name) ?? 0;
       const note = `etcd ${Math.round(other).toLocaleString('en')}/s, ratio ${(rate / other).toFixed(2)}`;

@@ -33,11 +33,13 @@ export async function startKubeApiservers(
 ): Promise<ApiAddress & AsyncDisposable> {
   const members: { name: string; client: string; peer: string; port: number }[] = [];
   for (let index = 0; index < count; index += 1) {
-    const [client, peer] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
+    const client = `http://127.0.0.1:${await freePort()}`;
+    const peer = `http://127.0.0.1:${await freePort()}`;
     members.push({ name: `member-${index}`, client, peer, port: await freePort() });
   }
   const token = randomUUID();
-  const [tokens, key] = [join(folder, 'tokens.csv'), join(folder, 'accounts.key')];
+  const tokens = join(folder, 'tokens.csv');
+  const key = join(folder, 'accounts.key');
   await writeFile(tokens, `${token},admin,admin,system:masters\n`, { mode: 0o600 });
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   await writeFile(key, privateKey.export({ type: 'sec1', format: 'pem' }), { mode: 0o600 });

@@ -48,7 +48,8 @@ async function longestWait(
   let ownMs = 0;
   while (state.isWorking) {
     const ownBeforeMs = await processorMsOfThread(master);
-    const [startMs, before] = [performance.now(), process.cpuUsage()];
+    const startMs = performance.now();
+    const before = process.cpuUsage();
     await cluster.storeStatuses();
     const { user, system } = process.cpuUsage(before);
     longestMs = Math.max(longestMs, Math.min(performance.now() - startMs, (user + system) / 1_000));

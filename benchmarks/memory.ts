@@ -81,7 +81,9 @@ export async function benchDemoMemory(rounds = 3): Promise<Figure[]> {
 export async function benchMemory(rounds = 3): Promise<Figure[]> {
   const measure = (masters: number, nodes: number, objects = 0): number =>
     median(Array.from({ length: rounds }, () => rssMb(masters, nodes, objects)));
-  const [small, three, more] = [measure(1, 1), measure(3, 1), measure(3, 4)];
+  const small = measure(1, 1);
+  const three = measure(3, 1);
+  const more = measure(3, 4);
   const objects = 5_000;
   const full = measure(3, 1, objects);
   return [

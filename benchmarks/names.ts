@@ -52,7 +52,8 @@ async function answersPerSecond(
 ): Promise<number> {
   const socket = createSocket('udp4');
   const total = window === 1 ? questions / 10 : questions;
-  let [sent, answered] = [0, 0];
+  let sent = 0;
+  let answered = 0;
   const ask = (): void => {
     sent += 1;
     const name = nameOf(sent);

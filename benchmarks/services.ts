@@ -113,7 +113,8 @@ export async function benchServices(): Promise<Figure[]> {
     images[name] = pathToFileURL(path).href;
   }
   await using cluster = await Cluster.start({ masters: 1, nodes: 2, runtime: 'worker', images });
-  const [one, two] = [await start(cluster, 'one'), await start(cluster, 'two')];
+  const one = await start(cluster, 'one');
+  const two = await start(cluster, 'two');
   const { address, nodePorts } = await expose(cluster, one);
   await until(address, 80, 'one');
   const fromPod = JSON.parse(await runInPod(cluster, 'client', [one, address])) as Compared;

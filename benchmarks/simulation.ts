@@ -40,10 +40,8 @@ async function benchForks(): Promise<Figure[]> {
   const started: number[] = [];
   const forked: number[] = [];
   for (let round = 0; round < warmRounds + measuredRounds; round += 1) {
-    const [startMs, forkMs] = [
-      await processorMs(() => Cluster.start(options)),
-      await processorMs(() => original.fork()),
-    ];
+    const startMs = await processorMs(() => Cluster.start(options));
+    const forkMs = await processorMs(() => original.fork());
     if (round < warmRounds) continue;
     started.push(startMs);
     forked.push(forkMs);
@@ -65,7 +63,8 @@ async function processorMs(make: () => Promise<Cluster>): Promise<number> {
 
 /** Returns the ratio of simulated time to real time. */
 async function ratio(cluster: Cluster, run: () => Promise<unknown>): Promise<number> {
-  const [simulatedMs, realMs] = [cluster.nowMs(), performance.now()];
+  const simulatedMs = cluster.nowMs();
+  const realMs = performance.now();
   await run();
   return (cluster.nowMs() - simulatedMs) / (performance.now() - realMs);
 }

@@ -35,7 +35,8 @@ export async function benchWebhooks(): Promise<Figure[]> {
   const installed = await cluster.webhooks.install(configuration);
   const server = await serve(installed);
   await measure(cluster, 'warm-asked', 'yes');
-  const [passed, asked] = [await measure(cluster, 'passed', 'no'), await measure(cluster, 'asked', 'yes')];
+  const passed = await measure(cluster, 'passed', 'no');
+  const asked = await measure(cluster, 'asked', 'yes');
   server.closeAllConnections();
   server.close();
   const note = `one after the other, median of ${rounds} medians of ${creates}`;

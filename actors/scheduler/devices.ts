@@ -92,7 +92,8 @@ export class DeviceCaches implements Devices {
 
 /** Returns whether `left` is newer. If both were created in the same second, the name decides. */
 function isNewer(left: DeviceClass, right: DeviceClass): boolean {
-  const [leftTime = '', rightTime = ''] = [left.metadata.creationTimestamp, right.metadata.creationTimestamp];
+  const leftTime = left.metadata.creationTimestamp ?? '';
+  const rightTime = right.metadata.creationTimestamp ?? '';
   return leftTime === rightTime ? nameOf(left) < nameOf(right) : leftTime > rightTime;
 }
 

@@ -49,7 +49,8 @@ function differences(
   const old = new Map(before.map((row) => [keyOf(row), row]));
   const now = new Map(after.map((row) => [keyOf(row), row]));
   return [...new Set([...old.keys(), ...now.keys()])].sort().flatMap((key) => {
-    const [left, right] = [old.get(key), now.get(key)];
+    const left = old.get(key);
+    const right = now.get(key);
     if (left !== undefined && right !== undefined && isSame(left, right)) return [];
     return [{ key, ...(left === undefined ? {} : { old: left }), ...(right === undefined ? {} : { now: right }) }];
   });

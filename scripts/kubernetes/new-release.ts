@@ -15,7 +15,8 @@ function main(): void {
   const { values, positionals } = parseArgs({ allowPositionals: true, options: { write: { type: 'boolean' } } });
   const [folder] = positionals;
   if (folder === undefined || positionals.length > 1) throw new Error(usage);
-  const [before, after] = [readTables(), readRelease(folder)];
+  const before = readTables();
+  const after = readRelease(folder);
   console.log(`From Kubernetes ${before.release} to ${after.release}. + is new, - is gone.`);
   for (const { title, changes } of changesBetween(before, after))
     console.log(`\n${title}\n${changes.map((change) => `  ${change}`).join('\n') || '  no change'}`);

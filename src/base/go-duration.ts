@@ -8,7 +8,8 @@ export function goDuration(ms: number): string {
   if (ms < 0) return `-${goDuration(-ms)}`;
   if (ms < 1) return `${Number((ms * 1_000).toFixed(3))}µs`;
   if (ms < 1_000) return `${Number(ms.toFixed(6))}ms`;
-  const [hours, minutes] = [Math.floor(ms / 3_600_000), Math.floor(ms / 60_000) % 60];
+  const hours = Math.floor(ms / 3_600_000);
+  const minutes = Math.floor(ms / 60_000) % 60;
   const seconds = `${Number(((ms % 60_000) / 1_000).toFixed(9))}s`;
   return hours > 0 ? `${hours}h${minutes}m${seconds}` : minutes > 0 ? `${minutes}m${seconds}` : seconds;
 }

@@ -47,7 +47,8 @@ export class Sha256 {
     const view = new DataView(this.#block.buffer);
     for (let index = 0; index < 16; index += 1) words[index] = view.getInt32(index * 4);
     for (let index = 16; index < 64; index += 1) {
-      const [early, late] = [words[index - 15] as number, words[index - 2] as number];
+      const early = words[index - 15] as number;
+      const late = words[index - 2] as number;
       const first = turned(early, 7) ^ turned(early, 18) ^ (early >>> 3);
       const second = turned(late, 17) ^ turned(late, 19) ^ (late >>> 10);
       words[index] = (words[index - 16] as number) + first + (words[index - 7] as number) + second;

@@ -41,7 +41,8 @@ export async function startShop(cluster: Cluster, { manifest, runtime, print }: 
   const applied = await cluster.apply(text.replaceAll('runtimeClassName: worker', `runtimeClassName: ${runtime}`));
   const namesOf = (kind: string): string[] =>
     applied.filter(({ object }) => object.kind === kind).map(({ object }) => object.metadata.name ?? '');
-  const [deployments, sets] = [namesOf('Deployment'), namesOf('StatefulSet')];
+  const deployments = namesOf('Deployment');
+  const sets = namesOf('StatefulSet');
   const patience = { namespace, timeoutMs: patienceMs[runtime] };
   const telling = tellTroubles(cluster, print);
   try {

@@ -58,7 +58,8 @@ export class DashboardObjects {
    * node, or to events about one object.
    */
   async table(asked: URLSearchParams): Promise<TableView> {
-    const [node, about] = [asked.get('node'), asked.get('about')];
+    const node = asked.get('node');
+    const about = asked.get('about');
     const parameters = {
       limit: String(tableRowsMax),
       ...(node === null ? {} : { fieldSelector: `spec.nodeName=${node}` }),

@@ -129,7 +129,8 @@ export class RunRecorder {
   }
 
   #noteEvent(event: ClusterEvent): void {
-    const [builder, atMs] = [this.#builder, this.#nowMs()];
+    const builder = this.#builder;
+    const atMs = this.#nowMs();
     if (event.type === 'stopped') return this.close();
     const role = rolesOfEvents[event.type];
     const [, master] = /^(master-\d+)(\/store)?$/.exec('name' in event ? event.name : '') ?? [];

@@ -55,7 +55,8 @@ export async function atOnce<T>(
   withinMs: number,
   run: (turn: number) => Promise<T>,
 ): Promise<readonly T[]> {
-  const [results, endMs] = [[] as T[], cluster.nowMs() + withinMs];
+  const results = [] as T[];
+  const endMs = cluster.nowMs() + withinMs;
   const attempts = Array.from({ length: count }, async (_, turn) => {
     const outcome = await attempt(() => run(turn));
     if (outcome.type === 'done' && cluster.nowMs() < endMs) results.push(outcome.value);

@@ -47,7 +47,8 @@ type ControllerResult = TrialResult & NonNullable<TrialResult['controller']> & {
 async function exploreController(given: CrashOptions | CrashModuleOptions): Promise<CrashReport> {
   const test = testOf(given as CrashModuleOptions);
   const options = await completeOptions<CrashOptions>('controller', test.module, given);
-  const [{ cluster, faultsPerRun = 1, pairsMax = 500, only, onProgress }, { failureFile }] = [options, given];
+  const { cluster, faultsPerRun = 1, pairsMax = 500, only, onProgress } = options;
+  const { failureFile } = given;
   if (failureFile !== undefined) checkSavable(failureFile, given);
   const seed = cluster?.simulated?.seed ?? 1;
   const runWith = (points: Points): Promise<ControllerResult> => runController({ seed, ...test }, points);

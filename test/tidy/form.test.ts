@@ -1,5 +1,7 @@
 /** Checks the form of the sources: files, functions and lines are short, and nothing is left unfinished. */
-import { code, fileRule, matches } from './rule.ts';
+
+import { parseSync, Visitor } from 'oxc-parser';
+import { code, fileRule, matches, type TextFile } from './rule.ts';
 
 /** The tables of kinds are generated. */
 const written = /^(src|actors)\/(?!kubernetes\/kinds\/tables\/).*(?<!\.d)\.ts$/;
@@ -86,6 +88,27 @@ fileRule('no function is longer than the limit', {
     `const go = (): void => {\n${longBody('')}};`,
     `class A {\n  async #go(): Promise<void> {\n${longBody('  ')}  }\n}`,
   ],
+});
+
+/** Returns the declarations that take apart a list which they have just written. */
+function packedDeclarations({ path, text }: TextFile): string[] {
+  if (!/\b(const|let) \[/.test(text)) return [];
+  const found: string[] = [];
+  new Visitor({
+    VariableDeclarator({ id, init }) {
+      const value = init?.type === 'TSAsExpression' ? init.expression : init;
+      if (id.type !== 'ArrayPattern' || value?.type !== 'ArrayExpression') return;
+      if (value.elements.every((element) => element?.type !== 'SpreadElement'))
+        found.push(text.slice(id.start, id.end));
+    },
+  }).visit(parseSync(path, text).program);
+  return found;
+}
+
+fileRule('each variable has a declaration of its own', {
+  files: /^(src|actors|scripts|benchmarks)\/.*\.ts$/,
+  faults: packedDeclarations,
+  bad: [example, 'const [a, b] = [1, 2];', 'let [a = 0, b] = [\n  go(),\n  [...all],\n] as const;'],
 });
 
 fileRule('the thread entry of a role is thin', {

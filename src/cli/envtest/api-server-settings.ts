@@ -100,7 +100,8 @@ async function servingFiles(request: ServerRequest): Promise<ServingCertificate 
   if (certFile !== undefined && keyFile !== undefined) {
     return { certificate: await read('tls-cert-file', certFile), key: await read('tls-private-key-file', keyFile) };
   }
-  const [certificate, key] = [join(certFolder, certificateName), join(certFolder, keyName)];
+  const certificate = join(certFolder, certificateName);
+  const key = join(certFolder, keyName);
   if (!existsSync(certificate) || !existsSync(key)) return undefined;
   return { certificate: await read('cert-dir', certificate), key: await read('cert-dir', key) };
 }

@@ -33,7 +33,8 @@ export async function printPrograms(
   const asked = askedVersion(kubernetesVersion);
   const { release } = asked;
   const bundle = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
-  const [node, program] = [process.execPath, bundle('envtest.cjs')];
+  const node = process.execPath;
+  const program = bundle('envtest.cjs');
   const chosen = binDir === null ? null : resolve(binDir, assetsFolder(asked, system.name, process.arch));
   // Several versions can be in use at the same time.
   const id = fnv1a([node, program, version, release].join('\n')).toString(36);

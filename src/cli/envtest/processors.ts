@@ -25,7 +25,9 @@ export async function untilRoomForProcess(signal: AbortSignal): Promise<void> {
 
 async function look(forMs: number, signal: AbortSignal): Promise<{ idleProcessors: number; isOwnQuiet: boolean }> {
   const idleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle, 0);
-  const [idleBeforeMs, usedBefore, beganMs] = [idleMs(), process.cpuUsage(), performance.now()];
+  const idleBeforeMs = idleMs();
+  const usedBefore = process.cpuUsage();
+  const beganMs = performance.now();
   await delay(forMs, undefined, { signal }).catch(() => {});
   const elapsedMs = performance.now() - beganMs;
   const { user, system } = process.cpuUsage(usedBefore);

@@ -82,7 +82,8 @@ export function watchedPaths(batch: number): readonly string[] {
 export function lives(batch: number, index: number): readonly WarmUpRequest[] {
   const name = `object-${batch}-${index}`;
   const collection = collectionOf(batch);
-  const [path, pod] = [`${collection}/${name}`, `${pods}/${name}`];
+  const path = `${collection}/${name}`;
+  const pod = `${pods}/${name}`;
   const ports = [0, 1].map((offset) => ({ name: `port-${offset}`, port: 80 + index + offset }));
   const head = { apiVersion: `${group}/v1`, kind: kindOf(batch) };
   const metadata = { name, labels: { app: name } };

@@ -60,7 +60,10 @@ export class Relay {
   end(): number | null {
     this.#forgetSignals();
     if (this.#doneCode !== null) return this.#doneCode;
-    const [hasPrinted, logPath, exitCode, signal] = [this.#hasPrinted, this.#logPath, this.#exitCode, this.#signal];
+    const hasPrinted = this.#hasPrinted;
+    const logPath = this.#logPath;
+    const exitCode = this.#exitCode;
+    const signal = this.#signal;
     const ending = endingOf({ hasPrinted, logPath, exitCode, signal });
     switch (ending.type) {
       case 'startHere':

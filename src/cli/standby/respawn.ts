@@ -30,7 +30,8 @@ export function beginRespawn(): void {
 /** Is called when the cluster is ready. Warming up takes processors, so it waits until the cluster has little work. */
 export function respawnWhenQuiet(): void {
   withFolder(() => {
-    const [before, beganMs] = [process.cpuUsage(), performance.now()];
+    const before = process.cpuUsage();
+    const beganMs = performance.now();
     const look = (): void => {
       const { user, system } = process.cpuUsage(before);
       if (isQuiet((user + system) / 1_000, performance.now() - beganMs)) succeed();

@@ -154,7 +154,8 @@ export class RunningCluster {
 
   #makeClient(options: ClientOptions = {}): ProgramClient {
     const { bridge, fabric, random } = this.parts;
-    const [replicas, apiServers] = [() => this.#replicas(), () => this.apiServers()];
+    const replicas = () => this.#replicas();
+    const apiServers = () => this.apiServers();
     return new ProgramClient({ bridge, fabric, random, replicas, apiServers }, options);
   }
 

@@ -121,7 +121,8 @@ function newRevision(source: RevisionSource, data: JsonObject, revision: number)
 
 function byRevision(left: ControllerRevision, right: ControllerRevision): number {
   if (left.revision !== right.revision) return left.revision - right.revision;
-  const [leftTime = '', rightTime = ''] = [left.metadata.creationTimestamp, right.metadata.creationTimestamp];
+  const leftTime = left.metadata.creationTimestamp ?? '';
+  const rightTime = right.metadata.creationTimestamp ?? '';
   if (leftTime !== rightTime) return leftTime < rightTime ? -1 : 1;
   return nameOf(left) < nameOf(right) ? -1 : 1;
 }

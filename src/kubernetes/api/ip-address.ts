@@ -46,7 +46,8 @@ function formatV4(value: bigint): string {
  */
 function formatV6(value: bigint): string {
   const groups = Array.from({ length: 8 }, (_, index) => ((value >> BigInt(112 - index * 16)) & 0xffffn).toString(16));
-  let [start, length] = [0, 1];
+  let start = 0;
+  let length = 1;
   for (let index = 0; index < groups.length; index += 1) {
     let end = index;
     while (groups[end] === '0') end += 1;

@@ -30,7 +30,8 @@ export function findResource({ resources }: KindRegistry, text: string): Resourc
   const found = [...named, ...byShortName];
   if (rest.length === 0) return found.find(({ group }) => group === '') ?? found[0];
   const [version, ...groupBehind] = rest;
-  const [group, groupBehindVersion] = [rest.join('.'), groupBehind.join('.')];
+  const group = rest.join('.');
+  const groupBehindVersion = groupBehind.join('.');
   return (
     found.find((info) => info.version === version && info.group === groupBehindVersion) ??
     found.find((info) => info.group === group) ??

@@ -26,7 +26,8 @@ export function exposeInformer<T extends KubeObject>(
     finalize: () => exposed.delete(shown),
     next: (changes) => {
       for (const { type, object } of changes) {
-        const [key, revision] = [objectKey(object), revisionOf(object)];
+        const key = objectKey(object);
+        const revision = revisionOf(object);
         const known = told.get(key);
         const isNews = type === 'deleted' || known === undefined || revision === 0 || revision > revisionOf(known);
         assert(isNews, 'an informer tells of each version once, and in order', { key, revision });

@@ -150,7 +150,8 @@ export function validateVolumeSources<T extends object>(
   if (type === undefined) return { errors: [required(path, 'must specify a volume type')], source: {} };
   const source = (volume as Sources)[type] ?? {};
   const validate = (each: string): FieldError[] => {
-    const [own = {}, place] = [(volume as Sources)[each], child(path, sourceNames[each] ?? each)];
+    const own = (volume as Sources)[each] ?? {};
+    const place = child(path, sourceNames[each] ?? each);
     return [
       ...(rules[each]?.required ?? []).flatMap((name) => (isUnset(own[name]) ? required(child(place, name)) : [])),
       ...(rules[each]?.validate?.(own, place, holder) ?? []),

@@ -65,7 +65,9 @@ export class ConvergenceCheck {
     const { timing, etcd } = partsOf(cluster).options;
     const patienceMs = this.#sources.patienceMs + timing.nodeGraceMs + 4 * timing.jobBackoffMs;
     const debts = new Debts();
-    let [startMs, fewest, former] = [cluster.nowMs(), Number.POSITIVE_INFINITY, ''];
+    let startMs = cluster.nowMs();
+    let fewest = Number.POSITIVE_INFINITY;
+    let former = '';
     const firstMs = startMs;
     for (let core = coreOf(cluster); !this.#sources.isOver(); core = coreOf(cluster)) {
       const hasCore = core.masters.length > 0;
@@ -219,7 +221,8 @@ export class ConvergenceCheck {
       const stored = view.at(model.log.revision);
       const faultOf = (objects: Iterable<KubeObject>): string | null =>
         versionsFault(versionsOf(view.prefix, objects), stored);
-      const [cached, known] = [faultOf(informer.indexer.values()), faultOf(told.values())];
+      const cached = faultOf(informer.indexer.values());
+      const known = faultOf(told.values());
       const text = `${cached === null ? 'the subscriber of ' : ''}an informer of ${path} ${cached ?? known}`;
       return known === null && cached === null
         ? []
@@ -236,7 +239,8 @@ export class ConvergenceCheck {
 function coreOf(cluster: Cluster): Core {
   const { faults, parts } = runningOf(cluster);
   const { roster, options } = parts;
-  const [masters, nodes] = [cluster.masters(), cluster.nodes()];
+  const masters = cluster.masters();
+  const nodes = cluster.nodes();
   return findCore({
     masters,
     voters: masters.filter((master) => !roster.beganAsLearner(master)),

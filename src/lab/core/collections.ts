@@ -2,7 +2,8 @@
 
 /** Counts the items up to a time or a revision, by bisection. They must be in that order. */
 export function countUpTo<Item>(items: readonly Item[], last: number, valueOf: (item: Item) => number): number {
-  let [low, high] = [0, items.length];
+  let low = 0;
+  let high = items.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (valueOf(items[middle] as Item) <= last) low = middle + 1;

@@ -26,7 +26,8 @@ const example = '{ eu: { us: 80, asia: 200 }, us: { asia: 150 } }';
 
 /** Returns the first error in the regions of a cluster, or null. */
 export function regionsProblem(regions: Regions, known: readonly string[]): string | null {
-  const [names, placed] = [Object.keys(regions.members), Object.values(regions.members).flat()];
+  const names = Object.keys(regions.members);
+  const placed = Object.values(regions.members).flat();
   const stranger = placed.find((name) => !known.includes(name));
   if (stranger !== undefined)
     return `regions.members names ${stranger}, which is not in the cluster; the members are ${known.join(', ')}`;
@@ -50,7 +51,8 @@ export function placeDesign(
   sites?: readonly string[],
 ): Regions | string {
   if (regions === undefined) return sites ? `sites need regions with roundTripMs, such as ${example}` : noRegions;
-  const [names, { roundTripMs, members: given = {} }] = [regionNames(regions), regions];
+  const names = regionNames(regions);
+  const { roundTripMs, members: given = {} } = regions;
   if (names.length === 0) return `regions.roundTripMs must name at least two regions, such as ${example}`;
   const stranger = Object.keys(given).find((name) => !names.includes(name));
   if (stranger !== undefined) return `regions.members names ${stranger}; regions.roundTripMs has ${names.join(', ')}`;

@@ -88,7 +88,8 @@ export class ControllerRun {
   start(): void {
     this.#isDown = false;
     this.#activeMs = this.#cluster.nowMs();
-    const [life, ended] = [new Subscription(), new AbortController()];
+    const life = new Subscription();
+    const ended = new AbortController();
     const { signal } = ended;
     life.add(() => ended.abort());
     this.#life = life;
@@ -139,7 +140,8 @@ export class ControllerRun {
   async #answer(request: ApiRequest, send: () => Promise<ApiResponse>): Promise<ApiResponse> {
     if (request.type !== 'resource') return send();
     this.#activeMs = this.#cluster.nowMs();
-    const [number, text] = [this.asked.requests.push(request.verb), requestText(describeRequest(request))];
+    const number = this.asked.requests.push(request.verb);
+    const text = requestText(describeRequest(request));
     const revisions = this.#staleReads.revisionsFor(request);
     this.asked.behind.push(revisions.length);
     this.steps.push(`${String(number).padStart(3)}  ${text}`);

@@ -83,7 +83,8 @@ export async function fuzz(module: string | URL | null, options: FuzzOptions = {
   const counts = { runs: 0, endless: 0, situations: 0 };
   let newPointMs = startedMs;
   const progress = (): FuzzProgress => {
-    const [seconds, quietSeconds] = [(performance.now() - startedMs) / 1_000, (performance.now() - newPointMs) / 1_000];
+    const seconds = (performance.now() - startedMs) / 1_000;
+    const quietSeconds = (performance.now() - newPointMs) / 1_000;
     return { seconds, quietSeconds, threads, ...counts, rare: fuzzer.rare, failures: findings.violated.size };
   };
   await search<Trial, RecordedTrial>(fuzzer, (trial) => pool.run({ trial, record: 'coverage' }), {

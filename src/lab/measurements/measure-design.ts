@@ -100,14 +100,16 @@ async function runClients(
   { clients, regions, seed, lastedMs, rate, timeoutMs, workload = put }: DesignTask,
   signal: AbortSignal,
 ): Promise<Required<Pick<DesignRun, 'operations' | 'failures'>>> {
-  const [startMs, source] = [whole.nowMs(), new Random(seed, 'clients')];
+  const startMs = whole.nowMs();
+  const source = new Random(seed, 'clients');
   const operations = Object.fromEntries(clients.map((region): [string, Operation[]] => [region, []]));
   const failures: FailedOperation[] = [];
   const pace = { endMs: startMs + lastedMs, rate: rate * clients.length };
   const work = async (region: string, client: number): Promise<void> => {
     const delayMs = (path: string): number => delayBetween(regions, region, memberOf(path));
     const opened = runningOf(whole).openClient({ place: { delayMs, number: client, timeoutMs } });
-    const [cluster, random] = [clientOf(whole, opened.client), source.fork(`client ${client}`)];
+    const cluster = clientOf(whole, opened.client);
+    const random = source.fork(`client ${client}`);
     const operate = async (): Promise<Attempt<unknown>> => {
       const beganMs = cluster.nowMs();
       const outcome = await attempt(() => workload({ cluster, client, random, signal, record: (_call, run) => run() }));

@@ -33,7 +33,8 @@ export async function measureSetups(setups: readonly Setup[], options: Compariso
   const { faults = ['kill', 'pause', 'partition'], rounds = 10, onProgress, signal } = options;
   // Checks all set-ups before the first one is measured.
   const layouts = setups.map((setup) => [setup.name, layoutOf(setup)] as const);
-  const [measured, pictures] = [[] as FailoverRound[], new Map<string, string>()];
+  const measured = [] as FailoverRound[];
+  const pictures = new Map<string, string>();
   for (const [name, layout] of layouts) {
     await runWork(layout.cluster, async (cluster) => {
       await placeMembers(cluster, layout);

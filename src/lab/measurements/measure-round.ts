@@ -31,7 +31,8 @@ export async function measureRound(
   fault: FailoverFault,
   round: number,
 ): Promise<Omit<FailoverRound, 'setup'> & { readonly picture: string | null }> {
-  const [recorder, recordedFromMs] = [round === 1 ? new RunRecorder(runningOf(cluster)) : null, cluster.nowMs()];
+  const recorder = round === 1 ? new RunRecorder(runningOf(cluster)) : null;
+  const recordedFromMs = cluster.nowMs();
   if (recorder !== null) await cluster.sleep(leadInMs);
   const statuses = await cluster.storeStatuses();
   const { name: victim = '', term = 0 } = statuses.find(({ role }) => role === 'leader') ?? {};
@@ -41,14 +42,17 @@ export async function measureRound(
   const isBereft = (view: ReplicaView): boolean =>
     view.master !== victim && (view.role !== 'follower' || view.leader === 0 || view.term > term);
   let noticed: number | null = null;
-  const [hasLeader, isBound] = [new ReplaySubject<void>(1), new ReplaySubject<boolean>()];
+  const hasLeader = new ReplaySubject<void>(1);
+  const isBound = new ReplaySubject<boolean>();
   const watching = views$.subscribe((view) => {
     if (isBereft(view)) noticed ??= cluster.nowMs() - faultAtMs;
     if (view.role === 'leader' && view.term > term) hasLeader.next();
   });
   const over = new AbortController();
   const traffic = sendTraffic(cluster, over.signal);
-  const [name, survivors, faultAtMs] = [`failover-${fault}-${round}`, isLone ? [victim] : others, cluster.nowMs()];
+  const name = `failover-${fault}-${round}`;
+  const survivors = isLone ? [victim] : others;
+  const faultAtMs = cluster.nowMs();
   const undo = await inject(cluster, fault, victim);
   // A supervisor restarts a dead process at once.
   const outage = isLone && (fault === 'kill' ? undo() : cluster.sleep(loneOutageMs).then(undo));

@@ -54,7 +54,8 @@ async function killMaster({ cluster, trace }: RunContext, master: string): Promi
 
 function stopLeader(context: RunContext, gate: ProgramGate, { action }: FailoverFault, leader: Replica): () => void {
   const { cluster, election, trace } = context;
-  const [isPaused, isKilled] = [action === 'pause leader', action === 'kill leader'];
+  const isPaused = action === 'pause leader';
+  const isKilled = action === 'kill leader';
   trace.note(`replica ${leader.number} was ${isPaused ? 'paused' : isKilled ? 'killed' : 'cut off'}`);
   leader.isCutOff = true;
   gate.update();

@@ -158,7 +158,8 @@ export class ProgramGate {
   async #lease(call: Call): Promise<void> {
     const { exchange, replica, request } = call;
     const { setup, cluster, election, trace } = this.#context;
-    const [{ object: lease, verb }, { number, leases }] = [request, replica];
+    const { object: lease, verb } = request;
+    const { number, leases } = replica;
     election.asked(number, lease);
     // Waiting for the Lease is all that a second replica has to do.
     if (setup.replicas > 1 && replica.state === 'starting') replica.state = 'working';

@@ -223,7 +223,9 @@ export class ProgramRun {
   }
 
   async #restartStale(fault: Extract<ProgramFault, { readonly after: number }>): Promise<void> {
-    const [{ trace }, gate, [replica]] = [this.#context, this.#gate, this.#replicas];
+    const { trace } = this.#context;
+    const gate = this.#gate;
+    const [replica] = this.#replicas;
     const change = this.#steps()[fault.step]?.changes[fault.change - 1];
     if (change === undefined) return;
     this.#triggered.add(fault);

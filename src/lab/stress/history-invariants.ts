@@ -34,7 +34,8 @@ export class HistoryInvariants {
   /** Waits for all changes so far. */
   async judge(): Promise<void> {
     await this.#workload.catchUp();
-    const [nodes, faults] = [this.#workload.cluster.nodes(), this.#workload.faults];
+    const nodes = this.#workload.cluster.nodes();
+    const faults = this.#workload.faults;
     const spared = { untouched: untouchedNodes(nodes, faults), unbroken: unbrokenNodes(nodes, faults) };
     for (const [invariant, { text, node, ifNodeIs }] of this.#suspected.values())
       if (spared[ifNodeIs].has(node)) invariant.note(text);

@@ -282,7 +282,8 @@ export class StressRun {
 
   /** A cluster that did not serve cannot show that it keeps its promises, unless the faults left it no way. */
   #judgeService(): void {
-    const [{ outageMaxMs }, nowMs] = [this.#options, this.#cluster.nowMs()];
+    const { outageMaxMs } = this.#options;
+    const nowMs = this.#cluster.nowMs();
     for (const { name, gap } of this.#workloads) {
       const gapMs = gap?.upTo(nowMs) ?? 0;
       const lasted = `nothing succeeded for ${Math.round(gapMs)} ms`;

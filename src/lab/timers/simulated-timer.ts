@@ -23,7 +23,8 @@ export class SimulatedTimer {
   refresh(): this {
     const { fabric, owner } = this.#scope;
     this.close();
-    const [pending, waiting] = [new Subscription(), new Subscription()];
+    const pending = new Subscription();
+    const waiting = new Subscription();
     // Time passes while somebody waits.
     if (owner.isAwaited === true && !this.#repeats) void fabric.drive(new Promise<void>((end) => waiting.add(end)));
     const fire = (): unknown => (pending.closed ? undefined : this.#fire());

@@ -57,7 +57,8 @@ export function findImages(entries: ArchiveEntries): Images {
   const digests = new Map<string, string>();
   for (const { name, blobs } of images) {
     if (name === null) continue;
-    const [text, content] = [`${name.repository}:${name.tag}`, blobs.join()];
+    const text = `${name.repository}:${name.tag}`;
+    const content = blobs.join();
     if ((digests.get(text) ?? content) !== content) {
       return complain(`two of its images would be called ${text} here: save them as separate archives, and use --as`);
     }

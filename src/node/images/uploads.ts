@@ -54,7 +54,8 @@ export function chunkStart(range: string | undefined, length: string | undefined
   if (range === undefined) return null;
   const match = /^(?:bytes )?(\d{1,15})-(\d{1,15})(?:\/(?:\d+|\*))?$/.exec(range);
   if (match === null) return 'malformed';
-  const [start, end] = [Number(match[1]), Number(match[2])];
+  const start = Number(match[1]);
+  const end = Number(match[2]);
   if (end < start) return 'malformed';
   return length !== undefined && Number(length) !== end - start + 1 ? 'malformed' : start;
 }

@@ -45,7 +45,8 @@ export class RefusedRules {
 function only(input: PacketRulesInput, parts: readonly Part[]): PacketRulesInput {
   const numbers = (type: Part['type']): ReadonlySet<number> =>
     new Set(parts.filter((part) => part.type === type).map(({ index }) => index));
-  const [routes, pods] = [numbers('route'), numbers('pod')];
+  const routes = numbers('route');
+  const pods = numbers('pod');
   return {
     ...input,
     routes: input.routes.filter((_, index) => routes.has(index)),

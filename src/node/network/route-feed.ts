@@ -43,7 +43,8 @@ export class RouteFeed<State extends { readonly key: string }> {
         set.push(route);
       }
     }
-    const [claimed, told] = [this.#claims.size, this.#told.size];
+    const claimed = this.#claims.size;
+    const told = this.#told.size;
     assert(claimed === told, 'each address that a Service claims has one route', { claimed, told });
     const isWhole = !this.#hasTold;
     this.#hasTold = true;

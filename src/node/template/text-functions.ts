@@ -82,7 +82,9 @@ function endOf(end: number): number | undefined {
 }
 
 function replaced(call: Call): string {
-  const [from, to, text] = [textAt(call, 0), textAt(call, 1), textAt(call, 2)];
+  const from = textAt(call, 0);
+  const to = textAt(call, 1);
+  const text = textAt(call, 2);
   const count = from === '' ? text.length + 1 : text.split(from).length - 1;
   checkLength(text.length + count * to.length, call);
   return text.replaceAll(from, () => to);

@@ -32,7 +32,8 @@ export function mapPodPorts(ports: PortTable, creator = threadId): void {
   table = ports;
   parent = creator;
   if (!isFirst) return;
-  const [streams, datagrams] = [tcpPrototype(), udpPrototype()];
+  const streams = tcpPrototype();
+  const datagrams = udpPrototype();
   if (streams === null || datagrams === null)
     throw new Error(`Node.js ${process.version} cannot map the ports of pods`);
   mapOwnEnd('tcp', streams);

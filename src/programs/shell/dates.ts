@@ -153,7 +153,8 @@ function fieldOf(letter: string, ms: number): string | undefined {
   const { year, month, day, hour, minute, second } = partsOf(ms);
   const two = (value: number): string => String(value).padStart(2, '0');
   const weekday = (((Math.floor(ms / dayMs) + 4) % 7) + 7) % 7;
-  const [dayName = '', monthName = ''] = [days[weekday], months[month - 1]];
+  const dayName = days[weekday] ?? '';
+  const monthName = months[month - 1] ?? '';
   const twelve = hour % 12 === 0 ? 12 : hour % 12;
   const fields: Readonly<Record<string, string>> = {
     Y: String(year),

@@ -18,7 +18,8 @@ export function formatted(format: string, take: () => Printable): string {
     given === undefined ? undefined : Math.min(given === '*' ? take().number() : Number(given), fieldWidthMax);
   return format.replaceAll(directive, (_found, flags: string, wide?: string, fine?: string, letter = '') => {
     if (letter === '%') return '%';
-    const [width, precision] = [size(wide) ?? 0, size(fine)];
+    const width = size(wide) ?? 0;
+    const precision = size(fine);
     return padded(shown(letter, take(), precision, flags), Math.abs(width), width < 0 ? `-${flags}` : flags, letter);
   });
 }

@@ -8,9 +8,11 @@ type Sign = '*' | ((character: string) => boolean);
 export function matchesPattern(text: string, pattern: string): boolean {
   const signs = signsOf(pattern);
   mustBeShort(text, signs);
-  let [at, position] = [0, 0];
+  let at = 0;
+  let position = 0;
   // The position of the last star, and the end of the text that it matches. Earlier stars never need to match more.
-  let [star, taken] = [-1, 0];
+  let star = -1;
+  let taken = 0;
   while (at < text.length) {
     const sign = signs[position];
     if (sign === '*') [star, taken, position] = [position, at, position + 1];

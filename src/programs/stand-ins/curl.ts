@@ -94,7 +94,8 @@ async function dataOf(call: AsyncCall, options: Options): Promise<Buffer | null>
 function headersFor(options: Options, hasBody: boolean): Record<string, string> {
   const own = headersOf(options.values('H'));
   const names = new Set(Object.keys(own).map((name) => name.toLowerCase()));
-  const [user, token] = [options.value('u'), options.value('oauth2-bearer')];
+  const user = options.value('u');
+  const token = options.value('oauth2-bearer');
   const isJson = options.has('json');
   const hasForm = hasBody && !options.has('T');
   const usual: Readonly<Record<string, string | undefined>> = {

@@ -25,7 +25,9 @@ interface Asked {
 function read(args: readonly string[]): Asked {
   const shown = new Set<string>(parts);
   const asked = { name: '', type: '', server: undefined as string | undefined };
-  let [isReversed, isShort, isSearching] = [false, false, false];
+  let isReversed = false;
+  let isShort = false;
+  let isSearching = false;
   const waiting = [...args];
   for (let arg = waiting.shift(); arg !== undefined; arg = waiting.shift()) {
     if (arg.startsWith('+')) {

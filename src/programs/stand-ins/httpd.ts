@@ -66,7 +66,8 @@ export const httpdForeground: AsyncTool = async (call) => {
     server: 'Apache',
     page,
   };
-  const [access, errors] = [new Log({ stderr: call.stdout }), new Log(call)];
+  const access = new Log({ stderr: call.stdout });
+  const errors = new Log(call);
   const servers = [];
   for (const port of ports.length === 0 ? [80] : ports) {
     const server = await serve(call.container, port, async (request, url, response) => {

@@ -54,7 +54,8 @@ const units: Readonly<Record<string, number>> = { b: 0, k: 1, m: 2, g: 3 };
 const free: AsyncTool = async ({ args, stdout }) => {
   const letter = args.map((arg) => arg.replace(/^-+/, '').charAt(0)).find((each) => each in units);
   const size = (bytes: number): string => String(Math.floor(bytes / 1024 ** (units[letter ?? 'k'] ?? 1))).padStart(12);
-  const [total, unused] = [totalmem(), freemem()];
+  const total = totalmem();
+  const unused = freemem();
   const columns = ['total', 'used', 'free', 'shared', 'buff/cache', 'available']
     .map((name) => name.padStart(12))
     .join('');
@@ -84,7 +85,8 @@ const df: AsyncTool = async ({ args, stdout }) => {
 
 const uptime: AsyncTool = async ({ stdout }) => {
   const minutes = Math.floor(uptimeOf() / 60);
-  const [days, hours] = [Math.floor(minutes / 1_440), Math.floor(minutes / 60) % 24];
+  const days = Math.floor(minutes / 1_440);
+  const hours = Math.floor(minutes / 60) % 24;
   const since = `${days > 0 ? `${days} days, ` : ''}${hours}:${String(minutes % 60).padStart(2, '0')}`;
   const load = loadavg()
     .map((each) => each.toFixed(2))

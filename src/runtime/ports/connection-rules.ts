@@ -55,7 +55,8 @@ export function inUsualNotation(address: string): string | null {
 export function isWithin(address: string, block: string): boolean {
   const [base = '', bits] = block.split('/');
   if (base === address) return true;
-  const [own, other] = [bytesOf(address), bytesOf(base)];
+  const own = bytesOf(address);
+  const other = bytesOf(base);
   if (own === null || other === null || own.length !== other.length) return false;
   const length = bits === undefined ? own.length * bitsPerByte : Number(bits);
   return own.every((byte, index) => {

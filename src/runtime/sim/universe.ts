@@ -130,7 +130,8 @@ export class Universe implements ThreadEnvironment {
   /** Opens a link in both directions. The paths are those of the actors at each end. */
   connect(left: string, leftPaths: readonly string[], right: string, rightPaths: readonly string[]): void {
     assert(left !== right, 'a link has two ends', { left });
-    const [leftThread, rightThread] = [this.#mustThread(left), this.#mustThread(right)];
+    const leftThread = this.#mustThread(left);
+    const rightThread = this.#mustThread(right);
     this.#lastLink += 1;
     leftThread.openLink(right, this.#lastLink);
     rightThread.openLink(left, this.#lastLink);

@@ -67,7 +67,8 @@ class Pages {
   *#page(start: number, depth: number): Iterable<BoltEntry> {
     const view = this.#view;
     if (depth > depthMax) throw new RangeError('its pages form a circle');
-    const [type, count] = [view.getUint16(start + 8, true), view.getUint16(start + 10, true)];
+    const type = view.getUint16(start + 8, true);
+    const count = view.getUint16(start + 10, true);
     for (let index = 0; index < count; index += 1) {
       const at = start + headerBytes + index * elementBytes;
       if (type === branchType) yield* this.entries(Number(view.getBigUint64(at + 8, true)), depth + 1);
@@ -82,7 +83,8 @@ class Pages {
       number,
       number,
     ];
-    const [key, value] = [at + position, at + position + keyBytes];
+    const key = at + position;
+    const value = at + position + keyBytes;
     if (value + valueBytes > this.#bytes.length) throw new RangeError('it is cut short');
     return { key: this.#bytes.subarray(key, value), value: this.#bytes.subarray(value, value + valueBytes) };
   }

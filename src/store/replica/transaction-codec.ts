@@ -85,7 +85,9 @@ function readOperation(reader: ByteReader, depth: number): Operation {
   const type = choose(reader, operationTypes);
   switch (type) {
     case 'put': {
-      const [key, value, lease] = [reader.binaryString(), reader.ownedBytes(), reader.varint() as LeaseId];
+      const key = reader.binaryString();
+      const value = reader.ownedBytes();
+      const lease = reader.varint() as LeaseId;
       const bits = readFlags(reader, 3);
       return {
         type,
@@ -102,7 +104,9 @@ function readOperation(reader: ByteReader, depth: number): Operation {
       return { type, range, previous: isSet(readFlags(reader, 1), 0) };
     }
     case 'range': {
-      const [range, revision, limit] = [readRange(reader), reader.varint() as Revision, reader.varint()];
+      const range = readRange(reader);
+      const revision = reader.varint() as Revision;
+      const limit = reader.varint();
       const bits = readFlags(reader, 2);
       return { type, query: { range, revision, limit, keysOnly: isSet(bits, 0), countOnly: isSet(bits, 1) } };
     }

@@ -102,7 +102,8 @@ function problemOf(values: FlagValues): string | null {
 /** Reads `30000-32767`, `30000+2767` or a single port. */
 function portRange(text: string): readonly [number, number] | undefined {
   const [, first, sign, second = first] = /^(\d+)(?:([-+])(\d+))?$/.exec(text) ?? [];
-  const [min, max] = [Number(first), Number(second) + (sign === '+' ? Number(first) : 0)];
+  const min = Number(first);
+  const max = Number(second) + (sign === '+' ? Number(first) : 0);
   return min >= 1 && min <= max && max <= 65_535 ? [min, max] : undefined;
 }
 
@@ -110,7 +111,8 @@ function requestOf(values: FlagValues, features: FeatureFlags): ServerRequest {
   const text = (name: string): string | undefined => lastOf(values, name);
   const modes = listOf(values, 'authorization-mode');
   const nodePortRange = portRange(text('service-node-port-range') ?? '');
-  const [policyFile, logFile] = [text('audit-policy-file'), text('audit-log-path')];
+  const policyFile = text('audit-policy-file');
+  const logFile = text('audit-log-path');
   return {
     host: text('bind-address') ?? '127.0.0.1',
     port: Number(text('secure-port') ?? 6443),

@@ -64,7 +64,8 @@ export const durations: Form<readonly [number, number]> = {
     const single = duration.read(value);
     if (single !== undefined) return [single, single];
     if (!Array.isArray(value) || value.length !== 2) return undefined;
-    const [min, max] = [moment.read(value[0]), moment.read(value[1])];
+    const min = moment.read(value[0]);
+    const max = moment.read(value[1]);
     return min === undefined || max === undefined ? undefined : [Math.min(min, max), Math.max(min, max)];
   },
 };

@@ -93,7 +93,8 @@ export function readTarget(text: string): TargetChoice | undefined {
   const labelled = labelledForm.exec(text);
   if (labelled !== null) {
     const [, all = '', selector = ''] = labelled;
-    const [choice, labels] = [readTarget(all), readSelector(selector)];
+    const choice = readTarget(all);
+    const labels = readSelector(selector);
     return choice?.type !== 'some' || labels === undefined ? undefined : { ...choice, labels };
   }
   const [, site] = siteForm.exec(text) ?? [];

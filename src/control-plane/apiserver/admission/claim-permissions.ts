@@ -35,7 +35,8 @@ export function* complaintsOfStatus(
   const [claim, former] = [next, old] as readonly [ResourceClaim, ResourceClaim];
   const complaints = yield* complaintsOfAdminDevices(environment, claim, former);
   if (call === undefined) return complaints;
-  const [status, before] = [claim.status ?? {}, former.status ?? {}];
+  const status = claim.status ?? {};
+  const before = former.status ?? {};
   return [
     ...complaints,
     ...(yield* checkedBinding(environment, call, status, before)),

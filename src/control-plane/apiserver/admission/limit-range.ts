@@ -49,7 +49,8 @@ export function admitClaimLimits(
   const former = amountsOf(old?.spec?.resources?.requests);
   const requests = amountsOf(claim.spec?.resources?.requests);
   const isJudged = (name: string): boolean => {
-    const [was, is] = [former.get(name), requests.get(name)];
+    const was = former.get(name);
+    const is = requests.get(name);
     return was === undefined || is === undefined || compareQuantities(was, is) !== 0;
   };
   for (const items of rangesOf(environment, namespaceOf(claim))) {
@@ -116,7 +117,8 @@ function complete(
       .filter((name) => !Object.hasOwn(own, name))
       .sort();
   const notes: string[] = [];
-  const [missing, unlimited] = [lacks(requests, given.requests), lacks(limits, given.limits)];
+  const missing = lacks(requests, given.requests);
+  const unlimited = lacks(limits, given.limits);
   if (missing.length > 0) notes.push(`${missing.join(', ')} request for ${title} ${container.name}`);
   if (unlimited.length > 0) notes.push(`${unlimited.join(', ')} limit for ${title} ${container.name}`);
   if (notes.length === 0) return notes;
@@ -155,7 +157,8 @@ function violations(item: LimitRangeItem, requests: Amounts, limits: Amounts): r
 
 function tooSmall(type: string, min: Amounts, requests: Amounts, limits: Amounts): readonly string[] {
   return [...min].flatMap(([name, least]) => {
-    const [request, limit] = [requests.get(name), limits.get(name)];
+    const request = requests.get(name);
+    const limit = limits.get(name);
     const head = `minimum ${name} usage per ${type} is ${formatQuantity(least)}`;
     if (request === undefined) return [`${head}.  No request is specified`];
     if (compareQuantities(request, least) < 0) return [`${head}, but request is ${formatQuantity(request)}`];

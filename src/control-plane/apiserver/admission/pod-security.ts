@@ -159,7 +159,8 @@ function admitLabels(
   if (errors.length > 0 && (former === null || !equalJson(errors, former.errors))) {
     throw invalidObject(served.info, nameOf(object), errors);
   }
-  const [next, before] = [policy.enforce, former?.policy.enforce];
+  const next = policy.enforce;
+  const before = former?.policy.enforce;
   if (before === undefined || next.level === 'privileged') return;
   if (next.version === before.version && securityLevels.indexOf(next.level) <= securityLevels.indexOf(before.level))
     return;

@@ -74,7 +74,8 @@ function areEqual(left: ResourceList, right: ResourceList): boolean {
 }
 
 function isSameAmount(left = '', right = ''): boolean {
-  const [one, other] = [parseQuantity(left), parseQuantity(right)];
+  const one = parseQuantity(left);
+  const other = parseQuantity(right);
   return one !== undefined && other !== undefined && compareQuantities(one, other) === 0;
 }
 

@@ -118,7 +118,8 @@ function logOf(name: string, end: FlowEnd<CheckResult>): readonly Effect[] {
 /** Returns whether an APIService has changed its spec, and leads to a Service now or did so before. */
 function hasMoved(entry: CacheEntry | null, previous: CacheEntry | null): boolean {
   const specOf = (each: CacheEntry | null): ApiService['spec'] => (each?.object as ApiService | null)?.spec;
-  const [now, before] = [specOf(entry), specOf(previous)];
+  const now = specOf(entry);
+  const before = specOf(previous);
   if (now?.service === undefined && before?.service === undefined) return false;
   return !equalJson(now ?? null, before ?? null);
 }

@@ -231,7 +231,8 @@ function isComplete({ status }: Job): boolean {
 }
 
 function byStart(left: Job, right: Job): number {
-  const [leftTime = '', rightTime = ''] = [left.status?.startTime, right.status?.startTime];
+  const leftTime = left.status?.startTime ?? '';
+  const rightTime = right.status?.startTime ?? '';
   if (leftTime !== rightTime) return leftTime < rightTime ? -1 : 1;
   return nameOf(left) < nameOf(right) ? -1 : 1;
 }

@@ -107,7 +107,8 @@ export function targetNode(pod: Pod): string {
 function byAge(left: Pod, right: Pod): number {
   const placed = Number((right.spec.nodeName ?? '') !== '') - Number((left.spec.nodeName ?? '') !== '');
   if (placed !== 0) return placed;
-  const [leftTime = '', rightTime = ''] = [left.metadata.creationTimestamp, right.metadata.creationTimestamp];
+  const leftTime = left.metadata.creationTimestamp ?? '';
+  const rightTime = right.metadata.creationTimestamp ?? '';
   if (leftTime !== rightTime) return leftTime < rightTime ? -1 : 1;
   return nameOf(left) < nameOf(right) ? -1 : 1;
 }

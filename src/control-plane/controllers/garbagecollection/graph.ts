@@ -140,7 +140,8 @@ export class Graph {
     keys: Set<string>,
   ): void {
     const name = objectKey(object ?? (old as KubeObject));
-    const [former, info] = [this.#custom.get(name), customResource(object)];
+    const former = this.#custom.get(name);
+    const info = customResource(object);
     for (const key of former === undefined ? [] : this.#kindKeys(former)) {
       if (this.#byKind.get(key) === former) this.#byKind.delete(key);
     }

@@ -44,7 +44,8 @@ function roundedUp(asked: Quantity | undefined, { value, requestPolicy = {} }: D
     return validValues.map(quantityOf).find(({ nanos }) => nanos >= asked.nanos) ?? null;
   }
   if (validRange?.min === undefined) return asked;
-  const [min, step] = [quantityOf(validRange.min).nanos, quantityOf(validRange.step).nanos];
+  const min = quantityOf(validRange.min).nanos;
+  const step = quantityOf(validRange.step).nanos;
   const above = asked.nanos > min ? asked.nanos - min : 0n;
   const steps = step > 0n ? ((above + step - 1n) / step) * step : above;
   const nanos = min + steps;

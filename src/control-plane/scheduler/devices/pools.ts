@@ -48,7 +48,8 @@ export class Offers {
 
   constructor(slices: Iterable<ResourceSlice>) {
     const pools = [...newestSlices(slices)].sort(([left], [right]) => (left < right ? -1 : 1));
-    const [plain, late] = [pools.filter(([, own]) => !own.some(isLate)), pools.filter(([, own]) => own.some(isLate))];
+    const plain = pools.filter(([, own]) => !own.some(isLate));
+    const late = pools.filter(([, own]) => own.some(isLate));
     for (const [key, own] of [...plain, ...late]) this.#add(key, own);
   }
 

@@ -35,13 +35,11 @@ export interface Judge {
 }
 
 const place = 'kubernetes.authorization';
-const [authorizer, pathCheck, groupCheck, resourceCheck, decision] = [
-  `${place}.Authorizer`,
-  `${place}.PathCheck`,
-  `${place}.GroupCheck`,
-  `${place}.ResourceCheck`,
-  `${place}.Decision`,
-];
+const authorizer = `${place}.Authorizer`;
+const pathCheck = `${place}.PathCheck`;
+const groupCheck = `${place}.GroupCheck`;
+const resourceCheck = `${place}.ResourceCheck`;
+const decision = `${place}.Decision`;
 const anything: RightsQuestion = {
   verb: '',
   path: '',

@@ -13,10 +13,12 @@ export function shortestText(value: number): string {
 export function fixedText(value: number, decimals: number): string {
   if (!Number.isFinite(value)) return symbolOf(value);
   // Doubling is exact, so this finds the fraction that the double stands for.
-  let [whole, divisor] = [Math.abs(value), 1n];
+  let whole = Math.abs(value);
+  let divisor = 1n;
   while (!Number.isInteger(whole)) [whole, divisor] = [whole * 2, divisor * 2n];
   const scaled = BigInt(whole) * 10n ** BigInt(decimals);
-  const [lower, twiceRest] = [scaled / divisor, (scaled % divisor) * 2n];
+  const lower = scaled / divisor;
+  const twiceRest = (scaled % divisor) * 2n;
   const isUp = twiceRest > divisor || (twiceRest === divisor && lower % 2n === 1n);
   const digits = String(lower + BigInt(isUp)).padStart(decimals + 1, '0');
   const point = digits.length - decimals;

@@ -276,7 +276,8 @@ export function joinLists(left: CelValue, right: CelValue): CelValue {
 /** Returns a negative number, zero or a positive number. Returns undefined if the values cannot be compared. */
 export function compareValues(left: CelValue, right: CelValue): number | undefined {
   if (left instanceof Uint8Array && right instanceof Uint8Array) return compareBytes(left, right);
-  const [one, other] = [comparable(left), comparable(right)];
+  const one = comparable(left);
+  const other = comparable(right);
   if (one === undefined || other === undefined || one.family !== other.family) return undefined;
   if (one.value === other.value) return 0;
   return one.value < other.value ? -1 : Number(one.value > other.value);

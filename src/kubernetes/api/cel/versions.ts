@@ -60,7 +60,8 @@ function compare(left: Version, right: Version): number {
 function compareParts(left: string, right: string | undefined): number {
   if (right === undefined) return 1;
   if (left === right) return 0;
-  const [isNumber, isOtherNumber] = [/^\d+$/.test(left), /^\d+$/.test(right)];
+  const isNumber = /^\d+$/.test(left);
+  const isOtherNumber = /^\d+$/.test(right);
   if (isNumber !== isOtherNumber) return isNumber ? -1 : 1;
   return (isNumber ? BigInt(left) < BigInt(right) : left < right) ? -1 : 1;
 }

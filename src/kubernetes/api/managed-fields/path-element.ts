@@ -74,7 +74,8 @@ export function compareElements(left: string, right: string): number {
   const kind = left.charAt(0);
   const difference = (ranks[kind] as number) - (ranks[right.charAt(0)] as number);
   if (difference !== 0) return difference;
-  const [one, other] = [plainKey.exec(left), plainKey.exec(right)];
+  const one = plainKey.exec(left);
+  const other = plainKey.exec(right);
   if (one !== null && one[1] === other?.[1]) return compareTexts(one[2] as string, other?.[2] as string);
   return compareValues(parsed(left.slice(2)) ?? null, parsed(right.slice(2)) ?? null);
 }

@@ -135,7 +135,8 @@ class Editor {
     const items = this.#itemsOf(list);
     const names = new Set([...put.map(({ name }) => name), ...removed]);
     const kept = items.filter(({ name }) => !names.has(name));
-    const [first, last] = [items[0] as Item, items.at(-1) as Item];
+    const first = items[0] as Item;
+    const last = items.at(-1) as Item;
     // Items are separated as the first one is from the bracket.
     const space = this.#text.slice((list.range?.[0] ?? 0) + 1, first.start);
     const parts = [

@@ -79,10 +79,12 @@ function styleOf(text: string, isKey: boolean): Scalar.Type {
 
 /** Compares names so that numbers in them are in order: `a2` comes before `a10`. Letters come last. */
 function compareKeys(left: string, right: string): number {
-  const [ours, theirs] = [[...left], [...right]];
+  const ours = [...left];
+  const theirs = [...right];
   const index = ours.findIndex((character, at) => character !== theirs[at]);
   if (index < 0 || theirs[index] === undefined) return ours.length - theirs.length;
-  const [own = '', other = ''] = [ours[index], theirs[index]];
+  const own = ours[index] ?? '';
+  const other = theirs[index] ?? '';
   const isLetter = /\p{L}/u.test(own);
   if (isLetter !== /\p{L}/u.test(other)) return isLetter ? 1 : -1;
   return (isLetter ? 0 : numberAt(ours, index) - numberAt(theirs, index)) || (own < other ? -1 : 1);

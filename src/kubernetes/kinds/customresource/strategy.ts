@@ -63,7 +63,8 @@ function validateStatus(
   old: AnyObject,
   warnings?: Set<string>,
 ): FieldError[] {
-  const [tree, former] = [treeOf(object), treeOf(old)];
+  const tree = treeOf(object);
+  const former = treeOf(old);
   const status = fieldOf(tree, 'status');
   const schema = version.schema.properties.get('status');
   // An applied null is no change of an absent status.

@@ -18,7 +18,8 @@ const unsupported: readonly string[] = [
   '$ref',
 ];
 const knownTypes: readonly string[] = ['array', 'boolean', 'integer', 'number', 'object', 'string'];
-const [embedded, preserving] = ['x-kubernetes-embedded-resource', 'x-kubernetes-preserve-unknown-fields'];
+const embedded = 'x-kubernetes-embedded-resource';
+const preserving = 'x-kubernetes-preserve-unknown-fields';
 
 interface Context {
   readonly isRoot?: boolean;

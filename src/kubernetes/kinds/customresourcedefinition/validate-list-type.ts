@@ -48,7 +48,8 @@ function validateChoice(
 
 function validateMap(tree: JsonObject, path: string): FieldError[] {
   const errors: FieldError[] = [];
-  const [place, itemsPath] = [child(path, keysField), child(path, 'items')];
+  const place = child(path, keysField);
+  const itemsPath = child(path, 'items');
   const keys = itemsOf(tree[keysField]).map(String);
   const { items } = tree;
   if (keys.length === 0) errors.push(required(place, `must not be empty if ${listTypeField} is map`));

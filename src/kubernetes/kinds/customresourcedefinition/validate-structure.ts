@@ -7,11 +7,9 @@ import { entriesOf, type JsonObject } from '../../api/json/json.ts';
 import { isSet, memberSchemas, propertySchema, requireKeyword } from './schema-tree.ts';
 import { validateCompleteness, validateValueChecks } from './validate-junctors.ts';
 
-const [embedded, preserving, intOrString] = [
-  'x-kubernetes-embedded-resource',
-  'x-kubernetes-preserve-unknown-fields',
-  'x-kubernetes-int-or-string',
-];
+const embedded = 'x-kubernetes-embedded-resource';
+const preserving = 'x-kubernetes-preserve-unknown-fields';
+const intOrString = 'x-kubernetes-int-or-string';
 
 export function validateStructure(tree: JsonObject, path: string): FieldError[] {
   const errors = [

@@ -158,7 +158,8 @@ export function checkedTolerations(path: string, tolerations: readonly DeviceTol
 function checkedToleration(toleration: DeviceToleration, path: string): FieldError[] {
   const { key = '', operator = '', value = '', effect } = toleration;
   const errors = key === '' ? [] : checkedName(child(path, 'key'), key, checkQualifiedName);
-  const [operatorPath, valuePath] = [child(path, 'operator'), child(path, 'value')];
+  const operatorPath = child(path, 'operator');
+  const valuePath = child(path, 'value');
   if (operator === 'Exists') {
     if (value !== '') errors.push(invalid(valuePath, value, 'must be empty for operator `Exists`'));
   } else if (operator === 'Equal') errors.push(...checkedName(valuePath, value, checkLabelValue));
@@ -181,7 +182,8 @@ interface Binding {
  */
 export function checkedBinding(path: string, binding: Binding): FieldError[] {
   const { bindingConditions: awaited = [], bindingFailureConditions: feared = [] } = binding;
-  const [awaitedPath, fearedPath] = [child(path, 'bindingConditions'), child(path, 'bindingFailureConditions')];
+  const awaitedPath = child(path, 'bindingConditions');
+  const fearedPath = child(path, 'bindingFailureConditions');
   const check: ItemCheck<string> = (name, place) => checkedName(place, name, checkQualifiedName);
   const errors = [
     ...checkedSet(awaitedPath, awaited, conditionsMax, check, String),

@@ -58,6 +58,7 @@ export function generateSelector(job: Job): void {
 
 /** Returns the labels that the pods of a Job without `manualSelector` have. */
 export function generatedLabels(job: Job): StringMap {
-  const [uid, name] = [uidOf(job), nameOf(job)];
+  const uid = uidOf(job);
+  const name = nameOf(job);
   return { [uidLabel]: uid, [nameLabel]: name, [formerUidLabel]: uid, [formerNameLabel]: name };
 }

@@ -48,11 +48,13 @@ export function validateJobCreate(job: Job): FieldError[] {
 /** Refuses labels and selectors of the user that contradict the generated ones. */
 function validateGeneratedSelector(job: Job, keys: readonly string[]): FieldError[] {
   const { selector = {}, template } = job.spec;
-  const [expected, labels = {}] = [generatedLabels(job), template.metadata?.labels];
+  const expected = generatedLabels(job);
+  const labels = template.metadata?.labels ?? {};
   const errors = keys
     .filter((key) => labels[key] !== expected[key])
     .map((key) => {
-      const [path, detail] = [at('spec.template.metadata.labels', key), `must be '${expected[key]}'`];
+      const path = at('spec.template.metadata.labels', key);
+      const detail = `must be '${expected[key]}'`;
       return labels[key] === undefined ? required(path, detail) : invalid(path, labels, detail);
     });
   if (validateLabelSelector(selector, '').length > 0 || matchesLabels(compileLabelSelector(selector), expected))

@@ -122,7 +122,8 @@ export const nodeStrategy: RestStrategy<Node> = {
 function offerExtendedResources(node: Node, old: Node): void {
   const status = node.status as Mutable<NodeStatus> | undefined;
   if (status?.capacity === undefined) return;
-  const [before, offered] = [old.status?.capacity ?? {}, old.status?.allocatable ?? {}];
+  const before = old.status?.capacity ?? {};
+  const offered = old.status?.allocatable ?? {};
   const allocatable: Record<string, string> = { ...status.allocatable };
   for (const name of new Set([...Object.keys(before), ...Object.keys(status.capacity)])) {
     const amount = status.capacity[name];

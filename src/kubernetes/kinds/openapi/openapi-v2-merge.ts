@@ -79,7 +79,8 @@ function newNames(present: ReadonlyMap<string, Json>, added: ReadonlyMap<string,
   const names = new Map<string, string>();
   const taken = new Set<string>();
   for (const [name, schema] of added) {
-    let [newName, number] = [name, 1];
+    let newName = name;
+    let number = 1;
     const isFree = (): boolean => {
       const former = present.get(newName);
       if (former !== undefined) return saysTheSame(former, schema);

@@ -14,7 +14,8 @@ export interface PodReferences {
 }
 
 export function referencesOf(pod: Pod): PodReferences {
-  const [configMaps, secrets] = [new Set<string>(), new Set<string>()];
+  const configMaps = new Set<string>();
+  const secrets = new Set<string>();
   const add = (names: Set<string>, name: string | undefined): void => {
     if (name !== undefined && name !== '') names.add(name);
   };

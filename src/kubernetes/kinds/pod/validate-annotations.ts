@@ -34,7 +34,8 @@ export function validatePodAnnotations(annotations: StringMap = {}, spec: PodSpe
 }
 
 export function validatePodAnnotationsUpdate(pod: Pod, old: Pod): FieldError[] {
-  const [next, before] = [annotationsOf(pod), annotationsOf(old)];
+  const next = annotationsOf(pod);
+  const before = annotationsOf(old);
   return Object.keys({ ...before, ...next }).flatMap((key) => {
     const what = key === mirrorAnnotation ? 'mirror pod annotation' : 'AppArmor annotations';
     if (next[key] === before[key] || (key !== mirrorAnnotation && !key.startsWith(appArmorPrefix))) return [];

@@ -19,7 +19,8 @@ export function validateMounts(container: Container, path: string, volumes: Read
   const mountPaths = new Set<string>();
   for (const [index, mount] of (container.volumeMounts ?? []).entries()) {
     const { name = '', mountPath = '' } = mount;
-    const [namePlace, pathPlace] = [child(at(path, index), 'name'), child(at(path, index), 'mountPath')];
+    const namePlace = child(at(path, index), 'name');
+    const pathPlace = child(at(path, index), 'mountPath');
     errors.push(...requiredText(namePlace, name));
     if (!volumes.has(name)) errors.push(notFoundValue(namePlace, name));
     errors.push(...requiredText(pathPlace, mountPath));
@@ -47,7 +48,8 @@ function validateSubPath({ subPath = '', subPathExpr = '' }: VolumeMount, path: 
 
 function validateMountModes(mount: VolumeMount, { securityContext }: Container, path: string): FieldError[] {
   const { mountPropagation, recursiveReadOnly, readOnly } = mount;
-  const [propagationPlace, recursionPlace] = [child(path, 'mountPropagation'), child(path, 'recursiveReadOnly')];
+  const propagationPlace = child(path, 'mountPropagation');
+  const recursionPlace = child(path, 'recursiveReadOnly');
   const errors = checkedChoice(propagationPlace, mountPropagation, propagations);
   if (mountPropagation === 'Bidirectional' && securityContext?.privileged !== true) {
     const detail = 'Bidirectional mount propagation is available only to privileged containers';
@@ -70,9 +72,11 @@ export function validateDevices(
   const errors: FieldError[] = [];
   const mounts = new Map((container.volumeMounts ?? []).map(({ name, mountPath }) => [name, mountPath]));
   const mountPaths = new Set(mounts.values());
-  const [names, devicePaths] = [new Set<string>(), new Set<string>()];
+  const names = new Set<string>();
+  const devicePaths = new Set<string>();
   for (const [index, { name = '', devicePath = '' }] of (container.volumeDevices ?? []).entries()) {
-    const [namePlace, pathPlace] = [child(at(path, index), 'name'), child(at(path, index), 'devicePath')];
+    const namePlace = child(at(path, index), 'name');
+    const pathPlace = child(at(path, index), 'devicePath');
     const volume = volumes.get(name);
     errors.push(...requiredText(namePlace, name));
     if (names.has(name)) errors.push(invalid(namePlace, name, 'must be unique'));

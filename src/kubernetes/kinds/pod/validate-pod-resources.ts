@@ -63,7 +63,8 @@ function validateTotals(
 function validateParts({ containers = [] }: Partial<PodSpec>, limits: ResourceList, path: string): FieldError[] {
   return containers.flatMap(({ resources }, index) =>
     Object.entries(resources?.limits ?? {}).flatMap(([name, text]) => {
-      const [amount, most] = [parseQuantity(text), parseQuantity(limits[name] ?? '')];
+      const amount = parseQuantity(text);
+      const most = parseQuantity(limits[name] ?? '');
       if (amount === undefined || most === undefined || amount.nanos <= most.nanos) return [];
       const place = child(at(at(child(path, 'containers'), index), name), 'limits');
       const detail = `must be less than or equal to pod limits of ${formatQuantity(most)}`;

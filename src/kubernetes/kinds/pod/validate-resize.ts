@@ -45,7 +45,8 @@ export function refusalOfResize({ metadata, spec }: Pod, features: Features): st
 }
 
 function orderErrors(wanted: Pod, old: Pod, field: Lists): FieldError[] {
-  const [next = [], before = []] = [wanted.spec[field], old.spec[field]];
+  const next = wanted.spec[field] ?? [];
+  const before = old.spec[field] ?? [];
   const path = child('spec', field);
   if (next.length !== before.length) return [forbiddenField(path, `${field} may not be added or removed on resize`)];
   return before.flatMap(({ name }, index) =>

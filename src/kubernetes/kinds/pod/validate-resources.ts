@@ -22,7 +22,8 @@ export function validateResources(
   checkName: ResourceNameCheck = checkedContainerResourceName,
 ): FieldError[] {
   const errors: FieldError[] = [];
-  const [limitPath, requestPath] = [child(path, 'limits'), child(path, 'requests')];
+  const limitPath = child(path, 'limits');
+  const requestPath = child(path, 'requests');
   for (const [name, text] of Object.entries(limits)) {
     errors.push(...checkName(at(limitPath, name), name), ...validateAmount(name, text, at(limitPath, name)));
   }

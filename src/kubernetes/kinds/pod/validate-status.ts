@@ -28,7 +28,8 @@ const statusLists = [
 ] as const;
 
 export function validatePodStatusUpdate(pod: Pod, old: Pod, features: Features): FieldError[] {
-  const [status = {}, former = {}] = [pod.status, old.status];
+  const status = pod.status ?? {};
+  const former = old.status ?? {};
   const errors = validatePodAnnotationsUpdate(pod, old);
   errors.push(...validatePodAnnotations(pod.metadata.annotations, pod.spec, 'metadata.annotations'));
   for (const [index, { type, observedGeneration = 0 }] of (status.conditions ?? []).entries()) {

@@ -44,7 +44,8 @@ export function securityPolicyOf(labels: StringMap): {
     return { level: own, version: version ?? privileged.version };
   };
   const enforce = read('enforce', 'restricted');
-  const [audit, warn] = [read('audit', 'privileged'), read('warn', 'privileged')];
+  const audit = read('audit', 'privileged');
+  const warn = read('warn', 'privileged');
   return { policy: { enforce, audit, warn: warningOf(labels, enforce, warn) }, errors };
 }
 

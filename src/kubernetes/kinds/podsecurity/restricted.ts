@@ -53,7 +53,8 @@ const restrictedVolumes: SecurityCheck = ({ spec }) => {
   const bad = (spec.volumes ?? []).filter((volume) => !volumeTypes.has(typeOf(volume)));
   if (bad.length === 0) return null;
   const types = distinct(bad.map(typeOf));
-  const [what, uses] = [counted('restricted volume type', types.length), bad.length === 1 ? 'uses' : 'use'];
+  const what = counted('restricted volume type', types.length);
+  const uses = bad.length === 1 ? 'uses' : 'use';
   const volumes = `${counted('volume', bad.length)} ${quotedList(bad.map(({ name }) => name))}`;
   return { reason: 'restricted volume types', detail: `${volumes} ${uses} ${what} ${quotedList(types)}` };
 };

@@ -88,7 +88,8 @@ function checkCombination(scopes: readonly string[], { hard = {} }: Spec): reado
 }
 
 function validateRequirement({ scopeName, operator, values = [] }: ScopeRequirement): FieldError[] {
-  const [operatorPath, valuesPath] = [child(selectorPath, 'operator'), child(selectorPath, 'values')];
+  const operatorPath = child(selectorPath, 'operator');
+  const valuesPath = child(selectorPath, 'values');
   const errors = scopeResources.has(scopeName)
     ? []
     : [invalid(child(selectorPath, 'scopeName'), scopeName, 'unsupported scope')];

@@ -28,7 +28,8 @@ export function validateRequestPolicy(policy: CapacityRequestPolicy, capacity: s
   const name = validRange === undefined ? 'validValues' : 'validRange';
   if (validValues.length === 0 && validRange === undefined) return [];
   if (policy.default === undefined) return [required(child(path, 'default'), `required when ${name} is defined`)];
-  const [usual, most] = [quantityOf(policy.default), quantityOf(capacity)];
+  const usual = quantityOf(policy.default);
+  const most = quantityOf(capacity);
   const place = child(path, name);
   return validRange === undefined
     ? validateValues(validValues, usual, most, place)

@@ -50,7 +50,8 @@ export class Correlation {
   }
 
   #compare(): boolean {
-    const [value, old] = [this.#value, this.old];
+    const value = this.#value;
+    const old = this.old;
     const isSame = (step: string | number): boolean => this.child(step)?.isUnchanged === true;
     if (isJsonObject(value) && isJsonObject(old)) {
       const names = Object.keys(value);

@@ -13,7 +13,8 @@ export type FoundField =
 
 export function findField(text: string, root: StructuralSchema, allowsBrackets = true): FoundField {
   const step = /\.([^.[\]]+)|\['((?:[^'\\]|\\.)*)'\]/y;
-  let [path, schema] = ['', root];
+  let path = '';
+  let schema = root;
   for (let start = 0; start < text.length; start = step.lastIndex) {
     if (!allowsBrackets && text[start] === '[') return { type: 'invalid', message: 'array notation is not allowed' };
     step.lastIndex = start;

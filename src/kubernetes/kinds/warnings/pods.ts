@@ -21,10 +21,8 @@ const forgottenAnnotations = [
   ['security.alpha.kubernetes.io/unsafe-sysctls', 'v1.11+', 'sysctls'],
 ] as const;
 const seccompAnnotation = 'seccomp.security.alpha.kubernetes.io/pod';
-const [required, preferred] = [
-  'requiredDuringSchedulingIgnoredDuringExecution',
-  'preferredDuringSchedulingIgnoredDuringExecution',
-] as const;
+const required = 'requiredDuringSchedulingIgnoredDuringExecution';
+const preferred = 'preferredDuringSchedulingIgnoredDuringExecution';
 
 /** `path` is the path of the pod template. It is empty for a pod. */
 export function podWarnings(
@@ -102,7 +100,8 @@ function spreadWarnings({ topologySpreadConstraints = [] }: PodSpec, path: strin
 function nameWarnings({ hostAliases = [], imagePullSecrets = [] }: PodSpec, path: string): readonly string[] {
   const addresses = hostAliases.map(({ ip }) => ip);
   const secrets = imagePullSecrets.map(({ name = '' }) => name);
-  const [repeatedAddresses, repeatedSecrets] = [repeatsIn(addresses), repeatsIn(secrets)];
+  const repeatedAddresses = repeatsIn(addresses);
+  const repeatedSecrets = repeatsIn(secrets);
   return [
     ...addresses.flatMap((ip, index) =>
       repeatedAddresses.has(index)

@@ -49,7 +49,8 @@ function autoscalerFault(autoscaler: HorizontalPodAutoscaler, state: ClusterStat
 
 /** Returns the usage in percent of the requests. It is not finite unless annotations and requests tell it. */
 function utilizationOf(pods: readonly Pod[]): number {
-  let [used, requested] = [0, 0];
+  let used = 0;
+  let requested = 0;
   for (const pod of pods) {
     used += pod.spec.containers.length === 1 ? Number(annotationsOf(pod)['threemaster.dev/cpu-millis']) : Number.NaN;
     requested += Number(podRequests(pod).get('cpu')) / 1e6;

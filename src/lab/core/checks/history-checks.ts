@@ -129,7 +129,8 @@ function checkEvictions(): HistoryCheck {
 /** Only the containers of Jobs end by themselves. */
 function checkRestart(pod: Pod, { object, previous }: Entry): Violation | null {
   if (object === null || previous === null) return null;
-  const [before, node] = [previous as Pod, pod.spec.nodeName ?? ''];
+  const before = previous as Pod;
+  const node = pod.spec.nodeName ?? '';
   const where = `${nameOf(pod)} on ${node}`;
   if (hasEnded(before) && pod.status?.phase !== before.status?.phase) return `${where} had ended already`;
   const statusesOf = ({ status }: Pod) => [
@@ -151,7 +152,8 @@ function checkRestart(pod: Pod, { object, previous }: Entry): Violation | null {
 function checkOrdinals(): HistoryCheck {
   const wereReady = new Set<string>();
   return ofPods((pod, { previous, history }) => {
-    const [name, set] = [nameOf(pod), history.ownerOf<StatefulSet>(pod, 'statefulsets')];
+    const name = nameOf(pod);
+    const set = history.ownerOf<StatefulSet>(pod, 'statefulsets');
     if (set?.spec.podManagementPolicy !== 'OrderedReady') return null;
     if (isReady(pod)) wereReady.add(`${uidOf(set)} ${name}`);
     const former = name.replace(/\d+$/, (ordinal) => String(Number(ordinal) - 1));
@@ -204,7 +206,8 @@ function checkJobCounts(): HistoryCheck {
     if (resource === 'jobs' && object === null) succeeded.delete(uidOf(previous as Job));
     if (resource !== 'jobs' || object === null) return null;
     const { spec, status } = object as Job;
-    const [count, before] = [status?.succeeded ?? 0, (previous as Job | null)?.status?.succeeded ?? 0];
+    const count = status?.succeeded ?? 0;
+    const before = (previous as Job | null)?.status?.succeeded ?? 0;
     const counts = `${nameOf(object)} counts ${count}`;
     if (count < before) return `${counts} after ${before}`;
     if (count > (spec.completions ?? 1)) return `${counts} of ${spec.completions}`;

@@ -51,10 +51,8 @@ export class History {
     const [, resource, namespace, name] = followed.exec(key) ?? [];
     if (resource === undefined || (namespace && !`${namespace}/${name}`.startsWith(this.#scope))) return null;
     const id = `${resource} ${name}`;
-    const [object, previous] = [
-      value === null ? null : (JSON.parse(value) as KubeObject),
-      this.#objects.get(id) ?? null,
-    ];
+    const object = value === null ? null : (JSON.parse(value) as KubeObject);
+    const previous = this.#objects.get(id) ?? null;
     if (object === null) this.#objects.delete(id);
     else this.#objects.set(id, object);
     return { atMs, resource, object, previous, history: this };

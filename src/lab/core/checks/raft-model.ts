@@ -37,7 +37,8 @@ export class RaftModel {
    * must first ask its followers (section 6.4). Otherwise it may have a successor, which only a rare partition shows.
    */
   asked(): (status: StoreStatus) => string | null {
-    const [newest, answers] = [this.#term, this.#answers];
+    const newest = this.#term;
+    const answers = this.#answers;
     return ({ term, role, membership }) => {
       if (term < newest) return `answers in term ${term}, although term ${newest} had a leader before the request`;
       // One of two voters may have got its vote after the request.

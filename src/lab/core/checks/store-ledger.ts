@@ -28,7 +28,8 @@ export class StoreLedger {
     if (this.#open.size + this.#promisedMs.size + this.#keys.size > entriesMax) this.#forget();
     if (request.type === 'leaseRevoke') this.#revoked.add(request.id);
     const { success = [], failure = [] } = request.type === 'transaction' ? request.transaction : {};
-    const [ifHolds, ifNot] = [this.#expect(success), this.#expect(failure)];
+    const ifHolds = this.#expect(success);
+    const ifNot = this.#expect(failure);
     return (reply) => {
       if (reply === null || (reply.type === 'failed' && reply.error.definite))
         return this.#refuse([...ifHolds, ...ifNot]);

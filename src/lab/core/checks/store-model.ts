@@ -176,7 +176,8 @@ function difference(shown: readonly KeyValue[], wanted: readonly KeyValue[], wit
   const text = (keyValue?: KeyValue): string =>
     keyValue === undefined ? 'nothing' : `${keyValue.key} of revision ${keyValue.modRevision}`;
   for (let index = 0; index < Math.max(shown.length, wanted.length); index += 1) {
-    const [one, other] = [shown[index], wanted[index]];
+    const one = shown[index];
+    const other = wanted[index];
     if (one !== undefined && other !== undefined && isSame(one, other, withValues)) continue;
     return `has ${text(one)} where the log has ${text(one) === text(other) ? 'another content' : text(other)}`;
   }

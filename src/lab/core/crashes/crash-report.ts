@@ -57,7 +57,8 @@ export function summaryOf<Result extends Tested>(
   const [first, ...others] = results.filter(({ errors, isUnsteady }) => errors.length > 0 && !isUnsteady);
   const unsteady = results.filter(({ isUnsteady }) => isUnsteady);
   const faulty = results.filter(({ faults }) => faults !== '');
-  const [hit, points] = [faulty.filter(({ isHit }) => isHit).length, faulty.length];
+  const hit = faulty.filter(({ isHit }) => isHit).length;
+  const points = faulty.length;
   const outcome = first !== undefined ? 'violated' : hit === 0 || unsteady.length > 0 ? 'unknown' : 'ok';
   const isIdle = points + omitted === 0 && !isAborted;
   const idle = isIdle ? `the ${subject} changes no object in this scenario` : 'no fault happened';

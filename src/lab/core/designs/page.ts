@@ -16,7 +16,10 @@ import { tradeOffPlot } from './trade-offs.ts';
 const width = 900;
 const height = 180;
 /** The edges of the area with the lines. */
-const [left, right, top, bottom] = [60, width - 20, 8, height - 24];
+const left = 60;
+const right = width - 20;
+const top = 8;
+const bottom = height - 24;
 /** The number of points of a line. */
 const pointsMax = 150;
 /** A line is broken where no operation has succeeded for this time, or for several times its usual interval. */

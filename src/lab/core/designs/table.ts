@@ -50,6 +50,7 @@ function latencyText(figures: LatencyFigures | null): string {
 
 /** The margin is rounded up, because a smaller one would promise too much. */
 function figureText({ median, margin }: Figure, digits = median < 20 ? 1 : 0, unit = 1): string {
-  const [text, step] = [(median / unit).toFixed(digits), 10 ** digits];
+  const text = (median / unit).toFixed(digits);
+  const step = 10 ** digits;
   return margin === null ? text : `${text} ±${(Math.ceil((margin / unit) * step) / step).toFixed(digits)}`;
 }

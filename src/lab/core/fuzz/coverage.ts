@@ -105,7 +105,8 @@ export class CoverageRecorder extends Recorder {
     }
     this.#noteRare(rareMessage(envelope, raft));
     const isRecent = atMs - this.#electedMs < recentMs;
-    const [sender, receiver] = [this.#actorAt(from), this.#actorAt(to)];
+    const sender = this.#actorAt(from);
+    const receiver = this.#actorAt(to);
     const state = 2 * Math.min(this.#down, 2) + Number(isRecent);
     this.#points.add(mix(mix(mix(mix(fnv1a(kind), sender.hash), receiver.hash), sender.input), state));
     if (this.isOpen) this.#noteInjectionPoint(message, sender, receiver, `${sender.part} ${kind} ${isRecent}`);

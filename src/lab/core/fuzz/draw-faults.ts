@@ -116,7 +116,8 @@ function repeated(chosen: readonly FaultChoice[], names: TargetNames, seconds: n
  * list again. The gap is shorter than the lease of the controllers.
  */
 function watchGap({ node }: TargetNames, seconds: number, random: Random): readonly FaultStep[] {
-  const [atMs, forMs] = [Math.round(random.fraction() * seconds * 1_000 * 0.7), random.pick([600, 1_200])];
+  const atMs = Math.round(random.fraction() * seconds * 1_000 * 0.7);
+  const forMs = random.pick([600, 1_200]);
   const isolate = random.pick(['controllers leader', 'scheduler leader', ...node.slice(0, 2)]);
   return [
     { at: `${atMs}ms`, isolate, for: `${forMs}ms` },

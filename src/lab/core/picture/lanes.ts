@@ -55,7 +55,8 @@ function middleOf(lane: number): number {
 /** A fault has its name above the lanes if the next one leaves room for it. */
 function faultMarks(fault: FaultArea, next: FaultArea | undefined, names: readonly string[], x: Scale): string {
   const own = names.flatMap((name, lane) => (fault.members.includes(name) ? [lane] : []));
-  const [left, text] = [x(fault.atMs), escapeHtml(fault.text)];
+  const left = x(fault.atMs);
+  const text = escapeHtml(fault.text);
   const width = Math.max(1.5, x(fault.untilMs) - left).toFixed(1);
   const area = (lane: number, lanes: number): string =>
     `<rect class="area" x="${left}" y="${top + lane * laneHeight}" width="${width}" height="${lanes * laneHeight}"><title>${text}</title></rect>`;
@@ -71,7 +72,8 @@ function roleMarks(states: readonly MasterState[], lastedMs: number, y: number, 
   );
   const bars = changes.map(({ atMs, role, term }, index) => {
     if (role === 'absent') return '';
-    const [left, text] = [x(atMs), role === 'down' ? role : `${role}, term ${term}`];
+    const left = x(atMs);
+    const text = role === 'down' ? role : `${role}, term ${term}`;
     const width = Math.max(1, x(changes[index + 1]?.atMs ?? lastedMs) - left - 1);
     const label = [text, role === 'down' ? role : String(term)].find(
       ({ length }) => length * characterWidth + 8 < width,
@@ -102,7 +104,8 @@ function operationMarks(operations: readonly ClientOperation[], y: number, x: Sc
 function axisMarks({ fromMs = 0, lastedMs }: Recording, y: number, x: Scale): string {
   const decade = 10 ** Math.floor(Math.log10((lastedMs - fromMs) / 5));
   const stepMs = ([1, 2, 5].find((factor) => (lastedMs - fromMs) / (factor * decade) <= 9) ?? 10) * decade;
-  const [first, last] = [Math.ceil(fromMs / stepMs), Math.floor(lastedMs / stepMs)];
+  const first = Math.ceil(fromMs / stepMs);
+  const last = Math.floor(lastedMs / stepMs);
   const ticks = Array.from({ length: last - first + 1 }, (_, index) => (first + index) * stepMs);
   const label = (ms: number): string => (ms === 0 ? '0' : durationText(ms));
   return ticks

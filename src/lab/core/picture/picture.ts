@@ -30,7 +30,8 @@ const reportStyle = ' body { max-width: 84rem; } pre { overflow-x: auto; }';
 
 /** Returns an SVG file with the lanes, and beside them the cluster at a moment. */
 export function pictureSvg(recording: Recording, atMs = tellingMoment(recording)): string {
-  const [width, height] = [lanesWidth + gap + ringSize + gap, Math.max(lanesHeight(recording), ringSize) + gap];
+  const width = lanesWidth + gap + ringSize + gap;
+  const height = Math.max(lanesHeight(recording), ringSize) + gap;
   const lanesTop = (height - lanesHeight(recording)) / 2;
   return `<svg xmlns="http://www.w3.org/2000/svg" class="run" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}">
 <style>${pictureStyle}</style><rect width="100%" height="100%" fill="#fff"/>

@@ -60,7 +60,8 @@ export class RecordingBuilder {
 
   noteMessage(atMs: number, from: string, to: string, carries: StoreMessage[3]): void {
     const names = [...this.#masters.keys()];
-    const [sender, receiver] = [names.indexOf(from), names.indexOf(to)];
+    const sender = names.indexOf(from);
+    const receiver = names.indexOf(to);
     if (sender >= 0 && receiver >= 0 && this.#hasRoom())
       this.#messages.push([rounded(atMs), sender, receiver, carries]);
   }

@@ -38,7 +38,9 @@ export function ringMarks({ masters, links, messages }: Recording, atMs: number)
   );
   const sent = countUpTo(messages, atMs, ([sentMs]) => sentMs);
   const dots = messages.slice(Math.max(0, sent - messagesMax), sent).map(([sentMs, from, to, carries]) => {
-    const [start, end, share] = [places.get(from), places.get(to), (atMs - sentMs) / flightMs];
+    const start = places.get(from);
+    const end = places.get(to);
+    const share = (atMs - sentMs) / flightMs;
     if (start === undefined || end === undefined || share > (has(cut, from, to) ? 0.5 : 1)) return '';
     const [x, y] = [0, 1].map((axis) => Math.round((start[axis] ?? 0) * (1 - share) + (end[axis] ?? 0) * share));
     return `<circle class="${['down', 'leader', 'candidate'][carries]}" cx="${x}" cy="${y}" r="${carries === 0 ? 2.5 : 4.5}"/>`;

@@ -51,7 +51,8 @@ export function comparisonWith(one: Changes, other: Changes): (changes: Changes)
   const compare = (changes: Changes, fromStep: number): readonly Difference[] => {
     const state = endStateOf(changes, prefixes);
     return [...new Set([...expected.keys(), ...state.keys()])].toSorted().flatMap((name) => {
-      const [usual = none, found = none] = [expected.get(name), state.get(name)];
+      const usual = expected.get(name) ?? none;
+      const found = state.get(name) ?? none;
       const isTouched = [...usual.changes, ...found.changes].some(({ step }) => step >= fromStep);
       return isTouched ? differencesOf(name, usual, found) : [];
     });
@@ -70,7 +71,8 @@ export function isCompared({ former, object, isGone }: ObjectChange): boolean {
 
 /** Returns the objects of a run by name. Names that begin with one of `prefixes` end at random. */
 function endStateOf(all: Changes, prefixes: readonly string[]): ReadonlyMap<string, Namesakes> {
-  const [first = 0, last = 0] = [all.find(({ step }) => step >= 0)?.revision, all.at(-1)?.revision];
+  const first = all.find(({ step }) => step >= 0)?.revision ?? 0;
+  const last = all.at(-1)?.revision ?? 0;
   // Some programs write a resourceVersion into a label.
   const masked = (text: string): string => {
     const version = Number(/^"(\d+)"$/.exec(text)?.[1]);
@@ -90,10 +92,12 @@ function differencesOf(name: string, usual: Namesakes, found: Namesakes): readon
   const difference = (subject: string, text: string, isLasting = false): Difference => {
     return { subject: `${name} ${subject}`, text: `${text} if nothing goes wrong`, isLasting };
   };
-  const [usualCount, count] = [objectsAfter(usual.changes).length, objectsAfter(found.changes).length];
+  const usualCount = objectsAfter(usual.changes).length;
+  const count = objectsAfter(found.changes).length;
   if (count !== usualCount) return [difference('', countText(name, usualCount, count))];
   const fields = [...new Set([...usual.fields.keys(), ...found.fields.keys()])].flatMap((path) => {
-    const [expected = 'absent', value = 'absent'] = [usual.fields.get(path), found.fields.get(path)];
+    const expected = usual.fields.get(path) ?? 'absent';
+    const value = found.fields.get(path) ?? 'absent';
     return expected === value ? [] : [difference(path, fieldText(name, path, value, expected))];
   });
   const losses = lossesOf(usual.changes, found.changes).map((step) =>
@@ -124,7 +128,8 @@ function fieldText(name: string, path: string, value: string, expected: string):
 function lossesOf(usual: Changes, found: Changes): readonly number[] {
   const deletionSteps = (changes: Changes): readonly number[] =>
     changes.filter(({ isGone, resource }) => isGone && !replaced.has(resource)).map(({ step }) => step);
-  const [meant, done] = [deletionSteps(usual), deletionSteps(found)];
+  const meant = deletionSteps(usual);
+  const done = deletionSteps(found);
   const hasMore = (isCounted: (step: number) => boolean): boolean =>
     done.filter(isCounted).length > meant.filter(isCounted).length;
   return [...new Set(done)].filter((last) => {
@@ -177,7 +182,8 @@ function steadyName({ name, object: { metadata } }: ObjectState, prefixes: reado
 /** Returns the beginnings, up to the last dash, of names that have another end in each of two runs. */
 function randomPrefixes(one: Changes, other: Changes): readonly string[] {
   const namesOf = (changes: Changes): ReadonlySet<string> => new Set(changes.map((change) => steadyName(change, [])));
-  const [left, right] = [namesOf(one), namesOf(other)];
+  const left = namesOf(one);
+  const right = namesOf(other);
   const onlyRight = [...right].filter((name) => !left.has(name));
   return [...left]
     .filter((name) => !right.has(name))

@@ -63,7 +63,8 @@ export class ObjectHistory {
   /** Returns how a list of a resource at a revision differs from the current one, such as `still has secret/shop`. */
   lagAt(revision: number, resource: string): readonly string[] {
     const changes = this.changes.filter((change) => change.resource === resource);
-    const [then, now] = [objectsAfter(changes.filter((change) => change.revision <= revision)), objectsAfter(changes)];
+    const then = objectsAfter(changes.filter((change) => change.revision <= revision));
+    const now = objectsAfter(changes);
     const old = then.flatMap(({ key, name, object }) => {
       const current = now.find((each) => each.key === key)?.object;
       const told = isBeingDeleted(object) ? `${name}, which is being deleted` : name;

@@ -64,7 +64,8 @@ export function programReport(
   const all = results.map(({ faults, steps, errors, failed, runs, output }) => {
     return { faults, steps, errors, wrong: errors, failed, runs, output };
   });
-  const [failures, unsteady] = [all.filter(({ failed }) => failed > 1), all.filter(({ failed }) => failed === 1)];
+  const failures = all.filter(({ failed }) => failed > 1);
+  const unsteady = all.filter(({ failed }) => failed === 1);
   const failovers = results
     .filter(({ times }) => times.length > 0)
     .map(({ faults, times, writes }) => ({ faults, times, writes }));

@@ -38,7 +38,8 @@ export function storyHtml({ messages }: RunRecord, story: Story): string {
     const y = top + (index + 0.5) * rowHeight;
     return 'number' in each ? messageMark(each, told.has(each), y, columnOf) : eventMark(each, y, columnOf);
   });
-  const [width, height] = [left + members.length * columnWidth, top + (marks.length + 1) * rowHeight];
+  const width = left + members.length * columnWidth;
+  const height = top + (marks.length + 1) * rowHeight;
   const lines = members.map((member, index) => {
     const x = left + (index + 0.5) * columnWidth;
     return `<text x="${x}" y="16" text-anchor="middle">${escapeHtml(member)}</text><line class="grid" x1="${x}" x2="${x}" y1="24" y2="${height}"/>`;
@@ -53,7 +54,9 @@ function eventMark({ about, text, atMs }: RunEvent, y: number, columnOf: ColumnO
 }
 
 function messageMark(message: RunMessage, isTold: boolean, y: number, columnOf: ColumnOf): string {
-  const [from, to, look] = [columnOf(message.from), columnOf(message.to), isTold ? 'told' : 'other'] as const;
+  const from = columnOf(message.from);
+  const to = columnOf(message.to);
+  const look = isTold ? 'told' : 'other';
   const label = escapeHtml(`${message.number} ${messageText(message, null)}`);
   const end = message.fault === 'lost' ? (from + to) / 2 : to;
   const line = `<line x1="${from}" x2="${end}" y1="${y}" y2="${y}" stroke="${colors[look]}" stroke-width="${isTold ? 2 : 1}" marker-end="url(#${look})"><title>${label}</title></line>`;

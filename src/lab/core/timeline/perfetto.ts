@@ -14,7 +14,8 @@ type RowOf = (path: string) => { readonly pid: number; readonly tid: number };
 
 /** Returns the text of a JSON file. */
 export function perfettoOf(entries: readonly TimelineEntry[]): string {
-  const [members, parts] = [new Map<string, number>(), new Map<string, number>()];
+  const members = new Map<string, number>();
+  const parts = new Map<string, number>();
   const rowOf: RowOf = (path) => {
     return { pid: numberOf(members, memberOf(path) || 'cluster'), tid: numberOf(parts, path || 'cluster') };
   };

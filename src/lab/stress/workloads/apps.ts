@@ -64,7 +64,8 @@ export class Apps extends Workload {
   }
 
   operate(_client: number, random: Random): Promise<Attempt<unknown>> {
-    const [app, draw] = [this.#apps[random.integer(0, appsMax - 1)], random.fraction()];
+    const app = this.#apps[random.integer(0, appsMax - 1)];
+    const draw = random.fraction();
     return this.request(this.#answers, () => {
       if (app === undefined) return this.#create(random);
       if (draw < 0.08) return this.#changeAround(app, random);
@@ -132,7 +133,9 @@ export class Apps extends Workload {
 
   /** Changes what pods need or what follows them, or leaves something for a collector. */
   async #changeAround({ name: app }: App, random: Random): Promise<unknown> {
-    const [api, name, draw] = [this.#api, this.nextName(), random.fraction()];
+    const api = this.#api;
+    const name = this.nextName();
+    const draw = random.fraction();
     if (draw < 0.25) return api.apply(manifest('ConfigMap', { name: lateConfigMap }), this.#place);
     if (draw < 0.5)
       return api.create(manifest('Pod', { name }, { spec: podSpec({}, { nodeName: name }) }), this.#place);
@@ -148,7 +151,8 @@ export class Apps extends Workload {
     const pods = await this.#api.list<Pod>('pods', { ...this.#place, selector: `app=${name}` });
     if (pods.length === 0) return;
     const pod = random.pick(pods);
-    const [reference, { resourceVersion, uid = '' }] = [`pod/${nameOf(pod)}`, pod.metadata];
+    const reference = `pod/${nameOf(pod)}`;
+    const { resourceVersion, uid = '' } = pod.metadata;
     if (smallCpus.includes(pod.spec.containers[0]?.resources?.requests?.['cpu'] ?? '') && random.chance(0.4)) {
       const containers = [{ name: 'main', resources: { requests: { cpu: random.pick(smallCpus) } } }];
       const resize = { metadata: { resourceVersion }, spec: { containers } };
@@ -164,7 +168,9 @@ export class Apps extends Workload {
 
   /** Gives a node a label or a taint, or takes it away, or drains the node. The last node stays in service. */
   async #changeNode(random: Random): Promise<unknown> {
-    const [api, nodes, draw] = [this.#api, this.cluster.nodes(), random.fraction()];
+    const api = this.#api;
+    const nodes = this.cluster.nodes();
+    const draw = random.fraction();
     const node = nodes[random.integer(0, Math.max(0, nodes.length - 2))] ?? 'none';
     this.#changedNodes.add(node);
     const labels = { [this.prefix]: random.pick(['yes', 'yes', null]) };

@@ -42,7 +42,8 @@ export class Locks extends Workload {
 
   async operate(client: number, random: Random): Promise<Attempt<Held>> {
     const cluster = this.#clusters[client] as Cluster;
-    const [lock, holder] = [`${this.prefix}-${Math.floor(client / contendersPerLock)}`, `${this.name}-${client}`];
+    const lock = `${this.prefix}-${Math.floor(client / contendersPerLock)}`;
+    const holder = `${this.name}-${client}`;
     const won = await this.measure(() => this.win(cluster, lock, holder));
     if (won.type !== 'done') return won;
     const { fence } = won.value;

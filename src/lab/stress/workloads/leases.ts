@@ -25,7 +25,8 @@ export class Leases extends Workload {
   async operate(client: number): Promise<Attempt<LeaseId>> {
     const { store } = this.cluster;
     this.#made += 1;
-    const [name, sentMs] = [`${this.prefix}/${client}-${this.#made}`, this.cluster.nowMs()];
+    const name = `${this.prefix}/${client}-${this.#made}`;
+    const sentMs = this.cluster.nowMs();
     const granted = await this.measure(async () => {
       const lease = await store.grantLease(ttlSeconds);
       const put = (_: unknown, key: number) => putOperation(`${name}/${key}`, emptyBytes, { lease });

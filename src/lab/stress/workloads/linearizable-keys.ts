@@ -48,7 +48,8 @@ abstract class LinearizableKeys extends Workload {
 
   async operate(client: number, random: Random): Promise<Attempt<KeyAnswer>> {
     const index = Math.floor(client / clientsPerKey);
-    const [key, turn] = [this.#keys[index] as SharedKey, this.#turns[client] ?? 0];
+    const key = this.#keys[index] as SharedKey;
+    const turn = this.#turns[client] ?? 0;
     const call = this.draw(key, `${key.operations}-${random.uint32().toString(36)}`, random);
     key.operations += 1;
     key.underWay += 1;
@@ -98,7 +99,8 @@ export class Objects extends LinearizableKeys {
   }
 
   protected async run({ op, key, value }: KeyCall, master: string, random: Random): Promise<KeyAnswer> {
-    const [api, name] = [this.apiOf(master), key.replace('/', '-')];
+    const api = this.apiOf(master);
+    const name = key.replace('/', '-');
     const reference = `configmap/${name}`;
     if (op === 'put') {
       // After a timeout, the client would repeat a merge patch. The same value could then be written twice.

@@ -51,7 +51,8 @@ export class Owners extends Workload {
 
   /** Returns the revision at which each name of a resource is deleted for the first time. */
   #deletionsOf(resource: string): ReadonlyMap<string, number> {
-    const [folder, deletions] = [`${registryPrefix}${resource}/default/`, new Map<string, number>()];
+    const folder = `${registryPrefix}${resource}/default/`;
+    const deletions = new Map<string, number>();
     this.follow(`${folder}${this.prefix}-`, ({ type, key, revision }) => {
       const name = key.slice(folder.length);
       if (type === 'delete' && !deletions.has(name)) deletions.set(name, revision);

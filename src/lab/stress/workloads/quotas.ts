@@ -37,7 +37,8 @@ export class Quotas extends Workload {
       await this.#makeRoom(namespace);
       const admitted = await atOnce(this.cluster, creations, countedMs, async () => {
         this.#made += 1;
-        const [name, api] = [`${namespace}-${this.#made}`, this.apiOf(this.masterAt(this.#made))];
+        const name = `${namespace}-${this.#made}`;
+        const api = this.apiOf(this.masterAt(this.#made));
         // An API server only enforces the quotas in its cache. After this read, the cache has the quota.
         await api.get(quota, { namespace });
         await api.create(manifest('Secret', { name, namespace }));

@@ -51,7 +51,8 @@ export class Reads extends Workload {
 
   /** Objects come and go, and move into and out of selections. */
   #write(random: Random): Promise<unknown> {
-    const [name, labels] = [`${this.prefix}-${random.integer(1, notes)}`, { half: random.pick(['a', 'b']) }];
+    const name = `${this.prefix}-${random.integer(1, notes)}`;
+    const labels = { half: random.pick(['a', 'b']) };
     if (random.chance(0.25)) return this.cluster.api.delete(`configmap/${name}`);
     return this.cluster.api.apply(this.own('ConfigMap', name, { data: { value: `${random.uint32()}` } }, { labels }));
   }

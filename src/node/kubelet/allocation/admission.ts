@@ -168,7 +168,8 @@ function failed(predicate: string, description: string): Refusal {
 
 function doCollide(left: ContainerPort, right: ContainerPort): boolean {
   if (left.hostPort !== right.hostPort || (left.protocol ?? 'TCP') !== (right.protocol ?? 'TCP')) return false;
-  const [own, other] = [left.hostIP ?? '', right.hostIP ?? ''];
+  const own = left.hostIP ?? '';
+  const other = right.hostIP ?? '';
   return isAny(own) || isAny(other) || own === other;
 }
 

@@ -45,7 +45,8 @@ export function planPreemption(
   if (left.length > 0) return { type: 'insufficient', left };
   const of = (quality: PodQosClass): readonly Candidate[] =>
     candidates.filter(({ pod }) => qosClassOf(pod) === quality);
-  const [bestEffort, burstable] = [of('BestEffort'), of('Burstable')];
+  const bestEffort = of('BestEffort');
+  const burstable = of('Burstable');
   // Victims of a class are only chosen for what all pods of the lower classes, and the victims already chosen, do not
   // cover.
   const fromGuaranteed = closest(of('Guaranteed'), subtract(needs, [...bestEffort, ...burstable]));
@@ -71,7 +72,8 @@ export function insufficientMessage(left: readonly MissingResource[]): string {
 /** Models kubernetes pkg/kubelet/types Preemptable. */
 export function isPreemptable(preemptor: Pod, pod: Pod): boolean {
   if (isCritical(preemptor) && !isCritical(pod)) return true;
-  const [own, other] = [preemptor.spec.priority, pod.spec.priority];
+  const own = preemptor.spec.priority;
+  const other = pod.spec.priority;
   return own !== undefined && other !== undefined && own > other;
 }
 
@@ -92,7 +94,8 @@ function subtract(needs: readonly MissingResource[], candidates: readonly Candid
  */
 function closest(candidates: readonly Candidate[], needs: readonly MissingResource[]): readonly Candidate[] {
   const chosen: Candidate[] = [];
-  let [rest, left] = [candidates, needs];
+  let rest = candidates;
+  let left = needs;
   while (left.length > 0) {
     const [first, ...others] = rest;
     if (first === undefined) break;
@@ -108,7 +111,8 @@ function isCloser(candidate: Candidate, winner: Candidate, needs: readonly Missi
   const difference = distanceOf(candidate, needs) - distanceOf(winner, needs);
   if (difference !== 0) return difference < 0;
   for (const resource of ['memory', 'cpu']) {
-    const [own, other] = [candidate.requests.get(resource) ?? 0n, winner.requests.get(resource) ?? 0n];
+    const own = candidate.requests.get(resource) ?? 0n;
+    const other = winner.requests.get(resource) ?? 0n;
     if (own !== other) return own < other;
   }
   return true;

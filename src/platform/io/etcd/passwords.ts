@@ -30,7 +30,8 @@ async function answer(command: PasswordCommand): Promise<PasswordEvent> {
     return { type: 'hashed', id, hash };
   }
   const [, salt = '', key = ''] = command.hash.split('$');
-  const [given, expected] = [await keyOf(password, Buffer.from(salt, 'base64url')), Buffer.from(key, 'base64url')];
+  const given = await keyOf(password, Buffer.from(salt, 'base64url'));
+  const expected = Buffer.from(key, 'base64url');
   return { type: 'verified', id, isRight: given.length === expected.length && timingSafeEqual(given, expected) };
 }
 

@@ -78,7 +78,9 @@ function* dd(call: ToolCall): Task<number> {
   const target = given.get('of');
   const writer =
     target === undefined ? null : openWriter(call, target, /append/.test(given.get('oflag') ?? '') ? 'a' : 'w');
-  let [blocks, rest, total] = [0, 0, 0];
+  let blocks = 0;
+  let rest = 0;
+  let total = 0;
   try {
     for (let left = countOf(given.get('skip') ?? '0'); left > 0; left -= 1)
       if ((yield* readBlock(reader, size)) === null) break;
@@ -225,10 +227,12 @@ function* cmp(call: ToolCall): Task<number> {
   const options = readOptions(call.args, compareOptions);
   const [first = '-', second = '-'] = options.operands;
   const readers = [openReader(call, first), openReader(call, second)] as const;
-  let [at, line] = [0, 1];
+  let at = 0;
+  let line = 1;
   try {
     for (;;) {
-      const [left, right] = [yield* readBlock(readers[0], readBytesMax), yield* readBlock(readers[1], readBytesMax)];
+      const left = yield* readBlock(readers[0], readBytesMax);
+      const right = yield* readBlock(readers[1], readBytesMax);
       if (left === null && right === null) return 0;
       const length = Math.min(left?.length ?? 0, right?.length ?? 0);
       for (let index = 0; index < length; index += 1) {

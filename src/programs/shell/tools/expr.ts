@@ -34,11 +34,14 @@ function* expr({ args, stdout }: ToolCall): Task<number> {
     if (word === 'length') return String((yield* operand()).length);
     if (word === 'match') return yield* matched(yield* operand(), yield* operand());
     if (word === 'substr') {
-      const [text, from, length] = [yield* operand(), yield* operand(), yield* operand()];
+      const text = yield* operand();
+      const from = yield* operand();
+      const length = yield* operand();
       return text.slice(Number(from) - 1, Number(from) - 1 + Number(length));
     }
     if (word === 'index') {
-      const [text, characters] = [yield* operand(), yield* operand()];
+      const text = yield* operand();
+      const characters = yield* operand();
       return String([...text].findIndex((character) => characters.includes(character)) + 1);
     }
     return word;
@@ -92,7 +95,8 @@ function combined(operator: string, left: string, right: string): string {
   if (operator === '|') return isNothing(left) ? right : left;
   if (operator === '&') return isNothing(left) || isNothing(right) ? '0' : left;
   const areNumbers = integer.test(left) && integer.test(right);
-  const [a, b] = [Number(left), Number(right)];
+  const a = Number(left);
+  const b = Number(right);
   if (/^[=!<>]/.test(operator)) {
     const order = areNumbers ? a - b : left === right ? 0 : left < right ? -1 : 1;
     const holds = {

@@ -90,7 +90,9 @@ function* touch(call: ToolCall): Task<number> {
 
 /** Returns the time in the options. Undefined means the present time. */
 function timeOf({ files, machine }: ToolCall, options: Options): number | undefined {
-  const [reference, date, stamp] = [options.value('r'), options.value('d'), options.value('t')];
+  const reference = options.value('r');
+  const date = options.value('d');
+  const stamp = options.value('t');
   if (date !== undefined)
     return parseDate(date, reference === undefined ? machine.wallMs() : files.stat(reference).modifiedAtMs);
   if (reference !== undefined) return files.stat(reference).modifiedAtMs;

@@ -54,7 +54,8 @@ class Finder {
   #or(): Test {
     let left = this.#and();
     while (this.#takes('-o', '-or', ',')) {
-      const [first, second] = [left, this.#and()];
+      const first = left;
+      const second = this.#and();
       left = function* (found) {
         return (yield* first(found)) || (yield* second(found));
       };

@@ -109,11 +109,16 @@ class Search {
   *through(reader: Reader, path: string): Task<void> {
     const given = this.#given;
     const { memory } = this.#call;
-    const [before, after] = [this.#around('B'), this.#around('A')];
+    const before = this.#around('B');
+    const after = this.#around('A');
     const isSilent = given.has('q', 'c', 'l', 'L');
     const most = Number(given.value('m') ?? Number.POSITIVE_INFINITY);
     const kept: string[] = [];
-    let [count, number, offset, lastShown, follows] = [0, 0, 0, 0, 0];
+    let count = 0;
+    let number = 0;
+    let offset = 0;
+    let lastShown = 0;
+    let follows = 0;
     while (count < most || follows > 0) {
       const line = yield* readLine(reader, memory);
       if (line === null) break;

@@ -144,7 +144,8 @@ function inodeOf(path: string): number {
 
 /** Formats a size for `-h`, such as `1.5K`. */
 function humanSize(bytes: number): string {
-  let [amount, unit] = [bytes, 0];
+  let amount = bytes;
+  let unit = 0;
   while (amount >= 1_024) [amount, unit] = [amount / 1_024, unit + 1];
   const shown = unit > 0 && amount < 10 ? (Math.ceil(amount * 10) / 10).toFixed(1) : String(Math.ceil(amount));
   return shown + ['', 'K', 'M', 'G', 'T'][unit];

@@ -161,7 +161,8 @@ export class SedParser {
   #transliteration(): string {
     const delimiter = this.#text.charAt(this.#at);
     this.#at += 1;
-    const [from, to] = [unescaped(this.#until(delimiter)), unescaped(this.#until(delimiter))];
+    const from = unescaped(this.#until(delimiter));
+    const to = unescaped(this.#until(delimiter));
     if (from.length !== to.length) throw new UsageError('strings for `y` command are different lengths');
     return from + to;
   }

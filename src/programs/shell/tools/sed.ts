@@ -232,7 +232,8 @@ class SedRun {
 
   /** Executes `g`, `G`, `h`, `H` and `x`, which copy text between the pattern space and the hold space. */
   #exchange(name: string): void {
-    const [space, held] = [this.#space, this.#held];
+    const space = this.#space;
+    const held = this.#held;
     if (name === 'h' || name === 'x') this.#held = space;
     if (name === 'H') this.#held = `${held}\n${space}`;
     if (name === 'g' || name === 'x') this.#space = held;

@@ -71,7 +71,8 @@ function compareTexts(left: string, right: string, order: string): number {
     const monthOf = (text: string): number => months.indexOf(text.trim().slice(0, 3).toUpperCase());
     return monthOf(left) - monthOf(right);
   }
-  const [a, b] = [cleaned(left), cleaned(right)];
+  const a = cleaned(left);
+  const b = cleaned(right);
   return a < b ? -1 : a > b ? 1 : 0;
 }
 

@@ -32,7 +32,8 @@ const isoForms: Readonly<Record<string, string>> = {
 function* date({ args, stdout, files, machine }: ToolCall): Task<number> {
   const options = readOptions(args, dateOptions);
   if (options.has('s', 'f')) throw new UnsupportedError('the time cannot be set, nor dates be read from a file');
-  const [date, reference] = [options.value('d'), options.value('r')];
+  const date = options.value('d');
+  const reference = options.value('r');
   const now = machine.wallMs();
   const atMs =
     reference === undefined ? (date === undefined ? now : parseDate(date, now)) : files.stat(reference).modifiedAtMs;

@@ -74,7 +74,8 @@ function* showEnd({ stdout, memory }: ToolCall, reader: Reader, { unit, count }:
 }
 
 function* showFrom({ stdout }: ToolCall, reader: Reader, { unit, count }: Asked): Task<number> {
-  let [skips, seen] = [Math.max(0, count - 1), 0];
+  let skips = Math.max(0, count - 1);
+  let seen = 0;
   for (let bytes = yield* reader.read(); bytes !== null; bytes = yield* reader.read()) {
     seen += bytes.length;
     let start = 0;

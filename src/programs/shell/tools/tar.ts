@@ -47,7 +47,10 @@ function* tar(call: ToolCall): Task<number> {
 
 function wantedOf(args: readonly string[]): Wanted {
   const paths: string[] = [];
-  let [action, file, folder, strip] = ['', '-', '.', 0];
+  let action = '';
+  let file = '-';
+  let folder = '.';
+  let strip = 0;
   const flags = new Set<string>();
   for (let index = 0; index < args.length; index += 1) {
     const arg = args[index] ?? '';

@@ -16,7 +16,8 @@ function* cat(call: ToolCall): Task<number> {
   if (options.given.every(([name]) => name === 'u')) {
     return yield* eachInput(call, options.operands, (reader) => pass(call, reader));
   }
-  const [showsEnds, showsTabs] = [options.has('A', 'e', 'E'), options.has('A', 't', 'T')];
+  const showsEnds = options.has('A', 'e', 'E');
+  const showsTabs = options.has('A', 't', 'T');
   const showsOthers = options.has('A', 'e', 't', 'v');
   let number = 0;
   let wasBlank = false;
@@ -203,7 +204,11 @@ function* wc(call: ToolCall): Task<number> {
 }
 
 function* countsOf(input: TextSource): Task<Counts> {
-  let [lines, words, characters, width, open] = [0, 0, 0, 0, 0];
+  let lines = 0;
+  let words = 0;
+  let characters = 0;
+  let width = 0;
+  let open = 0;
   let isInWord = false;
   for (let text = yield* input.read(); text !== null; text = yield* input.read()) {
     if (text === '') continue;

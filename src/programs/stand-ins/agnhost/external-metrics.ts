@@ -50,7 +50,8 @@ function handlerOf(): Handler {
     (_request, { pathname, searchParams }, response) => {
       const name = pathname.split('/')[2] ?? '';
       const labels = labelsOf(searchParams.get('labels'));
-      const [given, fails] = [searchParams.get('value'), searchParams.get('fail') === 'true'];
+      const given = searchParams.get('value');
+      const fails = searchParams.get('fail') === 'true';
       if (name === '') return refuse(response, 400, 'metric name required');
       const isFail = pathname.startsWith('/fail/');
       const value = parseInteger(given ?? '');

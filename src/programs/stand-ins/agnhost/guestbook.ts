@@ -85,7 +85,8 @@ function handlerOf(book: Book): Handler {
       );
     },
     '/set': async (_request, { searchParams }, response) => {
-      const [key, value] = [searchParams.get('key') ?? '', searchParams.get('value') ?? ''];
+      const key = searchParams.get('key') ?? '';
+      const value = searchParams.get('value') ?? '';
       log.print(`GET /set?key=${key}&value=${value}`);
       if (key === '') return refuse(response, 400, 'cannot set with empty key.');
       book.entries.set(key, value);
@@ -104,7 +105,8 @@ function handlerOf(book: Book): Handler {
     },
     '/guestbook': async (_request, { searchParams }, response) => {
       const given = searchParams.get('cmd') ?? '';
-      const [cmd, key] = [given.toLowerCase(), searchParams.get('key') ?? ''];
+      const cmd = given.toLowerCase();
+      const key = searchParams.get('key') ?? '';
       log.print(`GET /guestbook?cmd=${cmd}&key=${key}&value=${searchParams.get('value') ?? ''}`);
       if (cmd !== 'get' && cmd !== 'set') return refuse(response, 400, `unsupported cmd: '${cmd}'`);
       if (cmd === 'set' && key === '') return refuse(response, 400, 'cannot set with empty key.');

@@ -81,7 +81,8 @@ export const httpEcho = command({
   summary: 'Answers each request with what it was, as JSON',
   flags: { port: int(8_080, 'Port') },
   async run(call, { port }, log) {
-    const [namespace, pod] = [call.env['NAMESPACE'] ?? '', call.env['POD_NAME'] ?? ''];
+    const namespace = call.env['NAMESPACE'] ?? '';
+    const pod = call.env['POD_NAME'] ?? '';
     const server = await serve(call.container, port, (request, _url, response) => {
       const { url: path = '', method = '', httpVersion, headers, headersDistinct, socket } = request;
       log.print(`Echoing back request made to ${path} to client (${addressOf(socket)})`);

@@ -66,7 +66,9 @@ export const mounttest = command({
       });
       await read(path);
     }
-    const [mode, perm, owner] = [flags['file-mode'], flags['file-perm'], flags['file-owner']];
+    const mode = flags['file-mode'];
+    const perm = flags['file-perm'];
+    const owner = flags['file-owner'];
     await look(
       mode,
       `error from Stat(${quoted(mode)})`,

@@ -25,8 +25,11 @@ const dialers: Readonly<Record<string, Dialer>> = { '': dialHttp, http: dialHttp
 
 export async function dial(container: Container, { searchParams }: URL, response: ServerResponse): Promise<void> {
   const given = (name: string): string => searchParams.get(name) ?? '';
-  const [tries, port] = [given('tries') === '' ? 1 : parseInteger(given('tries')), parseInteger(given('port'))];
-  const [host, request, protocol] = [given('host'), given('request'), given('protocol').toLowerCase()];
+  const tries = given('tries') === '' ? 1 : parseInteger(given('tries'));
+  const port = parseInteger(given('port'));
+  const host = given('host');
+  const request = given('request');
+  const protocol = given('protocol').toLowerCase();
   if (tries === null || tries > triesMax) {
     return refuse(
       response,

@@ -192,7 +192,8 @@ async function exitLater({ log, exit }: Server, { searchParams }: URL, response:
   if (typeof timeoutMs !== 'number') return complain('timeout', 'a valid golang duration');
   if (typeof waitMs !== 'number') return complain('wait', 'a valid golang duration');
   if (code === null) return complain('code', 'an integer [0-127]');
-  const [wait, timeout] = [goDuration(waitMs), goDuration(timeoutMs)];
+  const wait = goDuration(waitMs);
+  const timeout = goDuration(timeoutMs);
   log.print(
     `Will begin shutdown in ${wait}, allowing ${timeout} for connections to close, then will exit with ${code}`,
   );

@@ -54,9 +54,11 @@ function handlerOf(call: AsyncCall, use: Use): Handler {
     const kind = Object.hasOwn(kinds, pathname) ? kinds[pathname] : undefined;
     if (kind === undefined) return refuse(response, 404, 'unknown function');
     const [name] = kind;
-    const [amountText, secondsText] = [searchParams.get(name) ?? '', searchParams.get('durationSec') ?? ''];
+    const amountText = searchParams.get(name) ?? '';
+    const secondsText = searchParams.get('durationSec') ?? '';
     if (amountText === '' || secondsText === '') return refuse(response, 400, 'not given function argument');
-    const [amount, seconds] = [parseInteger(amountText), parseInteger(secondsText)];
+    const amount = parseInteger(amountText);
+    const seconds = parseInteger(secondsText);
     if (amount === null || seconds === null) return refuse(response, 400, 'incorrect function argument');
     const metric = searchParams.get('metric') ?? '';
     void consume(call, use, { pathname, amount, seconds, metric });
@@ -133,7 +135,8 @@ function dividing(call: AsyncCall, target: string, log: Log): Handler {
     if (kind === undefined) return refuse(response, 404, 'unknown function');
     await addForm(searchParams, request);
     const [name, sizeName] = kind;
-    const [total, size] = [parseInteger(searchParams.get(name) ?? ''), parseInteger(searchParams.get(sizeName) ?? '')];
+    const total = parseInteger(searchParams.get(name) ?? '');
+    const size = parseInteger(searchParams.get(sizeName) ?? '');
     const seconds = searchParams.get('durationSec') ?? '';
     if (total === null || size === null || parseInteger(seconds) === null)
       return refuse(response, 400, 'not given function argument');

@@ -144,7 +144,8 @@ async function convertAll(request: IncomingMessage, _url: URL, response: ServerR
   answer(response, 200, JSON.stringify({ apiVersion, kind, response: { uid, ...outcome } }), 'application/json');
 }
 
-const [first, second] = ['stable.example.com/v1', 'stable.example.com/v2'];
+const first = 'stable.example.com/v1';
+const second = 'stable.example.com/v2';
 
 /** Converts an object. Version 1 has the host and the port in one field, version 2 in two. */
 function converted(object: Versioned, version: string): object {

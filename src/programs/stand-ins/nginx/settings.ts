@@ -120,7 +120,8 @@ function serverOf({ block }: Directive, outer: Scope, note: (directive: Directiv
   const listens: Listen[] = [];
   const names: string[] = [];
   const locations: Location[] = [];
-  let [certificate, key] = ['', ''];
+  let certificate = '';
+  let key = '';
   const inner: Directive[] = [];
   const scope = scopeOf(outer, block ?? [], (directive) => {
     const [first = ''] = directive.args;
@@ -183,7 +184,9 @@ type Mutable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
  */
 function scopeOf(outer: Scope, directives: readonly Directive[], other: (directive: Directive) => void): Scope {
   const scope: Mutable<Scope> = { ...outer };
-  const [headers, proxyHeaders, rewrites]: [AddedHeader[], [string, string][], Rewrite[]] = [[], [], []];
+  const headers: AddedHeader[] = [];
+  const proxyHeaders: [string, string][] = [];
+  const rewrites: Rewrite[] = [];
   const readers: Readonly<Record<string, (args: readonly string[], place: string) => void>> = {
     root: ([path = '']) => (scope.root = path),
     alias: ([path = '']) => (scope.alias = path),

@@ -126,7 +126,8 @@ export class Session {
   #execute(): Reply {
     const waiting = this.#waiting;
     if (waiting === null) throw new Failure('ERR EXEC without MULTI');
-    const [isSpoilt, watched] = [this.#isSpoilt, this.#watched];
+    const isSpoilt = this.#isSpoilt;
+    const watched = this.#watched;
     this.#forget();
     if (isSpoilt) throw new Failure('EXECABORT Transaction discarded because of previous errors.');
     if (watched.some((hasChanged) => hasChanged())) return null;

@@ -32,7 +32,8 @@ function withRights(present: ClusterRole, original: ClusterRole): ClusterRole {
   if (original.aggregationRule === undefined) {
     // Remove the aggregationRule of a role that is no longer aggregated. Otherwise, the controller would remove these
     // rules again.
-    const [rules, wanted] = [role.rules ?? [], original.rules ?? []];
+    const rules = role.rules ?? [];
+    const wanted = original.rules ?? [];
     const missing = equalJson(rules, wanted) ? [] : rulesNotHeld(rules, wanted);
     return missing.length === 0 ? role : { ...role, rules: [...rules, ...missing] };
   }

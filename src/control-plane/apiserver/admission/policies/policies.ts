@@ -40,7 +40,8 @@ class PoliciesOfKind<P extends Policy> {
 
   /** Returns the same objects until a policy or binding changes. */
   all(): readonly BoundPolicy<P>[] {
-    const [policies, bindings] = [this.#policies, this.#bindings];
+    const policies = this.#policies;
+    const bindings = this.#bindings;
     const isSame = [policies, bindings].every((each) => this.#cache.isUnchangedSince(each, this.#revision));
     this.#revision = this.#cache.revision;
     if (isSame) return this.#bound;
@@ -69,7 +70,8 @@ export class Policies {
   readonly validating: PoliciesOfKind<ValidatingAdmissionPolicy>;
 
   constructor(cache: WatchCache, catalog: Catalog) {
-    const [mutating, validating] = ['mutatingadmissionpolicies', 'validatingadmissionpolicies'];
+    const mutating = 'mutatingadmissionpolicies';
+    const validating = 'validatingadmissionpolicies';
     this.mutating = new PoliciesOfKind(cache, catalog, mutating, 'mutatingadmissionpolicybindings');
     this.validating = new PoliciesOfKind(cache, catalog, validating, 'validatingadmissionpolicybindings');
   }

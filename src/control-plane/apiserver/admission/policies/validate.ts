@@ -59,7 +59,8 @@ function actOn(
   { bound, binding }: Invocation<Bound>,
   complaints: readonly Complaint[],
 ): readonly Denial[] {
-  const [policy, by] = [nameOf(bound.policy), nameOf(binding)];
+  const policy = nameOf(bound.policy);
+  const by = nameOf(binding);
   const actions = binding.spec?.validationActions ?? [];
   for (const { message } of complaints) {
     if (actions.includes('Warn')) {

@@ -26,7 +26,8 @@ export function assertNew(stored: StoredResource, key: string, next: AnyObject):
  * change of ours makes another object of it.
  */
 export function assertSuccessor(key: string, old: AnyObject, next: AnyObject): void {
-  const [before, after] = [old.metadata, next.metadata];
+  const before = old.metadata;
+  const after = next.metadata;
   assert(next.kind === old.kind, 'a change keeps the kind', { key, old: old.kind, next: next.kind });
   const isSamePlace = nameOf(next) === nameOf(old) && namespaceOf(next) === namespaceOf(old);
   assert(isSamePlace, 'a change keeps the name and the namespace', { key, next: nameOf(next) });

@@ -116,7 +116,8 @@ export class WriteTurn {
 
   /** Passes the written version on to the next change. `entry` is only called if it is needed. */
   written(entry: () => CacheEntry | null): void {
-    const [passed, held] = [this.#passed, this.#place?.queue];
+    const passed = this.#passed;
+    const held = this.#place?.queue;
     const isAwaited = passed === null ? (held?.signals.length ?? 0) > 1 : passed.queue.latest === passed.version;
     const queue = passed?.queue ?? held;
     if (queue !== undefined && isAwaited) {

@@ -108,7 +108,8 @@ function checked(original: JsonObject, converted: Json, apiVersion: string): Jso
   // Server-side apply also converts parts of objects, which may have no metadata.
   const own = cloneJson((original['metadata'] ?? {}) as JsonObject);
   for (const [name, title] of identity) {
-    const [before = '', after = ''] = [own[name], metadata[name]];
+    const { [name]: before = '' } = own;
+    const { [name]: after = '' } = metadata;
     if (before !== after) return `must have the same ${title}: ${before} != ${after}`;
   }
   for (const name of ['labels', 'annotations']) {

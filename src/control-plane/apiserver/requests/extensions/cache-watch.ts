@@ -79,7 +79,8 @@ export function initialEventsIn(list: Uint8Array, keep: Keep): InitialEvents | n
 
 /** The items of a list have no type of their own. */
 function typeOfItems(list: JsonObject): JsonObject {
-  const [apiVersion, kind] = [fieldOf(list, 'apiVersion'), fieldOf(list, 'kind')];
+  const apiVersion = fieldOf(list, 'apiVersion');
+  const kind = fieldOf(list, 'kind');
   return typeof apiVersion === 'string' && typeof kind === 'string'
     ? { apiVersion, kind: kind.replace(/List$/, '') }
     : {};

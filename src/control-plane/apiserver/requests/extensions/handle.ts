@@ -69,7 +69,8 @@ function* watchForCache(
   user: User,
   extension: Extension,
 ): Flow<Answer> {
-  let [initial, watch] = [emptyBytes, request];
+  let initial = emptyBytes;
+  let watch = request;
   if (startsWithList(request)) {
     const list = orderFor(environment, listOf(request), user, extension);
     const answer = 'type' in list ? list : yield* forward(environment, list);

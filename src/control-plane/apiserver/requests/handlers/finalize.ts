@@ -24,7 +24,8 @@ export function* handleFinalize(environment: RequestEnvironment, call: Call): Fl
   placeInNamespace(decoded.object, call.served, '');
   checkName(call, decoded.object);
   const changed = yield* change(environment, targetOf(call, options.isDryRun), function* (current) {
-    const [sent, old] = [cloneJson(decoded.object), current.object];
+    const sent = cloneJson(decoded.object);
+    const old = current.object;
     checkUid(call.served, call.request, sent.metadata, uidOf(old));
     checkVersion(call.served, current, sent.metadata);
     strategy.setDefaults(sent);

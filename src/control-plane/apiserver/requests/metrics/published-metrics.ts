@@ -53,7 +53,8 @@ function subjectOf({ namespace, resource, name, subresource }: ResourceRequest):
 function* custom(environment: RequestEnvironment, request: ResourceRequest): Flow<Answer> {
   const { namespace, resource, name, metric } = subjectOf(request);
   const { labelSelector = '', metricLabelSelector = '' } = request.parameters;
-  const [ofObjects, ofMetric] = [parseLabelSelector(labelSelector), parseLabelSelector(metricLabelSelector)];
+  const ofObjects = parseLabelSelector(labelSelector);
+  const ofMetric = parseLabelSelector(metricLabelSelector);
   const published = yield* readPublished(environment, customPrefix(namespace, resource, metric));
   const items = published
     .filter(([object]) => name === everyName || object === name)

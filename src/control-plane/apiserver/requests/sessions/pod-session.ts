@@ -73,7 +73,8 @@ function connectionOptions(target: SessionTarget): JsonObject {
 function streamsOf(pod: Pod, query: Query): ContainerStreams {
   const container = containerOf(pod, valueOf(query, 'container'));
   const tty = flagOf(query, 'tty');
-  const [stdin, stdout] = [flagOf(query, 'stdin'), flagOf(query, 'stdout')];
+  const stdin = flagOf(query, 'stdin');
+  const stdout = flagOf(query, 'stdout');
   const stderr = flagOf(query, 'stderr') && !tty;
   if (!stdin && !stdout && !stderr) throw badRequest('you must specify at least 1 of stdin, stdout, stderr');
   return { container, stdin, stdout, stderr, tty };

@@ -85,7 +85,8 @@ export function ofApiItem(item: ApiStreamItem, request: ApiRequest): Description
   if (item.type !== 'chunk' || request.type !== 'resource' || request.verb !== 'watch') return described('item');
   const events = utf8Text(item.bytes).trimEnd().split('\n').map(documentOf);
   const parts = events.flatMap(({ type = '', object = {} }): readonly Part[] => {
-    const [action, about] = [actions[type], aboutObject(request, object)];
+    const action = actions[type];
+    const about = aboutObject(request, object);
     if (action === undefined) return [];
     const uid = action === 'changed' ? '' : uidOf(object);
     const text = listed(`${type} ${about.name}`, uid, replicasOf(object), `revision ${about.revision}`);

@@ -167,7 +167,8 @@ export class Channels {
   }
 
   *closeOne(name: string): Task<number> {
-    const [source, sink] = [this.#sources.get(name), this.#sinks.get(name)];
+    const source = this.#sources.get(name);
+    const sink = this.#sinks.get(name);
     source?.close?.();
     this.#sources.delete(name);
     this.#sinks.delete(name);

@@ -103,7 +103,8 @@ function* substitute(
 ): Task<number> {
   if (pattern === undefined || replacement === undefined) throw new UsageError('sub: a pattern and what replaces it');
   const target = given === undefined ? record : (given as AssignmentTarget);
-  const [source, shown] = [yield* machine.source(pattern), asText(yield* machine.evaluate(replacement))];
+  const source = yield* machine.source(pattern);
+  const shown = asText(yield* machine.evaluate(replacement));
   let count = 0;
   const replaced = yield* machine.patterns.get(source).replace(
     asText(yield* machine.evaluate(target)),

@@ -48,7 +48,8 @@ export function isTrue(value: Value): boolean {
  */
 export function compareValues(left: Value, right: Value): number {
   if (typeof left !== 'string' && typeof right !== 'string') return asNumber(left) - asNumber(right);
-  const [a, b] = [asText(left), asText(right)];
+  const a = asText(left);
+  const b = asText(right);
   return a === b ? 0 : a < b ? -1 : 1;
 }
 
