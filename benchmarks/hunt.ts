@@ -9,7 +9,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { build } from 'esbuild';
-import { simulatedRoles } from '../actors/entries/simulated-roles.ts';
+import { simulatedRoles } from '../actors/entries/simulation.ts';
 import { bugNames, switchBugs } from '../src/base/bugs.ts';
 import { Random } from '../src/base/random.ts';
 import { readyFaultPlans } from '../src/cluster/core/faults/ready-plans.ts';

@@ -78,7 +78,7 @@ await rm('dist', { recursive: true, force: true });
 await mkdir('dist');
 // A build with additional threads is for local use and needs no type declarations.
 const types = folders.length > 0 ? Promise.resolve() : writeTypes('dist/types');
-const workers = ['actors/entries', ...folders].flatMap(filesIn).filter((file) => !file.endsWith('simulated-roles.ts'));
+const workers = ['actors/entries', ...folders].flatMap(filesIn);
 const isModule = (file: string): boolean => moduleWorkers.has(basename(file, '.ts'));
 // A thread compiles its bundle when it starts, and this takes a third less time without white space. Names are kept for
 // stack traces.

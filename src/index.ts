@@ -43,8 +43,8 @@ export {
 } from './cluster/api/store-client.ts';
 export { type WaitCondition, type WaitOptions, WaitTimeoutError } from './cluster/api/waits.ts';
 export type { WhyOptions } from './cluster/api/why.ts';
+export type { ClusterMembers } from './cluster/cluster.ts';
 export { Cluster } from './cluster/cluster.ts';
-export type { ClusterMembers } from './cluster/cluster-members.ts';
 export type {
   ClusterStatus,
   LifeState,

@@ -4,6 +4,7 @@
  * does not repeat requests, because clients do that.
  */
 import { combineLatest, concat, filter, map, merge, mergeMap, of, shareReplay, switchMap } from 'rxjs';
+import type { BalancerArgs } from '../../src/kubernetes/protocol/args/balancer.ts';
 import type { BalancerProtocol } from '../../src/kubernetes/protocol/balancer.ts';
 import type { GatewayAddress, ListenFailure } from '../../src/kubernetes/protocol/gateway.ts';
 import type { Actor } from '../../src/runtime/actor/actor.ts';
@@ -11,18 +12,8 @@ import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { eventsOf, ofType } from '../../src/runtime/actor/inputs.ts';
 import { answers } from '../../src/runtime/actor/serving.ts';
 import type { RelayEvent } from '../../src/runtime/ports/relay-port.ts';
-import { type Master, ReadyMasters } from './ready-masters.ts';
+import { ReadyMasters } from './ready-masters.ts';
 import { relay } from './relay.ts';
-
-export interface BalancerArgs {
-  readonly host: string;
-  readonly port: number;
-  /** Another address of this machine at which it listens, for other machines. */
-  readonly also?: string;
-  readonly masters: readonly Master[];
-  /** The interval of the readiness checks. */
-  readonly probeMs: number;
-}
 
 /** The events of the ports. */
 interface BalancerEvents {

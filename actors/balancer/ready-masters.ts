@@ -22,13 +22,12 @@ import {
 } from 'rxjs';
 import { untilBeat } from '../../src/base/beats.ts';
 import { ifUnanswered } from '../../src/kubernetes/informers/operators.ts';
-import type { ApiServerRef } from '../../src/kubernetes/protocol/apiserver.ts';
-import type { GatewayAddress, GatewayProtocol } from '../../src/kubernetes/protocol/gateway.ts';
+import type { Master } from '../../src/kubernetes/protocol/args/balancer.ts';
+import type { GatewayAddress } from '../../src/kubernetes/protocol/gateway.ts';
 import { type BackendState, Backends } from '../../src/node/network/backends.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { type Question, question } from '../../src/runtime/actor/messages.ts';
-import type { ActorRef } from '../../src/runtime/actor/protocol.ts';
 import type { RelayCommand } from '../../src/runtime/ports/relay-port.ts';
 import { relay } from './relay.ts';
 
@@ -44,12 +43,6 @@ const joinPatienceMs = 8_000;
 /** If there was no new connection for `idleMs`, masters are checked once in `idleBeats` intervals. */
 const idleMs = 10_000;
 const idleBeats = 4;
-
-export interface Master {
-  readonly name: string;
-  readonly gateway: ActorRef<GatewayProtocol>;
-  readonly apiServer: ApiServerRef;
-}
 
 export class ReadyMasters {
   readonly #backends = new Backends();

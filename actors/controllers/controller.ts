@@ -13,10 +13,10 @@ import type { KubeObject } from '../../src/kubernetes/api/object-meta.ts';
 import { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import type { Change } from '../../src/kubernetes/informers/informer.ts';
 import { revisionOf } from '../../src/kubernetes/informers/watch-event.ts';
+import { type ControllerArgs, controllersCredentials } from '../../src/kubernetes/protocol/args/controllers.ts';
 import type { Actor } from '../../src/runtime/actor/actor.ts';
 import { stopsAtOnce } from '../../src/runtime/actor/inputs.ts';
 import { ControllerCaches } from './caches.ts';
-import { type ControllerArgs, controllersCredentials } from './controllers-args.ts';
 import { KeyQueue } from './key-queue.ts';
 import { Reconciler } from './reconciler.ts';
 

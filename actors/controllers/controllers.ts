@@ -6,16 +6,16 @@
 import { concatMap, delay, from, map, merge, mergeMap, type Observable, of } from 'rxjs';
 import { whileLeading$ } from '../../src/kubernetes/election/while-leading.ts';
 import { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
-import type { Actor } from '../../src/runtime/actor/actor.ts';
-import { ofType, tells } from '../../src/runtime/actor/inputs.ts';
-import { actorAt } from '../../src/runtime/actor/protocol.ts';
 import {
   type ControllerArgs,
   type ControllersArgs,
   type ControllersProtocol,
   controllersCredentials,
   controllersElection,
-} from './controllers-args.ts';
+} from '../../src/kubernetes/protocol/args/controllers.ts';
+import type { Actor } from '../../src/runtime/actor/actor.ts';
+import { ofType, tells } from '../../src/runtime/actor/inputs.ts';
+import { actorAt } from '../../src/runtime/actor/protocol.ts';
 
 export const controllersActor: Actor<ControllersArgs, ControllersProtocol> = (inputs$, context) => {
   const { args, args$, self, child$, scheduler } = context;

@@ -11,11 +11,11 @@ import type { EventRecord, Plan } from '../../src/control-plane/controllers/plan
 import type { ApiServerClient } from '../../src/kubernetes/client/api-client.ts';
 import { EventRecorder } from '../../src/kubernetes/kinds/event/event-recorder.ts';
 import type { WriteCause } from '../../src/kubernetes/protocol/apiserver.ts';
+import type { ControllerArgs } from '../../src/kubernetes/protocol/args/controllers.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { tell } from '../../src/runtime/actor/messages.ts';
 import type { ControllerCaches } from './caches.ts';
-import type { ControllerArgs } from './controllers-args.ts';
 import { issue$ } from './issue.ts';
 import type { KeyQueue } from './key-queue.ts';
 import { carryOut, type PlanEnd, sendOnce, type Writer } from './plan-flow.ts';

@@ -6,23 +6,14 @@
 
 import { delay, EMPTY, filter, map, merge, type Observable, of, share, take } from 'rxjs';
 import { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
-import type { ApiServerRef } from '../../src/kubernetes/protocol/apiserver.ts';
-import type { BalancerRef } from '../../src/kubernetes/protocol/balancer.ts';
+import type { DnsArgs } from '../../src/kubernetes/protocol/args/dns.ts';
 import type { Actor } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { eventsOf, stopsAtOnce } from '../../src/runtime/actor/inputs.ts';
 import type { AnyProtocol } from '../../src/runtime/actor/protocol.ts';
 import type { NameServerCommand, NameServerEvent } from '../../src/runtime/ports/name-server-port.ts';
-import type { NameServerPlace } from '../../src/runtime/ports/programs-port.ts';
 import { Answers } from './answers.ts';
 import { published$ } from './publication.ts';
-
-/** `port` is the port that pods know. It was free a moment ago. */
-export interface DnsArgs extends NameServerPlace {
-  readonly apiServers: readonly ApiServerRef[];
-  /** The path of the balancer, which knows when an API server is available for writes. */
-  readonly balancer: BalancerRef;
-}
 
 /** The result of an attempt to listen. */
 type Attempt = Exclude<NameServerEvent, { type: 'asked' }>;

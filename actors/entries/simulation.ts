@@ -1,3 +1,75 @@
-/** The actors of simulated clusters. This bundle runs on the thread of the user's program. */
+/** The actors of simulated clusters, with simulated ports. They run on the thread of the user's program. */
+
+import { unreachable } from '../../src/base/assert.ts';
+import { defineRole, type Role } from '../../src/runtime/actor/role.ts';
+import { openNoAudit } from '../../src/runtime/ports/audit-port.ts';
+import { openNoDocuments } from '../../src/runtime/ports/document-port.ts';
+import { openSimulatedAuthority } from '../../src/runtime/sim/simulated-authority.ts';
+import { openSimulatedCrypto } from '../../src/runtime/sim/simulated-crypto.ts';
+import { openSimulatedExtensions } from '../../src/runtime/sim/simulated-extensions.ts';
+import { openImportedModules } from '../../src/runtime/sim/simulated-modules.ts';
+import type { SimulatedCode } from '../../src/runtime/sim/simulated-roles.ts';
+import { openSimulatedWebhooks } from '../../src/runtime/sim/simulated-webhooks.ts';
+import type { Universe } from '../../src/runtime/sim/universe.ts';
+import { apiServerMachine } from '../apiserver/step-machine.ts';
+import { controllerActor } from '../controllers/controller.ts';
+import { controllersActor } from '../controllers/controllers.ts';
+import { kubeletActor } from '../kubelet/kubelet.ts';
+import { nodeRuntimeMachine } from '../kubelet/node-runtime.ts';
+import { proxyActor } from '../proxy/proxy.ts';
+import { schedulerActor } from '../scheduler/scheduler.ts';
+import { storeMachine } from '../store/step-machine.ts';
+
 export { switchBugs } from '../../src/base/bugs.ts';
-export { simulatedRoles } from './simulated-roles.ts';
+
+export function simulatedRoles(entry: string, universe: Universe, code: SimulatedCode): readonly Role[] {
+  const { modules, webhooks, extensions } = code;
+  switch (entry) {
+    case 'store':
+      return [
+        defineRole({
+          name: 'store',
+          machine: storeMachine,
+          ports: { disk: (emit, self) => universe.disk(self.path).open(emit) },
+        }),
+      ];
+    case 'api':
+      return [
+        defineRole({
+          name: 'apiserver',
+          machine: apiServerMachine,
+          ports: {
+            audit: openNoAudit,
+            crypto: openSimulatedCrypto,
+            documents: openNoDocuments,
+            webhooks: openSimulatedWebhooks(webhooks, universe),
+            extensions: openSimulatedExtensions(extensions, universe),
+          },
+        }),
+      ];
+    case 'control':
+      return [
+        defineRole({ name: 'controllers', actor: controllersActor }),
+        defineRole({
+          name: 'controller',
+          actor: controllerActor,
+          ports: { certificates: openSimulatedAuthority },
+        }),
+        defineRole({
+          name: 'scheduler',
+          actor: schedulerActor,
+          ports: { modules: openImportedModules(modules) },
+        }),
+      ];
+    case 'node':
+      return [
+        defineRole({ name: 'runtime', machine: nodeRuntimeMachine }),
+        defineRole({ name: 'kubelet', actor: kubeletActor }),
+        defineRole({ name: 'proxy', actor: proxyActor }),
+      ];
+    case 'master':
+      return ['store', 'api', 'control'].flatMap((part) => simulatedRoles(part, universe, code));
+    default:
+      return unreachable(entry as never);
+  }
+}

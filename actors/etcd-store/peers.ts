@@ -2,10 +2,11 @@
  * The stores of all masters. With an etcd, none of them leads, but reports and fault plans expect that one does. So the
  * first one that runs counts as the leader.
  */
+
+import type { EtcdStoreArgs } from '../../src/kubernetes/protocol/args/etcd-store.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { ActorStatus } from '../../src/runtime/actor/failure.ts';
 import type { ReplicaId } from '../../src/store/raft/message.ts';
-import type { EtcdStoreArgs } from './etcd-store-args.ts';
 
 export class Peers {
   readonly #own: ReplicaId;

@@ -9,6 +9,7 @@
 import type { MonotonicMs } from '../../src/base/brand.ts';
 import { readStoredValue } from '../../src/kubernetes/kinds/decoding/foreign-value.ts';
 import { builtInSchemas } from '../../src/kubernetes/kinds/decoding/schema.ts';
+import type { EtcdStoreArgs } from '../../src/kubernetes/protocol/args/etcd-store.ts';
 import type { StoreLeadership, StoreProtocol } from '../../src/kubernetes/protocol/store.ts';
 import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
@@ -23,7 +24,6 @@ import { noReplica } from '../../src/store/raft/message.ts';
 import { requestTimeoutMs } from '../../src/store/replica/limits.ts';
 import { Retention } from '../../src/store/replica/retention.ts';
 import type { StoreReply, StoreRequest } from '../../src/store/replica/store-request.ts';
-import type { EtcdStoreArgs } from './etcd-store-args.ts';
 import { Members } from './members.ts';
 import { Peers } from './peers.ts';
 import { reopenTimer, WatchStreams } from './watch-streams.ts';

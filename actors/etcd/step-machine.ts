@@ -4,6 +4,7 @@
  */
 import type { WallMs } from '../../src/base/brand.ts';
 import { fnv1a } from '../../src/base/hash.ts';
+import type { EtcdArgs } from '../../src/kubernetes/protocol/args/etcd.ts';
 import type { EtcdProtocol } from '../../src/kubernetes/protocol/etcd.ts';
 import type { GatewayAddress, ListenFailure } from '../../src/kubernetes/protocol/gateway.ts';
 import type { StepMachine } from '../../src/runtime/actor/actor.ts';
@@ -20,7 +21,6 @@ import type { StoreCall } from '../../src/store/etcd/store-call.ts';
 import type { LeaseId } from '../../src/store/mvcc/key-value.ts';
 import { requestBytesMax } from '../../src/store/replica/limits.ts';
 import { AccessControl, authMethods, type Visitor } from './access-control.ts';
-import type { EtcdArgs } from './etcd-args.ts';
 import { finish, grpc } from './grpc-effects.ts';
 import { MemberCalls } from './member-calls.ts';
 import { LeaderMoves, moveLeaderMethod, transferTimer } from './move-leader.ts';

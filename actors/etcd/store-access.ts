@@ -3,6 +3,7 @@
  * the header of every answer.
  */
 
+import type { EtcdArgs } from '../../src/kubernetes/protocol/args/etcd.ts';
 import type { StoreLeadership, StoreProtocol, StoreRef } from '../../src/kubernetes/protocol/store.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { Exchanges, type StreamReader, type SubscribeEffect } from '../../src/runtime/actor/exchanges.ts';
@@ -15,7 +16,6 @@ import type { StoreCall } from '../../src/store/etcd/store-call.ts';
 import { firstRevision, type Revision } from '../../src/store/mvcc/key-value.ts';
 import { noReplica } from '../../src/store/raft/message.ts';
 import type { StoreReply, StoreRequest } from '../../src/store/replica/store-request.ts';
-import type { EtcdArgs } from './etcd-args.ts';
 
 /** The timeout of etcd: five seconds and two elections. */
 const requestTimeoutMs = 7_000;

@@ -6,7 +6,7 @@ import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/a
 import { bodyBytesMax } from '../../src/control-plane/apiserver/objects/limits.ts';
 import type { StatusError } from '../../src/kubernetes/api/status.ts';
 import { requestEntityTooLarge, serviceUnavailable } from '../../src/kubernetes/api/status-errors.ts';
-import type { ApiServerRef } from '../../src/kubernetes/protocol/apiserver.ts';
+import type { GatewayArgs } from '../../src/kubernetes/protocol/args/gateway.ts';
 import type { GatewayAddress, GatewayProtocol, ListenFailure } from '../../src/kubernetes/protocol/gateway.ts';
 import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
@@ -16,17 +16,6 @@ import type { ListenerEvent } from '../../src/runtime/ports/listener-port.ts';
 import { Connections } from './connections.ts';
 import { http, respond } from './listener-effects.ts';
 import { Requests } from './requests.ts';
-
-export interface GatewayArgs {
-  readonly apiServer: ApiServerRef;
-  readonly host: string;
-  /** 0 selects a free port. */
-  readonly port: number;
-  /** In PEM. */
-  readonly certificate: string;
-  readonly key: string;
-  readonly authority: string;
-}
 
 interface GatewayState {
   readonly args: GatewayArgs;

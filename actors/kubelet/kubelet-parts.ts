@@ -1,6 +1,7 @@
 /** Creates the parts of a kubelet from its arguments. */
 import { map } from 'rxjs';
 import { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
+import type { KubeletArgs } from '../../src/kubernetes/protocol/args/kubelet.ts';
 import { Kubelet } from '../../src/node/kubelet/kubelet.ts';
 import { type KubeletLimits, kubeletLimits } from '../../src/node/kubelet/limits.ts';
 import type { NodeSituation } from '../../src/node/kubelet/node/node-flows.ts';
@@ -11,7 +12,6 @@ import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { Answers } from './answers.ts';
 import { ApiChanges } from './api-changes.ts';
 import { ApiWrites } from './api-writes.ts';
-import type { KubeletArgs } from './kubelet-args.ts';
 import { PodEvents } from './pod-events.ts';
 import { Relays } from './relays.ts';
 import { RuntimeConnection } from './runtime-connection.ts';

@@ -14,6 +14,7 @@
 import { filter, ignoreElements, map, merge, mergeMap, type Observable, share, tap } from 'rxjs';
 import { Alarm } from '../../src/kubernetes/informers/alarm.ts';
 import { eachOf } from '../../src/kubernetes/informers/operators.ts';
+import type { KubeletArgs } from '../../src/kubernetes/protocol/args/kubelet.ts';
 import type { KubeletProtocol } from '../../src/kubernetes/protocol/kubelet.ts';
 import type { KubeletWork } from '../../src/node/kubelet/context/kubelet-work.ts';
 import type { Actor } from '../../src/runtime/actor/actor.ts';
@@ -21,7 +22,6 @@ import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
 import { stopsAtOnce, tells } from '../../src/runtime/actor/inputs.ts';
 import { answers, publishes } from '../../src/runtime/actor/serving.ts';
-import type { KubeletArgs } from './kubelet-args.ts';
 import { type KubeletParts, makeParts } from './kubelet-parts.ts';
 import { keepNode$ } from './node-registration.ts';
 import type { NeedChange } from './object-watches.ts';

@@ -5,12 +5,12 @@
  * requests about the whole node, and reports the changes of both runtimes.
  */
 
+import type { NodeRuntimeArgs } from '../../src/kubernetes/protocol/args/kubelet.ts';
 import type { RuntimeContainer, RuntimeProtocol, SandboxConfig } from '../../src/kubernetes/protocol/runtime.ts';
 import { type RuntimeHandler, runtimeHandlers } from '../../src/kubernetes/protocol/runtime-handlers.ts';
 import { ProgramRoutes } from '../../src/node/containers/real/program-routes.ts';
 import { ProgramRuntime } from '../../src/node/containers/real/program-runtime.ts';
 import { failure, reply } from '../../src/node/containers/real/replies.ts';
-import type { ImageProfiles } from '../../src/node/containers/simulated/container-profile.ts';
 import { SimulatedContainers } from '../../src/node/containers/simulated/simulated-containers.ts';
 import type {
   ContainerRuntime,
@@ -23,14 +23,7 @@ import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { ClockReading, StreamId } from '../../src/runtime/actor/input.ts';
 import type { ReplyOf } from '../../src/runtime/actor/protocol.ts';
-import type { ProgramsArgs, ProgramType } from '../../src/runtime/ports/programs-port.ts';
-
-export interface NodeRuntimeArgs extends ProgramsArgs {
-  /** Settings of simulated containers by image name; see src/node/containers/simulated/container-profile.ts. */
-  readonly profiles?: ImageProfiles;
-  /** The handler of sandboxes that name none. Default: `simulated`. */
-  readonly handler?: RuntimeHandler;
-}
+import type { ProgramType } from '../../src/runtime/ports/programs-port.ts';
 
 export interface NodeRuntimeState {
   readonly simulated: SimulatedContainers;

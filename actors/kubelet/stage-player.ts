@@ -9,6 +9,7 @@ import { Alarm } from '../../src/kubernetes/informers/alarm.ts';
 import type { Change } from '../../src/kubernetes/informers/informer.ts';
 import { eachOf } from '../../src/kubernetes/informers/operators.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
+import type { KubeletArgs } from '../../src/kubernetes/protocol/args/kubelet.ts';
 import type { PodEvent } from '../../src/node/kubelet/context/turn.ts';
 import type { KubeletLimits } from '../../src/node/kubelet/limits.ts';
 import type { AddressPool } from '../../src/node/kubelet/node/address-pool.ts';
@@ -19,7 +20,6 @@ import type { Stage } from '../../src/node/kubelet/stages/stage.ts';
 import { StagedPods, type StagePlay } from '../../src/node/kubelet/stages/staged-pods.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Memo } from '../../src/runtime/actor/memo.ts';
-import type { KubeletArgs } from './kubelet-args.ts';
 import type { PodEvents } from './pod-events.ts';
 
 export interface StagePlayerParts {

@@ -26,8 +26,7 @@ import type { ApiConnection } from '../../src/kubernetes/informers/api-connectio
 import { whenServing$ } from '../../src/kubernetes/informers/operators.ts';
 import type { Ingress, IngressClass } from '../../src/kubernetes/kinds/ingress/types.ts';
 import type { Secret } from '../../src/kubernetes/kinds/secret/strategy.ts';
-import type { ApiServerRef } from '../../src/kubernetes/protocol/apiserver.ts';
-import type { BalancerRef } from '../../src/kubernetes/protocol/balancer.ts';
+import type { IngressArgs } from '../../src/kubernetes/protocol/args/proxy.ts';
 import { backendRoutes } from '../../src/node/network/ingress/backends.ts';
 import { certificatesOf } from '../../src/node/network/ingress/certificates.ts';
 import { IngressExchanges } from '../../src/node/network/ingress/exchanges.ts';
@@ -41,17 +40,6 @@ import type { AnyProtocol } from '../../src/runtime/actor/protocol.ts';
 import type { HostCertificate, IngressCommand, IngressEvent } from '../../src/runtime/ports/ingress-port.ts';
 import { connectToApi } from './connect-to-api.ts';
 import { ServiceWatch } from './service-watch.ts';
-
-export interface IngressArgs {
-  readonly apiServers: readonly ApiServerRef[];
-  /** The path of the balancer. */
-  readonly balancer: BalancerRef;
-  /** The address at which it listens. */
-  readonly address: string;
-  /** The certificate for hosts without their own certificate. */
-  readonly certificate: string;
-  readonly key: string;
-}
 
 const networking = { group: 'networking.k8s.io', version: 'v1' };
 const ingressResource = { ...networking, resource: 'ingresses' };

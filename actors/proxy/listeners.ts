@@ -5,6 +5,7 @@ import { uidOf } from '../../src/kubernetes/api/object-meta.ts';
 import { recordEvents } from '../../src/kubernetes/client/event-flow.ts';
 import { EventRecorder, type EventWrite } from '../../src/kubernetes/kinds/event/event-recorder.ts';
 import type { Service } from '../../src/kubernetes/kinds/service/types.ts';
+import type { ProxyInput } from '../../src/kubernetes/protocol/args/proxy.ts';
 import { listenRetryMs } from '../../src/node/network/limits.ts';
 import { hasAddress, refusalToListen } from '../../src/node/network/listening.ts';
 import { plainChanges } from '../../src/node/network/route-feed.ts';
@@ -15,7 +16,6 @@ import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { eventsOf } from '../../src/runtime/actor/inputs.ts';
 import type { ForwardCommand, ForwardEvent, HealthCheck } from '../../src/runtime/ports/forward-port.ts';
 import type { RouteChanges } from '../../src/runtime/ports/routes.ts';
-import type { ProxyInput } from './proxy-args.ts';
 import type { Connect, RoutesOf, ServiceWatch } from './service-watch.ts';
 
 export interface ListenersOptions {

@@ -22,6 +22,7 @@ import {
 } from 'rxjs';
 import { equalJson } from '../../src/kubernetes/api/json/json.ts';
 import { nameOf } from '../../src/kubernetes/api/object-meta.ts';
+import type { ProxyArgs, ProxyInput } from '../../src/kubernetes/protocol/args/proxy.ts';
 import { proxyOf } from '../../src/kubernetes/protocol/proxy.ts';
 import { declaredRoutes, endpointRoutes, type PodState, withTunnels } from '../../src/node/network/distant-pods.ts';
 import { silentAddresses } from '../../src/node/network/listening.ts';
@@ -35,7 +36,6 @@ import { noTunnels } from '../../src/runtime/ports/routes.ts';
 import { podStates$, tunnels$ } from './distant-pods.ts';
 import { type KnownNodes, watchNodeNames, watchNodes } from './known-nodes.ts';
 import { finderOf, listen$ } from './listeners.ts';
-import type { ProxyArgs, ProxyInput } from './proxy-args.ts';
 import type { Connect, ServiceWatch } from './service-watch.ts';
 
 export function machineProxy(

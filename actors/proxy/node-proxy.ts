@@ -25,6 +25,7 @@ import {
   take,
   tap,
 } from 'rxjs';
+import type { ProxyArgs, ProxyInput } from '../../src/kubernetes/protocol/args/proxy.ts';
 import { machineProxyPath, proxyOf } from '../../src/kubernetes/protocol/proxy.ts';
 import { runtimeOf } from '../../src/kubernetes/protocol/runtime.ts';
 import { chooseConnection, withinLimits } from '../../src/node/network/connection-choice.ts';
@@ -44,7 +45,6 @@ import { tunnels$ } from './distant-pods.ts';
 import { watchNodes } from './known-nodes.ts';
 import { finderOf, listen$ } from './listeners.ts';
 import { connectionLimits$ } from './policy-watch.ts';
-import type { ProxyArgs, ProxyInput } from './proxy-args.ts';
 import type { Connect, RoutesOf, ServiceWatch } from './service-watch.ts';
 
 const noRoutes: RouteChanges<ServiceEndpoint> = { isWhole: true, set: [], removed: [] };

@@ -6,13 +6,13 @@
 import { merge, ReplaySubject, switchMap } from 'rxjs';
 import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import { whenServing$ } from '../../src/kubernetes/informers/operators.ts';
+import type { ProxyArgs, ProxyEvents } from '../../src/kubernetes/protocol/args/proxy.ts';
 import type { ProxyProtocol } from '../../src/kubernetes/protocol/proxy.ts';
 import type { Actor } from '../../src/runtime/actor/actor.ts';
 import { stopsAtOnce } from '../../src/runtime/actor/inputs.ts';
 import { connectToApi } from './connect-to-api.ts';
 import { machineProxy } from './machine-proxy.ts';
 import { nodeProxy } from './node-proxy.ts';
-import type { ProxyArgs, ProxyEvents } from './proxy-args.ts';
 import { ServiceWatch } from './service-watch.ts';
 
 export const proxyActor: Actor<ProxyArgs, ProxyProtocol, ProxyEvents> = (inputs$, context) => {

@@ -1,18 +1,13 @@
 /** The registry actor. It opens its folder, then its listener. It passes all requests to the pure Registry. */
 
+import type { RegistryArgs } from '../../src/kubernetes/protocol/args/registry.ts';
 import type { GatewayAddress, ListenFailure } from '../../src/kubernetes/protocol/gateway.ts';
 import type { RegistryProtocol } from '../../src/kubernetes/protocol/registry.ts';
-import { Registry, type RegistrySettings } from '../../src/node/images/registry.ts';
+import { Registry } from '../../src/node/images/registry.ts';
 import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
-import type { BlobServerArgs, BlobServerCommand, BlobServerEvent } from '../../src/runtime/ports/blob-server-port.ts';
-
-export interface RegistryArgs extends RegistrySettings, BlobServerArgs {
-  readonly host: string;
-  /** 0 selects a free port. */
-  readonly port: number;
-}
+import type { BlobServerCommand, BlobServerEvent } from '../../src/runtime/ports/blob-server-port.ts';
 
 interface RegistryState {
   readonly args: RegistryArgs;

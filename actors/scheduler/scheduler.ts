@@ -4,38 +4,18 @@
 
 import { map, merge, type Observable, of, Subject, switchMap, take, takeUntil } from 'rxjs';
 import { compileProfiles, limitsOf } from '../../src/control-plane/scheduler/compile-profiles.ts';
-import {
-  type SchedulerConfiguration,
-  SchedulerConfigurationError,
-} from '../../src/control-plane/scheduler/configuration.ts';
-import { type SchedulerLimits, schedulerLimits } from '../../src/control-plane/scheduler/limits.ts';
+import { SchedulerConfigurationError } from '../../src/control-plane/scheduler/configuration.ts';
+import { schedulerLimits } from '../../src/control-plane/scheduler/limits.ts';
 import { type ImportedModule, registryWith } from '../../src/control-plane/scheduler/registry.ts';
 import type { DeathWatchProtocol } from '../../src/kubernetes/election/death-watch.ts';
 import { whileLeading$ } from '../../src/kubernetes/election/while-leading.ts';
 import { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
-import type { ApiServerRef } from '../../src/kubernetes/protocol/apiserver.ts';
-import type { StoreRef } from '../../src/kubernetes/protocol/store.ts';
+import type { SchedulerArgs } from '../../src/kubernetes/protocol/args/scheduler.ts';
 import type { Actor } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { eventsOf, ofType } from '../../src/runtime/actor/inputs.ts';
 import type { ModulesEvent } from '../../src/runtime/ports/modules-port.ts';
 import { schedule$ } from './scheduling.ts';
-
-/** The arguments of a scheduler. Paths are in order of preference: those of the same master come first. */
-export interface SchedulerArgs {
-  readonly apiServers: readonly ApiServerRef[];
-  readonly replicas: readonly StoreRef[];
-  /** The key of the election in the store. */
-  readonly electionKey: string;
-  /** The candidate's name, which others can read. */
-  readonly candidate: string;
-  readonly leaseSeconds: number;
-  readonly limits?: Partial<SchedulerLimits>;
-  /** Default: one profile with the default plugins. */
-  readonly configuration?: SchedulerConfiguration;
-  /** The URLs of modules with the user's plugins. They are imported before the scheduler takes part in the election. */
-  readonly modules?: readonly string[];
-}
 
 /** The events of the ports of a scheduler. */
 interface SchedulerEvents {

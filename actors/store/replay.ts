@@ -5,6 +5,7 @@
  */
 
 import { assert, must } from '../../src/base/assert.ts';
+import type { StoreArgs } from '../../src/kubernetes/protocol/args/store.ts';
 import type { DiskCommand, DiskEvent } from '../../src/runtime/ports/disk-port.ts';
 import {
   type DirectoryContents,
@@ -23,7 +24,6 @@ import {
   segmentLengthsFile,
 } from '../../src/store/replica/segment-lengths.ts';
 import { importState, type StateImport } from '../../src/store/replica/state-snapshot.ts';
-import type { StoreArgs } from './store-args.ts';
 
 /** The part that was removed from the log, and the file that contains it. */
 export type Cut = { readonly file: string; readonly keptAs: string } & (

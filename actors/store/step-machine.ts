@@ -7,6 +7,7 @@
 import { assert, must } from '../../src/base/assert.ts';
 import type { MonotonicMs } from '../../src/base/brand.ts';
 import { ownBytes } from '../../src/base/bytes.ts';
+import type { StoreArgs } from '../../src/kubernetes/protocol/args/store.ts';
 import {
   recoveringMessage,
   refusalMessage,
@@ -31,7 +32,6 @@ import type { ReplicaEffect } from '../../src/store/replica/replica-effect.ts';
 import { Retention } from '../../src/store/replica/retention.ts';
 import type { RequestHandle } from '../../src/store/replica/store-request.ts';
 import { type Cut, Recovery, type RecoveryStep } from './replay.ts';
-import type { StoreArgs } from './store-args.ts';
 import { leaderlessTimer, WatchStreams } from './watch-streams.ts';
 
 /** The events of the ports. */

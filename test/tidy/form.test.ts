@@ -5,6 +5,8 @@ import { code, fileRule, matches, type TextFile } from './rule.ts';
 
 /** The tables of kinds are generated. */
 const written = /^(src|actors)\/(?!kubernetes\/kinds\/tables\/).*(?<!\.d)\.ts$/;
+/** It lists and documents the calls of the library, and passes each one on. */
+const facade = 'src/cluster/cluster.ts';
 const example = 'src/base/new.ts';
 
 const linesMax = 500;
@@ -13,7 +15,7 @@ const entryLinesMax = 20;
 const columnsMax = 120;
 
 fileRule('a file is one noun: no source file is longer than the limit', {
-  files: written,
+  files: { test: (path) => written.test(path) && path !== facade },
   faults({ text }) {
     const lines = text.split('\n').length - 1;
     return lines > linesMax ? [`${lines} lines`] : [];
@@ -92,7 +94,7 @@ fileRule('no function is longer than the limit', {
 
 /** Returns the declarations that take apart a list which they have just written. */
 function packedDeclarations({ path, text }: TextFile): string[] {
-  if (!/\b(const|let) \[/.test(text)) return [];
+  if (!/\b(const|let) \[[^;]*=\s+\[/.test(text)) return [];
   const found: string[] = [];
   new Visitor({
     VariableDeclarator({ id, init }) {

@@ -118,6 +118,17 @@ fileRule('files import only what their room may', {
   ],
 });
 
+fileRule('src/ never imports actors/', {
+  files: /^src\/.*\.ts$/,
+  faults: ({ path, text }) =>
+    importsOf(text).filter((name) => posix.join(posix.dirname(path), name).startsWith('actors/')),
+  bad: [
+    'src/cluster/new.ts',
+    "import type { A } from '../../actors/store/main.ts';",
+    "await import('../../actors/dns/dns.ts');",
+  ],
+});
+
 fileRule('imports inside of a room lead down its floors', {
   files: sources,
   faults: ({ path, text }) => importsOf(text).flatMap((specifier) => judgeFloors(path, specifier) ?? []),

@@ -4,7 +4,6 @@
  * seed, it always runs between the same two.
  */
 import { Observable } from 'rxjs';
-import type { SimulatedRoles } from '../../../actors/entries/simulated-roles.ts';
 import { assert, must } from '../../base/assert.ts';
 import type { WallMs } from '../../base/brand.ts';
 import type { ReplicaFiles } from '../../platform/data-directory/replica-files.ts';
@@ -18,6 +17,7 @@ import type { Host, HostReport } from '../../runtime/host/host.ts';
 import type { HostFaults } from '../../runtime/host/host-faults.ts';
 import type { Observe } from '../../runtime/host/transport.ts';
 import { type Act, type History, Outside } from '../../runtime/sim/outside.ts';
+import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
 import type { SimulatedThread } from '../../runtime/sim/simulated-thread.ts';
 import type { Universe } from '../../runtime/sim/universe.ts';
 import { storePath } from '../topology/names.ts';

@@ -3,7 +3,6 @@
  * running.
  */
 
-import type { SimulatedRoles } from '../../../actors/entries/simulated-roles.ts';
 import type { Random } from '../../base/random.ts';
 import { machineProxyPath } from '../../kubernetes/protocol/proxy.ts';
 import type { DataFolder } from '../../platform/data-directory/data-folder.ts';
@@ -12,6 +11,7 @@ import { replicaFilesIn } from '../../platform/data-directory/replica-files.ts';
 import { machineResolver } from '../../platform/io/names/machine-resolver.ts';
 import type { Inspector } from '../../runtime/host/inspector.ts';
 import type { ModulesEvent } from '../../runtime/ports/modules-port.ts';
+import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
 import { Universe } from '../../runtime/sim/universe.ts';
 import { PublishedPorts } from '../api/published-ports.ts';
 import { Bridge } from '../fabric/bridge.ts';

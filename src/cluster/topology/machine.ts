@@ -3,13 +3,11 @@
  * registry.
  */
 import { join } from 'node:path';
-import type { BalancerArgs } from '../../../actors/balancer/balancer.ts';
-import type { DnsArgs } from '../../../actors/dns/dns.ts';
-import type { IngressArgs } from '../../../actors/proxy/ingress.ts';
-import type { ProxyArgs } from '../../../actors/proxy/proxy-args.ts';
-import type { TunnelArgs } from '../../../actors/proxy/tunnel.ts';
-import type { RegistryArgs } from '../../../actors/registry/step-machine.ts';
 import { ingressAddress, nameServerAddress } from '../../base/service-network.ts';
+import type { BalancerArgs } from '../../kubernetes/protocol/args/balancer.ts';
+import type { DnsArgs } from '../../kubernetes/protocol/args/dns.ts';
+import type { IngressArgs, ProxyArgs, TunnelArgs } from '../../kubernetes/protocol/args/proxy.ts';
+import type { RegistryArgs } from '../../kubernetes/protocol/args/registry.ts';
 import { machineProxyPath } from '../../kubernetes/protocol/proxy.ts';
 import type { ProxyPlace } from '../../node/network/service-routes.ts';
 import { registryFolder } from '../../platform/data-directory/data-folder.ts';

@@ -1,12 +1,12 @@
 /** The threads and actors of a master, and the arguments of each actor. */
 import { join } from 'node:path';
-import type { ControllersArgs } from '../../../actors/controllers/controllers-args.ts';
-import type { EtcdArgs } from '../../../actors/etcd/etcd-args.ts';
-import type { EtcdStoreArgs } from '../../../actors/etcd-store/etcd-store-args.ts';
-import type { GatewayArgs } from '../../../actors/gateway/step-machine.ts';
-import type { SchedulerArgs } from '../../../actors/scheduler/scheduler.ts';
-import type { StoreArgs } from '../../../actors/store/store-args.ts';
 import type { ApiServerSettings } from '../../control-plane/apiserver/objects/settings.ts';
+import type { ControllersArgs } from '../../kubernetes/protocol/args/controllers.ts';
+import type { EtcdArgs } from '../../kubernetes/protocol/args/etcd.ts';
+import type { EtcdStoreArgs } from '../../kubernetes/protocol/args/etcd-store.ts';
+import type { GatewayArgs } from '../../kubernetes/protocol/args/gateway.ts';
+import type { SchedulerArgs } from '../../kubernetes/protocol/args/scheduler.ts';
+import type { StoreArgs } from '../../kubernetes/protocol/args/store.ts';
 import { certificateKeyOf } from '../../platform/data-directory/identity.ts';
 import { simulatedTokenKey } from '../../runtime/sim/simulated-crypto.ts';
 import { membershipOf } from '../../store/raft/membership.ts';

@@ -1,7 +1,7 @@
 /** The names of members, and the addresses of their actors. */
 
-import { controllersElection } from '../../../actors/controllers/controllers-args.ts';
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
+import { controllersElection } from '../../kubernetes/protocol/args/controllers.ts';
 import type { BalancerProtocol } from '../../kubernetes/protocol/balancer.ts';
 import type { EtcdProtocol } from '../../kubernetes/protocol/etcd.ts';
 import type { GatewayProtocol } from '../../kubernetes/protocol/gateway.ts';

@@ -1,10 +1,9 @@
 /** The threads and actors of worker nodes, and the arguments of each actor. */
 
 import { join } from 'node:path';
-import type { KubeletArgs } from '../../../actors/kubelet/kubelet-args.ts';
-import type { NodeRuntimeArgs } from '../../../actors/kubelet/node-runtime.ts';
 import { nameServerAddress } from '../../base/service-network.ts';
 import { machineLabel } from '../../kubernetes/kinds/node/machine-label.ts';
+import type { KubeletArgs, NodeRuntimeArgs } from '../../kubernetes/protocol/args/kubelet.ts';
 import { kubeletOf } from '../../kubernetes/protocol/kubelet.ts';
 import { proxyOf } from '../../kubernetes/protocol/proxy.ts';
 import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';

@@ -1,10 +1,10 @@
 /** Loads the code of simulated actors, from the same files that worker threads run. */
 
-import type { SimulatedRoles } from '../../../actors/entries/simulated-roles.ts';
 import type { BugName, switchBugs } from '../../base/bugs.ts';
 import { hostActor } from '../../cluster/actor-api/host-actor.ts';
 import { defineRole } from '../../runtime/actor/role.ts';
 import { openImportedModules } from '../../runtime/sim/simulated-modules.ts';
+import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
 import { runBundle } from '../threads/bundle.ts';
 
 interface SimulationBundle {

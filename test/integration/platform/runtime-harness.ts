@@ -3,9 +3,9 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeRuntimeRole } from '../../../actors/kubelet/main.ts';
-import type { NodeRuntimeArgs } from '../../../actors/kubelet/node-runtime.ts';
 import { utf8Text } from '../../../src/base/bytes.ts';
 import { defaultPodNetwork } from '../../../src/base/pod-network.ts';
+import type { NodeRuntimeArgs } from '../../../src/kubernetes/protocol/args/kubelet.ts';
 import type {
   ContainerConfig,
   RuntimeContainer,

@@ -4,8 +4,9 @@
  */
 import { type Observable, of } from 'rxjs';
 import { expect, test } from 'vitest';
-import { type BalancerArgs, balancerActor } from '../../../actors/balancer/balancer.ts';
+import { balancerActor } from '../../../actors/balancer/balancer.ts';
 import type { ApiServerProtocol } from '../../../src/kubernetes/protocol/apiserver.ts';
+import type { BalancerArgs } from '../../../src/kubernetes/protocol/args/balancer.ts';
 import type { GatewayProtocol } from '../../../src/kubernetes/protocol/gateway.ts';
 import type { Actor } from '../../../src/runtime/actor/actor.ts';
 import type { OpenPort } from '../../../src/runtime/actor/port.ts';

@@ -135,7 +135,8 @@ export function checkChange(
     if ((old as PriorityClass).globalDefault !== true) admitPriorityClass(environment, next as PriorityClass);
   }
   if (resource !== '/persistentvolumeclaims') return;
-  const [claim, former] = [next, old] as readonly [PersistentVolumeClaim, PersistentVolumeClaim];
+  const claim = next as PersistentVolumeClaim;
+  const former = old as PersistentVolumeClaim;
   if (isAdmissionOn(environment, 'LimitRanger')) admitClaimLimits(environment, claim, former);
   if (isAdmissionOn(environment, 'PersistentVolumeClaimResize')) admitResize(environment, claim, former);
 }

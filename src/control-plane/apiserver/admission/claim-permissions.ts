@@ -32,7 +32,8 @@ export function* complaintsOfStatus(
 ): Flow<readonly FieldError[]> {
   const { group, kind } = stored.info;
   if (group !== 'resource.k8s.io' || kind !== 'ResourceClaim') return [];
-  const [claim, former] = [next, old] as readonly [ResourceClaim, ResourceClaim];
+  const claim = next as ResourceClaim;
+  const former = old as ResourceClaim;
   const complaints = yield* complaintsOfAdminDevices(environment, claim, former);
   if (call === undefined) return complaints;
   const status = claim.status ?? {};

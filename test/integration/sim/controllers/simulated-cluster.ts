@@ -6,9 +6,7 @@
 import { apiServerMachine } from '../../../../actors/apiserver/step-machine.ts';
 import { controllerActor } from '../../../../actors/controllers/controller.ts';
 import { controllersActor } from '../../../../actors/controllers/controllers.ts';
-import type { ControllersArgs } from '../../../../actors/controllers/controllers-args.ts';
 import { storeMachine } from '../../../../actors/store/step-machine.ts';
-import type { StoreArgs } from '../../../../actors/store/store-args.ts';
 import { must } from '../../../../src/base/assert.ts';
 import { utf8, utf8Text } from '../../../../src/base/bytes.ts';
 import { controllerNames } from '../../../../src/control-plane/controllers/names.ts';
@@ -17,6 +15,8 @@ import type { GroupVersionResource } from '../../../../src/kubernetes/api/group-
 import type { AnyObject, KubeObject } from '../../../../src/kubernetes/api/object-meta.ts';
 import type { RequestSubject } from '../../../../src/kubernetes/client/api-client.ts';
 import type { ApiResponse, ResourceRequest } from '../../../../src/kubernetes/protocol/apiserver.ts';
+import type { ControllersArgs } from '../../../../src/kubernetes/protocol/args/controllers.ts';
+import type { StoreArgs } from '../../../../src/kubernetes/protocol/args/store.ts';
 import type { StepMachine } from '../../../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../../../src/runtime/actor/effect.ts';
 import { defineRole, type Role } from '../../../../src/runtime/actor/role.ts';

@@ -4,7 +4,7 @@
  */
 import { afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { KeyQueue } from '../../../../actors/controllers/key-queue.ts';
-import { simulatedRoles } from '../../../../actors/entries/simulated-roles.ts';
+import { simulatedRoles } from '../../../../actors/entries/simulation.ts';
 import { buildRequest } from '../../../../src/cluster/api/build-request.ts';
 import { WatchCache } from '../../../../src/control-plane/apiserver/objects/cache/watch-cache.ts';
 import { NodeInfo } from '../../../../src/control-plane/scheduler/node-info.ts';

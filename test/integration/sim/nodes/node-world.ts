@@ -6,12 +6,10 @@
  */
 
 import { apiServerMachine } from '../../../../actors/apiserver/step-machine.ts';
-import type { KubeletArgs } from '../../../../actors/kubelet/kubelet-args.ts';
 import { kubeletRole } from '../../../../actors/kubelet/main.ts';
-import { type NodeRuntimeArgs, nodeRuntimeMachine } from '../../../../actors/kubelet/node-runtime.ts';
-import { type SchedulerArgs, schedulerActor } from '../../../../actors/scheduler/scheduler.ts';
+import { nodeRuntimeMachine } from '../../../../actors/kubelet/node-runtime.ts';
+import { schedulerActor } from '../../../../actors/scheduler/scheduler.ts';
 import { storeMachine } from '../../../../actors/store/step-machine.ts';
-import type { StoreArgs } from '../../../../actors/store/store-args.ts';
 import { ownBytes, utf8Text } from '../../../../src/base/bytes.ts';
 import type { KubeObject } from '../../../../src/kubernetes/api/object-meta.ts';
 import type { PatchType } from '../../../../src/kubernetes/api/request.ts';
@@ -24,6 +22,9 @@ import type {
   Credentials,
   ResourceRequest,
 } from '../../../../src/kubernetes/protocol/apiserver.ts';
+import type { KubeletArgs, NodeRuntimeArgs } from '../../../../src/kubernetes/protocol/args/kubelet.ts';
+import type { SchedulerArgs } from '../../../../src/kubernetes/protocol/args/scheduler.ts';
+import type { StoreArgs } from '../../../../src/kubernetes/protocol/args/store.ts';
 import type { SessionInputOutcome } from '../../../../src/kubernetes/protocol/session.ts';
 import { fastKubeletLimits, type KubeletLimits } from '../../../../src/node/kubelet/limits.ts';
 import type { ActorContext, StepMachine } from '../../../../src/runtime/actor/actor.ts';

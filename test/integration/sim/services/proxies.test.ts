@@ -1,7 +1,6 @@
 /** The messages of proxies to the port that listens for Services and to each other, and their events for users. */
 import { expect, test } from 'vitest';
 import { proxyActor } from '../../../../actors/proxy/proxy.ts';
-import type { ProxyArgs } from '../../../../actors/proxy/proxy-args.ts';
 import {
   endpointSliceResource,
   eventResource,
@@ -9,6 +8,7 @@ import {
   podResource,
   serviceResource,
 } from '../../../../src/control-plane/controllers/resources.ts';
+import type { ProxyArgs } from '../../../../src/kubernetes/protocol/args/proxy.ts';
 import { defineRole } from '../../../../src/runtime/actor/role.ts';
 import type { ForwardCommand, ForwardEvent } from '../../../../src/runtime/ports/forward-port.ts';
 import type { Route } from '../../../../src/runtime/ports/routes.ts';

@@ -4,9 +4,10 @@
  */
 import { concat, defer, merge, NEVER, of } from 'rxjs';
 import { expect, test } from 'vitest';
-import { type DnsArgs, dnsActor } from '../../../../actors/dns/dns.ts';
+import { dnsActor } from '../../../../actors/dns/dns.ts';
 import { utf8, utf8Text } from '../../../../src/base/bytes.ts';
 import type { ApiServerProtocol, ResourceRequest } from '../../../../src/kubernetes/protocol/apiserver.ts';
+import type { DnsArgs } from '../../../../src/kubernetes/protocol/args/dns.ts';
 import type { BalancerProtocol } from '../../../../src/kubernetes/protocol/balancer.ts';
 import type { Actor } from '../../../../src/runtime/actor/actor.ts';
 import type { OpenPort } from '../../../../src/runtime/actor/port.ts';

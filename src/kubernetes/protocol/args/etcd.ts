@@ -1,9 +1,10 @@
 /** The arguments of the server of etcd's API. */
-import type { MembershipProtocol } from '../../src/kubernetes/protocol/membership.ts';
-import type { StoreRef } from '../../src/kubernetes/protocol/store.ts';
-import type { ActorRef } from '../../src/runtime/actor/protocol.ts';
-import type { EtcdMember } from '../../src/store/etcd/header.ts';
-import type { ReplicaId } from '../../src/store/raft/message.ts';
+
+import type { ActorRef } from '../../../runtime/actor/protocol.ts';
+import type { EtcdMember } from '../../../store/etcd/header.ts';
+import type { ReplicaId } from '../../../store/raft/message.ts';
+import type { MembershipProtocol } from '../membership.ts';
+import type { StoreRef } from '../store.ts';
 
 export interface EtcdArgs {
   readonly clusterId: string;

@@ -1,11 +1,11 @@
 /** The arguments of a master's controllers. */
 
-import type { ControllerSettings } from '../../src/control-plane/controllers/registry.ts';
-import type { DeathWatchProtocol } from '../../src/kubernetes/election/death-watch.ts';
-import type { ApiServerRef, Credentials, Fence } from '../../src/kubernetes/protocol/apiserver.ts';
-import type { StoreRef } from '../../src/kubernetes/protocol/store.ts';
-import type { ActorRef, Protocol } from '../../src/runtime/actor/protocol.ts';
-import type { Authority, CertificateArgs } from '../../src/runtime/ports/certificate-port.ts';
+import type { ControllerSettings } from '../../../control-plane/controllers/registry.ts';
+import type { ActorRef, Protocol } from '../../../runtime/actor/protocol.ts';
+import type { Authority, CertificateArgs } from '../../../runtime/ports/certificate-port.ts';
+import type { DeathWatchProtocol } from '../../election/death-watch.ts';
+import type { ApiServerRef, Credentials, Fence } from '../apiserver.ts';
+import type { StoreRef } from '../store.ts';
 
 export interface ControllersArgs {
   /** Paths of API servers. The server of the same master comes first. */

@@ -1,0 +1,12 @@
+/** The arguments of the name server. */
+
+import type { NameServerPlace } from '../../../runtime/ports/programs-port.ts';
+import type { ApiServerRef } from '../apiserver.ts';
+import type { BalancerRef } from '../balancer.ts';
+
+/** `port` is the port that pods know. It was free a moment ago. */
+export interface DnsArgs extends NameServerPlace {
+  readonly apiServers: readonly ApiServerRef[];
+  /** The path of the balancer, which knows when an API server is available for writes. */
+  readonly balancer: BalancerRef;
+}

@@ -1,0 +1,14 @@
+/** The arguments of a gateway. */
+
+import type { ApiServerRef } from '../apiserver.ts';
+
+export interface GatewayArgs {
+  readonly apiServer: ApiServerRef;
+  readonly host: string;
+  /** 0 selects a free port. */
+  readonly port: number;
+  /** In PEM. */
+  readonly certificate: string;
+  readonly key: string;
+  readonly authority: string;
+}

@@ -1,0 +1,36 @@
+/** The arguments of a kubelet. */
+
+import type { ImageProfiles } from '../../../node/containers/simulated/container-profile.ts';
+import type { NodeResolver } from '../../../node/kubelet/context/pod-resolver.ts';
+import type { KubeletLimits } from '../../../node/kubelet/limits.ts';
+import type { NodeDescription } from '../../../node/kubelet/node/node-object.ts';
+import type { ProgramsArgs } from '../../../runtime/ports/programs-port.ts';
+import type { ApiServerRef } from '../apiserver.ts';
+import type { RuntimeRef } from '../runtime.ts';
+import type { RuntimeHandler } from '../runtime-handlers.ts';
+
+export interface KubeletArgs {
+  readonly node: Partial<NodeDescription> & Pick<NodeDescription, 'name' | 'address'>;
+  /** Paths of API servers. The kubelet starts with a random one, and uses the next one if it fails. */
+  readonly apiServers: readonly ApiServerRef[];
+  /** The path of the node's container runtime. */
+  readonly runtime: RuntimeRef;
+  readonly limits?: Partial<KubeletLimits>;
+  readonly resolver?: NodeResolver;
+  /** The stages that simulated pods follow instead of running containers. */
+  readonly stages?: StagesArgs;
+}
+
+/** Stages as objects of kwok.x-k8s.io. They have been validated. */
+interface StagesArgs {
+  readonly manifests: readonly unknown[];
+  /** Whether pods without a RuntimeClass follow the stages, too. */
+  readonly isDefault: boolean;
+}
+
+export interface NodeRuntimeArgs extends ProgramsArgs {
+  /** Settings of simulated containers by image name; see src/node/containers/simulated/container-profile.ts. */
+  readonly profiles?: ImageProfiles;
+  /** The handler of sandboxes that name none. Default: `simulated`. */
+  readonly handler?: RuntimeHandler;
+}

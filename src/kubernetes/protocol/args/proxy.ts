@@ -1,0 +1,44 @@
+import type { MachinePlace } from '../../../node/network/distant-pods.ts';
+import type { ProxyPlace, PublishedPort } from '../../../node/network/service-routes.ts';
+import type { Input } from '../../../runtime/actor/input.ts';
+import type { ForwardEvent } from '../../../runtime/ports/forward-port.ts';
+import type { TunnelCommand, TunnelCredentials } from '../../../runtime/ports/tunnel-port.ts';
+import type { ApiServerRef } from '../apiserver.ts';
+import type { BalancerRef } from '../balancer.ts';
+import type { ProxyProtocol } from '../proxy.ts';
+
+/** The events of the ports of a proxy. */
+export interface ProxyEvents {
+  readonly forward: ForwardEvent;
+}
+
+export type ProxyInput = Input<ProxyProtocol, ProxyEvents>;
+
+/** `nodeName` is empty for the proxy of the machine's own programs. */
+export interface ProxyArgs extends ProxyPlace {
+  readonly apiServers: readonly ApiServerRef[];
+  /**
+   * The path of the balancer, for a proxy that starts its watches when an API server is available. Absent: the proxy
+   * starts its watches when they are needed.
+   */
+  readonly balancer?: BalancerRef;
+  /** This machine in a cluster of several. Absent if the cluster has only this one. */
+  readonly machine?: MachinePlace;
+  /** What this machine shows to the others. */
+  readonly tunnel?: TunnelCredentials;
+  /** Ports of the machine that lead to Services. */
+  readonly published?: readonly PublishedPort[];
+}
+
+export interface IngressArgs {
+  readonly apiServers: readonly ApiServerRef[];
+  /** The path of the balancer. */
+  readonly balancer: BalancerRef;
+  /** The address at which it listens. */
+  readonly address: string;
+  /** The certificate for hosts without their own certificate. */
+  readonly certificate: string;
+  readonly key: string;
+}
+
+export type TunnelArgs = Omit<TunnelCommand, 'type'>;

@@ -1,0 +1,22 @@
+/** The arguments of a scheduler. */
+
+import type { SchedulerConfiguration } from '../../../control-plane/scheduler/configuration.ts';
+import type { SchedulerLimits } from '../../../control-plane/scheduler/limits.ts';
+import type { ApiServerRef } from '../apiserver.ts';
+import type { StoreRef } from '../store.ts';
+
+/** The arguments of a scheduler. Paths are in order of preference: those of the same master come first. */
+export interface SchedulerArgs {
+  readonly apiServers: readonly ApiServerRef[];
+  readonly replicas: readonly StoreRef[];
+  /** The key of the election in the store. */
+  readonly electionKey: string;
+  /** The candidate's name, which others can read. */
+  readonly candidate: string;
+  readonly leaseSeconds: number;
+  readonly limits?: Partial<SchedulerLimits>;
+  /** Default: one profile with the default plugins. */
+  readonly configuration?: SchedulerConfiguration;
+  /** The URLs of modules with the user's plugins. They are imported before the scheduler takes part in the election. */
+  readonly modules?: readonly string[];
+}
