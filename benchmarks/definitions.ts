@@ -8,7 +8,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Cluster } from '../src/cluster/cluster.ts';
+import { Cluster } from '../src/index.ts';
 import { type Figure, processorMsOf } from './statistics.ts';
 
 const definitions = 200;

@@ -32,6 +32,7 @@ export {
 export type { Applied, ApplyOptions } from './cluster/api/apply-manifest.ts';
 export type { CoordinationOptions, Held, Held as LockHandle } from './cluster/api/coordination.ts';
 export type { SpawnOptions } from './cluster/api/custom-actors.ts';
+export type { Dashboard, DashboardOptions } from './cluster/api/dashboard.ts';
 export type { MetricPublisher, MetricReference, MetricValue } from './cluster/api/metric-publisher.ts';
 export type { Published, PublishOptions } from './cluster/api/published-ports.ts';
 export {
@@ -44,7 +45,6 @@ export {
 export { type WaitCondition, type WaitOptions, WaitTimeoutError } from './cluster/api/waits.ts';
 export type { WhyOptions } from './cluster/api/why.ts';
 export type { ClusterMembers } from './cluster/cluster.ts';
-export { Cluster } from './cluster/cluster.ts';
 export type {
   ClusterStatus,
   LifeState,
@@ -66,7 +66,7 @@ export type {
 export { FaultPlanError } from './cluster/core/faults/plan-error.ts';
 export { readyFaultPlans } from './cluster/core/faults/ready-plans.ts';
 export type { FaultProgress, FaultReport, InjectedFault } from './cluster/core/faults/report.ts';
-export type { RecoveryReport } from './cluster/core/recovery-report.ts';
+export type { RecoveryReport, SavedSnapshot } from './cluster/core/recovery-report.ts';
 export type { ClusterEvent, Leadership, LogEntry, ObservedMessage } from './cluster/events.ts';
 export type { SlownessOptions } from './cluster/fabric/faults.ts';
 export type { FaultPlans, FaultRunOptions } from './cluster/faults/fault-plans.ts';
@@ -75,6 +75,9 @@ export { ForkError, type ForkErrorCode } from './cluster/lifecycle/fork-error.ts
 export { Member } from './cluster/member.ts';
 export { MembershipError, type MembershipErrorCode } from './cluster/membership/membership-error.ts';
 export type { ApiServerOptions } from './cluster/options/api-server-options.ts';
+export type { CniOptions } from './cluster/options/cni-options.ts';
+export type { InstalledServer, InstallFiles, InstallOptions } from './cluster/options/install-options.ts';
+export type { JoinOptions } from './cluster/options/join-options.ts';
 export type { MachineProfile } from './cluster/options/machines.ts';
 export type { Manifest } from './cluster/options/manifest.ts';
 export type { NodeGroupOptions } from './cluster/options/node-group-options.ts';
@@ -85,8 +88,7 @@ export {
 } from './cluster/options/options.ts';
 export type { SchedulerOptions } from './cluster/options/scheduler-options.ts';
 export { type ProfileName, type TimingOptions, type TimingProfile, timingProfiles } from './cluster/options/timing.ts';
-export type { SavedSnapshot } from './cluster/recovery/files/save-snapshot.ts';
-export { recoverDataDirectory } from './cluster/recovery/recover.ts';
+export { recoverDataDirectory } from './cluster/recovery/files/recover-directory.ts';
 export { RecoveryError, type RecoveryErrorCode } from './cluster/recovery/recovery-error.ts';
 export type { StoreMemberStatus } from './cluster/reports/status.ts';
 export type { ClusterExtensions } from './cluster/servers/extensions.ts';
@@ -133,7 +135,6 @@ export type { VolumePlan, VolumePlans } from './control-plane/scheduler/volume-p
 export type { Writer } from './control-plane/scheduler/writer.ts';
 export type { SpentTime } from './control-plane/why/spent-time.ts';
 export type { Why, WhyStep } from './control-plane/why/why.ts';
-export type { Dashboard, DashboardOptions } from './dashboard/dashboard.ts';
 export type { Json, JsonObject } from './kubernetes/api/json/json.ts';
 export type {
   KubernetesObject,
@@ -191,13 +192,9 @@ export type {
 } from './kubernetes/protocol/apiserver.ts';
 export type { RuntimeHandler } from './kubernetes/protocol/runtime-handlers.ts';
 export type { Credential } from './node/images/challenge.ts';
+export type { ImageContent, ImageLayer, PushedImage } from './node/images/content.ts';
 export type { NodeDescription } from './node/kubelet/node/node-object.ts';
-export type { CniOptions } from './platform/cluster/cni-options.ts';
-export type { JoinOptions } from './platform/cluster/machines/join.ts';
-export type { InstalledServer, InstallFiles, InstallOptions } from './platform/cluster/own-server.ts';
-export type { PushedImage } from './platform/cluster/push-image.ts';
-export type { ImageLayer } from './platform/io/images/image-archive.ts';
-export type { ImageContent } from './platform/io/images/image-push.ts';
+export { Cluster } from './platform/cluster/node-platform.ts';
 export { TextFileError } from './platform/io/text-file.ts';
 export type { Container, ContainerMain } from './programs/container/container.ts';
 export type { ContainerFiles } from './programs/container/container-files.ts';

@@ -3,10 +3,11 @@
  * is scaled. Then the shop is updated to a new version. The demo checks that a new leader was elected, how long that
  * took, that no acknowledged write was lost, and that no purchase failed.
  */
-import { Cluster } from '../cluster/cluster.ts';
+
 import type { EtcdOptions } from '../cluster/options/etcd-options.ts';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
 import { plainLine, warningSink } from '../cluster/reports/log-lines.ts';
+import { Cluster } from '../platform/cluster/node-platform.ts';
 import { busyMachine, Checks, type DemoCheck, NotMetError } from './demo-checks.ts';
 import { ordersKept } from './demo-customer.ts';
 import {

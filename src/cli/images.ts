@@ -2,8 +2,8 @@
 import { resolve } from 'node:path';
 import { alignedColumns } from '../base/aligned-columns.ts';
 import { registryOwner } from '../cluster/access.ts';
+import type { PushedImage } from '../node/images/content.ts';
 import type { OwnRegistry } from '../platform/cluster/image-archives.ts';
-import type { PushedImage } from '../platform/cluster/push-image.ts';
 import { isProcessRunning } from '../platform/data-directory/process-identity.ts';
 import { CommandError } from './command-error.ts';
 import type { CommandContext } from './control.ts';

@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import type { RecoveryReport } from '../cluster/core/recovery-report.ts';
-import { recoverDataDirectory } from '../cluster/recovery/recover.ts';
+import { recoverDataDirectory } from '../cluster/recovery/files/recover-directory.ts';
 import { typedWord } from '../platform/system/user-shell.ts';
 import { CommandError } from './command-error.ts';
 import { ask, type CommandContext, mustRead } from './control.ts';

@@ -3,12 +3,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { exportLine } from '../base/shell-word.ts';
 import type { EtcdAccess } from '../cluster/access.ts';
-import { Cluster } from '../cluster/cluster.ts';
 import { clusterOptions } from '../cluster/core/options/table.ts';
+import { clusterWideOptions } from '../cluster/options/join-options.ts';
 import type { ClusterOptions } from '../cluster/options/options.ts';
 import { logLine, plainLine, warningSink } from '../cluster/reports/log-lines.ts';
-import { clusterWideOptions } from '../platform/cluster/machines/join.ts';
 import { tokenOfFlags } from '../platform/cluster/machines/join-token.ts';
+import { Cluster } from '../platform/cluster/node-platform.ts';
 import { mastersIn } from '../platform/data-directory/data-folder.ts';
 import { checkFile } from '../platform/data-directory/kubeconfig-file.ts';
 import { ownProcess } from '../platform/data-directory/process-identity.ts';

@@ -1,4 +1,7 @@
 /** The address and credentials of a cluster for clients outside this process, in the formats of these clients. */
+
+import { encodeBase64 } from '../base/base64.ts';
+import { utf8 } from '../base/bytes.ts';
 import type { Kubeconfig, KubeconfigEntries } from '../kubernetes/http/kubeconfig.ts';
 import type { Credential } from '../node/images/challenge.ts';
 
@@ -71,7 +74,7 @@ export function entryNames(clusterName: string): KubeconfigEntries {
 export function kubeConfigOptions(clusterName: string, { url, token, authority }: Access): KubeConfigOptions {
   const name = contextName(clusterName);
   return {
-    clusters: [{ name, server: url, caData: Buffer.from(authority).toString('base64') }],
+    clusters: [{ name, server: url, caData: encodeBase64(utf8(authority)) }],
     users: [{ name: 'admin', token }],
     contexts: [{ name, cluster: name, user: 'admin', namespace: 'default' }],
     currentContext: name,

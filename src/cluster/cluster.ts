@@ -4,12 +4,10 @@
  */
 
 import type { Observable } from 'rxjs';
+import { must } from '../base/assert.ts';
 import type { Why } from '../control-plane/why/why.ts';
-import type { Dashboard, DashboardOptions } from '../dashboard/dashboard.ts';
 import type { KubernetesObject } from '../kubernetes/api/kubernetes-object.ts';
-import { type JoinOptions, joinCluster, makeToken } from '../platform/cluster/machines/join.ts';
-import type { PushedImage } from '../platform/cluster/push-image.ts';
-import type { ImageContent } from '../platform/io/images/image-push.ts';
+import type { ImageContent, PushedImage } from '../node/images/content.ts';
 import type { FaultRule } from '../runtime/host/faults.ts';
 import type { Inspector } from '../runtime/host/inspector.ts';
 import { type Access, type KubeConfigOptions, kubeConfigOptions } from './access.ts';
@@ -25,6 +23,7 @@ import {
   winElection,
 } from './api/coordination.ts';
 import type { SpawnOptions } from './api/custom-actors.ts';
+import type { Dashboard, DashboardOptions } from './api/dashboard.ts';
 import { MetricPublisher } from './api/metric-publisher.ts';
 import type { ProgramClient } from './api/program-client.ts';
 import type { Published, PublishOptions } from './api/published-ports.ts';
@@ -39,18 +38,21 @@ import {
 import type { WhyOptions } from './api/why.ts';
 import { clusterCalls } from './cluster-calls.ts';
 import type { ClusterStatus } from './core/cluster-status.ts';
-import type { RecoveryReport } from './core/recovery-report.ts';
+import type { RecoveryReport, SavedSnapshot } from './core/recovery-report.ts';
 import type { ClusterEvent, Leadership, LogEntry, ObservedMessage } from './events.ts';
 import type { Fabric } from './fabric/fabric.ts';
 import type { Faults, SlownessOptions } from './fabric/faults.ts';
 import type { FaultPlans } from './faults/fault-plans.ts';
 import { type ForkOptions, forkCluster } from './lifecycle/fork-cluster.ts';
+import type { Platform } from './lifecycle/platform.ts';
 import type { ClusterParts, RunningCluster } from './lifecycle/running-cluster.ts';
+import type { StartVariant } from './lifecycle/start-cluster.ts';
 import { startCluster } from './lifecycle/start-cluster.ts';
 import { Member } from './member.ts';
+import { needed } from './options/environment.ts';
+import type { JoinOptions } from './options/join-options.ts';
 import type { Manifest } from './options/manifest.ts';
 import { type ClusterOptions, ClusterOptionsError } from './options/options.ts';
-import type { SavedSnapshot } from './recovery/files/save-snapshot.ts';
 import { recoverRunning } from './recovery/recover.ts';
 import { leadershipOf } from './reports/leadership.ts';
 import type { StoreMemberStatus } from './reports/status.ts';
@@ -66,8 +68,6 @@ export let clientOf: (cluster: Cluster, client: ProgramClient) => Cluster;
 export let clientBehind: (cluster: Cluster) => ProgramClient;
 /** Returns what implements a cluster, for the command. */
 export let runningOf: (cluster: Cluster) => RunningCluster;
-/** Starts a simulated cluster whose messages are inspected from the first one on. */
-export let startInspected: (options: ClusterOptions, inspector: Inspector) => Promise<Cluster>;
 /** Forks a cluster whose messages an inspector has changed. @internal */
 export let forkInspected: (cluster: Cluster, inspector: Inspector) => Promise<Cluster>;
 
@@ -77,9 +77,10 @@ export class Cluster implements AsyncDisposable {
     clientBehind = (cluster) => cluster.#client;
     partsOf = (cluster) => cluster.#running.parts;
     runningOf = (cluster) => cluster.#running;
-    startInspected = async (options, inspector) => new Cluster(await startCluster(options, undefined, inspector));
     forkInspected = async (cluster, inspector) => new Cluster(await forkCluster(cluster.#running, {}, inspector));
   }
+
+  static #defaultPlatform: Platform | undefined;
 
   readonly name: string;
   /** The replicated store: keys, transactions, watches, leases. */
@@ -105,7 +106,7 @@ export class Cluster implements AsyncDisposable {
    * @example await using cluster = await Cluster.start({ masters: 3, nodes: 2 });
    */
   static async start(options: ClusterOptions = {}): Promise<Cluster> {
-    return new Cluster(await startCluster(options));
+    return Cluster.startOn(Cluster.#platform(), options);
   }
 
   /**
@@ -114,7 +115,21 @@ export class Cluster implements AsyncDisposable {
    * @example await Cluster.join({ server: 'https://10.0.0.1:6443', token: await cluster.joinToken() });
    */
   static async join(options: JoinOptions): Promise<Cluster> {
-    return new Cluster(await joinCluster(options));
+    return new Cluster(await needed(Cluster.#platform().services, 'join').join(options));
+  }
+
+  /** Does the same as `start`, on any platform. @internal */
+  static async startOn(platform: Platform, options: ClusterOptions, variant?: StartVariant): Promise<Cluster> {
+    return new Cluster(await startCluster(platform, options, variant));
+  }
+
+  /** Chooses the platform of `start` and `join`. @internal */
+  static setDefaultPlatform(platform: Platform): void {
+    Cluster.#defaultPlatform = platform;
+  }
+
+  static #platform(): Platform {
+    return must(Cluster.#defaultPlatform, 'the entry of the package sets the platform: import Cluster from there');
   }
 
   private constructor(running: RunningCluster, client = running.program) {
@@ -135,8 +150,8 @@ export class Cluster implements AsyncDisposable {
    * Resolves with a token with which other machines can join this cluster for a day. It needs `etcd` and `bind`.
    * @example const token = await cluster.joinToken();
    */
-  joinToken(): Promise<string> {
-    return makeToken(this.#running);
+  async joinToken(): Promise<string> {
+    return this.#running.services('joinToken').joinToken(this.#running);
   }
 
   // --- The Kubernetes API --------------------------------------------------------------------------------------------
@@ -238,8 +253,8 @@ export class Cluster implements AsyncDisposable {
    * invalid, or with the error of the registry.
    * @example await cluster.pushImage('web:v1', { directory: './web', entrypoint: ['node', '/main.mjs'] });
    */
-  pushImage(name: string, content: ImageContent): Promise<PushedImage> {
-    return this.#running.pushImage(name, content);
+  async pushImage(name: string, content: ImageContent): Promise<PushedImage> {
+    return this.#running.services('pushImage').pushImage(this.#running, name, content);
   }
 
   /**
@@ -486,7 +501,7 @@ export class Cluster implements AsyncDisposable {
    * @example console.log((await cluster.dashboard()).url);
    */
   async dashboard(options: DashboardOptions = {}): Promise<Dashboard> {
-    return (await import('../dashboard/dashboard.ts')).openDashboard(this.#running, options);
+    return this.#running.services('dashboard').dashboard(this.#running, options);
   }
 
   // --- Custom actors, locks and elections ----------------------------------------------------------------------------

@@ -1,23 +1,9 @@
 /** A web page that shows a running cluster and can inject faults. */
 import { X509Certificate } from 'node:crypto';
+import type { Dashboard, DashboardOptions } from '../cluster/api/dashboard.ts';
 import type { RunningCluster } from '../cluster/lifecycle/running-cluster.ts';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
 import { listenHost } from '../cluster/topology/names.ts';
-
-export interface DashboardOptions {
-  /** The port on the loopback address. Default, and for 0: any free port. */
-  readonly port?: number;
-}
-
-export interface Dashboard extends AsyncDisposable {
-  /** The URL, including the access token. The token gives the same rights as the cluster's administrator has. */
-  readonly url: string;
-  readonly port: number;
-  /** The SHA-256 fingerprint of the dashboard's certificate, in the notation of browsers. */
-  readonly fingerprint: string;
-  /** Closes the dashboard and the connections of all open pages. */
-  close(): Promise<void>;
-}
 
 const open = new WeakMap<RunningCluster, Promise<Dashboard>>();
 

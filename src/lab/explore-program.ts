@@ -6,6 +6,7 @@
 
 import { manifestText } from '../cluster/options/manifest.ts';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
+import { nodeSystem } from '../platform/cluster/node-system.ts';
 import { system } from '../platform/system/system.ts';
 import { callWith } from './core/crashes/crash-report.ts';
 import { type Failure, replayAdvice } from './core/engine/failure.ts';
@@ -59,7 +60,9 @@ export async function replayProgram(failure: Failure, again: string, signal: Abo
 /** Returns the test for a failure file, which has the manifests themselves and not their paths. */
 async function savedTest({ signal: _signal, ...given }: Given): Promise<Pick<Trial, 'module' | 'options'>> {
   const texts = async (manifests: unknown): Promise<unknown> =>
-    Array.isArray(manifests) ? Promise.all(manifests.map(async (each) => `${await manifestText(each)}\n`)) : undefined;
+    Array.isArray(manifests)
+      ? Promise.all(manifests.map(async (each) => `${await manifestText(each, nodeSystem)}\n`))
+      : undefined;
   return testOf({ ...given, scenario: await texts(given.scenario), prepare: await texts(given.prepare) } as object);
 }
 

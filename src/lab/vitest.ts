@@ -9,9 +9,9 @@
 import { type TestAPI, test, vi } from 'vitest';
 import { exactFields, numberFrom, oneOf } from '../base/argument-checks.ts';
 import { timerDelayMs } from '../base/timer-limit.ts';
-import { Cluster } from '../cluster/cluster.ts';
 import { type ClusterOptions, checkAgainstTable } from '../cluster/options/options.ts';
 import { requireOption } from '../cluster/options/options-error.ts';
+import { Cluster } from '../platform/cluster/node-platform.ts';
 import { Timeline } from './timeline.ts';
 
 export interface ClusterFixtures {

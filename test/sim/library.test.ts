@@ -1,9 +1,9 @@
 /** What the library tells its user, and what it must never show. */
 import { from } from 'rxjs';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { Cluster } from '../../src/cluster/cluster.ts';
 import { readyFaultPlans } from '../../src/cluster/core/faults/ready-plans.ts';
 import { StatusWriter } from '../../src/cluster/faults/status-writer.ts';
+import { Cluster } from '../../src/index.ts';
 import { keys$, never, stress, watchInvariants } from '../../src/lab/index.ts';
 
 const bare = { nodes: 0, controllers: [], scheduler: false, simulated: { seed: 1 } } as const;

@@ -11,8 +11,6 @@ interface Room {
   readonly onlyIn?: Readonly<Record<string, readonly string[]>>;
   /** A pure room has no clock, randomness, Promise or global variable, and compiles without the types of Node.js. */
   readonly pure?: boolean;
-  /** Further paths that belong to the room. */
-  readonly annexes?: readonly string[];
   /** The folders and files in the room, from the lowest one up. The others stand above all of them. */
   readonly floors?: readonly string[];
 }
@@ -23,8 +21,7 @@ const sources = /^(src|actors)\/.*(?<!\.d)\.ts$/;
 function roomOf(file: string): string | undefined {
   const holding = Object.keys(rooms).filter((room) => file === room || file.startsWith(`${room}/`));
   // A folder inside a room may be a room of its own.
-  const annexing = Object.keys(rooms).find((room) => rooms[room]?.annexes?.some((path) => file.startsWith(path)));
-  return holding.toSorted((left, right) => right.length - left.length)[0] ?? annexing;
+  return holding.toSorted((left, right) => right.length - left.length)[0];
 }
 
 function importsOf(text: string): string[] {
@@ -59,7 +56,6 @@ function judgeFloors(file: string, specifier: string): string | undefined {
   const { floors } = rooms[room] ?? {};
   const target = posix.join(posix.dirname(file), specifier);
   if (floors === undefined || !specifier.startsWith('.') || roomOf(target) !== room) return undefined;
-  if (!file.startsWith(room) || !target.startsWith(room)) return undefined;
   const placeOf = (path: string): string => path.slice(room.length + 1).split('/')[0] as string;
   const [own, other] = [placeOf(file), placeOf(target)];
   const isDown = floors.indexOf(other) < floors.indexOf(own) && floors.includes(other);
@@ -179,6 +175,14 @@ fileRule('actors that the simulation runs reach time and chance only through the
   files: { test: (path) => /^(actors|src\/cluster\/actor-api)\//.test(path) && sources.test(path) },
   faults: (file) => banned(file, timeAndChance),
   bad: ['actors/etcd-store/new.ts', ...clocks],
+});
+
+fileRule('only rooms with node use the globals of Node.js', {
+  // The compiler checks the cores.
+  files: { test: (path) => sources.test(path) && !cores.test(path) && rooms[roomOf(path) ?? '']?.node !== true },
+  faults: (file) =>
+    banned(file, [{ pattern: /(?<![\w#.])(process\.|Buffer\b|setImmediate\b)/, instead: 'the platform' }]),
+  bad: ['src/cluster/new.ts', 'process.cwd();', 'Buffer.from(text);', 'setImmediate(go);'],
 });
 
 /** The global variables that there are. They are caches of pure functions, or are filled once at the start. */

@@ -1,10 +1,11 @@
 /** The cluster of a test, and what the programs `etcd` and `kube-apiserver` ask of it. */
 
-import { Cluster, runningOf } from '../../cluster/cluster.ts';
-import { restartApiServers, stopServing } from '../../cluster/lifecycle/restart-api-servers.ts';
+import { runningOf } from '../../cluster/cluster.ts';
 import type { ApiServerOptions } from '../../cluster/options/api-server-options.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { plainLine } from '../../cluster/reports/log-lines.ts';
+import { Cluster } from '../../platform/cluster/node-platform.ts';
+import { restartApiServers, stopServing } from '../../platform/cluster/restart-api-servers.ts';
 import type { EnvtestOptions } from '../core/envtest/envtest-options.ts';
 import { type ServerRequest, usualServiceRange } from '../core/envtest/server-request.ts';
 import { readEtcdOptions } from '../etcd-files.ts';

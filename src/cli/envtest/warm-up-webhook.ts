@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
-import type { ClusterCertificates } from '../../platform/data-directory/certificates.ts';
+import type { ClusterCertificates } from '../../cluster/topology/identity.ts';
 
 export interface WarmUpWebhook {
   /** How API servers reach it. */

@@ -1,5 +1,5 @@
 /** Makes the code of a start warm. */
-import { Cluster } from '../../cluster/cluster.ts';
+import { Cluster } from '../../platform/cluster/node-platform.ts';
 import { holdWorkers } from '../../platform/threads/spare-workers.ts';
 import { defaults } from '../kept-options.ts';
 import { parse } from '../run-command.ts';

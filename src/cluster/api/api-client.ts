@@ -287,8 +287,13 @@ export class ApiClient {
    */
   async apply(manifest: Manifest, options: ApplyOptions = {}): Promise<Applied[]> {
     const applied: Applied[] = [];
-    const client = { send: (request: ApiRequest) => this.send(request), newUid: () => newUid(this.#parts.random) };
-    for (const object of await readManifest(manifest)) {
+    const { environment } = this.#fabric;
+    const client = {
+      environment,
+      send: (request: ApiRequest) => this.send(request),
+      newUid: () => newUid(this.#parts.random),
+    };
+    for (const object of await readManifest(manifest, environment.os)) {
       applied.push(await applyObject(object, { info: await this.#kinds.find(findKindOf, object), ...client }, options));
     }
     return applied;

@@ -9,6 +9,7 @@ import { makeMergePatch } from '../../kubernetes/api/patch/merge-patch.ts';
 import { isNotFound } from '../../kubernetes/api/status-errors.ts';
 import type { ResourceInfo } from '../../kubernetes/kinds/registry.ts';
 import type { ApiResponse, ResourceRequest } from '../../kubernetes/protocol/apiserver.ts';
+import type { Environment } from '../options/environment.ts';
 import { buildRequest, objectIn, type RequestDetails } from './build-request.ts';
 
 export interface ApplyOptions {
@@ -32,6 +33,7 @@ export interface Applied {
 export interface ApplyTarget {
   readonly info: ResourceInfo;
   readonly send: (request: ResourceRequest) => Promise<ApiResponse>;
+  readonly environment: Environment;
   readonly newUid: () => string;
 }
 
@@ -55,18 +57,18 @@ export async function applyObject(object: AnyObject, target: ApplyTarget, option
       throw error;
     });
   if (current === null)
-    return applied(await send('create', { body: remembered, parameters, uid: target.newUid() }), null);
+    return applied(await send('create', { body: remembered, parameters, uid: target.newUid() }), null, target);
   const before = current.metadata.annotations?.[lastApplied];
   const removed = before === undefined ? {} : (makeMergePatch(readJson(before), treeOf(wanted)) as JsonObject);
   const body = mergePatches(removed, treeOf(remembered));
-  return applied(await send('patch', { name, body, patch: 'merge', parameters }), current);
+  return applied(await send('patch', { name, body, patch: 'merge', parameters }), current, target);
 }
 
-function applied(response: ApiResponse, former: KubernetesObject | null): Applied {
+function applied(response: ApiResponse, former: KubernetesObject | null, { environment }: ApplyTarget): Applied {
   const object = objectIn(response);
   const { warnings } = response;
   for (const warning of warnings.filter((text) => text.startsWith('unknown field'))) {
-    process.emitWarning(`${object.kind} ${object.metadata.name}: ${warning}`, 'ManifestWarning');
+    environment.warn(`${object.kind} ${object.metadata.name}: ${warning}`, 'ManifestWarning');
   }
   const isSame = object.metadata.resourceVersion === former?.metadata.resourceVersion;
   const change = former === null ? 'created' : isSame ? 'unchanged' : 'configured';

@@ -1,6 +1,5 @@
 /** Actors of user code. Each has its own thread, which is restarted after a crash like the threads of the cluster. */
 
-import { importModules } from '../../platform/io/modules.ts';
 import type { ModulesEvent } from '../../runtime/ports/modules-port.ts';
 import { actorOf, type CustomArgs } from '../actor-api/host-actor.ts';
 import type { Fabric } from '../fabric/fabric.ts';
@@ -45,7 +44,7 @@ export class CustomActors {
     const { fabric, launcher, importedModules } = this.#parts;
     this.#checkName(name);
     const url = String(module);
-    const imported = await importModules([url]);
+    const imported = await fabric.environment.importModules([url]);
     const copied = checkedArgs(args);
     checkActor(imported);
     importedModules.set(url, imported);

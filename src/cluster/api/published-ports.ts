@@ -1,7 +1,6 @@
 /** Ports of this machine that lead to Services. The proxy of the machine listens at them. */
-import { once } from 'node:events';
-import { createServer } from 'node:net';
 import type { PublishedPort } from '../../node/network/service-routes.ts';
+import type { OperatingSystem } from '../options/environment.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { listenHost } from '../topology/names.ts';
 
@@ -41,9 +40,12 @@ export class PublishedPorts {
    * Publishes a Service. The Service can be created later. Rejects with ClusterOptionsError if the port is not
    * available.
    */
-  async publish(service: string, options: PublishOptions): Promise<Published> {
+  async publish(service: string, options: PublishOptions, os: OperatingSystem): Promise<Published> {
     const { port: asked = 0, address: host = listenHost, servicePort = '', namespace = 'default' } = options;
-    const port = await listenablePort(host, asked);
+    // The proxy itself listens only when the Service has an endpoint.
+    const port = await os.listenablePort(host, asked).catch(({ message }: Error) => {
+      throw new ClusterOptionsError(`a Service cannot be published at ${host}:${asked}: ${message}`);
+    });
     const published = { host, port, service: `${namespace}/${service}`, servicePort: String(servicePort) };
     this.#ports = [...this.#ports, published];
     await this.#tellProxy();
@@ -52,20 +54,5 @@ export class PublishedPorts {
       await this.#tellProxy();
     };
     return { address: host, port, withdraw };
-  }
-}
-
-/** Checks the port by listening at it for a moment. The proxy itself listens only when the Service has an endpoint. */
-async function listenablePort(host: string, port: number): Promise<number> {
-  const server = createServer();
-  try {
-    server.listen({ host, port });
-    await once(server, 'listening');
-    const bound = server.address();
-    return typeof bound === 'object' && bound !== null ? bound.port : port;
-  } catch (error) {
-    throw new ClusterOptionsError(`a Service cannot be published at ${host}:${port}: ${(error as Error).message}`);
-  } finally {
-    server.close();
   }
 }

@@ -25,3 +25,14 @@ export function recoveryText(facts: Omit<RecoveryReport, 'text'>): string {
     ...(oldFiles === null ? [] : [`The old files are kept in ${oldFiles}.`]),
   ].join('\n');
 }
+
+export interface SavedSnapshot {
+  /** The revision of the store that the file has. */
+  readonly revision: number;
+  readonly keys: number;
+  /**
+   * Present if no majority of the masters answered: the master whose data were saved. The last writes can be missing,
+   * and so are the keys with a lease.
+   */
+  readonly survivor?: string;
+}

@@ -5,11 +5,11 @@
  * messages wait as in a TCP connection, but it runs, and its requests time out.
  */
 
-import { AsyncResource } from 'node:async_hooks';
 import { concatMap, from, map, Observable, of } from 'rxjs';
 import { sendFailures } from '../../runtime/actor/failure.ts';
 import type { AskOutcome } from '../../runtime/actor/flow.ts';
 import type { ActorRef, ItemOf, Protocol, ReplyOf, RequestOf } from '../../runtime/actor/protocol.ts';
+import type { Environment } from '../options/environment.ts';
 import { Bridge } from './bridge.ts';
 import type { Fabric } from './fabric.ts';
 
@@ -68,7 +68,7 @@ const timedOut = { type: 'failed', failure: sendFailures.deadlineExceeded } as c
 
 export class ClientBridge implements ActorCalls {
   readonly #bridge: Bridge;
-  readonly #fabric: Pick<Fabric, 'after' | 'monotonicMs'>;
+  readonly #fabric: Pick<Fabric, 'after' | 'monotonicMs' | 'environment'>;
   readonly #options: ClientOptions;
   readonly #process = new Gate();
   readonly #network = new Gate();
@@ -76,7 +76,7 @@ export class ClientBridge implements ActorCalls {
   readonly #avoidedUntilMs = new Map<string, number>();
   #cuts = 0;
 
-  constructor(bridge: Bridge, fabric: Pick<Fabric, 'after' | 'monotonicMs'>, options: ClientOptions) {
+  constructor(bridge: Bridge, fabric: Pick<Fabric, 'after' | 'monotonicMs' | 'environment'>, options: ClientOptions) {
     this.#bridge = bridge;
     this.#fabric = fabric;
     this.#options = options;
@@ -159,7 +159,7 @@ export class ClientBridge implements ActorCalls {
         return from(this.#network.pass(item).then(() => this.whenRunning(item)));
       }),
     );
-    return inAsyncContext(received$);
+    return inAsyncContext(received$, this.#fabric.environment);
   }
 
   #signed<Body extends { readonly request: unknown }>(body: Body): Body {
@@ -182,13 +182,13 @@ export class ClientBridge implements ActorCalls {
 }
 
 /** Subscribers keep their AsyncLocalStorage, as with the callbacks of Node.js. */
-function inAsyncContext<Item>(items$: Observable<Item>): Observable<Item> {
+function inAsyncContext<Item>(items$: Observable<Item>, environment: Environment): Observable<Item> {
   return new Observable((subscriber) => {
-    const context = new AsyncResource('ClientStream');
+    const inContext = environment.captureContext();
     return items$.subscribe({
-      next: (item) => context.runInAsyncScope(() => subscriber.next(item)),
-      error: (error: unknown) => context.runInAsyncScope(() => subscriber.error(error)),
-      complete: () => context.runInAsyncScope(() => subscriber.complete()),
+      next: (item) => inContext(() => subscriber.next(item)),
+      error: (error: unknown) => inContext(() => subscriber.error(error)),
+      complete: () => inContext(() => subscriber.complete()),
     });
   });
 }

@@ -7,11 +7,12 @@
  */
 import type { Observable } from 'rxjs';
 import type { WallMs } from '../../base/brand.ts';
-import type { ThreadEvent } from '../../platform/threads/thread-control.ts';
 import type { ActorSpec } from '../../runtime/host/cell.ts';
 import type { FaultRule } from '../../runtime/host/faults.ts';
 import type { HostReport } from '../../runtime/host/host.ts';
 import type { HostFaults } from '../../runtime/host/host-faults.ts';
+import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
+import type { Environment } from '../options/environment.ts';
 
 export interface ThreadPlan {
   readonly name: string;
@@ -47,6 +48,8 @@ export interface FabricEvents {
 }
 
 export interface Fabric {
+  /** That of the thread on which the program and the library run. */
+  readonly environment: Environment;
   /** Resolves when the thread can start actors. Its name must not be in use. */
   startThread(plan: ThreadPlan): Promise<void>;
   /** Starts actors in order. Rejects with the error of an `init`, or if the thread has ended. */

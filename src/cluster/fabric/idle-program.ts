@@ -6,10 +6,10 @@
  * while a program with an open subscription reads a file, and equal seeds give equal runs.
  */
 
-// The global timers can be fake ones.
-import { clearTimeout, setTimeout } from 'node:timers';
+import type { Environment } from '../options/environment.ts';
 
 export interface IdleProgramOptions {
+  readonly environment: Environment;
   /** Returns whether the program awaits a call to the cluster. */
   readonly isCalling: () => boolean;
   /** Lets time pass until the returned function is called. */
@@ -29,7 +29,7 @@ export class IdleProgram {
   #subscriptions = 0;
   /** The resources that kept the program running when it last called the cluster, by type. */
   #known: ReadonlyMap<string, number> = new Map();
-  #timer: NodeJS.Timeout | undefined;
+  #cancelLook: (() => void) | undefined;
   #stopTime: (() => void) | null = null;
 
   constructor(options: IdleProgramOptions) {
@@ -55,7 +55,7 @@ export class IdleProgram {
   changed(): void {
     this.#halt();
     if (this.#subscriptions === 0 || this.#options.isCalling()) return;
-    this.#known = activeResources();
+    this.#known = activeResources(this.#options.environment);
     this.#lookIn(patienceMs);
   }
 
@@ -67,15 +67,15 @@ export class IdleProgram {
   }
 
   #lookIn(leftMs: number): void {
-    this.#timer = setTimeout(() => {
+    this.#cancelLook = this.#options.environment.after(quietMs, () => {
       // The timer that runs this function still counts until the function returns.
       if (leftMs > 0 && this.#isWorking(1)) this.#lookIn(leftMs - quietMs);
       else this.#stopTime = this.#options.letTimePass();
-    }, quietMs);
+    });
   }
 
   #halt(): void {
-    clearTimeout(this.#timer);
+    this.#cancelLook?.();
     const stopTime = this.#stopTime;
     this.#stopTime = null;
     stopTime?.();
@@ -83,13 +83,15 @@ export class IdleProgram {
 
   #isWorking(ownTimers = 0): boolean {
     const own = (type: string): number => (type === 'Timeout' ? ownTimers : 0);
-    return [...activeResources()].some(([type, count]) => count - own(type) > (this.#known.get(type) ?? 0));
+    return [...activeResources(this.#options.environment)].some(
+      ([type, count]) => count - own(type) > (this.#known.get(type) ?? 0),
+    );
   }
 }
 
 /** Counts the resources that keep this process running, by type. */
-function activeResources(): ReadonlyMap<string, number> {
+function activeResources(environment: Environment): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
-  for (const type of process.getActiveResourcesInfo()) counts.set(type, (counts.get(type) ?? 0) + 1);
+  for (const type of environment.activeResources()) counts.set(type, (counts.get(type) ?? 0) + 1);
   return counts;
 }

@@ -6,8 +6,6 @@
 import { Observable } from 'rxjs';
 import { assert, must } from '../../base/assert.ts';
 import type { WallMs } from '../../base/brand.ts';
-import type { ReplicaFiles } from '../../platform/data-directory/replica-files.ts';
-import type { ThreadEvent } from '../../platform/threads/thread-control.ts';
 import type { Effect } from '../../runtime/actor/effect.ts';
 import type { Role } from '../../runtime/actor/role.ts';
 import type { ActorSpec } from '../../runtime/host/cell.ts';
@@ -15,11 +13,14 @@ import { bodyTypeOf } from '../../runtime/host/envelope.ts';
 import type { FaultRule } from '../../runtime/host/faults.ts';
 import type { Host, HostReport } from '../../runtime/host/host.ts';
 import type { HostFaults } from '../../runtime/host/host-faults.ts';
+import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import type { Observe } from '../../runtime/host/transport.ts';
 import { type Act, type History, Outside } from '../../runtime/sim/outside.ts';
 import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
 import type { SimulatedThread } from '../../runtime/sim/simulated-thread.ts';
 import type { Universe } from '../../runtime/sim/universe.ts';
+import type { Environment } from '../options/environment.ts';
+import type { ReplicaFiles } from '../topology/data-folder.ts';
 import { storePath } from '../topology/names.ts';
 import type { Bridge } from './bridge.ts';
 import type { Fabric, FabricEvents, LinkEnd, ScheduledTask, ThreadPlan } from './fabric.ts';
@@ -27,6 +28,7 @@ import { IdleProgram } from './idle-program.ts';
 import { type ServersWorld, SimulatedServers } from './simulated-servers.ts';
 
 export interface SimulatedFabricOptions extends FabricEvents {
+  readonly environment: Environment;
   readonly universe: Universe;
   readonly bridge: Bridge;
   readonly servers: ServersWorld;
@@ -58,6 +60,7 @@ const observingMsMax = 600_000;
 const observingStepsMax = 500;
 
 export class SimulatedFabric implements Fabric {
+  readonly environment: Environment;
   readonly universe: Universe;
   readonly servers: SimulatedServers;
   readonly simulatedRoles: SimulatedRoles;
@@ -72,10 +75,7 @@ export class SimulatedFabric implements Fabric {
   #isPumping = false;
   /** True if user code received something in this step. That code must run before the next step. */
   #mustDrain = true;
-  readonly #program = new IdleProgram({
-    isCalling: () => this.#waiting > 0 || this.#isClosed,
-    letTimePass: () => this.#letTimePass(),
-  });
+  readonly #program: IdleProgram;
   /** The virtual time until which the clock can advance for an Observable, without an awaited call. */
   #observingUntilMs = Number.NEGATIVE_INFINITY;
   #isClosed = false;
@@ -85,6 +85,12 @@ export class SimulatedFabric implements Fabric {
     this.#options = options;
     const { universe, bridge, servers, rolesOf, ownThread, ownRoles } = options;
     this.universe = universe;
+    this.environment = options.environment;
+    this.#program = new IdleProgram({
+      environment: options.environment,
+      isCalling: () => this.#waiting > 0 || this.#isClosed,
+      letTimePass: () => this.#letTimePass(),
+    });
     this.simulatedRoles = options.simulatedRoles;
     const emit = (effects: readonly Effect[]): void =>
       this.#isFollowing ? bridge.emittedBefore(effects) : bridge.emitted(effects);
@@ -178,6 +184,7 @@ export class SimulatedFabric implements Fabric {
 
   /** The files on the simulated disks of the masters. */
   readonly replicaFiles: ReplicaFiles = {
+    folder: storePath,
     read: async (master) => this.universe.disk(storePath(master)).contents(),
     write: async (master, writes) => {
       for (const write of writes) {
@@ -233,7 +240,7 @@ export class SimulatedFabric implements Fabric {
   async whileStill<T>(look: () => T): Promise<T> {
     this.#lookers += 1;
     try {
-      await new Promise((resolve) => setImmediate(resolve));
+      await this.environment.nextTurn();
       return look();
     } finally {
       this.#lookers -= 1;
@@ -338,8 +345,8 @@ export class SimulatedFabric implements Fabric {
     for (;;) {
       if (this.#mustDrain || this.#lookers > 0) {
         this.#mustDrain = false;
-        // An immediate runs after all microtasks, so user code has reacted before it.
-        await new Promise((resolve) => setImmediate(resolve));
+        // The next turn comes after all microtasks, so user code has reacted before it.
+        await this.environment.nextTurn();
         this.#program.reacted();
         continue;
       }

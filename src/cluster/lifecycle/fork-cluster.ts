@@ -4,17 +4,18 @@
  * reached the present state of the original, it continues independently.
  */
 
-import { simulatedFolder } from '../../platform/data-directory/data-folder.ts';
 import type { Inspector } from '../../runtime/host/inspector.ts';
 import { Bridge } from '../fabric/bridge.ts';
 import type { FabricEvents } from '../fabric/fabric.ts';
 import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
 import { ClusterOptionsError } from '../options/options.ts';
+import { simulatedFolder } from '../topology/data-folder.ts';
 import { MemberList } from '../topology/member-list.ts';
 import { bridgePath } from '../topology/names.ts';
-import { composeCluster, simulatedFabric } from './compose-cluster.ts';
+import { composeCluster } from './compose-cluster.ts';
 import { ForkError } from './fork-error.ts';
 import type { RunningCluster } from './running-cluster.ts';
+import { simulatedFabric } from './simulated-backend.ts';
 
 export interface ForkOptions {
   /**
@@ -68,7 +69,7 @@ function copy(
   seed: number,
   inspector?: Inspector,
 ): RunningCluster {
-  const { options, roster, importedModules } = original.parts;
+  const { platform, options, roster, importedModules } = original.parts;
   const history = from.history();
   if (history === null) {
     throw new ForkError('tooLong', 'more has been done to this cluster than it remembers: fork it earlier');
@@ -80,7 +81,7 @@ function copy(
   };
   const bridge = new Bridge(bridgePath);
   const modules = new Map(importedModules);
-  const fabric = simulatedFabric(from.simulatedRoles, firstSeed, bridge, events, modules, inspector);
+  const fabric = simulatedFabric(platform, from.simulatedRoles, firstSeed, bridge, events, modules, inspector);
   if (!fabric.follow(history, (task) => cluster?.run(task))) {
     throw new ForkError(
       'diverged',
@@ -92,6 +93,7 @@ function copy(
   const folder = simulatedFolder(firstSeed);
   const ownRoster = new MemberList(roster.record, folder.saveRoster);
   cluster = composeCluster({
+    platform,
     options,
     seed,
     random: original.parts.random.copy(),
@@ -99,9 +101,9 @@ function copy(
     bridge,
     folder,
     roster: ownRoster,
-    identity: null,
+    machine: null,
     importedModules: modules,
-  }).cluster;
+  });
   cluster.inherit(original);
   if (seed !== from.universe.seed) {
     fabric.divert(seed);

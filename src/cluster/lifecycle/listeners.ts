@@ -4,9 +4,9 @@
  */
 
 import type { GatewayProtocol } from '../../kubernetes/protocol/gateway.ts';
-import { type ClusterIdentity, saveIdentity } from '../../platform/data-directory/identity.ts';
 import type { ActorRef } from '../../runtime/actor/protocol.ts';
 import type { Bridge } from '../fabric/bridge.ts';
+import type { ClusterIdentity } from '../topology/identity.ts';
 import { balancerPath, gatewayPath } from '../topology/names.ts';
 
 /** All listeners tell their address like a gateway. */
@@ -18,25 +18,25 @@ const listenTimeoutMs = 15_000;
 export class Listeners {
   readonly #bridge: Bridge;
   readonly #identity: ClusterIdentity | null;
-  readonly #folder: string | null;
+  readonly #keep: () => Promise<void>;
   readonly #reconfigureAt: (paths: readonly string[]) => Promise<void>;
   readonly #pathsOf: (master: string) => readonly ListenerRef[];
 
   /**
-   * `identity` receives the ports; null means that no actor listens. `folder` is the data directory, or null.
+   * `identity` receives the ports; null means that no actor listens. `keep` saves them.
    * `reconfigureAt` sends new args to actors, so that they listen at the same port after a restart. `pathsOf` names the
    * listeners of a master.
    */
   constructor(
     bridge: Bridge,
     identity: ClusterIdentity | null,
-    folder: string | null,
+    keep: () => Promise<void>,
     reconfigureAt: (paths: readonly string[]) => Promise<void>,
     pathsOf: (master: string) => readonly ListenerRef[] = (master) => [gatewayPath(master)],
   ) {
     this.#bridge = bridge;
     this.#identity = identity;
-    this.#folder = folder;
+    this.#keep = keep;
     this.#reconfigureAt = reconfigureAt;
     this.#pathsOf = pathsOf;
   }
@@ -73,9 +73,5 @@ export class Listeners {
     if (outcome.type === 'failed') throw new Error(`${path} does not listen: ${outcome.failure.code}`);
     if ('failure' in outcome.reply) throw new Error(`${path} cannot listen: ${outcome.reply.failure}`);
     if (this.#identity !== null) this.#identity.ports[path] = outcome.reply.port;
-  }
-
-  async #keep(): Promise<void> {
-    if (this.#folder !== null && this.#identity !== null) await saveIdentity(this.#folder, this.#identity);
   }
 }

@@ -8,21 +8,17 @@ import type { Random } from '../../base/random.ts';
 import { EventRecorder } from '../../kubernetes/kinds/event/event-recorder.ts';
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import type { StoreRef } from '../../kubernetes/protocol/store.ts';
-import type { PushedImage } from '../../platform/cluster/push-image.ts';
-import type { ClusterIdentity } from '../../platform/data-directory/identity.ts';
-import type { ReplicaFiles } from '../../platform/data-directory/replica-files.ts';
-import type { ImageContent } from '../../platform/io/images/image-push.ts';
-import { writeCodeCaches } from '../../platform/threads/code-cache.ts';
-import type { ThreadEvent } from '../../platform/threads/thread-control.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
+import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import type { ModulesEvent } from '../../runtime/ports/modules-port.ts';
-import { type Access, registryOwner } from '../access.ts';
+import type { Access } from '../access.ts';
 import { ApiClient } from '../api/api-client.ts';
 import { CustomActors } from '../api/custom-actors.ts';
 import { ProgramClient } from '../api/program-client.ts';
 import type { Published, PublishedPorts, PublishOptions } from '../api/published-ports.ts';
 import { StoreClient } from '../api/store-client.ts';
 import type { ClusterStatus } from '../core/cluster-status.ts';
+import type { SavedSnapshot } from '../core/recovery-report.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { ClientOptions } from '../fabric/client-bridge.ts';
 import type { Fabric, ScheduledTask } from '../fabric/fabric.ts';
@@ -36,21 +32,25 @@ import { NodeGroups } from '../membership/node-groups.ts';
 import { Nodes } from '../membership/nodes.ts';
 import { Refusals } from '../membership/refusals.ts';
 import type { CheckedApiServer } from '../options/api-server-options.ts';
+import { needed } from '../options/environment.ts';
 import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts';
-import type { SavedSnapshot } from '../recovery/files/save-snapshot.ts';
 import { leadershipOf } from '../reports/leadership.ts';
 import { Reports } from '../reports/reports.ts';
 import { StatusReader } from '../reports/status.ts';
+import type { ReplicaFiles } from '../topology/data-folder.ts';
+import type { ClusterIdentity } from '../topology/identity.ts';
 import type { MasterDesign } from '../topology/masters.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 import type { ThreadDesign, Topology } from '../topology/topology.ts';
 import type { Listeners } from './listeners.ts';
+import type { MachineServices, Platform } from './platform.ts';
 import { Recoveries } from './replay-progress.ts';
 import { shutDown } from './shutdown.ts';
 
 /** The parts from which a cluster is made. */
 export interface ClusterParts {
+  readonly platform: Platform;
   readonly options: CheckedOptions;
   /** Starts real or simulated threads and actors, and provides their clock. */
   readonly fabric: Fabric;
@@ -114,7 +114,7 @@ export class RunningCluster {
     this.faults.clients.set(wholeProgram, this.program);
     this.nodes = new Nodes({ ...parts, faults: this.faults, api: this.api });
     this.#nodeGroups = this.#makeNodeGroups();
-    this.refusals = new Refusals(options.name, roster, options.dataDirectory);
+    this.refusals = new Refusals(options.name, roster, options.dataDirectory, parts.platform.os?.shell());
     this.recoveries = new Recoveries(fabric, options.progress);
     this.status = new StatusReader({
       ...parts,
@@ -280,26 +280,23 @@ export class RunningCluster {
     return this.access;
   }
 
-  /** See Cluster.pushImage. */
-  async pushImage(name: string, content: ImageContent): Promise<PushedImage> {
-    const { pushTo } = await import('../../platform/cluster/push-image.ts');
-    const { access } = this;
-    return pushTo(access?.registry ?? null, name, content, access === null ? null : registryOwner(access));
+  /** Returns the features that need threads, files or sockets. `use` is for the error if there are none. */
+  services(use: string): MachineServices {
+    return needed(this.parts.platform.services, use);
   }
 
   /** See Cluster.publish. */
   async publish(service: string, options: PublishOptions): Promise<Published> {
     if (this.parts.options.simulatedSeed !== null)
       throw new ClusterOptionsError('a simulated cluster has no sockets: nothing can be published');
-    return this.parts.published.publish(service, options);
+    return this.parts.published.publish(service, options, needed(this.parts.platform.os, 'publish'));
   }
 
   /** See Cluster.saveSnapshot. */
   async saveSnapshot(path: string): Promise<SavedSnapshot> {
-    const { options, clusterId } = this.parts;
+    const { options } = this.parts;
     if (options.etcd !== null) throw new ClusterOptionsError('the data are in an etcd: use `etcdctl snapshot save`');
-    const { saveSnapshot } = await import('../recovery/files/save-snapshot.ts');
-    return saveSnapshot(this, clusterId, path);
+    return this.services('saveSnapshot').saveSnapshot(this, path);
   }
 
   /** Processes an event that the host of a thread reports. */
@@ -326,8 +323,6 @@ export class RunningCluster {
   /** Reports that the cluster is ready, `startMs` after its start began. From now on, node groups grow and shrink. */
   announceReady(startMs: number): void {
     if (this.parts.options.nodeGroups.length > 0) this.#nodeGroups.start();
-    // A simulated cluster has no threads.
-    if (this.access !== null) writeCodeCaches();
     this.reports.emit({ type: 'ready', wallMs: this.parts.fabric.wallMs(), startMs });
   }
 

@@ -4,9 +4,8 @@
  */
 
 import { firstValueFrom, Subject } from 'rxjs';
-import { inSequence } from '../../base/shell-word.ts';
+import { inSequence, quoted, type Shell } from '../../base/shell-word.ts';
 import { isStoreReport, refusalMessage, type StoreRefusal, stopMessage } from '../../kubernetes/protocol/store.ts';
-import { typedWord, userShell } from '../../platform/system/user-shell.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { LogEntry } from '../../runtime/host/cell.ts';
 import type { Remains } from '../../store/replica/replica-start.ts';
@@ -22,13 +21,16 @@ function extentOf({ keptIndex, lostEntries }: Remains): string {
 export class Refusals {
   readonly #cluster: string;
   readonly #dataDirectory: string | null;
+  /** The shell for which advice is written. */
+  readonly #shell: Shell;
   readonly #roster: MemberList;
   readonly #refused = new Map<string, StoreRefusal>();
   /** Replicas that have stopped because of their disks, with the reason. */
   readonly #stopped = new Map<string, string>();
   readonly #unstartable$ = new Subject<string>();
 
-  constructor(cluster: string, roster: MemberList, dataDirectory: string | null = null) {
+  constructor(cluster: string, roster: MemberList, dataDirectory: string | null = null, shell: Shell = 'sh') {
+    this.#shell = shell;
     this.#dataDirectory = dataDirectory;
     this.#cluster = cluster;
     this.#roster = roster;
@@ -76,14 +78,14 @@ export class Refusals {
     const remains = this.#refused.get(refused[0] as string)?.remains ?? null;
     if (remains === null) return remedy;
     // A first start that fails keeps no options.
-    const folder = this.#dataDirectory === null ? '' : ` --data-dir ${typedWord(this.#dataDirectory)}`;
+    const folder = this.#dataDirectory === null ? '' : ` --data-dir ${quoted(this.#dataDirectory, this.#shell)}`;
     const command = `threemaster start --name ${this.#cluster} --cut-damaged-log${folder}`;
     return `${remedy}, or go on with what can be saved (${extentOf(remains)}): ${command}`;
   }
 
   #recovery(hasSurvivor: boolean): string {
     if (!hasSurvivor || this.#dataDirectory === null) return '';
-    return `. If the files are lost for good, stop the cluster and use: threemaster recover --data-dir ${typedWord(this.#dataDirectory)}`;
+    return `. If the files are lost for good, stop the cluster and use: threemaster recover --data-dir ${quoted(this.#dataDirectory, this.#shell)}`;
   }
 
   /** Returns a text for each replica that does not start. It says what the user can do. */
@@ -100,7 +102,7 @@ export class Refusals {
     return [
       ...refused.map(
         (master) =>
-          `${this.#describe(master)}. The cluster runs without this replica; have a new master in its place: ${inSequence(`threemaster remove-master ${master} ${name}`, `threemaster add-master ${name}`, userShell())}`,
+          `${this.#describe(master)}. The cluster runs without this replica; have a new master in its place: ${inSequence(`threemaster remove-master ${master} ${name}`, `threemaster add-master ${name}`, this.#shell)}`,
       ),
       ...stopped.map(
         ({ master, reason }) =>

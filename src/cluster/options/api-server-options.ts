@@ -1,7 +1,5 @@
 /** The option `apiServer`: what kube-apiserver takes as flags, for programs that start a cluster in its place. */
 
-import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { resolve } from 'node:path';
 import {
   accepting,
   type Check,
@@ -26,9 +24,10 @@ import { checkServiceRanges } from '../../control-plane/apiserver/objects/storag
 import { isAddressV4 } from '../../kubernetes/api/names.ts';
 import { checkFeatureSettings } from '../../kubernetes/kinds/features/check-settings.ts';
 import { ineffectiveGates } from '../../kubernetes/kinds/features/effective-gates.ts';
-import { readAcceptedKeys, readTokenKey } from '../../platform/data-directory/token-keys.ts';
 import type { AcceptedKey, TokenKey } from '../../runtime/ports/crypto-port.ts';
 import { matching } from '../core/options/value-types.ts';
+import type { OperatingSystem, PemReader } from './environment.ts';
+import { needed } from './environment.ts';
 
 export interface ApiServerOptions extends FlagSettings {
   /** The address at which the cluster listens. Default: `127.0.0.1`. */
@@ -105,7 +104,10 @@ const fields: Readonly<Record<keyof ApiServerOptions, Check>> = {
 };
 
 /** Returns the settings, or a text that says what is wrong. */
-export function checkApiServerOptions(options: ApiServerOptions): CheckedApiServer | string {
+export function checkApiServerOptions(
+  options: ApiServerOptions,
+  os: OperatingSystem | null,
+): CheckedApiServer | string {
   const wrong = complaint('apiServer', exactFields({}, fields), options);
   if (wrong !== null) return wrong;
   const { host, certificate, key, clientAuthorities, tokenKey, acceptedTokenKeys, tokens, ...others } = options;
@@ -115,32 +117,35 @@ export function checkApiServerOptions(options: ApiServerOptions): CheckedApiServ
   }
   const problem = checkFeatureSettings(flags) ?? checkServiceRanges(flags.serviceRanges);
   if (problem !== null) return problem;
+  const reader = (): PemReader => needed(os, 'a key or certificate').pem;
   try {
     return {
       host: host ?? null,
-      serving: certificate === undefined || key === undefined ? null : checkedServing(certificate, key),
-      clientAuthorities: checkedAuthorities(clientAuthorities ?? ''),
-      tokenKey: tokenKey === undefined ? null : named('tokenKey', () => readTokenKey(tokenKey)),
+      serving: certificate === undefined || key === undefined ? null : checkedServing(certificate, key, reader()),
+      clientAuthorities: clientAuthorities ? checkedAuthorities(clientAuthorities, reader()) : '',
+      tokenKey: tokenKey === undefined ? null : named('tokenKey', () => reader().readTokenKey(tokenKey)),
       acceptedKeys: (acceptedTokenKeys ?? []).flatMap((keys) =>
-        named('acceptedTokenKeys', () => readAcceptedKeys(keys)),
+        named('acceptedTokenKeys', () => reader().readAcceptedKeys(keys)),
       ),
       tokens: tokens ?? [],
       serviceNetwork: serviceNetwork ?? null,
       certificateFolder: certificateFolder ?? null,
-      flags: completedFlags(flags),
+      flags: completedFlags(flags, os),
     };
   } catch (error) {
     return (error as Error).message;
   }
 }
 
-function completedFlags(flags: FlagSettings): FlagSettings {
+function completedFlags(flags: FlagSettings, os: OperatingSystem | null): FlagSettings {
   const { audit } = flags;
   const gates = ineffectiveGates(flags).join(', ');
   return {
     ...(gates === '' ? {} : { warnings: [`feature gates without effect in threemaster: ${gates}`] }),
     ...flags,
-    ...(audit === undefined ? {} : { audit: { ...audit, file: resolve(audit.file) } }),
+    ...(audit === undefined
+      ? {}
+      : { audit: { ...audit, file: needed(os, 'apiServer.audit').absolutePath(audit.file) } }),
   };
 }
 
@@ -150,15 +155,15 @@ function isPortRange(value: unknown): boolean {
   return first > 0 && first <= last && rest.length === 0;
 }
 
-function checkedServing(certificate: string, key: string): NonNullable<CheckedApiServer['serving']> {
-  const own = named('certificate', () => new X509Certificate(certificate));
-  const isOwn = own.checkPrivateKey(named('key', () => createPrivateKey(key)));
+function checkedServing(certificate: string, key: string, reader: PemReader): NonNullable<CheckedApiServer['serving']> {
+  named('certificate', () => reader.checkCertificate(certificate));
+  const isOwn = named('key', () => reader.isKeyOf(certificate, key));
   if (!isOwn) throw new Error('apiServer.key is not the key of apiServer.certificate');
   return { certificate, key };
 }
 
-function checkedAuthorities(authorities: string): string {
-  if (authorities !== '') named('clientAuthorities', () => new X509Certificate(authorities));
+function checkedAuthorities(authorities: string, reader: PemReader): string {
+  named('clientAuthorities', () => reader.checkCertificate(authorities));
   return authorities;
 }
 

@@ -2,17 +2,12 @@
 import { compileProfiles, limitsOf } from '../../control-plane/scheduler/compile-profiles.ts';
 import { SchedulerConfigurationError } from '../../control-plane/scheduler/configuration.ts';
 import { registryWith } from '../../control-plane/scheduler/registry.ts';
-import { importModules } from '../../platform/io/modules.ts';
 import type { ModulesEvent } from '../../runtime/ports/modules-port.ts';
 import { ClusterOptionsError } from './options.ts';
 import type { CheckedScheduler } from './scheduler-options.ts';
 
-/**
- * Before anything starts, imports the modules with the user's scheduler plugins and checks the configuration of the
- * scheduler.
- */
-export async function checkScheduler(scheduler: CheckedScheduler): Promise<ModulesEvent> {
-  const modules = await importModules(scheduler.modules);
+/** Returns the imported modules. Throws ClusterOptionsError if they or the configuration cannot be used. */
+export function checkScheduler(scheduler: CheckedScheduler, modules: ModulesEvent): ModulesEvent {
   if (modules.type === 'failed') {
     throw new ClusterOptionsError(`scheduler.modules: ${modules.url} cannot be imported: ${modules.message}`);
   }

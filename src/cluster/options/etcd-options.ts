@@ -1,10 +1,10 @@
 /** The option `etcd`: an etcd outside of the cluster that has its data. */
 
-import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { anything, complaint, exactFields, secret, text } from '../../base/argument-checks.ts';
 import type { GrpcCredentials } from '../../runtime/ports/grpc-client-port.ts';
 import { defaultEtcdPrefix } from '../../store/etcd/client/key-space.ts';
 import { matching } from '../core/options/value-types.ts';
+import type { PemReader } from './environment.ts';
 
 export interface EtcdOptions {
   /** The URLs of the members: `https://10.0.0.1:2379`. The default port is 2379. */
@@ -36,7 +36,7 @@ const etcdPort = '2379';
 const schemePorts: Readonly<Record<string, string>> = { 'http:': '80', 'https:': '443' };
 
 /** Fills in defaults. Returns a text that says what is wrong if something is not allowed. */
-export function checkEtcdOptions(options: EtcdOptions): CheckedEtcd | string {
+export function checkEtcdOptions(options: EtcdOptions, reader: PemReader): CheckedEtcd | string {
   const malformed = complaint('etcd', checkFields, options);
   if (malformed !== null) return malformed;
   const { endpoints, ca = '', cert = '', key = '', prefix = defaultEtcdPrefix } = options;
@@ -49,7 +49,7 @@ export function checkEtcdOptions(options: EtcdOptions): CheckedEtcd | string {
     return `etcd.endpoints must have URLs such as https://10.0.0.1:2379, not ${JSON.stringify(endpoints[wrong])}`;
   }
   if ((cert === '') !== (key === '')) return 'etcd.cert and etcd.key belong together: give both or none';
-  const problem = certificateProblem({ ca, cert, key });
+  const problem = certificateProblem({ ca, cert, key }, reader);
   if (problem !== null) return problem;
   const parts = prefix.split('/').filter((part) => part !== '');
   if (parts.length === 0 || !/^[!-~]+$/.test(parts.join('/'))) {
@@ -62,10 +62,10 @@ export function checkEtcdOptions(options: EtcdOptions): CheckedEtcd | string {
   };
 }
 
-function certificateProblem({ ca, cert, key }: GrpcCredentials): string | null {
+function certificateProblem({ ca, cert, key }: GrpcCredentials, reader: PemReader): string | null {
   try {
-    const [, own] = [ca, cert].map((each) => (each === '' ? null : new X509Certificate(each)));
-    const isWhole = own === null || own?.checkPrivateKey(createPrivateKey(key)) === true;
+    if (ca !== '') reader.checkCertificate(ca);
+    const isWhole = cert === '' || reader.isKeyOf(cert, key);
     return isWhole ? null : 'etcd.key is not the key of etcd.cert';
   } catch (error) {
     return `etcd.ca, etcd.cert or etcd.key cannot be read: ${(error as Error).message}`;

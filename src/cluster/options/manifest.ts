@@ -11,7 +11,8 @@ import { objectOf } from '../../kubernetes/api/object-tree.ts';
 import { badRequest, isBadRequest } from '../../kubernetes/api/status-errors.ts';
 import { YamlError } from '../../kubernetes/api/yaml/read-document.ts';
 import { readStream } from '../../kubernetes/api/yaml/read-stream.ts';
-import { readTextFile } from '../../platform/io/text-file.ts';
+import type { OperatingSystem } from './environment.ts';
+import { needed } from './environment.ts';
 import { yamlErrorText } from './yaml-error-text.ts';
 
 /** The text of a manifest, the path or URL of a file, its bytes, or the objects themselves. */
@@ -25,8 +26,12 @@ type ManifestObject = NewObject | TypedObject;
 const foreignSpace = /^ *[\u00A0\u2000-\u200B\u202F\u3000]/m;
 
 /** Resolves with the objects of a manifest; see `parseManifest`. An error in a file begins with its path. */
-export async function readManifest(manifest: Manifest, kinds: readonly string[] = []): Promise<AnyObject[]> {
-  const text = await manifestText(manifest);
+export async function readManifest(
+  manifest: Manifest,
+  os: OperatingSystem | null,
+  kinds: readonly string[] = [],
+): Promise<AnyObject[]> {
+  const text = await manifestText(manifest, os);
   try {
     return parseManifest(text, kinds);
   } catch (error: unknown) {
@@ -42,14 +47,15 @@ function isFile(manifest: Manifest): boolean {
  * Resolves with the text of a manifest. A string of one line is the path of a file, unless it can only be YAML or JSON.
  * Rejects with TextFileError if the file does not exist or is not text.
  */
-export async function manifestText(manifest: Manifest): Promise<string> {
+export async function manifestText(manifest: Manifest, os: OperatingSystem | null): Promise<string> {
   if (manifest instanceof Uint8Array) {
     const decoded = decodeText(manifest);
     if (decoded.type === 'refused') throw badRequest(`the manifest ${decoded.reason}`);
     return decoded.text;
   }
-  if (typeof manifest === 'string') return isFile(manifest) ? readTextFile(manifest) : plainText(manifest);
-  return manifest instanceof URL ? readTextFile(manifest) : textOfObjects(manifest);
+  const read = (file: string | URL): Promise<string> => needed(os, 'a manifest in a file').readTextFile(file);
+  if (typeof manifest === 'string') return isFile(manifest) ? read(manifest) : plainText(manifest);
+  return manifest instanceof URL ? read(manifest) : textOfObjects(manifest);
 }
 
 function textOfObjects(objects: ManifestObject | readonly ManifestObject[]): string {

@@ -1,22 +1,20 @@
 /** The options of `Cluster.start`, and the checks of them. */
 
-import { existsSync, statSync } from 'node:fs';
-import { resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { exactFields, object, wholeNumber } from '../../base/argument-checks.ts';
 import type { BugName } from '../../base/bugs.ts';
 import { chooseControllers, defaultControllers } from '../../control-plane/controllers/choose-controllers.ts';
 import type { NodeGroup } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import type { RuntimeHandler } from '../../kubernetes/protocol/runtime-handlers.ts';
 import { mirrorProblem, type RegistryMirrors } from '../../node/images/mirrors.ts';
-import { type CniOptions, checkCniOptions } from '../../platform/cluster/cni-options.ts';
-import { system } from '../../platform/system/system.ts';
 import type { RaftSettings } from '../../store/raft/timing.ts';
 import type { ReplicaSettings } from '../../store/replica/replica-options.ts';
 import { collect, type Row } from '../core/options/row.ts';
 import { clusterOptions } from '../core/options/table.ts';
 import type { LogEntry } from '../events.ts';
 import { type ApiServerOptions, type CheckedApiServer, checkApiServerOptions } from './api-server-options.ts';
+import { type CniOptions, checkCniOptions } from './cni-options.ts';
+import type { OperatingSystem } from './environment.ts';
+import { needed } from './environment.ts';
 import { type CheckedEtcd, checkEtcdOptions, type EtcdOptions } from './etcd-options.ts';
 import { checkMachines, type MachineProfile } from './machines.ts';
 import { checkNodeGroups, type NodeGroupOptions } from './node-group-options.ts';
@@ -251,31 +249,33 @@ export type CheckedOptions = Omit<WithDefaults, keyof Derived | 'simulated'> & D
 type StoreOptions = Partial<ReplicaSettings> & { readonly historyMs?: number };
 
 /** Fills in defaults. Throws ClusterOptionsError for anything that is not allowed. */
-export function checkOptions(options: ClusterOptions): CheckedOptions {
+export function checkOptions(options: ClusterOptions, os: OperatingSystem | null): CheckedOptions {
   const given = checkAgainstTable(options);
   const { simulated, ...all } = { ...defaults, ...given } as WithDefaults;
   const { masters, nodes, scheduler, registry, cni, etcd } = all;
   requireOption('learners', wholeNumber(0, masters - 1), all.learners);
-  refuse(dataDirectoryProblem(all.dataDirectory));
+  if (all.dataDirectory !== null) refuse(dataDirectoryProblem(all.dataDirectory, needed(os, 'dataDirectory')));
   refuse(checkMachines(all.machines));
   refuse(mirrorProblem(all.registryMirrors)?.replace(/^/, 'registryMirrors: ') ?? null);
-  for (const { runtime = 'simulated' } of [all, ...all.machines]) refuse(runtimeProblem(runtime, simulated !== null));
+  for (const { runtime = 'simulated' } of [all, ...all.machines])
+    refuse(runtimeProblem(runtime, simulated !== null, os));
+  const processors = os?.processors() ?? 1;
   return {
     ...all,
-    threadsPerMaster: masterThreadsOf(given),
-    nodesPerThread: all.nodesPerThread ?? usualNodesPerThread(nodes, given),
-    startsAtOnce: startsAtOnceFor(nodes),
+    threadsPerMaster: masterThreadsOf(given, processors),
+    nodesPerThread: all.nodesPerThread ?? usualNodesPerThread(nodes, given, processors),
+    startsAtOnce: startsAtOnceFor(nodes, processors),
     timing: refuse(withRaftSettings(refuse(timingOf(all.profile, all.timing)), given)),
     machine: 0,
     controllers: refuse(chooseControllers(all.controllers ?? defaultControllers)),
     scheduler: scheduler === false ? null : refuse(checkSchedulerOptions(scheduler)),
-    apiServer: refuse(checkApiServerOptions({ ...featureSettings(given), ...all.apiServer })),
+    apiServer: refuse(checkApiServerOptions({ ...featureSettings(given), ...all.apiServer }, os)),
     nodeGroups: refuse(checkNodeGroups(all.nodeGroups)),
-    images: Object.fromEntries(Object.entries(all.images).map(([name, place]) => [name, fileUrl(String(place))])),
+    images: Object.fromEntries(Object.entries(all.images).map(([name, place]) => [name, fileUrl(String(place), os)])),
     stages: refuse(checkStages(all.stages)),
     registry: registry === false ? null : withRegistryDefaults(registry === true ? {} : registry),
-    cni: cni && refuse(checkCniOptions(cni)),
-    etcd: etcd && refuse(checkEtcdOptions(etcd)),
+    cni: cni && refuse(checkCniOptions(cni, needed(os, 'cni'))),
+    etcd: etcd && refuse(checkEtcdOptions(etcd, needed(os, 'etcd').pem)),
     simulatedSeed: simulated?.seed ?? null,
   };
 }
@@ -308,19 +308,19 @@ function refuse<Result>(result: Result | string): Result {
   return result;
 }
 
-function runtimeProblem(runtime: RuntimeHandler, isSimulated: boolean): string | null {
+function runtimeProblem(runtime: RuntimeHandler, isSimulated: boolean, os: OperatingSystem | null): string | null {
   if (isSimulated && runtime !== 'simulated') return 'a simulated cluster runs simulated containers only';
-  if (runtime !== 'containers' || system.hasNamespaces) return null;
+  if (runtime !== 'containers' || os?.hasNamespaces) return null;
   return 'the runtime "containers" needs Linux: use "worker", which runs JavaScript images and stand-ins for common images';
 }
 
-function dataDirectoryProblem(path: string | null): string | null {
-  const isFile = path !== null && existsSync(path) && !statSync(path).isDirectory();
-  return isFile ? `dataDirectory must be a folder, but ${resolve(path)} is a file` : null;
+function dataDirectoryProblem(path: string, os: OperatingSystem): string | null {
+  const isFile = os.fileType(path) === 'file';
+  return isFile ? `dataDirectory must be a folder, but ${os.absolutePath(path)} is a file` : null;
 }
 
-function fileUrl(place: string): string {
-  return place.startsWith('file:') ? place : pathToFileURL(resolve(place)).href;
+function fileUrl(place: string, os: OperatingSystem | null): string {
+  return place.startsWith('file:') ? place : needed(os, 'images').fileUrl(place);
 }
 
 function withRegistryDefaults({ port = 0, users = {} }: RegistryOptions): Required<RegistryOptions> {

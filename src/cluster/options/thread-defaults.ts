@@ -2,7 +2,6 @@
  * The numbers of threads and of containers that start at once, if the user does not choose them. They depend on the
  * processors of the machine. In a simulated cluster they must not, so that a seed gives the same run everywhere.
  */
-import { availableParallelism } from 'node:os';
 import type { ClusterOptions } from './options.ts';
 import { ClusterOptionsError } from './options-error.ts';
 
@@ -15,22 +14,25 @@ const simulatedThreadsMax = 32;
 const sharedThreadsMax = 4;
 /** The heap of one thread holds this many nodes with their pods. */
 const sharingNodesMax = 1_000;
+const fewProcessors = 2;
 
 /** Returns the number of threads of a master. Throws ClusterOptionsError if the options contradict each other. */
-export function masterThreadsOf(options: ClusterOptions): number {
+export function masterThreadsOf(options: ClusterOptions, processors: number): number {
   const { mastersPerThread = 1, threadsPerMaster } = options;
-  if (mastersPerThread === 1) return threadsPerMaster ?? usualThreads(options);
+  if (mastersPerThread === 1) return threadsPerMaster ?? usualThreads(options, processors);
   if ((threadsPerMaster ?? 1) === 1) return 1;
   throw new ClusterOptionsError('masters that share a thread have no others: leave out threadsPerMaster');
 }
 
-export function usualNodesPerThread(nodes: number, options: ClusterOptions): number {
-  return nodes <= nodesWithOwnThreads(options) ? 1 : Math.ceil(nodes / threadsFor(nodes, options));
+export function usualNodesPerThread(nodes: number, options: ClusterOptions, processors: number): number {
+  return nodes <= nodesWithOwnThreads(options, processors)
+    ? 1
+    : Math.ceil(nodes / threadsFor(nodes, options, processors));
 }
 
 /** Returns the default of `threadsPerMaster`. It must not depend on the machine in a simulated cluster. */
-function usualThreads({ simulated, masters = 1 }: ClusterOptions): number {
-  if (simulated !== undefined || !hasFewProcessors()) return 3;
+function usualThreads({ simulated, masters = 1 }: ClusterOptions, processors: number): number {
+  if (simulated !== undefined || processors > fewProcessors) return 3;
   return masters === 1 ? 2 : 1;
 }
 
@@ -38,25 +40,21 @@ function usualThreads({ simulated, masters = 1 }: ClusterOptions): number {
  * Returns how many containers each node starts at the same time. All nodes together start about two for each processor,
  * which keeps the processors busy, and leaves the masters a fair share of them.
  */
-export function startsAtOnceFor(nodes: number): number {
-  return Math.max(1, Math.round((availableParallelism() * 2) / Math.max(1, nodes)));
+export function startsAtOnceFor(nodes: number, processors: number): number {
+  return Math.max(1, Math.round((processors * 2) / Math.max(1, nodes)));
 }
 
 /** Returns the maximum number of nodes that do not share threads by default. */
-function nodesWithOwnThreads({ simulated }: ClusterOptions): number {
+function nodesWithOwnThreads({ simulated }: ClusterOptions, processors: number): number {
   if (simulated !== undefined) return simulatedThreadsMax;
-  return hasFewProcessors() ? 1 : ownThreadsMax;
-}
-
-function hasFewProcessors(): boolean {
-  return availableParallelism() <= 2;
+  return processors <= fewProcessors ? 1 : ownThreadsMax;
 }
 
 /**
  * Returns the number of threads for nodes that share threads. More threads than processors would only cost time, and
  * one processor is left to the masters.
  */
-function threadsFor(nodes: number, { simulated }: ClusterOptions): number {
-  const free = simulated === undefined ? Math.max(1, availableParallelism() - 1) : sharedThreadsMax;
+function threadsFor(nodes: number, { simulated }: ClusterOptions, processors: number): number {
+  const free = simulated === undefined ? Math.max(1, processors - 1) : sharedThreadsMax;
   return Math.max(Math.min(sharedThreadsMax, free), Math.ceil(nodes / sharingNodesMax));
 }

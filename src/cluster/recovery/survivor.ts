@@ -5,8 +5,6 @@
  * the roster commits the recovery: before it, the old cluster is unchanged, and after it, no old master is a member.
  */
 
-import { join } from 'node:path';
-import type { ReplicaFiles } from '../../platform/data-directory/replica-files.ts';
 import type { KeyValue, Revision } from '../../store/mvcc/key-value.ts';
 import { membershipOf } from '../../store/raft/membership.ts';
 import type { Term } from '../../store/raft/message.ts';
@@ -22,6 +20,7 @@ import {
 } from '../../store/replica/surviving-log.ts';
 import type { RecoveryReport } from '../core/recovery-report.ts';
 import { recoveryText } from '../core/recovery-report.ts';
+import type { ReplicaFiles } from '../topology/data-folder.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import { electionKeys, replicaIdOf } from '../topology/names.ts';
 import { RecoveryError } from './recovery-error.ts';
@@ -61,7 +60,7 @@ export async function replaceMasters(sources: RecoverySources): Promise<Recovery
     replaced,
     keptRevision: state.revision,
     revision: state.revision + revisionBump,
-    oldFiles: dataDirectory === null ? null : join(dataDirectory, survivor),
+    oldFiles: dataDirectory === null ? null : files.folder(survivor),
   };
   return { ...facts, text: recoveryText(facts) };
 }

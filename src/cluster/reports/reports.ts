@@ -1,8 +1,8 @@
 /** Makes the Observables `events$`, `logs$` and `messages$` of a cluster from the events of its threads. */
 import { Observable, Subject, type Subscription, share } from 'rxjs';
 import type { WallMs } from '../../base/brand.ts';
-import type { ThreadEvent } from '../../platform/threads/thread-control.ts';
 import type { ActorFault } from '../../runtime/host/host-world.ts';
+import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import type { ClusterEvent, LogEntry, ObservedMessage } from '../events.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 

@@ -3,26 +3,19 @@
  * Service, to a port of this machine. The certificate authority of the cluster signs their certificate. In a simulated
  * cluster, a function replaces the server.
  */
-import { isIPv6 } from 'node:net';
 import { encodeBase64 } from '../../base/base64.ts';
 import { utf8 } from '../../base/bytes.ts';
 import type { ApiService } from '../../kubernetes/kinds/apiservice/strategy.ts';
-import {
-  type InstalledServer,
-  type InstallFiles,
-  type InstallOptions,
-  objectsIn,
-  prepareServer,
-  untilKnown,
-} from '../../platform/cluster/own-server.ts';
-import { extensionsFolder } from '../../platform/data-directory/data-folder.ts';
 import type { SimulatedExtension } from '../../runtime/sim/simulated-extensions.ts';
 import { checkCalls } from '../actor-api/checked-calls.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import { serverCalls } from '../cluster-calls.ts';
 import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
 import type { RunningCluster } from '../lifecycle/running-cluster.ts';
+import type { InstalledServer, InstallFiles, InstallOptions } from '../options/install-options.ts';
 import { ClusterOptionsError } from '../options/options.ts';
+import { extensionsFolder } from '../topology/data-folder.ts';
+import { untilKnown } from './until-known.ts';
 
 interface ServiceName {
   readonly namespace: string;
@@ -51,12 +44,13 @@ export class ClusterExtensions {
         'a simulated cluster has no sockets: extensions.handle puts a function in the place of a server',
       );
     }
-    if (isIPv6(options.host ?? '')) {
+    if (options.host?.includes(':')) {
       throw new ClusterOptionsError('host must be a name or an IPv4 address: the Service is one of type ExternalName');
     }
-    const registrations = (await objectsIn(files, ['APIService'])) as readonly ApiService[];
+    const services = this.#running.services('extensions.install');
+    const registrations = (await services.objectsIn(files, ['APIService'])) as readonly ApiService[];
     const places = new Map(registrations.map(placeOf).map((place) => [`${place.name}.${place.namespace}.svc`, place]));
-    const installed = await prepareServer(this.#running, options, extensionsFolder, [...places.keys()]);
+    const installed = await services.prepareServer(this.#running, options, extensionsFolder, [...places.keys()]);
     for (const place of places.values()) await this.#lead(place, installed);
     const caBundle = encodeBase64(utf8(identity.certificates.authority));
     for (const registration of registrations) {

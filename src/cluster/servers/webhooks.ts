@@ -4,22 +4,12 @@
  * replaces the server.
  * Models controller-runtime pkg/envtest/webhook.go.
  */
-import { isIPv6 } from 'node:net';
 import { encodeBase64 } from '../../base/base64.ts';
 import { utf8 } from '../../base/bytes.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import { webhookUrl } from '../../kubernetes/http/webhook-url.ts';
 import type { CustomResourceDefinition } from '../../kubernetes/kinds/customresourcedefinition/types.ts';
 import type { WebhookClientConfig, WebhookConfiguration } from '../../kubernetes/kinds/webhookconfiguration/types.ts';
-import {
-  type InstalledServer,
-  type InstallFiles,
-  type InstallOptions,
-  objectsIn,
-  prepareServer,
-  untilKnown,
-} from '../../platform/cluster/own-server.ts';
-import { webhooksFolder } from '../../platform/data-directory/data-folder.ts';
 import type { SimulatedWebhook } from '../../runtime/sim/simulated-webhooks.ts';
 import { checkCalls } from '../actor-api/checked-calls.ts';
 import type { ApiClient } from '../api/api-client.ts';
@@ -27,13 +17,16 @@ import { waitForObject } from '../api/waits.ts';
 import { serverCalls } from '../cluster-calls.ts';
 import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
 import type { RunningCluster } from '../lifecycle/running-cluster.ts';
+import type { InstalledServer, InstallFiles, InstallOptions } from '../options/install-options.ts';
 import { ClusterOptionsError } from '../options/options.ts';
+import { webhooksFolder } from '../topology/data-folder.ts';
+import { untilKnown } from './until-known.ts';
 
 export type {
   InstalledServer as InstalledWebhooks,
   InstallFiles as WebhookFiles,
   InstallOptions as WebhookInstallOptions,
-} from '../../platform/cluster/own-server.ts';
+} from '../options/install-options.ts';
 
 type Kind = 'MutatingWebhookConfiguration' | 'ValidatingWebhookConfiguration' | 'CustomResourceDefinition';
 
@@ -65,11 +58,12 @@ export class ClusterWebhooks {
         'a simulated cluster has no sockets: webhooks.handle puts a function in the place of a server',
       );
     }
-    const installed = await prepareServer(this.#running, options, webhooksFolder);
+    const services = this.#running.services('webhooks.install');
+    const installed = await services.prepareServer(this.#running, options, webhooksFolder);
     const { host, port } = installed;
     const caBundle = encodeBase64(utf8(parts.identity.certificates.authority));
-    const place = `https://${isIPv6(host) ? `[${host}]` : host}:${port}`;
-    await this.#apply((await objectsIn(files, kinds)).map((object) => withServer(object, place, caBundle)));
+    const place = `https://${host.includes(':') ? `[${host}]` : host}:${port}`;
+    await this.#apply((await services.objectsIn(files, kinds)).map((object) => withServer(object, place, caBundle)));
     return installed;
   }
 

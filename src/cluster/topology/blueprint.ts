@@ -2,9 +2,9 @@
 
 import type { ResolverSettings } from '../../node/names/resolver-file.ts';
 import type { PublishedPort } from '../../node/network/service-routes.ts';
-import type { ClusterIdentity } from '../../platform/data-directory/identity.ts';
-import { system } from '../../platform/system/system.ts';
+import type { OperatingSystem } from '../options/environment.ts';
 import type { CheckedOptions } from '../options/options.ts';
+import type { ClusterIdentity } from './identity.ts';
 import type { MemberList } from './member-list.ts';
 import { type Networks, networksOf } from './networks.ts';
 
@@ -22,13 +22,21 @@ export interface BlueprintOptions {
   readonly identity: ClusterIdentity | null;
   /** The name servers of this machine. Without it, names outside the cluster are not resolved. */
   readonly machineResolver?: ResolverSettings;
+  /** Encrypts what masters of several machines send each other through the API (base64). */
+  readonly machineSecret?: string;
+  readonly os: OperatingSystem | null;
   /** Ports of the machine that lead to Services. */
   readonly published?: { all(): readonly PublishedPort[] };
 }
 
-export function networksOfCluster({ options, clusterId }: BlueprintOptions): Networks {
+/** Returns a path in the folder of the cluster. */
+export function dataPath({ dataFolder, os }: BlueprintOptions, ...parts: readonly string[]): string {
+  return os?.joinPath(dataFolder, ...parts) ?? [dataFolder, ...parts].join('/');
+}
+
+export function networksOfCluster({ options, clusterId, os }: BlueprintOptions): Networks {
   const { serviceNetwork } = options.apiServer;
-  const networks = networksOf(clusterId, options.simulatedSeed === null && system.hasLoopbackNetwork);
+  const networks = networksOf(clusterId, options.simulatedSeed === null && os?.hasLoopbackNetwork === true);
   // The machine does not have the addresses of this network.
   return serviceNetwork === null ? networks : { ...networks, services: serviceNetwork, hasAddresses: false };
 }

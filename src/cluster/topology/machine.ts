@@ -2,7 +2,6 @@
  * The actors that serve programs of this machine: the balancer, the proxy for Services, the name server and the
  * registry.
  */
-import { join } from 'node:path';
 import { ingressAddress, nameServerAddress } from '../../base/service-network.ts';
 import type { BalancerArgs } from '../../kubernetes/protocol/args/balancer.ts';
 import type { DnsArgs } from '../../kubernetes/protocol/args/dns.ts';
@@ -10,11 +9,11 @@ import type { IngressArgs, ProxyArgs, TunnelArgs } from '../../kubernetes/protoc
 import type { RegistryArgs } from '../../kubernetes/protocol/args/registry.ts';
 import { machineProxyPath } from '../../kubernetes/protocol/proxy.ts';
 import type { ProxyPlace } from '../../node/network/service-routes.ts';
-import { registryFolder } from '../../platform/data-directory/data-folder.ts';
-import type { ClusterIdentity } from '../../platform/data-directory/identity.ts';
 import type { NameServerPlace } from '../../runtime/ports/programs-port.ts';
 import { registryOwner } from '../access.ts';
-import { type BlueprintOptions, networksOfCluster } from './blueprint.ts';
+import { type BlueprintOptions, dataPath, networksOfCluster } from './blueprint.ts';
+import { registryFolder } from './data-folder.ts';
+import type { ClusterIdentity } from './identity.ts';
 import {
   apiServerPath,
   balancerPath,
@@ -123,7 +122,9 @@ export function nameServerPlace(
   return { serviceAddress, address, port: ports[nameServerPath] ?? 0 };
 }
 
-export function registryThread({ options: { registry }, identity, dataFolder }: BlueprintOptions): ThreadDesign[] {
+export function registryThread(blueprint: BlueprintOptions): ThreadDesign[] {
+  const { options, identity } = blueprint;
+  const { registry } = options;
   if (registry === null || identity === null) return [];
   const { users, port } = registry;
   const args = (): RegistryArgs => ({
@@ -131,7 +132,7 @@ export function registryThread({ options: { registry }, identity, dataFolder }: 
     port: port === 0 ? (identity.ports[registryPath] ?? 0) : port,
     users,
     owner: registryOwner({ token: identity.adminToken }),
-    folder: join(dataFolder, registryFolder),
+    folder: dataPath(blueprint, registryFolder),
   });
   return [{ name: registryPath, entry: 'registry', actors: [{ path: registryPath, role: 'registry', args }] }];
 }

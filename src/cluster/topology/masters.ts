@@ -1,5 +1,4 @@
 /** The threads and actors of a master, and the arguments of each actor. */
-import { join } from 'node:path';
 import type { ApiServerSettings } from '../../control-plane/apiserver/objects/settings.ts';
 import type { ControllersArgs } from '../../kubernetes/protocol/args/controllers.ts';
 import type { EtcdArgs } from '../../kubernetes/protocol/args/etcd.ts';
@@ -7,14 +6,13 @@ import type { EtcdStoreArgs } from '../../kubernetes/protocol/args/etcd-store.ts
 import type { GatewayArgs } from '../../kubernetes/protocol/args/gateway.ts';
 import type { SchedulerArgs } from '../../kubernetes/protocol/args/scheduler.ts';
 import type { StoreArgs } from '../../kubernetes/protocol/args/store.ts';
-import { certificateKeyOf } from '../../platform/data-directory/identity.ts';
 import { simulatedTokenKey } from '../../runtime/sim/simulated-crypto.ts';
 import { membershipOf } from '../../store/raft/membership.ts';
 import type { Membership } from '../../store/raft/message.ts';
 import type { StartIntent } from '../../store/replica/replica-start.ts';
 import type { CheckedEtcd } from '../options/etcd-options.ts';
 import type { CheckedOptions } from '../options/options.ts';
-import { type BlueprintOptions, networksOfCluster } from './blueprint.ts';
+import { type BlueprintOptions, dataPath, networksOfCluster } from './blueprint.ts';
 import type { MemberList } from './member-list.ts';
 import {
   apiServerPath,
@@ -63,7 +61,7 @@ export function designMaster(blueprint: BlueprintOptions, master: string): Maste
 }
 
 function storeThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
-  const { options, roster, clusterId, dataFolder } = blueprint;
+  const { options, roster, clusterId } = blueprint;
   if (options.etcd !== null) return etcdStoreThread(options.etcd, roster, master);
   const { tickMs, raft } = options.timing;
   const args = (start: 'first' | 'again'): StoreArgs => ({
@@ -73,7 +71,7 @@ function storeThread(blueprint: BlueprintOptions, master: string): ThreadDesign 
     intent: start === 'again' ? { type: 'resume' } : intentOf(blueprint, master),
     timing: raft,
     tickMs,
-    folder: join(dataFolder, master),
+    folder: dataPath(blueprint, master),
     // Simulated disks lose what is not synced.
     isDurable: options.dataDirectory !== null || options.simulatedSeed !== null,
     // Only at the first start. The user has not agreed to lose data through later damage.
@@ -206,7 +204,7 @@ function controlThread(blueprint: BlueprintOptions, master: string): ThreadDesig
     authority: {
       certificate: identity?.certificates.authority ?? '',
       key: identity?.certificates.authorityKey ?? '',
-      ...(identity === null || options.bind === null ? {} : { secret: certificateKeyOf(identity).toString('base64') }),
+      ...(blueprint.machineSecret === undefined ? {} : { secret: blueprint.machineSecret }),
     },
     settings: {
       node: {

@@ -1,6 +1,5 @@
 /** The threads and actors of worker nodes, and the arguments of each actor. */
 
-import { join } from 'node:path';
 import { nameServerAddress } from '../../base/service-network.ts';
 import { machineLabel } from '../../kubernetes/kinds/node/machine-label.ts';
 import type { KubeletArgs, NodeRuntimeArgs } from '../../kubernetes/protocol/args/kubelet.ts';
@@ -10,9 +9,9 @@ import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
 import { fastKubeletLimits, kubeletLimits } from '../../node/kubelet/limits.ts';
 import { defaultNodeCapacity, type NodeDescription } from '../../node/kubelet/node/node-object.ts';
 import type { ResolverSettings } from '../../node/names/resolver-file.ts';
-import { nodesFolder, volumesFolder } from '../../platform/data-directory/data-folder.ts';
 import type { CheckedOptions } from '../options/options.ts';
-import { type BlueprintOptions, networksOfCluster } from './blueprint.ts';
+import { type BlueprintOptions, dataPath, networksOfCluster } from './blueprint.ts';
+import { nodesFolder, volumesFolder } from './data-folder.ts';
 import { nameServerPlace, proxyArgs, tunnelCredentials } from './machine.ts';
 import { apiServerPath, firstOfMachine, nodeName } from './names.ts';
 import { nodeAddress } from './networks.ts';
@@ -44,7 +43,7 @@ function machineLabels(
 
 /** Returns the thread of node number `index`. `group` is the group of the node, or empty. */
 export function designNode(blueprint: BlueprintOptions, index: number, group = ''): ThreadDesign {
-  const { options, roster, dataFolder, identity, machineResolver } = blueprint;
+  const { options, roster, identity, machineResolver } = blueprint;
   const name = nodeName(index);
   const { runtime = options.runtime, ...machine } = options.machines[index % options.machines.length] ?? {};
   const found = options.nodeGroups.find((each) => each.name === group);
@@ -67,8 +66,8 @@ export function designNode(blueprint: BlueprintOptions, index: number, group = '
     images: options.images,
     registryMirrors: options.registryMirrors,
     ...(options.cni === null ? {} : { cni: options.cni }),
-    folder: join(dataFolder, nodesFolder, name),
-    volumesFolder: join(dataFolder, volumesFolder),
+    folder: dataPath(blueprint, nodesFolder, name),
+    volumesFolder: dataPath(blueprint, volumesFolder),
     proxy: proxyOf(name),
     ...(identity === null ? {} : { nameServer: nameServerPlace(networks, identity) }),
     hostAddress: address,

@@ -1,7 +1,8 @@
 /** Runs a trial on this thread, in a new cluster. Every experiment runs its trials here. */
 
-import { Cluster, partsOf, startInspected } from '../../cluster/cluster.ts';
+import { partsOf } from '../../cluster/cluster.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
+import { Cluster, nodePlatform } from '../../platform/cluster/node-platform.ts';
 import type { Inspector } from '../../runtime/host/inspector.ts';
 import { FloodMeter } from '../core/engine/flood.ts';
 import { MessageInterceptor } from '../core/engine/interceptor.ts';
@@ -54,7 +55,7 @@ async function runSubject(subject: TrialSubject, trial: TrialPlan, observer: Tri
   const inspector = observer.inspect?.(interceptor) ?? interceptor;
   const cluster = await (seed === null
     ? Cluster.start(subject.cluster)
-    : startInspected({ ...subject.cluster, simulated: { seed } }, inspector));
+    : Cluster.startOn(nodePlatform, { ...subject.cluster, simulated: { seed } }, { inspector }));
   const flooded = new AbortController();
   try {
     observer.onCluster?.(cluster);

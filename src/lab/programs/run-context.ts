@@ -1,7 +1,7 @@
 /** What the parts of one run of a program share. */
 
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { ClusterCertificates } from '../../platform/data-directory/certificates.ts';
+import type { ClusterCertificates } from '../../cluster/topology/identity.ts';
 import { poll } from '../attempt.ts';
 import type { Election } from '../core/programs/election.ts';
 import type { Difference } from '../core/programs/end-state.ts';

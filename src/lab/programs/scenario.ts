@@ -10,6 +10,7 @@ import { readManifest } from '../../cluster/options/manifest.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import type { ResourceRequest } from '../../kubernetes/protocol/apiserver.ts';
+import { nodeSystem } from '../../platform/cluster/node-system.ts';
 import { unlessAbsent } from '../attempt.ts';
 import { isWrite } from '../core/replay/messages/api-messages.ts';
 import type { ProgramCrashOptions, ScenarioStep } from '../crashes/options.ts';
@@ -23,7 +24,7 @@ export interface ReadStep {
 /** Reads a step, so that a mistake is found before the first run. Rejects if it is no manifest. */
 export async function readStep(step: ScenarioStep): Promise<ReadStep> {
   if (typeof step === 'function') return { objects: [], apply: async (api) => void (await step({ api })) };
-  const objects = await readManifest(step);
+  const objects = await readManifest(step, nodeSystem);
   if (objects.length === 0) throw new ClusterOptionsError(`a step of the scenario has no objects: ${String(step)}`);
   const apply = async (api: ApiClient): Promise<void> => {
     for (const object of objects) {

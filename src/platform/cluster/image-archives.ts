@@ -2,12 +2,13 @@
 import { join, resolve } from 'node:path';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import type { Credential } from '../../node/images/challenge.ts';
+import type { PushedImage } from '../../node/images/content.ts';
 import { parseReference } from '../../node/images/reference.ts';
 import { BuildCommandError, type OutputListener } from '../io/image-builds/build-containers.ts';
 import { buildImage } from '../io/image-builds/image-build.ts';
 import { listRegistry, loadArchive, placeOf } from '../io/images/archive-load.ts';
 import { saveArchive } from '../io/images/archive-save.ts';
-import { onThisMachine, type PushedImage, placeForImage } from './push-image.ts';
+import { onThisMachine, placeForImage } from './push-image.ts';
 
 export { BuildCommandError };
 

@@ -1,9 +1,6 @@
 /** Loads the code of simulated actors, from the same files that worker threads run. */
 
 import type { BugName, switchBugs } from '../../base/bugs.ts';
-import { hostActor } from '../../cluster/actor-api/host-actor.ts';
-import { defineRole } from '../../runtime/actor/role.ts';
-import { openImportedModules } from '../../runtime/sim/simulated-modules.ts';
 import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
 import { runBundle } from '../threads/bundle.ts';
 
@@ -25,11 +22,7 @@ export function loadSimulatedRoles(bugs: readonly BugName[]): SimulatedRoles {
   const key = bugs.toSorted().join();
   const roles = rolesByBugs.get(key) ?? rolesWith(bugs);
   rolesByBugs.set(key, roles);
-  // The actors of users are not in the bundle, so that their errors and Observables have the classes that users import.
-  return (entry, universe, code) =>
-    entry === 'custom'
-      ? [defineRole({ name: 'custom', actor: hostActor, ports: { modules: openImportedModules(code.modules) } })]
-      : roles(entry, universe, code);
+  return roles;
 }
 
 function rolesWith(bugs: readonly BugName[]): SimulatedRoles {

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { type Access, contextName } from '../../cluster/access.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import type { CheckedOptions } from '../../cluster/options/options.ts';
+import type { ClusterIdentity } from '../../cluster/topology/identity.ts';
 import { balancerPath, listenHost, registryPath } from '../../cluster/topology/names.ts';
 import { formatKubeconfig, kubeconfig } from '../../kubernetes/http/kubeconfig.ts';
-import type { ClusterIdentity } from '../data-directory/identity.ts';
 import { signingAuthority } from './machines/signing-authority.ts';
 
 /**

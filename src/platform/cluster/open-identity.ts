@@ -2,11 +2,12 @@
 
 import { apiServerAddress } from '../../base/service-network.ts';
 import type { CheckedOptions } from '../../cluster/options/options.ts';
+import type { DataFolder } from '../../cluster/topology/data-folder.ts';
+import type { ClusterIdentity } from '../../cluster/topology/identity.ts';
 import { nameServerPlace } from '../../cluster/topology/machine.ts';
 import { balancerPath, nameServerPath, tunnelPath } from '../../cluster/topology/names.ts';
 import { networksOf } from '../../cluster/topology/networks.ts';
-import type { DataFolder } from '../data-directory/data-folder.ts';
-import { type ClusterIdentity, identityWithKept, loadIdentity, makeIdentity } from '../data-directory/identity.ts';
+import { identityWithKept, loadIdentity, makeIdentity } from '../data-directory/identity.ts';
 import { freeNamesPort, freePortFrom } from '../io/names/free-port.ts';
 import { system } from '../system/system.ts';
 import type { AcceptedInvitation } from './machines/read-invitation.ts';
@@ -15,13 +16,12 @@ import type { AcceptedInvitation } from './machines/read-invitation.ts';
 const apiPort = 6_443;
 const passagePort = 10_249;
 
-/** Loads or makes the identity. Returns null for a simulated cluster, which has no HTTP server. */
+/** Loads or makes the identity. */
 export async function openIdentity(
   options: CheckedOptions,
   folder: DataFolder,
   invitation?: AcceptedInvitation,
-): Promise<ClusterIdentity | null> {
-  if (options.simulatedSeed !== null) return null;
+): Promise<ClusterIdentity> {
   const networks = networksOf(folder.clusterId, system.hasLoopbackNetwork);
   const address = apiServerAddress(networks.services);
   const identity = await (invitation === undefined

@@ -2,16 +2,9 @@
 
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import type { Credential } from '../../node/images/challenge.ts';
+import type { ImageContent, PushedImage } from '../../node/images/content.ts';
 import { type ImageReference, parseReference } from '../../node/images/reference.ts';
-import { type ImageContent, push } from '../io/images/image-push.ts';
-
-/** An image in a registry. */
-export interface PushedImage {
-  /** The name including the registry, for the field `image` of a container. */
-  readonly image: string;
-  /** The name including the digest. It always refers to exactly this image. */
-  readonly imageId: string;
-}
+import { push } from '../io/images/image-push.ts';
 
 /**
  * Pushes an image. `registry` is used if the name contains no registry. `owner` is the user name and password of the

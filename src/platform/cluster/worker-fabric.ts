@@ -20,6 +20,7 @@ import { linkThreads, OwnThread, type Thread, WorkerThread } from '../threads/th
 import { ThreadClocks } from '../threads/thread-clocks.ts';
 import type { ThreadControl } from '../threads/thread-control.ts';
 import { ThreadWorld } from '../threads/thread-world.ts';
+import { nodeEnvironment } from './node-system.ts';
 
 export interface WorkerFabricOptions extends FabricEvents {
   readonly clusterSeed: number;
@@ -48,6 +49,7 @@ const fewNodesYoungGenerationMb = 6;
 const fewNodes = 4;
 
 export class WorkerFabric implements Fabric {
+  readonly environment = nodeEnvironment;
   readonly #options: WorkerFabricOptions;
   readonly #world: ThreadWorld;
   readonly #own: OwnThread;

@@ -22,18 +22,11 @@ import {
   X509CertificateGenerator,
 } from '@peculiar/x509';
 import { apiServerAddress, defaultServiceNetwork } from '../../base/service-network.ts';
+import type { ClusterCertificates, KeyedCertificate } from '../../cluster/topology/identity.ts';
 import type { FrontProxy } from '../../control-plane/apiserver/objects/settings.ts';
 import { frontProxyName } from '../../control-plane/apiserver/requests/extensions/trust.ts';
 import { machinePrefix } from '../../control-plane/controllers/certificatesigning/signers.ts';
 import { keyIdentifiers } from '../io/key-identifiers.ts';
-
-/** PEM texts of the certificate authority and the serving certificate. */
-export interface ClusterCertificates {
-  readonly authority: string;
-  readonly authorityKey: string;
-  readonly server: string;
-  readonly serverKey: string;
-}
 
 const mastersGroup = 'system:masters';
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
@@ -126,12 +119,6 @@ export async function makeFrontProxy(): Promise<FrontProxy> {
   const signer = { authority: pem(authority), authorityKey: await pemKey(keys.privateKey) };
   const signed = await makeClientCertificate(signer, frontProxyName, []);
   return { authority: signer.authority, ...signed };
-}
-
-/** A certificate and its key, as PEM. */
-export interface KeyedCertificate {
-  readonly certificate: string;
-  readonly key: string;
 }
 
 type Signer = Pick<ClusterCertificates, 'authority' | 'authorityKey'>;

@@ -22,9 +22,17 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { chmod, mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import {
+  type DataFolder,
+  etcdFolder,
+  extensionsFolder,
+  nodesFolder,
+  registryFolder,
+  volumesFolder,
+  webhooksFolder,
+} from '../../cluster/topology/data-folder.ts';
 import { firstMemberList, type MemberListRecord } from '../../cluster/topology/member-list.ts';
 import type { EtcdOwner } from '../../store/etcd/client/suitability.ts';
-import type { Membership } from '../../store/raft/message.ts';
 import { segmentLengthsFile } from '../../store/replica/segment-lengths.ts';
 import { isNoSpace } from '../io/disk/no-space.ts';
 import { removeTree } from '../system/files.ts';
@@ -32,30 +40,6 @@ import { servedMembership, writeBootstrapLogs } from './bootstrap.ts';
 import { readKept, writeKept } from './kept-file.ts';
 import { lockFolder } from './process-lock.ts';
 import { makeTemporaryFolder, removeTemporaryFolder } from './temporary-folders.ts';
-
-/** The folder of a cluster, opened for this run. */
-export interface DataFolder {
-  readonly path: string;
-  readonly clusterId: string;
-  /** The masters of the existing cluster in this folder, or null for a new cluster. */
-  readonly roster: MemberListRecord | null;
-  /** The replicas have logs from an earlier run. */
-  readonly isExisting: boolean;
-  /** How often the cluster was started, including this time. */
-  readonly starts: number;
-  /**
-   * Makes the logs of a new cluster and records that it is founded. The cluster must not serve before this resolves.
-   */
-  found(record: MemberListRecord, membership: Membership): Promise<void>;
-  /** Saves the masters. */
-  saveRoster(record: MemberListRecord): Promise<void>;
-  /** Reserves disk space for the next start. Call it when this start is complete. */
-  keepReserve(): Promise<void>;
-  /** Removes the log of a replica that will never run again. */
-  eraseReplica(master: string): Promise<void>;
-  /** Unlocks the folder, or removes it if it is temporary. */
-  readonly cleanUp: () => Promise<void>;
-}
 
 interface ClusterFile {
   readonly clusterId: string;
@@ -84,14 +68,6 @@ const replicaFolder = /^master-\d+$/;
 /** Files of this module, and temporary files that a killed process may have left. */
 const ownFile = /^(cluster\.json|identity\.json|kubeconfig|lock|reserve)(\..*)?$/;
 
-/** The folders for the files of real programs in pods, and for their persistent volumes. */
-export const nodesFolder = 'nodes';
-export const volumesFolder = 'volumes';
-export const registryFolder = 'registry';
-export const etcdFolder = 'etcd';
-export const webhooksFolder = 'webhooks';
-export const extensionsFolder = 'extensions';
-
 const ownFolders: ReadonlySet<string> = new Set([
   nodesFolder,
   volumesFolder,
@@ -116,22 +92,6 @@ export async function temporaryFolder(name: string, etcd: DataElsewhere | null =
     eraseReplica: (master) => removeTree(join(path, master)),
     // Another process may be removing the files of a killed node at the same time.
     cleanUp: () => removeTemporaryFolder(path),
-  };
-}
-
-/** Returns a folder that does not exist on disk, because simulated disks are in memory. */
-export function simulatedFolder(seed: number): DataFolder {
-  return {
-    path: 'simulated',
-    clusterId: `simulated-${seed}`,
-    roster: null,
-    isExisting: false,
-    starts: 1,
-    found: async () => {},
-    keepReserve: async () => {},
-    saveRoster: async () => {},
-    eraseReplica: async () => {},
-    cleanUp: async () => {},
   };
 }
 

@@ -2,8 +2,8 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { EtcdAccess } from '../../cluster/access.ts';
-import { etcdFolder } from './data-folder.ts';
-import type { ClusterIdentity } from './identity.ts';
+import { etcdFolder } from '../../cluster/topology/data-folder.ts';
+import type { ClusterIdentity } from '../../cluster/topology/identity.ts';
 
 /**
  * Writes the files into the cluster's folder, and returns how to reach the store. The certificate is an

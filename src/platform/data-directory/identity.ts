@@ -6,28 +6,9 @@ import { createHmac, createPrivateKey, randomBytes, X509Certificate } from 'node
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
-import type { FrontProxy } from '../../control-plane/apiserver/objects/settings.ts';
-import type { TokenKey } from '../../runtime/ports/crypto-port.ts';
-import type { ClusterCertificates, KeyedCertificate } from './certificates.ts';
+import type { ClusterCertificates, ClusterIdentity } from '../../cluster/topology/identity.ts';
 import { readKept, writeKept } from './kept-file.ts';
 import { makeTokenKey } from './token-keys.ts';
-
-export interface ClusterIdentity {
-  /** The key of the authority is empty on machines that have joined. */
-  readonly certificates: ClusterCertificates;
-  /** Encrypts what masters send each other through the API (base64). Absent: it follows from the authority's key. */
-  readonly certificateKey?: string;
-  readonly adminToken: string;
-  readonly tokenKey: TokenKey;
-  readonly frontProxy: FrontProxy;
-  /** The client certificate for other machines of the cluster. Absent if the cluster has only this machine. */
-  readonly machine?: KeyedCertificate;
-  /**
-   * The ports by the paths of the actors that listen. Without a port, or with 0, an actor chooses a free one, which is
-   * then saved here.
-   */
-  readonly ports: Record<string, number>;
-}
 
 /** What all machines of a cluster have in common. */
 export interface SharedIdentity extends Omit<ClusterIdentity, 'certificates' | 'machine'> {

@@ -1,21 +1,16 @@
 /** The files of the replicas of a cluster, for those who read or write them while the replicas do not run. */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type DiskWrite, readDirectory } from '../../store/replica/disk-plan.ts';
+import type { ReplicaFiles } from '../../cluster/topology/data-folder.ts';
+import { readDirectory } from '../../store/replica/disk-plan.ts';
 import { segmentLengthsFile } from '../../store/replica/segment-lengths.ts';
 import { syncFolder } from '../io/disk/sync-folder.ts';
 import { writeLog } from './bootstrap.ts';
 
-export interface ReplicaFiles {
-  /** Resolves with the content of the files of a master's log, by name. There are none if its folder is gone. */
-  read(master: string): Promise<ReadonlyMap<string, Uint8Array>>;
-  /** Writes the first files of a master. Resolves when they are durable. */
-  write(master: string, writes: readonly DiskWrite[]): Promise<void>;
-}
-
 /** Returns the files in the folder of a cluster. */
 export function replicaFilesIn(path: string): ReplicaFiles {
   return {
+    folder: (master) => join(path, master),
     read: (master) => readLogFiles(join(path, master)),
     write: async (master, writes) => {
       await writeLog(join(path, master), writes);

@@ -9,7 +9,6 @@ import type { DeadLetter } from '../../runtime/host/dead-letters.ts';
 import type { FaultRule } from '../../runtime/host/faults.ts';
 import type { HostReport } from '../../runtime/host/host.ts';
 import type { HostFaults } from '../../runtime/host/host-faults.ts';
-import type { HostEvent } from '../../runtime/host/host-world.ts';
 
 export interface ThreadControl {
   /**
@@ -37,18 +36,6 @@ export interface ThreadControl {
 
 /** What the creator of a thread wants of it, in a cell that both share. */
 export const threadStates = { running: 0, paused: 1, killed: 2 } as const;
-
-/** The events that a thread reports to its creator: those of its host, and messages while they are observed. */
-export type ThreadEvent =
-  | HostEvent
-  | {
-      readonly type: 'messageSent';
-      readonly from: string;
-      readonly to: string;
-      readonly operation: number;
-      readonly body: string;
-      readonly bytes: number;
-    };
 
 /** A thread's access to the clock that all threads of a process share. */
 export interface ClockShare {

@@ -10,7 +10,8 @@ import { Host, type HostOptions } from '../../runtime/host/host.ts';
 import type { HostEvent, HostWorld } from '../../runtime/host/host-world.ts';
 import { ProcessClock, processClockMemory } from '../../runtime/host/process-clock.ts';
 import { type ProcessorFault, restMs } from '../../runtime/host/slow-processor.ts';
-import { type ClockShare, type ThreadControl, type ThreadEvent, threadStates } from './thread-control.ts';
+import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
+import { type ClockShare, type ThreadControl, threadStates } from './thread-control.ts';
 
 export interface ThreadWorldOptions extends Omit<HostOptions, 'world'> {
   /** Default: a clock for this thread alone. */

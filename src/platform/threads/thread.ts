@@ -8,9 +8,10 @@ import { MessageChannel, type MessagePort, type ResourceLimits } from 'node:work
 import { transfer } from 'comlink';
 import type { BugName } from '../../base/bugs.ts';
 import { processClockMemory } from '../../runtime/host/process-clock.ts';
+import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import { PortTable } from '../system/port-table.ts';
 import { type ControlledWorker, employWorker, keepWorker } from './spare-workers.ts';
-import { type ClockShare, type ThreadControl, type ThreadEvent, threadStates } from './thread-control.ts';
+import { type ClockShare, type ThreadControl, threadStates } from './thread-control.ts';
 import { ThreadWorld } from './thread-world.ts';
 
 /** The thread ended before it responded. */

@@ -9,10 +9,11 @@ import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
 import { must } from '../../base/assert.ts';
 import { switchBugs } from '../../base/bugs.ts';
 import type { Role } from '../../runtime/actor/role.ts';
+import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import { mapPodPorts } from '../system/port-mapping.ts';
 import { PortTable } from '../system/port-table.ts';
 import { isAtRest } from './at-rest.ts';
-import type { ThreadBirth, ThreadEvent, ThreadLife, WorkerControl } from './thread-control.ts';
+import type { ThreadBirth, ThreadLife, WorkerControl } from './thread-control.ts';
 import { ThreadWorld } from './thread-world.ts';
 
 /** Runs a host that can start actors of these `roles`, until the thread is terminated. */

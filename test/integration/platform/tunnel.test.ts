@@ -5,12 +5,9 @@ import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { ClusterCertificates } from '../../../src/cluster/topology/identity.ts';
 import { readRelayedDatagram, relayHeader } from '../../../src/node/network/relayed-datagram.ts';
-import {
-  type ClusterCertificates,
-  makeCertificates,
-  makeClientCertificate,
-} from '../../../src/platform/data-directory/certificates.ts';
+import { makeCertificates, makeClientCertificate } from '../../../src/platform/data-directory/certificates.ts';
 import { DatagramRelay } from '../../../src/platform/io/forwarding/datagram-relay.ts';
 import { openForwarder } from '../../../src/platform/io/forwarding/forwarder.ts';
 import { openLocalEnd } from '../../../src/platform/io/forwarding/local-end.ts';

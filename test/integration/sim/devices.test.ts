@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { repositoryText } from '../../../scripts/repository-text.ts';
-import { Cluster } from '../../../src/cluster/cluster.ts';
+import { Cluster } from '../../../src/index.ts';
 import { deviceKey } from '../../../src/kubernetes/kinds/devices/device-key.ts';
 import type { Pod } from '../../../src/kubernetes/kinds/pod/types.ts';
 import type { ResourceClaim } from '../../../src/kubernetes/kinds/resourceclaim/types.ts';

@@ -3,8 +3,8 @@
  * served, the disruption budget is respected while nodes are drained, and in the end there are as many nodes as needed.
  */
 import { expect, test } from 'vitest';
-import { Cluster } from '../../../src/cluster/cluster.ts';
 import { isReady } from '../../../src/control-plane/controllers/pod-state.ts';
+import { Cluster } from '../../../src/index.ts';
 import type { Pod } from '../../../src/kubernetes/kinds/pod/types.ts';
 
 const manifest = (replicas: number): string => `

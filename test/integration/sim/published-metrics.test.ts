@@ -2,7 +2,7 @@
  * Metrics that a user publishes, as clients and autoscalers of a whole simulated cluster read them, while masters die.
  */
 import { expect, test } from 'vitest';
-import { Cluster } from '../../../src/cluster/cluster.ts';
+import { Cluster } from '../../../src/index.ts';
 import type { ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
 
 type Json = ReturnType<typeof JSON.parse>;

@@ -3,9 +3,9 @@
  * receives the reports of their hosts. The replicas are the real actors; only their disks are simulated.
  */
 
-import type { StoreArgs } from '../../../actors/store/store-args.ts';
 import { must } from '../../../src/base/assert.ts';
 import { Random } from '../../../src/base/random.ts';
+import type { StoreArgs } from '../../../src/kubernetes/protocol/args/store.ts';
 import { actorAt } from '../../../src/runtime/actor/protocol.ts';
 import { defineRole, type Role } from '../../../src/runtime/actor/role.ts';
 import type { FaultRule } from '../../../src/runtime/host/faults.ts';

@@ -1,7 +1,8 @@
 /** The option `etcd`: what it accepts, and what it says about the rest. */
 import { expect, test } from 'vitest';
-import { checkEtcdOptions, type EtcdOptions } from '../../../src/cluster/options/etcd-options.ts';
-import { type ClusterOptions, checkOptions } from '../../../src/cluster/options/options.ts';
+import type { EtcdOptions } from '../../../src/cluster/options/etcd-options.ts';
+import type { ClusterOptions } from '../../../src/cluster/options/options.ts';
+import { checkEtcdOptions, checkOptions } from './on-node.ts';
 
 const endpoints = ['https://10.0.0.1:2379'];
 const pem = '-----BEGIN CERTIFICATE-----';

@@ -6,8 +6,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
+import type { DataFolder } from '../../../src/cluster/topology/data-folder.ts';
 import { firstMemberList } from '../../../src/cluster/topology/member-list.ts';
-import { type DataFolder, persistentFolder } from '../../../src/platform/data-directory/data-folder.ts';
+import { persistentFolder } from '../../../src/platform/data-directory/data-folder.ts';
 import { membershipOf } from '../../../src/store/raft/membership.ts';
 import type { ReplicaId } from '../../../src/store/raft/message.ts';
 import { recoverLog } from '../../../src/store/replica/log-replay.ts';

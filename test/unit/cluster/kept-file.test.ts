@@ -7,11 +7,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Home } from '../../../src/cli/home.ts';
-import { seedOf } from '../../../src/cluster/lifecycle/start-cluster.ts';
-import { ClusterOptionsError, checkOptions } from '../../../src/cluster/options/options.ts';
+import { ClusterOptionsError } from '../../../src/cluster/options/options.ts';
 import { firstMemberList } from '../../../src/cluster/topology/member-list.ts';
+import { seedOf } from '../../../src/platform/cluster/thread-backend.ts';
 import { persistentFolder } from '../../../src/platform/data-directory/data-folder.ts';
 import { loadIdentity, makeIdentity, saveIdentity } from '../../../src/platform/data-directory/identity.ts';
+import { checkOptions } from './on-node.ts';
 
 let folder = '';
 

@@ -8,8 +8,9 @@ import { fileURLToPath } from 'node:url';
 import { AuthorityKeyIdentifierExtension, SubjectKeyIdentifierExtension, X509Certificate } from '@peculiar/x509';
 import { extract } from 'tar';
 import { expect, onTestFinished, test } from 'vitest';
+import type { ClusterIdentity } from '../../../src/cluster/topology/identity.ts';
 import { makeClientCertificate, makeMachineRequest } from '../../../src/platform/data-directory/certificates.ts';
-import { type ClusterIdentity, loadIdentity, makeIdentity } from '../../../src/platform/data-directory/identity.ts';
+import { loadIdentity, makeIdentity } from '../../../src/platform/data-directory/identity.ts';
 import { issue } from '../../../src/platform/io/certificate-work.ts';
 import { selfSigned } from '../../../src/programs/stand-ins/self-signed.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Bridge } from '../../../src/cluster/fabric/bridge.ts';
 import { Listeners } from '../../../src/cluster/lifecycle/listeners.ts';
-import type { ClusterIdentity } from '../../../src/platform/data-directory/identity.ts';
+import type { ClusterIdentity } from '../../../src/cluster/topology/identity.ts';
 
 function bridgeWith(replies: Readonly<Record<string, object>>): Bridge {
   return {
@@ -17,13 +17,23 @@ test('whoever listens is told its port for good, so that a restart finds it agai
     registry: { host: '127.0.0.1', port: 4002 },
     balancer: { host: '127.0.0.1', port: 4003 },
   });
-  const listeners = new Listeners(bridge, identity, null, async (paths) => void told.push([...paths]));
+  const listeners = new Listeners(
+    bridge,
+    identity,
+    async () => {},
+    async (paths) => void told.push([...paths]),
+  );
   await listeners.openAll(['master-0'], ['registry']);
   expect(identity.ports).toEqual({ 'master-0/gateway': 4001, registry: 4002, balancer: 4003 });
   expect(told).toEqual([['master-0/gateway', 'registry', 'balancer']]);
 });
 
 test('one that cannot listen is an error that names it', async () => {
-  const listeners = new Listeners(bridgeWith({}), { ports: {} } as ClusterIdentity, null, () => Promise.resolve());
+  const listeners = new Listeners(
+    bridgeWith({}),
+    { ports: {} } as ClusterIdentity,
+    async () => {},
+    () => Promise.resolve(),
+  );
   await expect(listeners.openAll(['master-0'], [])).rejects.toThrow('master-0/gateway cannot listen: in use');
 });

@@ -1,9 +1,9 @@
 /** The possible machines of a cluster, and their fields in the Node object. */
 import { expect, test } from 'vitest';
 import type { WallMs } from '../../../src/base/brand.ts';
-import { checkOptions } from '../../../src/cluster/options/options.ts';
 import { machinesOf, machineTrouble } from '../../../src/cluster/reports/machines.ts';
 import { nodeObjectOf } from '../../../src/node/kubelet/node/node-object.ts';
+import { checkOptions } from './on-node.ts';
 
 const wrong: readonly (readonly [unknown, string])[] = [
   [{}, 'machines must be a list of profiles'],

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { manifestText, parseManifest } from '../../../src/cluster/options/manifest.ts';
+import { parseManifest } from '../../../src/cluster/options/manifest.ts';
+import { manifestText } from './on-node.ts';
 
 const yaml = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n';
 let folder: string;

@@ -5,8 +5,9 @@ import { parseCommandLine } from '../../../src/cli/core/command-line.ts';
 import type { StartRequest } from '../../../src/cli/core/invocation.ts';
 import { type KeptOptions, keptOptions, transientOptions } from '../../../src/cli/kept-options.ts';
 import { clusterOptions } from '../../../src/cluster/core/options/table.ts';
-import { type ClusterOptions, ClusterOptionsError, checkOptions } from '../../../src/cluster/options/options.ts';
+import { type ClusterOptions, ClusterOptionsError } from '../../../src/cluster/options/options.ts';
 import { defaultReplicaSettings } from '../../../src/store/replica/replica-options.ts';
+import { checkOptions } from './on-node.ts';
 
 function refusal(options: unknown): string {
   try {

@@ -1,8 +1,8 @@
 /** The default number of threads, and single timings in addition to a profile. */
 import { availableParallelism } from 'node:os';
 import { expect, test } from 'vitest';
-import { checkOptions } from '../../../src/cluster/options/options.ts';
 import type { TimingOptions } from '../../../src/cluster/options/timing.ts';
+import { checkOptions } from './on-node.ts';
 
 const simulated = { seed: 1 };
 

@@ -1,7 +1,7 @@
 /** The options of a cluster's registry. */
 import { expect, test } from 'vitest';
-import { checkOptions } from '../../../src/cluster/options/options.ts';
 import { pushTo } from '../../../src/platform/cluster/push-image.ts';
+import { checkOptions } from './on-node.ts';
 
 test.each([
   [undefined, null],

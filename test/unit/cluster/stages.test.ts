@@ -1,6 +1,6 @@
 /** Invalid stages in the options of a cluster. The message has one line with the position. */
 import { expect, test } from 'vitest';
-import { checkOptions } from '../../../src/cluster/options/options.ts';
+import { checkOptions } from './on-node.ts';
 
 const head = 'apiVersion: kwok.x-k8s.io/v1alpha1\nkind: Stage\n';
 const stage = (name: string, spec: string): string =>

@@ -18,18 +18,9 @@ import { leaseTtlSecondsMin } from '../../../store/replica/limits.ts';
 import { furthestAmong } from '../../../store/replica/member-plan.ts';
 import type { StoreReply, StoreStatus } from '../../../store/replica/store-request.ts';
 import type { StoreClient, StoreRequestError } from '../../api/store-client.ts';
+import type { SavedSnapshot } from '../../core/recovery-report.ts';
 import { ClusterOptionsError } from '../../options/options.ts';
 import { storePath } from '../../topology/names.ts';
-
-export interface SavedSnapshot {
-  /** The revision of the store that the file has. */
-  readonly revision: number;
-  readonly keys: number;
-  /**
-   * Present if no majority of the masters answered: the master whose data were saved. The last writes can be missing.
-   */
-  readonly survivor?: string;
-}
 
 interface SnapshotSources {
   readonly store: StoreClient;

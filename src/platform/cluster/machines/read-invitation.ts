@@ -4,9 +4,9 @@
  */
 import { must } from '../../../base/assert.ts';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
+import type { KeyedCertificate } from '../../../cluster/topology/identity.ts';
 import { findFirst, parseJsonPath } from '../../../kubernetes/api/json/json-path.ts';
 import { readDocument } from '../../../kubernetes/api/yaml/read-document.ts';
-import type { KeyedCertificate } from '../../data-directory/certificates.ts';
 import { unseal } from '../../io/sealed-text.ts';
 import { type Answer, ask } from './ask.ts';
 import { type Invitation, invitationName } from './invitation.ts';

@@ -5,9 +5,9 @@
 import type { RequestOptions } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
+import type { KeyedCertificate } from '../../../cluster/topology/identity.ts';
 import { machineSigner } from '../../../control-plane/controllers/certificatesigning/signers.ts';
 import type { CertificateSigningRequest } from '../../../kubernetes/kinds/certificatesigningrequest/types.ts';
-import type { KeyedCertificate } from '../../data-directory/certificates.ts';
 import { ask } from './ask.ts';
 
 const path = '/apis/certificates.k8s.io/v1/certificatesigningrequests';

@@ -1,9 +1,9 @@
 /** The authority of the cluster, for certificates that a program asks for. */
 
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
+import type { ClusterCertificates, ClusterIdentity } from '../../../cluster/topology/identity.ts';
 import { authoritySecret } from '../../../runtime/ports/certificate-port.ts';
-import type { ClusterCertificates } from '../../data-directory/certificates.ts';
-import { type ClusterIdentity, certificateKeyOf } from '../../data-directory/identity.ts';
+import { certificateKeyOf } from '../../data-directory/identity.ts';
 import { unseal } from '../../io/sealed-text.ts';
 
 /** Resolves with the authority and its key. A machine that has joined reads the key from the API. */

@@ -5,18 +5,9 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { Header, Pax } from 'tar';
+import type { ImageLayer } from '../../../node/images/content.ts';
 import { permissionsOf } from '../../system/files.ts';
 import { hashOf } from './content-hash.ts';
-
-/** The content of one layer. */
-export interface ImageLayer {
-  /** Texts or bytes by their paths in the image. */
-  readonly files?: Readonly<Record<string, string | Uint8Array>>;
-  /** A folder of this machine. Its content is copied to the root of the image. Symbolic links are kept. */
-  readonly directory?: string;
-  /** Paths in lower layers that the image must not contain. */
-  readonly removed?: readonly string[];
-}
 
 export interface PackedLayer {
   /** The compressed archive. */

@@ -1,33 +1,15 @@
 /** Makes an image and pushes it to a registry. */
 import type { Credential } from '../../../node/images/challenge.ts';
+import type { ImageContent } from '../../../node/images/content.ts';
 import { sessionOf } from '../../../node/images/exchange.ts';
 import { manifestType } from '../../../node/images/media-types.ts';
 import { configBytes, manifestOf, type NewImage, pushImage, type StoredBlob } from '../../../node/images/push-flow.ts';
 import { type ImageReference, imageIdOf, registryUrl } from '../../../node/images/reference.ts';
 import { signalNumber, signalProblem } from '../../../node/images/stop-signal.ts';
 import { uploadBlob, uploadManifests } from '../../../node/images/upload-flow.ts';
-import { digestOf, type ImageLayer, packLayer } from './image-archive.ts';
+import { digestOf, packLayer } from './image-archive.ts';
 import { request } from './registry-client.ts';
 import { mustSucceed, type ReadPart, runUpload, withParts } from './upload.ts';
-
-/** The content and settings of an image. `files`, `directory` and `removed` define its highest layer. */
-export interface ImageContent extends ImageLayer {
-  /** The lower layers, in order. */
-  readonly layers?: readonly ImageLayer[];
-  /** The program and its first arguments, such as `['node', '/app/main.mjs']`. */
-  readonly entrypoint?: readonly string[];
-  /** Default arguments, which a pod can replace. */
-  readonly command?: readonly string[];
-  readonly env?: Readonly<Record<string, string>>;
-  /** Default: `/`. */
-  readonly workingDirectory?: string;
-  /** `USER[:GROUP]` as names or numbers. Default: root. Only Linux containers use it. */
-  readonly user?: string;
-  /** The signal that stops the program, such as `SIGQUIT`. Default: SIGTERM. Only Linux containers use it. */
-  readonly stopSignal?: string;
-  /** The user name and password for the registry. */
-  readonly credentials?: Credential;
-}
 
 /** Pushes an image and resolves with its name, including the digest. Rejects with the error of the registry. */
 export async function push(reference: ImageReference, content: ImageContent): Promise<string> {

@@ -4,11 +4,12 @@
  */
 import { dirname } from 'node:path';
 import { must } from '../../base/assert.ts';
-import { openAccess } from '../../platform/cluster/open-access.ts';
-import { type ApiServerOptions, checkApiServerOptions } from '../options/api-server-options.ts';
-import { ClusterOptionsError } from '../options/options.ts';
-import { balancerPath, gatewayPath } from '../topology/names.ts';
-import type { RunningCluster } from './running-cluster.ts';
+import type { RunningCluster } from '../../cluster/lifecycle/running-cluster.ts';
+import { type ApiServerOptions, checkApiServerOptions } from '../../cluster/options/api-server-options.ts';
+import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { balancerPath, gatewayPath } from '../../cluster/topology/names.ts';
+import { nodeSystem } from './node-system.ts';
+import { openAccess } from './open-access.ts';
 
 export interface Serving {
   /** 0 for any free port. */
@@ -27,7 +28,7 @@ const roles: ReadonlySet<string> = new Set(['apiserver', 'gateway', 'balancer'])
 export async function restartApiServers(cluster: RunningCluster, { port, apiServer }: Serving): Promise<void> {
   const { options, identity, launcher, listeners, roster, redesign } = cluster.parts;
   if (identity === null) throw new ClusterOptionsError('this cluster has no address: it is simulated');
-  const checked = checkApiServerOptions(apiServer);
+  const checked = checkApiServerOptions(apiServer, nodeSystem);
   if (typeof checked === 'string') throw new ClusterOptionsError(checked);
   const { kubeconfigPath, etcd } = must(cluster.access, 'a cluster that was started has an address');
   identity.ports[balancerPath] = port;

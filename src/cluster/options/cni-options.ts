@@ -1,6 +1,5 @@
 /** The option for a network of CNI plugins, and its check. */
-import { statSync } from 'node:fs';
-import { resolve } from 'node:path';
+import type { OperatingSystem } from './environment.ts';
 
 export interface CniOptions {
   /** The folder with the configurations, such as `/etc/cni/net.d`. The first one by name is used. */
@@ -10,11 +9,11 @@ export interface CniOptions {
 }
 
 /** Returns the options with absolute paths, or what is wrong with them. */
-export function checkCniOptions({ confDir, binDir }: CniOptions): CniOptions | string {
+export function checkCniOptions({ confDir, binDir }: CniOptions, os: OperatingSystem): CniOptions | string {
   for (const [name, folder] of Object.entries({ confDir, binDir })) {
     if (folder === undefined && name === 'binDir') continue;
-    const isFolder = typeof folder === 'string' && statSync(folder, { throwIfNoEntry: false })?.isDirectory() === true;
+    const isFolder = typeof folder === 'string' && os.fileType(folder) === 'folder';
     if (!isFolder) return `cni.${name} must be a folder, not ${JSON.stringify(folder)}`;
   }
-  return { confDir: resolve(confDir), ...(binDir === undefined ? {} : { binDir: resolve(binDir) }) };
+  return { confDir: os.absolutePath(confDir), ...(binDir === undefined ? {} : { binDir: os.absolutePath(binDir) }) };
 }

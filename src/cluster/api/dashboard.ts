@@ -1,0 +1,16 @@
+/** The handle of a dashboard. src/dashboard serves it. */
+
+export interface DashboardOptions {
+  /** The port on the loopback address. Default, and for 0: any free port. */
+  readonly port?: number;
+}
+
+export interface Dashboard extends AsyncDisposable {
+  /** The URL, including the access token. The token gives the same rights as the cluster's administrator has. */
+  readonly url: string;
+  readonly port: number;
+  /** The SHA-256 fingerprint of the dashboard's certificate, in the notation of browsers. */
+  readonly fingerprint: string;
+  /** Closes the dashboard and the connections of all open pages. */
+  close(): Promise<void>;
+}

@@ -1,0 +1,37 @@
+/** The steps of a start that differ between a simulated cluster and one on threads, in their order. */
+
+import type { ModulesEvent } from '../../runtime/ports/modules-port.ts';
+import type { Bridge } from '../fabric/bridge.ts';
+import type { Fabric, FabricEvents } from '../fabric/fabric.ts';
+import type { BlueprintOptions } from '../topology/blueprint.ts';
+import type { DataFolder, ReplicaFiles } from '../topology/data-folder.ts';
+import type { ClusterIdentity } from '../topology/identity.ts';
+import type { MemberList } from '../topology/member-list.ts';
+import type { RunningCluster } from './running-cluster.ts';
+
+export interface Backend {
+  readonly folder: DataFolder;
+  /** For random names and uids. */
+  readonly seed: number;
+  /** The number of this machine in a cluster of several. */
+  readonly machine: number;
+  /** True if this machine joins the cluster of another one. */
+  readonly isInvited: boolean;
+  openFabric(bridge: Bridge, events: FabricEvents, modules: ReadonlyMap<string, ModulesEvent>): Promise<Fabric>;
+  /** Takes what these masters need on a real machine. */
+  claim?(roster: MemberList): Promise<MachineParts>;
+  /** Waits for the listeners, and writes the kubeconfig. */
+  serve?(cluster: RunningCluster): Promise<void>;
+  onReady?(): void;
+  /** Is called when the start has failed. Returns the error for the user. */
+  onFailure?(error: unknown): unknown;
+}
+
+/** The parts that only a cluster on threads has. */
+export interface MachineParts {
+  readonly identity: ClusterIdentity;
+  /** Saves the identity with its present ports, if the cluster has a data directory. */
+  readonly saveIdentity: () => Promise<void>;
+  readonly replicaFiles: ReplicaFiles;
+  readonly blueprint: Pick<BlueprintOptions, 'machineResolver' | 'machineSecret'>;
+}

@@ -1,0 +1,43 @@
+/**
+ * All that a cluster asks of the place where it runs. Nothing else in src/cluster knows Node.js, so a simulated cluster
+ * runs wherever JavaScript does. src/platform has one platform for Node.js and one for browsers.
+ */
+
+import type { BugName } from '../../base/bugs.ts';
+import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
+import type { ImageContent, PushedImage } from '../../node/images/content.ts';
+import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
+import type { Dashboard, DashboardOptions } from '../api/dashboard.ts';
+import type { SavedSnapshot } from '../core/recovery-report.ts';
+import type { Environment } from '../options/environment.ts';
+import type { InstalledServer, InstallFiles, InstallOptions } from '../options/install-options.ts';
+import type { JoinOptions } from '../options/join-options.ts';
+import type { CheckedOptions } from '../options/options.ts';
+import type { Backend } from './backend.ts';
+import type { RunningCluster } from './running-cluster.ts';
+
+export interface Platform extends Environment {
+  /** Resolves with the code of simulated actors, in which these known bugs are switched on. */
+  loadRoles(bugs: readonly BugName[]): Promise<SimulatedRoles>;
+  /** Null in a browser. */
+  readonly services: MachineServices | null;
+}
+
+/** The features that need threads, files or sockets. `Cluster` describes those that have a method there. */
+export interface MachineServices {
+  openThreadBackend(options: CheckedOptions): Promise<Backend>;
+  join(options: JoinOptions): Promise<RunningCluster>;
+  joinToken(cluster: RunningCluster): Promise<string>;
+  pushImage(cluster: RunningCluster, name: string, content: ImageContent): Promise<PushedImage>;
+  saveSnapshot(cluster: RunningCluster, path: string): Promise<SavedSnapshot>;
+  dashboard(cluster: RunningCluster, options: DashboardOptions): Promise<Dashboard>;
+  /** Chooses a port for a server of the user, and writes a certificate for its host and `names` into `folder`. */
+  prepareServer(
+    cluster: RunningCluster,
+    options: InstallOptions,
+    folder: string,
+    names?: readonly string[],
+  ): Promise<InstalledServer>;
+  /** Resolves with the objects in `files` that have one of `kinds`. */
+  objectsIn(files: InstallFiles, kinds: readonly string[]): Promise<AnyObject[]>;
+}

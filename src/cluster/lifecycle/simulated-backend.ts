@@ -1,0 +1,65 @@
+/** What a simulated cluster needs for its start. Its disks are in memory, and it does not listen. */
+
+import type { BugName } from '../../base/bugs.ts';
+import { defineRole } from '../../runtime/actor/role.ts';
+import type { Inspector } from '../../runtime/host/inspector.ts';
+import type { ModulesEvent } from '../../runtime/ports/modules-port.ts';
+import { openImportedModules } from '../../runtime/sim/simulated-modules.ts';
+import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
+import { Universe } from '../../runtime/sim/universe.ts';
+import { hostActor } from '../actor-api/host-actor.ts';
+import { Bridge } from '../fabric/bridge.ts';
+import type { FabricEvents } from '../fabric/fabric.ts';
+import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
+import { emptyServersWorld } from '../fabric/simulated-servers.ts';
+import type { Environment } from '../options/environment.ts';
+import { simulatedFolder } from '../topology/data-folder.ts';
+import { ownThread } from '../topology/names.ts';
+import type { Backend } from './backend.ts';
+import type { Platform } from './platform.ts';
+
+/** `inspector` sees the messages from the first one on. */
+export function simulatedBackend(
+  platform: Platform,
+  seed: number,
+  bugs: readonly BugName[],
+  inspector?: Inspector,
+): Backend {
+  return {
+    folder: simulatedFolder(seed),
+    seed,
+    machine: 0,
+    isInvited: false,
+    openFabric: async (bridge, events, modules) =>
+      simulatedFabric(platform, await platform.loadRoles(bugs), seed, bridge, events, modules, inspector),
+  };
+}
+
+/** Returns the fabric of a simulated cluster, with its own thread. */
+export function simulatedFabric(
+  environment: Environment,
+  simulatedRoles: SimulatedRoles,
+  seed: number,
+  bridge: Bridge,
+  events: FabricEvents,
+  modules: ReadonlyMap<string, ModulesEvent>,
+  inspector?: Inspector,
+): SimulatedFabric {
+  const universe = new Universe({ seed, ...(inspector === undefined ? {} : { inspector }) });
+  const servers = emptyServersWorld();
+  return new SimulatedFabric({
+    environment,
+    universe,
+    bridge,
+    servers,
+    simulatedRoles,
+    // The library hosts the actors of users itself, so that errors and Observables have the classes they import.
+    rolesOf: (entry) =>
+      entry === 'custom'
+        ? [defineRole({ name: 'custom', actor: hostActor, ports: { modules: openImportedModules(modules) } })]
+        : simulatedRoles(entry, universe, { modules, ...servers }),
+    ownThread,
+    ownRoles: [bridge.role()],
+    ...events,
+  });
+}

@@ -1,0 +1,55 @@
+/** What the parts of a cluster ask of the JavaScript runtime around them. It is the lower half of a `Platform`. */
+
+import type { Shell } from '../../base/shell-word.ts';
+import type { AcceptedKey, TokenKey } from '../../runtime/ports/crypto-port.ts';
+import type { ModulesEvent } from '../../runtime/ports/modules-port.ts';
+import { ClusterOptionsError } from './options-error.ts';
+
+export interface Environment {
+  /** Resolves in a later turn of the event loop, so after all microtasks. */
+  nextTurn(): Promise<void>;
+  /** Calls `run` after real milliseconds, even if a test fakes the timers. The returned function cancels the call. */
+  after(delayMs: number, run: () => void): () => void;
+  /** Returns the type of each timer, file and socket that the program waits for, as far as the runtime tells. */
+  activeResources(): readonly string[];
+  /** Returns a function that runs callbacks in the asynchronous context of this call. */
+  captureContext(): (run: () => void) => void;
+  /** Imports modules in order. Never rejects. */
+  importModules(urls: readonly string[]): Promise<ModulesEvent>;
+  /** Shows a warning to the author of the program. */
+  warn(text: string, type: string): void;
+  /** Null in a browser. */
+  readonly os: OperatingSystem | null;
+}
+
+export interface OperatingSystem {
+  readonly hasNamespaces: boolean;
+  readonly hasLoopbackNetwork: boolean;
+  readonly pem: PemReader;
+  processors(): number;
+  /** Returns the shell into which the user types commands. */
+  shell(): Shell;
+  joinPath(...parts: readonly string[]): string;
+  absolutePath(path: string): string;
+  fileUrl(path: string): string;
+  /** Returns null if nothing is at the path. */
+  fileType(path: string): 'file' | 'folder' | null;
+  /** Rejects with TextFileError. */
+  readTextFile(place: string | URL): Promise<string>;
+  /** Resolves with `port`, or with a free port if it is 0. Rejects if nothing can listen there. */
+  listenablePort(host: string, port: number): Promise<number>;
+}
+
+/** Reads certificates and keys in PEM format. Each method throws if it cannot read its text. */
+export interface PemReader {
+  checkCertificate(certificate: string): void;
+  isKeyOf(certificate: string, key: string): boolean;
+  readTokenKey(key: string): TokenKey;
+  readAcceptedKeys(keys: string): readonly AcceptedKey[];
+}
+
+/** Returns a part of the platform that only Node.js has. Throws ClusterOptionsError, which names `use`, without it. */
+export function needed<Part>(part: Part | null, use: string): Part {
+  if (part !== null) return part;
+  throw new ClusterOptionsError(`${use} needs Node.js: this platform runs simulated clusters without files or sockets`);
+}

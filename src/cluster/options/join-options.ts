@@ -1,0 +1,26 @@
+/** The options of `Cluster.join`. */
+
+import type { ClusterOptions } from './options.ts';
+
+/** What the first machine decides for all. */
+export const clusterWideOptions = [
+  'name',
+  'profile',
+  'etcd',
+  'adminToken',
+  'port',
+  'learners',
+  'serveEtcd',
+  'serveFaultPlans',
+  'simulated',
+  'cutDamagedLog',
+] as const;
+
+export interface JoinOptions extends Omit<ClusterOptions, (typeof clusterWideOptions)[number]> {
+  /** The URL of the API at any machine of the cluster: `https://10.0.0.1:6443`. */
+  readonly server: string;
+  /** What `cluster.joinToken()` or `threemaster token` has printed at a machine of the cluster. */
+  readonly token: string;
+  /** Default: the address from which this machine reaches `server`. */
+  readonly bind?: string;
+}

@@ -1,0 +1,62 @@
+/** Where a cluster keeps its files. src/platform/data-directory has the folders on real disks. */
+
+import type { Membership } from '../../store/raft/message.ts';
+import type { DiskWrite } from '../../store/replica/disk-plan.ts';
+import type { MemberListRecord } from './member-list.ts';
+
+/** The folder of a cluster, opened for this run. */
+export interface DataFolder {
+  readonly path: string;
+  readonly clusterId: string;
+  /** The masters of the existing cluster in this folder, or null for a new cluster. */
+  readonly roster: MemberListRecord | null;
+  /** The replicas have logs from an earlier run. */
+  readonly isExisting: boolean;
+  /** How often the cluster was started, including this time. */
+  readonly starts: number;
+  /**
+   * Makes the logs of a new cluster and records that it is founded. The cluster must not serve before this resolves.
+   */
+  found(record: MemberListRecord, membership: Membership): Promise<void>;
+  /** Saves the masters. */
+  saveRoster(record: MemberListRecord): Promise<void>;
+  /** Reserves disk space for the next start. Call it when this start is complete. */
+  keepReserve(): Promise<void>;
+  /** Removes the log of a replica that will never run again. */
+  eraseReplica(master: string): Promise<void>;
+  /** Unlocks the folder, or removes it if it is temporary. */
+  readonly cleanUp: () => Promise<void>;
+}
+
+/** The folders for the files of real programs in pods, and for their persistent volumes. */
+export const nodesFolder = 'nodes';
+export const volumesFolder = 'volumes';
+export const registryFolder = 'registry';
+export const etcdFolder = 'etcd';
+export const webhooksFolder = 'webhooks';
+export const extensionsFolder = 'extensions';
+
+/** Returns a folder that does not exist on disk, because simulated disks are in memory. */
+export function simulatedFolder(seed: number): DataFolder {
+  return {
+    path: 'simulated',
+    clusterId: `simulated-${seed}`,
+    roster: null,
+    isExisting: false,
+    starts: 1,
+    found: async () => {},
+    keepReserve: async () => {},
+    saveRoster: async () => {},
+    eraseReplica: async () => {},
+    cleanUp: async () => {},
+  };
+}
+
+export interface ReplicaFiles {
+  /** Returns the path of a master's folder, for messages. */
+  folder(master: string): string;
+  /** Resolves with the content of the files of a master's log, by name. There are none if its folder is gone. */
+  read(master: string): Promise<ReadonlyMap<string, Uint8Array>>;
+  /** Writes the first files of a master. Resolves when they are durable. */
+  write(master: string, writes: readonly DiskWrite[]): Promise<void>;
+}

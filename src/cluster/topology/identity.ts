@@ -1,0 +1,35 @@
+/** The certificates, tokens and ports of a cluster that listens. */
+
+import type { FrontProxy } from '../../control-plane/apiserver/objects/settings.ts';
+import type { TokenKey } from '../../runtime/ports/crypto-port.ts';
+
+/** PEM texts of the certificate authority and the serving certificate. */
+export interface ClusterCertificates {
+  readonly authority: string;
+  readonly authorityKey: string;
+  readonly server: string;
+  readonly serverKey: string;
+}
+
+/** A certificate and its key, as PEM. */
+export interface KeyedCertificate {
+  readonly certificate: string;
+  readonly key: string;
+}
+
+export interface ClusterIdentity {
+  /** The key of the authority is empty on machines that have joined. */
+  readonly certificates: ClusterCertificates;
+  /** Encrypts what masters send each other through the API (base64). Absent: it follows from the authority's key. */
+  readonly certificateKey?: string;
+  readonly adminToken: string;
+  readonly tokenKey: TokenKey;
+  readonly frontProxy: FrontProxy;
+  /** The client certificate for other machines of the cluster. Absent if the cluster has only this machine. */
+  readonly machine?: KeyedCertificate;
+  /**
+   * The ports by the paths of the actors that listen. Without a port, or with 0, an actor chooses a free one, which is
+   * then saved here.
+   */
+  readonly ports: Record<string, number>;
+}

@@ -1,0 +1,35 @@
+/** The platform of Node.js, and `Cluster` with it as the default. Large features are loaded at their first use. */
+
+import { registryOwner } from '../../cluster/access.ts';
+import { Cluster } from '../../cluster/cluster.ts';
+import type { Platform } from '../../cluster/lifecycle/platform.ts';
+import { joinCluster, makeToken } from './machines/join.ts';
+import { nodeEnvironment } from './node-system.ts';
+import { objectsIn, prepareServer } from './own-server.ts';
+import { openThreadBackend } from './thread-backend.ts';
+
+export const nodePlatform: Platform = {
+  ...nodeEnvironment,
+  loadRoles: async (bugs) => (await import('./load-simulated-roles.ts')).loadSimulatedRoles(bugs),
+  services: {
+    openThreadBackend,
+    join: (options) => joinCluster(nodePlatform, options),
+    joinToken: makeToken,
+    async pushImage({ access }, name, content) {
+      const { pushTo } = await import('./push-image.ts');
+      return pushTo(access?.registry ?? null, name, content, access === null ? null : registryOwner(access));
+    },
+    async saveSnapshot(cluster, path) {
+      const { saveSnapshot } = await import('../../cluster/recovery/files/save-snapshot.ts');
+      return saveSnapshot(cluster, cluster.parts.clusterId, path);
+    },
+    dashboard: async (cluster, options) =>
+      (await import('../../dashboard/dashboard.ts')).openDashboard(cluster, options),
+    prepareServer,
+    objectsIn,
+  },
+};
+
+Cluster.setDefaultPlatform(nodePlatform);
+
+export { Cluster };

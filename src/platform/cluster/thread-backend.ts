@@ -1,0 +1,137 @@
+/** What a cluster on threads needs for its start: its folder, its etcd, its identity and its listeners. */
+
+import { randomInt } from 'node:crypto';
+import { must } from '../../base/assert.ts';
+import { Random } from '../../base/random.ts';
+import type { Backend, MachineParts } from '../../cluster/lifecycle/backend.ts';
+import type { RunningCluster } from '../../cluster/lifecycle/running-cluster.ts';
+import type { CheckedOptions } from '../../cluster/options/options.ts';
+import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
+import type { DataFolder } from '../../cluster/topology/data-folder.ts';
+import type { ClusterIdentity } from '../../cluster/topology/identity.ts';
+import { MemberList } from '../../cluster/topology/member-list.ts';
+import { etcdPath, listenHost, machineOf, ownThread, registryPath } from '../../cluster/topology/names.ts';
+import { fullMessage, persistentFolder, temporaryFolder } from '../data-directory/data-folder.ts';
+import type { EtcdClaim } from '../data-directory/etcd-claim.ts';
+import { openEtcdAccess } from '../data-directory/etcd-files.ts';
+import type { EtcdHold } from '../data-directory/etcd-hold.ts';
+import { certificateKeyOf, saveIdentity } from '../data-directory/identity.ts';
+import { replicaFilesIn } from '../data-directory/replica-files.ts';
+import { isNoSpace } from '../io/disk/no-space.ts';
+import { machineResolver } from '../io/names/machine-resolver.ts';
+import { writeCodeCaches } from '../threads/code-cache.ts';
+import type { AcceptedInvitation } from './machines/read-invitation.ts';
+import { openAccess } from './open-access.ts';
+import { openIdentity } from './open-identity.ts';
+import { WorkerFabric } from './worker-fabric.ts';
+
+const seedsMax = 2 ** 47;
+
+/** Opens the folder of a cluster, or of this machine's part of the cluster that has invited it. */
+export async function openThreadBackend(options: CheckedOptions, invitation?: AcceptedInvitation): Promise<Backend> {
+  const claim = await openClaim(options);
+  let hold: EtcdHold | null = null;
+  const opened = await openDataFolder(options, claim);
+  const cleanUp = async (): Promise<void> => {
+    await hold?.release();
+    await opened.cleanUp();
+  };
+  const folder = { ...opened, cleanUp };
+  const isNewMachine = invitation !== undefined && folder.roster === null;
+  const seed = seedOf(options, folder);
+  return {
+    folder,
+    seed,
+    // Only machines that share an etcd have ranges of numbers. Otherwise high numbers come from replaced masters.
+    machine: claim === null ? 0 : isNewMachine ? await claim.addMachine() : machineOf(folder.roster),
+    isInvited: invitation !== undefined,
+    openFabric: async (bridge, events) =>
+      new WorkerFabric({ clusterSeed: seed, bugs: options.bugs, ownThread, ownRoles: [bridge.role()], ...events }),
+    async claim(roster) {
+      const identity = await openIdentity(options, folder, invitation);
+      hold = await openHold(options, roster);
+      if (!isNewMachine) await claim?.take(folder);
+      claim?.close();
+      return machineParts(options, folder, identity);
+    },
+    serve: (cluster) => serve(cluster, folder),
+    onReady: writeCodeCaches,
+    onFailure(error) {
+      claim?.close();
+      return isNoSpace(error) ? new ClusterOptionsError(fullMessage(folder.path)) : error;
+    },
+  };
+}
+
+function machineParts(
+  { dataDirectory, bind }: CheckedOptions,
+  folder: DataFolder,
+  identity: ClusterIdentity,
+): MachineParts {
+  const secret = bind === null ? {} : { machineSecret: certificateKeyOf(identity).toString('base64') };
+  return {
+    identity,
+    async saveIdentity() {
+      if (dataDirectory !== null) await saveIdentity(dataDirectory, identity);
+    },
+    replicaFiles: replicaFilesIn(folder.path),
+    blueprint: { machineResolver: machineResolver(), ...secret },
+  };
+}
+
+async function serve(cluster: RunningCluster, folder: DataFolder): Promise<void> {
+  const { options, roster, listeners } = cluster.parts;
+  const identity = must(cluster.parts.identity, 'a cluster on threads has an identity');
+  await cluster.status.untilLeader();
+  const others = options.registry === null ? [] : [registryPath];
+  await listeners.openAll(roster.members(), others, await cluster.status.patienceMs());
+  const endpoints = (): string[] =>
+    roster.members().map((name) => `https://${listenHost}:${identity.ports[etcdPath(name)]}`);
+  const etcd = options.serveEtcd ? await openEtcdAccess(folder.path, identity, endpoints) : null;
+  cluster.access = { ...(await openAccess(options, folder.path, identity, cluster.api)), etcd };
+}
+
+/**
+ * Returns the seed for random names and uids. It differs for each start of the same cluster, so that no name or uid is
+ * used twice.
+ */
+export function seedOf({ seed }: CheckedOptions, { starts }: DataFolder): number {
+  if (seed === null) return randomInt(seedsMax);
+  return starts === 1 ? seed : new Random(seed, 'start', starts).integer(0, seedsMax - 1);
+}
+
+/** Connects with the etcd that has the data of the cluster, if there is one. The library for this is large. */
+async function openClaim({ etcd }: CheckedOptions): Promise<EtcdClaim | null> {
+  if (etcd === null) return null;
+  const { EtcdClaim: Claim } = await import('../data-directory/etcd-claim.ts');
+  return new Claim(etcd);
+}
+
+/** Makes sure that no other process runs these masters on the same etcd. */
+async function openHold({ etcd, progress }: CheckedOptions, roster: MemberList): Promise<EtcdHold | null> {
+  if (etcd === null) return null;
+  const { EtcdHold: Hold } = await import('../data-directory/etcd-hold.ts');
+  const hold = new Hold(etcd, must(roster.replicas()[0], 'a cluster has a master'));
+  try {
+    await hold.take(progress);
+  } catch (error) {
+    await hold.release();
+    throw error;
+  }
+  return hold;
+}
+
+/** Opens the data directory or a temporary folder. */
+async function openDataFolder(options: CheckedOptions, claim: EtcdClaim | null): Promise<DataFolder> {
+  const { dataDirectory, name, etcd } = options;
+  try {
+    const place = `the prefix ${etcd?.prefix} of the etcd at ${etcd?.endpoints.join(', ')}`;
+    const elsewhere = claim === null ? null : { place, owner: await claim.examine() };
+    return await (dataDirectory === null
+      ? temporaryFolder(name, elsewhere)
+      : persistentFolder(dataDirectory, elsewhere));
+  } catch (error) {
+    claim?.close();
+    throw error;
+  }
+}

@@ -1,0 +1,39 @@
+/** The platform of browsers. It runs simulated clusters, with the same result for a seed as Node.js. */
+
+import type { Platform } from '../../cluster/lifecycle/platform.ts';
+import { needed } from '../../cluster/options/environment.ts';
+import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
+import { importModules } from '../io/modules.ts';
+
+/** `roles` are those of actors/entries/simulation.ts. */
+export function webPlatform(roles: SimulatedRoles): Platform {
+  return {
+    nextTurn: turns(),
+    after(delayMs, run) {
+      const timer = setTimeout(run, delayMs);
+      return () => clearTimeout(timer);
+    },
+    // Browsers do not tell what a page waits for, and have no asynchronous contexts.
+    activeResources: () => [],
+    captureContext: () => (run) => run(),
+    importModules,
+    warn: (text, type) => console.warn(`${type}: ${text}`),
+    // Each set of bugs needs a copy of the code, and a page has only one.
+    loadRoles: async (bugs) => needed(bugs.length === 0 ? roles : null, 'the option bugs'),
+    os: null,
+    services: null,
+  };
+}
+
+/** Uses messages, because browsers delay nested timers by 4 ms. */
+function turns(): Platform['nextTurn'] {
+  const { port1, port2 } = new MessageChannel();
+  const waiting: (() => void)[] = [];
+  port1.addEventListener('message', () => waiting.shift()?.());
+  port1.start();
+  return () =>
+    new Promise((resolve) => {
+      waiting.push(resolve);
+      port2.postMessage(null);
+    });
+}
