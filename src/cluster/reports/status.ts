@@ -210,7 +210,7 @@ export class StatusReader {
 
   /** Resolves with the first reason why the cluster is not ready, or null if it is. */
   async missing(): Promise<string | null> {
-    return this.#missingOf(this.#look());
+    return this.#missingOf(this.#look({ needsStore: true }));
   }
 
   /** Resolves with whether the API server of a master is ready. */
@@ -303,7 +303,7 @@ export class StatusReader {
     return nodes === null ? null : machinesOf(nodes);
   }
 
-  #look(): Observation {
+  #look({ needsStore = false } = {}): Observation {
     const { store, api, masters, faults } = this.#sources;
     const holderOf = async (key: string): Promise<string | null> => {
       const held = await store.get(key, { timeoutMs: answerTimeoutMs }).catch(() => undefined);
@@ -315,7 +315,9 @@ export class StatusReader {
         const running = masters()
           .map(apiServerPath)
           .filter((path) => faults.isRunning(path));
-        const ready = await Promise.all(running.map(async (path) => ((await this.#isReady(path)) ? [path] : [])));
+        const ready = await Promise.all(
+          running.map(async (path) => ((await this.#isReady(path, needsStore)) ? [path] : [])),
+        );
         return new Set(ready.flat());
       }),
       holders: once(async () => {
@@ -377,10 +379,12 @@ export class StatusReader {
     return isCaughtUp ? null : `${storePath(master)} has not caught up`;
   }
 
-  async #isReady(path: ApiServerRef): Promise<boolean> {
+  async #isReady(path: ApiServerRef, needsStore = false): Promise<boolean> {
     const { bridge, fabric } = this.#sources;
     const outcome = await fabric.drive(bridge.ask(path, { type: 'readiness', request: null }, answerTimeoutMs));
-    return outcome.type === 'reply' && outcome.reply.isReady;
+    if (outcome.type !== 'reply' || !outcome.reply.isReady) return false;
+    // Nobody waits for an API server to find the store while the user disturbs the network.
+    return !needsStore || outcome.reply.hasStore || this.#sources.faults.rules().length > 0;
   }
 
   async #inspect(designs: readonly ThreadDesign[]): Promise<ReadonlyMap<string, HostReport | null>> {

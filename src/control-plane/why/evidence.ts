@@ -65,6 +65,8 @@ export interface Evidence {
   ownedBy(owner: KnownObject): readonly KnownObject[];
   /** Returns the events about an object, in the order in which they began. */
   eventsAbout(place: ObjectPlace & { readonly kind: string }): readonly Told[];
+  /** Returns the write that led to a revision, if it is remembered. */
+  writeAt(revision: number): RememberedWrite | undefined;
   /** Returns when a revision was written; null if that was too long ago. */
   timeOf(revision: number): number | null;
 }

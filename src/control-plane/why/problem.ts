@@ -5,11 +5,12 @@
  */
 
 import { parseTimestamp } from '../../base/time.ts';
-import { finalizersOf, generationOf, isBeingDeleted } from '../../kubernetes/api/object-meta.ts';
+import { finalizersOf, generationOf, isBeingDeleted, uidOf } from '../../kubernetes/api/object-meta.ts';
 import { type Condition, findCondition } from '../../kubernetes/kinds/condition.ts';
 import { isTerminalPhase } from '../../kubernetes/kinds/pod/phase.ts';
 import type { PodSpec } from '../../kubernetes/kinds/pod/types.ts';
 import { type Evidence, isSamePlace, type KnownObject, referenceOf } from './evidence.ts';
+import { depthMax } from './limits.ts';
 import { conditionsOf, join, podProblem, serviceProblem } from './pod-problem.ts';
 import { attemptOf, duration, trimmed, writerOf } from './wording.ts';
 
@@ -42,7 +43,6 @@ const neutral: ReadonlySet<string> = new Set([
 const noControllers = 'the controllers have no leader: no master runs them, so nothing reacts to its changes';
 /** The finalizers that controllers of the cluster remove. */
 const ofControllers = /^(foregroundDeletion|orphan|kubernetes|kubernetes\.io\/.*)$/;
-const depthMax = 6;
 const hungLimitMs = 1_000;
 
 interface Workload {
@@ -64,8 +64,19 @@ interface WorkloadStatus {
 
 /** Returns the cause, or null if nothing is wrong. */
 export function problemOf(evidence: Evidence, known: KnownObject): Problem | null {
-  const found = search(evidence, known, []) ?? passedProblem(evidence, known);
+  const inquiry: Inquiry = { ...evidence, findings: new Map(), visited: new Set(), depth: 0 };
+  const found = search(inquiry, known, []) ?? passedProblem(inquiry, known);
   return found === null ? null : { text: found.text, path: found.path };
+}
+
+/** One search. Each object is examined once, because it can have several owners, and even own its owner. */
+interface Inquiry extends Evidence {
+  /** By uid. Null also while the object is being examined. */
+  readonly findings: Map<string, Finding | null>;
+  /** The uids of the objects whose past was examined. */
+  readonly visited: Set<string>;
+  /** The number of owners between the object in question and the present one. */
+  readonly depth: number;
 }
 
 interface Found extends Problem {
@@ -73,9 +84,9 @@ interface Found extends Problem {
   readonly isNamed: boolean;
 }
 
-function search(evidence: Evidence, known: KnownObject, former: readonly KnownObject[]): Found | null {
+function search(evidence: Inquiry, known: KnownObject, former: readonly KnownObject[]): Found | null {
   const path = [...former, known];
-  const finding = findingOf(evidence, known);
+  const finding = examine(evidence, known);
   if (finding === null) return null;
   const text = trimmed(finding.text);
   const { next } = finding;
@@ -88,7 +99,17 @@ function search(evidence: Evidence, known: KnownObject, former: readonly KnownOb
   return { text: join(text, inside), path: deeper.path, isNamed: text === '' };
 }
 
-function findingOf(evidence: Evidence, known: KnownObject): Finding | null {
+function examine(inquiry: Inquiry, known: KnownObject): Finding | null {
+  const { findings, depth } = inquiry;
+  const uid = uidOf(known.object);
+  if (!findings.has(uid) && depth < depthMax) {
+    findings.set(uid, null);
+    findings.set(uid, findingOf({ ...inquiry, depth: depth + 1 }, known));
+  }
+  return findings.get(uid) ?? null;
+}
+
+function findingOf(evidence: Inquiry, known: KnownObject): Finding | null {
   if (isBeingDeleted(known.object)) return deletionFinding(evidence, known);
   if (known.resource === 'pods' && known.group === '') return podProblem(evidence, known);
   if (known.resource === 'services' && known.group === '') return serviceProblem(evidence, known);
@@ -124,7 +145,9 @@ function missingVolume({ find }: Evidence, { resource, object }: KnownObject): s
 }
 
 /** Returns what has gone wrong with an object that is as it should be again: restarts, or a change that was refused. */
-function passedProblem(evidence: Evidence, known: KnownObject): Problem | null {
+function passedProblem(evidence: Inquiry, known: KnownObject): Problem | null {
+  if (evidence.visited.has(uidOf(known.object))) return null;
+  evidence.visited.add(uidOf(known.object));
   const refused = lastRefusal(evidence, known);
   if (refused !== null) return { text: refused, path: [known] };
   for (const child of isWorkload(known) ? evidence.ownedBy(known) : []) {
@@ -212,7 +235,7 @@ function hasFinalizers({ object }: KnownObject): boolean {
 }
 
 /** Finds an object that was created for this one and is not as it should be. */
-function childFinding(evidence: Evidence, known: KnownObject): Finding | null {
+function childFinding(evidence: Inquiry, known: KnownObject): Finding | null {
   for (const child of evidence.ownedBy(known)) {
     const problem = search(evidence, child, [known]);
     if (problem !== null) return { text: '', next: child };

@@ -6,6 +6,7 @@ import { parseTimestamp } from '../../base/time.ts';
 import { ownerReferencesOf } from '../../kubernetes/api/object-meta.ts';
 import type { RememberedWrite } from '../../kubernetes/protocol/apiserver.ts';
 import { type Evidence, isSamePlace, type KnownObject, type ObjectPlace, referenceOf, type Told } from './evidence.ts';
+import { indirectCausesMax } from './limits.ts';
 import { actionOf, reporterOf, sentence, shortened, writerOf } from './wording.ts';
 
 export interface Step {
@@ -41,8 +42,9 @@ const tellingStatus = /^status\.(phase|reason|conditions\[(Ready|DisruptionTarge
 /** Returns the steps in their order. `objects`: the object in question, and those that have the cause. */
 export function stepsOf(evidence: Evidence, place: ObjectPlace, objects: readonly KnownObject[]): readonly Step[] {
   const own = evidence.writes.filter((write) => isOwn(write, place, objects));
-  const chosen = new Set<RememberedWrite>();
-  for (const write of own) if (isTelling(write)) addWithCauses(evidence, write, chosen);
+  const chosen = new Set(own.filter(isTelling));
+  // The loop also visits the writes that it adds.
+  for (const write of chosen) for (const cause of causesOf(evidence, write)) chosen.add(cause);
   const shown = new Set([...chosen].map(({ revision }) => revision));
   const steps = [...chosen]
     .sort((left, right) => left.revision - right.revision)
@@ -83,21 +85,14 @@ function isStatus({ action, subresource, changes }: RememberedWrite): boolean {
   return subresource === 'status' || changes.every(({ path }) => path.startsWith('status.'));
 }
 
-/** Adds a write, and the writes that led to it. */
-function addWithCauses(evidence: Evidence, write: RememberedWrite, chosen: Set<RememberedWrite>): void {
-  if (chosen.has(write)) return;
-  chosen.add(write);
-  for (const cause of causesOf(evidence, write)) addWithCauses(evidence, cause, chosen);
-}
-
 /**
  * Returns the writes that a write was a reaction to. A change of a status only counts if there is no other cause: most
  * of them are consequences themselves. Kubelets react to the pod, which the other steps show.
  */
-function causesOf({ writes }: Evidence, write: RememberedWrite): readonly RememberedWrite[] {
+function causesOf({ writeAt }: Evidence, write: RememberedWrite): readonly RememberedWrite[] {
   if (isStatus(write) && write.user.startsWith('system:node:')) return [];
-  const revisions = write.because.revisions;
-  const causes = writes.filter(({ revision, action }) => action !== 'refused' && revisions.includes(revision));
+  const revisions = write.because.revisions.toSorted((left, right) => left - right);
+  const causes = revisions.flatMap((revision) => writeAt(revision) ?? []);
   const edits = causes.filter((cause) => !isStatus(cause));
   return edits.length > 0 ? edits : causes.filter((cause) => !isSamePlace(cause, write)).slice(0, 1);
 }
@@ -121,7 +116,7 @@ function stepOfWrite(evidence: Evidence, write: RememberedWrite, shown: Readonly
  * Returns the causes that the steps show. A cause without a step is replaced by its own causes. If there are none,
  * returns the first cause that nobody remembers.
  */
-function causesShown({ writes }: Evidence, { revision, because }: RememberedWrite, shown: ReadonlySet<number>) {
+function causesShown({ writeAt }: Evidence, { revision, because }: RememberedWrite, shown: ReadonlySet<number>) {
   const found = new Set<number>();
   const forgotten = new Set<number>();
   const seen = new Set([0, revision]);
@@ -129,10 +124,10 @@ function causesShown({ writes }: Evidence, { revision, because }: RememberedWrit
     for (const cause of causes) {
       if (seen.has(cause) || cause > revision) continue;
       seen.add(cause);
-      const write = writes.find((each) => each.revision === cause && each.action !== 'refused');
+      const write = writeAt(cause);
       if (shown.has(cause)) found.add(cause);
       else if (write === undefined) forgotten.add(cause);
-      else follow(write.because.revisions);
+      else if (seen.size < indirectCausesMax) follow(write.because.revisions);
     }
   };
   follow(because.revisions);

@@ -5,7 +5,7 @@ import { isBeingDeleted } from '../../kubernetes/api/object-meta.ts';
 import { findCondition } from '../../kubernetes/kinds/condition.ts';
 import type { RememberedWrite } from '../../kubernetes/protocol/apiserver.ts';
 import { type Evidence, isSamePlace, type KnownObject, type ObjectPlace, referenceOf } from './evidence.ts';
-import { stepsMax } from './limits.ts';
+import { depthMax, stepsMax } from './limits.ts';
 import { conditionsOf, join } from './pod-problem.ts';
 import { problemOf } from './problem.ts';
 import { type SpentTime, spentText, spentTime } from './spent-time.ts';
@@ -88,9 +88,10 @@ export function explain(
 /** Returns the newest object below each, down to a pod. */
 function newestBelow(evidence: Evidence, target: KnownObject): readonly KnownObject[] {
   const found: KnownObject[] = [];
-  for (let current: KnownObject | undefined = target; current !== undefined && current.resource !== 'pods'; ) {
+  for (let current: KnownObject | undefined = target; current.resource !== 'pods'; ) {
     current = evidence.ownedBy(current).find(({ resource }) => ['replicasets', 'jobs', 'pods'].includes(resource));
-    if (current !== undefined) found.push(current);
+    if (current === undefined || found.length === depthMax || isSamePlace(current, target)) break;
+    found.push(current);
   }
   return found;
 }

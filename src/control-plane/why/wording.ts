@@ -1,4 +1,6 @@
 /** How the chain of causes names times, people and changes. */
+
+import { trimRight } from '../../base/trim-right.ts';
 import { isTerminalPhase } from '../../kubernetes/kinds/pod/phase.ts';
 import type { FieldChange, RememberedWrite } from '../../kubernetes/protocol/apiserver.ts';
 import { referenceOf } from './evidence.ts';
@@ -109,7 +111,7 @@ export function shortened(message: string): string {
 
 /** Returns a text without a full stop at its end. */
 export function trimmed(text: string): string {
-  return text.trim().replace(/\.+$/, '');
+  return trimRight(text.trim(), '.');
 }
 
 /** Returns a text that begins with a small letter, for the middle of a sentence. */

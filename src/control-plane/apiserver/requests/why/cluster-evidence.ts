@@ -2,6 +2,8 @@
 import { parseTimestamp } from '../../../../base/time.ts';
 import type { Event } from '../../../../kubernetes/kinds/event/types.ts';
 import type { ResourceInfo } from '../../../../kubernetes/kinds/registry.ts';
+import { type RememberedWrite } from '../../../../kubernetes/protocol/apiserver.ts';
+import { conventionalFields } from '../../../why/conventional-fields.ts';
 import type { Evidence, KnownObject, ObjectPlace, Told } from '../../../why/evidence.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import type { StoredResource } from '../../objects/storage/stored-resource.ts';
@@ -25,6 +27,8 @@ const childrenOf: Readonly<Record<string, readonly string[]>> = {
 };
 /** Resources that are never created for another object, or that say nothing about its state. */
 const childless: ReadonlySet<string> = new Set(['events', 'leases', 'secrets', 'configmaps', 'controllerrevisions']);
+/** The groups whose kinds `why` knows in detail. */
+const knownGroups: ReadonlySet<string> = new Set(['', 'apps', 'batch']);
 const eventKind = { group: '', version: 'v1', resource: 'events' };
 
 export function evidenceOf(environment: RequestEnvironment, gathered: Gathered): Evidence {
@@ -73,8 +77,23 @@ export function evidenceOf(environment: RequestEnvironment, gathered: Gathered):
         .map(toldBy)
         .sort((left, right) => left.firstRevision - right.firstRevision);
     },
-    timeOf: (revision) => memory.timeOf(revision, accepted.find((write) => write.revision >= revision)?.wallMs),
+    writeAt(revision) {
+      const write = firstWriteFrom(accepted, revision);
+      return write?.revision === revision ? write : undefined;
+    },
+    timeOf: (revision) => memory.timeOf(revision, firstWriteFrom(accepted, revision)?.wallMs),
   };
+}
+
+/** Finds the first write at or after a revision by binary search. */
+function firstWriteFrom(writes: readonly RememberedWrite[], revision: number): RememberedWrite | undefined {
+  let low = 0;
+  for (let high = writes.length; low < high; ) {
+    const middle = (low + high) >> 1;
+    if ((writes[middle] as RememberedWrite).revision < revision) low = middle + 1;
+    else high = middle;
+  }
+  return writes[low];
 }
 
 /** Groups events by the names of their objects, because a workload can have thousands of pods. */
@@ -91,13 +110,22 @@ function groupedByName(events: readonly CacheEntry[]): ReadonlyMap<string, reado
 
 function mayBeChild(info: ResourceInfo, group: string, resource: string): boolean {
   if (childless.has(info.resource)) return false;
-  const children = group === '' || group === 'apps' || group === 'batch' ? childrenOf[resource] : undefined;
+  const children = knownGroups.has(group) ? childrenOf[resource] : undefined;
   return children === undefined || children.includes(info.resource);
 }
 
 export function knownOf({ stored, namespace, name, object, createRevision, revision }: CacheEntry): KnownObject {
   const { group, resource, kind } = stored.info;
-  return { group, resource, kind, namespace, name, object, createRevision, revision };
+  return {
+    group,
+    resource,
+    kind,
+    namespace,
+    name,
+    object: knownGroups.has(group) ? object : conventionalFields(object),
+    createRevision,
+    revision,
+  };
 }
 
 function isAbout(

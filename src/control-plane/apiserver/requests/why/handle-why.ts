@@ -7,7 +7,7 @@ import { invalid, notSupported } from '../../../../kubernetes/api/field-error.ts
 import { invalidObject, notFound } from '../../../../kubernetes/api/status-errors.ts';
 import { integerOf, valueOf } from '../../../../kubernetes/http/query.ts';
 import type { ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
-import type { Flow } from '../../../../runtime/actor/flow.ts';
+import { type Flow, sleep } from '../../../../runtime/actor/flow.ts';
 import { type Evidence, isSamePlace, type KnownObject, type ObjectPlace } from '../../../why/evidence.ts';
 import { explain, subjectsOf } from '../../../why/why.ts';
 import { authorizeRequest } from '../../access/authorization.ts';
@@ -24,6 +24,8 @@ export const whySubresource = 'why';
 
 /** How often writes are collected for objects that were added in the meantime. */
 const collectionsMax = 3;
+const contactWaitMs = 500;
+const contactPollMs = 50;
 
 interface WhyOptions {
   readonly output: string;
@@ -94,14 +96,23 @@ function knownAt(
  * Reads who leads, and waits until the cache is current. Without a majority of the masters, the cache is all there is.
  */
 function* gather(environment: RequestEnvironment, user: User): Flow<Gathered> {
-  const { contact, settings, stamp } = environment;
-  const hasStore = !contact.isSilent(stamp.monotonicMs);
+  const { settings } = environment;
+  const hasStore = yield* reachesStore(environment);
   const { elections, controllers: controllerNames = null } = settings;
   const common = { asker: user.name, controllerNames, hasStore, writes: [], silent: [] };
   if (!hasStore) return { ...common, controllers: { type: 'unknown' }, scheduler: { type: 'unknown' } };
   yield* awaitBarrier(environment);
   const controllers = yield* readLeader(environment, elections?.controllers);
   return { ...common, controllers, scheduler: yield* readLeader(environment, elections?.scheduler) };
+}
+
+/** Waits a moment if the store has been silent, because a partition or a pause may just have ended. */
+function* reachesStore(environment: RequestEnvironment): Flow<boolean> {
+  for (let waitedMs = 0; environment.contact.isSilent(environment.stamp.monotonicMs); waitedMs += contactPollMs) {
+    if (waitedMs >= contactWaitMs) return false;
+    yield* sleep(contactPollMs);
+  }
+  return true;
 }
 
 function optionsOf(request: ResourceRequest): WhyOptions {
