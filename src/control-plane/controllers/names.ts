@@ -33,6 +33,7 @@ export const controllerNames = [
   'cloud-attacher',
   'persistentvolumeclaim-protection',
   'persistentvolume-protection',
+  'volumeattributesclass-protection-controller',
   'serviceaccount-token-controller',
   'clusterrole-aggregation-controller',
   'resourcequota-controller',

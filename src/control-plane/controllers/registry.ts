@@ -3,6 +3,7 @@
 import { must } from '../../base/assert.ts';
 import type { FeatureSettings } from '../../kubernetes/kinds/features/features.ts';
 import { attachDetachController } from './attachdetach/controller.ts';
+import { attributesClassProtectionController } from './attributesclassprotection/controller.ts';
 import { certificateApprovingController } from './certificateapproving/controller.ts';
 import { certificateCleaningController } from './certificatecleaning/controller.ts';
 import { certificateSigningController } from './certificatesigning/controller.ts';
@@ -98,6 +99,7 @@ const makers: Readonly<Record<ControllerName, (settings: ControllerSettings) => 
   'cloud-attacher': (settings) => typeless(cloudAttacherController(settings.storage)),
   'persistentvolumeclaim-protection': () => typeless(claimProtectionController),
   'persistentvolume-protection': () => typeless(volumeProtectionController),
+  'volumeattributesclass-protection-controller': () => typeless(attributesClassProtectionController),
   'serviceaccount-token-controller': (settings) => typeless(serviceAccountTokenController(settings.rootCertificate)),
   'clusterrole-aggregation-controller': () => typeless(clusterRoleAggregationController),
   'resourcequota-controller': () => typeless(resourceQuotaController()),

@@ -19,6 +19,7 @@ export const cronJobResource = resourceOf('batch', 'cronjobs');
 export const persistentVolumeClaimResource = resourceOf('', 'persistentvolumeclaims');
 export const persistentVolumeResource = resourceOf('', 'persistentvolumes');
 export const storageClassResource = resourceOf('storage.k8s.io', 'storageclasses');
+export const attributesClassResource = resourceOf('storage.k8s.io', 'volumeattributesclasses');
 export const csiDriverResource = resourceOf('storage.k8s.io', 'csidrivers');
 export const volumeAttachmentResource = resourceOf('storage.k8s.io', 'volumeattachments');
 export const replicationControllerResource = resourceOf('', 'replicationcontrollers');

@@ -32,6 +32,7 @@ export interface PersistentVolumeClaim extends KubeObject {
     readonly conditions?: readonly Condition[];
     readonly allocatedResources?: ResourceList;
     readonly currentVolumeAttributesClassName?: string;
+    readonly modifyVolumeStatus?: { readonly targetVolumeAttributesClassName?: string };
     readonly allocatedResourceStatuses?: Readonly<Record<string, string>>;
   };
 }
