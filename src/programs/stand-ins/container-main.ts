@@ -7,7 +7,7 @@ import { must } from '../../base/assert.ts';
 import { mapPodPorts } from '../../platform/system/port-mapping.ts';
 import { PortTable } from '../../platform/system/port-table.ts';
 import { system } from '../../platform/system/system.ts';
-import type { ContainerBirth } from '../../runtime/ports/container-thread.ts';
+import type { ContainerBirth, FromContainer } from '../../runtime/ports/container-thread.ts';
 import { Container, type ContainerMain } from '../container/container.ts';
 import { confineToPod } from '../container/pod-network.ts';
 import { resolveAsPod } from '../container/pod-resolver.ts';
@@ -49,6 +49,7 @@ async function start({ start: how }: ContainerBirth, container: Container): Prom
   try {
     container.started(how.type === 'tool' ? missingTool(container) : null);
     const main = how.type === 'module' ? await mainOf(how.url) : how.type === 'tool' ? runTool : builtIns[how.name];
+    setImmediate(() => parentPort?.postMessage({ type: 'initialized' } satisfies FromContainer));
     const code = await main?.(container);
     if (typeof code === 'number') process.exit(code);
   } catch (error) {

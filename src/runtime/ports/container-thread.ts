@@ -71,10 +71,12 @@ export type FromContainer =
   | { readonly type: 'inputTaken'; readonly id: number }
   | { readonly type: 'wantMemory'; readonly id: number; readonly key: string; readonly bytes: number }
   /**
-   * The program was loaded and starts now. `thread` is the id of the thread in the operating system, or 0 if it is
+   * The thread runs, and loads its program. `thread` is the id of the thread in the operating system, or 0 if it is
    * unknown.
    */
   | { readonly type: 'started'; readonly thread: number; readonly memoryBytes: number }
+  /** The program has had its first turn, so a server that it opens at once is listening. */
+  | { readonly type: 'initialized' }
   | { readonly type: 'holds'; readonly memoryBytes: number }
   /** The program does not exist, and the thread ends. */
   | { readonly type: 'notFound'; readonly message: string };

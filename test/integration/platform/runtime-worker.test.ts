@@ -419,3 +419,10 @@ test.each([
   const { containerId } = await node.run({ command: ['sleep', '1000'] });
   expect(await output(containerId, script)).toBe(expected);
 });
+
+test('a container has started only when its module has had its first turn', async () => {
+  const text = `await new Promise((loaded) => setTimeout(loaded, 100));
+    export default () => { console.log('first turn'); setInterval(() => {}, 1000); };`;
+  const { containerId } = await node.run({ image: module('slow', text) });
+  expect(await node.logs(containerId)).toContain('first turn');
+});

@@ -20,3 +20,6 @@ export const workerHeapMbMin = 16;
 export const linksMax = 40;
 /** Nested folders that are open at the same time while a volume is searched. */
 export const openFoldersMax = 256;
+
+/** A worker whose module blocks, or waits at its top level, counts as started after this time. */
+export const firstTurnWaitMs = 2_000;

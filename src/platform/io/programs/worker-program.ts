@@ -8,7 +8,7 @@ import { ownBytes } from '../../../base/bytes.ts';
 import type { ContainerBirth, FromContainer, ToContainer } from '../../../runtime/ports/container-thread.ts';
 import type { RouteChanges } from '../../../runtime/ports/routes.ts';
 import { portTable } from '../../system/port-mapping.ts';
-import { killWaitMs, measureWaitMs, workerHeapMbMin } from './limits.ts';
+import { firstTurnWaitMs, killWaitMs, measureWaitMs, workerHeapMbMin } from './limits.ts';
 import { exitCodes, type Program, type ProgramListener, type ProgramUsage } from './program.ts';
 import type { SharedMemory } from './shared-memory.ts';
 import { threadNanoseconds } from './thread-time.ts';
@@ -41,6 +41,7 @@ export class WorkerProgram implements Program {
   #isOutOfMemory = false;
   #refusal: string | null = null;
   #hasStarted = false;
+  #isStartReported = false;
   #thread = 0;
   /** The memory in its last report. */
   #memoryBytes = 0;
@@ -146,7 +147,7 @@ export class WorkerProgram implements Program {
       this.#inputs.clear();
       this.#tellOutput();
       if (this.#refusal !== null) return listener.startFailed(this.#refusal);
-      if (!this.#hasStarted) listener.started();
+      this.#reportStart();
       const isKilled = this.#isKilled || this.#isOutOfMemory;
       return listener.exited(isKilled ? exitCodes.killed : code, this.#isOutOfMemory);
     });
@@ -176,7 +177,11 @@ export class WorkerProgram implements Program {
         this.#hasStarted = true;
         this.#thread = message.thread;
         this.#memoryBytes = message.memoryBytes;
-        return this.#options.listener.started();
+        setTimeout(() => this.#reportStart(), firstTurnWaitMs).unref();
+        return undefined;
+      case 'initialized':
+        this.#tellOutput();
+        return this.#reportStart();
       case 'holds':
         this.#memoryBytes = message.memoryBytes;
         for (const resolve of this.#measuring.splice(0)) resolve();
@@ -185,6 +190,13 @@ export class WorkerProgram implements Program {
         this.#refusal = message.message;
         return undefined;
     }
+  }
+
+  /** A pod without probes is Ready after this report, so the report waits for the first turn of the program. */
+  #reportStart(): void {
+    if (this.#isStartReported) return;
+    this.#isStartReported = true;
+    this.#options.listener.started();
   }
 
   /** Adds output that the counter of the thread does not include. */
