@@ -4,6 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { findCondition } from '../../../src/kubernetes/kinds/condition.ts';
+import { type PodStatus } from '../../../src/kubernetes/kinds/pod/types.ts';
 import { NodeBench } from './node-bench.ts';
 
 function markUnready(bench: NodeBench, resourceVersion: string): void {
@@ -22,4 +23,26 @@ test('a restarted kubelet that had nothing to write restores the overwritten con
   bench.restartKubelet();
   markUnready(bench, '9');
   expect(findCondition(bench.status('web').conditions, 'Ready')?.status).toBe('True');
+});
+
+const falsified =
+  (type: string) =>
+  (status: PodStatus): PodStatus => ({
+    conditions: (status.conditions ?? []).map((each) => (each.type === type ? { ...each, status: 'False' } : each)),
+  });
+
+test.each<[string, (status: PodStatus) => PodStatus]>([
+  ['PodScheduled', falsified('PodScheduled')],
+  ['Initialized', falsified('Initialized')],
+  ['PodReadyToStartContainers', falsified('PodReadyToStartContainers')],
+  ['the address', () => ({ podIP: '10.9.9.9' })],
+  ['the states of containers', () => ({ containerStatuses: [] })],
+])('the kubelet restores %s', (_name, change) => {
+  const bench = new NodeBench();
+  bench.add('web');
+  bench.restartKubelet();
+  const pod = bench.pod('web');
+  const status = bench.status('web');
+  bench.set({ ...pod, metadata: { ...pod.metadata, resourceVersion: '99' }, status: { ...status, ...change(status) } });
+  expect(bench.status('web')).toEqual(status);
 });

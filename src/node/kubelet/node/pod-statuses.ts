@@ -6,7 +6,7 @@
  */
 import { equalJson } from '../../../kubernetes/api/json/json.ts';
 import { uidOf } from '../../../kubernetes/api/object-meta.ts';
-import { findCondition } from '../../../kubernetes/kinds/condition.ts';
+import { type Condition, findCondition } from '../../../kubernetes/kinds/condition.ts';
 import type { ContainerStatus, Pod, PodStatus } from '../../../kubernetes/kinds/pod/types.ts';
 import { hasHistory } from '../admission/managed-pod.ts';
 import type { Turn } from '../context/turn.ts';
@@ -133,10 +133,22 @@ function isWithoutError({ initContainerStatuses = [], containerStatuses = [] }: 
   return initContainerStatuses.every(isFine) && containerStatuses.every(isFine);
 }
 
-/** Tells whether the API shows something else of a pod than its worker says, as far as others ever write it. */
-function isOverwritten({ status: own, isRemoved }: PodWorker, { status: shown }: Pod): boolean {
+/** Tells whether the API contradicts the worker. Conditions that the kubelet does not own are left to others. */
+function isOverwritten({ status: own = {}, isRemoved }: PodWorker, { status: shown = {} }: Pod): boolean {
   if (isRemoved) return false;
-  const differs = (type: string): boolean =>
-    findCondition(shown?.conditions, type)?.status !== findCondition(own?.conditions, type)?.status;
-  return shown?.phase !== own?.phase || differs('Ready') || differs('ContainersReady');
+  const differs = ({ type, status, reason }: Condition): boolean => {
+    const other = findCondition(shown.conditions, type);
+    return other?.status !== status || other.reason !== reason;
+  };
+  return (
+    (['phase', 'podIP', 'hostIP'] as const).some((field) => own[field] !== undefined && own[field] !== shown[field]) ||
+    (own.conditions ?? []).some(differs) ||
+    !equalJson(containerStates(own), containerStates(shown))
+  );
+}
+
+function containerStates({ initContainerStatuses = [], containerStatuses = [] }: PodStatus): string[] {
+  return [...initContainerStatuses, ...containerStatuses].map(
+    ({ name, ready, restartCount, state = {} }) => `${name} ${ready} ${restartCount} ${Object.keys(state).join()}`,
+  );
 }
