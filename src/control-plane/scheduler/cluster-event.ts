@@ -14,6 +14,9 @@ export type NodeChangeType =
   | 'nodeAdded'
   | 'nodeAllocatableChanged'
   | 'nodeLabelsChanged'
+  | 'nodeAnnotationsChanged'
+  /** The status of a condition; a heartbeat is no change. */
+  | 'nodeConditionsChanged'
   /** Taints, or the field `unschedulable`. */
   | 'nodeTaintsChanged'
   | 'nodeGone';
@@ -62,9 +65,16 @@ export function nodeChanges(old: Node, next: Node): NodeChangeType[] {
   const changes: NodeChangeType[] = [];
   if (!equalJson(old.status?.allocatable ?? {}, next.status?.allocatable ?? {})) changes.push('nodeAllocatableChanged');
   if (!equalJson(labelsOf(old), labelsOf(next))) changes.push('nodeLabelsChanged');
+  if (!equalJson(old.metadata.annotations ?? {}, next.metadata.annotations ?? {}))
+    changes.push('nodeAnnotationsChanged');
+  if (!equalJson(conditionStates(old), conditionStates(next))) changes.push('nodeConditionsChanged');
   const isTaintChanged = !equalJson(old.spec?.taints ?? [], next.spec?.taints ?? []);
   if (isTaintChanged || (old.spec?.unschedulable ?? false) !== (next.spec?.unschedulable ?? false)) {
     changes.push('nodeTaintsChanged');
   }
   return changes;
+}
+
+function conditionStates(node: Node): string[] {
+  return (node.status?.conditions ?? []).map(({ type, status }) => `${type}=${status}`);
 }

@@ -18,7 +18,7 @@ import type { Writer } from './writer.ts';
 export interface Plugin {
   /** The plugin's name in Kubernetes, in configurations and in metrics. */
   readonly name: string;
-  /** Types of events after which a pod that this plugin rejected may fit. Absent: none. */
+  /** Types of events after which a pod that this plugin rejected may fit. Absent: all. */
   readonly events?: readonly ClusterEventType[];
   /** Tells whether `event` could help `pod`. Absent: each event of these types could. */
   mayHelp?(pod: PodInfo, event: ClusterEvent): boolean;

@@ -241,7 +241,7 @@ export class SchedulingQueue {
     const { rejecting } = this.#pluginsOf(entry.pod);
     for (const name of entry.rejectors) {
       const plugin = rejecting.get(name);
-      if (plugin === undefined || !(plugin.events ?? []).includes(event.type)) continue;
+      if (plugin === undefined || plugin.events?.includes(event.type) === false) continue;
       if (plugin.mayHelp?.(entry.pod, event) ?? true) return true;
     }
     return false;
@@ -274,7 +274,7 @@ function newEntry(pod: PodInfo, nowMs: MonotonicMs): Entry {
  */
 function isSchedulingChange(old: PodInfo, next: PodInfo): boolean {
   return (
-    JSON.stringify([old.pod.spec, old.labels, old.pod.metadata.deletionTimestamp]) !==
-    JSON.stringify([next.pod.spec, next.labels, next.pod.metadata.deletionTimestamp])
+    JSON.stringify([old.pod.spec, old.labels, old.pod.metadata.annotations, old.pod.metadata.deletionTimestamp]) !==
+    JSON.stringify([next.pod.spec, next.labels, next.pod.metadata.annotations, next.pod.metadata.deletionTimestamp])
   );
 }

@@ -219,3 +219,22 @@ test('a thousand nodes are filled evenly', () => {
   }
   expect([...perZone.values()].sort()).toEqual([200, 200, 200]);
 });
+
+test.each([
+  { metadata: { name: 'a', labels: { open: 'yes' } } },
+  { metadata: { ...node('a').metadata, annotations: { open: 'yes' } } },
+  { status: { ...node('a').status, conditions: [{ type: 'Open', status: 'True' as const }] } },
+])('a plugin without events is asked again after any change of a node: %#', (change) => {
+  const closed = {
+    name: 'Closed',
+    prepare: () => ({ type: 'nodes', names: null, judge: () => unschedulable('closed') }) as const,
+  };
+  const it = scheduler({}, { ...defaultProfile, filter: [closed] });
+  it.nodeSet(node('a'), at(0));
+  it.podSet(pod('x'), at(0));
+  expect(told(it.next(at(0)))).toContain('1 closed');
+  it.nodeSet(node('a'), at(2_000));
+  expect(told(it.next(at(2_000)))).toBe('idle');
+  it.nodeSet({ ...node('a'), ...change }, at(2_000));
+  expect(told(it.next(at(2_000)))).toContain('1 closed');
+});

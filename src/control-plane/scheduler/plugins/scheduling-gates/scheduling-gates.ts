@@ -7,6 +7,7 @@ import { success, unresolvable } from '../../plugin-status.ts';
 
 export const schedulingGates: PreEnqueuePlugin = {
   name: 'SchedulingGates',
+  events: [],
   preEnqueue({ pod }) {
     const gates = pod.spec.schedulingGates ?? [];
     if (gates.length === 0) return success;
