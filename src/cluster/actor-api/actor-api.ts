@@ -20,7 +20,13 @@ import {
   servedPollMs,
   servedPollsMax,
 } from '../../kubernetes/client/discovered-kinds.ts';
-import { findKindOf, findReference, mustFindResource } from '../../kubernetes/client/find-kind.ts';
+import {
+  findKindOf,
+  findReference,
+  findSelection,
+  mustFindResource,
+  selectorForNames,
+} from '../../kubernetes/client/find-kind.ts';
 import type { ApiConnection } from '../../kubernetes/informers/api-connection.ts';
 import type { Change } from '../../kubernetes/informers/informer.ts';
 import { eachOf } from '../../kubernetes/informers/operators.ts';
@@ -92,13 +98,13 @@ export class ActorApi {
    */
   watch$<T = KubernetesObject>(resource: string, options: ActorWatchOptions = {}): Observable<ObjectChange<T>> {
     const { namespace = '', selector = '', fieldSelector = '' } = options;
-    return this.#find$(mustFindResource, resource).pipe(
-      switchMap((info) => {
+    return this.#find$(findSelection, resource).pipe(
+      switchMap(({ info, name }) => {
         const selection = {
           resource: info,
           namespace,
           labelSelector: selector,
-          fieldSelector,
+          ...selectorForNames([name], fieldSelector),
           isOfUser: true,
         } as const;
         return this.#connection.changes$(this.#connection.informer(selection));

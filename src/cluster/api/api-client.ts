@@ -21,12 +21,12 @@ import {
   findKindOf,
   findReference,
   findResource,
-  mustFindResource,
+  findSelection,
   type NamedResource,
+  selectorForNames,
 } from '../../kubernetes/client/find-kind.ts';
 import type { Change } from '../../kubernetes/informers/informer.ts';
 import type { CustomResourceDefinition } from '../../kubernetes/kinds/customresourcedefinition/types.ts';
-import type { ResourceInfo } from '../../kubernetes/kinds/registry.ts';
 import type {
   ApiRequest,
   ApiResponse,
@@ -166,9 +166,9 @@ export class ApiClient {
   list<T>(resource: string, options?: ListOptions & ReadOptions): Promise<T[]>;
   list(resource: string, options?: ListOptions & ReadOptions): Promise<KubernetesObject[]>;
   async list(resource: string, options: ListOptions & ReadOptions = {}): Promise<KubernetesObject[]> {
-    const info = await this.#kinds.find(mustFindResource, resource);
+    const { info, name } = await this.#kinds.find(findSelection, resource);
     const selected: Record<string, string> = options.selector === undefined ? {} : { labelSelector: options.selector };
-    const parameters = { ...selected, ...versionOf(options) };
+    const parameters = { ...selected, ...selectorForNames([name]), ...versionOf(options) };
     const list = await this.request(buildRequest('list', info, options, { parameters }));
     return list['items'] as KubernetesObject[];
   }
@@ -264,10 +264,12 @@ export class ApiClient {
    * Evicts a pod. With `uid`, only the pod with this uid is evicted, not a later pod of the same name. Rejects with
    * StatusError TooManyRequests while a PodDisruptionBudget does not allow the eviction, and with Conflict if the uid
    * differs.
-   * @example await cluster.api.evict('web-0', { namespace: 'shop' });
+   * @example await cluster.api.evict('pod/web-0', { namespace: 'shop' });
    */
   async evict(pod: string, { namespace = 'default', uid }: EvictionOptions = {}): Promise<KubernetesObject> {
-    const metadata = { name: pod, namespace };
+    const { info, name } = await this.#kinds.find(findReference, pod.includes('/') ? pod : `pod/${pod}`);
+    if (info.resource !== 'pods') throw badRequest(`expected a pod such as pod/web-0, not ${JSON.stringify(pod)}`);
+    const metadata = { name, namespace };
     const deleteOptions = { preconditions: { uid } };
     const body = {
       apiVersion: 'policy/v1',
@@ -275,8 +277,7 @@ export class ApiClient {
       metadata,
       ...(uid === undefined ? {} : { deleteOptions }),
     };
-    const info = await this.#kinds.find(mustFindResource, 'pods');
-    return this.request(buildRequest('create', info, { namespace }, { name: pod, subresource: 'eviction', body }));
+    return this.request(buildRequest('create', info, { namespace }, { name, subresource: 'eviction', body }));
   }
 
   /**
@@ -384,16 +385,13 @@ export class ApiClient {
   }
 
   #events$(resource: string, options: WatchOptions): Observable<WatchedEvent> {
-    const found = findResource(this.#kinds.registry, resource);
-    const info$ = found === undefined ? defer(() => this.#kinds.find(mustFindResource, resource)) : of(found);
-    return this.#fabric.observable(info$.pipe(switchMap((info) => this.#watch(info, options))));
+    const info = findResource(this.#kinds.registry, resource);
+    const found$ = info === undefined ? defer(() => this.#kinds.find(findSelection, resource)) : of({ info, name: '' });
+    return this.#fabric.observable(found$.pipe(switchMap((found) => this.#watch(found, options))));
   }
 
-  #watch(info: ResourceInfo, { namespace = 'default', name, selector, fieldSelector }: WatchOptions) {
-    const fields = [
-      ...(name === undefined ? [] : [`metadata.name=${name}`]),
-      ...(fieldSelector ? [fieldSelector] : []),
-    ];
+  #watch({ info, name }: NamedResource, options: WatchOptions): Observable<WatchedEvent> {
+    const { namespace = 'default', selector, fieldSelector } = options;
     const events$ = watchOver({
       bridge: this.#bridge,
       fabric: this.#fabric,
@@ -403,7 +401,7 @@ export class ApiClient {
       selection: {
         namespace: info.isNamespaced ? namespace : '',
         ...(selector === undefined ? {} : { labelSelector: selector }),
-        ...(fields.length === 0 ? {} : { fieldSelector: fields.join(',') }),
+        ...selectorForNames([name, options.name ?? ''], fieldSelector),
         output: 'whole',
         isOfUser: true,
       },

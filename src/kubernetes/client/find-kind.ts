@@ -4,6 +4,7 @@
  */
 import { shown } from '../../base/argument-checks.ts';
 import { parseApiVersion } from '../api/group-version.ts';
+import { formatFieldSelector } from '../api/selectors/field-selector.ts';
 import { badRequest } from '../api/status-errors.ts';
 import type { KindRegistry, ResourceInfo } from '../kinds/registry.ts';
 
@@ -55,10 +56,24 @@ export function mustFindResource(kinds: KindRegistry, text: string): ResourceInf
  */
 export function findReference(kinds: KindRegistry, reference: string): NamedResource {
   const slash = reference.indexOf('/');
-  if (slash === -1) {
+  if (slash === -1 || slash === reference.length - 1) {
     throw badRequest(`expected a reference such as deployment/web, not ${JSON.stringify(reference)}`);
   }
   return { info: mustFindResource(kinds, reference.slice(0, slash)), name: reference.slice(slash + 1) };
+}
+
+/** Finds one object, such as `pod/web`, or all of a resource, such as `pods`. Then the name is empty. */
+export function findSelection(kinds: KindRegistry, text: string): NamedResource {
+  return text.includes('/') ? findReference(kinds, text) : { info: mustFindResource(kinds, text), name: '' };
+}
+
+/** Returns the field selector for objects that have all these names and fields. Empty parts are left out. */
+export function selectorForNames(names: readonly string[], fieldSelector = ''): { readonly fieldSelector?: string } {
+  const requirements = names
+    .filter(Boolean)
+    .map((value) => ({ field: 'metadata.name', operator: '=', value }) as const);
+  const parts = [formatFieldSelector({ requirements }), fieldSelector].filter(Boolean);
+  return parts.length === 0 ? {} : { fieldSelector: parts.join(',') };
 }
 
 /** Finds the resource of an object. Throws an error if there is none. */

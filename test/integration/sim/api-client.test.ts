@@ -1,4 +1,6 @@
 /** `cluster.api` and `cluster.apply` in a whole cluster, as people who know kubectl use them. */
+
+import { firstValueFrom } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
 
@@ -82,4 +84,24 @@ test('observed messages have a type, also those of threads that start later', as
   await cluster.sleep(1_000);
   expect([...seen]).toContainEqual(expect.stringMatching(/^master-1\/store \w+$/));
   observing.unsubscribe();
+});
+
+test('all calls take the same forms of names', async () => {
+  await using cluster = await Cluster.start({ masters: 1, nodes: 0, simulated: { seed: 1 } });
+  const { api } = cluster;
+  const create = (name: string) =>
+    api.create({ apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec: { containers: [{ name, image: 'a' }] } });
+  await create('other');
+  for (const reference of ['pod/web', 'pods/web', 'po/web', 'Pod/web', 'pods.v1./web']) {
+    await create('web');
+    const web = { metadata: { name: 'web' } };
+    expect(await api.get(reference)).toMatchObject(web);
+    expect(await api.list(reference)).toMatchObject([web]);
+    expect((await firstValueFrom(api.watch(reference))).object).toMatchObject(web);
+    await api.evict(reference);
+  }
+  await expect(api.evict('deployment/other')).rejects.toThrow('expected a pod');
+  await expect(api.delete('pod/')).rejects.toThrow('expected a reference');
+  await api.evict('other');
+  expect(await api.list('pods')).toEqual([]);
 });
