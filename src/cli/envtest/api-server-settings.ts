@@ -3,12 +3,10 @@
 import { existsSync } from 'node:fs';
 import { appendFile, mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { parse } from 'yaml';
-import { complaint } from '../../base/argument-checks.ts';
 import { defaultServiceNetwork } from '../../base/service-network.ts';
 import type { ApiServerOptions } from '../../cluster/options/api-server-options.ts';
 import type { AuditSettings } from '../../control-plane/apiserver/objects/audit/audit-log.ts';
-import { type AuditPolicy, checkAuditPolicy } from '../../control-plane/apiserver/objects/audit/policy.ts';
+import { readAuditPolicy } from '../../control-plane/apiserver/objects/audit/policy.ts';
 import { checkServiceRanges } from '../../control-plane/apiserver/objects/storage/service-ranges.ts';
 import { checkFeatureSettings } from '../../kubernetes/kinds/features/check-settings.ts';
 import { ineffectiveGates } from '../../kubernetes/kinds/features/effective-gates.ts';
@@ -72,7 +70,9 @@ export function serviceSettings(serviceRanges: readonly string[]): ApiServerOpti
 
 /** Reads the policy, and creates the log with its folder. */
 async function auditSettings(policyFile: string, file: string): Promise<AuditSettings> {
-  const policy = readPolicy(await read('audit-policy-file', policyFile), policyFile);
+  const policy = readAuditPolicy(await read('audit-policy-file', policyFile));
+  if (typeof policy === 'string')
+    throw new CommandError(`loading audit policy file: ${policy}: from file ${policyFile}`);
   try {
     await mkdir(dirname(file), { recursive: true });
     await appendFile(file, '', { mode: 0o600 });
@@ -80,18 +80,6 @@ async function auditSettings(policyFile: string, file: string): Promise<AuditSet
     throw new CommandError(`--audit-log-path: ${(error as Error).message}`);
   }
   return { file, policy };
-}
-
-function readPolicy(text: string, file: string): AuditPolicy {
-  try {
-    // A key without a value counts as absent.
-    const policy: unknown = parse(text, (_key, value) => value ?? undefined);
-    const problem = complaint('policy', checkAuditPolicy, policy);
-    if (problem === null) return policy as AuditPolicy;
-    throw new Error(problem);
-  } catch (error) {
-    throw new CommandError(`loading audit policy file: ${(error as Error).message}: from file ${file}`);
-  }
 }
 
 /** Returns nothing if there are no files yet. Then the server uses a certificate of its own. */

@@ -46,13 +46,17 @@ export function listOptions(query: Query): ListOptions {
   return options;
 }
 
-/** Returns the options of a watch. Throws StatusError BadRequest or Invalid. */
-export function watchOptions(query: Query): WatchOptions {
+/** Returns the options of a watch. `hasWatchList` is the feature gate. Throws StatusError BadRequest or Invalid. */
+export function watchOptions(query: Query, hasWatchList = true): WatchOptions {
   const sent = readListOptions(query);
   const isAsked = hasParameter(query, 'sendInitialEvents');
   // As in SetListOptionsDefaults, a watch that begins with the present state counts as one that asks for it.
   const isImplied =
-    !isAsked && flagOf(query, 'watch') && sent.resourceVersionMatch === '' && ['', '0'].includes(sent.resourceVersion);
+    hasWatchList &&
+    !isAsked &&
+    flagOf(query, 'watch') &&
+    sent.resourceVersionMatch === '' &&
+    ['', '0'].includes(sent.resourceVersion);
   const options = isImplied ? { ...sent, resourceVersionMatch: 'NotOlderThan' } : sent;
   const isInitialAsked = isAsked || isImplied;
   const errors: FieldError[] = [];
@@ -69,12 +73,19 @@ export function watchOptions(query: Query): WatchOptions {
     if (match !== 'NotOlderThan') errors.push(notSupported(path, match, ['NotOlderThan']));
     if (options.continue !== '') errors.push(forbiddenField(path, withContinue));
   }
+  if (isAsked && !hasWatchList) errors.push(watchListIsOff());
   refuse('ListOptions', errors);
   return {
     ...options,
     allowWatchBookmarks: flagOf(query, 'allowWatchBookmarks'),
     sendInitialEvents: isInitialAsked ? isImplied || flagOf(query, 'sendInitialEvents') : undefined,
   };
+}
+
+/** Returns the error after which clients fall back to a list and a plain watch. */
+export function watchListIsOff(): FieldError {
+  const detail = 'sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled';
+  return forbiddenField('sendInitialEvents', detail);
 }
 
 /** Returns the options of a get. Ignores other parameters. Throws StatusError BadRequest. */

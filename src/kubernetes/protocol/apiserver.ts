@@ -44,6 +44,13 @@ export interface Impersonation {
   readonly extra: Readonly<Record<string, readonly string[]>>;
 }
 
+/** The headers Audit-ID, X-Forwarded-For and X-Real-IP. A missing one is empty. */
+interface AuditHeaders {
+  readonly id: string;
+  readonly forwardedFor: string;
+  readonly realIp: string;
+}
+
 /**
  * The original HTTP request without its body. An extension API server may understand parts that our API servers do not.
  */
@@ -110,6 +117,7 @@ export interface ResourceRequest extends ResourceRequestInfo, Query {
   readonly body: RequestBody | null;
   readonly credentials: Credentials;
   readonly impersonation?: Impersonation;
+  readonly auditHeaders?: AuditHeaders;
   readonly userAgent: string;
   /** The client's original request. Present only if an extension API server may serve it. */
   readonly sent?: SentRequest;
@@ -142,6 +150,8 @@ export interface NonResourceRequest extends NonResourceRequestInfo, Query {
   readonly ifNoneMatch?: string;
   readonly credentials: Credentials;
   readonly impersonation?: Impersonation;
+  readonly auditHeaders?: AuditHeaders;
+  readonly userAgent?: string;
   /** The client's original request. Present only if an extension API server may serve it. */
   readonly sent?: SentRequest;
 }

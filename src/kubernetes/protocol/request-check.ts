@@ -39,6 +39,7 @@ const query = {
   impersonation: optional(
     fields({ user: text(), uid: text(), groups: listOf(text()), extra: recordOf(listOf(text())) }),
   ),
+  auditHeaders: optional(fields({ id: text(), forwardedFor: text(), realIp: text() })),
   sent: optional(fields({ method: text(), target: text(), headers: object() })),
 };
 const body = fields({
@@ -68,6 +69,7 @@ const pathRequest = fields({
   verb: optional(text()),
   path: text('a path such as /version'),
   accept: text(),
+  userAgent: optional(text()),
   ifNoneMatch: optional(text()),
   ...query,
 });

@@ -5,9 +5,9 @@
 
 import { buffer } from 'node:stream/consumers';
 import { utf8Text } from '../../base/bytes.ts';
-import { forbiddenField } from '../../kubernetes/api/field-error.ts';
 import type { StatusError } from '../../kubernetes/api/status.ts';
 import { expired, invalidObject } from '../../kubernetes/api/status-errors.ts';
+import { watchListIsOff } from '../../kubernetes/http/options.ts';
 import { flagOf } from '../../kubernetes/http/query.ts';
 import type { Lease } from '../../kubernetes/kinds/lease/strategy.ts';
 import type { ResourceRequest } from '../../kubernetes/protocol/apiserver.ts';
@@ -238,7 +238,6 @@ function hasChanged({ verb }: ProgramRequest, { items, metadata = {} }: Document
 }
 
 function noInitialEvents(): StatusError {
-  const reason = 'sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled';
   const kind = { group: 'meta.k8s.io', kind: 'ListOptions' };
-  return invalidObject(kind, '', [forbiddenField('sendInitialEvents', reason)]);
+  return invalidObject(kind, '', [watchListIsOff()]);
 }

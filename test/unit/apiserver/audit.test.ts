@@ -1,7 +1,12 @@
 /** The audit log: which requests and stages a policy records, and what an event says. */
 import { expect, test } from 'vitest';
 import { complaint } from '../../../src/base/argument-checks.ts';
-import { type AuditPolicy, checkAuditPolicy } from '../../../src/control-plane/apiserver/objects/audit/policy.ts';
+import {
+  type AuditPolicy,
+  checkAuditPolicy,
+  readAuditPolicy,
+} from '../../../src/control-plane/apiserver/objects/audit/policy.ts';
+import { translateRequest } from '../../../src/control-plane/apiserver/requests/gateway/translate.ts';
 import { configMap, Harness, pod, type Tree } from './harness.ts';
 
 const maps = 'core/v1/default/configmaps';
@@ -97,4 +102,69 @@ test.each([
   [{ rules: [{ level: 'None', resources: [{ resourceNames: ['a'] }] }] }, 'if it has resourceNames'],
 ])('the policy %j is refused', (policy, text) => {
   expect(complaint('policy', checkAuditPolicy, { ...head, ...policy })).toContain(text);
+});
+
+test('a rule for the group "*" matches every group, so it can keep Secrets out of the log', () => {
+  const resources = [{ group: '*', resources: ['secrets', 'deployments'] }];
+  const { harness, events } = audited({
+    omitStages: ['RequestReceived'],
+    rules: [{ level: 'Metadata', resources }, { level: 'Request' }],
+  });
+  harness.create('core/v1/default/secrets', { metadata: { name: 'a' }, stringData: { word: 'marmalade' } });
+  harness.list('apps/v1/default/deployments');
+  harness.list(maps);
+  expect(events().map(({ level }) => level)).toEqual(['Metadata', 'Metadata', 'Request']);
+});
+
+test('a list of one name is a request for that name', () => {
+  const resources = [{ resources: ['configmaps'], resourceNames: ['a'] }];
+  const { harness, events } = audited({ omitStages: ['RequestReceived'], rules: [{ level: 'Metadata', resources }] });
+  for (const fieldSelector of ['metadata.name=a', 'metadata.name!=a', 'nonsense'])
+    harness.list(maps, { parameters: { fieldSelector } });
+  expect(events().map(({ objectRef }) => objectRef.name)).toEqual(['a']);
+});
+
+test.each(['/version', '/api/v1/pods'])('an event of %s has what the headers say about the client', (target) => {
+  const { harness, events } = audited({ rules: [{ level: 'Metadata' }] });
+  const headers = {
+    'audit-id': 'mine',
+    'user-agent': 'tool',
+    'x-forwarded-for': '10.0.0.1, x',
+    'x-real-ip': '10.0.0.2',
+  };
+  const sent = translateRequest({ method: 'GET', target, headers, body: new Uint8Array(0), certificate: jane });
+  expect(sent.type === 'call' && harness.call(sent.request).response.headers['Audit-Id']).toBe('mine');
+  expect(events()[0]).toMatchObject({
+    auditID: 'mine',
+    userAgent: 'tool',
+    sourceIPs: ['10.0.0.1', '10.0.0.2', '127.0.0.1'],
+  });
+});
+
+test('events mark deprecated APIs and issued tokens', () => {
+  const { harness, events } = audited({ omitStages: ['RequestReceived'], rules: [{ level: 'Metadata' }] });
+  harness.list('core/v1/default/endpoints');
+  harness.create('core/v1/default/serviceaccounts', { metadata: { name: 'a' } });
+  harness.create('core/v1/default/serviceaccounts/a/token', { spec: {} });
+  const annotations = events().map((event) => event.annotations);
+  expect(annotations.map((each) => each['k8s.io/deprecated'])).toEqual(['true', undefined, undefined]);
+  expect(annotations[2]['authentication.kubernetes.io/issued-credential-id']).toMatch(/^JTI=.{36}$/);
+});
+
+test('a policy is read like a manifest, and a group that can never match is refused', () => {
+  const read = (text: string) => readAuditPolicy(`apiVersion: audit.k8s.io/v1\nkind: Policy\n${text}`);
+  expect(
+    read(
+      'omitManagedFields: yes\nomitStages:\nrules:\n- &a {level: Request, users: [a]}\n- {<<: *a, level: None}\n---\n',
+    ),
+  ).toEqual({
+    ...head,
+    omitManagedFields: true,
+    rules: [
+      { level: 'Request', users: ['a'] },
+      { level: 'None', users: ['a'] },
+    ],
+  });
+  expect(read('rules: [{level: None, resources: [{group: apps/v1}]}]')).toContain('an API group without a version');
+  expect(read('rules: [')).toContain('error converting YAML');
 });

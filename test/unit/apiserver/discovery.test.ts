@@ -141,3 +141,13 @@ test('other requests are answered while the OpenAPI document is made', () => {
   expect(fresh.finish(document).body.definitions).toHaveProperty(['io.k8s.api.core.v1.Pod']);
   expect(fresh.universe.nowMs - answeredMs).toBeGreaterThan(10);
 });
+
+test.each([
+  ['/openid/v1/jwks', 'application/jwk-set+json', 200],
+  ['/openid/v1/jwks', 'text/plain', 406],
+  ['/version', 'application/jwk-set+json', 406],
+  ['/', 'text/plain', 200],
+  ['/nothing', 'text/plain', 404],
+])('%s answers a client that accepts only %s with %i', (path, accept, status) => {
+  expect(new Harness().path(path, accept).status).toBe(status);
+});

@@ -27,3 +27,21 @@ test('the garbage collector watches the kinds that were turned on, and each kind
   expect(names({ 'api/beta': true }).toSorted()).toEqual([...usual, 'devicetaintrules', 'leasecandidates'].toSorted());
   expect(names({ 'batch/v1': false })).toEqual(usual);
 });
+
+test.each([
+  [{ emulatedVersion: '1.33' }, 422],
+  [{ featureGates: { WatchList: false } }, 422],
+  [{ emulatedVersion: '1.33', featureGates: { WatchList: true } }, 200],
+  [{}, 200],
+])('with %j, a streamed list gets %i, unless a component asks', (flags, status) => {
+  const harness = new Harness({ settings: { flags } });
+  const credentials = { type: 'certificate', user: 'jane', groups: ['system:masters'] } as const;
+  const streamed = { sendInitialEvents: 'true', resourceVersionMatch: 'NotOlderThan' };
+  const pods = 'core/v1/default/pods';
+  const watches = [
+    harness.watch(pods, streamed, { credentials }),
+    harness.watch(pods, {}, { credentials }),
+    harness.watch(pods, streamed),
+  ];
+  expect(watches.map(({ items }) => items[0])).toMatchObject([{ status }, { status: 200 }, { status: 200 }]);
+});

@@ -3,11 +3,11 @@
  * Requests of other users wait until the default roles have been created.
  */
 
-import { parseFieldSelector, pinnedField } from '../../../kubernetes/api/selectors/field-selector.ts';
 import type { StatusError } from '../../../kubernetes/api/status.ts';
 import { forbidden } from '../../../kubernetes/api/status-errors.ts';
 import type { ApiRequest, NonResourceRequest, ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
 import type { Flow } from '../../../runtime/actor/flow.ts';
+import { requestedName } from '../objects/calls/requested-name.ts';
 import type { User } from '../objects/calls/user.ts';
 import { awaitRights } from '../objects/storage/await-bootstrap.ts';
 import type { AccessEnvironment } from './environment.ts';
@@ -104,15 +104,10 @@ function refusalOf(user: User, { verb, group, resource, subresource, namespace }
   );
 }
 
-/**
- * Returns the attributes that are compared with the rules of roles. A list or watch that selects one name counts as a
- * request for that name, so that a rule with resourceNames may allow it.
- */
+/** Returns the attributes that are compared with the rules of roles. */
 function attributesOf(request: ResourceRequest): ResourceAttributes {
   const { verb, group, resource, subresource, namespace, name, parameters } = request;
   const selector = name === '' ? parameters['fieldSelector'] : undefined;
-  const isRead = selector !== undefined && (verb === 'list' || verb === 'watch');
-  const selected = isRead ? pinnedField(parseFieldSelector(selector), 'metadata.name') : undefined;
-  const place = { verb, group, resource, subresource, namespace, name: selected ?? name };
+  const place = { verb, group, resource, subresource, namespace, name: requestedName(request) };
   return { type: 'resource', ...place, ...(selector === undefined ? {} : { fieldSelector: selector }) };
 }

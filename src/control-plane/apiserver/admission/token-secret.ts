@@ -37,7 +37,7 @@ export function* fillTokenSecret(environment: AdmissionEnvironment, secret: Secr
     serviceaccount: { name: accountName, uid: uidOf(account) },
     secret: { name: nameOf(secret), uid: uidOf(secret) },
   };
-  const token = yield* issueToken(environment, subject, apiAudiencesOf(environment.settings), lifetimeSeconds);
+  const { token } = yield* issueToken(environment, subject, apiAudiencesOf(environment.settings), lifetimeSeconds);
   const filled = { 'ca.crt': environment.settings.rootCertificate, namespace, token };
   const encoded = Object.entries(filled).map(([key, text]) => [key, encodeBase64(utf8(text))] as const);
   (secret as Mutable<Secret>).data = { ...secret.data, ...Object.fromEntries(encoded) };

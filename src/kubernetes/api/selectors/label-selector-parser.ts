@@ -85,6 +85,8 @@ class Parser {
     if (isNegated) token = this.#take();
     if (token.type !== 'word') throw unparsable(`found '${token.text}', expected: identifier`);
     const key = token.text;
+    const complaints = checkQualifiedName(key);
+    if (complaints.length > 0) throw unparsable(formatFieldErrors([invalid('<nil>', key, complaints.join('; '))]));
     if (isNegated) return checked({ key, operator: '!', values: [] });
     const next = this.#peek();
     if (next.type === 'end' || next.type === ',') return checked({ key, operator: 'exists', values: [] });
@@ -98,15 +100,16 @@ class Parser {
   #values(): string[] {
     const open = this.#take();
     if (open.type !== '(') throw unparsable(`found '${open.text}' expected: '('`);
-    const values: string[] = [];
-    if (this.#peek().type === ')') {
-      this.#take();
-      return values;
-    }
+    const values = new Set<string>();
     for (;;) {
-      values.push(this.#peek().type === 'word' ? this.#take().text : '');
+      const { type, text } = this.#peek();
+      if (type !== 'word' && type !== ',' && type !== ')') {
+        throw unparsable(`found '${text}', expected: ',', ${values.size === 0 ? "')' " : ''}or identifier`);
+      }
+      // A missing value is the empty text, also in `()`.
+      values.add(type === 'word' ? this.#take().text : '');
       const separator = this.#take();
-      if (separator.type === ')') return values;
+      if (separator.type === ')') return [...values].sort();
       if (separator.type !== ',') throw unparsable(`found '${separator.text}', expected: ',' or ')'`);
     }
   }
@@ -140,17 +143,12 @@ class Parser {
 function checked(requirement: LabelRequirement): LabelRequirement {
   const { key, operator, values } = requirement;
   const errors: FieldError[] = [];
-  const keyComplaints = checkQualifiedName(key);
-  if (keyComplaints.length > 0) errors.push(invalid('key', key, keyComplaints.join('; ')));
-  if ((operator === 'in' || operator === 'notin') && values.length === 0) {
-    errors.push(invalid('values', values, "for 'in', 'notin' operators, values set can't be empty"));
-  }
   for (const [index, value] of values.entries()) {
-    const complaints = checkLabelValue(value);
-    if (complaints.length > 0) errors.push(invalid(`values[${index}][${key}]`, value, complaints.join('; ')));
-    else if ((operator === 'gt' || operator === 'lt') && !isInteger(value)) {
+    if ((operator === 'gt' || operator === 'lt') && !isInteger(value)) {
       errors.push(invalid(`values[${index}]`, value, "for 'Gt', 'Lt' operators, the value must be an integer"));
     }
+    const complaints = checkLabelValue(value);
+    if (complaints.length > 0) errors.push(invalid(`values[${index}][${key}]`, value, complaints.join('; ')));
   }
   if (errors.length > 0) throw unparsable(formatFieldErrors(errors));
   return requirement;

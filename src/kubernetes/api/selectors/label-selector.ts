@@ -78,7 +78,7 @@ function meetsRequirement(requirement: LabelRequirement, labels: StringMap): boo
 
 /** Returns whether `text` is an integer that the operators `gt` and `lt` accept. */
 export function isInteger(text: string): boolean {
-  return /^-?\d+$/.test(text);
+  return /^-?\d+$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text);
 }
 
 /** Makes a selector from requirements in any order. */

@@ -20,6 +20,7 @@ const ruleGates: readonly FeatureGate[] = [
   'StrictIPCIDRValidation',
   'TaintTolerationComparisonOperators',
   'UserNamespacesHostNetworkSupport',
+  'WatchList',
 ];
 
 export function effectiveGates(): ReadonlySet<string> {

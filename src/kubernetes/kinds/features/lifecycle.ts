@@ -41,8 +41,13 @@ export function introducedIn(kind: GroupVersionKind): number {
   return lifecycles.get(kindName(kind))?.introduced ?? 0;
 }
 
+/** Returns the minor number of the first release without this version of a kind; Infinity if none is planned. */
+export function removedIn(kind: GroupVersionKind): number {
+  return lifecycles.get(kindName(kind))?.removed ?? Number.POSITIVE_INFINITY;
+}
+
 export function isRemovedIn(kind: GroupVersionKind, minor: number): boolean {
-  return minor >= (lifecycles.get(kindName(kind))?.removed ?? Number.POSITIVE_INFINITY);
+  return minor >= removedIn(kind);
 }
 
 /** Returns the versions that Kubernetes knows to be deprecated. Most of them are not served any more. */

@@ -13,7 +13,7 @@ export function* issueToken(
   subject: TokenSubject,
   audiences: readonly string[],
   lifetimeSeconds: number,
-): Flow<string> {
+): Flow<{ readonly token: string; readonly id: string }> {
   const now = Math.floor(environment.stamp.wallMs / 1000);
   const claims: TokenClaims = {
     aud: audiences,
@@ -27,5 +27,5 @@ export function* issueToken(
   };
   const input = signingInput(environment.settings.tokenKey, claims);
   const signature = yield* environment.signatures.sign(utf8(input));
-  return completeToken(input, signature);
+  return { token: completeToken(input, signature), id: claims.jti };
 }

@@ -17,6 +17,7 @@ import {
   readBody,
   requestUri,
   responseStatus,
+  sourceIps,
   userInfo,
   withoutManagedFields,
 } from './event-parts.ts';
@@ -38,9 +39,6 @@ interface AuditRecord extends AuditDecision {
   /** The decoded body. A patch is not decoded. */
   sent?: Json;
 }
-
-/** All clients arrive through the balancer on this machine. */
-const sourceIPs = ['127.0.0.1'];
 
 export class AuditLog {
   readonly #settings: AuditSettings;
@@ -77,6 +75,12 @@ export class AuditLog {
     if (annotations?.has(key) === false) annotations.set(key, value);
   }
 
+  /** Marks a request for a deprecated API. `removedMinor` is the release without it; infinite if none is planned. */
+  deprecated(request: ApiRequest, removedMinor: number): void {
+    this.annotate(request, 'k8s.io/deprecated', 'true');
+    if (Number.isFinite(removedMinor)) this.annotate(request, 'k8s.io/removed-release', `1.${removedMinor}`);
+  }
+
   /** Records an answer. Returns it with the id of its events. */
   answered(request: ApiRequest, response: ApiResponse): ApiResponse {
     const isStranger = response.status === 401 && !this.#records.has(request) && this.#begin(request, null);
@@ -102,7 +106,8 @@ export class AuditLog {
   #begin(request: ApiRequest, user: User | null): boolean {
     const decision = decideAudit(this.#settings.policy, request, user);
     if (decision.level === 'None') return false;
-    const record = { id: newUid(this.#random), receivedMs: this.#wallMs(), user, annotations: new Map(), ...decision };
+    const id = request.auditHeaders?.id || newUid(this.#random);
+    const record = { id, receivedMs: this.#wallMs(), user, annotations: new Map(), ...decision };
     this.#records.set(request, record);
     return true;
   }
@@ -128,8 +133,8 @@ export class AuditLog {
       verb: request.verb ?? 'get',
       user: userInfo(record.user),
       impersonatedUser: impersonated && userInfo(impersonated),
-      sourceIPs,
-      userAgent: resource?.userAgent || undefined,
+      sourceIPs: sourceIps(request),
+      userAgent: request.userAgent || undefined,
       objectRef: resource && objectReference(resource, record.sent),
       responseStatus: code === undefined ? undefined : responseStatus(code, response),
       requestObject: hasRequest ? shown(record.sent ?? readBody(resource?.body?.bytes)) : undefined,

@@ -1,10 +1,14 @@
 /** The parts of an Event of audit.k8s.io/v1 that describe a request and its answer. Models apiserver pkg/audit. */
 import { utf8Text } from '../../../../base/bytes.ts';
+import { parseIpAddress } from '../../../../kubernetes/api/ip-address.ts';
 import { isJsonObject, type Json, type JsonObject } from '../../../../kubernetes/api/json/json.ts';
 import { readJson } from '../../../../kubernetes/api/json/json-text.ts';
 import { valuesOf } from '../../../../kubernetes/http/query.ts';
 import type { ApiRequest, ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
+import { requestedName } from '../calls/requested-name.ts';
 import type { User } from '../calls/user.ts';
+
+const balancerIp = '127.0.0.1';
 
 /** Returns path and query. Most requests do not keep them, and those of the cluster's own actors never had them. */
 export function requestUri(request: ApiRequest): string {
@@ -23,6 +27,15 @@ function resourcePath({ group, version, namespace, resource, name, subresource, 
   return `/${parts.filter((part) => part !== '').join('/')}`;
 }
 
+/** Returns the addresses that proxies have named, and then that of the balancer, through which all clients arrive. */
+export function sourceIps({ auditHeaders }: ApiRequest): readonly string[] {
+  const { forwardedFor = '', realIp = '' } = auditHeaders ?? {};
+  const forwarded = forwardedFor.split(',').map((address) => address.trim());
+  const named = forwarded.includes(realIp) ? forwarded : [...forwarded, realIp];
+  const valid = named.filter((address) => parseIpAddress(address) !== undefined);
+  return valid.at(-1) === balancerIp ? valid : [...valid, balancerIp];
+}
+
 export function userInfo(user: User | null): object {
   return user === null ? {} : { username: user.name, uid: user.uid, groups: user.groups, extra: user.extra };
 }
@@ -30,11 +43,11 @@ export function userInfo(user: User | null): object {
 /** `sent` is the decoded body, whose metadata complete what the path says. */
 export function objectReference(request: ResourceRequest, sent: Json | undefined): object {
   const metadata = isJsonObject(sent) && isJsonObject(sent['metadata']) ? sent['metadata'] : {};
-  const { resource, namespace, name, group, version, subresource } = request;
+  const { resource, namespace, group, version, subresource } = request;
   return {
     resource,
     namespace: namespace || undefined,
-    name: name || metadata['name'],
+    name: requestedName(request) || metadata['name'],
     uid: metadata['uid'],
     apiGroup: group || undefined,
     apiVersion: version,

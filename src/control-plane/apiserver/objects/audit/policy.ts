@@ -2,6 +2,7 @@
 import {
   accepting,
   type Check,
+  complaint,
   fields,
   listOf,
   oneOf,
@@ -9,7 +10,11 @@ import {
   text,
   trueOrFalse,
 } from '../../../../base/argument-checks.ts';
-import type { RequestInfo, ResourceRequestInfo } from '../../../../kubernetes/api/request.ts';
+import { jsonText } from '../../../../kubernetes/api/json/json-text.ts';
+import { checkSubdomain } from '../../../../kubernetes/api/names.ts';
+import { readYaml } from '../../../../kubernetes/api/yaml/yaml-text.ts';
+import { type ApiRequest, type ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
+import { requestedName } from '../calls/requested-name.ts';
 import type { User } from '../calls/user.ts';
 
 const levels = ['None', 'Metadata', 'Request', 'RequestResponse'] as const;
@@ -54,7 +59,7 @@ export interface AuditDecision {
 }
 
 /** `user` is null if the request could not be authenticated. */
-export function decideAudit(policy: AuditPolicy, request: RequestInfo, user: User | null): AuditDecision {
+export function decideAudit(policy: AuditPolicy, request: ApiRequest, user: User | null): AuditDecision {
   const rule = policy.rules.find((each) => matchesUser(each, user) && matchesRequest(each, request));
   return {
     level: rule?.level ?? 'None',
@@ -69,7 +74,7 @@ function matchesUser({ users, userGroups }: AuditRule, user: User | null): boole
   );
 }
 
-function matchesRequest({ verbs, resources, namespaces, nonResourceURLs }: AuditRule, request: RequestInfo): boolean {
+function matchesRequest({ verbs, resources, namespaces, nonResourceURLs }: AuditRule, request: ApiRequest): boolean {
   if (!admits(verbs, (verb) => verb === (request.verb ?? 'get'))) return false;
   if (request.type === 'nonResource') {
     const { path } = request;
@@ -83,14 +88,14 @@ function matchesRequest({ verbs, resources, namespaces, nonResourceURLs }: Audit
   );
 }
 
-function matchesResource({ group, resources, resourceNames }: GroupResources, request: ResourceRequestInfo): boolean {
+function matchesResource({ group, resources, resourceNames }: GroupResources, request: ResourceRequest): boolean {
   const { resource, subresource } = request;
   const own = subresource === '' ? [resource] : [`${resource}/${subresource}`, `*/${subresource}`];
   const patterns = new Set(['*', `${resource}/*`, ...own]);
   return (
-    (group ?? '') === request.group &&
+    (group === '*' || (group ?? '') === request.group) &&
     admits(resources, (pattern) => patterns.has(pattern)) &&
-    admits(resourceNames, (name) => name === request.name)
+    admits(resourceNames, (name) => name === requestedName(request))
   );
 }
 
@@ -109,8 +114,13 @@ const url = accepting(
   (value) => typeof value === 'string' && /^(\*|\/[^*]*\*?)$/.test(value),
 );
 
+const apiGroup = accepting(
+  'an API group without a version, such as "apps", or "*"',
+  (value) => value === '' || value === '*' || (typeof value === 'string' && checkSubdomain(value).length === 0),
+);
+
 const groupResources = both(
-  fields({ group: optional(text()), resources: texts, resourceNames: texts }),
+  fields({ group: optional(apiGroup), resources: texts, resourceNames: texts }),
   'an entry that has resources if it has resourceNames',
   ({ resources, resourceNames }: GroupResources) => isEmpty(resourceNames) || !isEmpty(resources),
 );
@@ -129,6 +139,15 @@ const rule = both(
   'a rule for resources or for nonResourceURLs, not for both',
   (given: AuditRule) => isEmpty(given.nonResourceURLs) || (isEmpty(given.resources) && isEmpty(given.namespaces)),
 );
+
+/** Reads the file of a policy. Returns what is wrong as a text. */
+export function readAuditPolicy(yaml: string): AuditPolicy | string {
+  const read = readYaml(yaml);
+  if (read.type === 'malformed') return read.message;
+  // A key without a value counts as absent.
+  const policy: unknown = JSON.parse(jsonText(read.value), (_key, value) => value ?? undefined);
+  return complaint('policy', checkAuditPolicy, policy) ?? (policy as AuditPolicy);
+}
 
 /** Checks a policy. As in kube-apiserver, unknown fields are no error. */
 export const checkAuditPolicy: Check = fields({

@@ -4,7 +4,7 @@ import { unauthorized } from '../../../../kubernetes/api/status-errors.ts';
 import type { Credentials, Impersonation, ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { HttpRequest } from '../../../../runtime/ports/listener-port.ts';
 
-export type Identity = Pick<ResourceRequest, 'credentials' | 'impersonation'>;
+export type Identity = Pick<ResourceRequest, 'credentials' | 'impersonation' | 'auditHeaders'>;
 
 const extraHeader = 'impersonate-extra-';
 
@@ -15,7 +15,9 @@ const extraHeader = 'impersonate-extra-';
 export function identityOf(http: HttpRequest): Identity {
   const credentials = credentialsOf(http);
   const impersonation = impersonationOf(http);
-  return impersonation === undefined ? { credentials } : { credentials, impersonation };
+  const identity = impersonation === undefined ? { credentials } : { credentials, impersonation };
+  const { 'audit-id': id = '', 'x-forwarded-for': forwardedFor = '', 'x-real-ip': realIp = '' } = http.headers;
+  return id || forwardedFor || realIp ? { auditHeaders: { id, forwardedFor, realIp }, ...identity } : identity;
 }
 
 function credentialsOf(http: HttpRequest): Credentials {

@@ -92,13 +92,14 @@ export function bareRequest(info: ResourceRequestInfo, http: HttpRequest, identi
 function translate(http: HttpRequest): Exclude<Translation, Refused> {
   const { info, query, identity } = readRequest(http);
   if (info.type === 'nonResource') {
-    const accept = http.headers['accept'] ?? '';
+    const accept = (info.path.startsWith('/api') ? acceptOf(http) : http.headers['accept']) ?? '';
+    const userAgent = http.headers['user-agent'] ?? '';
     const ifNoneMatch = http.headers['if-none-match'];
     const condition = ifNoneMatch === undefined ? {} : { ifNoneMatch };
     return {
       type: 'call',
       isYaml: accept.startsWith('application/yaml'),
-      request: { ...info, ...query, accept, ...identity, ...condition, ...sentOf(info, http) },
+      request: { ...info, ...query, accept, userAgent, ...identity, ...condition, ...sentOf(info, http) },
     };
   }
   // Only the API server knows whether the path exists at all.
@@ -116,11 +117,12 @@ function translate(http: HttpRequest): Exclude<Translation, Refused> {
       return otherwise;
     }
   };
-  // The answer of a node's proxy is a page, so the Accept header does not concern the API server.
   const isProxied = info.subresource === 'proxy';
+  // Proxies and sessions do not answer with objects, so the Accept header does not concern the API server.
+  const accept = isProxied || upgradable.has(`${info.resource}/${info.subresource}`) ? undefined : acceptOf(http);
   const context = isReview(info.group, info.resource) ? 'review' : 'resource';
   const encodings = info.verb === 'watch' ? (['json'] as const) : undefined;
-  const answer = tolerant(() => negotiate(isProxied ? undefined : acceptOf(http), context, encodings), plainObject);
+  const answer = tolerant(() => negotiate(accept, context, encodings), plainObject);
   const opaque: RequestBody = { encoding: 'json', patch: null, bytes: http.body };
   const body = isProxied ? null : tolerant(() => bodyOf(http), opaque);
   const [objection] = objections;

@@ -6,7 +6,7 @@
 import { hasConfidentialValues, withoutPatchedObject } from '../../../../kubernetes/api/redaction.ts';
 import { StatusError, statusErrorOf } from '../../../../kubernetes/api/status.ts';
 import { notFound, notServed } from '../../../../kubernetes/api/status-errors.ts';
-import { deprecationWarning } from '../../../../kubernetes/kinds/features/lifecycle.ts';
+import { deprecationWarning, removedIn } from '../../../../kubernetes/kinds/features/lifecycle.ts';
 import { subresourceOf } from '../../../../kubernetes/kinds/registry.ts';
 import type { ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
@@ -142,6 +142,7 @@ export function* handleResource(environment: RequestEnvironment, request: Resour
     served.custom === null
       ? deprecationWarning(served.info, environment.features.binaryMinor)
       : served.custom.version.warning;
+  if (deprecation !== null) environment.audit?.deprecated(request, removedIn(served.info));
   const warnings = new Set(deprecation === null ? [] : [deprecation]);
   const ignoresWarnings = isInternal(request) && request.parameters['fieldValidation'] === undefined;
   try {

@@ -225,8 +225,14 @@ function textOf(path: string, tree: object): string {
 /** Returns the format of the answer. Throws StatusError NotAcceptable for an unknown format. */
 function formOf(path: string, accept: string): DocumentForm {
   if (protobufTypesOf(path).some((name) => accept.includes(name))) return 'protobuf';
+  if (!isNegotiated(path) || (path === keysPath && accept.includes(keySetContentType))) return 'json';
   const form = negotiateDiscovery(accept);
   return path === '/api' || path === '/apis' ? form : 'json';
+}
+
+/** Returns false for the lists of paths and for unknown paths, which get the same answer whatever a client accepts. */
+function isNegotiated(path: string): boolean {
+  return /^\/(apis?(\/|$)|openapi\/(v2$|v3\/))/.test(path) || ['/version', configurationPath, keysPath].includes(path);
 }
 
 /** Returns the protobuf media types of a path. Empty if the path has only JSON, such as the index of OpenAPI v3. */

@@ -72,7 +72,8 @@ export function* handleTokenRequest(environment: RequestEnvironment, call: Call)
   const parts = boundObjects(environment, call, request.spec.boundObjectRef ?? undefined);
   const holder = { namespace, serviceaccount: factsOf(account), ...parts };
   const { wallMs } = environment.stamp;
-  const token = yield* issueToken(environment, holder, granted, seconds);
+  const { token, id } = yield* issueToken(environment, holder, granted, seconds);
+  environment.audit?.annotate(call.request, 'authentication.kubernetes.io/issued-credential-id', `JTI=${id}`);
   const expirationTimestamp = timestampSeconds((wallMs + seconds * 1000) as WallMs);
   return completeJson(201, {
     ...request,

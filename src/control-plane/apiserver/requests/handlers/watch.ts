@@ -29,7 +29,8 @@ import { freshen } from './get.ts';
 
 export function* handleWatch(environment: RequestEnvironment, call: Call): Flow<Answer> {
   if (isInternal(call.request)) yield* findStore(environment);
-  const options = watchOptions(call.request);
+  // The cluster's own informers always stream their lists.
+  const options = watchOptions(call.request, isInternal(call.request) || environment.features.isEnabled('WatchList'));
   const selection = callSelection(call, options);
   checkSelectedName(call, options);
   const revision = parseResourceVersion(options.resourceVersion);
