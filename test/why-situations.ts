@@ -64,10 +64,13 @@ const allCpus = { resources: { requests: { cpu: '60' } } };
 export const situations: readonly Situation[] = [
   {
     name: 'a quota is exceeded',
-    prepare: apply(
-      { apiVersion: 'v1', kind: 'ResourceQuota', metadata: { name: 'small' }, spec: { hard: { pods: '1' } } },
-      deployment(),
-    ),
+    async prepare(cluster) {
+      const spec = { hard: { pods: '1' } };
+      await cluster.apply({ apiVersion: 'v1', kind: 'ResourceQuota', metadata: { name: 'small' }, spec });
+      // A quota has no effect until its controller has written the status.
+      await cluster.waitFor('resourcequota/small', ({ status }) => status?.hard !== undefined);
+      await apply(deployment())(cluster);
+    },
     object: 'deployment/web',
     cause: /exceeded quota: small/,
   },
