@@ -1,16 +1,27 @@
 /** Each finalizer that the cluster adds has a controller that removes it. */
 import { expect, test } from 'vitest';
-import { deletableResources } from '../../src/control-plane/controllers/served-resources.ts';
-import { Cluster } from '../../src/index.ts';
-import { apiVersionOf } from '../../src/kubernetes/api/group-version.ts';
-import { examples } from '../differential/built-in/examples.ts';
-import { definition } from '../property/apiserver/seeds.ts';
+import { deletableResources } from '../../../src/control-plane/controllers/served-resources.ts';
+import { Cluster } from '../../../src/index.ts';
+import { apiVersionOf } from '../../../src/kubernetes/api/group-version.ts';
+import { examples } from '../../differential/built-in/examples.ts';
+import { definition } from '../../property/apiserver/seeds.ts';
 
 const options = { masters: 1, nodes: 1, simulated: { seed: 1 } };
+const mutatingPolicy = {
+  matchConstraints: examples['ValidatingAdmissionPolicy']?.[0].spec.matchConstraints,
+  reinvocationPolicy: 'Never',
+  mutations: [{ patchType: 'ApplyConfiguration', applyConfiguration: { expression: 'Object{}' } }],
+};
 
 test('an unused object of every kind disappears when it is deleted', async () => {
   await using cluster = await Cluster.start(options);
-  const all: typeof examples = { ...examples, CustomResourceDefinition: [definition] };
+  const all: typeof examples = {
+    ...examples,
+    CustomResourceDefinition: [definition],
+    Namespace: [{}],
+    MutatingAdmissionPolicy: [{ spec: mutatingPolicy }],
+    MutatingAdmissionPolicyBinding: [{ spec: { policyName: 'a' } }],
+  };
   for (const info of deletableResources()) {
     const { kind, resource, group } = info;
     const apiVersion = apiVersionOf(info);

@@ -1,6 +1,6 @@
 /** `why` answers for objects of any shape, with any owners, and right after a fault has ended. */
 import { expect, test } from 'vitest';
-import { Cluster } from '../../src/index.ts';
+import { Cluster } from '../../../src/index.ts';
 
 const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
 const type = { apiVersion: 'example.com/v1', kind: 'Job' };
