@@ -66,7 +66,7 @@ export type {
 export { FaultPlanError } from './cluster/core/faults/plan-error.ts';
 export { readyFaultPlans } from './cluster/core/faults/ready-plans.ts';
 export type { FaultProgress, FaultReport, InjectedFault } from './cluster/core/faults/report.ts';
-export type { RecoveryReport, SavedSnapshot } from './cluster/core/recovery-report.ts';
+export type { RecoveryOptions, RecoveryReport, SavedSnapshot } from './cluster/core/recovery-report.ts';
 export type { ClusterEvent, Leadership, LogEntry, ObservedMessage } from './cluster/events.ts';
 export type { SlownessOptions } from './cluster/fabric/faults.ts';
 export type { FaultPlans, FaultRunOptions } from './cluster/faults/fault-plans.ts';

@@ -17,11 +17,19 @@ import {
 } from '../../src/store/replica/disk-plan.ts';
 import { type RecoveredLog, type Repair, recoverLog, type SegmentFile } from '../../src/store/replica/log-replay.ts';
 import { salvageLog } from '../../src/store/replica/log-salvage.ts';
-import { decideStart, type Refusal, type Remains, type ReplicaStart } from '../../src/store/replica/replica-start.ts';
+import {
+  decideStart,
+  olderCopyReason,
+  type Refusal,
+  type Remains,
+  type ReplicaStart,
+} from '../../src/store/replica/replica-start.ts';
 import {
   decodeSegmentLengths,
+  isRolledBack,
   type SegmentLengths,
   segmentLengthsFile,
+  watermarkFile,
 } from '../../src/store/replica/segment-lengths.ts';
 import { importState, type StateImport } from '../../src/store/replica/state-snapshot.ts';
 
@@ -87,8 +95,11 @@ function* recover(args: StoreArgs): Steps<RecoveryEnd> {
   if (decision.type === 'found' || decision.type === 'join') return { type: 'ready', start: decision, cut: null };
   const start = decision.type === 'refused' ? decision : yield* withState(decision.log, decision.needsFile);
   if (start.type === 'refused') return yield* salvage(args, start, { folder, files, lengths });
-  // Everything has been read and decided. No file has been changed before.
   const { log } = start;
+  if (isDurable && isRolledBack(log.segments, decodeSegmentLengths(yield* read(watermarkFile(id))))) {
+    return refused(null, olderCopyReason);
+  }
+  // Everything has been read and decided. No file has been changed before.
   const { repair } = log;
   const cut = repair === null ? null : yield* cutTornEnd(repair, files);
   if (isDurable) yield* renew(log, lengths);
@@ -144,7 +155,7 @@ function* salvage(
   yield* replace(segmentFile(segment.sequence), segment.bytes);
   // Delete the oldest segment first. If a crash interrupts this, the next start finds no new gaps.
   for (const { file } of folder.segments) yield { type: 'delete', id: 0, file };
-  yield { type: 'delete', id: 0, file: segmentLengthsFile };
+  for (const file of [segmentLengthsFile, watermarkFile(id)]) yield { type: 'delete', id: 0, file };
   const state = states.find((one) => one.verify()?.index === log.snapshot.index) ?? null;
   const damaged = refusal.file ?? segmentFile(1);
   const keptAs = damagedFile(files[0]?.sequence ?? 1);

@@ -30,6 +30,7 @@ import type { PeerMessage } from '../../src/store/replica/peer-message.ts';
 import { Replica } from '../../src/store/replica/replica.ts';
 import type { ReplicaEffect } from '../../src/store/replica/replica-effect.ts';
 import { Retention } from '../../src/store/replica/retention.ts';
+import { watermarkFile } from '../../src/store/replica/segment-lengths.ts';
 import type { RequestHandle } from '../../src/store/replica/store-request.ts';
 import { type Cut, Recovery, type RecoveryStep } from './replay.ts';
 import { leaderlessTimer, WatchStreams } from './watch-streams.ts';
@@ -180,6 +181,7 @@ function recover(state: StoreState, progress: RecoveryStep, stamp: ClockReading)
     timing: args.timing,
     tickMs: args.tickMs,
     nowMs: stamp.monotonicMs,
+    formerQuotaBytes: args.formerQuotaBytes,
     ...(args.settings === undefined ? {} : { settings: args.settings }),
   });
   replica.setFreeBytes(state.freeBytes);
@@ -382,12 +384,15 @@ function flush(state: StoreState, stamp: ClockReading): readonly Effect[] {
  * Records the length of the log, periodically and before the replica ends. The record is written after all writes that
  * it counts, and the disk performs commands in order. So the record never exceeds the actual length.
  */
-function noteLengths({ isDurable }: StoreArgs, running: Running, nowMs: MonotonicMs, effects: Effect[]): void {
+function noteLengths({ id, isDurable }: StoreArgs, running: Running, nowMs: MonotonicMs, effects: Effect[]): void {
   const { isStopping, lastDiskId } = running;
   if (lastDiskId !== null || (!isStopping && nowMs - running.lengthsNotedMs < lengthsEveryMs)) return;
   running.lengthsNotedMs = nowMs;
   const write = isDurable ? running.replica.noteLengths() : null;
-  if (write !== null) effects.push(disk(running, { ...diskCommand(write), sync: false } as DiskCommand));
+  if (write !== null) {
+    for (const file of [write.file, watermarkFile(id)])
+      effects.push(disk(running, { ...diskCommand(write), file, sync: false } as DiskCommand));
+  }
   if (!isStopping) return;
   if (write === null) effects.push({ type: 'stop' });
   else running.lastDiskId = running.nextDiskId - 1;

@@ -144,7 +144,7 @@ async function carryOut(cluster: Cluster, command: PlainCommand): Promise<object
       await cluster.removeMaster(command.member);
       return {};
     case 'recover':
-      return cluster.recover();
+      return cluster.recover(command.options);
     case 'addNode':
       return { member: (await cluster.addNode(command.group === null ? {} : { group: command.group })).name };
     case 'removeNode':

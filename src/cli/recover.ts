@@ -12,18 +12,18 @@ import { printResult } from './terminal.ts';
 /** Returns the exit code. */
 export async function recoverCluster(
   surroundings: CommandContext,
-  { name, dataDirectory, output }: Extract<Invocation, { readonly type: 'recover' }>,
+  { name, dataDirectory, output, options }: Extract<Invocation, { readonly type: 'recover' }>,
 ): Promise<number> {
   const { terminal, command } = surroundings;
   const folder = dataDirectory === null ? await folderIfStopped(surroundings, name) : resolve(dataDirectory);
   const report =
     folder === null
-      ? ((await ask(surroundings, name, { type: 'recover' })) as RecoveryReport)
-      : await recoverDataDirectory(folder);
+      ? ((await ask(surroundings, name, { type: 'recover', options })) as RecoveryReport)
+      : await recoverDataDirectory(folder, options);
   const start =
     folder === null ? [] : [`Start the cluster with: ${command} start --name ${name} --data-dir ${typedWord(folder)}`];
   const text = [report.text, ...start, `Add more masters with: ${command} add-master --name ${name}`].join('\n');
-  printResult(terminal, output, text, { name, ok: true, ...report });
+  printResult(terminal, output, report.dryRun ? report.text : text, { name, ok: true, ...report });
   return 0;
 }
 

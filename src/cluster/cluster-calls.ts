@@ -70,6 +70,8 @@ const slowness = exactFields(
   'times such as { runMs: 10, ofMs: 200 }',
 );
 
+export const recoveryChecks = { dryRun: trueOrFalse, survivor: text('the name of a master such as "master-0"') };
+
 export const clusterCalls = {
   apiOf: throws({ master: text('the name of a master such as "master-0"') }),
   waitFor: rejects({
@@ -107,6 +109,7 @@ export const clusterCalls = {
   partition: rejectsEach('a group', listOf(member, 'a list of members such as ["master-0"]')),
   isolate: rejects({ name: member }),
   disturb: rejectsEach('a rule', faultRule),
+  recover: rejects({ options: options(recoveryChecks) }),
   addMaster: rejects({ options: options({ learner: trueOrFalse }) }),
   promoteMaster: rejects({ name: member }),
   removeMaster: rejects({ name: member }),

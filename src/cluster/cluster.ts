@@ -38,7 +38,7 @@ import {
 import type { WhyOptions } from './api/why.ts';
 import { clusterCalls } from './cluster-calls.ts';
 import type { ClusterStatus } from './core/cluster-status.ts';
-import type { RecoveryReport, SavedSnapshot } from './core/recovery-report.ts';
+import type { RecoveryOptions, RecoveryReport, SavedSnapshot } from './core/recovery-report.ts';
 import type { ClusterEvent, Leadership, LogEntry, ObservedMessage } from './events.ts';
 import type { Fabric } from './fabric/fabric.ts';
 import type { Faults, SlownessOptions } from './fabric/faults.ts';
@@ -445,12 +445,12 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Replaces all masters by one with the newest data of those that still run, when the majority is lost for good.
-   * Rejects with RecoveryError while a majority runs. Acknowledged writes can be lost; see docs/recovery.md.
-   * @example console.log((await cluster.recover()).text);
+   * Replaces all masters by one with the newest data of those that run or are paused, when the majority is lost for
+   * good. Rejects with RecoveryError while a majority runs. Acknowledged writes can be lost; see docs/recovery.md.
+   * @example console.log((await cluster.recover({ dryRun: true })).text);
    */
-  recover(): Promise<RecoveryReport> {
-    return recoverRunning(this.#running);
+  recover(options: RecoveryOptions = {}): Promise<RecoveryReport> {
+    return recoverRunning(this.#running, options);
   }
 
   /**

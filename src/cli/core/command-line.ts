@@ -2,6 +2,7 @@
 
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { startOptions } from '../../cluster/core/options/table.ts';
+import { type RecoveryOptions } from '../../cluster/core/recovery-report.ts';
 import { wholeNumber } from './argument-forms.ts';
 import { addCompletionCommands } from './completion-commands.ts';
 import { addDemo } from './demo-command.ts';
@@ -82,8 +83,10 @@ export function addCommands(program: Command, version: string, take: Take): void
   addMembershipCommands(control, asControl);
   control('recover', 'make a new cluster of a surviving master, when the majority is lost for good; writes can be lost')
     .option('--data-dir <folder>', 'the data directory of a cluster that does not run')
-    .action(({ name, output, dataDir }: Common & { readonly dataDir?: string }) =>
-      take({ type: 'recover', name, output, dataDirectory: dataDir ?? null }),
+    .option('--dry-run', 'change nothing, and name what would be lost')
+    .option('--survivor <master>', 'take the data of this master, even if others have newer ones')
+    .action(({ name, output, dataDir, ...options }: Common & RecoveryOptions & { readonly dataDir?: string }) =>
+      take({ type: 'recover', name, output, options, dataDirectory: dataDir ?? null }),
     );
   addFaults(program, take);
   addSnapshot(program, asControl, take);

@@ -2,6 +2,7 @@
  * Commands for a running cluster, sent to its control address. Each command and each answer is one JSON object. The
  * address is only for the cluster's own user, but its input is checked like any input from outside.
  */
+import { type RecoveryOptions } from '../../cluster/core/recovery-report.ts';
 
 /** An action on a member or one of its parts. */
 type MemberAction = 'kill' | 'pause' | 'resume' | 'restart';
@@ -40,7 +41,7 @@ export type ControlCommand =
   | { readonly type: 'addMaster'; readonly learner?: true }
   | { readonly type: 'promoteMaster' | 'removeMaster'; readonly member: string }
   /** The answer is a `RecoveryReport`. */
-  | { readonly type: 'recover' }
+  | { readonly type: 'recover'; readonly options?: RecoveryOptions }
   /** `group` is null for a node without a group. The answer has the name of the node, as `member`. */
   | { readonly type: 'addNode'; readonly group: string | null }
   | { readonly type: 'removeNode'; readonly member: string }
@@ -98,13 +99,15 @@ function parseFields(fields: Record<string, unknown>): ParsedControlCommand {
       return { type: 'command', command: rollouts === true ? { type, rollouts } : { type } };
     case 'why':
       return parseWhy(fields);
+    case 'recover':
+      // The cluster checks the options.
+      return { type: 'command', command: { type, options: fields['options'] ?? {} } };
     case 'injectFault':
       return parseFault(fields);
     case 'addMaster':
       return { type: 'command', command: learner === true ? { type, learner } : { type } };
     case 'heal':
     case 'joinToken':
-    case 'recover':
     case 'stop':
       return { type: 'command', command: { type } };
     case 'kill':

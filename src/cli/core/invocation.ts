@@ -2,6 +2,7 @@
 
 import type { FlagValues } from '../../cluster/core/options/row.ts';
 import type { startOptions } from '../../cluster/core/options/table.ts';
+import { type RecoveryOptions } from '../../cluster/core/recovery-report.ts';
 import type { ControlCommand, PlainCommand } from './control.ts';
 import type { DemoRequest } from './demo-command.ts';
 import type { ImageRequest } from './image-commands.ts';
@@ -91,6 +92,7 @@ export type Invocation =
   /** Makes a new cluster of a survivor. `dataDirectory` is null for the cluster of that name. */
   | {
       readonly type: 'recover';
+      readonly options: RecoveryOptions;
       readonly name: string;
       readonly output: OutputFormat;
       readonly dataDirectory: string | null;

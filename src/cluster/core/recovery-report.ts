@@ -1,9 +1,17 @@
-/** What a recovery has done. It is plain data, and is sent as JSON. */
+/** The options of a recovery, and its report. Both are plain data, and are sent as JSON. */
+import { firstFew } from '../../base/first-few.ts';
+
+export interface RecoveryOptions {
+  /** Changes nothing, and only reports what a recovery would keep and lose. */
+  readonly dryRun?: boolean;
+  /** Takes the data of this master, even if others have newer ones or are a majority. */
+  readonly survivor?: string;
+}
 
 export interface RecoveryReport {
   /** The only master of the new cluster. */
   readonly master: string;
-  /** The old master whose log was the newest. */
+  /** The old master whose data are kept. */
   readonly survivor: string;
   /** All masters of the old cluster. They cannot come back. */
   readonly replaced: readonly string[];
@@ -13,15 +21,26 @@ export interface RecoveryReport {
   readonly revision: number;
   /** The folder with the unchanged files of the survivor. Null without a data directory. */
   readonly oldFiles: string | null;
+  /** The keys whose last writes are lost, as far as the logs of the other masters can be read. */
+  readonly lostKeys: readonly string[];
+  /** The masters whose logs are lost, damaged or older copies. They may have had further writes. */
+  readonly unreadable: readonly string[];
+  /** True if nothing was changed. */
+  readonly dryRun: boolean;
   /** The same for people. */
   readonly text: string;
 }
 
 export function recoveryText(facts: Omit<RecoveryReport, 'text'>): string {
-  const { master, survivor, replaced, keptRevision, revision, oldFiles } = facts;
+  const { master, survivor, replaced, keptRevision, revision, oldFiles, lostKeys, unreadable, dryRun } = facts;
   return [
+    ...(dryRun ? ['This is a dry run, and nothing was changed. A recovery does this:'] : []),
     `${master} replaces ${replaced.join(', ')}. It has the data of ${survivor}, up to revision ${keptRevision}.`,
     `Writes that were acknowledged with a higher revision are lost. Revisions continue at ${revision}, and all watches list again.`,
+    lostKeys.length === 0
+      ? 'No other log that can be read has later writes.'
+      : `The last writes of these keys are lost: ${firstFew(lostKeys)}.`,
+    ...(unreadable.length === 0 ? [] : [`The logs of ${unreadable.join(', ')} are not whole, and may have had more.`]),
     ...(oldFiles === null ? [] : [`The old files are kept in ${oldFiles}.`]),
   ].join('\n');
 }
@@ -31,8 +50,7 @@ export interface SavedSnapshot {
   readonly revision: number;
   readonly keys: number;
   /**
-   * Present if no majority of the masters answered: the master whose data were saved. The last writes can be missing,
-   * and so are the keys with a lease.
+   * Present if no majority of the masters answered: the master whose data were saved. The last writes can be missing.
    */
   readonly survivor?: string;
 }

@@ -71,6 +71,7 @@ export function composeCluster(foundation: ClusterFoundation): RunningCluster {
     launcher,
     supervisor,
     clusterId: folder.clusterId,
+    folder,
     random,
     roster,
     designMaster: (name) => {

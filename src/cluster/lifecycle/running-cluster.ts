@@ -37,7 +37,7 @@ import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts'
 import { leadershipOf } from '../reports/leadership.ts';
 import { Reports } from '../reports/reports.ts';
 import { StatusReader } from '../reports/status.ts';
-import type { ReplicaFiles } from '../topology/data-folder.ts';
+import type { DataFolder, ReplicaFiles } from '../topology/data-folder.ts';
 import type { ClusterIdentity } from '../topology/identity.ts';
 import type { MasterDesign } from '../topology/masters.ts';
 import type { MemberList } from '../topology/member-list.ts';
@@ -60,6 +60,7 @@ export interface ClusterParts {
   readonly launcher: Launcher;
   readonly supervisor: ThreadSupervisor;
   readonly clusterId: string;
+  readonly folder: Pick<DataFolder, 'formerQuotaBytes' | 'notes'>;
   /** For the requests of user code. */
   readonly random: Random;
   readonly roster: MemberList;
@@ -271,7 +272,10 @@ export class RunningCluster {
   /** See Cluster.status. */
   async statusWithAdvice(reader: StatusReader = this.status): Promise<ClusterStatus> {
     const status = await reader.status();
-    return { ...status, notes: [...this.refusals.advice(), ...(status.notes ?? [])] };
+    return {
+      ...status,
+      notes: [...this.refusals.advice(), ...(status.notes ?? []), ...(this.parts.folder.notes ?? [])],
+    };
   }
 
   /** See Cluster.access. */

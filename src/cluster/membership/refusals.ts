@@ -8,7 +8,7 @@ import { inSequence, quoted, type Shell } from '../../base/shell-word.ts';
 import { isStoreReport, refusalMessage, type StoreRefusal, stopMessage } from '../../kubernetes/protocol/store.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { LogEntry } from '../../runtime/host/cell.ts';
-import type { Remains } from '../../store/replica/replica-start.ts';
+import { olderCopyReason, type Remains } from '../../store/replica/replica-start.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import type { MemberList } from '../topology/member-list.ts';
 
@@ -71,21 +71,25 @@ export class Refusals {
     const refused = replicas.filter((name) => this.#refused.has(name));
     if (refused.length === 0 || (replicas.length - refused.length) * 2 > replicas.length) return null;
     const damage = refused.map((name) => this.#describe(name)).join('; ');
+    const backup =
+      'restore a backup with `threemaster snapshot restore`, or use a copy of the whole data directory. Both lack the later writes';
     if (replicas.length > 1) {
-      return `too few of the ${replicas.length} masters can start: ${damage}. Put those files back from a copy of the data directory. If this is itself a copy, and the cluster ran while it was made, use \`threemaster snapshot save\` and \`snapshot restore\` instead${this.#recovery(refused.length < replicas.length)}`;
+      return `too few of the ${replicas.length} masters can start: ${damage}. Do not put back older copies of single files or folders. ${this.#recovery()}. If no log is left, ${backup}`;
     }
-    const remedy = `${damage}. Nothing was changed. Put the file back from a copy of the data directory`;
-    const remains = this.#refused.get(refused[0] as string)?.remains ?? null;
+    const { remains = null, reason } = this.#refused.get(refused[0] as string) ?? {};
+    if (reason === olderCopyReason) return `${damage}. Nothing was changed. ${this.#recovery()}`;
+    const remedy = `${damage}. Nothing was changed. You can ${backup}`;
     if (remains === null) return remedy;
     // A first start that fails keeps no options.
     const folder = this.#dataDirectory === null ? '' : ` --data-dir ${quoted(this.#dataDirectory, this.#shell)}`;
     const command = `threemaster start --name ${this.#cluster} --cut-damaged-log${folder}`;
-    return `${remedy}, or go on with what can be saved (${extentOf(remains)}): ${command}`;
+    return `${remedy}. Or go on with what can be saved (${extentOf(remains)}): ${command}`;
   }
 
-  #recovery(hasSurvivor: boolean): string {
-    if (!hasSurvivor || this.#dataDirectory === null) return '';
-    return `. If the files are lost for good, stop the cluster and use: threemaster recover --data-dir ${quoted(this.#dataDirectory, this.#shell)}`;
+  #recovery(): string {
+    const start = 'To go on with the newest log that is left,';
+    if (this.#dataDirectory === null) return `${start} use: threemaster recover --name ${this.#cluster}`;
+    return `${start} stop the cluster and use \`threemaster recover --data-dir ${quoted(this.#dataDirectory, this.#shell)}\``;
   }
 
   /** Returns a text for each replica that does not start. It says what the user can do. */

@@ -246,7 +246,11 @@ interface Derived {
 
 export type CheckedOptions = Omit<WithDefaults, keyof Derived | 'simulated'> & Derived;
 
-type StoreOptions = Partial<ReplicaSettings> & { readonly historyMs?: number };
+type StoreOptions = Partial<ReplicaSettings> & {
+  readonly historyMs?: number;
+  /** The quota with which a version up to 0.3.0 wrote the data directory. Default: inferred; see docs/data.md. */
+  readonly formerQuotaBytes?: number;
+};
 
 /** Fills in defaults. Throws ClusterOptionsError for anything that is not allowed. */
 export function checkOptions(options: ClusterOptions, os: OperatingSystem | null): CheckedOptions {

@@ -1,31 +1,65 @@
 /** Recovers a cluster that has lost its majority, while it runs. */
-import type { RecoveryReport } from '../core/recovery-report.ts';
+import type { RecoveryOptions, RecoveryReport } from '../core/recovery-report.ts';
 import type { RunningCluster } from '../lifecycle/running-cluster.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { storePath } from '../topology/names.ts';
 import type { ThreadDesign } from '../topology/topology.ts';
 import { RecoveryError } from './recovery-error.ts';
-import { replaceMasters } from './survivor.ts';
+import { readLogs } from './stored-logs.ts';
+import {
+  inheritPorts,
+  type OldCluster,
+  planRecovery,
+  type RecoveryPlan,
+  refuseIfStartable,
+  replaceMasters,
+  reportRecovery,
+} from './survivor.ts';
 
 /** See Cluster.recover. */
-export async function recoverRunning(cluster: RunningCluster): Promise<RecoveryReport> {
+export async function recoverRunning(
+  cluster: RunningCluster,
+  { dryRun = false, survivor }: RecoveryOptions,
+): Promise<RecoveryReport> {
   const { options, roster, fabric } = cluster.parts;
   if (options.etcd !== null) throw new ClusterOptionsError('the data are in an etcd: recover that with its own tools');
   const report = await cluster.masters.inTurn(async () => {
     const former = roster.record.masters.map(({ name }) => name);
-    const committed = await endOldCluster(cluster);
+    const candidates = survivor === undefined ? await findSurvivors(cluster) : [survivor];
+    // Any refusal comes before the first master is ended.
+    const preview = await plan(cluster, candidates);
+    if (dryRun) return reportRecovery(preview, true);
+    const committed = reportRecovery(await endOldCluster(cluster, candidates), false);
+    cluster.reports.log('masters', 'warn', committed.text, {});
     await startNewCluster(cluster, committed.master, former);
     for (const name of former) cluster.reports.emit({ type: 'masterRemoved', wallMs: fabric.wallMs(), name });
     cluster.reports.emit({ type: 'masterAdded', wallMs: fabric.wallMs(), name: committed.master });
     return committed;
   });
-  await cluster.status.withoutNodes().untilReady(() => {});
+  if (!dryRun) await cluster.status.withoutNodes().untilReady(() => {});
   return report;
 }
 
-/** Ends the old masters, and replaces them in the roster. If that fails, starts the survivors again. */
-async function endOldCluster({ parts, status, faults, reports }: RunningCluster): Promise<RecoveryReport> {
-  const { options, roster, launcher, clusterId, replicaFiles: files, designMaster } = parts;
+function oldCluster({ parts: { roster, clusterId, replicaFiles, options, folder } }: RunningCluster): OldCluster {
+  const hasDataDirectory = options.dataDirectory !== null;
+  return { roster, clusterId, files: replicaFiles, hasDataDirectory, formerQuotaBytes: folder.formerQuotaBytes };
+}
+
+async function plan(cluster: RunningCluster, candidates: readonly string[]): Promise<RecoveryPlan> {
+  const old = oldCluster(cluster);
+  return planRecovery(old, await readLogs(old.files, old.clusterId, old.roster.replicas()), candidates);
+}
+
+/** Returns the masters whose replicas were started and not killed. They can be paused. */
+function livingMasters({ parts: { roster, launcher }, faults }: RunningCluster): string[] {
+  return roster
+    .replicas()
+    .filter((name) => launcher.holds(storePath(name)) && faults.downParts(storePath(name)).length === 0);
+}
+
+/** Resolves with the masters that run, and then those that are paused. If none runs: with all masters. */
+async function findSurvivors(cluster: RunningCluster): Promise<readonly string[]> {
+  const { status, parts } = cluster;
   const { names: survivors, areMajority } = await status.survivors(await status.storeStatuses());
   if (areMajority) {
     throw new RecoveryError(
@@ -33,30 +67,33 @@ async function endOldCluster({ parts, status, faults, reports }: RunningCluster)
       `there is nothing to recover: a majority of the masters runs (${survivors.join(', ')}). If they cannot reach each other, heal the network`,
     );
   }
+  if (survivors.length > 0) return [...new Set([...survivors, ...livingMasters(cluster)])];
+  refuseIfStartable(await readLogs(parts.replicaFiles, parts.clusterId, parts.roster.replicas()));
+  return parts.roster.replicas();
+}
+
+/** Ends the old masters, and replaces them in the roster. If that fails, starts those again that it has ended. */
+async function endOldCluster(cluster: RunningCluster, candidates: readonly string[]): Promise<RecoveryPlan> {
+  const { faults, parts } = cluster;
+  const { roster, launcher, designMaster, identity } = parts;
+  const living = livingMasters(cluster);
   const old = roster.replicas().filter((name) => launcher.holds(storePath(name)));
   let planned: readonly ThreadDesign[] = [];
   // A majority that came back now would acknowledge writes that the new cluster lacks.
   for (const name of old) faults.retiring.add(name);
   try {
     for (const name of old) await faults.kill(name);
-    const report = await replaceMasters({
-      roster,
-      clusterId,
-      files,
-      candidates: survivors.length > 0 ? survivors : old,
-      dataDirectory: options.dataDirectory,
-      quotaBytes: options.store.quotaBytes,
-      beforeCommit: (master) => {
-        planned = Object.values(designMaster(master)).flat();
-        for (const design of planned) launcher.plan(design);
-      },
+    const final = await plan(cluster, candidates);
+    await replaceMasters(oldCluster(cluster), final, () => {
+      if (identity !== null) inheritPorts(identity.ports, final);
+      planned = Object.values(designMaster(final.facts.master)).flat();
+      for (const design of planned) launcher.plan(design);
     });
-    reports.log('masters', 'warn', report.text, {});
-    return report;
+    return final;
   } catch (error) {
     faults.retiring.clear();
     await launcher.removeDesigns(planned);
-    for (const name of survivors) await faults.restart(name);
+    for (const name of living) await faults.restart(name);
     throw error;
   } finally {
     faults.retiring.clear();

@@ -10,7 +10,7 @@ import { builtInSchemas } from '../../kubernetes/kinds/decoding/schema.ts';
 import { defaultEtcdPrefix, KeySpace } from '../../store/etcd/client/key-space.ts';
 import { ownerKey, readOwner } from '../../store/etcd/client/suitability.ts';
 import type { KeyValue } from '../../store/mvcc/key-value.ts';
-import { electionKeys } from '../topology/names.ts';
+import { isElectionOfMasters } from '../topology/names.ts';
 
 export interface RestoredKeys {
   readonly keyValues: readonly KeyValue[];
@@ -40,11 +40,6 @@ export function restoredKeys(saved: readonly KeyValue[], prefix: string): Restor
         );
   const clusterId = owner === undefined ? null : (readOwner(owner.value)?.clusterId ?? null);
   return { keyValues: keyValues.filter(({ key }) => !isElectionOfMasters(key)), clusterId, leftOut };
-}
-
-/** A new cluster does without these keys: their holders have ended, so nobody has to wait for their leases. */
-export function isElectionOfMasters(key: string): boolean {
-  return key === electionKeys.controllers || key === electionKeys.scheduler;
 }
 
 /** Returns whether an object has a key that only the masters give it. */

@@ -5,109 +5,110 @@
  * the roster commits the recovery: before it, the old cluster is unchanged, and after it, no old master is a member.
  */
 
-import type { KeyValue, Revision } from '../../store/mvcc/key-value.ts';
+import { assert, must } from '../../base/assert.ts';
 import { membershipOf } from '../../store/raft/membership.ts';
-import type { Term } from '../../store/raft/message.ts';
-import { restoredLog, revisionBump } from '../../store/replica/bootstrap-log.ts';
+import { type InheritedState, restoredLog, revisionBump } from '../../store/replica/bootstrap-log.ts';
 import { areMajority } from '../../store/replica/member-plan.ts';
-import { defaultReplicaSettings } from '../../store/replica/replica-options.ts';
-import {
-  committedMembership,
-  finalState,
-  isNewer,
-  readSurvivingLog,
-  type SurvivingLog,
-} from '../../store/replica/surviving-log.ts';
-import type { RecoveryReport } from '../core/recovery-report.ts';
-import { recoveryText } from '../core/recovery-report.ts';
+import { recoverState } from '../../store/replica/recovered-state.ts';
+import { committedMembership, forgetfulMajority, newestLog } from '../../store/replica/surviving-log.ts';
+import { type RecoveryReport, recoveryText } from '../core/recovery-report.ts';
 import type { ReplicaFiles } from '../topology/data-folder.ts';
-import type { MemberList } from '../topology/member-list.ts';
-import { electionKeys, replicaIdOf } from '../topology/names.ts';
+import { type MemberList, masterName } from '../topology/member-list.ts';
+import { etcdPath, gatewayPath, isElectionOfMasters, replicaIdOf } from '../topology/names.ts';
 import { RecoveryError } from './recovery-error.ts';
+import type { StoredLogs } from './stored-logs.ts';
 
-export interface RecoverySources {
+export interface OldCluster {
   readonly roster: MemberList;
   readonly clusterId: string;
   readonly files: ReplicaFiles;
-  /** The masters whose data may be used. No replica may run. */
-  readonly candidates: readonly string[];
-  readonly dataDirectory: string | null;
-  readonly quotaBytes?: number | undefined;
-  /** Called with the name of the new master, right before it becomes the only member. */
-  readonly beforeCommit?: (master: string) => void;
+  readonly hasDataDirectory: boolean;
+  readonly formerQuotaBytes: number | undefined;
 }
 
-/** Rejects with RecoveryError, and changes nothing, if a majority of the candidates has a log, or none has. */
-export async function replaceMasters(sources: RecoverySources): Promise<RecoveryReport> {
-  const { roster, clusterId, files, dataDirectory, quotaBytes = defaultReplicaSettings.quotaBytes } = sources;
-  const replaced = roster.replicas();
-  const { survivor, newest, term } = await chooseSurvivor(sources);
-  const state = finalState(newest, quotaBytes);
-  // The old masters have ended, so nobody has to wait for their leases.
-  const held: readonly string[] = Object.values(electionKeys);
-  const keyValues = state.keyValues.filter(({ key }) => !held.includes(key)).map(asNewest);
-  const master = await roster.reserve();
-  const replica = replicaIdOf(master);
-  await files.write(
-    master,
-    restoredLog({ clusterId, replica }, membershipOf([replica]), { ...state, keyValues, term }),
+export interface RecoveryPlan {
+  readonly state: InheritedState;
+  readonly facts: Omit<RecoveryReport, 'dryRun' | 'text'>;
+}
+
+/** Throws RecoveryError if the masters could start from their logs. */
+export function refuseIfStartable({ logs }: StoredLogs): void {
+  const all = [...logs.values()];
+  if (all.length === 0 || forgetfulMajority(all).length > 0) return;
+  const whole = [...logs].flatMap(([name, { isRolledBack }]) => (isRolledBack ? [] : [name]));
+  if (!areMajority(whole.map(replicaIdOf), committedMembership(newestLog(all)))) return;
+  throw new RecoveryError(
+    'hasQuorum',
+    `there is nothing to recover: a majority of the masters has its log (${whole.join(', ')}). Start or resume them, and no write is lost`,
   );
-  sources.beforeCommit?.(master);
-  await roster.replaceAll(master);
-  const facts = {
-    master,
-    survivor,
-    replaced,
-    keptRevision: state.revision,
-    revision: state.revision + revisionBump,
-    oldFiles: dataDirectory === null ? null : files.folder(survivor),
-  };
-  return { ...facts, text: recoveryText(facts) };
 }
 
 /**
- * Moves the last change of a key behind all revisions of the old cluster, but before the first of the new one. Clients
- * may hold a later version that is lost, and would take the surviving one for outdated.
+ * Plans with the newest log of the candidates; of equal ones, with the first. Throws RecoveryError if they have none.
  */
-function asNewest(keyValue: KeyValue): KeyValue {
-  return { ...keyValue, modRevision: (keyValue.modRevision + revisionBump - 1) as Revision };
-}
-
-interface Choice {
-  readonly survivor: string;
-  readonly newest: SurvivingLog;
-  /** The highest term in any log. */
-  readonly term: Term;
-}
-
-async function chooseSurvivor({ roster, clusterId, files, candidates }: RecoverySources): Promise<Choice> {
-  let best: Omit<Choice, 'term'> | null = null;
-  let term = 0 as Term;
-  const usable: string[] = [];
-  const problems: string[] = [];
-  for (const name of roster.replicas()) {
-    const owner = { clusterId, replica: replicaIdOf(name) };
-    const found = await files.read(name).then(
-      (content) => readSurvivingLog(owner, content),
-      ({ message }: Error) => `the log cannot be read: ${message}`,
-    );
-    if (typeof found !== 'string') term = Math.max(term, found.log.hardState.term) as Term;
-    if (!candidates.includes(name)) continue;
-    if (typeof found === 'string') problems.push(`${name}: ${found}`);
-    else {
-      usable.push(name);
-      if (best === null || isNewer(found, best.newest)) best = { survivor: name, newest: found };
-    }
-  }
-  if (best === null) {
-    const remedy = 'Nothing was changed. Use a backup: `threemaster snapshot restore`';
-    throw new RecoveryError('noSurvivor', `no master has a log to recover from (${problems.join('; ')}). ${remedy}`);
-  }
-  if (areMajority(usable.map(replicaIdOf), committedMembership(best.newest))) {
+export function planRecovery(
+  old: OldCluster,
+  { logs, problems }: StoredLogs,
+  candidates: readonly string[],
+): RecoveryPlan {
+  const { roster, files, hasDataDirectory, formerQuotaBytes } = old;
+  const usable = candidates.flatMap((name) => logs.get(name) ?? []);
+  if (usable.length === 0) {
+    const reasons = candidates.map((name) => `${name}: ${problems.get(name) ?? 'there is no such master'}`);
+    const remedy =
+      logs.size === 0
+        ? 'Use a backup: `threemaster snapshot restore`'
+        : `Name one of these as the survivor: ${[...logs.keys()].join(', ')}`;
     throw new RecoveryError(
-      'hasQuorum',
-      `there is nothing to recover: a majority of the masters has its log (${usable.join(', ')}). Start them, and no write is lost`,
+      'noSurvivor',
+      `no survivor has a log to recover from (${reasons.join('; ')}). Nothing was changed. ${remedy}`,
     );
   }
-  return { ...best, term };
+  const newest = newestLog(usable);
+  const survivor = must(
+    candidates.find((name) => logs.get(name) === newest),
+    'a log has a master',
+  );
+  const { state, keptRevision, lostKeys } = recoverState(newest, [...logs.values()], formerQuotaBytes);
+  return {
+    state: { ...state, keyValues: state.keyValues.filter(({ key }) => !isElectionOfMasters(key)) },
+    facts: {
+      master: masterName(roster.record.next),
+      survivor,
+      replaced: roster.replicas(),
+      keptRevision,
+      revision: state.revision + revisionBump,
+      oldFiles: hasDataDirectory ? files.folder(survivor) : null,
+      lostKeys: lostKeys.filter((key) => !isElectionOfMasters(key)),
+      unreadable: [...problems.keys(), ...[...logs].flatMap(([name, log]) => (log.isRolledBack ? [name] : []))],
+    },
+  };
+}
+
+export function reportRecovery({ facts }: RecoveryPlan, dryRun: boolean): RecoveryReport {
+  return { ...facts, dryRun, text: recoveryText({ ...facts, dryRun }) };
+}
+
+/**
+ * Carries out a plan. No replica may run. `beforeCommit` is called right before the new master becomes the only one.
+ */
+export async function replaceMasters(
+  { roster, clusterId, files }: OldCluster,
+  { state, facts }: RecoveryPlan,
+  beforeCommit: () => void | Promise<void>,
+): Promise<void> {
+  const master = await roster.reserve();
+  assert(master === facts.master, 'no master has joined since the plan', { master });
+  const replica = replicaIdOf(master);
+  await files.write(master, restoredLog({ clusterId, replica }, membershipOf([replica]), state));
+  await beforeCommit();
+  await roster.replaceAll(master);
+}
+
+/** Gives the new master the ports of the survivor, so that its clients find it. */
+export function inheritPorts(ports: Record<string, number>, { facts: { master, survivor } }: RecoveryPlan): void {
+  for (const pathOf of [gatewayPath, etcdPath]) {
+    const port = ports[pathOf(survivor)];
+    if (port !== undefined) ports[pathOf(master)] = port;
+  }
 }

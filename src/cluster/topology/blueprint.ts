@@ -17,6 +17,8 @@ export interface BlueprintOptions {
   readonly dataFolder: string;
   /** The replicas have logs from an earlier run. */
   readonly isExisting: boolean;
+  /** See DataFolder. */
+  readonly formerQuotaBytes?: number | undefined;
   readonly ownThread: string;
   /** Null in simulation, which has no HTTP server. */
   readonly identity: ClusterIdentity | null;

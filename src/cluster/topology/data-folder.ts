@@ -14,6 +14,10 @@ export interface DataFolder {
   readonly isExisting: boolean;
   /** How often the cluster was started, including this time. */
   readonly starts: number;
+  /** The quota for entries of the logs that record none; see src/store/replica/former-quota.ts. */
+  readonly formerQuotaBytes?: number | undefined;
+  /** Facts about the data that the user must hear of. */
+  readonly notes?: readonly string[];
   /**
    * Makes the logs of a new cluster and records that it is founded. The cluster must not serve before this resolves.
    */

@@ -78,6 +78,7 @@ function storeThread(blueprint: BlueprintOptions, master: string): ThreadDesign 
     cutsDamage: options.cutDamagedLog && start === 'first',
     retentionMs: options.store.historyMs ?? historyMs,
     settings: options.store,
+    ...(blueprint.formerQuotaBytes === undefined ? {} : { formerQuotaBytes: blueprint.formerQuotaBytes }),
   });
   return {
     name: storePath(master),

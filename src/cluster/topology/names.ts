@@ -87,3 +87,8 @@ export function etcdPath(master: string): ActorRef<EtcdProtocol> {
 export function replicaIdOf(master: string): ReplicaId {
   return (Number(master.slice('master-'.length)) + 1) as ReplicaId;
 }
+
+/** A restore or a recovery leaves these keys out: their holders have ended, so nobody has to wait for their leases. */
+export function isElectionOfMasters(key: string): boolean {
+  return key === electionKeys.controllers || key === electionKeys.scheduler;
+}

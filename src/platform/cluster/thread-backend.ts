@@ -16,6 +16,7 @@ import type { EtcdClaim } from '../data-directory/etcd-claim.ts';
 import { openEtcdAccess } from '../data-directory/etcd-files.ts';
 import type { EtcdHold } from '../data-directory/etcd-hold.ts';
 import { certificateKeyOf, saveIdentity } from '../data-directory/identity.ts';
+import { checkLogs } from '../data-directory/log-checks.ts';
 import { replicaFilesIn } from '../data-directory/replica-files.ts';
 import { isNoSpace } from '../io/disk/no-space.ts';
 import { machineResolver } from '../io/names/machine-resolver.ts';
@@ -129,7 +130,10 @@ async function openDataFolder(options: CheckedOptions, claim: EtcdClaim | null):
     const elsewhere = claim === null ? null : { place, owner: await claim.examine() };
     return await (dataDirectory === null
       ? temporaryFolder(name, elsewhere)
-      : persistentFolder(dataDirectory, elsewhere));
+      : persistentFolder(dataDirectory, {
+          etcd: elsewhere,
+          checkLogs: (stored) => checkLogs(dataDirectory, stored, options),
+        }));
   } catch (error) {
     claim?.close();
     throw error;

@@ -7,6 +7,8 @@
  *   lock            names the process that uses the folder; lock.held is locked by it (process-lock.ts)
  *   reserve         space for the files above, so that a cluster can start on a full disk
  *   master-N/       the log of a replica; removed when that master leaves, but kept when a recovery replaces it
+ *   watermark.ID    how far the log of a replica has come, to notice an older copy of its folder
+ *   before-upgrade/ a copy from before the first start of this version, if its quota was in doubt (log-checks.ts)
  *   nodes/          the files of real programs in pods; removed at the next start
  *   volumes/        persistent volumes of real programs
  *   registry/       images that were pushed to the cluster's own registry
@@ -21,6 +23,7 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { chmod, mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { must } from '../../base/assert.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import {
   type DataFolder,
@@ -39,6 +42,7 @@ import { removeTree } from '../system/files.ts';
 import { servedMembership, writeBootstrapLogs } from './bootstrap.ts';
 import { readKept, writeKept } from './kept-file.ts';
 import { lockFolder } from './process-lock.ts';
+import { watermarkPath } from './replica-files.ts';
 import { makeTemporaryFolder, removeTemporaryFolder } from './temporary-folders.ts';
 
 interface ClusterFile {
@@ -52,6 +56,28 @@ interface ClusterFile {
   readonly store?: 'etcd';
   /** The inode of the data directory, by which a copy of it is recognized. Absent in files of earlier versions. */
   readonly inode?: number;
+  /** The quota for entries that record none. Null: the logs never had such entries. Absent: not chosen yet. */
+  readonly formerQuotaBytes?: number | null | undefined;
+}
+
+/** A founded cluster, as `cluster.json` describes it. */
+export interface StoredCluster extends Pick<ClusterFile, 'clusterId' | 'formerQuotaBytes'> {
+  readonly roster: MemberListRecord;
+}
+
+export interface LogVerdict {
+  readonly formerQuotaBytes: number;
+  /** The quota was chosen now, and must be recorded. */
+  readonly isFinal: boolean;
+  readonly notes: readonly string[];
+}
+
+export interface FolderOptions {
+  readonly etcd?: DataElsewhere | null;
+  /** The id of the cluster if the folder has none. */
+  readonly newId?: string | undefined;
+  /** Is called for an existing cluster with a store of its own, before the start is recorded. */
+  readonly checkLogs?: (cluster: StoredCluster) => Promise<LogVerdict>;
 }
 
 /** The etcd that has the data of the cluster, and the cluster whose data it has. */
@@ -64,11 +90,14 @@ export interface DataElsewhere {
 const clusterFileName = 'cluster.json';
 const reserveName = 'reserve';
 const reserveBytes = 256 * 1024;
-const replicaFolder = /^master-\d+$/;
+export const upgradeCopyFolder = 'before-upgrade';
+export const replicaFolder = /^master-\d+$/;
+const replicaFile = /^(master-|watermark\.)\d+$/;
 /** Files of this module, and temporary files that a killed process may have left. */
-const ownFile = /^(cluster\.json|identity\.json|kubeconfig|lock|reserve)(\..*)?$/;
+const ownFile = /^(cluster\.json|identity\.json|kubeconfig|lock|reserve|watermark)(\..*)?$/;
 
 const ownFolders: ReadonlySet<string> = new Set([
+  upgradeCopyFolder,
   nodesFolder,
   volumesFolder,
   registryFolder,
@@ -96,20 +125,12 @@ export async function temporaryFolder(name: string, etcd: DataElsewhere | null =
 }
 
 /**
- * Opens a data directory. `newId` is the id of the cluster if the folder has none. Throws ClusterOptionsError if
- * another process uses it, or if it has logs but no cluster.json.
+ * Opens a data directory. Throws ClusterOptionsError if another process uses it, or if it has logs but no cluster.json.
  */
-export async function persistentFolder(
-  path: string,
-  etcd: DataElsewhere | null = null,
-  newId: string = randomUUID(),
-): Promise<DataFolder> {
+export async function persistentFolder(path: string, options: FolderOptions = {}): Promise<DataFolder> {
+  const { etcd = null, newId = randomUUID(), checkLogs } = options;
   await mkdir(path, { recursive: true, mode: 0o700 });
-  const outcome = await lockFolder(path);
-  if (outcome.type === 'taken') {
-    throw new ClusterOptionsError(`the data directory ${path} is in use by ${outcome.holder}; ${outcome.remedy}`);
-  }
-  const { lock } = outcome;
+  const lock = await mustLock(path);
   try {
     await rm(join(path, reserveName), { force: true });
     const written = await readCluster(path);
@@ -125,14 +146,19 @@ export async function persistentFolder(
     const { ino: inode } = await stat(path);
     if (isExisting && known.inode !== undefined && known.inode !== inode) await acceptCopy(path, rosterOf(known));
     if (isExisting) checkStore(path, known, etcd);
+    const verdict = isExisting && etcd === null ? await checkLogs?.({ ...known, roster: rosterOf(known) }) : undefined;
+    const formerQuotaBytes = verdict?.isFinal ? verdict.formerQuotaBytes : isExisting ? known.formerQuotaBytes : null;
     for (const name of [...ownFolders, ...replicas]) await closeToOthers(join(path, name));
     await removeTree(join(path, nodesFolder));
-    if (!isExisting) for (const name of replicas) await rm(join(path, name), { recursive: true });
+    if (!isExisting)
+      for (const name of await readdir(path)) if (replicaFile.test(name)) await removeTree(join(path, name));
     const clusterId = (isExisting ? null : etcd?.owner?.clusterId) ?? known?.clusterId ?? newId;
     const store = etcd === null ? {} : ({ store: 'etcd' } as const);
     const starts = isExisting ? (known.starts ?? 1) + 1 : 1;
+    const save = (masters: ClusterFile['masters']): Promise<void> =>
+      writeCluster(path, { clusterId, masters, isFounded: true, starts, ...store, inode, formerQuotaBytes });
     if (known === null) await writeCluster(path, { clusterId, masters: 0, isFounded: false });
-    else if (isExisting) await writeCluster(path, { ...known, starts, ...store, inode });
+    else if (isExisting) await save(known.masters);
     return {
       path,
       clusterId,
@@ -141,11 +167,15 @@ export async function persistentFolder(
       starts,
       found: async (masters, membership) => {
         if (etcd === null) await writeBootstrapLogs(path, clusterId, membership);
-        await writeCluster(path, { clusterId, masters, isFounded: true, starts, ...store, inode });
+        await save(masters);
       },
       keepReserve: () => writeReserve(join(path, reserveName)),
-      saveRoster: (masters) => writeCluster(path, { clusterId, masters, isFounded: true, starts, ...store, inode }),
-      eraseReplica: (master) => removeTree(join(path, master)),
+      formerQuotaBytes: verdict?.formerQuotaBytes,
+      notes: verdict?.notes ?? [],
+      saveRoster: save,
+      eraseReplica: async (master) => {
+        for (const file of [join(path, master), watermarkPath(path, master)]) await removeTree(file);
+      },
       cleanUp: () => lock.release(),
     };
   } catch (error) {
@@ -155,6 +185,31 @@ export async function persistentFolder(
   }
 }
 
+/** Locks the data directory of a founded cluster during `use`. Changes nothing itself. */
+export async function withStoppedCluster<Result>(
+  path: string,
+  use: (cluster: StoredCluster & Pick<DataFolder, 'saveRoster'>) => Promise<Result>,
+): Promise<Result> {
+  const lock = await mustLock(path);
+  try {
+    const known = must(await readCluster(path), 'the folder has a cluster');
+    checkStore(path, known, null);
+    return await use({
+      ...known,
+      roster: rosterOf(known),
+      saveRoster: (masters) => writeCluster(path, { ...known, masters }),
+    });
+  } finally {
+    await lock.release();
+  }
+}
+
+async function mustLock(path: string): Promise<{ release(): Promise<void> }> {
+  const outcome = await lockFolder(path);
+  if (outcome.type !== 'taken') return outcome.lock;
+  throw new ClusterOptionsError(`the data directory ${path} is in use by ${outcome.holder}; ${outcome.remedy}`);
+}
+
 /**
  * Lets a cluster start from a copy of its data directory that was made while it ran. The log of a single master is
  * whole up to the time at which it was copied, but the lengths of its segments were copied later. Several masters need
@@ -162,7 +217,8 @@ export async function persistentFolder(
  */
 async function acceptCopy(path: string, { masters }: MemberListRecord): Promise<void> {
   const [only, ...others] = masters.map(({ name }) => name);
-  if (only !== undefined && others.length === 0) await rm(join(path, only, segmentLengthsFile), { force: true });
+  if (only === undefined || others.length > 0) return;
+  for (const file of [join(path, only, segmentLengthsFile), watermarkPath(path, only)]) await rm(file, { force: true });
 }
 
 /** Throws ClusterOptionsError if the data of the cluster in this folder are not where the options say. */

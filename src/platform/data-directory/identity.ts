@@ -59,11 +59,7 @@ export async function loadIdentity(
   address?: string,
 ): Promise<ClusterIdentity> {
   const path = join(folder, fileName);
-  const kept = await readKept<ClusterIdentity | KeptIdentity>({
-    path,
-    fields: ['certificates', 'adminToken', 'ports'],
-    remedy: `Put it back from a copy of the data directory, or ${renewal}`,
-  });
+  const kept = await readIdentity(path);
   if (kept !== null) checkCertificates(path, kept.certificates);
   if (kept !== null && 'tokenKey' in kept && 'frontProxy' in kept && hasKeyIdentifier(kept.certificates.authority))
     return kept;
@@ -71,6 +67,23 @@ export async function loadIdentity(
   const identity = kept === null ? await makeIdentity(address) : await completed(kept);
   await saveIdentity(folder, identity);
   return identity;
+}
+
+function readIdentity(path: string): Promise<ClusterIdentity | KeptIdentity | null> {
+  return readKept({
+    path,
+    fields: ['certificates', 'adminToken', 'ports'],
+    remedy: `Put it back from a copy of the data directory, or ${renewal}`,
+  });
+}
+
+/** Changes the saved ports of a cluster that does not run, if it has any. */
+export async function changePorts(folder: string, change: (ports: ClusterIdentity['ports']) => void): Promise<void> {
+  const path = join(folder, fileName);
+  const kept = await readIdentity(path);
+  if (kept === null) return;
+  change(kept.ports);
+  await writeKept(path, kept);
 }
 
 /**

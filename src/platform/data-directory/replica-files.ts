@@ -2,8 +2,9 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ReplicaFiles } from '../../cluster/topology/data-folder.ts';
+import { replicaIdOf } from '../../cluster/topology/names.ts';
 import { readDirectory } from '../../store/replica/disk-plan.ts';
-import { segmentLengthsFile } from '../../store/replica/segment-lengths.ts';
+import { segmentLengthsFile, watermarkFile } from '../../store/replica/segment-lengths.ts';
 import { syncFolder } from '../io/disk/sync-folder.ts';
 import { writeLog } from './bootstrap.ts';
 
@@ -11,7 +12,7 @@ import { writeLog } from './bootstrap.ts';
 export function replicaFilesIn(path: string): ReplicaFiles {
   return {
     folder: (master) => join(path, master),
-    read: (master) => readLogFiles(join(path, master)),
+    read: (master) => readLogFiles(path, master),
     write: async (master, writes) => {
       await writeLog(join(path, master), writes);
       await syncFolder(path);
@@ -19,7 +20,13 @@ export function replicaFilesIn(path: string): ReplicaFiles {
   };
 }
 
-async function readLogFiles(folder: string): Promise<ReadonlyMap<string, Uint8Array>> {
+export function watermarkPath(path: string, master: string): string {
+  return join(path, master, watermarkFile(replicaIdOf(master)));
+}
+
+async function readLogFiles(path: string, master: string): Promise<ReadonlyMap<string, Uint8Array>> {
+  const folder = join(path, master);
+  const watermark = await readFile(watermarkPath(path, master)).catch(() => new Uint8Array());
   const names = await readdir(folder).catch((error: NodeJS.ErrnoException): string[] => {
     if (error.code === 'ENOENT') return [];
     throw error;
@@ -27,7 +34,7 @@ async function readLogFiles(folder: string): Promise<ReadonlyMap<string, Uint8Ar
   const { segments, snapshots } = readDirectory(names);
   // The lengths come first, because a thread that was just killed may still be writing.
   const lengths = names.filter((name) => name === segmentLengthsFile);
-  const files = new Map<string, Uint8Array>();
+  const files = new Map<string, Uint8Array>([[watermarkFile(replicaIdOf(master)), watermark]]);
   for (const name of [...lengths, ...[...segments, ...snapshots].map(({ file }) => file)]) {
     files.set(name, await readFile(join(folder, name)));
   }

@@ -47,6 +47,8 @@ export interface Remains {
   readonly lostEntries: number;
 }
 
+export const olderCopyReason = 'the folder is an older copy, which lacks later writes';
+
 const lostLog: Refusal = {
   type: 'refused',
   file: null,

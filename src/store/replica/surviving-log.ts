@@ -1,26 +1,29 @@
 /**
- * Reads the files of a replica that has outlived the majority of its cluster, so that a new cluster can begin with its
- * data. Changes no file. Follows `--force-new-cluster` of etcd, but keeps the entries that are not known to be
- * committed: a follower learns of a commit only after the write was acknowledged.
+ * Reads the files of replicas that do not run, and compares their logs. Changes no file.
  */
 import { must } from '../../base/assert.ts';
+import { emptyBytes } from '../../base/bytes.ts';
 import { everyKey } from '../mvcc/key-range.ts';
 import type { KeyValue } from '../mvcc/key-value.ts';
 import { changeMembership } from '../raft/membership.ts';
 import { decodeMembershipChange } from '../raft/membership-change.ts';
-import type { Membership } from '../raft/message.ts';
-import type { InheritedState } from './bootstrap-log.ts';
+import type { Membership, ReplicaId } from '../raft/message.ts';
+import { type Backup } from './backup.ts';
 import { readDirectory, snapshotFile } from './disk-plan.ts';
 import { type LogOwner, type RecoveredLog, recoverLog } from './log-replay.ts';
+import { areMajority } from './member-plan.ts';
 import { decideStart } from './replica-start.ts';
-import { decodeSegmentLengths, segmentLengthsFile } from './segment-lengths.ts';
+import { decodeSegmentLengths, isRolledBack, segmentLengthsFile, watermarkFile } from './segment-lengths.ts';
 import { StateMachine } from './state-machine.ts';
-import { importState, type StateImport } from './state-snapshot.ts';
+import { importState } from './state-snapshot.ts';
 
 export interface SurvivingLog {
   readonly log: RecoveredLog;
-  /** The state at the beginning of the log, or null for an empty store. */
-  readonly state: StateImport | null;
+  readonly replica: ReplicaId;
+  /** The file of the state at the beginning of the log, or null for an empty store. */
+  readonly state: Uint8Array | null;
+  /** The folder is an older copy. Its data are right, but the replica has forgotten later promises. */
+  readonly isRolledBack: boolean;
 }
 
 /** Returns the log in the files of a replica, or the reason why they have none that can be used. */
@@ -34,10 +37,10 @@ export function readSurvivingLog(owner: LogOwner, files: ReadonlyMap<string, Uin
   if (decision.type === 'refused') return decision.reason;
   if (decision.type !== 'recover' || decision.log.snapshot.index === 0) return 'it has not received the data yet';
   const { log, needsFile } = decision;
-  if (!needsFile) return { log, state: null };
-  const bytes = files.get(snapshotFile(log.snapshot));
-  const state = bytes === undefined ? null : importState(log.snapshot, [bytes]);
-  return state === null ? 'its snapshot is lost or damaged' : { log, state };
+  const state = needsFile ? (files.get(snapshotFile(log.snapshot)) ?? emptyBytes) : null;
+  if (state !== null && importState(log.snapshot, [state]) === null) return 'its snapshot is lost or damaged';
+  const watermark = decodeSegmentLengths(files.get(watermarkFile(owner.replica)) ?? null);
+  return { log, replica: owner.replica, state, isRolledBack: isRolledBack(log.segments, watermark) };
 }
 
 /** Returns whether a log is more up to date than another one, by the rule of Raft's elections. */
@@ -45,6 +48,11 @@ export function isNewer({ log: one }: SurvivingLog, { log: other }: SurvivingLog
   const last = one.entries.at(-1) ?? one.snapshot;
   const otherLast = other.entries.at(-1) ?? other.snapshot;
   return last.term === otherLast.term ? last.index > otherLast.index : last.term > otherLast.term;
+}
+
+/** Returns the most up to date of at least one log. Of equal ones, it is the first. */
+export function newestLog(logs: readonly SurvivingLog[]): SurvivingLog {
+  return logs.reduce((newest, log) => (isNewer(log, newest) ? log : newest));
 }
 
 /** Returns the members after the last entry that is known to be committed. */
@@ -58,11 +66,39 @@ export function committedMembership({ log }: SurvivingLog): Membership {
   return membership;
 }
 
-/** Applies all entries, and returns the keys and leases. Call it once for a log. */
-export function finalState({ log, state }: SurvivingLog, quotaBytes: number): Omit<InheritedState, 'term'> {
-  const machine = new StateMachine(quotaBytes);
-  state?.install(machine);
-  for (const { type, data } of log.entries) if (type !== 'membership' && data.length > 0) machine.apply(data);
+/**
+ * Returns the replicas that lack an entry which another one knows to be committed, if they are a majority. Raft never
+ * leaves such logs, so some of them are older copies. Together they could elect a leader without that entry.
+ */
+export function forgetfulMajority(logs: readonly SurvivingLog[]): readonly ReplicaId[] {
+  for (const witness of logs) {
+    const lacking = logs.filter((log) => lacksCommitOf(log, witness)).map(({ replica }) => replica);
+    if (areMajority(lacking, committedMembership(witness))) return lacking;
+  }
+  return [];
+}
+
+/** Returns whether a log lacks the last entry that `witness` knows to be committed. */
+export function lacksCommitOf({ log }: SurvivingLog, witness: SurvivingLog): boolean {
+  const { commit } = witness.log.hardState;
+  return commit > log.snapshot.index && termAt(log, commit) !== termAt(witness.log, commit);
+}
+
+function termAt({ snapshot, entries }: RecoveredLog, index: number): number | undefined {
+  return index === snapshot.index ? snapshot.term : entries[index - snapshot.index - 1]?.term;
+}
+
+/** Returns a new state machine with the state at the beginning of the log. */
+export function initialState({ log, state }: SurvivingLog, formerQuotaBytes: number | undefined): StateMachine {
+  const machine = new StateMachine(formerQuotaBytes);
+  if (state !== null) must(importState(log.snapshot, [state]), 'the snapshot was checked').install(machine);
+  return machine;
+}
+
+/** Applies all entries, committed or not, and returns the keys and leases. */
+export function finalState(surviving: SurvivingLog, formerQuotaBytes: number | undefined): Backup {
+  const machine = initialState(surviving, formerQuotaBytes);
+  for (const { type, data } of surviving.log.entries) if (type !== 'membership' && data.length > 0) machine.apply(data);
   const { keyspace, leases, revision } = machine.mvcc;
   const keyValues: KeyValue[] = [];
   keyspace.scan(everyKey, null, (keyValue) => keyValues.push(keyValue) > 0);

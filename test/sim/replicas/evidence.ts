@@ -4,6 +4,7 @@
  */
 
 import type { KeyRange } from '../../../src/store/mvcc/key-range.ts';
+import { type Backup } from '../../../src/store/replica/backup.ts';
 import type { Fence } from '../../../src/store/replica/recipes/election.ts';
 import { Tally } from '../tally.ts';
 import type { Change } from './journal.ts';
@@ -86,6 +87,7 @@ export class Evidence {
   readonly watches: WatchRecord[] = [];
   readonly leases = new Map<number, LeaseRecord>();
   readonly fencedWrites: FencedWrite[] = [];
+  readonly backups: Backup[] = [];
   readonly marks = new Tally();
   readonly counts = new Tally();
   readonly violations: string[] = [];

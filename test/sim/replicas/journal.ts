@@ -52,6 +52,16 @@ export class Journal {
   readonly #byValue = new Map<string, Change>();
   #last = emptyRevision;
 
+  /** The keys with which the store began, after a restore or a recovery. */
+  inherited: readonly Change[] = [];
+
+  /** Begins with these keys. The next revision is `revision` + 1. */
+  inherit(revision: number, changes: readonly Change[]): void {
+    this.#last = revision;
+    this.inherited = changes;
+    for (const change of changes) this.#byKey.set(change.key, [change]);
+  }
+
   get last(): number {
     return this.#last;
   }
@@ -92,7 +102,7 @@ export class Journal {
   }
 
   changesOf(key: string): readonly Change[] {
-    return this.#byKey.get(key) ?? [];
+    return (this.#byKey.get(key) ?? []).filter((change) => !this.inherited.includes(change));
   }
 
   /** Keys of a range that exist at a revision, ascending. */

@@ -97,7 +97,13 @@ export class Nemesis {
           this.#disk('fullDisk', id, { isFull: true });
         return;
       case 'damage':
-        return this.#damage(victim);
+        return this.#damage('damage', victim, () => this.#world.damageLog(victim, this.#random));
+      case 'rollBack': {
+        const copy = this.#world.universe.disk(replicaPath(victim)).contents();
+        return this.#after(100, 1_000, () =>
+          this.#damage('rollBack', victim, () => this.#world.rollBack(victim, copy)),
+        );
+      }
     }
   }
 
@@ -236,21 +242,17 @@ export class Nemesis {
     disk.faults = { ...disk.faults, latencyMinMs: 0.05, latencyMaxMs, syncFailure: 0, isFull: false };
   }
 
-  /**
-   * Kills a replica and changes a byte of its log that was durable. It must not start before that is put right, which
-   * the world does then.
-   */
-  #damage(id: number): void {
+  /** Kills a replica and spoils its files. It must refuse to start, and the world then puts them right. */
+  #damage(name: string, id: number, spoil: () => void): void {
     if (!this.#world.isUp(id) || this.#world.isDamaged(id)) return;
-    this.#note('damage', replicaPath(id));
+    this.#note(name, replicaPath(id));
     this.#world.killReplica(id, { keepsPageCache: true });
-    this.#world.damageLog(id, this.#random);
+    spoil();
     this.#after(20, 500, () => this.#restart(id));
   }
 
   /** A replica whose disk failed has stopped; it is started again, on the same machine. */
   #givenUp(id: number): void {
-    this.#evidence.marks.add('sync failed');
     this.#world.say(`${replicaPath(id)} gave up`);
     this.#world.killReplica(id);
     this.#world.universe.schedule(50 + 450 * this.#random.fraction(), () => this.#restart(id));

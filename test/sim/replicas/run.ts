@@ -4,17 +4,21 @@
  * There are two phases. Safety: the faults of the seed are injected while clients work, and no acknowledged result can
  * change. Liveness: all faults end. Within a time limit, every replica accepts a write, all replicas agree, every watch
  * is up to date, and every lease has ended. Then the observations of the clients are compared with the journal of
- * committed changes.
+ * committed changes. Some runs go on in a new cluster, from a backup or from a recovery.
  */
 import { Random } from '../../../src/base/random.ts';
 import { singleKey } from '../../../src/store/mvcc/key-range.ts';
 import type { Revision } from '../../../src/store/mvcc/key-value.ts';
+import { type InheritedState, markerKey, revisionBump } from '../../../src/store/replica/bootstrap-log.ts';
 import type { StoreReply, StoreRequest } from '../../../src/store/replica/store-request.ts';
+import { forgetfulMajority, newestLog, type SurvivingLog } from '../../../src/store/replica/surviving-log.ts';
 import type { ScenarioResult, Trace } from '../scenario.ts';
+import { Tally } from '../tally.ts';
 import { checkFences } from './checks/fences.ts';
 import { checkLeases } from './checks/leases.ts';
 import { checkOperations } from './checks/operations.ts';
 import { checkWatches } from './checks/watches.ts';
+import { makeBackups } from './clients/backup.ts';
 import { runForLeader } from './clients/candidate.ts';
 import { type ClientContext, flowsRole } from './clients/client.ts';
 import { holdLeases } from './clients/lease-holder.ts';
@@ -24,6 +28,7 @@ import { work } from './clients/worker.ts';
 import { Evidence } from './evidence.ts';
 import { Journal } from './journal.ts';
 import { Nemesis } from './nemesis.ts';
+import { putOf, recover, restore } from './succession.ts';
 import { drawSwarm, type Swarm } from './swarm.ts';
 import { Tap } from './tap.ts';
 import { electionMs, replicaPath, StoreWorld } from './world.ts';
@@ -68,10 +73,43 @@ export const replicaMarks: readonly string[] = [
   'quota reached',
   'restarted with another quota',
   'vote with a read lease',
+  'older folder refused',
+  'restored a key with a lease',
+  'recovered with a named loss',
+  'recovered without a loss',
+  'recovered after a jump',
 ];
 
 export function runReplicas(seed: number, trace: Trace = () => {}): ScenarioResult {
-  return new StoreRun(seed, trace).run();
+  const random = new Random(seed, 'succession');
+  let run = new StoreRun(seed, trace, null);
+  let total = run.run();
+  for (
+    let left = random.pick([0, 0, 0, 0, 1, 2]);
+    left > 0 && total.violations.length === 0 && run.successor !== null;
+    left -= 1
+  ) {
+    run = new StoreRun(random.uint32(), trace, run.successor);
+    total = joined(total, run.run());
+  }
+  return total;
+}
+
+function joined(first: ScenarioResult, second: ScenarioResult): ScenarioResult {
+  const sum = (field: 'injected' | 'marks' | 'operations') => {
+    const tally = new Tally();
+    for (const result of [first, second]) tally.addAll(result[field]);
+    return tally.toRecord();
+  };
+  const lengths = { virtualMs: first.virtualMs + second.virtualMs, steps: first.steps + second.steps };
+  return {
+    ...second,
+    ...lengths,
+    seed: first.seed,
+    injected: sum('injected'),
+    marks: sum('marks'),
+    operations: sum('operations'),
+  };
 }
 
 class StoreRun {
@@ -83,14 +121,54 @@ class StoreRun {
   readonly #nemesis: Nemesis;
   readonly #probe = new Probe();
   #isOver = false;
+  /** The data for the next cluster, when the run has ended well. */
+  successor: InheritedState | null = null;
 
-  constructor(seed: number, trace: Trace) {
+  constructor(seed: number, trace: Trace, inherited: InheritedState | null) {
     this.#seed = seed;
-    this.#swarm = drawSwarm(new Random(seed, 'swarm'));
+    const swarm = drawSwarm(new Random(seed, 'swarm'));
+    this.#swarm = inherited === null ? swarm : { ...swarm, faultPhaseMs: swarm.faultPhaseMs / 4 };
     const makeTap = (nowMs: () => number): Tap => new Tap(this.#journal, this.#evidence, nowMs);
     this.#world = new StoreWorld(seed, this.#swarm, makeTap, this.#evidence, trace);
     this.#nemesis = new Nemesis(this.#world, this.#swarm, new Random(seed, 'nemesis'), this.#evidence);
     this.#world.say(JSON.stringify(this.#swarm));
+    if (inherited !== null) this.#inherit(inherited);
+  }
+
+  #inherit(state: InheritedState): void {
+    const revision = state.revision + revisionBump;
+    const marker = {
+      type: 'put' as const,
+      revision,
+      key: markerKey,
+      value: '',
+      createRevision: revision,
+      version: 1,
+      lease: 0,
+    };
+    this.#world.inherit(state);
+    this.#journal.inherit(revision - 1, state.keyValues.filter(({ key }) => key !== markerKey).map(putOf));
+    this.#journal.add(revision, [marker], 0);
+    this.#evidence.learnRevision(revision);
+  }
+
+  /** `early` are the logs at the end of the faults. */
+  #handOn(early: readonly SurvivingLog[]): void {
+    const random = new Random(this.#seed, 'administrator');
+    const journal = this.#journal;
+    const evidence = this.#evidence;
+    if (forgetfulMajority(early).length > 0) this.#violate('logs that Raft has left are taken for older copies');
+    if (evidence.backups.length > 0 && random.chance(0.5)) {
+      this.successor = restore(random.pick(evidence.backups), journal, evidence);
+    } else if (early.length > 0) {
+      this.successor = recover(
+        { early: random.pick(early), last: newestLog(this.#world.logs()) },
+        random,
+        journal,
+        evidence,
+      );
+      if (journal.last > revisionBump) evidence.marks.add('recovered after a jump');
+    }
   }
 
   run(): ScenarioResult {
@@ -101,8 +179,10 @@ class StoreRun {
       this.#startClients();
       this.#nemesis.start();
       universe.runFor(this.#swarm.faultPhaseMs);
+      const early = this.#world.logs().filter(({ replica }) => !this.#world.isDamaged(replica));
       this.#nemesis.heal();
-      this.#recover();
+      this.#settle();
+      if (this.#evidence.violations.length === 0) this.#handOn(early);
     } else this.#violate('the store was not founded in time');
     return this.#result();
   }
@@ -113,9 +193,13 @@ class StoreRun {
       const context = this.#context(name);
       this.#world.startClient(
         name,
-        flowsRole(() => [work(context, `${name}a`), work(context, `${name}b`)]),
+        flowsRole(() => [work(context, `${name}a${this.#seed}`), work(context, `${name}b${this.#seed}`)]),
       );
     }
+    this.#world.startClient(
+      'backup',
+      flowsRole(() => [makeBackups(this.#context('backup'))]),
+    );
     for (const name of ['watcher-1', 'watcher-2']) this.#world.startClient(name, watcherRole(this.#context(name)));
     for (const name of ['holder-1', 'holder-2']) {
       const context = this.#context(name);
@@ -139,7 +223,7 @@ class StoreRun {
   }
 
   /** Every replica takes a write; then the workload ends, and all come to agree. */
-  #recover(): void {
+  #settle(): void {
     const { universe } = this.#world;
     const deadlineMs = universe.nowMs + healedWithinMs;
     for (const id of this.#world.ids) {

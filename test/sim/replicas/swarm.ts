@@ -23,6 +23,7 @@ const faultNames = [
   'syncFailure',
   'fullDisk',
   'damage',
+  'rollBack',
 ] as const;
 export type FaultName = (typeof faultNames)[number];
 

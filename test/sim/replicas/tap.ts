@@ -10,7 +10,7 @@ import { everyKey } from '../../../src/store/mvcc/key-range.ts';
 import type { Revision } from '../../../src/store/mvcc/key-value.ts';
 import type { WatcherId } from '../../../src/store/mvcc/watcher.ts';
 import type { Replica } from '../../../src/store/replica/replica.ts';
-import { decodeSegmentLengths, segmentLengthsFile } from '../../../src/store/replica/segment-lengths.ts';
+import { decodeSegmentLengths, segmentLengthsFile, watermarkFile } from '../../../src/store/replica/segment-lengths.ts';
 import type { StoreStatus } from '../../../src/store/replica/store-request.ts';
 import type { Evidence } from './evidence.ts';
 import { changeOf, type Journal } from './journal.ts';
@@ -92,7 +92,7 @@ export class Tap {
     for (const effect of effects) {
       const command = effect.type === 'io' ? (effect.command as DiskCommand) : null;
       if (command?.type !== 'create' && command?.type !== 'append') continue;
-      if (command.file === segmentLengthsFile) {
+      if (command.file === segmentLengthsFile || command.file === watermarkFile(state.args.id)) {
         for (const [sequence, bytes] of decodeSegmentLengths(command.bytes)) {
           if (bytes <= (written.get(sequence) ?? bytes)) continue;
           this.#evidence.violations.push(

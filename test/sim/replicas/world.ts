@@ -6,6 +6,7 @@
 import { must } from '../../../src/base/assert.ts';
 import { Random } from '../../../src/base/random.ts';
 import type { StoreArgs } from '../../../src/kubernetes/protocol/args/store.ts';
+import { stopMessage } from '../../../src/kubernetes/protocol/store.ts';
 import { actorAt } from '../../../src/runtime/actor/protocol.ts';
 import { defineRole, type Role } from '../../../src/runtime/actor/role.ts';
 import type { FaultRule } from '../../../src/runtime/host/faults.ts';
@@ -13,10 +14,13 @@ import type { HostEvent } from '../../../src/runtime/host/host-world.ts';
 import { Universe } from '../../../src/runtime/sim/universe.ts';
 import { membershipOf } from '../../../src/store/raft/membership.ts';
 import type { ReplicaId } from '../../../src/store/raft/message.ts';
-import { segmentFile } from '../../../src/store/replica/disk-plan.ts';
+import { type InheritedState, restoredLog } from '../../../src/store/replica/bootstrap-log.ts';
+import { readDirectory, segmentFile } from '../../../src/store/replica/disk-plan.ts';
+import { type LogOwner } from '../../../src/store/replica/log-replay.ts';
 import { type ReplicaSettings } from '../../../src/store/replica/replica-options.ts';
-import { decodeSegmentLengths, segmentLengthsFile } from '../../../src/store/replica/segment-lengths.ts';
+import { decodeSegmentLengths, segmentLengthsFile, watermarkFile } from '../../../src/store/replica/segment-lengths.ts';
 import type { StoreStatus } from '../../../src/store/replica/store-request.ts';
+import { readSurvivingLog, type SurvivingLog } from '../../../src/store/replica/surviving-log.ts';
 import type { Trace } from '../scenario.ts';
 import type { Evidence } from './evidence.ts';
 import { drawSettings, type Swarm } from './swarm.ts';
@@ -34,6 +38,10 @@ export function replicaPath(id: number): string {
   return `${replicaMember(id)}/store`;
 }
 
+function ownerOf(id: number): LogOwner {
+  return { clusterId: 'simulated', replica: id as ReplicaId };
+}
+
 export class StoreWorld {
   readonly universe: Universe;
   readonly ids: readonly number[];
@@ -45,8 +53,8 @@ export class StoreWorld {
   readonly #lives = new Map<string, number>();
   /** Called when a replica ended by itself, because its disk failed. */
   onGivenUp: (id: number) => void = () => {};
-  /** Replicas with a changed byte in their logs, and how that is undone. */
-  readonly #damaged = new Map<number, () => void>();
+  /** Replicas with a changed byte in their logs or with an older folder, and how that is undone. */
+  readonly #damaged = new Map<number, { readonly mark: string; readonly undo: () => void }>();
   readonly #random: Random;
   #settings: Partial<ReplicaSettings>;
   #partition: readonly FaultRule[] = [];
@@ -120,6 +128,38 @@ export class StoreWorld {
     if (this.#settings.quotaBytes !== quotaBytes) this.#evidence.marks.add('restarted with another quota');
   }
 
+  /** Writes the first logs of a cluster that begins with data from elsewhere. */
+  inherit(state: InheritedState): void {
+    for (const id of this.ids) {
+      for (const write of restoredLog(ownerOf(id), membershipOf(this.ids as ReplicaId[]), state)) {
+        this.universe.disk(replicaPath(id)).put(write.file, write.type === 'replace' ? write.chunks : [write.bytes]);
+      }
+    }
+  }
+
+  /** Returns the logs that are not damaged, as the disks have them now. */
+  logs(): SurvivingLog[] {
+    const read = this.ids.map((id) => readSurvivingLog(ownerOf(id), this.universe.disk(replicaPath(id)).contents()));
+    return read.filter((log) => typeof log !== 'string');
+  }
+
+  /** Replaces the folder of a replica by an earlier copy of it. Does nothing if its watermark has not moved since. */
+  rollBack(id: number, copy: ReadonlyMap<string, Uint8Array>): void {
+    const disk = this.universe.disk(replicaPath(id));
+    const present = disk.contents();
+    const name = watermarkFile(id as ReplicaId);
+    const watermark = present.get(name) ?? new Uint8Array();
+    const [sequence, bytes] = [...decodeSegmentLengths(watermark)].at(-1) ?? [0, 0];
+    const newest = readDirectory([...copy.keys()]).segments.at(-1)?.sequence ?? 0;
+    if (newest > sequence || (copy.get(segmentFile(sequence))?.length ?? 0) >= bytes) return;
+    const fill = (files: ReadonlyMap<string, Uint8Array>): void => {
+      disk.wipe();
+      for (const [file, content] of files) disk.put(file, [content]);
+    };
+    fill(new Map([...copy, [name, watermark]]));
+    this.#damaged.set(id, { mark: 'older folder refused', undo: () => fill(present) });
+  }
+
   isDamaged(id: number): boolean {
     return this.#damaged.has(id);
   }
@@ -136,7 +176,7 @@ export class StoreWorld {
     this.say(`byte ${at} of segment ${sequence} of ${replicaPath(id)} is changed`);
     const whole = must(files.get(segmentFile(sequence)), 'a held segment');
     disk.put(segmentFile(sequence), [whole.map((byte, index) => (index === at ? byte ^ 0x55 : byte))]);
-    this.#damaged.set(id, () => disk.put(segmentFile(sequence), [whole]));
+    this.#damaged.set(id, { mark: 'damage refused', undo: () => disk.put(segmentFile(sequence), [whole]) });
   }
 
   /** A replica has started: its log must be whole. */
@@ -150,11 +190,11 @@ export class StoreWorld {
    */
   #isRightRefusal(path: string): boolean {
     const id = this.ids.find((one) => replicaPath(one) === path) ?? 0;
-    const undo = this.#damaged.get(id);
-    if (undo === undefined) return false;
-    undo();
+    const damage = this.#damaged.get(id);
+    if (damage === undefined) return false;
+    damage.undo();
     this.#damaged.delete(id);
-    this.#evidence.marks.add('damage refused');
+    this.#evidence.marks.add(damage.mark);
     return true;
   }
 
@@ -210,8 +250,9 @@ export class StoreWorld {
     } else if (event.type === 'log') {
       const { message, fields, level, actor } = event.entry;
       this.say(`${actor} ${message} ${JSON.stringify(fields)}`);
+      if (message === stopMessage) this.#evidence.marks.add('sync failed');
       // A disk that cannot be read for a while is a fault of ours; a log that is damaged or lost is one of theirs.
-      if (level !== 'error' || !/"the (log (is|of)|snapshot)/.test(JSON.stringify(fields))) return;
+      if (level !== 'error' || !/"the (log (is|of)|snapshot|folder)/.test(JSON.stringify(fields))) return;
       if (!this.#isRightRefusal(actor)) {
         this.#evidence.violations.push(`${actor} refused to start: ${JSON.stringify(fields)}`);
       }

@@ -4,22 +4,22 @@ import { Refusals } from '../../../src/cluster/membership/refusals.ts';
 import { refusalMessage, stopMessage } from '../../../src/kubernetes/protocol/store.ts';
 
 const refusal = { file: '/data/master-0/segment-0000000002.log', reason: 'the log is damaged at byte 812' };
-const remedy = `the store of master-0 does not start: ${refusal.file}: ${refusal.reason}. Nothing was changed. Put the file back from a copy of the data directory`;
+const remedy = `the store of master-0 does not start: ${refusal.file}: ${refusal.reason}. Nothing was changed. You can restore a backup with \`threemaster snapshot restore\`, or use a copy of the whole data directory. Both lack the later writes`;
 const command = 'threemaster start --name lab --cut-damaged-log';
 
 test.each([
   [null, ''],
   [
     { keptIndex: 90, lostEntries: 0 },
-    `, or go on with what can be saved (every known entry of the log, up to 90): ${command}`,
+    `. Or go on with what can be saved (every known entry of the log, up to 90): ${command}`,
   ],
   [
     { keptIndex: 90, lostEntries: 1 },
-    `, or go on with what can be saved (the log up to entry 90; at least 1 later entry is lost): ${command}`,
+    `. Or go on with what can be saved (the log up to entry 90; at least 1 later entry is lost): ${command}`,
   ],
   [
     { keptIndex: 90, lostEntries: 7 },
-    `, or go on with what can be saved (the log up to entry 90; at least 7 later entries are lost): ${command}`,
+    `. Or go on with what can be saved (the log up to entry 90; at least 7 later entries are lost): ${command}`,
   ],
 ])('with %j left of the log', async (remains, choice) => {
   const refusals = new Refusals('lab', { replicas: () => ['master-0'] } as never);

@@ -2,7 +2,10 @@
 import { expect, test } from 'vitest';
 import { concatBytes, utf8 } from '../../../src/base/bytes.ts';
 import { Sha256 } from '../../../src/base/sha256.ts';
-import { snapshotFile } from '../../../src/store/etcd/snapshot-file.ts';
+import { authKey } from '../../../src/store/etcd/auth/auth-store.ts';
+import { boltFile } from '../../../src/store/etcd/bolt-file.ts';
+import { keyValue } from '../../../src/store/etcd/messages.ts';
+import { leaseRecord, snapshotFile } from '../../../src/store/etcd/snapshot-file.ts';
 import { readSnapshotFile } from '../../../src/store/etcd/snapshot-reader.ts';
 import { type KeyValue, noLease, type Revision } from '../../../src/store/mvcc/key-value.ts';
 
@@ -42,4 +45,33 @@ test('a damaged file, and one that is no snapshot, are refused', () => {
   damaged[20_000] = (damaged[20_000] ?? 0) ^ 1;
   expect(() => readSnapshotFile(damaged)).toThrow('its hash is wrong');
   expect(() => readSnapshotFile(utf8('no database'))).toThrow('it is no database of etcd');
+});
+
+test('leases, users, the id of the cluster and a revision after the last key are kept', () => {
+  const leases = [{ id: 7, ttlSeconds: 900, remainingTtlSeconds: 300 }];
+  const content = {
+    revision,
+    leases,
+    clusterId: 'one',
+    keyValues: [
+      { ...keyValues[1], lease: 7 },
+      { ...keyValues[2], key: authKey },
+    ],
+  };
+  expect(readSnapshotFile(concatBytes(snapshotFile(content)))).toMatchObject(content);
+});
+
+test('neighbouring leases of a real etcd, whose ids have 63 bits, stay apart', () => {
+  const ids = ['1', '7587862073425741061', '7587862073425741062'];
+  const place = (index: number) => Uint8Array.from({ length: 17 }, (_, at) => (at === 7 ? index + 2 : 0));
+  const entries = (encode) => ids.map((id, index) => ({ key: place(index), value: encode(id, index) }));
+  const file = boltFile([
+    ['key', entries((lease, index) => keyValue.encode({ ...keyValues[index], lease }))],
+    ['lease', entries((id, index) => leaseRecord.encode({ id, ttlSeconds: 10 + index }))],
+  ]);
+  expect(readSnapshotFile(concatBytes(file))).toMatchObject({
+    renumberedLeases: 2,
+    keyValues: [{ lease: 1 }, { lease: 2 }, { lease: 3 }],
+    leases: [1, 2, 3].map((id) => ({ id, ttlSeconds: 9 + id })),
+  });
 });

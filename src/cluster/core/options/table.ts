@@ -329,6 +329,7 @@ export const clusterOptions = {
   store: {
     check: options({
       quotaBytes: numberFrom(1),
+      formerQuotaBytes: numberFrom(1),
       segmentBytesMax: numberFrom(1),
       snapshotEveryEntries: numberFrom(1),
       snapshotEveryBytes: numberFrom(1),

@@ -88,7 +88,7 @@ interface Founding extends Backup {
 
 /** Writes the logs of the masters, and then marks the directory as one of a cluster. */
 async function found({ dataDirectory, masters, clusterId, ...backup }: Founding): Promise<void> {
-  const folder = await persistentFolder(dataDirectory, null, clusterId);
+  const folder = await persistentFolder(dataDirectory, { newId: clusterId });
   try {
     if (folder.isExisting) throw occupied(dataDirectory);
     const roster = firstMemberList(masters);

@@ -24,5 +24,7 @@ export interface StoreArgs {
   readonly cutsDamage?: boolean;
   /** The minimum time for which the history is kept. */
   readonly retentionMs: number;
+  /** The quota for entries that record none. The data directory has it. */
+  readonly formerQuotaBytes?: number;
   readonly settings?: Partial<ReplicaSettings>;
 }

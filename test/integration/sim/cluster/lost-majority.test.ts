@@ -60,6 +60,44 @@ test('the survivor with the newest log is chosen, with its leases, and old maste
   expect(await keys(fork)).toEqual([]);
 });
 
+/** master-2 lacks the key `/k/late`, and the two masters that have it are paused. */
+async function withPausedMajority(): Promise<Cluster> {
+  const cluster = await start(4);
+  await cluster.sleep(100);
+  await cluster.isolate('master-2');
+  await cluster.store.put('/k/late', 'late');
+  for (const master of ['master-0', 'master-1']) await cluster.pause(master);
+  return cluster;
+}
+
+test('a recovery keeps the writes of paused masters', async () => {
+  await using cluster = await withPausedMajority();
+  expect(await cluster.recover()).toMatchObject({ survivor: 'master-0', lostKeys: [] });
+  expect(await keys(cluster)).toEqual(['late']);
+});
+
+test('a dry run names what a named survivor lacks, and the recovery then loses just that', async () => {
+  await using cluster = await withPausedMajority();
+  const { text, ...planned } = await cluster.recover({ survivor: 'master-2', dryRun: true });
+  expect(text).toContain('these keys are lost: /k/late.');
+  expect(cluster.masters()).toEqual(['master-0', 'master-1', 'master-2']);
+  expect(await cluster.recover({ survivor: 'master-2' })).toMatchObject({ ...planned, dryRun: false });
+  expect(await keys(cluster)).toEqual([]);
+});
+
+test('a refused recovery ends no master', async () => {
+  await using cluster = await withPausedMajority();
+  await cluster.pause('master-2');
+  const events: string[] = [];
+  cluster.events$.subscribe(({ type }) => events.push(type));
+  await expect(cluster.recover()).rejects.toMatchObject({ code: 'hasQuorum' });
+  await expect(cluster.recover({ survivor: 'master-9' })).rejects.toThrow('master-9: there is no such master');
+  await expect(cluster.recover({ dry: true })).rejects.toThrow('dryRun');
+  expect(events).not.toContain('killed');
+  for (const master of cluster.masters()) await cluster.resume(master);
+  expect(await keys(cluster)).toEqual(['late']);
+});
+
 test('after lost writes, revisions jump, and watches, kubelets and controllers agree with the survivor', async () => {
   await using cluster = await Cluster.start({ masters: 3, nodes: 1, simulated: { seed: 3 } });
   const pod = (name: string) => ({

@@ -61,8 +61,11 @@ function checkRange(record: RangeRecord, journal: Journal): string | null {
  * Values are unique, so the journal tells which unknown writes were never applied; without them the search is short.
  */
 function checkRegisters(operations: readonly OperationRecord[], journal: Journal): string[] {
+  const first = journal.inherited.map(
+    ({ key, value }): HistoryRecord => ({ client: key, op: 'put', key, value, call_ns: 0, return_ns: 0 }),
+  );
   const history = operations.flatMap((record) => historyOf(record, journal));
-  const verdict = checkHistory(history);
+  const verdict = checkHistory([...first, ...history]);
   if (verdict.type === 'OK') return [];
   if (verdict.type === 'UNKNOWN') return [`the history of ${verdict.key} is too hard to judge`];
   return [`${verdict.key} is not linearizable at ${JSON.stringify(verdict.stuck)}`];

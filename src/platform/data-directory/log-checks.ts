@@ -1,0 +1,82 @@
+/**
+ * Compares the logs of a data directory with each other before the masters start. Each replica checks its own folder
+ * against its watermark. That is not enough if the watermarks are from another time, or if an earlier version wrote
+ * none. Only then are the logs read here.
+ */
+import { cp, mkdir, readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { WallMs } from '../../base/brand.ts';
+import type { CheckedOptions } from '../../cluster/options/options.ts';
+import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
+import { chooseFormerQuota } from '../../cluster/recovery/quota-choice.ts';
+import { readLogs } from '../../cluster/recovery/stored-logs.ts';
+import type { MemberListRecord } from '../../cluster/topology/member-list.ts';
+import { replicaIdOf } from '../../cluster/topology/names.ts';
+import { segmentLengthsFile } from '../../store/replica/segment-lengths.ts';
+import { forgetfulMajority } from '../../store/replica/surviving-log.ts';
+import { typedWord } from '../system/user-shell.ts';
+import { type LogVerdict, replicaFolder, type StoredCluster, upgradeCopyFolder } from './data-folder.ts';
+import { replicaFilesIn, watermarkPath } from './replica-files.ts';
+
+/** Throws ClusterOptionsError if a start could lose writes. */
+export async function checkLogs(
+  path: string,
+  { clusterId, roster, formerQuotaBytes }: StoredCluster,
+  options: CheckedOptions,
+): Promise<LogVerdict> {
+  const remedy = `Go on with the newest log: threemaster recover --data-dir ${typedWord(path)}`;
+  const unlisted = await unlistedMasters(path, clusterId, roster);
+  if (unlisted.length > 0) {
+    throw new ClusterOptionsError(
+      `cluster.json in ${path} is an older copy: it does not know ${unlisted.join(', ')}. ${remedy}`,
+    );
+  }
+  const masters = roster.masters.map(({ name }) => name);
+  const areMarked = (await Promise.all(masters.map((name) => hasOwnWatermark(path, name)))).every(Boolean);
+  const mustRead = formerQuotaBytes === undefined || !areMarked;
+  const logs = [...(await readLogs(replicaFilesIn(path), clusterId, mustRead ? masters : [])).logs.values()];
+  const forgetful = forgetfulMajority(logs);
+  if (forgetful.length > 0) {
+    const names = masters.filter((name) => forgetful.includes(replicaIdOf(name))).join(', ');
+    throw new ClusterOptionsError(
+      `${path} has an older copy of a folder: ${names} lack writes that a majority had acknowledged. ${remedy}`,
+    );
+  }
+  const { bytes, note, isDoubtful } = chooseFormerQuota(formerQuotaBytes, options.store, logs);
+  // Otherwise the start fails, and a recovery makes the choice.
+  const voters = roster.masters.filter(({ phase, isLearner }) => phase === 'member' && isLearner !== true);
+  const isFinal = formerQuotaBytes === undefined && (logs.length * 2 > voters.length || options.cutDamagedLog);
+  if (note === null || !isFinal) return { formerQuotaBytes: bytes, isFinal, notes: [] };
+  const message = isDoubtful ? `${note} ${await keepCopy(path, masters)}` : note;
+  if (isDoubtful) process.emitWarning(message);
+  options.progress(message);
+  options.log?.({ wallMs: Date.now() as WallMs, actor: 'main/masters', level: 'warn', message, fields: {} });
+  return { formerQuotaBytes: bytes, isFinal, notes: [message] };
+}
+
+/** Resolves with the masters that have a log of the cluster, although the roster has not given out their names yet. */
+export async function unlistedMasters(
+  path: string,
+  clusterId: string,
+  { next }: MemberListRecord,
+): Promise<readonly string[]> {
+  const later = (await readdir(path)).filter((name) => replicaFolder.test(name) && replicaIdOf(name) > next);
+  return [...(await readLogs(replicaFilesIn(path), clusterId, later)).logs.keys()];
+}
+
+async function hasOwnWatermark(path: string, master: string): Promise<boolean> {
+  const read = (file: string): Promise<string> => readFile(file, 'utf8').catch(() => '');
+  const watermark = await read(watermarkPath(path, master));
+  return watermark !== '' && watermark === (await read(join(path, master, segmentLengthsFile)));
+}
+
+/** Makes a data directory with the logs as they are. Resolves with a sentence about it. */
+async function keepCopy(path: string, masters: readonly string[]): Promise<string> {
+  const copy = join(path, upgradeCopyFolder);
+  await mkdir(copy, { recursive: true, mode: 0o700 });
+  const names = (await readdir(path)).filter(
+    (name) => masters.includes(name) || /^(cluster|identity)\.json$/.test(name),
+  );
+  for (const name of names) await cp(join(path, name), join(copy, name), { recursive: true });
+  return `If the quota was another one, start the copy in ${copy} with store.formerQuotaBytes. Otherwise delete that copy.`;
+}
