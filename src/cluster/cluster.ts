@@ -9,7 +9,6 @@ import type { Why } from '../control-plane/why/why.ts';
 import type { KubernetesObject } from '../kubernetes/api/kubernetes-object.ts';
 import type { ImageContent, PushedImage } from '../node/images/content.ts';
 import type { FaultRule } from '../runtime/host/faults.ts';
-import type { Inspector } from '../runtime/host/inspector.ts';
 import { type Access, type KubeConfigOptions, kubeConfigOptions } from './access.ts';
 import { checkCalls } from './actor-api/checked-calls.ts';
 import type { ApiClient } from './api/api-client.ts';
@@ -43,9 +42,11 @@ import type { ClusterEvent, Leadership, LogEntry, ObservedMessage } from './even
 import type { Fabric } from './fabric/fabric.ts';
 import type { Faults, SlownessOptions } from './fabric/faults.ts';
 import type { FaultPlans } from './faults/fault-plans.ts';
+import type { Inspection } from './inspection.ts';
+import { inspectCluster } from './inspection.ts';
 import { type ForkOptions, forkCluster } from './lifecycle/fork-cluster.ts';
 import type { Platform } from './lifecycle/platform.ts';
-import type { ClusterParts, RunningCluster } from './lifecycle/running-cluster.ts';
+import type { RunningCluster } from './lifecycle/running-cluster.ts';
 import type { StartVariant } from './lifecycle/start-cluster.ts';
 import { startCluster } from './lifecycle/start-cluster.ts';
 import { Member } from './member.ts';
@@ -60,26 +61,7 @@ import { ClusterExtensions } from './servers/extensions.ts';
 import { ClusterWebhooks } from './servers/webhooks.ts';
 import { SpawnedActor } from './spawned-actor.ts';
 
-/** Returns the internal parts of a cluster, for tests that talk to its actors. */
-export let partsOf: (cluster: Cluster) => ClusterParts;
-/** Returns the same cluster for another client in this program. */
-export let clientOf: (cluster: Cluster, client: ProgramClient) => Cluster;
-/** Returns the client in this program that makes the calls of a cluster. */
-export let clientBehind: (cluster: Cluster) => ProgramClient;
-/** Returns what implements a cluster, for the command. */
-export let runningOf: (cluster: Cluster) => RunningCluster;
-/** Forks a cluster whose messages an inspector has changed. @internal */
-export let forkInspected: (cluster: Cluster, inspector: Inspector) => Promise<Cluster>;
-
 export class Cluster implements AsyncDisposable {
-  static {
-    clientOf = (cluster, client) => new Cluster(cluster.#running, client);
-    clientBehind = (cluster) => cluster.#client;
-    partsOf = (cluster) => cluster.#running.parts;
-    runningOf = (cluster) => cluster.#running;
-    forkInspected = async (cluster, inspector) => new Cluster(await forkCluster(cluster.#running, {}, inspector));
-  }
-
   static #defaultPlatform: Platform | undefined;
 
   readonly name: string;
@@ -99,6 +81,7 @@ export class Cluster implements AsyncDisposable {
   readonly #client: ProgramClient;
   readonly #faults: Faults;
   readonly #fabric: Fabric;
+  #inspection: Inspection | undefined;
 
   /**
    * Starts a cluster and resolves when it is ready. Rejects with ClusterOptionsError for invalid options. If the start
@@ -152,6 +135,12 @@ export class Cluster implements AsyncDisposable {
    */
   async joinToken(): Promise<string> {
     return this.#running.services('joinToken').joinToken(this.#running);
+  }
+
+  /** What experiments use besides the public calls. @internal */
+  get inspection(): Inspection {
+    this.#inspection ??= inspectCluster(this.#running, this.#client, (running, client) => new Cluster(running, client));
+    return this.#inspection;
   }
 
   // --- The Kubernetes API --------------------------------------------------------------------------------------------

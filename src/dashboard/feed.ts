@@ -20,6 +20,7 @@ import {
 } from 'rxjs';
 import { watchOver } from '../cluster/api/retry-watcher.ts';
 import { rolloutsOf } from '../cluster/api/rollouts.ts';
+import { viewCluster } from '../cluster/inspection.ts';
 import type { RunningCluster } from '../cluster/lifecycle/running-cluster.ts';
 import { eventFeed } from '../cluster/reports/event-feed.ts';
 import { leadershipOf } from '../cluster/reports/leadership.ts';
@@ -54,7 +55,7 @@ export class DashboardFeed {
   /** Begins to record the timeline, so that it is complete for pages that open later. */
   constructor(cluster: RunningCluster) {
     this.#cluster = cluster;
-    this.#recorder = new RunRecorder(cluster, { clients: false });
+    this.#recorder = new RunRecorder(viewCluster(cluster), { clients: false });
     const { events$, logs$ } = cluster.reports;
     const happenings$ = eventFeed({ events$, logs$, leadership$: leadershipOf(cluster.parts) });
     this.#subscription = happenings$.subscribe(({ type, about, text }) => {

@@ -9,9 +9,7 @@ import { Subscription } from 'rxjs';
 import { faultKinds } from '../cluster/core/faults/kinds.ts';
 import type { ClusterEvent } from '../cluster/events.ts';
 import type { AskListener } from '../cluster/fabric/bridge.ts';
-import { SimulatedFabric } from '../cluster/fabric/simulated-fabric.ts';
-import { RunningCluster } from '../cluster/lifecycle/running-cluster.ts';
-import { replicaViews } from '../cluster/reports/leadership.ts';
+import type { ClusterView } from '../cluster/inspection.ts';
 import { storePath } from '../cluster/topology/names.ts';
 import type { StoreLeadership } from '../kubernetes/protocol/store.ts';
 import { raftMessageOf } from '../lab/core/engine/flood.ts';
@@ -35,22 +33,22 @@ const rolesOfEvents: Readonly<Partial<Record<ClusterEvent['type'], MasterRole | 
 export class RunRecorder {
   readonly #builder = new RecordingBuilder();
   readonly #subscription = new Subscription();
-  readonly #cluster: RunningCluster;
+  readonly #cluster: ClusterView;
   readonly #startMs: number;
   readonly #sites: ReadonlyMap<string, readonly string[]>;
   #endMs: number | null = null;
 
   /** With `clients: false`, the requests of the program are left out. */
-  constructor(cluster: RunningCluster, { clients = true }: { readonly clients?: boolean } = {}) {
-    const { parts, faults, reports } = cluster;
+  constructor(cluster: ClusterView, { clients = true }: { readonly clients?: boolean } = {}) {
+    const { clock, roster, faults, universe, replicaViews$, events$ } = cluster;
     this.#cluster = cluster;
-    this.#startMs = parts.fabric.trueMs();
-    this.#sites = faults.sites;
-    for (const master of parts.roster.members()) this.#builder.noteRole(master, 0, 'follower');
+    this.#startMs = clock.trueMs();
+    this.#sites = cluster.sites();
+    for (const master of roster.members()) this.#builder.noteRole(master, 0, 'follower');
     this.#builder.noteRules(0, faults.rules());
-    if (parts.fabric instanceof SimulatedFabric) this.#listenTo(parts.fabric.universe);
-    else this.#subscription.add(replicaViews(parts).subscribe((view) => this.#noteReplica(view.master, view)));
-    this.#subscription.add(reports.events$.subscribe((event) => this.#noteEvent(event)));
+    if (universe !== null) this.#listenTo(universe);
+    else this.#subscription.add(replicaViews$.subscribe((view) => this.#noteReplica(view.master, view)));
+    this.#subscription.add(events$.subscribe((event) => this.#noteEvent(event)));
     if (clients) this.#listenToClients();
   }
 
@@ -79,21 +77,19 @@ export class RunRecorder {
   }
 
   #nowMs(): number {
-    return this.#cluster.parts.fabric.trueMs() - this.#startMs;
+    return this.#cluster.clock.trueMs() - this.#startMs;
   }
 
   #listenToClients(): void {
-    const { bridge } = this.#cluster.parts;
     const onAsk: AskListener = (to, body) => {
       const atMs = this.#nowMs();
       return (outcome) => {
         const operation = operationOf(to, body, outcome);
-        const client = bridge.senders.get(body.request as object) ?? `client at ${memberOf(to)}`;
+        const client = this.#cluster.senderOf(body.request as object) ?? `client at ${memberOf(to)}`;
         if (operation !== null) this.#builder.noteOperation(client, { atMs, untilMs: this.#nowMs(), ...operation });
       };
     };
-    bridge.askListeners.add(onAsk);
-    this.#subscription.add(() => bridge.askListeners.delete(onAsk));
+    this.#subscription.add(this.#cluster.onAsk(onAsk));
   }
 
   #listenTo(universe: Universe): void {
@@ -103,7 +99,7 @@ export class RunRecorder {
         if (type === 'replica') this.#noteReplica(memberOf(path), (replica as Replica).status());
     };
     for (const { name } of universe.threads())
-      for (const master of this.#cluster.parts.roster.members()) look(name, storePath(master));
+      for (const master of this.#cluster.roster.members()) look(name, storePath(master));
     const listener = ({ thread, from, to, envelope }: SentMessage): void => {
       if (!isStore(from)) return;
       look(thread, from);

@@ -3,7 +3,7 @@
 import { StatusError } from '../cluster/api/api-client.ts';
 import { StoreRequestError } from '../cluster/api/store-client.ts';
 import { WaitTimeoutError } from '../cluster/api/waits.ts';
-import { Cluster, partsOf } from '../cluster/cluster.ts';
+import { Cluster } from '../cluster/cluster.ts';
 import { withinTime } from '../cluster/fabric/deadline.ts';
 import { isNotFound } from '../kubernetes/api/status-errors.ts';
 import type { OutcomeKind } from './core/stress/meter.ts';
@@ -61,7 +61,7 @@ export async function atOnce<T>(
     const outcome = await attempt(() => run(turn));
     if (outcome.type === 'done' && cluster.nowMs() < endMs) results.push(outcome.value);
   });
-  await withinTime<unknown>(partsOf(cluster).fabric, Promise.all(attempts), withinMs, null);
+  await withinTime<unknown>(cluster.inspection.clock, Promise.all(attempts), withinMs, null);
   return [...results];
 }
 

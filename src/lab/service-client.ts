@@ -9,7 +9,7 @@
  */
 
 import { concatBytes, utf8, utf8Text } from '../base/bytes.ts';
-import { type Cluster, partsOf } from '../cluster/cluster.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import { kubeletOf } from '../kubernetes/protocol/kubelet.ts';
 import {
   type ChosenEndpoint,
@@ -42,10 +42,10 @@ export class ServiceClient {
   /** Chooses an endpoint like the proxy does for a connection. `to` is `namespace/name` or an address. */
   async choose(to: string, port: number | string, client = '10.244.0.99'): Promise<ConnectionChoice> {
     const body: ConnectionRequest = { to, port, protocol: 'tcp', client };
-    const { bridge, fabric } = partsOf(this.#cluster);
+    const { actors, clock } = this.#cluster.inspection;
     const asked = { type: 'connect', request: body } as const;
     // Virtual time passes only while something is awaited with `drive`.
-    const outcome = await fabric.drive(bridge.ask(proxyOf(this.#node), asked, timeoutMs));
+    const outcome = await clock.drive(actors.ask(proxyOf(this.#node), asked, timeoutMs));
     return outcome.type === 'reply' ? outcome.reply : { type: 'refused', message: outcome.failure.code };
   }
 
@@ -55,7 +55,7 @@ export class ServiceClient {
     if (choice.type === 'refused') return choice;
     let last: Outcome = { type: 'refused', message: 'no endpoint' };
     for (const endpoint of choice.endpoints) {
-      last = await partsOf(this.#cluster).fabric.drive(this.#connect(endpoint));
+      last = await this.#cluster.inspection.clock.drive(this.#connect(endpoint));
       if (last.type !== 'refused') return last;
     }
     return last;
@@ -63,7 +63,7 @@ export class ServiceClient {
 
   #connect({ port, nodeName, pod }: ChosenEndpoint): Promise<Outcome> {
     if (pod === null) return Promise.resolve({ type: 'refused', message: 'the endpoint is not a pod' });
-    const { bridge } = partsOf(this.#cluster);
+    const { actors } = this.#cluster.inspection;
     this.#sessions += 1;
     const sessionId = `${this.#node}-client-${this.#sessions}`;
     const kubelet = kubeletOf(nodeName);
@@ -78,7 +78,7 @@ export class ServiceClient {
           resolve({ type: 'answered', pod: name, text: text.split('\r\n\r\n')[1] ?? '' });
         else resolve(isTaken ? { type: 'lost', pod: name, message } : { type: 'refused', message });
       };
-      bridge.stream(kubelet, { type: 'session', request: opened }).subscribe({
+      actors.stream(kubelet, { type: 'session', request: opened }).subscribe({
         next: (item) => {
           if (item.type === 'stdout') parts.push(item.bytes.slice());
           // A kubelet accepts the session before it connects to the pod.
@@ -87,7 +87,7 @@ export class ServiceClient {
           if (item.type !== 'accepted') return;
           isTaken = true;
           const input: SessionInput = { sessionId, bytes: request, isEnd: true };
-          void bridge.ask(kubelet, { type: 'sendInput', request: input }, timeoutMs);
+          void actors.ask(kubelet, { type: 'sendInput', request: input }, timeoutMs);
         },
         error: (error: Error) => end(error.message),
         complete: () => end('the connection was closed'),

@@ -5,7 +5,7 @@
  */
 
 import { writeFile } from 'node:fs/promises';
-import { Cluster, runningOf } from '../cluster/cluster.ts';
+import { Cluster } from '../cluster/cluster.ts';
 import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../cluster/options/options.ts';
 import { pictureOnPage, RunRecorder } from '../dashboard/run-recorder.ts';
 import { prepareOutputFile } from '../platform/io/output-file.ts';
@@ -80,7 +80,7 @@ async function withReport<Result extends SubjectResult>(
   if (file === undefined) return run(() => {});
   prepareOutputFile(file);
   const recorders: RunRecorder[] = [];
-  const result = await run((cluster) => recorders.push(new RunRecorder(runningOf(cluster)))).finally(() =>
+  const result = await run((cluster) => recorders.push(new RunRecorder(cluster.inspection))).finally(() =>
     recorders[0]?.close(),
   );
   const { outcome, text, seconds } = result.verdict;

@@ -2,7 +2,7 @@
 
 import { Subscription } from 'rxjs';
 import { type Check, numberFrom, options, trueOrFalse } from '../base/argument-checks.ts';
-import { type Cluster, partsOf, runningOf } from '../cluster/cluster.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import { eventFeed, type FeedEntry } from '../cluster/reports/event-feed.ts';
 import { pictureOnPage, RunRecorder } from '../dashboard/run-recorder.ts';
 import { operation } from '../runtime/host/envelope.ts';
@@ -37,10 +37,10 @@ export class Timeline implements Disposable {
     this.#cluster = cluster;
     this.#entriesMax = entriesMax;
     this.#subscription.add(eventFeed(cluster).subscribe((happening) => this.#add(happening)));
-    this.#recorder = new RunRecorder(runningOf(cluster));
+    this.#recorder = new RunRecorder(cluster.inspection);
     this.#subscription.add(() => this.#recorder.close());
     if (!messages) return;
-    const isSimulated = partsOf(cluster).options.simulatedSeed !== null;
+    const isSimulated = cluster.inspection.options.simulatedSeed !== null;
     this.#subscription.add(
       cluster.messages$.subscribe(({ from, to, operation: code, body, bytes }) => {
         const text = [operationNames.get(code), body].filter(Boolean).join(' ');

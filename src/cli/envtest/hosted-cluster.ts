@@ -1,11 +1,9 @@
 /** The cluster of a test, and what the programs `etcd` and `kube-apiserver` ask of it. */
 
-import { runningOf } from '../../cluster/cluster.ts';
 import type { ApiServerOptions } from '../../cluster/options/api-server-options.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { plainLine } from '../../cluster/reports/log-lines.ts';
 import { Cluster } from '../../platform/cluster/node-platform.ts';
-import { restartApiServers, stopServing } from '../../platform/cluster/restart-api-servers.ts';
 import type { EnvtestOptions } from '../core/envtest/envtest-options.ts';
 import { type ServerRequest, usualServiceRange } from '../core/envtest/server-request.ts';
 import { readEtcdOptions } from '../etcd-files.ts';
@@ -137,13 +135,13 @@ export class HostedCluster {
     await this.#prepare(visitor, request, apiServer);
     const cluster = await this.#cluster;
     // Before the port opens, because clients read the certificate as soon as the server answers.
-    const { certificates } = runningOf(cluster).parts.identity ?? {};
+    const { certificates } = cluster.inspection.identity ?? {};
     if (certificates !== undefined) {
       await leaveCertificate(request, { certificate: certificates.server, key: certificates.serverKey }).catch(
         () => {},
       );
     }
-    await restartApiServers(runningOf(cluster), { port: request.port, apiServer });
+    await cluster.inspection.restartApiServers({ port: request.port, apiServer });
     visitor.send({ type: 'serving' });
     this.#registered = this.#register(cluster);
     if (!this.#hasServed) {
@@ -209,7 +207,7 @@ export class HostedCluster {
     // If the cluster could not start, nothing is open.
     const cluster = await this.#cluster.catch(() => null);
     if (cluster === null) return;
-    await stopServing(runningOf(cluster));
+    await cluster.inspection.stopServing();
     await this.#unregister();
   }
 

@@ -8,7 +8,7 @@ import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:h
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { must } from '../../base/assert.ts';
-import { type Cluster, runningOf } from '../../cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import {
   cleanUp,
   collectionOf,
@@ -26,7 +26,7 @@ const livesPerBatch = 6;
 /** Sends one batch, unless `signal` is aborted first. Rejects if a request fails. */
 export async function sendBatch(cluster: Cluster, batch: number, signal: AbortSignal): Promise<void> {
   const { url, authority, token } = cluster.access;
-  const webhook = await startWebhook(must(runningOf(cluster).parts.identity, 'a cluster with an address').certificates);
+  const webhook = await startWebhook(must(cluster.inspection.identity, 'a cluster with an address').certificates);
   const session = connect(url, { ca: authority }).on('error', () => {});
   const send = async (request: WarmUpRequest, tolerated = request.refusal): Promise<boolean> => {
     if (signal.aborted) return true;

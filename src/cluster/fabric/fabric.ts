@@ -47,6 +47,9 @@ export interface FabricEvents {
   readonly onCrash: (thread: string, reason: string) => void;
 }
 
+/** The time of a cluster: real or simulated. */
+export type Clock = Pick<Fabric, 'wallMs' | 'monotonicMs' | 'trueMs' | 'after' | 'afterMessage' | 'drive'>;
+
 export interface Fabric {
   /** That of the thread on which the program and the library run. */
   readonly environment: Environment;

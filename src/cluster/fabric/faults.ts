@@ -7,6 +7,7 @@ import type { HostFaults } from '../../runtime/host/host-faults.ts';
 import type { ProcessorFault } from '../../runtime/host/slow-processor.ts';
 import type { ClusterEvent } from '../events.ts';
 import { ClusterOptionsError } from '../options/options.ts';
+import type { MemberList } from '../topology/member-list.ts';
 import { storePath } from '../topology/names.ts';
 import { findTarget, type MemberTarget, membersOf, type ThreadDesign } from '../topology/topology.ts';
 import type { Fabric } from './fabric.ts';
@@ -26,6 +27,9 @@ interface FaultyClient {
   reconnect(): void;
 }
 
+/** The program, and clients in it that can be paused or cut off by themselves, by name. */
+export type FaultyClients = ReadonlyMap<string, FaultyClient>;
+
 /** How much a slow member works: for `runMs` in each period of `ofMs`. */
 export interface Slowness {
   readonly runMs: number;
@@ -37,21 +41,29 @@ export interface SlownessOptions extends Slowness {
   readonly forMs?: number;
 }
 
+interface FaultSources {
+  readonly fabric: Fabric;
+  readonly launcher: Launcher;
+  readonly emit: (event: ClusterEvent) => void;
+  /** True if the masters have a store of their own. */
+  readonly hasReplicas: boolean;
+  readonly clients: FaultyClients;
+  readonly roster: Pick<MemberList, 'isRetired'>;
+}
+
+/** The questions that `Faults` answers about the present faults. */
+export type FaultView = Pick<
+  Faults,
+  'rules' | 'target' | 'partsOf' | 'isStopped' | 'isImpaired' | 'hasUselessDisk' | 'refusesWrites' | 'stopsClients'
+>;
+
 export class Faults {
   readonly #fabric: Fabric;
   readonly #launcher: Launcher;
   readonly #emit: (event: ClusterEvent) => void;
   readonly #hasReplicas: boolean;
-  /** The program, and clients in it that can be paused or cut off by themselves, by name. */
-  readonly clients = new Map<string, FaultyClient>();
-  /** Checks that must see every change, each with the revision that it has reached. No fault compacts past them. */
-  readonly historyReaders = new Set<{ readonly through: number }>();
-  /** The members of each site, if an experiment has placed them. */
-  sites: ReadonlyMap<string, readonly string[]> = new Map();
-  /** Masters that a recovery is replacing. They must not start. */
-  readonly retiring = new Set<string>();
-  /** Returns the masters that a recovery has replaced. */
-  replaced: () => readonly string[] = () => [];
+  readonly #clients: FaultyClients;
+  readonly #roster: FaultSources['roster'];
   #partition: readonly FaultRule[] = [];
   #disturbances: readonly FaultRule[] = [];
   /** Rules in addition to those of `disturb` and partitions. Each list ends separately. */
@@ -66,8 +78,9 @@ export class Faults {
   /** The members that `slow` made slow. */
   readonly #slow = new Map<string, Partial<HostFaults>>();
 
-  /** `hasReplicas`: the masters have a store of their own. */
-  constructor(fabric: Fabric, launcher: Launcher, emit: (event: ClusterEvent) => void, hasReplicas: boolean) {
+  constructor({ fabric, launcher, emit, hasReplicas, clients, roster }: FaultSources) {
+    this.#clients = clients;
+    this.#roster = roster;
     this.#fabric = fabric;
     this.#launcher = launcher;
     this.#emit = emit;
@@ -78,7 +91,7 @@ export class Faults {
   inherit(former: Faults): void {
     this.#partition = former.#partition;
     this.#disturbances = former.#disturbances;
-    for (const [name, targets] of former.#paused) if (!former.clients.has(name)) this.#paused.set(name, targets);
+    for (const [name, targets] of former.#paused) if (!former.#clients.has(name)) this.#paused.set(name, targets);
     for (const [name, faults] of former.#slow) this.#slow.set(name, faults);
     for (const rules of former.#added) this.#added.add(rules);
     for (const faults of former.#hostFaults) this.#hostFaults.add(faults);
@@ -97,7 +110,7 @@ export class Faults {
 
   async pause(name: string, { forMs }: { readonly forMs?: number } = {}): Promise<void> {
     if (name === wholeCluster) return this.#pauseAll(forMs);
-    const client = this.clients.get(name);
+    const client = this.#clients.get(name);
     if (client !== undefined) return this.#pauseClient(name, client, forMs);
     this.#assertReplica(name);
     const target = this.target(name);
@@ -120,7 +133,7 @@ export class Faults {
       this.#emit({ type: 'resumed', wallMs: this.#fabric.wallMs(), name });
       return;
     }
-    const client = this.clients.get(name);
+    const client = this.#clients.get(name);
     if (client !== undefined) {
       this.#paused.delete(name);
       client.resume();
@@ -194,7 +207,7 @@ export class Faults {
   }
 
   async restart(name: string): Promise<void> {
-    if ([...this.retiring, ...this.replaced()].includes(memberOf(name))) throw replacedError(memberOf(name));
+    if (this.#roster.isRetired(memberOf(name))) throw replacedError(memberOf(name));
     this.#assertReplica(name);
     const target = this.target(name);
     if (target.type === 'actors') {
@@ -350,7 +363,7 @@ export class Faults {
     const { topology } = this.#launcher;
     const target = findTarget(topology, name);
     if (target !== undefined) return target;
-    if (this.replaced().includes(memberOf(name))) throw replacedError(memberOf(name));
+    if (this.#roster.isRetired(memberOf(name))) throw replacedError(memberOf(name));
     const members = membersOf(topology);
     throw new ClusterOptionsError(
       `no member ${name}; there are ${members.join(', ')}, and parts such as ${members[0]}/store`,

@@ -13,6 +13,7 @@ import type { HostFaults } from '../../runtime/host/host-faults.ts';
 import type { LinkFault, PlannedAction } from '../core/faults/actions.ts';
 import type { PodChoice } from '../core/faults/pod-targets.ts';
 import { chooseTargets, type Membership, type Needs, needsOf, type TargetChoice } from '../core/faults/targets.ts';
+import type { FaultyClients } from '../fabric/faults.ts';
 import { type Faults, wholeCluster } from '../fabric/faults.ts';
 import { HeldMembers } from '../fabric/held-members.ts';
 import { ownMember, partitionRules } from '../fabric/partitions.ts';
@@ -22,6 +23,7 @@ import { apiServerPath, storePath } from '../topology/names.ts';
 /** The parts of a cluster in which faults are injected and healed. */
 interface World {
   readonly faults: Faults;
+  readonly clients: FaultyClients;
   readonly held: HeldMembers;
   readonly masters: Pick<Masters, 'add' | 'remove'>;
 }
@@ -38,6 +40,7 @@ export interface Injection {
 
 export interface InjectorSources {
   readonly faults: Faults;
+  readonly clients: FaultyClients;
   readonly masters: Pick<Masters, 'add' | 'remove'>;
   /** Resolves with the members. If leaders are needed, waits up to a time limit for an election. */
   readonly membership: (needs: Needs) => Promise<Membership>;
@@ -59,7 +62,7 @@ export class FaultInjector {
   constructor(sources: InjectorSources) {
     this.#sources = sources;
     const { faults, masters } = sources;
-    this.#world = { faults, masters, held: new HeldMembers(faults) };
+    this.#world = { faults, clients: sources.clients, masters, held: new HeldMembers(faults) };
   }
 
   /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
@@ -98,8 +101,8 @@ export class FaultInjector {
       }
       case 'isolate': {
         const targets = await this.#choose(action.targets, random, true);
-        const members = targets.filter((name) => !faults.clients.has(name));
-        const clients = targets.filter((name) => faults.clients.has(name)).map((name) => () => this.#cutOff(name));
+        const members = targets.filter((name) => !this.#world.clients.has(name));
+        const clients = targets.filter((name) => this.#world.clients.has(name)).map((name) => () => this.#cutOff(name));
         const rules = members.length === 0 ? [] : partitionRules([members], action);
         return { targets, heal: await this.#all([() => this.#disturbLinks(rules), ...clients]) };
       }
@@ -172,16 +175,16 @@ export class FaultInjector {
 
   /** A client may end before it is connected again. */
   async #cutOff(name: string): Promise<Heal> {
-    this.#world.faults.clients.get(name)?.cutOff();
-    return async ({ faults }) => faults.clients.get(name)?.reconnect();
+    this.#world.clients.get(name)?.cutOff();
+    return async ({ clients }) => clients.get(name)?.reconnect();
   }
 
   /** Pauses a member or a client. A client may end before its pause does. */
   async #pause(name: string): Promise<Heal> {
-    const isClient = this.#world.faults.clients.has(name);
+    const isClient = this.#world.clients.has(name);
     await this.#world.held.pause(name);
-    return async ({ faults, held }) => {
-      if (!isClient || faults.clients.has(name)) await held.endPause(name);
+    return async ({ clients, held }) => {
+      if (!isClient || clients.has(name)) await held.endPause(name);
     };
   }
 
@@ -258,7 +261,7 @@ export class FaultInjector {
     return groups.map((choices) => {
       const chosen = chooseTargets(choices, membership, random, taken);
       if (chosen.type === 'nobody') throw new NotInjectedError(chosen.reason);
-      for (const name of chosen.names) if (!mayBeClients || !faults.clients.has(name)) faults.assertEnd(name);
+      for (const name of chosen.names) if (!mayBeClients || !this.#world.clients.has(name)) faults.assertEnd(name);
       taken.push(...chosen.names);
       return chosen.names;
     });

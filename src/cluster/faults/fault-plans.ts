@@ -16,12 +16,14 @@ import type { FaultProgress, FaultReport } from '../core/faults/report.ts';
 import type { Membership, Needs } from '../core/faults/targets.ts';
 import type { ClusterEvent, Leadership } from '../events.ts';
 import type { Fabric } from '../fabric/fabric.ts';
+import type { FaultyClients } from '../fabric/faults.ts';
 import { type Faults, wholeCluster, wholeProgram } from '../fabric/faults.ts';
 import type { Masters } from '../membership/masters.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import type { StatusReader } from '../reports/status.ts';
 import { FaultInjector } from './fault-injector.ts';
 import { FaultRun, type FaultRunSources } from './fault-run.ts';
+import type { HistoryReaders } from './history-readers.ts';
 import { deletePods, nodeLabels } from './labelled-targets.ts';
 
 /** How many members an error message lists. */
@@ -30,6 +32,9 @@ const namesShown = 6;
 export interface FaultPlanSources {
   readonly fabric: Fabric;
   readonly faults: Faults;
+  readonly clients: FaultyClients;
+  readonly historyReaders: HistoryReaders;
+  readonly sites: () => ReadonlyMap<string, readonly string[]>;
   readonly status: StatusReader;
   readonly masters: Pick<Masters, 'add' | 'remove'>;
   readonly members: () => readonly string[];
@@ -126,12 +131,12 @@ export class FaultPlans {
    * the run.
    */
   #checkNames(planned: PlannedFaults): void {
-    const { faults, members, nodes } = this.#sources;
+    const { faults, clients, sites, members, nodes } = this.#sources;
     for (const { path, name, isSite } of namedTargets(planned)) {
-      if (isSite && faults.sites.size > 0) continue;
+      if (isSite && sites().size > 0) continue;
       if (isSite)
         throw new FaultPlanError(path, 'a member, because only designs with regions have sites', `site ${name}`);
-      if (name === wholeCluster || (/\.(pause|isolate)$/.test(path) && faults.clients.has(name))) continue;
+      if (name === wholeCluster || (/\.(pause|isolate)$/.test(path) && clients.has(name))) continue;
       try {
         faults.assertEnd(name);
       } catch {
@@ -249,17 +254,17 @@ export class FaultPlans {
   }
 
   async #membership(needs: Needs): Promise<Membership> {
-    const { members, nodes, faults } = this.#sources;
+    const { members, nodes, sites } = this.#sources;
     const leaders = needs.leaders ? await this.#leaders() : noLeaders;
     const labels = needs.labels ? await nodeLabels(this.#sources.api) : new Map<string, StringMap>();
-    const clients = [...faults.clients.keys()].filter((name) => name !== wholeProgram);
-    return { masters: members(), nodes: nodes(), clients, labels, leaders, sites: faults.sites };
+    const clients = [...this.#sources.clients.keys()].filter((name) => name !== wholeProgram);
+    return { masters: members(), nodes: nodes(), clients, labels, leaders, sites: sites() };
   }
 
   async #compact(): Promise<unknown> {
-    const { store, faults } = this.#sources;
+    const { store, historyReaders } = this.#sources;
     const newest = await store.revision();
-    const revision = Math.min(newest, ...[...faults.historyReaders].map(({ through }) => through)) as Revision;
+    const revision = Math.min(newest, historyReaders.through) as Revision;
     return store.request({ type: 'compact', revision }, 'compacted');
   }
 

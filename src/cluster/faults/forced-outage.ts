@@ -2,14 +2,18 @@
 
 import { isCut } from '../../runtime/host/faults.ts';
 import { etcdMember } from '../../runtime/host/faulty-calls.ts';
-import type { Faults } from '../fabric/faults.ts';
+import type { FaultView } from '../fabric/faults.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 
 /**
  * Returns whether the present faults leave no way to serve clients: the clients or all API servers are stopped, or no
  * replica of the store reaches a majority of the voters. `voters` is null if an etcd has the data.
  */
-export function isOutageForced(faults: Faults, masters: readonly string[], voters: readonly string[] | null): boolean {
+export function isOutageForced(
+  faults: FaultView,
+  masters: readonly string[],
+  voters: readonly string[] | null,
+): boolean {
   if (faults.stopsClients || masters.every((master) => faults.isStopped(apiServerPath(master)))) return true;
   const rules = faults.rules();
   const isLinked = (one: string, other: string): boolean => !isCut(rules, one, other) && !isCut(rules, other, one);

@@ -9,6 +9,7 @@ import type { ImageContent, PushedImage } from '../../node/images/content.ts';
 import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
 import type { Dashboard, DashboardOptions } from '../api/dashboard.ts';
 import type { SavedSnapshot } from '../core/recovery-report.ts';
+import type { ApiServerOptions } from '../options/api-server-options.ts';
 import type { Environment } from '../options/environment.ts';
 import type { InstalledServer, InstallFiles, InstallOptions } from '../options/install-options.ts';
 import type { JoinOptions } from '../options/join-options.ts';
@@ -31,6 +32,7 @@ export interface MachineServices {
   pushImage(cluster: RunningCluster, name: string, content: ImageContent): Promise<PushedImage>;
   saveSnapshot(cluster: RunningCluster, path: string): Promise<SavedSnapshot>;
   dashboard(cluster: RunningCluster, options: DashboardOptions): Promise<Dashboard>;
+  restartApiServers(cluster: RunningCluster, serving: Serving): Promise<void>;
   /** Chooses a port for a server of the user, and writes a certificate for its host and `names` into `folder`. */
   prepareServer(
     cluster: RunningCluster,
@@ -40,4 +42,10 @@ export interface MachineServices {
   ): Promise<InstalledServer>;
   /** Resolves with the objects in `files` that have one of `kinds`. */
   objectsIn(files: InstallFiles, kinds: readonly string[]): Promise<AnyObject[]>;
+}
+
+export interface Serving {
+  /** 0 for any free port. */
+  readonly port: number;
+  readonly apiServer: ApiServerOptions;
 }

@@ -26,6 +26,7 @@ import { Faults, wholeProgram } from '../fabric/faults.ts';
 import type { Launcher } from '../fabric/launcher.ts';
 import type { ThreadSupervisor } from '../fabric/thread-supervisor.ts';
 import { FaultPlans } from '../faults/fault-plans.ts';
+import { HistoryReaders } from '../faults/history-readers.ts';
 import { PlanObjects } from '../faults/plan-objects.ts';
 import { type MasterPlaces, Masters } from '../membership/masters.ts';
 import { NodeGroups } from '../membership/node-groups.ts';
@@ -99,6 +100,10 @@ export class RunningCluster {
   readonly planObjects: PlanObjects;
   /** The address and credentials for clients outside. Null until the cluster listens, and for a simulated cluster. */
   access: Access | null = null;
+  /** The members of each site, if an experiment has placed them. */
+  sites: ReadonlyMap<string, readonly string[]> = new Map();
+  readonly historyReaders = new HistoryReaders();
+  readonly #clients = new Map<string, ProgramClient>();
   readonly #nodeGroups: NodeGroups;
   #stopping: Promise<void> | null = null;
   #openedClients = 0;
@@ -107,12 +112,16 @@ export class RunningCluster {
     const { options, fabric, bridge, launcher, roster, random } = parts;
     this.parts = parts;
     this.reports = new Reports(fabric, options.log);
-    this.faults = new Faults(fabric, launcher, (event) => this.reports.emit(event), options.etcd === null);
-    this.faults.replaced = () => roster.record.replaced ?? [];
+    this.faults = new Faults({
+      ...parts,
+      emit: (event) => this.reports.emit(event),
+      hasReplicas: options.etcd === null,
+      clients: this.#clients,
+    });
     this.store = new StoreClient(bridge, fabric, () => this.#replicas());
     this.api = new ApiClient({ bridge, fabric, random }, () => this.apiServers());
     this.program = this.#makeClient();
-    this.faults.clients.set(wholeProgram, this.program);
+    this.#clients.set(wholeProgram, this.program);
     this.nodes = new Nodes({ ...parts, faults: this.faults, api: this.api });
     this.#nodeGroups = this.#makeNodeGroups();
     this.refusals = new Refusals(options.name, roster, options.dataDirectory, parts.platform.os?.shell());
@@ -165,14 +174,13 @@ export class RunningCluster {
    * that answers. `close` removes the client.
    */
   openClient(options: ClientOptions = {}): { readonly client: ProgramClient; readonly close: () => void } {
-    const { clients } = this.faults;
     this.#openedClients += 1;
     const { name = `client-${this.#openedClients - 1}` } = options;
     const client = this.#makeClient({ ...options, name });
-    clients.set(name, client);
+    this.#clients.set(name, client);
     const close = (): void => {
       client.resume();
-      clients.delete(name);
+      this.#clients.delete(name);
     };
     return { client, close };
   }
@@ -180,6 +188,9 @@ export class RunningCluster {
   #makeFaultPlans(): FaultPlans {
     const { fabric, roster } = this.parts;
     return new FaultPlans({
+      clients: this.#clients,
+      historyReaders: this.historyReaders,
+      sites: () => this.sites,
       fabric,
       faults: this.faults,
       status: this.status,
@@ -340,7 +351,7 @@ export class RunningCluster {
     const { supervisor, fabric, bridge, launcher, cleanUp } = this.parts;
     // While the whole cluster is paused, its time stands still, and requests would wait forever.
     fabric.resumeAll();
-    for (const client of this.faults.clients.values()) client.resume();
+    for (const client of this.#clients.values()) client.resume();
     this.planObjects.stop();
     // A fault plan may wait for a master that is joining.
     await Promise.all([this.faultPlans.stop(), this.masters.stop()]);

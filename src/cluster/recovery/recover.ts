@@ -80,7 +80,7 @@ async function endOldCluster(cluster: RunningCluster, candidates: readonly strin
   const old = roster.replicas().filter((name) => launcher.holds(storePath(name)));
   let planned: readonly ThreadDesign[] = [];
   // A majority that came back now would acknowledge writes that the new cluster lacks.
-  for (const name of old) faults.retiring.add(name);
+  roster.setRetiring(old);
   try {
     for (const name of old) await faults.kill(name);
     const final = await plan(cluster, candidates);
@@ -91,12 +91,12 @@ async function endOldCluster(cluster: RunningCluster, candidates: readonly strin
     });
     return final;
   } catch (error) {
-    faults.retiring.clear();
+    roster.setRetiring([]);
     await launcher.removeDesigns(planned);
     for (const name of living) await faults.restart(name);
     throw error;
   } finally {
-    faults.retiring.clear();
+    roster.setRetiring([]);
   }
 }
 

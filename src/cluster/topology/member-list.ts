@@ -53,6 +53,7 @@ export function firstMemberList(masters: number, first = 0, learners = 0): Membe
 export class MemberList {
   readonly #keep: (record: MemberListRecord) => Promise<void>;
   readonly #record$: BehaviorSubject<MemberListRecord>;
+  #retiring: readonly string[] = [];
 
   /** `keep` saves a record. It resolves when the record is as durable as the logs of the cluster. */
   constructor(record: MemberListRecord, keep: (record: MemberListRecord) => Promise<void>) {
@@ -67,6 +68,16 @@ export class MemberList {
   /** Emits the present record, then each new one. */
   get record$(): Observable<MemberListRecord> {
     return this.#record$;
+  }
+
+  /** Names the masters that a recovery is about to replace. This is not saved. */
+  setRetiring(names: readonly string[]): void {
+    this.#retiring = names;
+  }
+
+  /** Returns whether a recovery has replaced a master, or is doing so. Such a master must not start. */
+  isRetired(name: string): boolean {
+    return this.#retiring.includes(name) || this.record.replaced?.includes(name) === true;
   }
 
   /** Returns the masters that serve, in the order in which they joined. */

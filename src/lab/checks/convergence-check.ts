@@ -3,7 +3,7 @@
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { buildRequest } from '../../cluster/api/build-request.ts';
 import { StoreRequestError } from '../../cluster/api/store-client.ts';
-import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { type KubeObject, uidOf } from '../../kubernetes/api/object-meta.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
@@ -62,7 +62,7 @@ export class ConvergenceCheck {
   /** `duringFaults`: tests only a cluster that has faults and a core, and returns only violations. */
   async findings(duringFaults: boolean): Promise<readonly Finding[]> {
     const cluster = this.#cluster;
-    const { timing, etcd } = partsOf(cluster).options;
+    const { timing, etcd } = cluster.inspection.options;
     const patienceMs = this.#sources.patienceMs + timing.nodeGraceMs + 4 * timing.jobBackoffMs;
     const debts = new Debts();
     let startMs = cluster.nowMs();
@@ -111,7 +111,7 @@ export class ConvergenceCheck {
     const isJudged = canJudgeObjects(state) && !(await this.#isFull());
     const debts = isJudged ? objectDebts(state, new Set(older)) : [];
     if (isJudged && core.nodes.size > 0) this.#tested.add('pods');
-    if (isJudged && partsOf(this.#cluster).options.controllers.length > 0)
+    if (isJudged && this.#cluster.inspection.options.controllers.length > 0)
       this.#tested.add('workloads').add('deletions');
     if (debts.length > 0) return debts;
     this.#tested.add('leases').add('caches');
@@ -125,7 +125,7 @@ export class ConvergenceCheck {
   }
 
   #stateOf(stored: readonly KeyValue[], { nodes }: Core): ClusterState {
-    const { options, fabric } = partsOf(this.#cluster);
+    const { options, clock } = this.#cluster.inspection;
     const { scheduler, stages, runtime, machines } = options;
     const isDefault = scheduler?.modules.length === 0 && Object.keys(scheduler.configuration).length === 0;
     const components = [
@@ -141,7 +141,7 @@ export class ConvergenceCheck {
       components: new Set(components),
       nodes,
       hasSimulatedContainers,
-      wallMs: fabric.wallMs(),
+      wallMs: clock.wallMs(),
     });
   }
 
@@ -175,8 +175,8 @@ export class ConvergenceCheck {
   }
 
   async #nodeDebts(node: string, state: ClusterState): Promise<readonly Debt[]> {
-    const { bridge, fabric } = partsOf(this.#cluster);
-    const outcome = await fabric.drive(bridge.ask(runtimeOf(node), { type: 'list', request: null }, answerWithinMs));
+    const { actors, clock } = this.#cluster.inspection;
+    const outcome = await clock.drive(actors.ask(runtimeOf(node), { type: 'list', request: null }, answerWithinMs));
     if (outcome.type !== 'reply') return [debt('pods', `the runtime of ${node} does not answer`, outcome.failure.code)];
     const changes = this.#sources.model?.log.between(0, Infinity, '/registry/pods/') ?? [];
     const deleted = changes.flatMap(({ type, previous }) =>
@@ -189,7 +189,7 @@ export class ConvergenceCheck {
   /** Each replica commits a write that changes nothing, passes on a renewal, and has the same keys and leases. */
   async #storeDebts({ masters }: Core, keyValues: readonly KeyValue[], revision: Revision): Promise<readonly Debt[]> {
     const { store } = this.#cluster;
-    const hasReplicas = partsOf(this.#cluster).options.etcd === null;
+    const hasReplicas = this.#cluster.inspection.options.etcd === null;
     const digests = new Set<string>();
     const asked = masters.map(async (master) => {
       const options = { replica: storePath(master), timeoutMs: answerWithinMs };
@@ -237,8 +237,7 @@ export class ConvergenceCheck {
 
 /** Returns the part of the cluster that must work with the present faults. */
 function coreOf(cluster: Cluster): Core {
-  const { faults, parts } = runningOf(cluster);
-  const { roster, options } = parts;
+  const { faults, roster, options } = cluster.inspection;
   const masters = cluster.masters();
   const nodes = cluster.nodes();
   return findCore({

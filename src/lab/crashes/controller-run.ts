@@ -8,8 +8,7 @@ import { AsyncResource } from 'node:async_hooks';
 import { Observable, Subscription } from 'rxjs';
 import { must } from '../../base/assert.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
-import type { ProgramClient } from '../../cluster/api/program-client.ts';
-import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { errorResponse } from '../../control-plane/apiserver/objects/calls/answer.ts';
 import { conflict, internalError, timeout } from '../../kubernetes/api/status-errors.ts';
 import type { ApiRequest, ApiResponse } from '../../kubernetes/protocol/apiserver.ts';
@@ -56,7 +55,7 @@ export class ControllerRun {
   readonly #controller: Controller;
   readonly #points: readonly CrashPoint[];
   readonly #staleReads: StaleReads;
-  readonly #client: ProgramClient;
+  readonly #client: Cluster;
   readonly #tell: SubjectContext['tell'];
   readonly #scope = new AsyncResource('ControllerRun');
   /** Is closed at the end of the present life. Null before the first one, and after the run. */
@@ -68,7 +67,7 @@ export class ControllerRun {
 
   constructor(cluster: Cluster, controller: Controller, points: readonly CrashPoint[], tell: SubjectContext['tell']) {
     this.#tell = tell;
-    this.#client = runningOf(cluster).openClient({ name: 'controller' }).client;
+    this.#client = cluster.inspection.openClient({ name: 'controller' }).cluster;
     this.#cluster = cluster;
     this.#controller = controller;
     this.#points = points;
@@ -105,7 +104,7 @@ export class ControllerRun {
       signal,
     };
     const onError = (error: unknown): void => (life.closed ? undefined : this.fail(error));
-    const owner = { whenRunning: () => this.#client.whenRunning(), onError, signal };
+    const owner = { whenRunning: () => this.#client.inspection.whenRunning(), onError, signal };
     asTimerOwner(owner, async () => this.#controller(context)).catch(onError);
   }
 
@@ -134,7 +133,7 @@ export class ControllerRun {
       this.start();
     };
     // The next life has the clock of the test, too.
-    partsOf(this.#cluster).fabric.after(downMs, () => this.#scope.runInAsyncScope(start));
+    this.#cluster.inspection.clock.after(downMs, () => this.#scope.runInAsyncScope(start));
   }
 
   async #answer(request: ApiRequest, send: () => Promise<ApiResponse>): Promise<ApiResponse> {
@@ -167,7 +166,7 @@ export class ControllerRun {
       // the head of the answer.
       let isNews = false;
       const pass = (run: () => void): void => {
-        if (isLate && isNews) partsOf(this.#cluster).fabric.after(watchLagMs, () => !life.closed && run());
+        if (isLate && isNews) this.#cluster.inspection.clock.after(watchLagMs, () => !life.closed && run());
         else run();
       };
       const subscription = items$.subscribe({

@@ -7,7 +7,7 @@
 import type { Subscription } from 'rxjs';
 import { utf8, utf8Text } from '../../base/bytes.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
-import { type Cluster, partsOf } from '../../cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { errorResponse } from '../../control-plane/apiserver/objects/calls/answer.ts';
 import { registryPrefix, storagePrefix } from '../../control-plane/apiserver/objects/storage/storage-prefix.ts';
@@ -43,13 +43,11 @@ export class StaleReads {
     const body = { type: 'watch', request: { options, progressMs: 0 } } as const;
     const [master = ''] = cluster.masters();
     // `cluster.store` is not used here: with a subscription to it, time would pass while the program is idle.
-    this.#watching = partsOf(cluster)
-      .bridge.stream(storePath(master), body)
-      .subscribe({
-        next: (item) => this.#note(item),
-        // The store has ended, so there are no later changes.
-        error: () => {},
-      });
+    this.#watching = cluster.inspection.actors.stream(storePath(master), body).subscribe({
+      next: (item) => this.#note(item),
+      // The store has ended, so there are no later changes.
+      error: () => {},
+    });
   }
 
   close(): void {

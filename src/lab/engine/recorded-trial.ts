@@ -1,7 +1,7 @@
 /** Runs a trial on any thread, and returns what it has recorded as plain data. */
 
 import { Random } from '../../base/random.ts';
-import { Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
+import { Cluster } from '../../cluster/cluster.ts';
 import { describeEvent } from '../../cluster/reports/event-feed.ts';
 import { RunRecorder } from '../../dashboard/run-recorder.ts';
 import type { RecordedDelays } from '../core/engine/recorded-delays.ts';
@@ -41,11 +41,10 @@ export async function recordTrial({ trial, record, delays }: TrialTask): Promise
   const recorder = log ?? coverage;
   const pictures: { readonly recorder: RunRecorder; readonly fromMs: number }[] = [];
   const onCluster = (cluster: Cluster): void => {
-    if (log !== null) pictures.push({ recorder: new RunRecorder(runningOf(cluster)), fromMs: cluster.nowMs() });
-    const { bridge } = partsOf(cluster);
-    recorder?.open((request) => bridge.senders.get(request));
+    if (log !== null) pictures.push({ recorder: new RunRecorder(cluster.inspection), fromMs: cluster.nowMs() });
+    recorder?.open(cluster.inspection.senderOf);
     // A subscription of user code to `cluster.events$` could change when time passes.
-    runningOf(cluster).reports.events$.subscribe((event) => {
+    cluster.inspection.events$.subscribe((event) => {
       coverage?.happened(event);
       const told = describeEvent(event);
       if (told !== null) log?.tell(cluster.nowMs(), told.about, told.text);

@@ -1,6 +1,5 @@
 /** Runs a trial on this thread, in a new cluster. Every experiment runs its trials here. */
 
-import { partsOf } from '../../cluster/cluster.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { Cluster, nodePlatform } from '../../platform/cluster/node-platform.ts';
 import type { Inspector } from '../../runtime/host/inspector.ts';
@@ -63,7 +62,7 @@ async function runSubject(subject: TrialSubject, trial: TrialPlan, observer: Tri
     const tell = (about: string, text: string): void => observer.tell?.(cluster.nowMs(), about, text);
     const running = subject.run(cluster, { faults: clusterFaults(trial), signal: flooded.signal, tell });
     const result = await Promise.race([flood, running]);
-    return { trace: partsOf(cluster).fabric.traceHash(), ...result };
+    return { trace: cluster.traceHash(), ...result };
   } finally {
     // The threads of a flooded cluster are gone, so its stop would wait for ever.
     if (!flooded.signal.aborted) await cluster.stop();
@@ -72,7 +71,7 @@ async function runSubject(subject: TrialSubject, trial: TrialPlan, observer: Tri
 
 /** Ends a cluster that floods itself with messages. Its clients would otherwise wait for hours. */
 function firstFlood(cluster: Cluster, interceptor: MessageInterceptor, seed: number): Promise<TrialResult> {
-  const { fabric, options } = partsOf(cluster);
+  const { clock, options } = cluster.inspection;
   const meter = new FloodMeter(options.nodes);
   return new Promise((resolve) => {
     interceptor.onMessage = (message) => {
@@ -81,10 +80,10 @@ function firstFlood(cluster: Cluster, interceptor: MessageInterceptor, seed: num
       const { number, from, to, atMs } = message;
       const detail = `members send messages again and again, such as ${from} to ${to}`;
       const finding = findingOf('cluster', 'it does not flood itself with messages', [detail]);
-      fabric.afterMessage(number + 1, () => {
+      clock.afterMessage(number + 1, () => {
         const verdict = bareVerdict([{ ...finding, seen: [{ atMs, names: [from, to] }] }], seed, atMs);
-        resolve({ verdict, trace: fabric.traceHash() });
-        void fabric.close();
+        resolve({ verdict, trace: cluster.traceHash() });
+        void cluster.inspection.abort();
       });
     };
   });

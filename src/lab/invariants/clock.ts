@@ -3,14 +3,14 @@
  * simulated cluster is virtual.
  */
 import { type SchedulerLike, Subscription } from 'rxjs';
-import { type Cluster, partsOf } from '../../cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { ScheduledAction, type Timers } from '../../runtime/actor/actor-scheduler.ts';
 
 export function schedulerOf(cluster: Cluster): SchedulerLike {
-  const { fabric } = partsOf(cluster);
-  const timers: Timers = { add: (work, delayMs) => fabric.after(delayMs, work) };
+  const { clock } = cluster.inspection;
+  const timers: Timers = { add: (work, delayMs) => clock.after(delayMs, work) };
   return {
-    now: () => fabric.trueMs(),
+    now: () => clock.trueMs(),
     schedule: (work, delayMs = 0, state): Subscription => {
       const action = new ScheduledAction(timers, work);
       action.schedule(state, delayMs);

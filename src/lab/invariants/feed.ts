@@ -7,7 +7,7 @@ import { concat, defer, EMPTY, finalize, map, mergeMap, type Observable, repeat,
 import { text } from '../../base/argument-checks.ts';
 import { utf8Text } from '../../base/bytes.ts';
 import { StoreRequestError } from '../../cluster/api/store-client.ts';
-import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import type { WatchItem } from '../../kubernetes/protocol/store.ts';
 import type { Event } from '../../store/mvcc/event.ts';
@@ -38,14 +38,11 @@ const pollMs = 10;
  */
 export function keys$(cluster: Cluster, prefix: string): Observable<KeyChange> {
   checkArguments({ cluster: [cluster, runningCluster], prefix: [prefix, text()] });
-  const readers = runningOf(cluster).faults.historyReaders;
+  const readers = cluster.inspection.historyReaders;
   return defer(() => {
     const feed = new Feed(cluster, prefixRange(prefix));
-    readers.add(feed);
-    return concat(feed.existing(), feed.changes()).pipe(
-      map(keyChangeOf),
-      finalize(() => readers.delete(feed)),
-    );
+    const release = readers.add(feed);
+    return concat(feed.existing(), feed.changes()).pipe(map(keyChangeOf), finalize(release));
   });
 }
 
@@ -54,10 +51,10 @@ export function keys$(cluster: Cluster, prefix: string): Observable<KeyChange> {
  * the store does not answer.
  */
 export async function feedsCaughtUp(cluster: Cluster): Promise<void> {
-  const feeds = runningOf(cluster).faults.historyReaders;
-  if (feeds.size === 0 || partsOf(cluster).bridge.isClosed) return;
+  const feeds = cluster.inspection.historyReaders;
+  if (feeds.through === Infinity || cluster.inspection.actors.isClosed) return;
   const revision = await cluster.store.revision();
-  while ([...feeds].some((feed) => feed.through < revision)) await cluster.sleep(pollMs);
+  while (feeds.through < revision) await cluster.sleep(pollMs);
 }
 
 class Feed {
@@ -98,13 +95,13 @@ class Feed {
     this.#turn += 1;
     const replica = storePath(masters[this.#turn % masters.length] ?? '');
     const options = { range: this.#range, startRevision: (this.through + 1) as Revision, previous: true };
-    const { bridge } = partsOf(this.#cluster);
-    return bridge.isClosed ? EMPTY : bridge.stream(replica, { type: 'watch', request: { options, progressMs } });
+    const { actors } = this.#cluster.inspection;
+    return actors.isClosed ? EMPTY : actors.stream(replica, { type: 'watch', request: { options, progressMs } });
   }
 
   /** Emits when the next attempt is due. Completes without that if the cluster has stopped. */
   #soon(): Observable<unknown> {
-    return partsOf(this.#cluster).bridge.isClosed ? EMPTY : timer(reopenMs, schedulerOf(this.#cluster));
+    return this.#cluster.inspection.actors.isClosed ? EMPTY : timer(reopenMs, schedulerOf(this.#cluster));
   }
 
   #take(item: WatchItem): readonly Event[] {

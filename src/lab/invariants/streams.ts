@@ -2,9 +2,8 @@
 
 import { defer, map, type Observable, switchMap } from 'rxjs';
 import { text } from '../../base/argument-checks.ts';
-import { type Cluster, partsOf } from '../../cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import type { Leadership } from '../../cluster/events.ts';
-import { claimsOfLeadership } from '../../cluster/reports/leadership.ts';
 import { storagePrefix } from '../../control-plane/apiserver/objects/storage/storage-prefix.ts';
 import { readForPrograms } from '../../kubernetes/api/json/json-for-programs.ts';
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
@@ -56,5 +55,5 @@ function readObject<T>(text: string, revision: number): T {
  */
 export function leaders$(cluster: Cluster): Observable<Leadership> {
   checkArguments({ cluster: [cluster, runningCluster] });
-  return claimsOfLeadership(partsOf(cluster));
+  return cluster.inspection.leaderClaims$;
 }

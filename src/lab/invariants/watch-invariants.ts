@@ -2,7 +2,7 @@
 
 import { EMPTY, lastValueFrom, map, merge, type Observable, ReplaySubject, Subject, take, toArray } from 'rxjs';
 import { callback, recordOf } from '../../base/argument-checks.ts';
-import { type Cluster, partsOf } from '../../cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import type { ObservedMessage } from '../../cluster/events.ts';
 import { redacted, redactSecret } from '../../kubernetes/api/redaction.ts';
 import { operation } from '../../runtime/host/envelope.ts';
@@ -45,7 +45,7 @@ export function watchInvariants(cluster: Cluster, invariants: Readonly<Record<st
     cluster: [cluster, runningCluster],
     invariants: [invariants, recordOf(callback, 'invariants by name')],
   });
-  const { fabric, options } = partsOf(cluster);
+  const { clock, options } = cluster.inspection;
   const over$ = new Subject<void>();
   const context = { scheduler: schedulerOf(cluster), over$ };
   const found$ = new ReplaySubject<Violation>();
@@ -59,7 +59,7 @@ export function watchInvariants(cluster: Cluster, invariants: Readonly<Record<st
   const violations = async (): Promise<readonly Violation[]> => {
     await feedsCaughtUp(cluster);
     over$.next();
-    return fabric.drive(lastValueFrom(found$.pipe(toArray())));
+    return clock.drive(lastValueFrom(found$.pipe(toArray())));
   };
   let ending: Promise<readonly Violation[]> | undefined;
   return {

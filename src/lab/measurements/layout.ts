@@ -1,6 +1,6 @@
 /** The cluster of a measurement, with the places of its members. */
 
-import { type Cluster, runningOf } from '../../cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { masterName } from '../../cluster/topology/member-list.ts';
 import { nodeName } from '../../cluster/topology/names.ts';
 import { type Members, regionLinks } from '../core/regions.ts';
@@ -16,6 +16,6 @@ export function memberNames(masters: number, nodes: number): Members {
 
 /** Puts the members into their sites, and delays the links between them. */
 export async function placeMembers(cluster: Cluster, { regions, links }: Layout): Promise<void> {
-  runningOf(cluster).faults.sites = new Map(Object.entries(regions.members));
+  cluster.inspection.placeInSites(new Map(Object.entries(regions.members)));
   await cluster.disturb(...regionLinks(regions), ...links);
 }

@@ -2,7 +2,7 @@
 
 import { filter } from 'rxjs';
 import { Random } from '../../base/random.ts';
-import { type Cluster, clientOf, runningOf } from '../../cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import type { FaultPlan } from '../../cluster/core/faults/plan.ts';
 import type { FaultReport } from '../../cluster/core/faults/report.ts';
 import { storePath } from '../../cluster/topology/names.ts';
@@ -70,7 +70,7 @@ export async function measureDesign(cluster: Cluster, task: DesignTask): Promise
     .pipe(filter(({ term }) => statuses.every((status) => term > status.term)))
     .subscribe(() => electedMs.push(cluster.nowMs() - startMs));
   await placeMembers(cluster, task);
-  const recorder = task.isDrawn ? new RunRecorder(runningOf(cluster)) : null;
+  const recorder = task.isDrawn ? new RunRecorder(cluster.inspection) : null;
   const over = new AbortController();
   const startMs = cluster.nowMs();
   const failing = task.faults.map((plan) => cluster.faults.run(plan, { signal: over.signal }));
@@ -107,8 +107,7 @@ async function runClients(
   const pace = { endMs: startMs + lastedMs, rate: rate * clients.length };
   const work = async (region: string, client: number): Promise<void> => {
     const delayMs = (path: string): number => delayBetween(regions, region, memberOf(path));
-    const opened = runningOf(whole).openClient({ place: { delayMs, number: client, timeoutMs } });
-    const cluster = clientOf(whole, opened.client);
+    const { cluster, close } = whole.inspection.openClient({ place: { delayMs, number: client, timeoutMs } });
     const random = source.fork(`client ${client}`);
     const operate = async (): Promise<Attempt<unknown>> => {
       const beganMs = cluster.nowMs();
@@ -119,7 +118,7 @@ async function runClients(
       else failures.push({ ...operation, isUnclear: outcome.type === 'unclear' });
       return outcome;
     };
-    await runClient(cluster, operate, pace, { client, clients: clients.length }).finally(opened.close);
+    await runClient(cluster, operate, pace, { client, clients: clients.length }).finally(close);
   };
   await Promise.all(clients.map(work));
   return { operations, failures };

@@ -2,9 +2,9 @@
 
 import { defer, filter, firstValueFrom, map, type Observable, ReplaySubject, repeat, retry } from 'rxjs';
 import { utf8Text } from '../../base/bytes.ts';
-import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { withinTime } from '../../cluster/fabric/deadline.ts';
-import { type ReplicaView, replicaViews } from '../../cluster/reports/leadership.ts';
+import type { ReplicaView } from '../../cluster/reports/leadership.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { registryPrefix } from '../../control-plane/apiserver/objects/storage/storage-prefix.ts';
 import { pictureOnPage, RunRecorder } from '../../dashboard/run-recorder.ts';
@@ -31,14 +31,14 @@ export async function measureRound(
   fault: FailoverFault,
   round: number,
 ): Promise<Omit<FailoverRound, 'setup'> & { readonly picture: string | null }> {
-  const recorder = round === 1 ? new RunRecorder(runningOf(cluster)) : null;
+  const recorder = round === 1 ? new RunRecorder(cluster.inspection) : null;
   const recordedFromMs = cluster.nowMs();
   if (recorder !== null) await cluster.sleep(leadInMs);
   const statuses = await cluster.storeStatuses();
   const { name: victim = '', term = 0 } = statuses.find(({ role }) => role === 'leader') ?? {};
   const others = cluster.masters().filter((name) => name !== victim);
   const isLone = others.length === 0;
-  const views$ = replicaViews(partsOf(cluster));
+  const views$ = cluster.inspection.replicaViews$;
   const isBereft = (view: ReplicaView): boolean =>
     view.master !== victim && (view.role !== 'follower' || view.leader === 0 || view.term > term);
   let noticed: number | null = null;
@@ -58,7 +58,7 @@ export async function measureRound(
   const outage = isLone && (fault === 'kill' ? undo() : cluster.sleep(loneOutageMs).then(undo));
   const within = (phase: Promise<unknown>): Promise<number | null> => {
     const ended = phase.then(() => cluster.nowMs() - faultAtMs);
-    return withinTime<number | null>(partsOf(cluster).fabric, ended, limitMs, null);
+    return withinTime<number | null>(cluster.inspection.clock, ended, limitMs, null);
   };
   watching.add(podChanges(cluster, survivors[0] ?? '', name).subscribe(isBound));
   const set = manifest('ReplicaSet', { name }, { spec: replicatedSpec(name, 1) });

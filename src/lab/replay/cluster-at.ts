@@ -1,6 +1,6 @@
 /** Repeats a test on this thread, and forks its cluster at a moment. */
 
-import { type Cluster, forkInspected, partsOf } from '../../cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { ForkError } from '../../cluster/lifecycle/fork-error.ts';
 import { MessageInterceptor } from '../core/engine/interceptor.ts';
 import type { RecordedDelays } from '../core/engine/recorded-delays.ts';
@@ -20,11 +20,11 @@ export async function clusterAt(trial: Trial, delays: RecordedDelays | null, atM
   const forking: Promise<Cluster | Error>[] = [];
   const forkIn = (cluster: Cluster, delayMs: number): void => {
     const fork = (): Promise<Cluster | Error> =>
-      forkInspected(cluster, new MessageInterceptor(trial, delays)).catch((error: Error) => {
+      cluster.inspection.fork(new MessageInterceptor(trial, delays)).catch((error: Error) => {
         if (error instanceof ForkError && error.code === 'busy') forkIn(cluster, busyMs);
         return error;
       });
-    partsOf(cluster).fabric.after(delayMs, () => forking.push(fork()));
+    cluster.inspection.clock.after(delayMs, () => forking.push(fork()));
   };
   const onCluster = (cluster: Cluster): void => forkIn(cluster, Math.max(0, atMs - cluster.nowMs()) + afterMs);
   await runTrial(trial, { delays, onCluster });

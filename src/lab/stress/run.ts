@@ -3,11 +3,10 @@
 import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { interval, Subscription } from 'rxjs';
-import { type Cluster, partsOf, runningOf } from '../../cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import type { FaultPlan } from '../../cluster/core/faults/plan.ts';
 import type { FaultReport } from '../../cluster/core/faults/report.ts';
 import { withinTime } from '../../cluster/fabric/deadline.ts';
-import { SimulatedFabric } from '../../cluster/fabric/simulated-fabric.ts';
 import { isOutageForced } from '../../cluster/faults/forced-outage.ts';
 import { prepareOutputFile } from '../../platform/io/output-file.ts';
 import type { Attempt } from '../attempt.ts';
@@ -88,7 +87,7 @@ export class StressRun {
     this.#options = options;
     this.#conduct = conduct;
     this.#checked = checkOptions(options);
-    this.#seed = options.seed ?? partsOf(cluster).options.simulatedSeed ?? randomInt(seedMax);
+    this.#seed = options.seed ?? cluster.inspection.options.simulatedSeed ?? randomInt(seedMax);
     this.#durationMs = (options.seconds ?? secondsDefault) * 1_000;
   }
 
@@ -208,14 +207,14 @@ export class StressRun {
       prepareOutputFile(historyFile);
       writeFileSync(historyFile, '');
     }
-    const { fabric, options } = partsOf(cluster);
-    const isSimulated = fabric instanceof SimulatedFabric;
+    const { universe, options } = cluster.inspection;
+    const isSimulated = universe !== null;
     const history = { isSimulated, startMs: cluster.nowMs(), file: historyFile, keepsAll: keepHistory };
     // The name is unique: no other run on this cluster begins at the same revision.
     this.#startRevision = await cluster.store.revision();
     const run = `stress-${this.#startRevision}`;
     const confirmsReads = options.timing.raft.settings?.readMode !== 'lease';
-    if (isSimulated) this.#model = new ModelCheck(fabric.universe, this.#agreement, confirmsReads);
+    if (isSimulated) this.#model = new ModelCheck(universe, this.#agreement, confirmsReads);
     const onViolation = (finding: Finding): void => this.#violated(finding);
     const hasConverged = async () => (await this.#convergence(false)).every(({ outcome }) => outcome === 'holds');
     const shared = { cluster, seed: this.#seed, history, model: this.#model, signal: this.#over.signal, onViolation };
@@ -253,8 +252,7 @@ export class StressRun {
   }
 
   #isOutageForced(): boolean {
-    const { faults, parts } = runningOf(this.#cluster);
-    const { roster, options } = parts;
+    const { faults, roster, options } = this.#cluster.inspection;
     const voters = roster.members().filter((master) => !roster.beganAsLearner(master));
     return isOutageForced(faults, roster.members(), options.etcd === null ? voters : null);
   }
@@ -310,7 +308,7 @@ export class StressRun {
 
   /** Resolves with null if the promise takes too long. */
   #inTime<T>(promise: Promise<T>): Promise<T | null> {
-    return withinTime<T | null>(partsOf(this.#cluster).fabric, promise, patienceMs, null);
+    return withinTime<T | null>(this.#cluster.inspection.clock, promise, patienceMs, null);
   }
 }
 

@@ -1,6 +1,6 @@
 /** Notes the masters at which requests wait, during a stress run. */
 
-import { type Cluster, runningOf } from '../../cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import type { SlowMaster } from '../core/stress/verdict.ts';
 
 export class SlowMasters {
@@ -13,7 +13,7 @@ export class SlowMasters {
 
   /** Must be called about once a second. */
   async look(): Promise<void> {
-    const { status } = runningOf(this.#cluster);
+    const { status } = this.#cluster.inspection;
     const slow = await status.slowMasters();
     if (slow.size === 0) return;
     const leader = await status.leader();

@@ -4,7 +4,7 @@ import { map, Subscription } from 'rxjs';
 import { Random } from '../../base/random.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { StatusError } from '../../cluster/api/api-client.ts';
-import { type Cluster, clientOf, runningOf } from '../../cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import type { FaultReport } from '../../cluster/core/faults/report.ts';
 import type { KubernetesObject, NewObject } from '../../kubernetes/api/kubernetes-object.ts';
 import type { ObjectMeta } from '../../kubernetes/api/object-meta.ts';
@@ -184,9 +184,9 @@ export abstract class Workload {
       if (type !== 'failed' && status < 500) this.gap?.noteService(this.cluster.nowMs());
     };
     return this.#random.map(() => {
-      const { client, close } = runningOf(this.cluster).openClient({ onReply });
+      const { cluster, close } = this.cluster.inspection.openClient({ onReply });
       this.subscriptions.add(close);
-      return clientOf(this.cluster, client);
+      return cluster;
     });
   }
 

@@ -64,12 +64,12 @@ function sleep(scope: TimerScope, delayMs: unknown, value: unknown, options: unk
 
 function patchDates(): readonly (() => void)[] {
   return [
-    patchCall(Date, 'now', ({ fabric }) => Math.floor(fabric.wallMs())),
-    patchCall(performance, 'now', ({ fabric }) => fabric.monotonicMs()),
+    patchCall(Date, 'now', ({ clock }) => Math.floor(clock.wallMs())),
+    patchCall(performance, 'now', ({ clock }) => clock.monotonicMs()),
     patch(globalThis, 'Date', {
       construct: (real, args, type) => {
         const scope = args.length === 0 ? fakeScope('new Date') : undefined;
-        return Reflect.construct(real, scope === undefined ? args : [Math.floor(scope.fabric.wallMs())], type);
+        return Reflect.construct(real, scope === undefined ? args : [Math.floor(scope.clock.wallMs())], type);
       },
     }),
   ];

@@ -21,14 +21,14 @@ export class SimulatedTimer {
 
   /** Begins the delay again. If the owner is paused at its end, the function runs after the pause. */
   refresh(): this {
-    const { fabric, owner } = this.#scope;
+    const { clock, owner } = this.#scope;
     this.close();
     const pending = new Subscription();
     const waiting = new Subscription();
     // Time passes while somebody waits.
-    if (owner.isAwaited === true && !this.#repeats) void fabric.drive(new Promise<void>((end) => waiting.add(end)));
+    if (owner.isAwaited === true && !this.#repeats) void clock.drive(new Promise<void>((end) => waiting.add(end)));
     const fire = (): unknown => (pending.closed ? undefined : this.#fire());
-    const cancel = fabric.after(this.#delayMs, () => {
+    const cancel = clock.after(this.#delayMs, () => {
       waiting.unsubscribe();
       owner.whenRunning().then(fire).catch(owner.onError);
     });

@@ -4,7 +4,7 @@
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { Fabric } from '../../cluster/fabric/fabric.ts';
+import type { Clock } from '../../cluster/fabric/fabric.ts';
 
 /** The code of one client, or the rest of a test. */
 export interface TimerOwner {
@@ -19,7 +19,7 @@ export interface TimerOwner {
 }
 
 export interface TimerScope {
-  readonly fabric: Pick<Fabric, 'after' | 'drive' | 'wallMs' | 'monotonicMs'>;
+  readonly clock: Pick<Clock, 'after' | 'drive' | 'wallMs' | 'monotonicMs'>;
   /** False if the test keeps the real clock. Its use is then reported to `onRealClock`. */
   readonly isFake: boolean;
   readonly onRealClock: (name: string) => void;

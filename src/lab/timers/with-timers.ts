@@ -1,6 +1,6 @@
 /** Gives the code of a test the timers and dates of its simulated cluster, or warns if it uses the real ones. */
 
-import { type Cluster, clientBehind, partsOf } from '../../cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { type StressVerdict, withWarning } from '../core/stress/verdict.ts';
 import { patchClock } from './patch-clock.ts';
 import { timerScopes } from './timer-scope.ts';
@@ -14,13 +14,13 @@ export async function withTimers<Result extends { readonly verdict: StressVerdic
   isFake: boolean,
   run: () => Promise<Result>,
 ): Promise<Result> {
-  const { fabric, options } = partsOf(cluster);
+  const { clock, options } = cluster.inspection;
   if (options.simulatedSeed === null) return run();
   const ended = new AbortController();
   const errors: unknown[] = [];
   const owner = {
     isAwaited: true,
-    whenRunning: () => clientBehind(cluster).whenRunning(),
+    whenRunning: () => cluster.inspection.whenRunning(),
     onError: (error: unknown) => errors.push(error),
   };
   let warning: string | null = null;
@@ -35,7 +35,7 @@ export async function withTimers<Result extends { readonly verdict: StressVerdic
   };
   const restore = patchClock();
   try {
-    const result = await timerScopes.run({ fabric, isFake, onRealClock, ended: ended.signal, owner }, run);
+    const result = await timerScopes.run({ clock, isFake, onRealClock, ended: ended.signal, owner }, run);
     if (errors.length > 0) throw errors[0];
     return warning === null ? result : { ...result, verdict: withWarning(result.verdict, warning) };
   } finally {

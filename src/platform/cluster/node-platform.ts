@@ -6,6 +6,7 @@ import type { Platform } from '../../cluster/lifecycle/platform.ts';
 import { joinCluster, makeToken } from './machines/join.ts';
 import { nodeEnvironment } from './node-system.ts';
 import { objectsIn, prepareServer } from './own-server.ts';
+import { restartApiServers } from './restart-api-servers.ts';
 import { openThreadBackend } from './thread-backend.ts';
 
 export const nodePlatform: Platform = {
@@ -25,6 +26,7 @@ export const nodePlatform: Platform = {
     },
     dashboard: async (cluster, options) =>
       (await import('../../dashboard/dashboard.ts')).openDashboard(cluster, options),
+    restartApiServers,
     prepareServer,
     objectsIn,
   },

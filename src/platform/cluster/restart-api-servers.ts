@@ -4,23 +4,13 @@
  */
 import { dirname } from 'node:path';
 import { must } from '../../base/assert.ts';
+import type { Serving } from '../../cluster/lifecycle/platform.ts';
 import type { RunningCluster } from '../../cluster/lifecycle/running-cluster.ts';
-import { type ApiServerOptions, checkApiServerOptions } from '../../cluster/options/api-server-options.ts';
+import { checkApiServerOptions } from '../../cluster/options/api-server-options.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { balancerPath, gatewayPath } from '../../cluster/topology/names.ts';
 import { nodeSystem } from './node-system.ts';
 import { openAccess } from './open-access.ts';
-
-export interface Serving {
-  /** 0 for any free port. */
-  readonly port: number;
-  readonly apiServer: ApiServerOptions;
-}
-
-/** Closes the port of the API, until `restartApiServers` opens another one. The data stay. */
-export async function stopServing({ parts }: RunningCluster): Promise<void> {
-  await parts.launcher.killActors(balancerPath, [balancerPath]);
-}
 
 const roles: ReadonlySet<string> = new Set(['apiserver', 'gateway', 'balancer']);
 

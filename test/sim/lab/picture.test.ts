@@ -1,6 +1,5 @@
 /** The picture of a run shows what happened, and recording it does not change the run. */
 import { expect, test } from 'vitest';
-import { runningOf } from '../../../src/cluster/cluster.ts';
 import { RunRecorder } from '../../../src/dashboard/run-recorder.ts';
 import { Cluster } from '../../../src/index.ts';
 import { stateAt } from '../../../src/lab/core/picture/recording.ts';
@@ -21,7 +20,7 @@ async function splitBrain(cluster: Cluster): Promise<void> {
 
 test('a recording has roles, logs, operations, faults and cut links', async () => {
   await using cluster = await Cluster.start(options);
-  const recorder = new RunRecorder(runningOf(cluster));
+  const recorder = new RunRecorder(cluster.inspection);
   await splitBrain(cluster);
   const { masters, clients, faults, links, messages, lastedMs } = recorder.recording();
   const statesAt = (atMs: number) => masters.map(({ states }) => stateAt(states, atMs));

@@ -2,10 +2,9 @@
 
 import { must } from '../../../src/base/assert.ts';
 import { Random } from '../../../src/base/random.ts';
-import { type Cluster, partsOf, runningOf } from '../../../src/cluster/cluster.ts';
+import type { Cluster } from '../../../src/cluster/cluster.ts';
 import type { FaultStep } from '../../../src/cluster/core/faults/plan.ts';
 import type { FaultReport } from '../../../src/cluster/core/faults/report.ts';
-import type { SimulatedFabric } from '../../../src/cluster/fabric/simulated-fabric.ts';
 import type { ClusterOptions } from '../../../src/cluster/options/options.ts';
 import { convergenceClaims } from '../../../src/lab/core/checks/convergence.ts';
 import type { Trial } from '../../../src/lab/core/engine/trial.ts';
@@ -167,13 +166,13 @@ async function run(scenario: string, trial: Trial, trace: Trace = () => {}): Pro
   const marks = new ClusterMarks();
   let [virtualMs, steps] = [0, 0];
   const onCluster = (cluster: Cluster): void => {
-    const { reports } = runningOf(cluster);
+    const { events$, logs$ } = cluster.inspection;
     const say = (line: string): void => trace(`${cluster.nowMs().toFixed(1).padStart(9)} ${line}`);
-    reports.events$.subscribe((event) => marks.takeEvent(event, cluster.masters()));
-    reports.logs$.subscribe(({ actor, level, message, fields }) => {
+    events$.subscribe((event) => marks.takeEvent(event, cluster.masters()));
+    logs$.subscribe(({ actor, level, message, fields }) => {
       if (level !== 'debug') say(`${actor} ${level} ${message} ${JSON.stringify(fields)}`);
     });
-    (partsOf(cluster).fabric as SimulatedFabric).universe.messages.listeners.add((message) => {
+    must(cluster.inspection.universe, 'it is simulated').messages.listeners.add((message) => {
       [virtualMs, steps] = [message.atMs, message.number];
       marks.takeMessage(message);
     });

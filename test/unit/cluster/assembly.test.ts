@@ -186,7 +186,14 @@ test('a thread goes with the last of its actors', async () => {
 
 test('what was paused is resumed by the same name, though actors have come or gone on its thread', async () => {
   const { fabric, launcher } = await standing('store', 'apiserver');
-  const faults = new Faults(fabric as unknown as Fabric, launcher, () => {});
+  const faults = new Faults({
+    fabric: fabric as unknown as Fabric,
+    launcher,
+    emit: () => {},
+    hasReplicas: true,
+    clients: new Map(),
+    roster: { isRetired: () => false },
+  });
   await faults.pause('store');
   await launcher.removeDesigns([design('apiserver')]);
   expect(faults.isRunning('store')).toBe(false);

@@ -3,7 +3,6 @@
  * their controllers can replace them on other nodes.
  */
 
-import { partsOf } from '../../../cluster/cluster.ts';
 import { isBeingDeleted, nameOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { Attempt } from '../../attempt.ts';
@@ -43,7 +42,7 @@ export class Evictions extends Workload {
       return left === undefined ? null : `${nameOf(left)} is still on ${this.#node}`;
     };
     if (this.cluster.nodes().length === 0) this.invariant(claim).doubt = 'nothing is evicted while all nodes are dead';
-    else await this.eventually(claim, leftOver, partsOf(this.cluster).options.timing.nodeGraceMs + patienceMs);
+    else await this.eventually(claim, leftOver, this.cluster.inspection.options.timing.nodeGraceMs + patienceMs);
   }
 
   override async clear(): Promise<void> {

@@ -1,7 +1,6 @@
 /** Moves the leadership of the store from master to master. When the faults have ended, each voter must get it. */
 
 import { Random } from '../../../base/random.ts';
-import { partsOf } from '../../../cluster/cluster.ts';
 import { ClusterOptionsError } from '../../../cluster/options/options-error.ts';
 import type { Attempt } from '../../attempt.ts';
 import { handOver } from '../../hand-over.ts';
@@ -11,7 +10,7 @@ const handedOverWithinMs = 10_000;
 
 export class Handovers extends Workload {
   override async begin(): Promise<void> {
-    if (partsOf(this.cluster).options.etcd !== null)
+    if (this.cluster.inspection.options.etcd !== null)
       throw new ClusterOptionsError('the workload handovers needs masters with a store of their own: leave out etcd');
   }
 
@@ -20,7 +19,7 @@ export class Handovers extends Workload {
   }
 
   override judge(): Promise<void> {
-    const { roster } = partsOf(this.cluster);
+    const { roster } = this.cluster.inspection;
     const voters = roster.members().filter((master) => !roster.beganAsLearner(master));
     const faultOf = async (): Promise<string | null> => {
       while (voters[0] !== undefined && (await handOver(this.cluster, voters[0]))) voters.shift();

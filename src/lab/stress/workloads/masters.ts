@@ -4,7 +4,6 @@
  */
 
 import type { Random } from '../../../base/random.ts';
-import { partsOf, runningOf } from '../../../cluster/cluster.ts';
 import { replicaIdOf } from '../../../cluster/topology/names.ts';
 import { MembershipError } from '../../../index.ts';
 import type { Attempt } from '../../attempt.ts';
@@ -43,9 +42,7 @@ export class Masters extends Workload {
   async #disturb(random: Random): Promise<void> {
     const { cluster } = this;
     await cluster.sleep(random.integer(0, 100));
-    const changing = partsOf(cluster)
-      .roster.replicas()
-      .filter((name) => !cluster.masters().includes(name));
+    const changing = cluster.inspection.roster.replicas().filter((name) => !cluster.masters().includes(name));
     if (changing.length === 0) return;
     const name = random.pick(changing) + random.pick(['', '/store']);
     const isKilled = random.chance(0.6);
@@ -56,14 +53,14 @@ export class Masters extends Workload {
 
   async #membershipFault(): Promise<string | null> {
     const { cluster } = this;
-    const { faults, parts } = runningOf(cluster);
+    const { faults, roster } = cluster.inspection;
     const leader = (await cluster.storeStatuses()).find(({ role }) => role === 'leader');
     if (leader === undefined) return 'the store has no leader';
     for (const name of this.#removed)
       if ((await attempt(async () => faults.target(name))).type === 'done') return `${name} stays`;
     const { voters, learners } = leader.membership;
     const isMember = (name: string): boolean =>
-      voters.includes(replicaIdOf(name)) || (learners.includes(replicaIdOf(name)) && parts.roster.beganAsLearner(name));
+      voters.includes(replicaIdOf(name)) || (learners.includes(replicaIdOf(name)) && roster.beganAsLearner(name));
     const masters = cluster.masters();
     if (masters.every(isMember) && voters.length + learners.length === masters.length) return null;
     return `the store has the voters [${voters}] and the learners [${learners}] for ${masters.join(', ')}`;

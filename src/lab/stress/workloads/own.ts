@@ -5,7 +5,6 @@
 
 import type { Random } from '../../../base/random.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { clientBehind } from '../../../cluster/cluster.ts';
 import type { Attempt } from '../../attempt.ts';
 import { attempt } from '../../attempt.ts';
 import type { TimerOwner } from '../../timers/timer-scope.ts';
@@ -47,7 +46,7 @@ export class Own extends Workload {
     const cluster = this.#clusters[client] as Cluster;
     const record: OwnWorkloadContext['record'] = (call, run) => histories.record(`${name}-${client}`, call, run);
     const owner: TimerOwner = {
-      whenRunning: () => clientBehind(cluster).whenRunning(),
+      whenRunning: () => cluster.inspection.whenRunning(),
       onError: (error) => void attempt(() => Promise.reject(error)).then((outcome) => this.#take(outcome)),
     };
     const run = (): Promise<unknown> => this.#run({ cluster, client, random, signal, record });

@@ -5,7 +5,6 @@
 
 import { takeUntil, timer } from 'rxjs';
 import { Random } from '../../../base/random.ts';
-import { partsOf } from '../../../cluster/cluster.ts';
 import { storePath } from '../../../cluster/topology/names.ts';
 import { registryPrefix } from '../../../control-plane/apiserver/objects/storage/storage-prefix.ts';
 import { everyKey, prefixRange, singleKey } from '../../../store/mvcc/key-range.ts';
@@ -37,7 +36,10 @@ export class Ranges extends Workload {
         noPut: random.chance(0.1),
         noDelete: random.chance(0.1),
       };
-      const items$ = partsOf(cluster).bridge.stream(replica, { type: 'watch', request: { options, progressMs: 150 } });
+      const items$ = cluster.inspection.actors.stream(replica, {
+        type: 'watch',
+        request: { options, progressMs: 150 },
+      });
       const end$ = timer(random.pick([50, 300, 1_500]), schedulerOf(cluster));
       this.subscriptions.add(items$.pipe(takeUntil(end$)).subscribe({ error: () => {} }));
     });

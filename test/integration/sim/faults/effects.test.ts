@@ -1,7 +1,6 @@
 /** The effect of each type of fault on a simulated cluster, and the state after it has healed. */
 import { filter, firstValueFrom } from 'rxjs';
 import { expect, test } from 'vitest';
-import { partsOf } from '../../../../src/cluster/cluster.ts';
 import { Cluster, type FaultAction, type FaultReport } from '../../../../src/index.ts';
 
 /** What a cluster of three masters looks like at one moment. */
@@ -28,10 +27,10 @@ const masters: Measure = async ({ cluster }) => cluster.masters().length;
 /** Whether each of a hundred writes costs a follower's store more inputs than usual. */
 const isDoubled: Measure = async ({ cluster, leader }) => {
   const follower = cluster.masters().find((name) => name !== leader) ?? '';
-  const { fabric, launcher } = partsOf(cluster);
+  const { universe } = cluster.inspection;
   const taken = async (): Promise<number> => {
-    const reports = await Promise.all([...launcher.topology.threads.keys()].map((thread) => fabric.inspect(thread)));
-    const actors = reports.flatMap((report) => report?.actors ?? []);
+    const reports = universe?.threads().map(({ host }) => host.inspect()) ?? [];
+    const actors = reports.flatMap((report) => report.actors);
     return actors.find(({ path }) => path === `${follower}/store`)?.inputs ?? 0;
   };
   const before = await taken();

@@ -1,6 +1,5 @@
 /** A master that loses a part of its messages can still renew its leases, but cannot do the work of a leader. */
 import { expect, test } from 'vitest';
-import { runningOf } from '../../../../src/cluster/cluster.ts';
 import { Cluster } from '../../../../src/index.ts';
 import type { FaultRule } from '../../../../src/runtime/host/faults.ts';
 
@@ -12,7 +11,7 @@ async function stepDowns(rules: readonly FaultRule[], forMs: number): Promise<re
   await cluster.store.put('elected', 'another');
   await cluster.restart('master-0/store');
   const actors: string[] = [];
-  runningOf(cluster).reports.logs$.subscribe(({ actor, fields }) => {
+  cluster.inspection.logs$.subscribe(({ actor, fields }) => {
     if (String(fields?.['reason']).includes('lose messages')) actors.push(actor);
   });
   await cluster.disturb(...rules);

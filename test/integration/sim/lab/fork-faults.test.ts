@@ -1,7 +1,6 @@
 /** Forks of a cluster in the middle of a fault plan. The fork runs the rest of the plan, as the original does. */
 import { expect, test } from 'vitest';
-import { partsOf } from '../../../../src/cluster/cluster.ts';
-import type { SimulatedFabric } from '../../../../src/cluster/fabric/simulated-fabric.ts';
+import { must } from '../../../../src/base/assert.ts';
 import { Cluster, type FaultPlan } from '../../../../src/index.ts';
 
 const plan: FaultPlan = {
@@ -90,7 +89,7 @@ test('a fork has the fault of a step with `when` once: before the event, after i
 test('a fork has the faults at messages once: those that are over, under way, still to come, or never due', async () => {
   for (const forkedMs of [10, 700, 3_500]) {
     await using original = await Cluster.start({ masters: 3, nodes: 0, controllers: [], simulated: { seed: 4 } });
-    const { last } = (partsOf(original).fabric as SimulatedFabric).universe.messages;
+    const { last } = must(original.inspection.universe, 'it is simulated').messages;
     const startMs = original.nowMs();
     const steps = [
       { message: last + 40, kill: 'master-1', for: '1s' },

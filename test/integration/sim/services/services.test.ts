@@ -1,6 +1,5 @@
 /** Connections to Services in simulated clusters: endpoints are chosen as for real programs. */
 import { afterEach, expect, test } from 'vitest';
-import { partsOf } from '../../../../src/cluster/cluster.ts';
 import { Cluster } from '../../../../src/index.ts';
 import type { Service } from '../../../../src/kubernetes/kinds/service/types.ts';
 import { type Outcome, ServiceClient } from '../../../../src/lab/service-client.ts';
@@ -58,7 +57,7 @@ test('the proxy of a node does nothing until somebody asks it', async () => {
   await start(2, 2);
   await cluster.sleep(5_000);
   const inputsOf = async (node: string): Promise<number | undefined> => {
-    const report = await partsOf(cluster).fabric.inspect(node);
+    const report = cluster.inspection.universe?.thread(node)?.host.inspect();
     return report?.actors.find(({ path }) => path === `${node}/proxy`)?.inputs;
   };
   await new ServiceClient(cluster, 'node-1').get('default/web', 80);

@@ -1,0 +1,119 @@
+/** All that the laboratory and the command use of a cluster, besides its public calls. */
+import type { Observable } from 'rxjs';
+import type { Inspector } from '../runtime/host/inspector.ts';
+import type { Universe } from '../runtime/sim/universe.ts';
+import type { ProgramClient } from './api/program-client.ts';
+import type { Cluster } from './cluster.ts';
+import type { ClusterEvent, Leadership, LogEntry } from './events.ts';
+import type { AskListener } from './fabric/bridge.ts';
+import type { ActorCalls, ClientOptions } from './fabric/client-bridge.ts';
+import type { Clock } from './fabric/fabric.ts';
+import type { FaultView } from './fabric/faults.ts';
+import { SimulatedFabric } from './fabric/simulated-fabric.ts';
+import type { HistoryReaders } from './faults/history-readers.ts';
+import { forkCluster } from './lifecycle/fork-cluster.ts';
+import type { Serving } from './lifecycle/platform.ts';
+import type { RunningCluster } from './lifecycle/running-cluster.ts';
+import type { CheckedOptions } from './options/options.ts';
+import type { ReplicaView } from './reports/leadership.ts';
+import { claimsOfLeadership, replicaViews } from './reports/leadership.ts';
+import type { StatusReader } from './reports/status.ts';
+import type { ClusterIdentity } from './topology/identity.ts';
+import type { MemberList } from './topology/member-list.ts';
+import { balancerPath } from './topology/names.ts';
+
+/** What can be seen of a cluster. Unlike those of `Cluster`, its Observables do not let simulated time pass. */
+export interface ClusterView {
+  readonly options: CheckedOptions;
+  readonly clock: Clock;
+  /** Reaches any actor by its path. */
+  readonly actors: ActorCalls;
+  /** The threads, disks and messages of the simulation. Null on real threads. */
+  readonly universe: Universe | null;
+  /** Null for a simulated cluster. */
+  readonly identity: ClusterIdentity | null;
+  readonly roster: Pick<MemberList, 'members' | 'replicas' | 'beganAsLearner'>;
+  readonly faults: FaultView;
+  readonly status: Pick<StatusReader, 'leader' | 'slowMasters'>;
+  readonly events$: Observable<ClusterEvent>;
+  readonly logs$: Observable<LogEntry>;
+  /** Emits the leader that each replica knows, now and at each change. */
+  readonly replicaViews$: Observable<ReplicaView>;
+  /** Emits each replica that believes that it leads, even if it has a successor. */
+  readonly leaderClaims$: Observable<Leadership>;
+  /** Returns the members of each site. */
+  sites(): ReadonlyMap<string, readonly string[]>;
+  /** Returns the name of the client that has sent a request. */
+  senderOf(request: object): string | undefined;
+  /** Reports each request of this program, until the returned function is called. */
+  onAsk(listener: AskListener): () => void;
+}
+
+/** The view, and the means to arrange an experiment. */
+export interface Inspection extends ClusterView {
+  readonly historyReaders: HistoryReaders;
+  /** Gives fault plans sites that they can name. */
+  placeInSites(sites: ReadonlyMap<string, readonly string[]>): void;
+  /** Returns the same cluster for a new client, which can have faults of its own. `close` removes the client. */
+  openClient(options: ClientOptions): { readonly cluster: Cluster; readonly close: () => void };
+  /** Resolves as soon as the client of this `Cluster` is not paused. */
+  whenRunning(): Promise<void>;
+  /** Forks a cluster whose messages an inspector has changed. `inspector` must change them in the same way. */
+  fork(inspector: Inspector): Promise<Cluster>;
+  /** Closes the port of the API, until `restartApiServers` opens another one. The data stay. */
+  stopServing(): Promise<void>;
+  /** Resolves when clients can connect at the new port. Rejects with ClusterOptionsError for invalid settings. */
+  restartApiServers(serving: Serving): Promise<void>;
+  /** Ends all threads at once, without a shutdown. */
+  abort(): Promise<void>;
+}
+
+export function viewCluster(running: RunningCluster): ClusterView {
+  const { parts, faults, status, reports } = running;
+  const { options, fabric, bridge, identity, roster } = parts;
+  return {
+    options,
+    clock: fabric,
+    actors: bridge,
+    universe: fabric instanceof SimulatedFabric ? fabric.universe : null,
+    identity,
+    roster,
+    faults,
+    status,
+    events$: reports.events$,
+    logs$: reports.logs$,
+    replicaViews$: replicaViews(parts),
+    leaderClaims$: claimsOfLeadership(parts),
+    sites: () => running.sites,
+    senderOf: (request) => bridge.senders.get(request),
+    onAsk(listener) {
+      bridge.askListeners.add(listener);
+      return () => void bridge.askListeners.delete(listener);
+    },
+  };
+}
+
+/** `wrap` is the constructor of `Cluster`. */
+export function inspectCluster(
+  running: RunningCluster,
+  client: ProgramClient,
+  wrap: (running: RunningCluster, client?: ProgramClient) => Cluster,
+): Inspection {
+  const { fabric, launcher } = running.parts;
+  return {
+    ...viewCluster(running),
+    historyReaders: running.historyReaders,
+    placeInSites(sites) {
+      running.sites = sites;
+    },
+    openClient(options) {
+      const opened = running.openClient(options);
+      return { cluster: wrap(running, opened.client), close: opened.close };
+    },
+    whenRunning: () => client.whenRunning(),
+    fork: async (inspector) => wrap(await forkCluster(running, {}, inspector)),
+    stopServing: () => launcher.killActors(balancerPath, [balancerPath]),
+    restartApiServers: (serving) => running.services('a port').restartApiServers(running, serving),
+    abort: () => fabric.close(),
+  };
+}
