@@ -351,9 +351,9 @@ describe('§6 and dissertation chapter 4: membership', () => {
   test('§4.1 one change is under way at a time', () => {
     const group = new Group([1, 2, 3]);
     group.elect(1);
-    const steps = (replica: number) => [{ type: 'remove' as const, replica: id(replica) }];
-    group.host(1).node.proposeMembership({ transition: 'auto', steps: steps(3), context: emptyBytes });
-    group.host(1).node.proposeMembership({ transition: 'auto', steps: steps(2), context: emptyBytes });
+    const step = (replica: number) => ({ type: 'remove' as const, replica: id(replica) });
+    group.host(1).node.proposeMembership({ ...step(3), context: emptyBytes });
+    group.host(1).node.proposeMembership({ ...step(2), context: emptyBytes });
     group.settle();
     expect(group.host(1).membership.voters).toEqual([1, 2]);
     expect(

@@ -6,7 +6,7 @@
 
 import { assert } from '../../base/assert.ts';
 import { nextIndex } from './log-index.ts';
-import { isVoter, votersOf } from './membership.ts';
+import { isVoter } from './membership.ts';
 import type { Message, ReplicaId, Term } from './message.ts';
 import { noReplica } from './message.ts';
 import { voteResult } from './quorum.ts';
@@ -69,7 +69,7 @@ function campaignForVotes(state: RaftState, transfer: boolean): void {
  */
 function askForVotes(state: RaftState, type: 'preVote' | 'vote', term: Term, transfer: boolean): void {
   const { lastIndex, lastTerm } = state.log;
-  for (const to of votersOf(state.membership)) {
+  for (const to of state.membership.voters) {
     if (to === state.id) continue;
     const message: Message = { type, from: state.id, to, term, lastIndex, lastTerm, transfer };
     if (type === 'vote') state.outbox.sendAfterPersist(message);

@@ -1,13 +1,10 @@
 /**
- * A proposed change of the membership, and its format in a `membership` entry. A single step that affects at most one
- * voter needs no joint configuration. Several steps use one, as do changes that request it (dissertation §4.3). A
- * change without steps leaves the joint configuration. Follows etcd-io/raft ConfChangeV2.
+ * A proposed change of the membership, and its format in a `membership` entry.
  *
- * Format, big-endian: version (1 byte) | transition (1) | number of steps (2) | per step: type (1), replica as float64
- * (8) | context, to the end. Replicas are float64, which can hold every safe integer.
+ * Format, big-endian: header (4 bytes) | type (1) | replica as float64 (8) | context, to the end. A float64 can hold
+ * every safe integer.
  */
 import { assert, must } from '../../base/assert.ts';
-import { emptyBytes } from '../../base/bytes.ts';
 import type { ReplicaId } from './message.ts';
 
 type MembershipStepType = 'addVoter' | 'addLearner' | 'remove' | 'introduceLearner' | 'promoteLearner';
@@ -22,23 +19,16 @@ export interface MembershipStep {
   readonly replica: ReplicaId;
 }
 
-/**
- * - `auto`: no joint configuration if one step is enough. Otherwise a joint one that is left automatically.
- * - `jointImplicit`: always a joint configuration, which is left automatically.
- * - `jointExplicit`: always a joint configuration, which is left only by a proposed change without steps.
- */
-type MembershipTransition = 'auto' | 'jointImplicit' | 'jointExplicit';
-
-export interface MembershipChange {
-  readonly transition: MembershipTransition;
-  readonly steps: readonly MembershipStep[];
+export interface MembershipChange extends MembershipStep {
   /** Data of the caller, who gets it back when the entry is applied. Raft does not read it. */
   readonly context: Uint8Array;
 }
 
-const version = 1;
-const headerBytes = 4;
-const stepBytes = 9;
+/** Version 1 (1 byte), no joint configuration (1), one step (2). */
+const header = 0x01_00_0001;
+const typeAt = 4;
+const replicaAt = 5;
+const contextAt = 13;
 const stepTypes: readonly MembershipStepType[] = [
   'addVoter',
   'addLearner',
@@ -46,32 +36,17 @@ const stepTypes: readonly MembershipStepType[] = [
   'introduceLearner',
   'promoteLearner',
 ];
-const transitions: readonly MembershipTransition[] = ['auto', 'jointImplicit', 'jointExplicit'];
-
-/** The change that leaves a joint configuration. */
-export const leaveJoint: MembershipChange = { transition: 'auto', steps: [], context: emptyBytes };
-
-/** Returns whether `change` leaves a joint configuration. */
-export function isLeaveJoint(change: MembershipChange): boolean {
-  return change.steps.length === 0 && change.transition === 'auto';
-}
 
 /** Returns the bytes of `change` in new memory. */
 export function encodeMembershipChange(change: MembershipChange): Uint8Array {
-  assert(change.steps.length <= 0xffff, 'membership steps', { count: change.steps.length });
-  const bytes = new Uint8Array(headerBytes + change.steps.length * stepBytes + change.context.length);
+  const { type, replica, context } = change;
+  assert(Number.isSafeInteger(replica) && replica >= 0, 'replica of a step', { replica });
+  const bytes = new Uint8Array(contextAt + context.length);
   const view = new DataView(bytes.buffer);
-  view.setUint8(0, version);
-  view.setUint8(1, transitions.indexOf(change.transition));
-  view.setUint16(2, change.steps.length);
-  let offset = headerBytes;
-  for (const step of change.steps) {
-    assert(Number.isSafeInteger(step.replica) && step.replica >= 0, 'replica of a step', { replica: step.replica });
-    view.setUint8(offset, stepTypes.indexOf(step.type));
-    view.setFloat64(offset + 1, step.replica);
-    offset += stepBytes;
-  }
-  bytes.set(change.context, offset);
+  view.setUint32(0, header);
+  view.setUint8(typeAt, stepTypes.indexOf(type));
+  view.setFloat64(replicaAt, replica);
+  bytes.set(context, contextAt);
   return bytes;
 }
 
@@ -79,17 +54,9 @@ export function encodeMembershipChange(change: MembershipChange): Uint8Array {
  * Decodes the bytes of `encodeMembershipChange`. Throws InvariantError for other bytes. `context` is a view of `bytes`.
  */
 export function decodeMembershipChange(bytes: Uint8Array): MembershipChange {
-  assert(bytes.length >= headerBytes, 'membership change is too short', { bytes: bytes.length });
+  assert(bytes.length >= contextAt, 'membership change is too short', { bytes: bytes.length });
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  assert(view.getUint8(0) === version, 'version of a membership change', { version: view.getUint8(0) });
-  const transition = must(transitions[view.getUint8(1)], 'transition of a membership change');
-  const count = view.getUint16(2);
-  const contextAt = headerBytes + count * stepBytes;
-  assert(bytes.length >= contextAt, 'membership change is cut off', { bytes: bytes.length, contextAt });
-  const steps: MembershipStep[] = [];
-  for (let offset = headerBytes; offset < contextAt; offset += stepBytes) {
-    const type = must(stepTypes[view.getUint8(offset)], 'type of a membership step');
-    steps.push({ type, replica: view.getFloat64(offset + 1) as ReplicaId });
-  }
-  return { transition, steps, context: bytes.subarray(contextAt) };
+  assert(view.getUint32(0) === header, 'header of a membership change', { header: view.getUint32(0) });
+  const type = must(stepTypes[view.getUint8(typeAt)], 'type of a membership step');
+  return { type, replica: view.getFloat64(replicaAt) as ReplicaId, context: bytes.subarray(contextAt) };
 }

@@ -41,7 +41,8 @@ export interface HardState {
 }
 
 /**
- * The members at one log position. If `votersOutgoing` is not empty, the configuration is joint (dissertation §4.3).
+ * The members at one log position. It has the fields of etcd's ConfState. Members change one at a time, so those of a
+ * joint configuration are never set: `votersOutgoing`, `learnersNext` and `autoLeave`.
  */
 export interface Membership {
   readonly voters: readonly ReplicaId[];

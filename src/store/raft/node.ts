@@ -27,11 +27,11 @@ import {
 } from './message.ts';
 import { type ProposalOutcome, proposeAsLeader, proposeHere } from './on-propose.ts';
 import { Outbox } from './outbox.ts';
-import { onPeerGone, onPeerUnreachable, onSnapshotDelivered } from './peers.ts';
+import { onPeerGone, onSnapshotDelivered } from './peers.ts';
 import { ReadRounds } from './read-rounds.ts';
-import { isLeaseValid, isReadBatchDue, requestRead, serveReadBatch } from './reads.ts';
+import { isReadBatchDue, requestRead, serveReadBatch } from './reads.ts';
 import type { Ready } from './ready.ts';
-import { applyMembershipEntry, maybeLeaveJoint } from './reconfiguration.ts';
+import { applyMembershipEntry } from './reconfiguration.ts';
 import { acknowledgeOwn, broadcastAppend } from './replication.ts';
 import { becomeFollower } from './roles.ts';
 import type { RaftState } from './state.ts';
@@ -155,16 +155,6 @@ export class RaftNode {
     requestRead(this.#state, id);
   }
 
-  /**
-   * Returns the index for a read under the leader's lease, or null if there is no valid lease. Then use a read index.
-   * The lease is safe only if three conditions hold (dissertation §6.4.1). Clocks must run at nearly the same speed.
-   * Ticks must be delivered up to the present. And within the election timeout, no replica of the quorum may have
-   * restarted, or been told that this leader is gone. `readIndex` has no such conditions.
-   */
-  leaseRead(): LogIndex | null {
-    return isLeaseValid(this.#state) ? this.#state.log.committed : null;
-  }
-
   /** Reports after each batch of inputs whether the host waits for something that only a leader can do. */
   awaitLeader(isWaiting: boolean): void {
     awaitLeader(this.#state, isWaiting);
@@ -186,11 +176,6 @@ export class RaftNode {
   /** Reports that the thread of `peer` has died. */
   peerGone(peer: ReplicaId): void {
     onPeerGone(this.#state, peer);
-  }
-
-  /** Reports that a message to `peer` could not be delivered. */
-  peerUnreachable(peer: ReplicaId): void {
-    onPeerUnreachable(this.#state, peer);
   }
 
   /** Reports whether the snapshot for `peer` arrived. */
@@ -264,7 +249,6 @@ export class RaftNode {
   /** Reports that the host's state contains everything up to `index`. */
   applied(index: LogIndex): void {
     this.#state.log.applyTo(index);
-    maybeLeaveJoint(this.#state, index);
   }
 
   status(): RaftStatus {

@@ -39,13 +39,6 @@ function abandon(state: RaftState, peer: ReplicaId): void {
   progress.recentActive = false;
 }
 
-/** Handles the loss of messages to `peer`. The messages in flight may be lost, too. */
-export function onPeerUnreachable(state: RaftState, peer: ReplicaId): void {
-  assert(peer !== state.id, 'a replica reaches itself', { peer });
-  const progress = state.progress.get(peer);
-  if (progress?.state === 'replicate') progress.becomeProbe();
-}
-
 /** Handles the arrival or failure of the snapshot for `peer`. Replication resumes with the next message of the peer. */
 export function onSnapshotDelivered(state: RaftState, peer: ReplicaId, ok: boolean): void {
   assert(peer !== state.id, 'a snapshot goes to another', { peer });

@@ -1,9 +1,4 @@
-/**
- * Calculations of quorums. In a joint configuration, a decision needs a majority of the voters and a majority of the
- * outgoing voters (dissertation §4.3). So the result is the weaker one of both halves. An empty half agrees to
- * everything: it commits infinity and wins every vote. So a normal configuration is a joint one with an empty second
- * half. Follows etcd-io/raft quorum/majority.go and quorum/joint.go.
- */
+/** Majorities. An empty set of voters agrees to everything. Follows etcd-io/raft quorum/majority.go. */
 import { assert } from '../../base/assert.ts';
 import { hasBug } from '../../base/bugs.ts';
 import type { Membership, ReplicaId } from './message.ts';
@@ -17,14 +12,7 @@ export const quorumInfinity = Number.MAX_SAFE_INTEGER;
  * Returns the largest value that a quorum has reached. `acknowledged` returns the value of a voter, or 0 if it is
  * unknown. This works for commit indexes and for heartbeat rounds, because both only increase.
  */
-export function quorumValue(membership: Membership, acknowledged: (voter: ReplicaId) => number): number {
-  const incoming = majorityValue(membership.voters, acknowledged);
-  if (membership.votersOutgoing.length === 0) return incoming;
-  return Math.min(incoming, majorityValue(membership.votersOutgoing, acknowledged));
-}
-
-/** Returns the largest value that a majority of `voters` has reached. */
-function majorityValue(voters: readonly ReplicaId[], acknowledged: (voter: ReplicaId) => number): number {
+export function quorumValue({ voters }: Membership, acknowledged: (voter: ReplicaId) => number): number {
   if (voters.length === 0) return quorumInfinity;
   const values: number[] = [];
   for (const voter of voters) insertDescending(values, acknowledged(voter));
@@ -37,16 +25,7 @@ function majorityValue(voters: readonly ReplicaId[], acknowledged: (voter: Repli
 /**
  * Returns the current result of a vote. `votes` has the answers so far. Answers of replicas without a vote are ignored.
  */
-export function voteResult(membership: Membership, votes: ReadonlyMap<ReplicaId, boolean>): VoteResult {
-  const incoming = majorityVote(membership.voters, votes);
-  const outgoing = majorityVote(membership.votersOutgoing, votes);
-  if (incoming === outgoing) return incoming;
-  if (incoming === 'lost' || outgoing === 'lost') return 'lost';
-  return 'pending';
-}
-
-/** Returns the current result of a vote among `voters`. */
-function majorityVote(voters: readonly ReplicaId[], votes: ReadonlyMap<ReplicaId, boolean>): VoteResult {
+export function voteResult({ voters }: Membership, votes: ReadonlyMap<ReplicaId, boolean>): VoteResult {
   if (voters.length === 0) return 'won';
   let granted = 0;
   let missing = 0;

@@ -59,7 +59,7 @@ export function confirmReads(state: RaftState): void {
  * Returns whether the lease is valid: a quorum has answered heartbeats so recently that it cannot have voted for
  * another leader yet.
  */
-export function isLeaseValid(state: RaftState): boolean {
+function isLeaseValid(state: RaftState): boolean {
   if (state.role !== 'leader' || state.timeoutNowSent || !hasCommittedInTerm(state)) return false;
   if (confirmedRound(state) >= quorumInfinity) return true;
   const { confirmedTick } = state.rounds;

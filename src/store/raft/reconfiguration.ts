@@ -5,13 +5,13 @@
  * entries are; see `HardState` and README.md.
  */
 import { assert, must } from '../../base/assert.ts';
-import { changeMembership, isJoint, isVoter, membersOf } from './membership.ts';
+import { changeMembership, isVoter, membersOf } from './membership.ts';
 import type { MembershipChange } from './membership-change.ts';
-import { decodeMembershipChange, encodeMembershipChange, leaveJoint } from './membership-change.ts';
-import type { Entry, LogIndex, Membership, ReplicaId } from './message.ts';
+import { decodeMembershipChange } from './membership-change.ts';
+import type { Entry, Membership, ReplicaId } from './message.ts';
 import { noReplica } from './message.ts';
 import { confirmReads } from './reads.ts';
-import { appendOwn, maybeCommit, sendAll, sendTimeoutNow } from './replication.ts';
+import { maybeCommit, sendAll, sendTimeoutNow } from './replication.ts';
 import { addProgress, becomeFollower } from './roles.ts';
 import type { RaftState } from './state.ts';
 
@@ -59,14 +59,6 @@ export function switchMembership(state: RaftState, membership: Membership): void
   confirmReads(state);
   for (const [peer, progress] of state.progress) if (peer !== state.id) sendAll(state, peer, progress);
   if (!isVoter(membership, state.transferee)) state.transferee = noReplica;
-}
-
-/** Proposes to leave a joint configuration with automatic leave, when everything up to the change is applied. */
-export function maybeLeaveJoint(state: RaftState, applied: LogIndex): void {
-  if (state.role !== 'leader' || !state.membership.autoLeave || applied < state.pendingMembershipIndex) return;
-  assert(isJoint(state.membership), 'only a joint configuration is left', { applied });
-  appendOwn(state, [{ type: 'membership', data: encodeMembershipChange(leaveJoint) }]);
-  state.pendingMembershipIndex = state.log.lastIndex;
 }
 
 /** Steps down as a leader that was removed or demoted. Asks the most up-to-date voter to campaign at once. */

@@ -12,7 +12,7 @@
  * Invariants: stable <= handedOut. Claims ascend with the numbers. In etcd-io/raft, completions have (index, term) and
  * are ignored after a change of term; see README.md.
  */
-import { assert, must } from '../../base/assert.ts';
+import { assert } from '../../base/assert.ts';
 import { maxIndex, minIndex } from './log-index.ts';
 import type { LogIndex } from './message.ts';
 
@@ -74,10 +74,5 @@ export class WriteMarks {
       handedOut: this.handedOut,
     });
     return this.stable > before;
-  }
-
-  /** Returns the number of the newest write in progress, or 0. */
-  latestNumber(): number {
-    return this.#writes.length === 0 ? 0 : must(this.#writes.at(-1), 'newest write').number;
   }
 }

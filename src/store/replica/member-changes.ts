@@ -83,7 +83,7 @@ export class MemberChanges {
     writer.varint(this.#origin.replica);
     writer.varint(this.#origin.session);
     writer.varint(this.#nextNumber);
-    const change: MembershipChange = { transition: 'auto', steps: [stepOf(request)], context: writer.finish() };
+    const change: MembershipChange = { ...stepOf(request), context: writer.finish() };
     if (request.type === 'memberPromote' && !membership.learners.includes(request.replica)) {
       return definiteError('invalidMembership', `replica ${request.replica} is not a learner`);
     }

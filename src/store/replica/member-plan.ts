@@ -37,11 +37,9 @@ export function furthestAmong<Status extends StoreStatus>(statuses: readonly Sta
   return statuses.toSorted((left, right) => right.applied - left.applied || right.term - left.term)[0];
 }
 
-/** Returns whether `replicas` can elect a leader. While the voters change, most of the old ones must agree. */
-export function areMajority(replicas: readonly ReplicaId[], { voters, votersOutgoing }: Membership): boolean {
-  const isMost = (all: readonly ReplicaId[]): boolean =>
-    all.filter((id) => replicas.includes(id)).length * 2 > all.length;
-  return isMost(voters) && (votersOutgoing.length === 0 || isMost(votersOutgoing));
+/** Returns whether `replicas` can elect a leader. */
+export function areMajority(replicas: readonly ReplicaId[], { voters }: Membership): boolean {
+  return voters.filter((id) => replicas.includes(id)).length * 2 > voters.length;
 }
 
 /** Returns whether a replica has applied all entries that its leader has committed, or almost all. */

@@ -187,11 +187,6 @@ export class Replica {
     this.#log.peerGone(peer);
   }
 
-  /** Reports that a message to `peer` could not be delivered. */
-  peerUnreachable(peer: ReplicaId): void {
-    this.#log.raft.peerUnreachable(peer);
-  }
-
   /** Returns the next chunk of the snapshot being saved, or null at its end. */
   readSnapshot(): Uint8Array | null {
     return this.#log.readSnapshot();

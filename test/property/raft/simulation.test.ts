@@ -42,7 +42,7 @@ test('five replicas do, with windows and pages so small that flow control is alw
   expect(totals.committed).toBeGreaterThan(500);
 });
 
-test('a group stays safe while its membership changes at random, jointly too', () => {
+test('a group stays safe while its membership changes at random', () => {
   const totals = run(80, 2500, (seed) => ({ seed, voters: 3, spares: 2 }));
   expect(totals.committed).toBeGreaterThan(500);
 });

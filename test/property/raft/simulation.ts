@@ -8,7 +8,6 @@ import { Random } from '../../../src/base/random.ts';
 import { emptyStart, foundingStart } from '../../../src/store/raft/bootstrap.ts';
 import type { RaftLimits } from '../../../src/store/raft/limits.ts';
 import { membershipOf } from '../../../src/store/raft/membership.ts';
-import type { MembershipStep } from '../../../src/store/raft/membership-change.ts';
 import type { Message } from '../../../src/store/raft/message.ts';
 import { id, ids, RaftHost } from '../../unit/raft/host.ts';
 import { Checker } from './checker.ts';
@@ -172,11 +171,6 @@ export class Simulation {
   #reconfigure(host: RaftHost): void {
     const random = this.#random;
     const types = ['addVoter', 'addVoter', 'addLearner', 'remove'] as const;
-    const steps: MembershipStep[] = random
-      .shuffle(this.hosts)
-      .slice(0, random.integer(0, 2))
-      .map((each) => ({ type: random.pick(types), replica: each.id }));
-    const transition = random.pick(['auto', 'auto', 'jointImplicit', 'jointExplicit'] as const);
-    host.node.proposeMembership({ transition: steps.length === 0 ? 'auto' : transition, steps, context: emptyBytes });
+    host.node.proposeMembership({ type: random.pick(types), replica: random.pick(this.hosts).id, context: emptyBytes });
   }
 }

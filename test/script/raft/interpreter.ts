@@ -14,7 +14,6 @@
 import { must } from '../../../src/base/assert.ts';
 import { emptyBytes, utf8 } from '../../../src/base/bytes.ts';
 import { defaultRaftLimits, type RaftLimits } from '../../../src/store/raft/limits.ts';
-import type { MembershipStep } from '../../../src/store/raft/membership-change.ts';
 import type { LogIndex, Message } from '../../../src/store/raft/message.ts';
 import type { ProposalOutcome } from '../../../src/store/raft/on-propose.ts';
 import { Group } from '../../unit/raft/group.ts';
@@ -54,7 +53,17 @@ export class Interpreter {
       committedBytesMax: number(given, 'committedBytes') ?? defaultRaftLimits.committedBytesMax,
       uncommittedBytesMax: number(given, 'uncommittedBytes') ?? defaultRaftLimits.uncommittedBytesMax,
     };
-    this.#group = new Group(numbers(given.named.get('voters')), { limits }, numbers(given.named.get('learners')));
+    const settings = {
+      preVote: true,
+      checkQuorum: true,
+      readMode: given.words.includes('lease') ? 'lease' : 'readIndex',
+    } as const;
+    const timing = { electionTicks: 10, heartbeatTicks: 2, settings };
+    this.#group = new Group(
+      numbers(given.named.get('voters')),
+      { limits, timing },
+      numbers(given.named.get('learners')),
+    );
     for (const host of this.#group.hosts.values()) this.#watch(host);
   }
 
@@ -103,6 +112,16 @@ export class Interpreter {
       for (const host of hosts) moved = this.#work(host, chosen) || moved;
     }
     this.#silent = false;
+  }
+
+  /** Returns the index of a read that is answered without the word of another replica. */
+  readAtOnce(host: RaftHost): number | undefined {
+    const before = host.reads.length;
+    this.#silent = true;
+    host.node.readIndex(before);
+    host.settle();
+    this.#silent = false;
+    return host.reads[before]?.index;
   }
 
   electionTimeout(given: Arguments): void {
@@ -167,19 +186,9 @@ const commands: Readonly<Record<string, Command>> = {
     for (const text of given.words.slice(1)) this.outcome(this.host(given).node.propose(utf8(text)));
   },
   change(given) {
-    const steps = given.words
-      .slice(1)
-      .filter((word) => /^[vlr]\d+$/.test(word))
-      .map(
-        (word): MembershipStep => ({ type: stepTypes[word[0] as 'v' | 'l' | 'r'], replica: id(Number(word.slice(1))) }),
-      );
-    let transition: 'auto' | 'jointExplicit' | 'jointImplicit' = 'auto';
-    if (given.words.includes('explicit')) transition = 'jointExplicit';
-    if (given.words.includes('implicit')) transition = 'jointImplicit';
-    this.outcome(this.host(given).node.proposeMembership({ transition, steps, context: emptyBytes }));
-  },
-  leave(given) {
-    this.outcome(this.host(given).node.proposeMembership({ transition: 'auto', steps: [], context: emptyBytes }));
+    const word = must(given.words[1], 'a step such as v4');
+    const step = { type: stepTypes[word[0] as 'v' | 'l' | 'r'], replica: id(Number(word.slice(1))) };
+    this.outcome(this.host(given).node.proposeMembership({ ...step, context: emptyBytes }));
   },
   transfer(given) {
     this.host(given).node.transferLeadership(id(must(number(given, 'to'), 'to=')));
@@ -198,9 +207,6 @@ const commands: Readonly<Record<string, Command>> = {
   },
   'peer-gone'(given) {
     this.host(given).node.peerGone(id(must(number(given, 'peer'), 'peer=')));
-  },
-  unreachable(given) {
-    this.host(given).node.peerUnreachable(id(must(number(given, 'peer'), 'peer=')));
   },
   'snapshot-status'(given) {
     this.host(given).node.snapshotDelivered(id(must(number(given, 'peer'), 'peer=')), given.words[1] === 'ok');
@@ -239,7 +245,7 @@ const commands: Readonly<Record<string, Command>> = {
     this.say(showEntries(this.host(given).disk.entries));
   },
   lease(given) {
-    this.say(`lease read at ${this.host(given).node.leaseRead() ?? 'no index'}`);
+    this.say(`lease read at ${this.readAtOnce(this.host(given)) ?? 'no index'}`);
   },
 };
 

@@ -18,9 +18,7 @@ function showEntry(entry: Entry): string {
   const position = `${entry.index}/${entry.term}`;
   if (entry.type === 'command') return `${position} "${utf8Text(entry.data)}"`;
   const change = decodeMembershipChange(entry.data);
-  const steps = change.steps.map((step) => signs[step.type] + step.replica);
-  const name = steps.length === 0 ? 'leaveJoint' : `${change.transition} ${steps.join(' ')}`;
-  return `${position} <${name}>`;
+  return `${position} <${signs[change.type]}${change.replica}>`;
 }
 
 export function showEntries(entries: readonly Entry[]): string {
@@ -29,10 +27,7 @@ export function showEntries(entries: readonly Entry[]): string {
 
 export function showMembership(membership: Membership): string {
   const parts = [`voters=(${membership.voters.join()})`];
-  if (membership.votersOutgoing.length > 0) parts.push(`outgoing=(${membership.votersOutgoing.join()})`);
   if (membership.learners.length > 0) parts.push(`learners=(${membership.learners.join()})`);
-  if (membership.learnersNext.length > 0) parts.push(`learnersNext=(${membership.learnersNext.join()})`);
-  if (membership.autoLeave) parts.push('autoLeave');
   return parts.join(' ');
 }
 

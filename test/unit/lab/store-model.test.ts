@@ -92,7 +92,7 @@ const acknowledge = (term: number, index: number): object => {
   return { type: 'appendReply', from: 2, to: 1, term, index, rejection: null };
 };
 const vote = (term: number, to: number): object => ({ type: 'voteReply', from: 2, to, term, granted: true, commit: 0 });
-const status = { id: 2, term: 2, commit: 1, lastIndex: 1, membership: { voters: [1, 2, 3], votersOutgoing: [] } };
+const status = { id: 2, term: 2, commit: 1, lastIndex: 1, membership: { voters: [1, 2, 3] } };
 
 test.for<[string | undefined, readonly object[]]>([
   [undefined, [vote(2, 1), vote(2, 1), acknowledge(2, 3), append(2, 3)]],

@@ -99,12 +99,13 @@ test('proposals are refused with a reason', () => {
 });
 
 test('a proposal for an impossible membership becomes an empty entry, and nothing else changes', () => {
-  const group = new Group([1, 2, 3]);
+  const group = new Group([1], {}, [2]);
   group.elect(1);
-  const steps = ids(1, 2, 3).map((replica) => ({ type: 'remove' as const, replica }));
-  expect(group.host(1).node.proposeMembership({ transition: 'auto', steps, context: emptyBytes })).toBe('accepted');
+  expect(group.host(1).node.proposeMembership({ type: 'remove', replica: id(1), context: emptyBytes })).toBe(
+    'accepted',
+  );
   group.settle();
-  expect(group.host(2).membership.voters).toEqual([1, 2, 3]);
+  expect(group.host(2).membership.voters).toEqual([1]);
   expect(group.host(2).state.at(-1)).toMatchObject({ index: 3, type: 'command', data: emptyBytes });
 });
 
@@ -137,14 +138,13 @@ test('the commit index becomes durable together with later entries', () => {
 
 test('a new leader lets no membership change in while its log may hold one that is not applied', () => {
   const start = startWith([1, 2, 3], [2], 2);
-  const steps = [{ type: 'remove' as const, replica: id(3) }];
-  const change = { transition: 'auto' as const, steps, context: emptyBytes };
+  const change = { type: 'remove' as const, replica: id(3), context: emptyBytes };
   const entries = [{ term: term(2), index: at(2), type: 'membership' as const, data: encodeMembershipChange(change) }];
   const group = new Group([]);
   for (const replica of [1, 2, 3]) group.add(replica, { start: { ...start, log: { ...start.log, entries } } });
   group.filter = (message) => message.type !== 'append';
   group.elect(1);
-  group.host(1).node.proposeMembership({ ...change, steps: [{ type: 'remove', replica: id(2) }] });
+  group.host(1).node.proposeMembership({ ...change, type: 'remove', replica: id(2) });
   group.host(1).settle();
   expect(group.host(1).disk.entries.map((entry) => entry.type)).toEqual(['membership', 'command', 'command']);
   group.heal();
@@ -178,9 +178,7 @@ test('a replica with a committed membership change that is not applied does not 
   group.elect(1);
   const follower = group.host(2);
   follower.autoApply = false;
-  group
-    .host(1)
-    .node.proposeMembership({ transition: 'auto', steps: [{ type: 'remove', replica: id(3) }], context: emptyBytes });
+  group.host(1).node.proposeMembership({ type: 'remove', replica: id(3), context: emptyBytes });
   group.settle();
   follower.node.campaign();
   expect(follower.node.status().role).toBe('follower');
@@ -192,9 +190,7 @@ test('a replica with a committed membership change that is not applied does not 
 test('a removed leader whose farewell was lost helps its successor by telling what is committed', () => {
   const group = new Group([1, 2]);
   group.elect(1);
-  group
-    .host(1)
-    .node.proposeMembership({ transition: 'auto', steps: [{ type: 'remove', replica: id(1) }], context: emptyBytes });
+  group.host(1).node.proposeMembership({ type: 'remove', replica: id(1), context: emptyBytes });
   group.host(1).settle();
   group.host(1).node.propose(utf8('tail'));
   // 2 acknowledges the removal and never hears that it is committed, nor of the tail.

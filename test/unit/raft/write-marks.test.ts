@@ -19,7 +19,7 @@ test('one completion may stand for several writes', () => {
   marks.begin(1, at(1));
   marks.begin(4, at(2));
   expect(marks.complete(4)).toBe(true);
-  expect([marks.stable, marks.latestNumber()]).toEqual([2, 0]);
+  expect(marks.stable).toBe(2);
 });
 
 test('a write does not vouch for what was rewritten behind it, though the entries be the same', () => {

@@ -97,7 +97,7 @@ export class RaftModel {
 
   #commitFault(reign: Reign, status: StoreStatus): string | null {
     const { leader, matches, inherited, commit, membership: former } = reign;
-    const { voters, votersOutgoing } = status.membership;
+    const { voters } = status.membership;
     reign.membership = status.membership;
     // It is unknown which members had to agree. At the first commit of all, acknowledgements may have been missed.
     if (this.#proven === 0) this.#proven = status.lastIndex;
@@ -106,9 +106,7 @@ export class RaftModel {
     if (commit <= this.#proven) return null;
     this.#proven = commit;
     if (commit <= inherited) return `commits entry ${commit} of an earlier term before one of its own`;
-    const hasMajority = (group: readonly number[]): boolean =>
-      group.length === 0 ||
-      2 * group.filter((id) => id === leader || (matches.get(id) ?? 0) >= commit).length > group.length;
-    return hasMajority(voters) && hasMajority(votersOutgoing) ? null : `commits entry ${commit} without a majority`;
+    const agreed = voters.filter((id) => id === leader || (matches.get(id) ?? 0) >= commit);
+    return voters.length === 0 || 2 * agreed.length > voters.length ? null : `commits entry ${commit} without a majority`;
   }
 }
