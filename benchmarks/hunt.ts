@@ -18,7 +18,7 @@ import { Fuzzer } from '../src/lab/core/fuzz/fuzzer.ts';
 import type { RecordedTrial } from '../src/lab/engine/recorded-trial.ts';
 import { recordTrial } from '../src/lab/engine/recorded-trial.ts';
 import { generatorFor } from '../src/lab/fuzz/setups.ts';
-import { paced, wholeCluster } from '../src/lab/stress/catalog.ts';
+import { clusterWithNodes, paced } from '../src/lab/stress/catalog.ts';
 import { replaceSimulatedRoles } from '../src/platform/cluster/load-simulated-roles.ts';
 import { type Figure, median, processorMsOf } from './statistics.ts';
 
@@ -112,8 +112,8 @@ function randomRuns(module: string | null, random: Random): NextRun {
     const { steps } = random.pick(Object.values(readyFaultPlans));
     const trial: Trial =
       module === null
-        ? { seed, subject: 'workloads', module, options: { ...wholeCluster, workloads: paced() }, steps }
-        : { seed, subject: 'controller', module, options: { cluster: wholeCluster }, steps };
+        ? { seed, subject: 'workloads', module, options: { ...clusterWithNodes, workloads: paced() }, steps }
+        : { seed, subject: 'controller', module, options: { cluster: clusterWithNodes }, steps };
     return recordTrial({ trial, record: 'coverage' });
   };
 }

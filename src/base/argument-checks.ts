@@ -1,6 +1,6 @@
 /**
- * Checks of values that programs pass to the library. The compiler checks the types of TypeScript programs, but
- * programs in JavaScript can pass anything. A wrong value is found where it arrives, and the message names it.
+ * The one validator for what users pass: arguments of calls, options, flags and fault plans. Programs in JavaScript
+ * can pass anything. A wrong value is found where it arrives, and the message names it.
  */
 
 /** What is wrong. `at` is the place in the value, such as `.metadata.name`, and empty for the value itself. */
@@ -46,12 +46,31 @@ export const pathOrUrl: Check = accepting(
 );
 
 export function wholeNumber(min: number, max: number): Check {
-  const isInRange = (value: number): boolean => Number.isSafeInteger(value) && value >= min && value <= max;
-  return accepting(`a whole number from ${min} to ${max}`, (value) => isInRange(value as number));
+  return numberWithin(`a whole number from ${min} to ${max}`, { type: 'integer', minimum: min, maximum: max });
 }
 
 export function numberFrom(min: number): Check {
-  return accepting(`a number of at least ${min}`, (value) => typeof value === 'number' && value >= min);
+  return numberWithin(`a number of at least ${min}`, { minimum: min });
+}
+
+/** The keywords of JSON Schema for numbers. */
+export interface Bounds {
+  readonly type?: 'integer';
+  readonly minimum?: number;
+  readonly exclusiveMinimum?: number;
+  readonly maximum?: number;
+}
+
+export function numberWithin(expected: string, bounds: Bounds): Check {
+  const { type, minimum = -Infinity, exclusiveMinimum, maximum = Infinity } = bounds;
+  return accepting(expected, (value) => {
+    if (typeof value !== 'number' || (type === 'integer' && !Number.isSafeInteger(value))) return false;
+    return value >= minimum && value <= maximum && (exclusiveMinimum === undefined || value > exclusiveMinimum);
+  });
+}
+
+export function textMatching(pattern: RegExp, expected: string): Check {
+  return accepting(expected, (value) => typeof value === 'string' && pattern.test(value));
 }
 
 export function exactly(wanted: boolean | null): Check {
@@ -143,6 +162,20 @@ export function listOf(check: Check, expected = 'a list'): Check {
     }
     return null;
   };
+}
+
+/** Accepts a list with `min` to `max` items. Its problem is always that of the list as a whole. */
+export function listBetween(min: number, max: number, item: Check, expected = 'a list'): Check {
+  const items = listOf(item);
+  return accepting(
+    expected,
+    (value) => Array.isArray(value) && value.length >= min && value.length <= max && items(value) === null,
+  );
+}
+
+/** Returns in words what a check accepts. The check must refuse undefined. */
+export function expectation(check: Check): string {
+  return check(undefined)?.expected ?? '';
 }
 
 /** Returns the part of a value that cannot be encoded, or null. */

@@ -198,7 +198,6 @@ const knownGlobals = new Set([
   'src/kubernetes/kinds/decoding/decode-protobuf.ts slotsByStruct',
   'src/kubernetes/kinds/registry.ts complete',
   'src/kubernetes/kinds/registry.ts stable',
-  'src/cluster/core/faults/forms.ts definitions',
 ]);
 
 /** Returns the variables of a module or class that can be assigned, and the constants that its code changes. */

@@ -3,7 +3,6 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { startOptions } from '../../cluster/core/options/table.ts';
 import { type RecoveryOptions } from '../../cluster/core/recovery-report.ts';
-import { wholeNumber } from './argument-forms.ts';
 import { addCompletionCommands } from './completion-commands.ts';
 import { addDemo } from './demo-command.ts';
 import { commandGroups, groupHelp, startFlagGroups } from './help-groups.ts';
@@ -13,7 +12,7 @@ import { addLabCommands } from './lab-commands.ts';
 import { addLockCommand } from './lock-command.ts';
 import { addJoin } from './machine-commands.ts';
 import { addFaultCommands, addMembershipCommands, type Common, type TakeControl } from './member-commands.ts';
-import { addOptionFlags, parser } from './option-flags.ts';
+import { addOptionFlags, parser, wholeNumber } from './option-flags.ts';
 import { addStandby } from './standby/standby-command.ts';
 import { addWatchingCommands } from './watching-commands.ts';
 

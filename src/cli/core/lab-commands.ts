@@ -2,11 +2,11 @@
 
 import { type Command, InvalidArgumentError } from 'commander';
 import type { BugName } from '../../base/bugs.ts';
-import { bugs, wholeNumber } from './argument-forms.ts';
 import { addFuzzCommand, type FuzzRequest } from './lab-fuzz.ts';
 import { addOperatorCommand, type OperatorRequest } from './lab-operator.ts';
 import { addReplayCommand, type ReplayRequest } from './lab-replay.ts';
 import { type LabSetup, labSetups, setupHelp } from './lab-setup.ts';
+import { bugs, wholeNumber } from './option-flags.ts';
 
 const labFaults = ['kill', 'pause', 'partition'] as const;
 type LabFault = (typeof labFaults)[number];

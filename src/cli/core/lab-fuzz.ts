@@ -1,7 +1,7 @@
 /** The command line of `threemaster lab fuzz`, which searches for failures of a test. */
 import type { Command } from 'commander';
 import type { BugName } from '../../base/bugs.ts';
-import { bugs, wholeNumber } from './argument-forms.ts';
+import { bugs, wholeNumber } from './option-flags.ts';
 
 export interface FuzzRequest {
   readonly type: 'hunt';

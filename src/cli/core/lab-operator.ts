@@ -2,8 +2,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { BugName } from '../../base/bugs.ts';
 import { clusterOptions } from '../../cluster/core/options/table.ts';
-import { bugs, duration, wholeNumber } from './argument-forms.ts';
-import { parser } from './option-flags.ts';
+import { bugs, duration, parser, wholeNumber } from './option-flags.ts';
 
 export interface OperatorRequest {
   readonly type: 'operator';

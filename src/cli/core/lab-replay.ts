@@ -1,6 +1,6 @@
 /** The command line of `threemaster lab replay`, which repeats a failed simulated run. */
 import { type Command, InvalidArgumentError } from 'commander';
-import { wholeNumber } from './argument-forms.ts';
+import { wholeNumber } from './option-flags.ts';
 
 /** A change of the run. Messages are named by their numbers. */
 type ChangeRequest =

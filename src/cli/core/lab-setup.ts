@@ -1,6 +1,6 @@
 /** Parses one set-up of a comparison, such as `masters=5,learners=2,election=150`. */
 import { InvalidArgumentError } from 'commander';
-import { wholeNumber } from './argument-forms.ts';
+import { wholeNumber } from './option-flags.ts';
 
 export interface LabSetup {
   /** The text on the command line. */

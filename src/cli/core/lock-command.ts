@@ -1,6 +1,7 @@
 /** `threemaster lock`: runs a command while it holds a lock of a cluster. */
-import { wholeNumber } from './argument-forms.ts';
+
 import type { AddCommand, Common } from './member-commands.ts';
+import { wholeNumber } from './option-flags.ts';
 
 /** The arguments of `threemaster lock`. */
 export interface LockRequest {

@@ -1,7 +1,7 @@
 /** Commands that affect members of a running cluster, or the links between them. */
 import type { Command } from 'commander';
-import { duration, probability } from './argument-forms.ts';
 import type { LinkDisturbance, PlainCommand } from './control.ts';
+import { duration, probability } from './option-flags.ts';
 
 /** The options of all commands for a cluster. */
 export interface Common {

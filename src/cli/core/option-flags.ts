@@ -1,7 +1,10 @@
-/** Turns rows of the table of options into flags of a command. */
+/** Turns types of values into parsers of arguments, and rows of the table of options into flags of a command. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import type { BugName } from '../../base/bugs.ts';
 import { collect, type FlagValues, helpText, type Row, type Rows } from '../../cluster/core/options/row.ts';
+import { clusterOptions } from '../../cluster/core/options/table.ts';
 import type { ValueType } from '../../cluster/core/options/value-types.ts';
+import { count, fraction, milliseconds } from '../../cluster/core/options/value-types.ts';
 
 /** Returns a parser for commander, which throws InvalidArgumentError with the expected form. */
 export function parser<Value>({ parse, form }: ValueType<Value>): (text: string, former?: Value) => Value {
@@ -11,6 +14,15 @@ export function parser<Value>({ parse, form }: ValueType<Value>): (text: string,
     if (value === undefined) throw new InvalidArgumentError(`Must be ${form}.`);
     return value;
   };
+}
+
+export const duration: (text: string) => number = parser(milliseconds);
+export const probability: (text: string) => number = parser(fraction);
+/** Takes known bugs of the laboratory, separated by commas. */
+export const bugs: (text: string) => readonly BugName[] = parser(clusterOptions.bugs);
+
+export function wholeNumber(min: number, max: number): (text: string) => number {
+  return parser(count(min, max));
 }
 
 /** Adds the flags of the rows. In the command's action, the returned function gives their values. */

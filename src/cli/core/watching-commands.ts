@@ -1,7 +1,8 @@
 /** Commands that show a running cluster. */
-import { duration, wholeNumber } from './argument-forms.ts';
+
 import type { Invocation } from './invocation.ts';
 import type { AddCommand, Common } from './member-commands.ts';
+import { duration, wholeNumber } from './option-flags.ts';
 
 /** Adds the commands. `take` is called with the parsed command. */
 export function addWatchingCommands(add: AddCommand, take: (invocation: Invocation) => void): void {

@@ -10,6 +10,7 @@ import {
   recordOf,
   secret,
   text,
+  textMatching,
   trueOrFalse,
   wholeNumber,
 } from '../../base/argument-checks.ts';
@@ -25,7 +26,6 @@ import { isAddressV4 } from '../../kubernetes/api/names.ts';
 import { checkFeatureSettings } from '../../kubernetes/kinds/features/check-settings.ts';
 import { ineffectiveGates } from '../../kubernetes/kinds/features/effective-gates.ts';
 import type { AcceptedKey, TokenKey } from '../../runtime/ports/crypto-port.ts';
-import { matching } from '../core/options/value-types.ts';
 import type { OperatingSystem, PemReader } from './environment.ts';
 import { needed } from './environment.ts';
 
@@ -79,7 +79,7 @@ const fields: Readonly<Record<keyof ApiServerOptions, Check>> = {
   tokenKey: pem,
   acceptedTokenKeys: secret(listOf(pem)),
   tokens: secret(listOf(exactFields({ token: text(), user: text(), groups: listOf(text()) }, { uid: text() }))),
-  serviceNetwork: matching(/^\d{1,3}\.\d{1,3}$/, 'the first two numbers of an address, such as 10.0').check,
+  serviceNetwork: textMatching(/^\d{1,3}\.\d{1,3}$/, 'the first two numbers of an address, such as 10.0'),
   certificateFolder: text('the path of a folder'),
   isAlone: trueOrFalse,
   disabledAdmission: listOf(oneOf(...admissionPlugins)),

@@ -1,9 +1,8 @@
 /** The option `etcd`: an etcd outside of the cluster that has its data. */
 
-import { anything, complaint, exactFields, secret, text } from '../../base/argument-checks.ts';
+import { anything, complaint, exactFields, secret, text, textMatching } from '../../base/argument-checks.ts';
 import type { GrpcCredentials } from '../../runtime/ports/grpc-client-port.ts';
 import { defaultEtcdPrefix } from '../../store/etcd/client/key-space.ts';
-import { matching } from '../core/options/value-types.ts';
 import type { PemReader } from './environment.ts';
 
 export interface EtcdOptions {
@@ -28,7 +27,7 @@ export interface CheckedEtcd {
 }
 
 const pem = secret(
-  matching(/^$|-----BEGIN /, 'the text of a PEM file, which has a line that starts with -----BEGIN').check,
+  textMatching(/^$|-----BEGIN /, 'the text of a PEM file, which has a line that starts with -----BEGIN'),
 );
 const checkFields = exactFields({ endpoints: anything }, { ca: pem, cert: pem, key: pem, prefix: text() });
 const etcdPort = '2379';

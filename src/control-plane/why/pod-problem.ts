@@ -3,7 +3,7 @@ import type { Condition } from '../../kubernetes/kinds/condition.ts';
 import { findCondition } from '../../kubernetes/kinds/condition.ts';
 import type { ContainerStatus, Pod } from '../../kubernetes/kinds/pod/types.ts';
 import type { Evidence, KnownObject, Told } from './evidence.ts';
-import { duration, sentence, shortened, trimmed } from './wording.ts';
+import { duration, sentence, trimmed, withoutAsides } from './wording.ts';
 
 /** What is wrong, and the object at which the search continues; null if this is the cause. */
 export interface PodProblem {
@@ -49,7 +49,7 @@ function unscheduled(evidence: Evidence, known: KnownObject, scheduled: Conditio
 
 /** Returns the reasons of the scheduler, with the names of what they only count. */
 function rejected(evidence: Evidence, pod: Pod, { reason = '', message = '' }: Condition): PodProblem {
-  const said = trimmed(join(reason === 'Unschedulable' ? 'no node' : reason, shortened(message)));
+  const said = trimmed(join(reason === 'Unschedulable' ? 'no node' : reason, withoutAsides(message)));
   const cordoned = message.includes('unschedulable') ? evidence.list('', 'nodes', '').filter(isCordoned) : [];
   const names = cordoned.slice(0, namesMax).map(({ name }) => name);
   const text = names.length === 0 ? said : `${said} (cordoned: ${names.join(', ')})`;

@@ -7,7 +7,7 @@ import { ownerReferencesOf } from '../../kubernetes/api/object-meta.ts';
 import type { RememberedWrite } from '../../kubernetes/protocol/apiserver.ts';
 import { type Evidence, isSamePlace, type KnownObject, type ObjectPlace, referenceOf, type Told } from './evidence.ts';
 import { indirectCausesMax } from './limits.ts';
-import { actionOf, reporterOf, sentence, shortened, writerOf } from './wording.ts';
+import { actionOf, reporterOf, sentence, withoutAsides, writerOf } from './wording.ts';
 
 export interface Step {
   /** Milliseconds of the wall clock. */
@@ -152,7 +152,7 @@ function lostStep(evidence: Evidence, known: KnownObject): Step {
 
 function stepOfEvent(evidence: Evidence, known: KnownObject, told: Told): Step {
   const { reason, message, reporter, host, count } = told;
-  const said = sentence(shortened(message));
+  const said = sentence(withoutAsides(message));
   const text = reason === 'FailedScheduling' ? `found no node: ${said}` : said;
   return {
     wallMs: eventTime(evidence, known, told),

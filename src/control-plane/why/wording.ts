@@ -105,7 +105,7 @@ const asides = [
 ];
 
 /** Returns the message of an event or a condition without its asides. */
-export function shortened(message: string): string {
+export function withoutAsides(message: string): string {
   return asides.reduce((text, aside) => text.replace(aside, ''), message);
 }
 

@@ -6,13 +6,13 @@ import { ControllerGenerator } from '../core/fuzz/controller-generator.ts';
 import type { FuzzGenerator } from '../core/fuzz/feedback.ts';
 import { type Setup, WorkloadGenerator } from '../core/fuzz/workload-generator.ts';
 import type { CrashOptions } from '../crashes/options.ts';
-import { bareCluster, paced, wholeCluster } from '../stress/catalog.ts';
+import { bareCluster, clusterWithNodes, paced } from '../stress/catalog.ts';
 import type { TestOptions } from '../stress/workloads-subject.ts';
 import { importOptions, type ModuleForm } from '../test-module.ts';
 
 const secondsUsual = 4;
 /** With so little history, caches and informers that were cut off must list again. */
-const forgetful = { ...wholeCluster.store, historyMs: 500 };
+const forgetful = { ...clusterWithNodes.store, historyMs: 500 };
 
 /** Each group of workloads has only the parts of a cluster that it needs. The most useful come first. */
 const builtIn: readonly TestOptions[] = [
@@ -25,7 +25,7 @@ const builtIn: readonly TestOptions[] = [
   },
   { ...bareCluster, workloads: paced(['objects', 'counters', 'pages', 'finalizers', 'races', 'watchers', 'reads']) },
   // Nodes take seconds to count as dead.
-  { ...wholeCluster, nodes: 3, seconds: 8, workloads: paced(['apps', 'reads']) },
+  { ...clusterWithNodes, nodes: 3, seconds: 8, workloads: paced(['apps', 'reads']) },
   {
     ...bareCluster,
     controllers: ['garbage-collector', 'resourcequota-controller'],
@@ -33,17 +33,17 @@ const builtIn: readonly TestOptions[] = [
     workloads: paced(['owners', 'quotas', 'reads']),
   },
   {
-    ...wholeCluster,
+    ...clusterWithNodes,
     workloads: [
       { run: 'rollouts', rate: 1 },
       { run: 'pods', rate: 3 },
       ...paced(['jobs', 'ordinals', 'placements', 'evictions']),
     ],
   },
-  { ...wholeCluster, store: forgetful, seconds: 6, workloads: paced(['apps']) },
+  { ...clusterWithNodes, store: forgetful, seconds: 6, workloads: paced(['apps']) },
   // Without replication, the same CPU time is enough for many more changes of apps.
   {
-    ...wholeCluster,
+    ...clusterWithNodes,
     masters: 1,
     nodes: 3,
     store: forgetful,

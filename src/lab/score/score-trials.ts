@@ -3,7 +3,7 @@
 import { type BugName } from '../../base/bugs.ts';
 import type { FaultStep } from '../../cluster/core/faults/plan.ts';
 import type { Trial } from '../core/engine/trial.ts';
-import { bareCluster, paced, wholeCluster } from '../stress/catalog.ts';
+import { bareCluster, clusterWithNodes, paced } from '../stress/catalog.ts';
 import type { TestOptions } from '../stress/workloads-subject.ts';
 
 /** Faults as any cluster can have them: late and lost messages, dead leaders, and a paused one. */
@@ -60,7 +60,7 @@ function alternatingRun(seed: number): Run {
       { run: 'owners', rate: 8 },
       ...paced(['ordinals', 'placements']),
     ] as const;
-    return { ...wholeCluster, seconds: 3, workloads, steps: handovers };
+    return { ...clusterWithNodes, seconds: 3, workloads, steps: handovers };
   }
   const store = { ...bareCluster.store, historyMs: 200 };
   const workloads = paced(['objects', 'watchers', 'replicas']);
@@ -72,7 +72,7 @@ function runsOf(seed: number): readonly Run[] {
   const light = [{ run: 'registers', clients: 4, rate: 20 }] as const;
   const lasting = [...light, { run: 'leases', clients: 2 }, { run: 'watchers', clients: 4, rate: 6 }] as const;
   return [
-    { ...wholeCluster, seconds: 8, workloads: paced(), steps: storm },
+    { ...clusterWithNodes, seconds: 8, workloads: paced(), steps: storm },
     { ...bareCluster, threadsPerMaster: 1, seconds: 60, workloads: light, steps: elections },
     { ...bareCluster, threadsPerMaster: 1, seconds: 15, workloads: lasting, steps: outages },
     alternatingRun(seed),

@@ -77,7 +77,7 @@ const together = Object.keys(catalog).filter((name) => !apart.has(name)) as read
 /** With the defaults, a short run would never make a snapshot or send one. */
 const store = { snapshotEveryEntries: 80, catchUpEntries: 10 } as const;
 
-export const wholeCluster = { masters: 3, nodes: 2, store } as const;
+export const clusterWithNodes = { masters: 3, nodes: 2, store } as const;
 /** Controllers and nodes take most of the time of a start. */
 export const bareCluster = { masters: 3, nodes: 0, controllers: [], scheduler: false, store } as const;
 

@@ -1,8 +1,17 @@
-/**
- * The forms of the fields in a fault plan. Each form parses a value, and has a JSON schema that accepts the same
- * values.
- */
+/** The fields of a fault plan. Each has a check, a JSON schema that accepts the same values, and a conversion. */
 
+import {
+  accepting,
+  type Bounds,
+  type Check,
+  either,
+  expectation,
+  listBetween,
+  numberWithin,
+  oneOf,
+  textMatching,
+  trueOrFalse,
+} from '../../../base/argument-checks.ts';
 import { parseDurationMs } from '../../../base/duration.ts';
 import { stepTimesMax } from './limits.ts';
 import { faultMoments } from './plan.ts';
@@ -11,20 +20,21 @@ import { readTarget, type TargetChoice, targetPattern } from './targets.ts';
 
 /** The form of one field. */
 export interface Form<Value> {
+  readonly check: Check;
   /** The expected value in words. */
   readonly expected: string;
   readonly schema: object;
-  /** Returns undefined for an invalid value. */
-  readonly read: (value: unknown) => Value | undefined;
+  /** Takes a value that has passed the check. */
+  readonly convert: (value: unknown) => Value;
 }
 
-/** Schemas that other schemas refer to. */
-export const definitions: Record<string, object> = {};
-
-/** Adds the schema of a form to the definitions. */
-function defined<Value>(name: string, form: Form<Value>): Form<Value> {
-  definitions[name] = form.schema;
-  return { ...form, schema: { $ref: `#/$defs/${name}` } };
+function form<Value, Given = Value>(check: Check, schema: object, convert?: (value: Given) => Value): Form<Value> {
+  return {
+    check,
+    expected: expectation(check),
+    schema,
+    convert: (value) => convert?.(value as Given) ?? (value as Value),
+  };
 }
 
 const daysMs = 30 * 86_400_000;
@@ -33,13 +43,17 @@ const positiveForm = new RegExp(`^(?=.*[1-9])${unitPattern}$`);
 const anyForm = new RegExp(`^${unitPattern}$`);
 const signedForm = new RegExp(`^-?${unitPattern}$`);
 
-function durationForm(expected: string, pattern: RegExp, lowest: Partial<Bounds>): Form<number> {
-  const { schema, read } = numberForm(expected, { ...lowest, maximum: daysMs });
-  return {
-    expected,
-    schema: { anyOf: [schema, { type: 'string', pattern: pattern.source }] },
-    read: (value) => (typeof value === 'string' && pattern.test(value) ? msOf(value) : read(value)),
-  };
+function numberForm(expected: string, bounds: Bounds): Form<number> {
+  return form(numberWithin(expected, bounds), { type: 'number', ...bounds });
+}
+
+function durationForm(expected: string, pattern: RegExp, lowest: Bounds): Form<number> {
+  const { check, schema } = numberForm(expected, { ...lowest, maximum: daysMs });
+  return form(
+    either(expected, check, textMatching(pattern, expected)),
+    { anyOf: [schema, { type: 'string', pattern: pattern.source }] },
+    (value: number | string) => (typeof value === 'string' ? msOf(value) : value),
+  );
 }
 
 /** The form of the text was checked before. A text that is not a positive duration is zero. */
@@ -47,46 +61,63 @@ function msOf(text: string): number {
   return text.startsWith('-') ? -msOf(text.slice(1)) : (parseDurationMs(text) ?? 0);
 }
 
-export const duration = defined(
-  'duration',
-  durationForm('a duration such as 500ms, 3s or 1m', positiveForm, { exclusiveMinimum: 0 }),
-);
-const moment = defined('time', durationForm('a time such as 0s, 500ms or 3s', anyForm, { minimum: 0 }));
-export const offset = durationForm('a duration such as 500ms or -30s', signedForm, { minimum: -daysMs });
+function wordForm<Word extends string>(expected: string, words: readonly Word[]): Form<Word> {
+  return form(either(expected, oneOf(...words)), { enum: words });
+}
 
-/** One duration, or a list of the shortest and the longest. */
-export const durations: Form<readonly [number, number]> = {
-  expected: 'a duration such as 50ms, or a list of the shortest and the longest',
-  schema: {
-    anyOf: [duration.schema, { type: 'array', items: moment.schema, minItems: 2, maxItems: 2 }],
-  },
-  read: (value) => {
-    const single = duration.read(value);
-    if (single !== undefined) return [single, single];
-    if (!Array.isArray(value) || value.length !== 2) return undefined;
-    const min = moment.read(value[0]);
-    const max = moment.read(value[1]);
-    return min === undefined || max === undefined ? undefined : [Math.min(min, max), Math.max(min, max)];
-  },
+/** One text or a list of texts, each of which names a choice. */
+function choicesForm<Choice extends object>(
+  expected: string,
+  pattern: string,
+  readOne: (text: string) => Choice | undefined,
+): Form<readonly Choice[]> {
+  const one = form(
+    accepting(expected, (value) => typeof value === 'string' && readOne(value) !== undefined),
+    { type: 'string', pattern },
+  );
+  return form(
+    either(expected, one.check, listBetween(1, Infinity, one.check)),
+    { anyOf: [one.schema, { type: 'array', items: one.schema, minItems: 1 }] },
+    (value: string | readonly string[]) => [value].flat().flatMap((each) => readOne(each) ?? []),
+  );
+}
+
+const common = {
+  duration: durationForm('a duration such as 500ms, 3s or 1m', positiveForm, { exclusiveMinimum: 0 }),
+  time: durationForm('a time such as 0s, 500ms or 3s', anyForm, { minimum: 0 }),
+  target: choicesForm(
+    "a target such as master-0, master-0/store, leader, 'random node' or '30% of nodes with zone=a', or a list of them",
+    targetPattern,
+    readTarget,
+  ),
 };
 
-interface Bounds {
-  readonly type?: 'integer';
-  readonly minimum?: number;
-  readonly exclusiveMinimum?: number;
-  readonly maximum: number;
+/** Schemas that other schemas refer to. */
+export const definitions: Readonly<Record<string, object>> = Object.fromEntries(
+  Object.entries(common).map(([name, { schema }]) => [name, schema]),
+);
+
+function reference<Name extends keyof typeof common>(name: Name): (typeof common)[Name] {
+  return { ...common[name], schema: { $ref: `#/$defs/${name}` } };
 }
 
-function numberForm(expected: string, bounds: Bounds): Form<number> {
-  const { type, minimum = -Infinity, exclusiveMinimum = -Infinity, maximum } = bounds;
-  const isInside = (value: number): boolean =>
-    value >= minimum && value > exclusiveMinimum && value <= maximum && (type === undefined || Number.isInteger(value));
-  return {
-    expected,
-    schema: { type: 'number', ...bounds },
-    read: (value) => (typeof value === 'number' && isInside(value) ? value : undefined),
-  };
-}
+export const duration = reference('duration');
+const moment = reference('time');
+export const target = reference('target');
+export const offset = durationForm('a duration such as 500ms or -30s', signedForm, { minimum: -daysMs });
+
+export const durations: Form<readonly [number, number]> = form(
+  either(
+    'a duration such as 50ms, or a list of the shortest and the longest',
+    duration.check,
+    listBetween(2, 2, moment.check),
+  ),
+  { anyOf: [duration.schema, { type: 'array', items: moment.schema, minItems: 2, maxItems: 2 }] },
+  (value: unknown) => {
+    const ends = [value].flat().map(moment.convert);
+    return [Math.min(...ends), Math.max(...ends)];
+  },
+);
 
 export const chance = numberForm('a probability above 0, up to 1', { exclusiveMinimum: 0, maximum: 1 });
 export const rate = numberForm('a rate from 0.1 to 10, such as 1.05', { minimum: 0.1, maximum: 10 });
@@ -96,51 +127,10 @@ export function count(max: number): Form<number> {
   return numberForm(`a whole number from 1 to ${max}`, { type: 'integer', minimum: 1, maximum: max });
 }
 
-export const flag: Form<boolean> = {
-  expected: 'true or false',
-  schema: { type: 'boolean' },
-  read: (value) => (typeof value === 'boolean' ? value : undefined),
-};
-
-const text: Form<string> = {
-  expected: 'a text',
-  schema: { type: 'string', minLength: 1 },
-  read: (value) => (typeof value === 'string' && value !== '' ? value : undefined),
-};
-
-function wordForm<Word>(expected: string, words: readonly Word[]): Form<Word> {
-  return { expected, schema: { enum: words }, read: (value) => words.find((word) => word === value) };
-}
-
+export const flag: Form<boolean> = form(trueOrFalse, { type: 'boolean' });
+const text: Form<string> = form(textMatching(/./s, 'a text'), { type: 'string', minLength: 1 });
 export const history = wordForm('the word history', ['history']);
 const happening = wordForm(`one of ${faultMoments.join(', ')}`, faultMoments);
-
-/** One text or a list of texts, each of which names a choice. */
-function choicesForm<Choice extends object>(
-  expected: string,
-  pattern: string,
-  readOne: (text: string) => Choice | undefined,
-): Form<readonly Choice[]> {
-  const one = { type: 'string', pattern };
-  return {
-    expected,
-    schema: { anyOf: [one, { type: 'array', items: one, minItems: 1 }] },
-    read: (value) => {
-      const texts: readonly unknown[] = Array.isArray(value) ? value : [value];
-      const choices = texts.flatMap((each) => (typeof each === 'string' ? (readOne(each) ?? []) : []));
-      return texts.length > 0 && choices.length === texts.length ? choices : undefined;
-    },
-  };
-}
-
-export const target: Form<readonly TargetChoice[]> = defined(
-  'target',
-  choicesForm(
-    "a target such as master-0, master-0/store, leader, 'random node' or '30% of nodes with zone=a', or a list of them",
-    targetPattern,
-    readTarget,
-  ),
-);
 
 export const pods: Form<readonly PodChoice[]> = choicesForm(
   "pods such as 'random pod', 'every pod with app=web' or '50% of pods in shop', or a list of them",
@@ -148,15 +138,11 @@ export const pods: Form<readonly PodChoice[]> = choicesForm(
   readPodChoice,
 );
 
-export const groups: Form<readonly (readonly TargetChoice[])[]> = {
-  expected: 'a list of groups, each a target or a list of them: at least two',
-  schema: { type: 'array', items: target.schema, minItems: 2 },
-  read: (value) => {
-    if (!Array.isArray(value) || value.length < 2) return undefined;
-    const read = value.flatMap((each) => [target.read(each)].filter((choices) => choices !== undefined));
-    return read.length === value.length ? read : undefined;
-  },
-};
+export const groups: Form<readonly (readonly TargetChoice[])[]> = form(
+  listBetween(2, Infinity, target.check, 'a list of groups, each a target or a list of them: at least two'),
+  { type: 'array', items: target.schema, minItems: 2 },
+  (value: readonly unknown[]) => value.map(target.convert),
+);
 
 /** Fields that every step can have. */
 export const timingFields = {

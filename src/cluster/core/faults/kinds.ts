@@ -4,6 +4,7 @@
  */
 
 import { Random } from '../../../base/random.ts';
+import { mastersMax } from '../options/table.ts';
 import type { LinkFault, PlannedAction, Targets } from './actions.ts';
 import * as forms from './forms.ts';
 import type { FaultAction } from './plan.ts';
@@ -47,7 +48,6 @@ function kind<Subject, Needs extends Fields, May extends Fields>(
   return { needs: {}, may: {}, ...row };
 }
 
-const mastersMax = 6;
 const lasts = { for: forms.duration };
 const oneWay = { oneWay: forms.flag };
 const byChance = { ...lasts, chance: forms.chance };
@@ -208,7 +208,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
   }),
   addMasters: kind({
     help: 'adds masters, and with a duration removes them at the end',
-    subject: forms.count(mastersMax),
+    subject: forms.count(mastersMax - 1),
     may: lasts,
     action: (count) => ({ type: 'addMasters', count }),
     weights: { master: 2 },

@@ -102,8 +102,8 @@ function readFields(
     if (value === undefined) continue;
     const form = Object.hasOwn(fields, name) ? fields[name] : undefined;
     if (form === undefined) throw new FaultPlanError(path, `fields of ${known.join(', ')}`, name);
-    read[name] = form.read(value);
-    if (read[name] === undefined) throw new FaultPlanError(join(path, name), form.expected, shown(value));
+    if (form.check(value) !== null) throw new FaultPlanError(join(path, name), form.expected, shown(value));
+    read[name] = form.convert(value);
   }
   return read;
 }

@@ -1,14 +1,17 @@
 /** The types of options: how a value is checked, and how it is written in a flag or an environment variable. */
 import {
-  accepting,
   type Check,
+  expectation,
   listOf,
+  numberWithin,
   oneOf,
   recordOf,
   text,
+  textMatching,
   trueOrFalse,
   wholeNumber,
 } from '../../../base/argument-checks.ts';
+import { parseDurationMs } from '../../../base/duration.ts';
 
 export interface ValueType<Value = unknown> {
   readonly check: Check;
@@ -24,7 +27,7 @@ export interface ValueType<Value = unknown> {
 /** Returns a type whose texts are well-formed if their conversion passes the check. */
 function converted<Value>(check: Check, convert: (text: string) => Value, form?: string): ValueType<Value> {
   const parse = (given: string): Value | undefined => (check(convert(given)) === null ? convert(given) : undefined);
-  return { check, parse, form: form ?? check(undefined)?.expected ?? '' };
+  return { check, parse, form: form ?? expectation(check) };
 }
 
 export function count(min: number, max: number): ValueType<number> {
@@ -36,9 +39,21 @@ export function choice<const Name extends string>(choices: readonly Name[]): Val
 }
 
 export function matching(pattern: RegExp, expected: string): ValueType<string> {
-  const check = accepting(expected, (value) => typeof value === 'string' && pattern.test(value));
-  return converted(check, String);
+  return converted(textMatching(pattern, expected), String);
 }
+
+export const milliseconds: ValueType<number> = converted(
+  numberWithin('a duration such as 500ms, 5s or 1m', { exclusiveMinimum: 0 }),
+  (given) => parseDurationMs(given) ?? Number.NaN,
+);
+
+export const fraction: ValueType<number> = converted(
+  numberWithin('a probability such as 0.2 or 20%', { minimum: 0, maximum: 1 }),
+  (given) => {
+    const [, number, percent] = /^(\d+(?:\.\d+)?)(%)?$/.exec(given) ?? [];
+    return Number(number) / (percent === undefined ? 1 : 100);
+  },
+);
 
 export const anyText: ValueType<string> = converted(text(), String);
 export const path: ValueType<string> = { isPath: true, ...matching(/^[^\0]+$/, 'a path') };

@@ -73,8 +73,8 @@ export function endpointSliceCells({ addressType, ports, endpoints }: EndpointSl
   const addresses = (endpoints ?? []).flatMap((endpoint) => endpoint.addresses ?? []);
   return {
     AddressType: addressType,
-    Ports: shortened(numbers) || unset,
-    Endpoints: shortened(addresses) || unset,
+    Ports: listWithMore(numbers) || unset,
+    Endpoints: listWithMore(addresses) || unset,
   };
 }
 
@@ -91,7 +91,7 @@ export function endpointsCells({ subsets }: EndpointsObject): Row {
       (ports ?? []).length === 0 ? [ip] : (ports ?? []).map(({ port }) => joinHostPort(ip, port)),
     ),
   );
-  return { Endpoints: (subsets ?? []).length === 0 ? none : shortened(all) };
+  return { Endpoints: (subsets ?? []).length === 0 ? none : listWithMore(all) };
 }
 
 export function eventCells(event: Event, wallMs: WallMs): Row {
@@ -169,7 +169,7 @@ function portText({ port, nodePort = 0, protocol = 'TCP' }: ServicePort): string
   return nodePort === 0 ? `${port}/${protocol}` : `${port}:${nodePort}/${protocol}`;
 }
 
-function shortened(texts: readonly string[]): string {
+function listWithMore(texts: readonly string[]): string {
   if (texts.length <= shownMax) return texts.join(',');
   return `${texts.slice(0, shownMax).join(',')} + ${texts.length - shownMax} more...`;
 }

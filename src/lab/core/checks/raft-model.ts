@@ -107,6 +107,8 @@ export class RaftModel {
     this.#proven = commit;
     if (commit <= inherited) return `commits entry ${commit} of an earlier term before one of its own`;
     const agreed = voters.filter((id) => id === leader || (matches.get(id) ?? 0) >= commit);
-    return voters.length === 0 || 2 * agreed.length > voters.length ? null : `commits entry ${commit} without a majority`;
+    return voters.length === 0 || 2 * agreed.length > voters.length
+      ? null
+      : `commits entry ${commit} without a majority`;
   }
 }

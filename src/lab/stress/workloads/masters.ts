@@ -10,7 +10,7 @@ import type { Attempt } from '../../attempt.ts';
 import { attempt } from '../../attempt.ts';
 import { Workload } from '../workload.ts';
 
-const mastersMax = 5;
+const grownMastersMax = 5;
 const disturbChance = 0.25;
 
 export class Masters extends Workload {
@@ -22,7 +22,7 @@ export class Masters extends Workload {
     const masters = cluster.masters();
     const disturbed = random.chance(disturbChance) ? this.#disturb(random) : null;
     const outcome = await this.measure(async () => {
-      if (masters.length < 2 || (masters.length < mastersMax && random.chance(0.5))) return cluster.addMaster();
+      if (masters.length < 2 || (masters.length < grownMastersMax && random.chance(0.5))) return cluster.addMaster();
       const leader = (await cluster.storeStatuses()).find(({ role }) => role === 'leader')?.name;
       const name = random.pick([leader, undefined]) ?? random.pick(masters);
       await cluster.removeMaster(name);

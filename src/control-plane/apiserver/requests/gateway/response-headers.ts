@@ -12,7 +12,7 @@ const warningLengthMax = 256;
 export function responseHeaders(
   response: Pick<ApiResponse, 'contentType' | 'headers'> & { readonly warnings?: readonly string[] },
 ): HttpHeaders {
-  const warnings = shortened(response.warnings ?? []).flatMap((text) => warningHeader(text) ?? []);
+  const warnings = truncatedWarnings(response.warnings ?? []).flatMap((text) => warningHeader(text) ?? []);
   const headers: Record<string, string | readonly string[]> = {
     'content-type': response.contentType,
     'cache-control': 'no-cache, private',
@@ -28,7 +28,7 @@ export function responseHeaders(
  * Shortens long warnings and drops late ones, because clients reject an answer whose headers are too long. Models
  * apiserver pkg/endpoints/filters/warning.go.
  */
-function shortened(warnings: readonly string[]): readonly string[] {
+function truncatedWarnings(warnings: readonly string[]): readonly string[] {
   if (warnings.reduce((sum, text) => sum + text.length, 0) <= warningsLengthMax) return warnings;
   const kept: string[] = [];
   let length = 0;
