@@ -6,7 +6,7 @@ import { pagesWithOptionTables } from '../../scripts/option-tables.ts';
 import { repositoryText } from '../../scripts/repository-text.ts';
 import { fileRule, generatedRule, matches, rule, type TextFile } from './rule.ts';
 
-const pages = /^((docs|scripts|src|test)\/.*|[A-Z]+)\.md$/;
+const pages = /^((actors|docs|scripts|src|test)\/.*|[A-Z]+)\.md$/;
 
 generatedRule('docs/limits.md is what the sources say; otherwise run npm run docs', () => [
   ['docs/limits.md', limitsPage()],
@@ -47,6 +47,13 @@ fileRule('files that the pages name are there', {
       (path) => !path.includes('NAME') && !existsSync(path),
     ),
   bad: ['docs/new.md', 'See `src/none.ts`.'],
+});
+
+fileRule('actors/README.md has a row for each actor', {
+  files: /^actors\/README\.md$/,
+  faults: ({ text }) =>
+    readdirSync('actors').filter((name) => existsSync(`actors/${name}/main.ts`) && !text.includes(`\n| \`${name}\``)),
+  bad: ['actors/README.md', '\n| `store` |'],
 });
 
 fileRule('docs/architecture.md names each folder of src/', {

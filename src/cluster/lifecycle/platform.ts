@@ -1,5 +1,5 @@
 /**
- * All that a cluster asks of the place where it runs. Nothing else in src/cluster knows Node.js, so a simulated cluster
+ * All that a cluster asks of the place where it runs. `Cluster` imports nothing of Node.js, so a simulated cluster
  * runs wherever JavaScript does. src/platform has one platform for Node.js and one for browsers.
  */
 
