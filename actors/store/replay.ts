@@ -15,7 +15,7 @@ import {
   snapshotFile,
   tornFile,
 } from '../../src/store/replica/disk-plan.ts';
-import { type RecoveredLog, type Repair, recoverLog, type SegmentFile } from '../../src/store/replica/log-replay.ts';
+import { type Repair, type ReplayedLog, replayLog, type SegmentFile } from '../../src/store/replica/log-replay.ts';
 import { salvageLog } from '../../src/store/replica/log-salvage.ts';
 import {
   decideStart,
@@ -45,44 +45,44 @@ export type Cut = { readonly file: string; readonly keptAs: string } & (
 );
 
 /** `reading`: wait for the event of this command. `refused`: the replica must not start. */
-export type RecoveryStep =
+export type ReplayStep =
   | { readonly type: 'reading'; readonly command: DiskCommand }
   | { readonly type: 'ready'; readonly start: ReplicaStart; readonly cut: Cut | null }
   | Refusal;
 
-type RecoveryEnd = Exclude<RecoveryStep, { readonly type: 'reading' }>;
+type ReplayEnd = Exclude<ReplayStep, { readonly type: 'reading' }>;
 type Steps<Result> = Generator<DiskCommand, Result, DiskEvent>;
 
-export class Recovery {
-  readonly #steps: Steps<RecoveryEnd>;
+export class Replay {
+  readonly #steps: Steps<ReplayEnd>;
   /** The number of bytes that have been read. */
   readBytes = 0;
   /** Whether the last command may fail. */
   #isOptional = false;
 
   constructor(args: StoreArgs) {
-    this.#steps = recover(args);
+    this.#steps = replay(args);
   }
 
-  begin(): RecoveryStep {
+  begin(): ReplayStep {
     return this.#stepOf(this.#steps.next());
   }
 
   /** Handles the event of the last command. */
-  take(event: DiskEvent): RecoveryStep {
+  take(event: DiskEvent): ReplayStep {
     if (event.type === 'read') this.readBytes += event.bytes?.length ?? 0;
     if (event.type !== 'failed' || this.#isOptional) return this.#stepOf(this.#steps.next(event));
     return refused(null, `the log cannot be read: ${event.message}`);
   }
 
-  #stepOf({ done, value }: IteratorResult<DiskCommand, RecoveryEnd>): RecoveryStep {
+  #stepOf({ done, value }: IteratorResult<DiskCommand, ReplayEnd>): ReplayStep {
     if (done === true) return value;
     this.#isOptional = value.type === 'replace' && value.isOptional;
     return { type: 'reading', command: value };
   }
 }
 
-function* recover(args: StoreArgs): Steps<RecoveryEnd> {
+function* replay(args: StoreArgs): Steps<ReplayEnd> {
   const { clusterId, id, intent, isDurable } = args;
   const listed = yield { type: 'list', id: 0 };
   assert(listed.type === 'listed', 'a list is answered with one', { type: listed.type });
@@ -91,7 +91,7 @@ function* recover(args: StoreArgs): Steps<RecoveryEnd> {
   for (const { file, sequence } of folder.segments)
     files.push({ sequence, bytes: (yield* read(file)) ?? new Uint8Array() });
   const lengths = decodeSegmentLengths(yield* read(segmentLengthsFile));
-  const decision = decideStart(recoverLog({ clusterId, replica: id }, files, lengths), intent);
+  const decision = decideStart(replayLog({ clusterId, replica: id }, files, lengths), intent);
   if (decision.type === 'found' || decision.type === 'join') return { type: 'ready', start: decision, cut: null };
   const start = decision.type === 'refused' ? decision : yield* withState(decision.log, decision.needsFile);
   if (start.type === 'refused') return yield* salvage(args, start, { folder, files, lengths });
@@ -109,16 +109,16 @@ function* recover(args: StoreArgs): Steps<RecoveryEnd> {
   return { type: 'ready', start, cut };
 }
 
-type Recovered = ReplicaStart & { readonly type: 'recovered' };
+type Replayed = ReplicaStart & { readonly type: 'replayed' };
 
 /** Adds the state at the beginning of the log. */
-function* withState(log: RecoveredLog, needsFile: boolean): Steps<Recovered | Refusal> {
-  if (!needsFile) return { type: 'recovered', log, state: null };
+function* withState(log: ReplayedLog, needsFile: boolean): Steps<Replayed | Refusal> {
+  if (!needsFile) return { type: 'replayed', log, state: null };
   const file = snapshotFile(log.snapshot);
   const bytes = yield* read(file);
   if (bytes === null) return refused(file, 'the snapshot that the log names is lost');
   const state = importState(log.snapshot, [bytes]);
-  return state === null ? refused(file, 'the snapshot is damaged') : { type: 'recovered', log, state };
+  return state === null ? refused(file, 'the snapshot is damaged') : { type: 'replayed', log, state };
 }
 
 interface Contents {
@@ -135,7 +135,7 @@ function* salvage(
   { clusterId, id, peers, cutsDamage = false }: StoreArgs,
   refusal: Refusal,
   { folder, files, lengths }: Contents,
-): Steps<RecoveryEnd> {
+): Steps<ReplayEnd> {
   // The other replicas have the data that this one has lost.
   if (peers.length > 1) return refusal;
   const states: StateImport[] = [];
@@ -160,7 +160,7 @@ function* salvage(
   const damaged = refusal.file ?? segmentFile(1);
   const keptAs = damagedFile(files[0]?.sequence ?? 1);
   const cut: Cut = { file: damaged, keptAs, damage: refusal.reason, keptIndex, lostEntries };
-  return { type: 'ready', start: { type: 'recovered', log, state }, cut };
+  return { type: 'ready', start: { type: 'replayed', log, state }, cut };
 }
 
 function refused(file: string | null, reason: string): Refusal {
@@ -182,7 +182,7 @@ function* replace(file: string, bytes: Uint8Array): Steps<void> {
  * synced, or the last sync failed, it may only be in the page cache of the machine. A second sync would not repair
  * this. The recorded length covers the synced part. Earlier segments were synced before the next one was started.
  */
-function* renew({ segments }: RecoveredLog, lengths: SegmentLengths): Steps<void> {
+function* renew({ segments }: ReplayedLog, lengths: SegmentLengths): Steps<void> {
   const last = segments.at(-1);
   if (last === undefined) return;
   const from = Math.min(last.bytes, lengths.get(last.sequence) ?? 0);

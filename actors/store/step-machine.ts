@@ -9,8 +9,8 @@ import type { MonotonicMs } from '../../src/base/brand.ts';
 import { ownBytes } from '../../src/base/bytes.ts';
 import type { StoreArgs } from '../../src/kubernetes/protocol/args/store.ts';
 import {
-  recoveringMessage,
   refusalMessage,
+  replayingMessage,
   type StoreLeadership,
   type StoreProtocol,
   type StoreRef,
@@ -32,7 +32,7 @@ import type { ReplicaEffect } from '../../src/store/replica/replica-effect.ts';
 import { Retention } from '../../src/store/replica/retention.ts';
 import { watermarkFile } from '../../src/store/replica/segment-lengths.ts';
 import type { RequestHandle } from '../../src/store/replica/store-request.ts';
-import { type Cut, Recovery, type RecoveryStep } from './replay.ts';
+import { type Cut, Replay, type ReplayStep } from './replay.ts';
 import { leaderlessTimer, WatchStreams } from './watch-streams.ts';
 
 /** The events of the ports. */
@@ -45,8 +45,8 @@ type StoreInput = Input<StoreProtocol, StoreEvents, StoreArgs>;
 export interface StoreState {
   args: StoreArgs;
   readonly context: ActorContext;
-  /** The recovery, which holds the whole log. Null when the replica runs. */
-  recovery: Recovery | null;
+  /** The replay, which holds the whole log. Null when the replica runs. */
+  replay: Replay | null;
   pathOf: ReadonlyMap<ReplicaId, StoreRef>;
   idOf: ReadonlyMap<string, ReplicaId>;
   /** Inputs that arrived before the log was read. */
@@ -86,7 +86,7 @@ interface Running {
 const earlyInputsMax = 10_000;
 /** The number of snapshot chunks in one tick. It is limited, so that heartbeats continue while a snapshot is saved. */
 const snapshotChunksPerTick = 64;
-/** The recovery logs its progress after this number of bytes. */
+/** The replay logs its progress after this number of bytes. */
 const tellReadingBytes = 16 * 1024 * 1024;
 /** The interval at which the length of the log is recorded while the log grows. */
 const lengthsEveryMs = 100;
@@ -99,7 +99,7 @@ function init(args: StoreArgs, context: ActorContext): StoreState {
   return {
     args,
     context,
-    recovery: new Recovery(args),
+    replay: new Replay(args),
     ...directoryOf(args),
     early: [],
     freeBytes: Number.POSITIVE_INFINITY,
@@ -118,12 +118,12 @@ function step(state: StoreState, input: StoreInput): readonly Effect[] {
   if (input.type === 'reconfigured') return replacePeers(state, input.args);
   if (input.type === 'io' && input.event.type === 'space') return spaceChanged(state, input.event);
   if (state.running !== null) return handle(state, state.running, input);
-  const recovery = must(state.recovery, 'a replica that does not run recovers');
-  if (input.type === 'started') return recover(state, recovery.begin(), input);
+  const replay = must(state.replay, 'a replica that does not run replays its log');
+  if (input.type === 'started') return continueReplay(state, replay.begin(), input);
   if (input.type === 'io') {
-    const { readBytes } = recovery;
-    const next = recover(state, recovery.take(input.event), input);
-    return [...tellReading(readBytes, recovery.readBytes), ...next];
+    const { readBytes } = replay;
+    const next = continueReplay(state, replay.take(input.event), input);
+    return [...tellReading(readBytes, replay.readBytes), ...next];
   }
   assert(state.early.length < earlyInputsMax, 'too much came before the log was read', { waiting: state.early.length });
   state.early.push(input);
@@ -159,13 +159,13 @@ function replacePeers(state: StoreState, args: StoreArgs): readonly Effect[] {
   ];
 }
 
-/** Logs the progress of the recovery, so that users can distinguish a long start from one that hangs. */
+/** Logs the progress of the replay, so that users can distinguish a long start from one that hangs. */
 function tellReading(before: number, readBytes: number): Effect[] {
   if (Math.floor(before / tellReadingBytes) === Math.floor(readBytes / tellReadingBytes)) return [];
-  return [storeReport('info', recoveringMessage, { readBytes })];
+  return [storeReport('info', replayingMessage, { readBytes })];
 }
 
-function recover(state: StoreState, progress: RecoveryStep, stamp: ClockReading): readonly Effect[] {
+function continueReplay(state: StoreState, progress: ReplayStep, stamp: ClockReading): readonly Effect[] {
   const { args, context } = state;
   if (progress.type === 'reading') return [{ type: 'io', port: 'disk', command: progress.command }];
   if (progress.type === 'refused') {
@@ -205,7 +205,7 @@ function recover(state: StoreState, progress: RecoveryStep, stamp: ClockReading)
   };
   context.exposed?.set(replica, 'replica');
   state.running = running;
-  state.recovery = null;
+  state.replay = null;
   const watches = args.peers.flatMap(({ id, path }): Effect[] => (id === args.id ? [] : [{ type: 'watch', path }]));
   const early = state.early
     .splice(0)

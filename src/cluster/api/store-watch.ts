@@ -7,7 +7,7 @@ import type { WatchOptions } from '../../store/mvcc/watcher.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 
 /** A stream from one replica. After `avoid`, the next stream comes from another one. */
-export interface ReplicaStream {
+interface ReplicaStream {
   readonly items$: Observable<WatchItem>;
   readonly avoid: () => void;
 }

@@ -2,7 +2,7 @@
  * Records the progress of stores that read their logs. With it, a slow start can be distinguished from one that hangs.
  */
 
-import { isStoreReport, recoveringMessage } from '../../kubernetes/protocol/store.ts';
+import { isStoreReport, replayingMessage } from '../../kubernetes/protocol/store.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { LogEntry } from '../../runtime/host/cell.ts';
 import type { Fabric } from '../fabric/fabric.ts';
@@ -10,7 +10,7 @@ import type { Fabric } from '../fabric/fabric.ts';
 /** How often the progress is reported to the user. */
 const tellEveryMs = 2_000;
 
-export class Recoveries {
+export class ReplayProgress {
   readonly #fabric: Fabric;
   readonly #progress: (text: string) => void;
   readonly #readBytes = new Map<string, number>();
@@ -30,7 +30,7 @@ export class Recoveries {
 
   /** Processes a log entry. Returns whether the entry reports the progress of a store. */
   take(entry: LogEntry): boolean {
-    if (!isStoreReport(entry, recoveringMessage)) return false;
+    if (!isStoreReport(entry, replayingMessage)) return false;
     this.#readBytes.set(memberOf(entry.actor), entry.fields.readBytes);
     this.#progressAtMs = this.#fabric.monotonicMs();
     if (this.#progressAtMs - this.#toldAtMs < tellEveryMs) return true;

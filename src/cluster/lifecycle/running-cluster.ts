@@ -46,7 +46,7 @@ import { apiServerPath, storePath } from '../topology/names.ts';
 import type { ThreadDesign, Topology } from '../topology/topology.ts';
 import type { Listeners } from './listeners.ts';
 import type { MachineServices, Platform } from './platform.ts';
-import { Recoveries } from './replay-progress.ts';
+import { ReplayProgress } from './replay-progress.ts';
 import { shutDown } from './shutdown.ts';
 
 /** The parts from which a cluster is made. */
@@ -92,7 +92,7 @@ export class RunningCluster {
   readonly program: ProgramClient;
   readonly nodes: Nodes;
   readonly refusals: Refusals;
-  readonly recoveries: Recoveries;
+  readonly replayProgress: ReplayProgress;
   readonly status: StatusReader;
   readonly masters: Masters;
   readonly customActors: CustomActors;
@@ -125,7 +125,7 @@ export class RunningCluster {
     this.nodes = new Nodes({ ...parts, faults: this.faults, api: this.api });
     this.#nodeGroups = this.#makeNodeGroups();
     this.refusals = new Refusals(options.name, roster, options.dataDirectory, parts.platform.os?.shell());
-    this.recoveries = new Recoveries(fabric, options.progress);
+    this.replayProgress = new ReplayProgress(fabric, options.progress);
     this.status = new StatusReader({
       ...parts,
       store: this.store,
@@ -138,7 +138,7 @@ export class RunningCluster {
       nodes: () => this.nodes.names(),
       etcd: options.etcd?.endpoints ?? null,
       hasMachines: options.bind !== null,
-      progressAtMs: () => this.recoveries.progressAtMs,
+      progressAtMs: () => this.replayProgress.progressAtMs,
     });
     this.customActors = new CustomActors({ ...parts, end: (threads) => this.#endThreads(threads) });
     this.masters = new Masters({
@@ -321,7 +321,7 @@ export class RunningCluster {
       launcher.noteStarted(event.path, event.incarnation);
       if (event.path === storePath(memberOf(event.path))) this.refusals.forget(memberOf(event.path));
     }
-    if (event.type === 'log' && this.recoveries.take(event.entry)) return;
+    if (event.type === 'log' && this.replayProgress.take(event.entry)) return;
     if (event.type === 'log' && this.refusals.take(event.entry)) launcher.leaveDown(event.entry.actor);
     this.reports.onThreadEvent(event);
     if (event.type !== 'escalated') return;

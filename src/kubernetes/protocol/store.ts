@@ -54,9 +54,9 @@ export interface StoreLeadership {
 }
 
 /** The log message of a replica while it reads a large log. */
-export const recoveringMessage = 'the replica reads its log';
+export const replayingMessage = 'the replica reads its log';
 
-interface StoreRecovering {
+interface StoreReplaying {
   readonly readBytes: number;
 }
 
@@ -84,7 +84,7 @@ export interface StoreRefusal {
 
 /** The log entries of a replica that the main thread reads: the fields of each message. */
 export interface StoreReports {
-  readonly [recoveringMessage]: StoreRecovering;
+  readonly [replayingMessage]: StoreReplaying;
   readonly [refusalMessage]: StoreRefusal;
   readonly [stopMessage]: StoreStop;
 }

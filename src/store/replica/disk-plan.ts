@@ -20,7 +20,7 @@ import {
   type Term,
 } from '../raft/message.ts';
 import { snapshotGainBytesMin } from './limits.ts';
-import type { RecoveredSegment } from './log-replay.ts';
+import type { ReplayedSegment } from './log-replay.ts';
 import type { DiskSpace } from './quota.ts';
 import { encodeSegmentLengths, segmentLengthsFile } from './segment-lengths.ts';
 import { type WalRecord, writeWalRecord } from './wal-record.ts';
@@ -38,7 +38,7 @@ export type DiskWrite =
 export interface DiskPlanOptions {
   readonly clusterId: string;
   readonly replica: ReplicaId;
-  readonly segments: readonly RecoveredSegment[];
+  readonly segments: readonly ReplayedSegment[];
   readonly snapshot: SnapshotMetadata;
   /** The size of the state in the snapshot. Only a running replica needs it. */
   readonly snapshotBytes?: number;
@@ -87,7 +87,7 @@ export class DiskPlan {
   }
 
   /** Returns the sequence of the first segment of this start. */
-  static nextSequence(segments: readonly RecoveredSegment[]): number {
+  static nextSequence(segments: readonly ReplayedSegment[]): number {
     return (segments[segments.length - 1]?.sequence ?? 0) + 1;
   }
 
@@ -219,7 +219,7 @@ export class DiskPlan {
 
   #openSegment(): DiskWrite {
     assert(this.#writer.length === 0, 'all records of the segment before are written');
-    const sequence = DiskPlan.nextSequence(this.#segments as RecoveredSegment[]);
+    const sequence = DiskPlan.nextSequence(this.#segments as ReplayedSegment[]);
     this.#segments.push({ sequence, lastIndex: 0, bytes: 0 });
     this.#isSegmentOver = false;
     this.#checksum = 0;

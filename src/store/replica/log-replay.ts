@@ -21,21 +21,21 @@ export interface SegmentFile {
   readonly bytes: Uint8Array;
 }
 
-export interface RecoveredSegment {
+export interface ReplayedSegment {
   readonly sequence: number;
   /** The highest index of the entries in this segment, or 0 without entries. */
   readonly lastIndex: LogIndex;
   readonly bytes: number;
 }
 
-export interface RecoveredLog {
-  readonly type: 'recovered';
+export interface ReplayedLog {
+  readonly type: 'replayed';
   readonly hardState: HardState;
   /** The newest snapshot in the log. Its state file must exist, unless its index is 0 or 1 (an empty store). */
   readonly snapshot: SnapshotMetadata;
   /** Contiguous entries that follow the snapshot. Their data are views of the files. */
   readonly entries: readonly Entry[];
-  readonly segments: readonly RecoveredSegment[];
+  readonly segments: readonly ReplayedSegment[];
   readonly repair: Repair | null;
 }
 
@@ -48,13 +48,13 @@ export interface Repair {
   readonly bytes: number;
 }
 
-export type LogRecovery =
-  | RecoveredLog
+export type ReplayOutcome =
+  | ReplayedLog
   /** The log has no records, so this replica was never used. */
   | { readonly type: 'empty' }
   | { readonly type: 'corrupt'; readonly sequence: number; readonly offset: number; readonly reason: string };
 
-type Corrupt = LogRecovery & { readonly type: 'corrupt' };
+type Corrupt = ReplayOutcome & { readonly type: 'corrupt' };
 
 /** The cluster and the replica to which a log belongs. */
 export interface LogOwner {
@@ -66,11 +66,11 @@ export interface LogOwner {
  * Replays `files`, which must be contiguous and ascending in sequence. `lengths` are the recorded lengths, as far as
  * they are known.
  */
-export function recoverLog(
+export function replayLog(
   owner: LogOwner,
   files: readonly SegmentFile[],
   lengths: SegmentLengths = new Map(),
-): LogRecovery {
+): ReplayOutcome {
   const replay = new LogReplay(owner, lengths);
   for (const [index, file] of files.entries()) {
     const corrupt = replay.addSegment(file, index === files.length - 1);
@@ -88,7 +88,7 @@ export function checkHeader({ clusterId, replica, sequence }: SegmentHeader, exp
 
 class LogReplay {
   readonly #owner: LogOwner;
-  readonly #segments: RecoveredSegment[] = [];
+  readonly #segments: ReplayedSegment[] = [];
   #hardState: HardState | null = null;
   #snapshot: SnapshotMetadata | null = null;
   #entries: Entry[] = [];
@@ -145,7 +145,7 @@ class LogReplay {
     if (bytes > 0) this.#segments.push({ sequence: this.#sequence, lastIndex, bytes });
   }
 
-  finish(): LogRecovery {
+  finish(): ReplayOutcome {
     const snapshot = this.#snapshot;
     const hardState = this.#hardState;
     if (snapshot === null || hardState === null) {
@@ -165,14 +165,14 @@ class LogReplay {
     if (commit > last) return this.#corrupt(0, 'committed entries are missing');
     // A torn write can contain the first entries of a term without the hard state after them. The term counts, and no
     // vote was cast in it.
-    assert(last === snapshot.index + entries.length, 'recovered entries are contiguous', {
+    assert(last === snapshot.index + entries.length, 'replayed entries are contiguous', {
       last,
       entries: entries.length,
     });
     const lastTerm = entries[entries.length - 1]?.term ?? snapshot.term;
     const term = Math.max(hardState.term, lastTerm) as Term;
     return {
-      type: 'recovered',
+      type: 'replayed',
       hardState: term === hardState.term ? { ...hardState, commit } : { term, votedFor: 0 as ReplicaId, commit },
       snapshot,
       entries,

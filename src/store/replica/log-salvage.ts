@@ -15,13 +15,13 @@ import { concatBytes } from '../../base/bytes.ts';
 import type { Entry, HardState, LogIndex, SnapshotMetadata, Term } from '../raft/message.ts';
 import { noReplica } from '../raft/message.ts';
 import { DiskPlan, hasFile } from './disk-plan.ts';
-import { checkHeader, type LogOwner, type RecoveredLog, type SegmentFile } from './log-replay.ts';
+import { checkHeader, type LogOwner, type ReplayedLog, type SegmentFile } from './log-replay.ts';
 import { wholeRecordBehind } from './torn-write.ts';
 import { readWalRecord, type WalRecord } from './wal-record.ts';
 
 /** The log that can be made from the undamaged parts, as one segment. */
 export interface Salvage {
-  readonly log: RecoveredLog;
+  readonly log: ReplayedLog;
   readonly segment: SegmentFile;
   /** The last kept entry, in the log or in its snapshot. */
   readonly keptIndex: number;
@@ -51,7 +51,7 @@ export function salvageLog({ owner, files, snapshots, sequence }: SalvageOptions
   const bytes = segmentOf(owner, sequence, { snapshot, hardState, entries });
   const segments = [{ sequence, lastIndex: (entries.at(-1)?.index ?? 0) as LogIndex, bytes: bytes.length }];
   return {
-    log: { type: 'recovered', hardState, snapshot, entries, segments, repair: null },
+    log: { type: 'replayed', hardState, snapshot, entries, segments, repair: null },
     segment: { sequence, bytes },
     keptIndex: last.index,
     lostEntries: Math.max(0, found.lastIndex - last.index),

@@ -7,7 +7,7 @@ import { must } from '../../base/assert.ts';
 import { emptyStart, foundingStart, type RaftStart } from '../raft/bootstrap.ts';
 import type { Membership, SnapshotMetadata } from '../raft/message.ts';
 import { hasFile, segmentFile } from './disk-plan.ts';
-import type { LogRecovery, RecoveredLog } from './log-replay.ts';
+import type { ReplayedLog, ReplayOutcome } from './log-replay.ts';
 import type { StateImport } from './state-snapshot.ts';
 
 /** The kind of start that the host intends. `resume` means that the replica existed before. */
@@ -20,13 +20,13 @@ export type StartIntent =
 export type ReplicaStart =
   | { readonly type: 'found'; readonly membership: Membership }
   | { readonly type: 'join' }
-  | { readonly type: 'recovered'; readonly log: RecoveredLog; readonly state: StateImport | null };
+  | { readonly type: 'replayed'; readonly log: ReplayedLog; readonly state: StateImport | null };
 
 export type StartDecision =
   | { readonly type: 'found'; readonly membership: Membership }
   | { readonly type: 'join' }
   /** Read the file of this snapshot, if it has one, and start from the log. */
-  | { readonly type: 'recover'; readonly log: RecoveredLog; readonly needsFile: boolean }
+  | { readonly type: 'replay'; readonly log: ReplayedLog; readonly needsFile: boolean }
   | Refusal;
 
 /** The reason why a replica must not start. */
@@ -57,15 +57,15 @@ const lostLog: Refusal = {
 };
 
 /** Decides how the replica starts. A log on disk is always used, whatever the host intends. */
-export function decideStart(recovery: LogRecovery, intent: StartIntent): StartDecision {
-  switch (recovery.type) {
-    case 'recovered':
-      return { type: 'recover', log: recovery, needsFile: hasFile(recovery.snapshot) };
+export function decideStart(outcome: ReplayOutcome, intent: StartIntent): StartDecision {
+  switch (outcome.type) {
+    case 'replayed':
+      return { type: 'replay', log: outcome, needsFile: hasFile(outcome.snapshot) };
     case 'corrupt':
       return {
         type: 'refused',
-        file: segmentFile(recovery.sequence),
-        reason: `the log is damaged at byte ${recovery.offset}: ${recovery.reason}`,
+        file: segmentFile(outcome.sequence),
+        reason: `the log is damaged at byte ${outcome.offset}: ${outcome.reason}`,
         remains: null,
       };
     case 'empty':
@@ -75,7 +75,7 @@ export function decideStart(recovery: LogRecovery, intent: StartIntent): StartDe
 
 /** Returns the initial state of Raft, and the snapshot at the beginning of the log on disk. */
 export function raftStart(start: ReplicaStart): RaftStart & { readonly base: SnapshotMetadata } {
-  if (start.type === 'recovered') {
+  if (start.type === 'replayed') {
     const { snapshot, hardState, entries } = start.log;
     return {
       membership: snapshot.membership,

@@ -71,7 +71,7 @@ export class ReplicatedLog {
     listener: LogListener,
   ) {
     const start = raftStart(options.start);
-    const segments = options.start.type === 'recovered' ? options.start.log.segments : [];
+    const segments = options.start.type === 'replayed' ? options.start.log.segments : [];
     const { id, clusterId } = options;
     this.#id = id;
     this.#nowMs = options.nowMs;
@@ -80,7 +80,7 @@ export class ReplicatedLog {
     this.#emit = emit;
     this.#listener = listener;
     this.session = DiskPlan.nextSequence(segments);
-    if (options.start.type === 'recovered') options.start.state?.install(machine);
+    if (options.start.type === 'replayed') options.start.state?.install(machine);
     this.#transfers = new SnapshotTransfers(this.session);
     this.#membership = start.membership;
     this.#applied = { index: start.base.index, term: start.base.term };

@@ -10,7 +10,7 @@ import { decodeMembershipChange } from '../raft/membership-change.ts';
 import type { Membership, ReplicaId } from '../raft/message.ts';
 import { type Backup } from './backup.ts';
 import { readDirectory, snapshotFile } from './disk-plan.ts';
-import { type LogOwner, type RecoveredLog, recoverLog } from './log-replay.ts';
+import { type LogOwner, type ReplayedLog, replayLog } from './log-replay.ts';
 import { areMajority } from './member-plan.ts';
 import { decideStart } from './replica-start.ts';
 import { decodeSegmentLengths, isRolledBack, segmentLengthsFile, watermarkFile } from './segment-lengths.ts';
@@ -18,7 +18,7 @@ import { StateMachine } from './state-machine.ts';
 import { importState } from './state-snapshot.ts';
 
 export interface SurvivingLog {
-  readonly log: RecoveredLog;
+  readonly log: ReplayedLog;
   readonly replica: ReplicaId;
   /** The file of the state at the beginning of the log, or null for an empty store. */
   readonly state: Uint8Array | null;
@@ -33,9 +33,9 @@ export function readSurvivingLog(owner: LogOwner, files: ReadonlyMap<string, Uin
     bytes: must(files.get(file), 'a listed file'),
   }));
   const lengths = decodeSegmentLengths(files.get(segmentLengthsFile) ?? null);
-  const decision = decideStart(recoverLog(owner, segments, lengths), { type: 'resume' });
+  const decision = decideStart(replayLog(owner, segments, lengths), { type: 'resume' });
   if (decision.type === 'refused') return decision.reason;
-  if (decision.type !== 'recover' || decision.log.snapshot.index === 0) return 'it has not received the data yet';
+  if (decision.type !== 'replay' || decision.log.snapshot.index === 0) return 'it has not received the data yet';
   const { log, needsFile } = decision;
   const state = needsFile ? (files.get(snapshotFile(log.snapshot)) ?? emptyBytes) : null;
   if (state !== null && importState(log.snapshot, [state]) === null) return 'its snapshot is lost or damaged';
@@ -84,7 +84,7 @@ export function lacksCommitOf({ log }: SurvivingLog, witness: SurvivingLog): boo
   return commit > log.snapshot.index && termAt(log, commit) !== termAt(witness.log, commit);
 }
 
-function termAt({ snapshot, entries }: RecoveredLog, index: number): number | undefined {
+function termAt({ snapshot, entries }: ReplayedLog, index: number): number | undefined {
   return index === snapshot.index ? snapshot.term : entries[index - snapshot.index - 1]?.term;
 }
 

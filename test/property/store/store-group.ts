@@ -8,7 +8,7 @@ import { Random } from '../../../src/base/random.ts';
 import { membershipOf } from '../../../src/store/raft/membership.ts';
 import type { ReplicaId } from '../../../src/store/raft/message.ts';
 import { readDirectory, snapshotFile } from '../../../src/store/replica/disk-plan.ts';
-import { recoverLog } from '../../../src/store/replica/log-replay.ts';
+import { replayLog } from '../../../src/store/replica/log-replay.ts';
 import type { PeerMessage } from '../../../src/store/replica/peer-message.ts';
 import { Replica } from '../../../src/store/replica/replica.ts';
 import type { ReplicaEffect } from '../../../src/store/replica/replica-effect.ts';
@@ -233,9 +233,9 @@ export class StoreGroup {
   #recover(disk: SimulatedDisk, id: ReplicaId, intent: StartIntent): ReplicaStart {
     const { segments } = readDirectory([...disk.files.keys()]);
     const files = segments.map(({ file, sequence }) => ({ sequence, bytes: disk.files.get(file) as Uint8Array }));
-    const decision = decideStart(recoverLog({ clusterId: owner, replica: id }, files), intent);
+    const decision = decideStart(replayLog({ clusterId: owner, replica: id }, files), intent);
     if (decision.type === 'refused') throw new Error(decision.reason);
-    if (decision.type !== 'recover') return decision;
+    if (decision.type !== 'replay') return decision;
     const { repair, snapshot } = decision.log;
     const torn = segments.find(({ sequence }) => sequence === repair?.sequence);
     if (repair !== null && torn !== undefined) {
@@ -244,6 +244,6 @@ export class StoreGroup {
     const state = decision.needsFile
       ? importState(snapshot, [disk.files.get(snapshotFile(snapshot)) as Uint8Array])
       : null;
-    return { type: 'recovered', log: decision.log, state };
+    return { type: 'replayed', log: decision.log, state };
   }
 }

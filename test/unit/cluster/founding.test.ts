@@ -11,7 +11,7 @@ import { firstMemberList } from '../../../src/cluster/topology/member-list.ts';
 import { persistentFolder } from '../../../src/platform/data-directory/data-folder.ts';
 import { membershipOf } from '../../../src/store/raft/membership.ts';
 import type { ReplicaId } from '../../../src/store/raft/message.ts';
-import { recoverLog } from '../../../src/store/replica/log-replay.ts';
+import { replayLog } from '../../../src/store/replica/log-replay.ts';
 import { unpack } from '../../fixtures/data-directories/directories.ts';
 
 const folders: string[] = [];
@@ -52,8 +52,8 @@ test('a cluster that can serve is founded, and each of its masters has a log', a
   });
   for (const replica of three.voters) {
     const bytes = readFileSync(join(path, `master-${replica - 1}`, firstSegment));
-    const log = recoverLog({ clusterId, replica }, [{ sequence: 1, bytes }]);
-    expect(log).toMatchObject({ type: 'recovered', entries: [], snapshot: { index: 1, membership: three } });
+    const log = replayLog({ clusterId, replica }, [{ sequence: 1, bytes }]);
+    expect(log).toMatchObject({ type: 'replayed', entries: [], snapshot: { index: 1, membership: three } });
   }
   expect(await opened(path, ({ isExisting, roster }) => ({ isExisting, roster }))).toEqual({
     isExisting: true,

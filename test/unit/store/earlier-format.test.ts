@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Recovery, type RecoveryStep } from '../../../actors/store/replay.ts';
+import { Replay, type ReplayStep } from '../../../actors/store/replay.ts';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';
 import type { StoreArgs } from '../../../src/kubernetes/protocol/args/store.ts';
@@ -43,9 +43,9 @@ function recover(folder: string, id: ReplicaId, clusterId: string): ReplicaStart
     isDurable: true,
     retentionMs: 0,
   };
-  const recovery = new Recovery(args);
-  let step: RecoveryStep = recovery.begin();
-  while (step.type === 'reading') step = recovery.take(answer(folder, step.command));
+  const replay = new Replay(args);
+  let step: ReplayStep = replay.begin();
+  while (step.type === 'reading') step = replay.take(answer(folder, step.command));
   if (step.type === 'refused') throw new Error(step.reason);
   expect(step.cut).toBeNull();
   return step.start;
@@ -53,7 +53,7 @@ function recover(folder: string, id: ReplicaId, clusterId: string): ReplicaStart
 
 /** All that stands in the log counts as committed, so that it is applied without other replicas. */
 function contentsIn(start: ReplicaStart, id: ReplicaId, clusterId: string): object {
-  if (start.type !== 'recovered') throw new Error(start.type);
+  if (start.type !== 'replayed') throw new Error(start.type);
   const commit = (start.log.entries.at(-1)?.index ?? start.log.snapshot.index) as LogIndex;
   const log = { ...start.log, hardState: { ...start.log.hardState, commit } };
   const random = new Random(1);

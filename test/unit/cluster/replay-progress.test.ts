@@ -1,30 +1,30 @@
 /** A start waits for stores that read large logs as long as they make progress, and reports this progress. */
 import { expect, test } from 'vitest';
 import type { Fabric } from '../../../src/cluster/fabric/fabric.ts';
-import { Recoveries } from '../../../src/cluster/lifecycle/replay-progress.ts';
+import { ReplayProgress } from '../../../src/cluster/lifecycle/replay-progress.ts';
 import { StatusReader, type StatusSources } from '../../../src/cluster/reports/status.ts';
-import { recoveringMessage } from '../../../src/kubernetes/protocol/store.ts';
+import { replayingMessage } from '../../../src/kubernetes/protocol/store.ts';
 import type { LogEntry } from '../../../src/runtime/host/cell.ts';
 
 function entry(master: string, readBytes: number): LogEntry {
-  return { actor: `${master}/store`, message: recoveringMessage, fields: { readBytes } } as unknown as LogEntry;
+  return { actor: `${master}/store`, message: replayingMessage, fields: { readBytes } } as unknown as LogEntry;
 }
 
 test('the user hears now and then how much was read', () => {
   let nowMs = 0;
   const told: string[] = [];
-  const recoveries = new Recoveries({ monotonicMs: () => nowMs } as Fabric, (text) => told.push(text));
+  const replayProgress = new ReplayProgress({ monotonicMs: () => nowMs } as Fabric, (text) => told.push(text));
   for (const [atMs, master, megabytes] of [
     [10, 'master-1', 64],
     [500, 'master-0', 64],
     [2_500, 'master-0', 128],
   ] as const) {
     nowMs = atMs;
-    expect(recoveries.take(entry(master, megabytes * 1e6))).toBe(true);
-    expect(recoveries.progressAtMs).toBe(atMs);
+    expect(replayProgress.take(entry(master, megabytes * 1e6))).toBe(true);
+    expect(replayProgress.progressAtMs).toBe(atMs);
   }
   expect(told).toEqual(['reading the logs of the store: 128 MB by master-0, 64 MB by master-1']);
-  expect(recoveries.take({ ...entry('master-0', 0), message: 'something else' })).toBe(false);
+  expect(replayProgress.take({ ...entry('master-0', 0), message: 'something else' })).toBe(false);
 });
 
 test('the time for a first leader counts from when a store last got further', async () => {

@@ -9,7 +9,7 @@ import { Random } from '../../../src/base/random.ts';
 import { membershipOf } from '../../../src/store/raft/membership.ts';
 import type { Entry, HardState, LogIndex, ReplicaId, SnapshotMetadata, Term } from '../../../src/store/raft/message.ts';
 import { DiskPlan, type DiskWrite, readDirectory } from '../../../src/store/replica/disk-plan.ts';
-import { type LogRecovery, recoverLog, type SegmentFile } from '../../../src/store/replica/log-replay.ts';
+import { type ReplayOutcome, replayLog, type SegmentFile } from '../../../src/store/replica/log-replay.ts';
 import { salvageLog } from '../../../src/store/replica/log-salvage.ts';
 import { decideStart } from '../../../src/store/replica/replica-start.ts';
 import type { SegmentLengths } from '../../../src/store/replica/segment-lengths.ts';
@@ -102,8 +102,8 @@ function describe(entry: Entry): string {
   return `${entry.index}@${entry.term} ${entry.type} ${entry.data.join()}`;
 }
 
-function stateOf(recovery: LogRecovery): State {
-  if (recovery.type !== 'recovered') throw new Error(JSON.stringify(recovery));
+function stateOf(recovery: ReplayOutcome): State {
+  if (recovery.type !== 'replayed') throw new Error(JSON.stringify(recovery));
   const { hardState, snapshot, entries } = recovery;
   return { term: hardState.term, snapshotIndex: snapshot.index, entries: entries.map(describe) };
 }
@@ -124,7 +124,7 @@ function withLast(files: readonly SegmentFile[], bytes: Uint8Array): SegmentFile
 test('an undamaged log comes back as it was written, over segments and snapshots', () => {
   for (let seed = 1; seed <= 200; seed += 1) {
     const writer = write(seed, 150, 40);
-    expect(stateOf(recoverLog(owner, writer.segments()))).toEqual(writer.marks[writer.marks.length - 1]?.state);
+    expect(stateOf(replayLog(owner, writer.segments()))).toEqual(writer.marks[writer.marks.length - 1]?.state);
   }
 });
 
@@ -135,7 +135,7 @@ test('a log cut at any byte of its last segment holds everything that was writte
     const last = files[files.length - 1] as SegmentFile;
     const marks = writer.marks.filter(({ file }) => file.includes(String(last.sequence).padStart(10, '0')));
     for (let cut = 0; cut <= last.bytes.length; cut += 1) {
-      const recovery = recoverLog(owner, withLast(files, last.bytes.subarray(0, cut)));
+      const recovery = replayLog(owner, withLast(files, last.bytes.subarray(0, cut)));
       const whole = marks.filter(({ bytes }) => bytes <= cut);
       const mark = whole[whole.length - 1];
       if (mark === undefined) continue;
@@ -168,7 +168,7 @@ test('a log with a changed byte is refused wherever the byte stands, also within
     for (const [index, file] of files.entries()) {
       for (let at = 0; at < file.bytes.length; at += 1) {
         for (const mask of [1 << (at % 8), 0xff]) {
-          expect(recoverLog(owner, withChanged(files, index, at, mask)).type, `seed ${seed}, byte ${at}`).toBe(
+          expect(replayLog(owner, withChanged(files, index, at, mask)).type, `seed ${seed}, byte ${at}`).toBe(
             'corrupt',
           );
         }
@@ -181,14 +181,14 @@ test('a log of known length that is cut anywhere is refused, and between two rec
   for (let seed = 1; seed <= 6; seed += 1) {
     const files = write(seed, 300).segments();
     const lengths = lengthsOf(files);
-    expect(stateOf(recoverLog(owner, files, lengths))).toEqual(stateOf(recoverLog(owner, files)));
+    expect(stateOf(replayLog(owner, files, lengths))).toEqual(stateOf(replayLog(owner, files)));
     for (const [index, { sequence, bytes }] of files.entries()) {
       for (let cut = 0; cut < bytes.length; cut += 1) {
         const short = files.with(index, { sequence, bytes: bytes.subarray(0, cut) });
-        expect(recoverLog(owner, short, lengths).type, `seed ${seed}, cut at ${cut}`).toBe('corrupt');
+        expect(replayLog(owner, short, lengths).type, `seed ${seed}, cut at ${cut}`).toBe('corrupt');
       }
     }
-    expect(recoverLog(owner, files.slice(0, -1), lengths).type).toBe(files.length === 1 ? 'empty' : 'corrupt');
+    expect(replayLog(owner, files.slice(0, -1), lengths).type).toBe(files.length === 1 ? 'empty' : 'corrupt');
   }
 });
 
@@ -199,13 +199,13 @@ test('a write whose sectors never reached the disk is a torn end, as long as not
   expect(length).toBeGreaterThan(1_024);
   for (let size = 513; size <= length; size += 1) {
     const bytes = file.bytes.slice(0, size).fill(0, size - (size % 512 || 512));
-    const recovery = recoverLog(owner, [{ sequence: 1, bytes }]);
+    const recovery = replayLog(owner, [{ sequence: 1, bytes }]);
     const whole = writer.marks.filter((mark) => mark.bytes <= size - (size % 512 || 512));
-    expect(recovery).toMatchObject({ type: 'recovered', repair: expect.anything() });
-    if (recovery.type === 'recovered') expect(recovery.repair?.bytes).toBeGreaterThanOrEqual(whole.at(-1)?.bytes ?? 0);
+    expect(recovery).toMatchObject({ type: 'replayed', repair: expect.anything() });
+    if (recovery.type === 'replayed') expect(recovery.repair?.bytes).toBeGreaterThanOrEqual(whole.at(-1)?.bytes ?? 0);
   }
   const hole = file.bytes.slice().fill(0, 512, 1_024);
-  expect(recoverLog(owner, [{ sequence: 1, bytes: hole }]).type).toBe('corrupt');
+  expect(replayLog(owner, [{ sequence: 1, bytes: hole }]).type).toBe('corrupt');
 });
 
 /** Tells whether the log, as far as it reaches, is as it was at one moment of its history. */
@@ -224,7 +224,7 @@ test('who accepts the loss gets all that can be read, and nothing that never was
   for (let seed = 1; seed <= 8; seed += 1) {
     const writer = write(seed, 300, 20);
     const files = writer.segments();
-    const whole = stateOf(recoverLog(owner, files));
+    const whole = stateOf(replayLog(owner, files));
     const snapshots = [writer.snapshot];
     for (const [index, { bytes }] of files.entries()) {
       for (let at = 0; at < bytes.length; at += 1) {
@@ -234,7 +234,7 @@ test('who accepts the loss gets all that can be read, and nothing that never was
         const kept = stateOf(salvage.log);
         expect(wasOnceSo(kept, writer.marks), `seed ${seed}, segment ${index}, byte ${at}`).toBe(true);
         expect(kept.snapshotIndex).toBe(writer.snapshot.index);
-        expect(stateOf(recoverLog(owner, [salvage.segment]))).toEqual(kept);
+        expect(stateOf(replayLog(owner, [salvage.segment]))).toEqual(kept);
         total += 1;
         if (kept.entries.join() !== whole.entries.join()) losses += 1;
       }
@@ -248,24 +248,24 @@ test('who accepts the loss gets all that can be read, and nothing that never was
 test('a segment of another cluster, another replica or another place is corruption', () => {
   const writer = write(3, 1e6);
   const files = writer.segments();
-  expect(recoverLog({ ...owner, clusterId: 'other' }, files).type).toBe('corrupt');
-  expect(recoverLog({ ...owner, replica: 2 as ReplicaId }, files).type).toBe('corrupt');
-  expect(recoverLog(owner, [{ sequence: 7, bytes: (files[0] as SegmentFile).bytes }]).type).toBe('corrupt');
+  expect(replayLog({ ...owner, clusterId: 'other' }, files).type).toBe('corrupt');
+  expect(replayLog({ ...owner, replica: 2 as ReplicaId }, files).type).toBe('corrupt');
+  expect(replayLog(owner, [{ sequence: 7, bytes: (files[0] as SegmentFile).bytes }]).type).toBe('corrupt');
 });
 
 test('a missing segment is corruption', () => {
   for (let seed = 1; seed <= 20; seed += 1) {
     const files = write(seed, 120).segments();
     if (files.length < 3) continue;
-    expect(recoverLog(owner, [files[0] as SegmentFile, ...files.slice(2)]).type).toBe('corrupt');
+    expect(replayLog(owner, [files[0] as SegmentFile, ...files.slice(2)]).type).toBe('corrupt');
   }
 });
 
 test('a replica whose log is lost or damaged is refused; one that never was may begin; a log that is there is used', () => {
   const found = { type: 'found', membership } as const;
-  expect(decideStart(recoverLog(owner, []), { type: 'resume' }).type).toBe('refused');
-  expect(decideStart(recoverLog(owner, []), found).type).toBe('found');
+  expect(decideStart(replayLog(owner, []), { type: 'resume' }).type).toBe('refused');
+  expect(decideStart(replayLog(owner, []), found).type).toBe('found');
   const files = write(5, 1e6).segments();
-  expect(decideStart(recoverLog(owner, files), found).type).toBe('recover');
-  expect(decideStart(recoverLog({ ...owner, clusterId: 'x' }, files), { type: 'resume' }).type).toBe('refused');
+  expect(decideStart(replayLog(owner, files), found).type).toBe('replay');
+  expect(decideStart(replayLog({ ...owner, clusterId: 'x' }, files), { type: 'resume' }).type).toBe('refused');
 });

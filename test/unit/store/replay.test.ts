@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Recovery, type RecoveryStep } from '../../../actors/store/replay.ts';
+import { Replay, type ReplayStep } from '../../../actors/store/replay.ts';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { concatBytes, utf8 } from '../../../src/base/bytes.ts';
 import { Random } from '../../../src/base/random.ts';
@@ -46,12 +46,12 @@ function carryOut(files: Files, command: DiskCommand): DiskEvent {
   return { type: 'done', id };
 }
 
-function recover(files: Files, clusterId: string, cutsDamage = false): Exclude<RecoveryStep, { type: 'reading' }> {
+function recover(files: Files, clusterId: string, cutsDamage = false): Exclude<ReplayStep, { type: 'reading' }> {
   const intent = { type: 'resume' } as const;
   const base = { clusterId, id, peers: [], intent, timing, tickMs: 10, folder: '', isDurable: true, retentionMs: 0 };
-  const recovery = new Recovery({ ...base, cutsDamage });
-  let step = recovery.begin();
-  while (step.type === 'reading') step = recovery.take(carryOut(files, step.command));
+  const replay = new Replay({ ...base, cutsDamage });
+  let step = replay.begin();
+  while (step.type === 'reading') step = replay.take(carryOut(files, step.command));
   return step;
 }
 
@@ -129,7 +129,7 @@ function written(writes: number): Files {
 }
 
 function keptIndexOf(step: ReturnType<typeof recover>): number {
-  if (step.type !== 'ready' || step.start.type !== 'recovered') throw new Error(JSON.stringify(step));
+  if (step.type !== 'ready' || step.start.type !== 'replayed') throw new Error(JSON.stringify(step));
   const { entries, snapshot } = step.start.log;
   return entries.at(-1)?.index ?? snapshot.index;
 }
