@@ -12,7 +12,6 @@ import type { Term } from '../raft/message.ts';
 import type { Origin, ProposalNumber } from './command.ts';
 import { joinBatch } from './command-codec.ts';
 import { entryBytesTarget } from './limits.ts';
-import { wholeQuota } from './quota.ts';
 import type { RequestHandle } from './store-request.ts';
 
 export interface Proposal {
@@ -34,14 +33,14 @@ export interface ProposedBatch {
 
 export class ProposalQueue {
   readonly #origin: Origin;
-  readonly #quotaBytes: number;
+  readonly #quotaBytes: () => number;
   #waiting: Proposal[] = [];
   #hasLeaderOnly = false;
   readonly #inFlight = new Map<ProposalNumber, Proposal>();
   #nextNumber = 1;
 
-  constructor(origin: Origin, quotaBytes: number) {
-    this.#quotaBytes = wholeQuota(quotaBytes);
+  constructor(origin: Origin, quotaBytes: () => number) {
+    this.#quotaBytes = quotaBytes;
     this.#origin = origin;
   }
 
@@ -149,7 +148,7 @@ export class ProposalQueue {
 
   #join(encoded: readonly Uint8Array[]): Uint8Array {
     return joinBatch(
-      { origin: this.#origin, firstNumber: this.#nextNumber as ProposalNumber, quotaBytes: this.#quotaBytes },
+      { origin: this.#origin, firstNumber: this.#nextNumber as ProposalNumber, quotaBytes: this.#quotaBytes() },
       encoded,
     );
   }

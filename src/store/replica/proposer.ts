@@ -29,7 +29,7 @@ export class Proposer {
   #isNoopDue = false;
   #proposedAtMs: MonotonicMs;
 
-  constructor(origin: Origin, quotaBytes: number, raft: RaftNode, effects: EffectQueue, nowMs: MonotonicMs) {
+  constructor(origin: Origin, quotaBytes: () => number, raft: RaftNode, effects: EffectQueue, nowMs: MonotonicMs) {
     this.#origin = origin;
     this.#raft = raft;
     this.#effects = effects;

@@ -18,11 +18,23 @@ const enoughFactor = 2;
 
 export class Quota {
   readonly #quotaBytes: number;
+  readonly #reserveBytes: number;
+  /** The size of the state that the log had when the replica started. */
+  startBytes = 0;
   #freeBytes = Number.POSITIVE_INFINITY;
   #disk: DiskSpace = 'enough';
 
   constructor(quotaBytes: number) {
     this.#quotaBytes = quotaBytes;
+    this.#reserveBytes = Math.min(quotaReserveBytes, quotaBytes / 10);
+  }
+
+  /**
+   * The quota that the entries of this start record. A store that starts full, or with a quota below its size,
+   * gets a whole reserve. Otherwise nobody could be elected, and nothing could be deleted.
+   */
+  get entryBytes(): number {
+    return wholeQuota(Math.max(this.#quotaBytes, this.startBytes + this.#reserveBytes));
   }
 
   /** The space on the disk, by the last call of `refusal`. */
@@ -44,8 +56,7 @@ export class Quota {
       const free = megabytes(this.#freeBytes);
       return `the disk has only ${free} of free space, and the store needs ${megabytes(neededBytes)}; free space on the disk, or delete objects`;
     }
-    const keptBytes = Math.min(quotaReserveBytes, this.#quotaBytes / 10);
-    if (stateBytes + keptBytes <= this.#quotaBytes) return null;
+    if (stateBytes + this.#reserveBytes <= this.#quotaBytes) return null;
     return `the store is full: it has ${megabytes(stateBytes)} of ${megabytes(this.#quotaBytes)}; delete objects, or raise store.quotaBytes`;
   }
 }

@@ -54,6 +54,8 @@ export class Replica {
   readonly #reads: LinearizableReads;
   readonly #members: MemberChanges;
   readonly #startMs: MonotonicMs;
+  /** The end of the log at the start. */
+  readonly #startIndex: number;
   readonly #tickMs: number;
   #nowMs: MonotonicMs;
   readonly #quota: Quota;
@@ -79,8 +81,10 @@ export class Replica {
     const { raft, session } = this.#log;
     const { mvcc } = this.#machine;
     const { requestTimeoutMs, leaseCheckpointMs } = this.#settings;
+    this.#startIndex = raft.status().lastIndex;
+    this.#quota.startBytes = mvcc.keyspace.bytes;
     this.#origin = { replica: id, session: session as Session };
-    this.#proposer = new Proposer(this.#origin, this.#settings.quotaBytes, raft, effects, nowMs);
+    this.#proposer = new Proposer(this.#origin, () => this.#quota.entryBytes, raft, effects, nowMs);
     const electionMs = timing.electionTicks * tickMs;
     this.#lessor = new Lessor(mvcc, this.#proposer, { electionMs, requestTimeoutMs, leaseCheckpointMs });
     this.#reads = new LinearizableReads({ id, session, requestTimeoutMs, raft, mvcc, lessor: this.#lessor, effects });
@@ -393,6 +397,7 @@ export class Replica {
 
   #complete(applied: AppliedBatch): void {
     if (applied.type === 'stale') return;
+    if (this.#log.appliedIndex <= this.#startIndex) this.#quota.startBytes = this.keyspace.bytes;
     this.#lessor.applied(applied.outcomes, this.#nowMs);
     this.#proposer.applied(applied);
   }

@@ -58,6 +58,25 @@ test('a larger quota brings no refused write back', async () => {
   expect(found).toMatchObject([undefined, { modRevision }]);
 });
 
+test('with a quota below its size, a cluster starts, keeps its data, and lets them be deleted', async () => {
+  await using command = new CommandLine();
+  await run(command.folder, ({ store }) => store.put('large', 'x'.repeat(1_400_000)), { masters: 1 });
+  await run(
+    command.folder,
+    async (cluster) => {
+      await expect
+        .poll(() => cluster.status())
+        .toMatchObject({
+          missing: expect.stringContaining('the store is full'),
+          leaders: { controllers: 'master-0' },
+        });
+      await expect(cluster.store.put('small', '')).rejects.toMatchObject({ code: 'noSpace' });
+      expect(await cluster.store.delete('large')).toBe(true);
+    },
+    { controllers: ['deployment-controller'], store: { quotaBytes: 1e6 } },
+  );
+});
+
 test.for([1_800_000, 2e6, 2e7])(
   'a full directory of 0.3.0 opens whole with the quota %i, and stays so',
   async (quotaBytes) => {

@@ -7,7 +7,7 @@ import type { Session } from '../../../src/store/replica/command.ts';
 import { ProposalQueue } from '../../../src/store/replica/proposal-queue.ts';
 
 test('what only the leader of a term may propose is dropped in any other term, and when nobody leads', () => {
-  const queue = new ProposalQueue({ replica: 1 as ReplicaId, session: 1 as Session }, 1_000_000);
+  const queue = new ProposalQueue({ replica: 1 as ReplicaId, session: 1 as Session }, () => 1_000_000);
   const add = (leaderTerm: number | null): void =>
     queue.add({ handle: null, encoded: utf8('x'), deadlineMs: 1_000 as MonotonicMs, leaderTerm: leaderTerm as Term });
   for (const leaderTerm of [null, 3, 4, null]) add(leaderTerm);
