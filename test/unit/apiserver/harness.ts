@@ -93,6 +93,7 @@ export class Harness {
   readonly #client: ClientState = { replies: new Map(), watches: new Map() };
   #outbox: Effect[] = [];
   #lastId = 0;
+  #idleUntilMs = 0;
   readonly apiPaths: readonly string[];
   /** Paths of replicas by the thread that they live on. */
   #stores: ReadonlyMap<string, readonly string[]> = new Map();
@@ -166,7 +167,7 @@ export class Harness {
   }
 
   #startMemoryStore(): void {
-    this.universe.startThread('store', [memoryStoreRole(this.store)]);
+    this.universe.startThread('store', [memoryStoreRole(this.store, () => this.#pollMs(1))]);
     const paths = ['master-0/store', 'master-1/store'];
     this.#stores = new Map([['store', paths]]);
     for (const path of paths) {
@@ -227,8 +228,16 @@ export class Harness {
     this.universe.runFor(20);
   }
 
+  /** Lets time pass. The test does nothing in that time, so the client and the store soon poll less often. */
   settle(durationMs = 20): void {
-    this.universe.runFor(durationMs);
+    const busyMs = Math.min(durationMs, 1_000);
+    this.universe.runFor(busyMs);
+    this.#idleUntilMs = this.universe.nowMs + durationMs - busyMs;
+    this.universe.runFor(durationMs - busyMs);
+  }
+
+  #pollMs(busyMs: number): number {
+    return Math.max(busyMs, Math.min(50, this.#idleUntilMs - this.universe.nowMs));
   }
 
   // Short forms -------------------------------------------------------------------------------------------------
@@ -290,7 +299,7 @@ export class Harness {
     }
     const effects = this.#outbox;
     this.#outbox = [];
-    return [...effects, { type: 'timer', key: 'poll', afterMs: 0.5 }];
+    return [...effects, { type: 'timer', key: 'poll', afterMs: this.#pollMs(0.5) }];
   }
 }
 

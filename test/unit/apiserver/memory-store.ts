@@ -28,10 +28,10 @@ interface State {
 }
 
 /** Several replicas may share one `MemoryStore`: they are never behind each other. */
-export function memoryStoreRole(store: MemoryStore): Role {
+export function memoryStoreRole(store: MemoryStore, pollMs: () => number): Role {
   const machine: StepMachine<unknown, State, StoreProtocol> = {
     init: () => ({ streams: new Map() }),
-    step: (state, input) => step(store, state, input),
+    step: (state, input) => step(store, state, input, pollMs()),
     flush: (state) => flush(store, state),
   };
   return defineRole({ name: 'store', machine });
@@ -41,12 +41,11 @@ export function makeMemoryStore(): MemoryStore {
   return { mvcc: new Mvcc(), mishaps: [], isWatchStalled: false, requests: 0 };
 }
 
-function step(store: MemoryStore, state: State, input: Input<StoreProtocol>): readonly Effect[] {
+function step(store: MemoryStore, state: State, input: Input<StoreProtocol>, pollMs: number): readonly Effect[] {
   switch (input.type) {
     case 'started':
-      return [{ type: 'timer', key: 'poll', afterMs: 1 }];
     case 'timer':
-      return [{ type: 'timer', key: 'poll', afterMs: 1 }];
+      return [{ type: 'timer', key: 'poll', afterMs: pollMs }];
     case 'ask':
       return answer(store, input.request, input.body.request);
     case 'subscribed': {

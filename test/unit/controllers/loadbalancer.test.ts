@@ -124,22 +124,10 @@ test('the pool is the end of the network of Services', () => {
     ),
   ).toEqual(inside);
   const taken = new Set<string>();
-  for (let count = 0; count < 4_094; count += 1) {
-    const address = pool.take(
-      String(count),
-      '',
-      (each) => taken.has(each),
-      () => true,
-    );
-    taken.add(address ?? '');
-  }
+  const isWaiting = (): boolean => true;
+  // If each address is taken, the pool tries them all.
+  expect(pool.take('first', '', (each) => taken.add(each).has(each), isWaiting)).toBeUndefined();
   expect(taken.size).toBe(4_094);
-  expect(
-    pool.take(
-      'one more',
-      '',
-      (each) => taken.has(each),
-      () => true,
-    ),
-  ).toBeUndefined();
+  expect([...taken].filter((each) => !pool.has(each))).toEqual([]);
+  for (const free of inside) expect(pool.take(free, '', (each) => each !== free, isWaiting)).toBe(free);
 });
