@@ -1,0 +1,34 @@
+/** The second use of the README, on real threads: stress concurrency and failover. */
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { stress } from '../../src/lab/index.ts';
+import { CommandLine } from '../command.ts';
+
+test('registers stay linearizable, and locks exclusive, while the leader is killed', async () => {
+  const faults = { steps: [{ at: '1s', kill: 'leader', for: '1s' }] };
+  const workloads = [
+    { run: 'registers', rate: 50 },
+    { run: 'locks', rate: 20 },
+  ] as const;
+  const verdict = await stress({
+    masters: 3,
+    nodes: 0,
+    controllers: [],
+    scheduler: false,
+    seconds: 4,
+    workloads,
+    faults,
+  });
+  expect(verdict.faults?.faults).toMatchObject([{ fault: 'kill', prevented: null }]);
+  expect(verdict.text).toMatch(/^OK/);
+});
+
+test('slow links show a race in a program, and the command replays the failure', async () => {
+  await using command = new CommandLine();
+  const failureFile = join(command.folder, 'failure.json');
+  const module = 'examples/concurrency/check-then-act.mjs';
+  const faults = { steps: [{ delay: 'every master', by: ['50ms', '100ms'], for: '3s' }] } as const;
+  const { text } = await stress({ module, faults, seconds: 3, simulated: { seed: 1 }, failureFile });
+  expect(text).toMatch(/VIOLATED.*one guest at a time/);
+  expect((await command.run(`lab replay ${failureFile}`)).stdout).toMatch(/read that room\/guest did not exist/);
+});
