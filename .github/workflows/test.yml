@@ -1,28 +1,47 @@
-# The two commands of the README on each system. The longer checks for Linux are in .ci/run.
+# Runs the stages of .ci/run on Linux, and the two commands of the README on each system.
 name: test
 
 on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
-  test:
+  stage:
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: ${{ fromJSON(github.event_name == 'schedule' && '["nightly"]' || '["check", "integration", "external", "imitations", "search"]') }}
+    runs-on: ubuntu-latest
+    # The stages install packages of Debian, and make network namespaces and containers.
+    container:
+      image: node:20-bookworm
+      options: --privileged --init --volume /tmp
+    timeout-minutes: ${{ matrix.stage == 'nightly' && 360 || 45 }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: git config --global --add safe.directory '*'
+      - uses: mamba-org/setup-micromamba@v2
+        if: matrix.stage == 'external' || matrix.stage == 'imitations'
+      - run: .ci/run ${{ matrix.stage }}
+
+  readme:
+    if: github.event_name != 'schedule'
     strategy:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
-        node: [24]
-        include:
-          - os: ubuntu-latest
-            node: 20
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
@@ -31,14 +50,12 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 24
           cache: npm
-      - name: Install the programs that tests need on Linux
-        if: runner.os == 'Linux'
-        run: |
-          sudo apt-get update
-          sudo apt-get install --yes etcd-server etcd-client nftables
       - run: npm ci
       # Not `npm start -- --once`: PowerShell would remove the two dashes.
       - run: node dist/command.js demo --once
       - run: npm test
+      # These depend most on the system, and .ci/run only imitates the other ones.
+      - run: npx vitest run test/integration/platform
+        if: runner.os != 'Linux'

@@ -31,6 +31,7 @@ interface Options {
   readonly seed: number;
   readonly count: number;
   readonly cpuSeconds: number;
+  readonly percentMin: number;
   readonly sample?: string;
 }
 
@@ -42,11 +43,16 @@ const options = new Command('npm run mutants --')
   .option('--seed <seed>', 'the seed of the sample', Number, 1)
   .option('--count <count>', 'the size of the sample', Number, 3 * areas.length)
   .option('--cpu-seconds <seconds>', 'the CPU time of each hunt; with 0, only the sample is drawn', Number, 180)
+  .option('--percent-min <percent>', 'exits with 1 if a smaller share is noticed', Number, 0)
   .option('--sample <file>', 'keeps the sample, so that it is drawn only once')
   .parse()
   .opts<Options>();
-if (![options.seed, options.count, options.cpuSeconds].every((number) => Number.isInteger(number) && number >= 0))
-  throw new Error('--seed, --count and --cpu-seconds must be whole numbers');
+if (
+  ![options.seed, options.count, options.cpuSeconds, options.percentMin].every(
+    (number) => Number.isInteger(number) && number >= 0,
+  )
+)
+  throw new Error('--seed, --count, --cpu-seconds and --percent-min must be whole numbers');
 
 const copy = mkdtempSync(join(tmpdir(), 'threemaster-mutants-'));
 process.on('exit', () => rmSync(copy, { recursive: true, force: true }));
@@ -106,6 +112,7 @@ function report(mutants: readonly Mutant[]): void {
     `${outcomes.length - count('missed')} of ${outcomes.length} noticed in ${options.cpuSeconds} s of CPU time: ` +
       `${count('violation')} by a check, ${count('endless')} by a run without an end, ${count('error')} by an error`,
   );
+  if (100 * (outcomes.length - count('missed')) < options.percentMin * outcomes.length) process.exitCode = 1;
 }
 
 function huntOnce(): string {
