@@ -41,7 +41,7 @@ export class MemberCalls {
     if ('code' in change) return [finish(call, change)];
     const asked = this.#store.ask({ type: 'status' }, (reply) => {
       if (reply.type !== 'status') return [finish(call, reply.type === 'failure' ? reply : failures.stopped)];
-      const complaint = changeComplaint(change, reply.status.membership);
+      const complaint = changeComplaint(change, reply.status);
       return complaint === null ? [this.#request(call, change, reply.status)] : [finish(call, complaint)];
     });
     return [asked];

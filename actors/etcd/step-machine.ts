@@ -17,6 +17,7 @@ import { callMethods, isForLearners, readCall } from '../../src/store/etcd/calls
 import type { Contest } from '../../src/store/etcd/concurrency.ts';
 import { failures } from '../../src/store/etcd/failure.ts';
 import { memberChangeMethods } from '../../src/store/etcd/member-changes.ts';
+import { type PageStep, readPage } from '../../src/store/etcd/pages.ts';
 import type { StoreCall } from '../../src/store/etcd/store-call.ts';
 import type { LeaseId } from '../../src/store/mvcc/key-value.ts';
 import { requestBytesMax } from '../../src/store/replica/limits.ts';
@@ -156,6 +157,8 @@ function happened(state: EtcdState, event: GrpcEvent, atMs: WallMs): readonly Ef
     case 'opened':
       if (state.store.isLearner && event.method !== snapshotMethod) return [finish(event.call, failures.notForLearner)];
       return state.streams.opened(event, { ...event.credentials, atMs });
+    case 'requested':
+      return servePage(state.store, event.request, readPage(event.method, event.target));
     case 'received':
       return state.streams.get(event.call)?.received(event.bytes) ?? [];
     case 'written':
@@ -169,6 +172,11 @@ function happened(state: EtcdState, event: GrpcEvent, atMs: WallMs): readonly Ef
     case 'drained':
       return [{ type: 'stop' }];
   }
+}
+
+function servePage(store: StoreAccess, request: number, page: PageStep): readonly Effect[] {
+  if ('text' in page) return [grpc({ type: 'respond', request, ...page })];
+  return [store.ask(page.request, (reply) => servePage(store, request, page.next(reply)))];
 }
 
 /** Another program may use the port of an earlier start. Then the server listens at a free one. */

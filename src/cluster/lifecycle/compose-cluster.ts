@@ -13,7 +13,7 @@ import type { Fabric } from '../fabric/fabric.ts';
 import { Launcher } from '../fabric/launcher.ts';
 import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
 import { ThreadSupervisor } from '../fabric/thread-supervisor.ts';
-import { answerMemberChange } from '../membership/member-requests.ts';
+import { MemberRequests } from '../membership/member-requests.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import type { BlueprintOptions } from '../topology/blueprint.ts';
 import { designCluster } from '../topology/cluster.ts';
@@ -96,6 +96,7 @@ export function composeCluster(foundation: ClusterFoundation): RunningCluster {
     published,
     identity,
   });
-  bridge.answer = ({ request }) => answerMemberChange(request, cluster.masters, roster);
+  const requests = new MemberRequests({ roster, fabric, launcher, masters: cluster.masters, status: cluster.status });
+  bridge.answer = ({ request }) => requests.answer(request);
   return cluster;
 }

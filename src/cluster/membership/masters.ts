@@ -20,7 +20,7 @@ import type { Launcher } from '../fabric/launcher.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import type { StatusReader } from '../reports/status.ts';
 import { type MasterDesign } from '../topology/masters.ts';
-import type { MemberList } from '../topology/member-list.ts';
+import { type MemberList, type NewMaster } from '../topology/member-list.ts';
 import { replicaIdOf } from '../topology/names.ts';
 import type { ThreadDesign } from '../topology/topology.ts';
 import { MembershipError } from './membership-error.ts';
@@ -99,15 +99,15 @@ export class Masters {
   /**
    * Adds a master and resolves with its name when it serves. With `isLearner`, its replica has no vote until `promote`.
    */
-  add({ isLearner = false }: { readonly isLearner?: boolean } = {}): Promise<string> {
+  add(master: NewMaster = {}): Promise<string> {
     return this.inTurn(async () => {
       const { roster, emit, fabric } = this.#sources;
-      if (isLearner) this.#assertReplicas();
+      if (master.isLearner) this.#assertReplicas();
       if (roster.replicas().length >= mastersMax) {
         throw new MembershipError('tooMany', `a cluster has at most ${mastersMax} masters`);
       }
       await this.#assertQuorum();
-      const name = await roster.add({ isLearner });
+      const name = await roster.add(master);
       await this.#join(name, joinTimeoutMs);
       emit({ type: 'masterAdded', wallMs: fabric.wallMs(), name });
       this.#finishLater();

@@ -1,26 +1,69 @@
-/** Adds and removes masters on behalf of clients of etcd's API. */
+/** Changes the masters on behalf of clients of etcd's API. */
 import type { MemberChangeReply } from '../../kubernetes/protocol/membership.ts';
-import type { MemberChange } from '../../store/replica/member-change.ts';
-import type { MemberList } from '../topology/member-list.ts';
+import type { MemberChange, MemberRefusal } from '../../store/replica/member-change.ts';
+import { healthRefusal } from '../../store/replica/member-plan.ts';
 import { replicaIdOf } from '../topology/names.ts';
-import type { Masters } from './masters.ts';
+import type { Masters, MastersSources } from './masters.ts';
 import { MembershipError } from './membership-error.ts';
 
-/** Makes a change and resolves with the member or the reason why it was not made. Never rejects. */
-export async function answerMemberChange(
-  change: MemberChange,
-  masters: Masters,
-  roster: MemberList,
-): Promise<MemberChangeReply> {
-  try {
-    if (change.type === 'add') return { replica: replicaIdOf(await masters.add({ isLearner: change.isLearner })) };
-    const { type, replica } = change;
+type Sources = Pick<MastersSources, 'roster' | 'fabric' | 'launcher' | 'status'> & { readonly masters: Masters };
+
+/** Long enough for an election, and shorter than the five seconds for which `etcdctl` waits. */
+const healthTimeoutMs = 2_000;
+const pollMs = 50;
+
+export class MemberRequests {
+  readonly #sources: Sources;
+  /** Each request waits for the one before, so a client that repeats an addition finds the member of its first call. */
+  #latest: Promise<unknown> = Promise.resolve();
+
+  constructor(sources: Sources) {
+    this.#sources = sources;
+  }
+
+  /** Makes a change and resolves with the member or the reason why it was not made. Never rejects. */
+  answer(change: MemberChange): Promise<MemberChangeReply> {
+    const reply = this.#latest
+      .then(() => this.#carryOut(change))
+      .catch(
+        (error: Error): MemberRefusal => ({
+          reason: error instanceof MembershipError ? error.code : 'failed',
+          message: error.message,
+        }),
+      );
+    this.#latest = reply;
+    return reply;
+  }
+
+  async #carryOut(change: MemberChange): Promise<MemberChangeReply> {
+    const { masters, roster, launcher } = this.#sources;
+    if (change.type === 'add')
+      return (await this.#refusal(change)) ?? { replica: replicaIdOf(await masters.add(change)) };
+    const { replica } = change;
     const name = roster.members().find((master) => replicaIdOf(master) === replica);
     if (name === undefined) return { reason: 'unknownMember', message: `there is no member ${replica}` };
-    await masters[type](name);
+    const refusal = await this.#refusal(change, name);
+    if (refusal !== null) return refusal;
+    if (change.type === 'update') {
+      await masters.inTurn(() => roster.setPeerUrls(name, change.peerUrls));
+      await launcher.reconfigure('masters');
+    } else await masters[change.type](name);
     return { replica };
-  } catch (error) {
-    const reason = error instanceof MembershipError ? error.code : 'failed';
-    return { reason, message: (error as Error).message };
+  }
+
+  /** Resolves with why a change cannot be made now, or null. `name` is the master that it concerns. */
+  async #refusal(change: MemberChange, name?: string): Promise<MemberRefusal | null> {
+    const { roster, fabric, status } = this.#sources;
+    const urls = 'peerUrls' in change ? change.peerUrls : [];
+    const owner = roster
+      .replicas()
+      .find((other) => other !== name && roster.peerUrls(other).some((url) => urls.includes(url)));
+    if (owner !== undefined) return { reason: 'peerUrlExists', message: `${owner} has this peer URL` };
+    const endMs = fabric.monotonicMs() + healthTimeoutMs;
+    for (;;) {
+      const refusal = healthRefusal(change, await status.storeStatuses());
+      if (refusal === null || fabric.monotonicMs() >= endMs) return refusal;
+      await fabric.sleep(pollMs);
+    }
   }
 }

@@ -262,7 +262,7 @@ function etcdThread({ options, roster, identity, clusterId }: BlueprintOptions, 
     members: roster.members().map((name) => {
       const port = ports[etcdPath(name)];
       const clientUrls = port === undefined ? [] : [`https://${listenHost}:${port}`];
-      return { id: replicaIdOf(name), name, clientUrls };
+      return { id: replicaIdOf(name), name, clientUrls, peerUrls: roster.peerUrls(name) };
     }),
   });
   const actor = { path: etcdPath(master), role: 'etcd', args, follows: 'masters' } as const;

@@ -20,6 +20,13 @@ interface RosterEntry {
   readonly phase: MasterPhase;
   /** The master began without a vote. Only the store knows whether it has got one since. */
   readonly isLearner?: true;
+  /** The URLs by which clients of etcd's API know the master. */
+  readonly peerUrls?: readonly string[];
+}
+
+export interface NewMaster {
+  readonly isLearner?: boolean;
+  readonly peerUrls?: readonly string[];
 }
 
 /** The roster as it is saved. */
@@ -109,11 +116,25 @@ export class MemberList {
     return this.record.masters.some((entry) => entry.name === name && entry.isLearner === true);
   }
 
+  peerUrls(name: string): readonly string[] {
+    return this.record.masters.find((entry) => entry.name === name)?.peerUrls ?? [];
+  }
+
+  async setPeerUrls(name: string, peerUrls: readonly string[]): Promise<void> {
+    const masters = this.record.masters.map((entry) => (entry.name === name ? { ...entry, peerUrls } : entry));
+    await this.#change({ ...this.record, masters });
+  }
+
   /** Adds a master in the phase `joining` and returns its name. */
-  async add({ isLearner = false }: { readonly isLearner?: boolean } = {}): Promise<string> {
+  async add({ isLearner = false, peerUrls }: NewMaster = {}): Promise<string> {
     const { masters, next } = this.record;
     const name = masterName(next);
-    const entry: RosterEntry = { name, phase: 'joining', ...(isLearner ? { isLearner } : {}) };
+    const entry: RosterEntry = {
+      name,
+      phase: 'joining',
+      ...(isLearner ? { isLearner } : {}),
+      ...(peerUrls && { peerUrls }),
+    };
     await this.#change({ ...this.record, masters: [...masters, entry], next: next + 1 });
     return name;
   }

@@ -5,7 +5,7 @@ import type { Protocol } from '../../runtime/actor/protocol.ts';
 import type { ReplicaId } from '../../store/raft/message.ts';
 import type { MemberChange, MemberRefusal } from '../../store/replica/member-change.ts';
 
-/** `replica` is the member that was added, promoted or removed. */
+/** `replica` is the member that was added, updated, promoted or removed. */
 export type MemberChangeReply = { readonly replica: ReplicaId } | MemberRefusal;
 
 export interface MembershipProtocol extends Protocol {

@@ -4,6 +4,8 @@
  *
  * A method either takes one message and gives one (`called`, then `end` or `fail`), or both sides send any number
  * (`opened`, `received`, `write`). Methods that were not named in `listen` are refused as unimplemented.
+ *
+ * Clients of HTTP/1.1 use the same port (`requested`, then `respond`). Their certificate need not name the group.
  */
 
 /** Who a client says it is. */
@@ -38,6 +40,13 @@ export type GrpcCommand =
   | { readonly type: 'end'; readonly call: number; readonly bytes?: Uint8Array }
   /** Ends a call with a gRPC status. */
   | { readonly type: 'fail'; readonly call: number; readonly code: number; readonly message: string }
+  | {
+      readonly type: 'respond';
+      readonly request: number;
+      readonly status: number;
+      readonly contentType: string;
+      readonly text: string;
+    }
   /** Accepts no more calls. `drained` follows when all calls have ended. */
   | { readonly type: 'drain' };
 
@@ -59,6 +68,8 @@ export type GrpcEvent =
       /** The metadata, by lower-case name. */
       readonly metadata: Readonly<Record<string, string>>;
     }
+  /** `target` is the path and the query. */
+  | { readonly type: 'requested'; readonly request: number; readonly method: string; readonly target: string }
   | { readonly type: 'received'; readonly call: number; readonly bytes: Uint8Array }
   | { readonly type: 'written'; readonly call: number }
   /** The client has sent its last message of a stream, but still reads. */

@@ -50,6 +50,12 @@ export const failures = {
   leaseTooLong: failure('outOfRange', 'etcdserver: too large lease TTL'),
   memberNotFound: failure('notFound', 'etcdserver: member not found'),
   notLearner: failure('failedPrecondition', 'etcdserver: can only promote a learner member'),
+  learnerBehind: failure(
+    'failedPrecondition',
+    'etcdserver: can only promote a learner member which is in sync with leader',
+  ),
+  peerUrlExists: failure('failedPrecondition', 'etcdserver: Peer URLs already exists'),
+  unhealthy: failure('unavailable', 'etcdserver: unhealthy cluster'),
   notForLearner: failure('failedPrecondition', 'etcdserver: rpc not supported for learner'),
   notEnoughStarted: failure(
     'failedPrecondition',

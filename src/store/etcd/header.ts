@@ -12,6 +12,8 @@ export interface Identity extends Omit<ResponseHeader, 'revision'> {
 export interface EtcdMember {
   readonly id: ReplicaId;
   readonly name: string;
+  /** What a client has named when it added or updated the member. Nothing listens there. */
+  readonly peerUrls: readonly string[];
   /** Empty while the address is not known yet. */
   readonly clientUrls: readonly string[];
 }

@@ -18,7 +18,7 @@ import { revisionOf } from './range.ts';
 import { type CallReader, type StoreCall, storeCall } from './store-call.ts';
 
 /** The version of etcd whose API is served. Some clients use only the features of this version. */
-const servedVersion = '3.5.21';
+export const servedVersion = '3.5.21';
 
 const status = { type: 'status' } as const;
 const noActivation = failure('unimplemented', 'threemaster: alarms begin and end with their cause');

@@ -1,7 +1,6 @@
 /** The calls of the service Cluster that one request to the store answers. For the others, see member-changes.ts. */
 import type { Membership } from '../raft/message.ts';
 import type { Draft, MessageOf } from './codec.ts';
-import { failure } from './failure.ts';
 import { headerOf, type Identity } from './header.ts';
 import { memberListResponse } from './maintenance-messages.ts';
 import { type CallReader, storeCall } from './store-call.ts';
@@ -14,7 +13,6 @@ export const memberCalls: Readonly<Record<string, CallReader>> = {
       header: headerOf(identity, status.revision),
       members: describeMembers(status.membership, identity),
     })),
-  '/etcdserverpb.Cluster/MemberUpdate': () => failure('failedPrecondition', 'threemaster: members have no peer URLs'),
 };
 
 export function describeMembers(
@@ -22,7 +20,7 @@ export function describeMembers(
   { members }: Identity,
 ): Members {
   return [...voters, ...learners].map((id) => {
-    const known = members.find((member) => member.id === id);
-    return { id, name: known?.name ?? '', clientUrls: known?.clientUrls ?? [], isLearner: learners.includes(id) };
+    const { name = '', peerUrls = [], clientUrls = [] } = members.find((member) => member.id === id) ?? {};
+    return { id, name, peerUrls, clientUrls, isLearner: learners.includes(id) };
   });
 }

@@ -1,8 +1,8 @@
 /**
- * The calls that add, promote and remove members. A member is a master of the cluster, so the cluster carries out the
+ * The calls that add, update, promote and remove members. A member is a master, so the cluster carries out the
  * change. It also starts the new member, unlike etcd, where the user does that.
  */
-import type { Membership, ReplicaId } from '../raft/message.ts';
+import { type Membership, noReplica, type ReplicaId } from '../raft/message.ts';
 import type { MemberChange, MemberRefusal } from '../replica/member-change.ts';
 import type { StoreStatus } from '../replica/store-request.ts';
 import { type EtcdFailure, failure, failures } from './failure.ts';
@@ -13,14 +13,16 @@ import {
   memberListResponse,
   memberPromoteRequest,
   memberRemoveRequest,
+  memberUpdateRequest,
 } from './maintenance-messages.ts';
 import { describeMembers } from './member-calls.ts';
 
 const readers: Readonly<Record<string, (bytes: Uint8Array) => MemberChange>> = {
-  '/etcdserverpb.Cluster/MemberAdd': (bytes) => ({
-    type: 'add',
-    isLearner: memberAddRequest.decode(bytes).isLearner,
-  }),
+  '/etcdserverpb.Cluster/MemberAdd': (bytes) => ({ type: 'add', ...memberAddRequest.decode(bytes) }),
+  '/etcdserverpb.Cluster/MemberUpdate': (bytes) => {
+    const { id, peerUrls } = memberUpdateRequest.decode(bytes);
+    return { type: 'update', replica: id as ReplicaId, peerUrls };
+  },
   '/etcdserverpb.Cluster/MemberPromote': (bytes) => ({
     type: 'promote',
     replica: memberPromoteRequest.decode(bytes).id as ReplicaId,
@@ -41,16 +43,21 @@ export function readMemberChange(method: string, bytes: Uint8Array): MemberChang
   }
 }
 
-/** Returns the error of etcd for a change that does not fit these members; null if it fits. */
-export function changeComplaint(change: MemberChange, { voters }: Membership): EtcdFailure | null {
-  return change.type === 'promote' && voters.includes(change.replica) ? failures.notLearner : null;
+/** Returns the error of etcd for a change that the member with this status refuses; null if it passes the change on. */
+export function changeComplaint(change: MemberChange, { leader, membership }: StoreStatus): EtcdFailure | null {
+  if (leader === noReplica) return failures.unhealthy;
+  return change.type === 'promote' && membership.voters.includes(change.replica) ? failures.notLearner : null;
 }
 
 export function refusalFailure({ reason, message }: MemberRefusal): EtcdFailure {
   switch (reason) {
     case 'unknownMember':
       return failures.memberNotFound;
+    case 'peerUrlExists':
+    case 'learnerBehind':
+      return failures[reason];
     case 'noQuorum':
+      return failures.unhealthy;
     case 'lastMaster':
       return failures.notEnoughStarted;
     case 'timeout':
@@ -81,6 +88,7 @@ export function changeAnswer(
 type Kinds = Pick<Membership, 'voters' | 'learners'>;
 
 function membershipAfter(change: MemberChange, replica: ReplicaId, { voters, learners }: Kinds): Kinds {
+  if (change.type === 'update') return { voters, learners };
   const without = (members: readonly ReplicaId[]): readonly ReplicaId[] => members.filter((id) => id !== replica);
   const others = { voters: without(voters), learners: without(learners) };
   if (change.type === 'remove') return others;

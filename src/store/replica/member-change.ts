@@ -2,11 +2,20 @@
 import type { ReplicaId } from '../raft/message.ts';
 
 export type MemberChange =
-  | { readonly type: 'add'; readonly isLearner: boolean }
+  | { readonly type: 'add'; readonly isLearner: boolean; readonly peerUrls: readonly string[] }
+  | { readonly type: 'update'; readonly replica: ReplicaId; readonly peerUrls: readonly string[] }
   | { readonly type: 'promote' | 'remove'; readonly replica: ReplicaId };
 
 /** Why the cluster has not made a change. `message` is a text for people. */
 export interface MemberRefusal {
-  readonly reason: 'unknownMember' | 'noQuorum' | 'lastMaster' | 'tooMany' | 'timeout' | 'failed';
+  readonly reason:
+    | 'unknownMember'
+    | 'peerUrlExists'
+    | 'learnerBehind'
+    | 'noQuorum'
+    | 'lastMaster'
+    | 'tooMany'
+    | 'timeout'
+    | 'failed';
   readonly message: string;
 }

@@ -8,6 +8,7 @@
  */
 import { membersOf } from '../raft/membership.ts';
 import type { Membership, ReplicaId } from '../raft/message.ts';
+import { type MemberChange, type MemberRefusal } from './member-change.ts';
 import type { MemberRequest, StoreRequest, StoreStatus } from './store-request.ts';
 
 type TransferRequest = Extract<StoreRequest, { readonly type: 'transferLeadership' }>;
@@ -95,6 +96,20 @@ export function lossComplaint(replica: ReplicaId, statuses: readonly StoreStatus
   const running = [leader, ...followersOf(leader, statuses)].filter(({ id }) => voters.includes(id));
   if (running.length * 2 > voters.length) return null;
   return `only ${running.length} of the ${voters.length} other voters run, which is not a majority`;
+}
+
+/** Returns why the replicas that answer are too few or too far behind for a change, or null. */
+export function healthRefusal(change: MemberChange, statuses: readonly StoreStatus[]): MemberRefusal | null {
+  const leader = leaderAmong(statuses);
+  if (leader === undefined) return { reason: 'noQuorum', message: 'the store has no leader' };
+  if (change.type === 'promote') {
+    const learner = statuses.find(({ id }) => id === change.replica);
+    const isInSync = learner?.leader === leader.id && hasCaughtUp(learner, leader);
+    return isInSync ? null : { reason: 'learnerBehind', message: 'the learner has not caught up' };
+  }
+  const message = change.type === 'remove' ? lossComplaint(change.replica, statuses) : null;
+  if (message === null) return null;
+  return { reason: leader.membership.voters.length === 1 ? 'lastMaster' : 'noQuorum', message };
 }
 
 /**

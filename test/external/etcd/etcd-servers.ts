@@ -31,21 +31,16 @@ interface StartOptions {
 }
 
 export class EtcdServers implements AsyncDisposable {
-  readonly endpoints: readonly string[];
+  readonly endpoints: string[];
   /** PEM texts for clients; null without TLS. */
   readonly tls: Tls | null;
   /** Makes the certificate of another user. */
   readonly clientOf: (user: string) => Promise<Tls>;
   readonly #folder: string;
-  readonly #flags: readonly (readonly string[])[];
+  readonly #flags: string[][];
   readonly #members: (ChildProcess | undefined)[] = [];
 
-  private constructor(
-    folder: string,
-    endpoints: readonly string[],
-    flags: readonly string[][],
-    { tls, clientOf }: Authority,
-  ) {
+  private constructor(folder: string, endpoints: string[], flags: string[][], { tls, clientOf }: Authority) {
     this.#folder = folder;
     this.endpoints = endpoints;
     this.#flags = flags;
@@ -53,7 +48,7 @@ export class EtcdServers implements AsyncDisposable {
     this.clientOf = clientOf;
   }
 
-  /** `flags` are given to each member. A single member can start with the data of a snapshot. */
+  /** `flags` are given to each member. The members can start with the data of a snapshot. */
   static async start(count: number, options: StartOptions = {}): Promise<EtcdServers> {
     const { hasTls = false, flags = [], snapshot, parent = tmpdir() } = options;
     const folder = await mkdtemp(join(parent, 'threemaster-etcd-'));
@@ -67,12 +62,11 @@ export class EtcdServers implements AsyncDisposable {
       });
     }
     const initial = members.map(({ peer }, index) => `m${index}=${peer}`).join(',');
-    const all = members.map(({ client, peer }, index) => {
-      const urls = `--listen-client-urls ${client} --advertise-client-urls ${client} --listen-peer-urls ${peer}`;
-      const peers = `--initial-advertise-peer-urls ${peer} --initial-cluster ${initial}`;
-      const own = `--name m${index} ${urls} ${peers} --logger zap --log-level error`.split(' ');
-      return [...own, '--data-dir', join(folder, `m${index}`), ...(hasTls ? tlsFlags(folder) : []), ...flags];
-    });
+    const all = members.map((urls, index) => [
+      ...memberFlags(folder, index, urls, initial),
+      ...(hasTls ? tlsFlags(folder) : []),
+      ...flags,
+    ]);
     const servers = new EtcdServers(
       folder,
       members.map(({ client }) => client),
@@ -80,13 +74,24 @@ export class EtcdServers implements AsyncDisposable {
       authority,
     );
     if (snapshot !== undefined) {
-      const target = ['--data-dir', join(folder, 'm0'), '--name', 'm0', '--initial-cluster', initial];
-      const peer = ['--initial-advertise-peer-urls', members[0]?.peer ?? ''];
-      await servers.ctl('snapshot', 'restore', snapshot, ...target, ...peer);
+      for (const [index, { peer }] of members.entries()) {
+        await servers.ctl('snapshot', 'restore', snapshot, ...identityFlags(folder, index, peer, initial));
+      }
     }
     for (let index = 0; index < count; index += 1) servers.run(index);
     await servers.ctl('endpoint', 'health');
     return servers;
+  }
+
+  /** Starts a member without TLS after `member add`, which prints `initial`. Its name is `m` and its index. */
+  async join(peer: string, initial: string): Promise<void> {
+    const client = `http://127.0.0.1:${await freePort()}`;
+    const index = this.endpoints.push(client) - 1;
+    this.#flags.push([
+      ...memberFlags(this.#folder, index, { client, peer }, initial),
+      '--initial-cluster-state=existing',
+    ]);
+    this.run(index);
   }
 
   /** Starts a member, or starts it again with its data. */
@@ -161,6 +166,26 @@ async function writeCertificates(folder: string): Promise<Authority> {
   };
   for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text, { mode: 0o600 });
   return { tls, clientOf };
+}
+
+function identityFlags(folder: string, index: number, peer: string, initial: string): string[] {
+  const name = `m${index}`;
+  return [
+    `--name=${name}`,
+    `--data-dir=${join(folder, name)}`,
+    `--initial-advertise-peer-urls=${peer}`,
+    `--initial-cluster=${initial}`,
+  ];
+}
+
+function memberFlags(
+  folder: string,
+  index: number,
+  { client, peer }: { client: string; peer: string },
+  initial: string,
+): string[] {
+  const urls = [`--listen-client-urls=${client}`, `--advertise-client-urls=${client}`, `--listen-peer-urls=${peer}`];
+  return [...identityFlags(folder, index, peer, initial), ...urls, '--logger=zap', '--log-level=error'];
 }
 
 function tlsFlags(folder: string): readonly string[] {

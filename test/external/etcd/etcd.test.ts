@@ -1,8 +1,12 @@
 /** The API of etcd, as its own command and a plain gRPC client see it, also while the leader is killed. */
 import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
+import { get } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -133,8 +137,15 @@ describe.skipIf(!hasEtcdctl)('etcdctl', () => {
       return (await promisify(execFile)('etcdctl', command, { env: atVoters, timeout: 90_000 })).stdout.trim();
     };
     const peer = '--peer-urls=https://localhost:2380';
-    expect(await change('add', 'extra', '--learner', peer)).toMatch(/^Member +4 added /);
-    expect((await change('list')).split('\n')[3]).toMatch(/^4, started, master-3, , https:.*, true$/);
+    // The second call arrives while the first one is under way.
+    const additions = await Promise.all([1, 2].map(() => change('add', 'extra', '--learner', peer).catch(String)));
+    expect(additions.toSorted()).toEqual([
+      expect.stringContaining('Peer URLs already exists'),
+      expect.stringMatching(/^Member +4 added /),
+    ]);
+    expect((await change('list')).split('\n')[3]).toMatch(
+      /^4, started, master-3, https:\/\/localhost:2380, https:.*, true$/,
+    );
     const env = { ...environment(), ETCDCTL_ENDPOINTS: access.endpoints.at(-1) };
     const atLearner = (...words: string[]): Promise<unknown> => promisify(execFile)('etcdctl', words, { env });
     await atLearner('get', 'colour', '--consistency=s');
@@ -299,4 +310,14 @@ test('a user of Kubernetes who is no administrator is refused', async () => {
   const read = client.call('KV/Range', [rangeRequest, { key: 'a' }], rangeResponse);
   await expect(read).rejects.toMatchObject({ code: 7, details: 'etcdserver: permission denied' });
   client.close();
+});
+
+test('a client of HTTP/1.1 can read /health, but only with a certificate', async () => {
+  const [ca, cert, key] = [access.caFile, access.certFile, access.keyFile].map((file) => readFileSync(file));
+  const health = async (own: object): Promise<unknown> => {
+    const [response] = await once(get(`${access.endpoints[0]}/health`, { ca, agent: false, ...own }), 'response');
+    return json(response);
+  };
+  await expect.poll(() => health({ cert, key })).toEqual({ health: 'true', reason: '' });
+  await expect(health({})).rejects.toThrow(/certificate required|ECONNRESET|socket hang up/);
 });

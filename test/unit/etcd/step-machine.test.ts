@@ -241,7 +241,7 @@ test('the cluster removes a member, and its reasons not to do so are told in the
   expect(membersTold(removed)).toEqual([1, 2]);
   const kept = removing(3);
   kept.feed({ type: 'reply', id: askedBy(kept), body: { reason: 'noQuorum', message: '' } });
-  expect(kept.failures).toEqual(['etcdserver: re-configuration failed due to not enough started members']);
+  expect(kept.failures).toEqual(['etcdserver: unhealthy cluster']);
 });
 
 test('a member that is asked to remove itself answers before it stops', () => {

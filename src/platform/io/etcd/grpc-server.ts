@@ -1,4 +1,7 @@
 /** The Grpc port on @grpc/grpc-js. */
+
+import { createServer as createHttpServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { createServer as createTlsServer, type Server as TlsServer } from 'node:tls';
 import {
   logVerbosity,
   Server,
@@ -12,6 +15,7 @@ import {
 import { unreachable } from '../../../base/assert.ts';
 import type { Port } from '../../../runtime/actor/port.ts';
 import type { GrpcCommand, GrpcCredentials, GrpcEvent } from '../../../runtime/ports/grpc-port.ts';
+import { listenAt, OpenSockets } from '../listening.ts';
 import { organizationsOf } from '../organizations.ts';
 
 type ListenCommand = Extract<GrpcCommand, { type: 'listen' }>;
@@ -37,6 +41,9 @@ class GrpcServer {
   readonly #emit: (event: GrpcEvent) => void;
   readonly #calls = new Map<number, OpenCall>();
   #server: Server | undefined;
+  #listener: TlsServer | undefined;
+  #sockets: OpenSockets | undefined;
+  readonly #responses = new Map<number, ServerResponse>();
   #lastCall = 0;
   #isClosed = false;
 
@@ -54,7 +61,14 @@ class GrpcServer {
         return this.#end(command.call, command.bytes);
       case 'fail':
         return this.#fail(command.call, { code: command.code, details: command.message });
+      case 'respond':
+        this.#responses
+          .get(command.request)
+          ?.writeHead(command.status, { 'Content-Type': command.contentType })
+          .end(command.text);
+        return undefined;
       case 'drain':
+        this.#listener?.close();
         return this.#server?.tryShutdown(() => this.#tell({ type: 'drained' }));
       default:
         return unreachable(command);
@@ -64,6 +78,8 @@ class GrpcServer {
   close(): void {
     this.#isClosed = true;
     this.#server?.forceShutdown();
+    this.#listener?.close();
+    this.#sockets?.destroy();
   }
 
   #tell(event: GrpcEvent): void {
@@ -71,12 +87,10 @@ class GrpcServer {
   }
 
   #listen(command: ListenCommand): void {
-    const { host, port, certificate, key, authority, group, messageBytesMax } = command;
+    const { group, messageBytesMax } = command;
     const server = new Server({
       'grpc.max_receive_message_length': messageBytesMax,
       'grpc.max_send_message_length': -1,
-      // Without it, a second server of this machine could listen at the same port.
-      'grpc.so_reuseport': 0,
     });
     this.#server = server;
     const isAdmitted = (call: Caller): boolean =>
@@ -95,15 +109,35 @@ class GrpcServer {
       };
       server.register(method, handler, toBuffer, asItIs, 'bidi');
     }
-    const credentials = ServerCredentials.createSsl(
-      Buffer.from(authority),
-      [{ cert_chain: Buffer.from(certificate), private_key: Buffer.from(key) }],
-      true,
-    );
-    server.bindAsync(`${host}:${port}`, credentials, (error, bound) => {
-      if (error === null) this.#tell({ type: 'listening', host, port: bound });
-      else this.#tell({ type: 'failed', message: error.message });
+    this.#accept(server, command);
+  }
+
+  /** Terminates TLS. Clients of gRPC offer only HTTP/2, so every client that can speak HTTP/1.1 wants a page. */
+  #accept(server: Server, command: ListenCommand): void {
+    const { certificate: cert, key, authority: ca } = command;
+    const calls = server.createConnectionInjector(ServerCredentials.createInsecure());
+    const pages = createHttpServer((request, response) => this.#requested(request, response));
+    const options = { cert, key, ca, requestCert: true, rejectUnauthorized: true, ALPNProtocols: ['http/1.1', 'h2'] };
+    this.#listener = createTlsServer(options, (socket) => {
+      socket.on('error', () => {});
+      if (socket.alpnProtocol === 'h2') calls.injectConnection(socket);
+      else pages.emit('connection', socket);
     });
+    this.#sockets = new OpenSockets(this.#listener);
+    listenAt(
+      this.#listener,
+      command,
+      (listening) => this.#tell(listening),
+      (message) => this.#tell({ type: 'failed', message }),
+    );
+  }
+
+  #requested({ method = 'GET', url: target = '/' }: IncomingMessage, response: ServerResponse): void {
+    this.#lastCall += 1;
+    const request = this.#lastCall;
+    this.#responses.set(request, response);
+    response.once('close', () => this.#responses.delete(request));
+    this.#tell({ type: 'requested', request, method, target });
   }
 
   #called(method: string, call: ServerUnaryCall<Uint8Array, Uint8Array>, answer: sendUnaryData<Uint8Array>): void {
