@@ -155,7 +155,10 @@ describe.skipIf(!hasEtcdctl)('etcdctl', () => {
     await expect(change('promote', '4')).rejects.toThrow('can only promote a learner member');
     expect(cluster.masters()).toContain('master-3');
     await expect.poll(() => atLearner('get', 'colour'), { timeout: 10_000 }).toBeDefined();
-    expect(await change('remove', '4')).toMatch(/^Member +4 removed from cluster/);
+    // A member that removes itself answers before it stops.
+    expect(await atLearner('--command-timeout=60s', 'member', 'remove', '4')).toMatchObject({
+      stdout: expect.stringMatching(/^Member +4 removed from cluster/),
+    });
     await expect(change('remove', '4')).rejects.toThrow('member not found');
     expect(cluster.masters()).toHaveLength(3);
   }, 120_000);

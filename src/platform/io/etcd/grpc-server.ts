@@ -64,12 +64,13 @@ class GrpcServer {
       case 'respond':
         this.#responses
           .get(command.request)
-          ?.writeHead(command.status, { 'Content-Type': command.contentType })
+          ?.writeHead(command.status, { 'Content-Type': command.contentType, Connection: 'close' })
           .end(command.text);
         return undefined;
       case 'drain':
-        this.#listener?.close();
-        return this.#server?.tryShutdown(() => this.#tell({ type: 'drained' }));
+        // Only the listener knows when the last answer has left its socket.
+        this.#listener?.close(() => this.#tell({ type: 'drained' }));
+        return this.#server?.tryShutdown(() => {});
       default:
         return unreachable(command);
     }
