@@ -1,10 +1,11 @@
-/** The second use of the README, on real threads: stress concurrency and failover. */
+/** The second use of the README: stress concurrency and failover. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
-import { stress } from '../../src/lab/index.ts';
-import { CommandLine } from '../command.ts';
+import { expect, onTestFinished, test } from 'vitest';
+import { replay, stress } from '../../src/lab/index.ts';
 
-test('registers stay linearizable, and locks exclusive, while the leader is killed', async () => {
+test('registers stay linearizable, and locks exclusive, while the leader is killed on real threads', async () => {
   const faults = { steps: [{ at: '1s', kill: 'leader', for: '1s' }] };
   const workloads = [
     { run: 'registers', rate: 50 },
@@ -23,12 +24,14 @@ test('registers stay linearizable, and locks exclusive, while the leader is kill
   expect(verdict.text).toMatch(/^OK/);
 });
 
-test('slow links show a race in a program, and the command replays the failure', async () => {
-  await using command = new CommandLine();
-  const failureFile = join(command.folder, 'failure.json');
+test('slow links show a race in a program, and its file repeats the failure', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'smoke-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const failureFile = join(folder, 'failure.json');
   const module = 'examples/concurrency/check-then-act.mjs';
   const faults = { steps: [{ delay: 'every master', by: ['50ms', '100ms'], for: '3s' }] } as const;
   const { text } = await stress({ module, faults, seconds: 3, simulated: { seed: 1 }, failureFile });
   expect(text).toMatch(/VIOLATED.*one guest at a time/);
-  expect((await command.run(`lab replay ${failureFile}`)).stdout).toMatch(/read that room\/guest did not exist/);
+  using run = await replay(failureFile);
+  expect(run.isSame).toBe(true);
 });

@@ -83,8 +83,8 @@ test('an image that the runtime does not know is not pulled', async () => {
   cluster = await Cluster.start({ masters: 1, nodes: 1, runtime: 'worker' });
   await cluster.apply(pod('alien', { image: 'postgres:16' }));
   await expect.poll(() => eventsOf('alien'), { timeout: 30_000 }).toContain('there are threemaster/web');
-  const waiting = (await podNamed('alien')).status?.containerStatuses?.[0]?.state?.waiting;
-  expect(['ErrImagePull', 'ImagePullBackOff']).toContain(waiting?.reason);
+  const reason = async () => (await podNamed('alien')).status?.containerStatuses?.[0]?.state?.waiting?.reason;
+  await expect.poll(reason).toBeOneOf(['ErrImagePull', 'ImagePullBackOff']);
 });
 
 test('a container gets variables from a file that another one has written', async () => {
