@@ -50,13 +50,13 @@ test('the examples in the documentation of public calls pass the compiler', asyn
     .filter((file) => file.endsWith('.ts'))
     .flatMap((file) => [...readFileSync(file, 'utf8').matchAll(/@example(?:\s+\*)? (.*;)/g)]);
   expect(examples.length).toBeGreaterThan(90);
-  const entries = ['cluster/index', 'lab/index', 'lab/vitest'];
+  const entries = ['index', 'lab/index', 'lab/vitest'];
   const [library, lab] = [
     Object.keys(await import('../../../src/index.ts')),
     Object.keys(await import('../../../src/lab/index.ts')),
   ];
   const imports = [library, lab.filter((name) => !library.includes(name)), ['clusterTest']].map(
-    (names, index) => `import { ${names.join(', ')} } from './types/actors/${entries[index]}.js';`,
+    (names, index) => `import { ${names.join(', ')} } from './types/src/${entries[index]}.js';`,
   );
   const program = [
     "import { readFileSync } from 'node:fs';",
