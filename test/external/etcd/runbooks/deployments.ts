@@ -19,7 +19,7 @@ export interface Deployment {
   stop(): Promise<void>;
 }
 
-export interface Setup {
+interface Setup {
   /** An empty folder. */
   readonly folder: string;
   readonly snapshot?: string;
