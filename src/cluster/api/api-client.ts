@@ -253,10 +253,13 @@ export class ApiClient {
 
   /**
    * Resolves with the kind, name and namespace of a reference such as `deployment/web`. Rejects with StatusError
-   * BadRequest for an unknown kind.
+   * BadRequest for an unknown kind. The name is empty for `deployments/`.
    */
   async referenceOf(reference: string): Promise<NamedKind> {
-    const found = await this.#kinds.find(findReference, reference);
+    const hasName = !reference.endsWith('/');
+    const found = await (hasName
+      ? this.#kinds.find(findReference, reference)
+      : this.#kinds.find(findSelection, reference.slice(0, -1)));
     return { ...found, apiVersion: apiVersionOf(found.info) };
   }
 

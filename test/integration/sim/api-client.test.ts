@@ -101,6 +101,7 @@ test('all calls take the same forms of names', async () => {
     await api.evict(reference);
   }
   await expect(api.evict('deployment/other')).rejects.toThrow('expected a pod');
+  expect(await api.referenceOf('pods/')).toMatchObject({ apiVersion: 'v1', name: '' });
   await expect(api.delete('pod/')).rejects.toThrow('expected a reference');
   await api.evict('other');
   expect(await api.list('pods')).toEqual([]);
