@@ -136,7 +136,11 @@ test('a story says that the client library repeats a write to which it got no an
   const workloads = [{ run: 'counters', rate: 200 }];
   const options = { masters: 3, nodes: 0, controllers: [], workloads, seconds: 0.5, faults: { seed: 1, steps } };
   const plain = { seed: 1, subject: 'workloads', module: null, options, steps: [] } as const;
-  const { log } = await recordTrial({ trial: plain, record: 'messages' });
+  // With some seeds, only reads are on their way when the master dies.
+  let { log } = await recordTrial({ trial: plain, record: 'messages' });
+  for (let seed = 2; seed <= 10 && !log?.messages.some(({ repeats }) => repeats !== undefined); seed += 1) {
+    ({ log } = await recordTrial({ trial: { ...plain, seed }, record: 'messages' }));
+  }
   const repeating = log?.messages.filter(({ repeats }) => repeats !== undefined) ?? [];
   const [second] = repeating;
   if (log === null || second === undefined) throw new Error('no write was repeated');

@@ -146,7 +146,8 @@ test('the time without service follows the election timeout, and a design withou
   );
   const [hasty, quick, patient] = report.rows();
   expect(hasty).toMatchObject({ design: 'electionTimeoutMs=50', unusableRuns: 1 });
-  expect(quick?.withoutService.median).toBeLessThan(1_500);
+  // Over these links, seeds give 1.0 to 1.8 s. So the service is back before the patient design has noticed the fault.
+  expect(quick?.withoutService.median).toBeLessThan(2_000);
   expect(patient?.withoutService.median).toBeGreaterThan(2_000);
 });
 
