@@ -5,7 +5,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:http2';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
@@ -92,11 +92,14 @@ test.runIf(has('shell'))('a cluster ends with its etcd, and the next one begins 
 
 /** Resolves with the id of a process that waits for a test, other than `former`. */
 async function waitingPid(programs: TestPrograms, former = 0): Promise<number> {
+  // A process is listed a moment before it listens, and can be taken only then.
+  const listens = (pid: number): boolean =>
+    readdirSync(programs.folder, { recursive: true }).some((path) => new RegExp(`/${pid}-\\w+\\.socket$`).test(path));
   const look = (): number | undefined =>
     (JSON.parse(programs.command('standby --output json')) as StandbySummary).processes.find(
-      ({ pid }) => pid !== former,
+      ({ pid }) => pid !== former && listens(pid),
     )?.pid;
-  return vi.waitUntil(look, { timeout: 20_000 });
+  return vi.waitFor(() => look() ?? expect.unreachable('no process waits'), { timeout: 20_000 });
 }
 
 test.runIf(has('shell'))('a process waits for a test, is replaced if stopped, and ends with its home', async () => {
