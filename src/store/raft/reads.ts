@@ -16,8 +16,6 @@ import { settingsOf } from './timing.ts';
 
 /** Takes a read of this replica. */
 export function requestRead(state: RaftState, id: number): void {
-  if (settingsOf(state).readMode === 'local')
-    return answerReads(state, [{ replica: state.id, id }], state.log.committed);
   if (state.role === 'leader') return collectRead(state, { replica: state.id, id });
   if (state.leader === noReplica || state.forwardedReads.length >= state.limits.pendingReadsMax) return;
   BUG: if (hasBug('stale-follower')) return answerReads(state, [{ replica: state.id, id }], state.log.committed);

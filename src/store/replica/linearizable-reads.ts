@@ -29,6 +29,8 @@ export interface LinearizableReadsOptions {
   /** The session of this start. */
   readonly session: number;
   readonly requestTimeoutMs: number;
+  /** Reads trust this replica (`readMode: 'local'`). Renewals of leases still ask a majority. */
+  readonly readsLocally: boolean;
   readonly raft: RaftNode;
   readonly mvcc: Mvcc;
   readonly lessor: Lessor;
@@ -38,22 +40,24 @@ export interface LinearizableReadsOptions {
 export class LinearizableReads {
   readonly #options: LinearizableReadsOptions;
   readonly #queue: ReadQueue<Read>;
+  readonly #local: ReadQueue<Read>;
   readonly #asks: PendingLeaderRequests;
 
   constructor(options: LinearizableReadsOptions) {
     this.#options = options;
     this.#queue = new ReadQueue(options.session);
+    this.#local = new ReadQueue(options.session);
     this.#asks = new PendingLeaderRequests(options.session);
   }
 
   /** The number of unanswered reads and questions. */
   get length(): number {
-    return this.#queue.length + this.#asks.length;
+    return this.#queue.length + this.#local.length + this.#asks.length;
   }
 
   /** Queues a read of this replica's state. */
   read(handle: RequestHandle, request: ReadRequest, deadlineMs: MonotonicMs): void {
-    this.#queue.add({ type: 'request', handle, request }, deadlineMs);
+    (this.#options.readsLocally ? this.#local : this.#queue).add({ type: 'request', handle, request }, deadlineMs);
   }
 
   /** Queues a question to the current leader. */
@@ -81,6 +85,8 @@ export class LinearizableReads {
     }
     const round = this.#queue.startRound(nowMs);
     if (round !== null) raft.readIndex(round);
+    const local = this.#local.startRound(nowMs);
+    if (local !== null) this.#local.confirm(local, raft.status().commit);
   }
 
   /** Takes the index that Raft confirmed for a round of reads. */
@@ -90,7 +96,7 @@ export class LinearizableReads {
 
   /** Answers the reads whose index was applied. */
   serve(applied: LogIndex, isLeader: boolean, nowMs: MonotonicMs): void {
-    for (const read of this.#queue.takeServable(applied)) {
+    for (const read of [...this.#queue.takeServable(applied), ...this.#local.takeServable(applied)]) {
       if (read.type === 'request') {
         this.#options.effects.reply(read.handle, readReply(this.#options.mvcc, read.request, isLeader));
       } else this.#answer(read, nowMs);
@@ -113,7 +119,8 @@ export class LinearizableReads {
   expire(nowMs: MonotonicMs): void {
     const { effects } = this.#options;
     const late = definiteError('timeout', 'no leader answered in time');
-    for (const read of this.#queue.expire(nowMs)) if (read.type === 'request') effects.fail(read.handle, late);
+    for (const read of [...this.#queue.expire(nowMs), ...this.#local.expire(nowMs)])
+      if (read.type === 'request') effects.fail(read.handle, late);
     for (const handle of this.#asks.expire(nowMs)) effects.fail(handle, late);
   }
 

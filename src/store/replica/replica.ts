@@ -87,7 +87,17 @@ export class Replica {
     this.#proposer = new Proposer(this.#origin, () => this.#quota.entryBytes, raft, effects, nowMs);
     const electionMs = timing.electionTicks * tickMs;
     this.#lessor = new Lessor(mvcc, this.#proposer, { electionMs, requestTimeoutMs, leaseCheckpointMs });
-    this.#reads = new LinearizableReads({ id, session, requestTimeoutMs, raft, mvcc, lessor: this.#lessor, effects });
+    const readsLocally = timing.settings?.readMode === 'local';
+    this.#reads = new LinearizableReads({
+      id,
+      readsLocally,
+      session,
+      requestTimeoutMs,
+      raft,
+      mvcc,
+      lessor: this.#lessor,
+      effects,
+    });
     this.#members = new MemberChanges(this.#origin, this.#log, effects);
     this.#leadership = { role: 'follower', term: raft.status().term, leader: noReplica };
   }

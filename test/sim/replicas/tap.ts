@@ -66,9 +66,7 @@ export class Tap {
         this.#noteInstall(effects);
         // As it was before this turn, in which it may have learned that it was deposed.
         const status = this.statuses.get(state.running.replica.id);
-        const asksMajority = state.args.timing.settings?.readMode !== 'local';
-        if (status !== undefined && asksMajority)
-          this.#evidence.violations.push(...this.#keepAlives.check(state, status, effects));
+        if (status !== undefined) this.#evidence.violations.push(...this.#keepAlives.check(state, status, effects));
         this.#readLeases.check(state, effects, this.#nowMs());
         this.#listen(state.running.replica);
         return effects;

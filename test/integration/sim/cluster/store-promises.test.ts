@@ -86,3 +86,12 @@ test('a resumed follower helps no election while the lease that it has just gran
   await cutFromLeader(0, 'master-1', 'master-2');
   await expect(cluster.store.put('a', 'new', { replica: 'master-1/store', timeoutMs: 250 })).rejects.toThrow();
 });
+
+test('with local reads, a leader that is cut off answers reads, but renews no lease', async () => {
+  await using cluster = await start({ readMode: 'local', checkQuorum: false });
+  const lease = await cluster.store.grantLease(60);
+  await cluster.isolate('master-0');
+  const there = { replica: 'master-0/store', timeoutMs: 200 };
+  expect(await cluster.store.get('a', there)).toBeUndefined();
+  await expect(cluster.store.keepLease(lease, there)).rejects.toMatchObject({ name: 'StoreRequestError' });
+});
