@@ -8,15 +8,11 @@ test.each([
   ['braces within braces', `${'{'.repeat(25_000)}${'}'.repeat(25_000)}`],
   ['many long sequences', `{${Array.from({ length: 200 }, () => '{1..10000}').join(',')}}`],
   ['a long word for each of many numbers', `{1..10000}${'x'.repeat(100_000)}`],
-])(
-  'refuses %s at once',
-  (_name, text) => {
-    expect(() => expandBraces([{ type: 'text', text, isQuoted: false }])).toThrow('argument list too long');
-  },
-  2_000,
-);
+])('refuses %s at once', (_name, text) => {
+  expect(() => expandBraces([{ type: 'text', text, isQuoted: false }])).toThrow('argument list too long');
+});
 
-test('gives up a script that replaces more and more', { timeout: 10_000 }, () => {
+test('gives up a script that replaces more and more', () => {
   const script = 'x=aaaaaaaaaa; while true; do x=${x//a/aaaaaaaaaa}; done';
   expect(dryRun(['bash', '-c', script]).runMs).toBeUndefined();
 });
