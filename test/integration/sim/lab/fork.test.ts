@@ -3,8 +3,9 @@
  * have the same future. The tests compare the trace hash, which includes every message between threads.
  */
 import { filter, firstValueFrom } from 'rxjs';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { Cluster, ForkError } from '../../../../src/index.ts';
+import { nodePlatform } from '../../../../src/platform/cluster/node-platform.ts';
 import { web } from './web.ts';
 
 /** What a program may do with a cluster, and what comes of it. */
@@ -82,10 +83,9 @@ test('what a program had under way stays with the original', async () => {
 });
 
 test('a program that acts from within an event is repeated at the same place', async () => {
-  await using original = await Cluster.start({ masters: 3, simulated: { seed: 9 } });
   // With a subscription, time would pass in the original when the program has left it alone for 20 ms of real time.
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-  onTestFinished(() => void vi.useRealTimers());
+  const withoutTimers = { ...nodePlatform, after: () => () => {} };
+  await using original = await Cluster.startOn(withoutTimers, { masters: 3, simulated: { seed: 9 } });
   let messages = 0;
   const counting = original.messages$.subscribe(() => {
     messages += 1;
