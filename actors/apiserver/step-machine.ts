@@ -11,6 +11,7 @@ import { Cacher, contactTimer } from '../../src/control-plane/apiserver/backgrou
 import { definitionTimer } from '../../src/control-plane/apiserver/background/definitions/crd-controller.ts';
 import { makeEnvironment } from '../../src/control-plane/apiserver/background/make-environment.ts';
 import { Requests } from '../../src/control-plane/apiserver/background/request-loop.ts';
+import { isCacheAbandoned } from '../../src/control-plane/apiserver/objects/cache/abandoned-cache.ts';
 import { StoreFeed } from '../../src/control-plane/apiserver/objects/cache/store-feed.ts';
 import { bookmarkMs, storeProbeMs } from '../../src/control-plane/apiserver/objects/limits.ts';
 import type { ApiServerSettings } from '../../src/control-plane/apiserver/objects/settings.ts';
@@ -207,7 +208,7 @@ function timer(state: ApiServerState, input: ApiServerInput & { readonly type: '
   const { environment, runner, hub, upkeep, requests } = state;
   switch (input.key) {
     case 'probe':
-      return [...requests.checkContact(), ...upkeep.probe()];
+      return [...requests.checkContact(), ...(isCacheAbandoned(environment) ? hub.endAll() : []), ...upkeep.probe()];
     case 'drain':
       return [{ type: 'stop' }];
     case 'resync':

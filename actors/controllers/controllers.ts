@@ -32,7 +32,13 @@ export const controllersActor: Actor<ControllersArgs, ControllersProtocol> = (in
     refusals$: refusals$.pipe(map(() => 'a write was refused by the fence')),
     resign$: inputs$.pipe(ofType('stop')),
   };
-  const led = { task: 'controllers', leaseName: 'kube-controller-manager', client: api.client, inputs$ };
+  const led = {
+    task: 'controllers',
+    leaseName: 'kube-controller-manager',
+    releasesLease: false,
+    client: api.client,
+    inputs$,
+  };
   const controllers$ = whileLeading$(candidacy, led, context, (fence) => {
     const parent = actorAt<ControllersProtocol>(self.path);
     // One after the other, so that the first ones, which make pods, already work while the others start.

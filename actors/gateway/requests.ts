@@ -14,6 +14,7 @@ import {
   type ApiResponse,
   type ApiServerRef,
   apiCallTimeoutMs,
+  apiReadTimeoutMs,
   type ResourceRequest,
 } from '../../src/kubernetes/protocol/apiserver.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
@@ -25,6 +26,8 @@ import { http, respond } from './listener-effects.ts';
 
 /** The number of chunks that may be sent to a client before it has read the first one. */
 const streamCredit = 16;
+/** The time in which the API server can still answer that a request has reached its time limit. */
+const answerGraceMs = 1_000;
 
 export class Requests {
   readonly #apiServer: ApiServerRef;
@@ -76,7 +79,8 @@ export class Requests {
   }
 
   #ask(exchange: number, request: ApiRequest, isYaml: boolean): readonly Effect[] {
-    const asked = question(this.#apiServer, 'call', request, apiCallTimeoutMs);
+    const timeoutMs = (isRead(request) ? apiReadTimeoutMs : apiCallTimeoutMs) + answerGraceMs;
+    const asked = question(this.#apiServer, 'call', request, timeoutMs);
     const asking = this.#exchanges.ask(asked, (outcome) => {
       this.#asks.delete(exchange);
       const response = responseOf(outcome, isRead(request));

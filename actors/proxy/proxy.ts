@@ -22,8 +22,8 @@ export const proxyActor: Actor<ProxyArgs, ProxyProtocol, ProxyEvents> = (inputs$
     if (connection === undefined) connection$.next((connection = connectToApi('kube-proxy', context)));
     return connection;
   };
-  const watch = new ServiceWatch(api, context);
-  const { balancer, nodeName } = context.args;
+  const { balancer, nodeName, triesOneEndpoint } = context.args;
+  const watch = new ServiceWatch(api, context, triesOneEndpoint);
   const proxy$ = (nodeName === '' ? machineProxy : nodeProxy)(inputs$, watch, api, context);
   const begun$ = balancer === undefined ? proxy$ : whenServing$(balancer, context).pipe(switchMap(() => proxy$));
   const upkeep$ = connection$.pipe(switchMap((each) => each.upkeep$));

@@ -39,11 +39,13 @@ export class ServiceWatch {
   /** Emits all Services when they are known, then at the end of each turn the changed ones. */
   readonly states$: Observable<readonly ServiceState[]>;
   readonly #table = new ServiceTable();
+  readonly #triesOneEndpoint: boolean;
   #services: Informer<Service> | undefined;
   #slices: Informer<EndpointSlice> | undefined;
   #isKnown = false;
 
-  constructor(connect: Connect, { turnEnds$ }: StreamContext) {
+  constructor(connect: Connect, { turnEnds$ }: StreamContext, triesOneEndpoint = false) {
+    this.#triesOneEndpoint = triesOneEndpoint;
     const changes$ = defer(() => this.#changes$(connect())).pipe(ignoreElements());
     const changed$ = turnEnds$.pipe(
       filter(() => this.#services?.hasSynced === true && this.#slices?.hasSynced === true),
@@ -64,7 +66,8 @@ export class ServiceWatch {
     others$: Observable<readonly Other[]> = of([]),
   ): Observable<RouteChanges<ServiceEndpoint>> {
     return defer(() => {
-      const feed = new RouteFeed(routesOf);
+      const marked: typeof routesOf = (state) => routesOf(state).map((route) => ({ ...route, triesOneEndpoint: true }));
+      const feed = new RouteFeed(this.#triesOneEndpoint ? marked : routesOf);
       return together$(this.states$, others$).pipe(
         map((states) => feed.take(states)),
         filter((changes) => changes !== null),

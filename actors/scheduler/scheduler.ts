@@ -53,7 +53,7 @@ export const schedulerActor: Actor<SchedulerArgs, DeathWatchProtocol, SchedulerE
     refusals$,
     resign$: stop$,
   };
-  const led = { task: 'scheduler', leaseName: 'kube-scheduler', client: api.client, inputs$ };
+  const led = { task: 'scheduler', leaseName: 'kube-scheduler', releasesLease: true, client: api.client, inputs$ };
   const scheduled$ = profiles$.pipe(
     switchMap((profiles) =>
       whileLeading$(candidacy, led, context, (fence) =>

@@ -188,7 +188,7 @@ function continueReplay(state: StoreState, progress: ReplayStep, stamp: ClockRea
   const running: Running = {
     replica,
     watches: new WatchStreams(replica, leaderlessElections * args.timing.electionTicks * args.tickMs),
-    retention: new Retention(args.retentionMs),
+    retention: new Retention(args.retentionMs, args.timing),
     followers: new Map(),
     reachable: new Set(),
     hasStoodFirst: false,

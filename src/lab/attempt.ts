@@ -5,7 +5,9 @@ import { StoreRequestError } from '../cluster/api/store-client.ts';
 import { WaitTimeoutError } from '../cluster/api/waits.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import { withinTime } from '../cluster/fabric/deadline.ts';
+import type { Status } from '../kubernetes/api/status.ts';
 import { isNotFound } from '../kubernetes/api/status-errors.ts';
+import { isOutcomeUnknown } from '../kubernetes/api/store-failures.ts';
 import type { OutcomeKind } from './core/stress/meter.ts';
 
 export type Attempt<T> =
@@ -18,17 +20,18 @@ export type Attempt<T> =
 function kindOf(error: unknown): Exclude<OutcomeKind, 'done' | 'seen'> {
   if (error instanceof WaitTimeoutError) return 'late';
   if (error instanceof StoreRequestError) return error.definite ? 'refused' : 'unclear';
-  const code = error instanceof StatusError ? error.status.code : codeOfClientNode(error);
-  if (code === undefined) return 'failed';
-  if (code === 409) return 'conflict';
-  // After a 504, the outcome is unknown. All other codes are answers, or mean that the request had no effect.
-  return code === 504 ? 'unclear' : 'refused';
+  const status = error instanceof StatusError ? error.status : statusOfClientNode(error);
+  if (status === undefined) return 'failed';
+  if (status.code === 409) return 'conflict';
+  return isOutcomeUnknown(status) ? 'unclear' : 'refused';
 }
 
-/** Returns the status of an ApiException of @kubernetes/client-node. */
-function codeOfClientNode(error: unknown): number | undefined {
+/** Returns the status of an ApiException of @kubernetes/client-node, whose body is a Status or its text. */
+function statusOfClientNode(error: unknown): Pick<Status, 'code' | 'message'> | undefined {
   if (!(error instanceof Error && 'code' in error && 'body' in error && 'headers' in error)) return undefined;
-  return typeof error.code === 'number' ? error.code : undefined;
+  const { code, body } = error;
+  const [, message = ''] = /"message":"([^"]*)"/.exec(typeof body === 'string' ? body : JSON.stringify(body)) ?? [];
+  return typeof code === 'number' ? { code, message } : undefined;
 }
 
 export async function attempt<T>(run: () => Promise<T>): Promise<Attempt<T>> {

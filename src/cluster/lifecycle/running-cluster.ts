@@ -5,6 +5,7 @@
  */
 
 import type { Random } from '../../base/random.ts';
+import { hasShortcut } from '../../base/shortcuts.ts';
 import { EventRecorder } from '../../kubernetes/kinds/event/event-recorder.ts';
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import type { StoreRef } from '../../kubernetes/protocol/store.ts';
@@ -131,6 +132,7 @@ export class RunningCluster {
       store: this.store,
       api: this.api,
       faults: this.faults,
+      takeoverMs: hasShortcut(options.timing, 'earlyTakeover') ? 0 : options.timing.roleLeaseSeconds * 2_000,
       name: options.name,
       topology: () => launcher.topology,
       masters: () => roster.members(),

@@ -1,11 +1,14 @@
 /**
- * Timing profiles. `fast` suits tests and laptops. `kubernetes` has the real defaults (Kubernetes 1.36, etcd 3.6).
- * TimingOptions replaces the timings that decide how long a failover takes.
+ * Profiles. `fast` suits tests and laptops. `kubernetes` has the real defaults (Kubernetes 1.36, etcd 3.6), and takes
+ * no shortcuts. TimingOptions replaces the timings that decide how long a failover takes.
  */
 
 import { type Check, complaint, exactFields, number } from '../../base/argument-checks.ts';
+import { allShortcuts, type ShortcutSettings } from '../../base/shortcuts.ts';
+import { barrierTimeoutMs, storeWriteTimeoutMs } from '../../control-plane/apiserver/objects/limits.ts';
 import type { NodeGroupTiming } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import type { AutoscalerTiming } from '../../control-plane/controllers/podautoscaler/reconcile.ts';
+import { apiCallTimeoutMs, apiReadTimeoutMs } from '../../kubernetes/protocol/apiserver.ts';
 import { fastKubeletLimits, kubeletLimits } from '../../node/kubelet/limits.ts';
 import type { RaftSettings, RaftTiming } from '../../store/raft/timing.ts';
 
@@ -20,8 +23,8 @@ export interface TimingOptions {
   readonly heartbeatMs?: number;
   /**
    * A follower starts an election if it has heard nothing from the leader for this time, or for up to twice this time.
-   * On a busy machine it waits longer, and with the default also in the first seconds of a cluster.
-   * A multiple of 10, and at least five heartbeats.
+   * With the profile `fast`, it waits longer on a busy machine, and with the default also in the first seconds of a
+   * cluster. A multiple of 10, and at least five heartbeats.
    */
   readonly electionTimeoutMs?: number;
   /** How long the leader of the controllers or of the scheduler keeps its lease without renewal. */
@@ -33,11 +36,20 @@ export interface TimingOptions {
   readonly nodeGraceMs?: number;
   /** How long pods stay on a node that is not ready, unless their tolerations say otherwise. */
   readonly evictionSeconds?: number;
+  /**
+   * A write through the API fails if the store has not committed it in this time. The profile `kubernetes` has that of
+   * etcd: 5 s and two election timeouts.
+   */
+  readonly writeTimeoutMs?: number;
+  /** A read through the API fails if no majority of the store has confirmed it in this time. */
+  readonly readTimeoutMs?: number;
 }
 
-export interface TimingProfile {
+export interface TimingProfile extends Required<ShortcutSettings> {
   readonly tickMs: number;
   readonly raft: RaftTiming;
+  readonly writeTimeoutMs: number;
+  readonly readTimeoutMs: number;
   /** How long the leader of the controllers or of the scheduler keeps its lease without renewal. */
   readonly roleLeaseSeconds: number;
   /** A node without a heartbeat for this time counts as not ready. */
@@ -60,8 +72,11 @@ export interface TimingProfile {
 
 export const timingProfiles: Readonly<Record<ProfileName, TimingProfile>> = {
   fast: {
+    withoutShortcuts: [],
     tickMs: 10,
     raft: { heartbeatTicks: 4, idleHeartbeatTicks: 16, electionTicks: 20, expectedDelayTicks: 5 },
+    writeTimeoutMs: storeWriteTimeoutMs,
+    readTimeoutMs: barrierTimeoutMs,
     roleLeaseSeconds: 2,
     nodeGraceMs: 4_000,
     nodeStartupGraceMs: 8_000,
@@ -80,8 +95,11 @@ export const timingProfiles: Readonly<Record<ProfileName, TimingProfile>> = {
     nodeGroups: { intervalMs: 500, idleMs: 5_000, drainMs: 60_000, provisionMs: 15_000 },
   },
   kubernetes: {
+    withoutShortcuts: allShortcuts,
     tickMs: 100,
     raft: { heartbeatTicks: 1, electionTicks: 10 },
+    writeTimeoutMs: 7_000,
+    readTimeoutMs: apiReadTimeoutMs,
     roleLeaseSeconds: 15,
     nodeGraceMs: 50_000,
     nodeStartupGraceMs: 60_000,
@@ -105,6 +123,7 @@ export const timingProfiles: Readonly<Record<ProfileName, TimingProfile>> = {
 const tickMsMin = 10;
 const electionMsMax = 60_000;
 const secondsMax = 3_600;
+const timeoutMsMin = 100;
 /** The minimum that etcd demands. With fewer heartbeats, one or two late ones would cause an election. */
 const heartbeatsPerElection = 5;
 export const timingFields: Readonly<Record<keyof TimingOptions, Check>> = {
@@ -113,6 +132,8 @@ export const timingFields: Readonly<Record<keyof TimingOptions, Check>> = {
   roleLeaseSeconds: number,
   nodeGraceMs: number,
   evictionSeconds: number,
+  writeTimeoutMs: number,
+  readTimeoutMs: number,
 };
 
 /** Returns the timings of a profile, some of them replaced, or the first error as one line. */
@@ -126,13 +147,18 @@ export function timingOf(name: ProfileName, options: TimingOptions): TimingProfi
   const { electionTimeoutMs = Math.max(raft.electionTicks * tickMs, leastElectionMs) } = options;
   const { roleLeaseSeconds = profile.roleLeaseSeconds, nodeGraceMs = profile.nodeGraceMs } = options;
   const { evictionSeconds = profile.evictionSeconds } = options;
+  const longerElectionsMs = name === 'fast' ? 0 : 2 * (electionTimeoutMs - raft.electionTicks * tickMs);
+  const { writeTimeoutMs = Math.min(profile.writeTimeoutMs + longerElectionsMs, apiCallTimeoutMs) } = options;
+  const { readTimeoutMs = profile.readTimeoutMs } = options;
   const renewMs = (name === 'fast' ? fastKubeletLimits : kubeletLimits).leaseRenewMs;
   const problem =
     problemOf('heartbeatMs', heartbeatMs, tickMsMin, electionMsMax / heartbeatsPerElection, tickMsMin) ??
     problemOf('electionTimeoutMs', electionTimeoutMs, leastElectionMs, electionMsMax, tickMsMin) ??
     problemOf('roleLeaseSeconds', roleLeaseSeconds, 1, secondsMax) ??
     problemOf('nodeGraceMs', nodeGraceMs, 2 * renewMs, secondsMax * 1_000) ??
-    problemOf('evictionSeconds', evictionSeconds, 0, secondsMax);
+    problemOf('evictionSeconds', evictionSeconds, 0, secondsMax) ??
+    problemOf('writeTimeoutMs', writeTimeoutMs, timeoutMsMin, apiCallTimeoutMs) ??
+    problemOf('readTimeoutMs', readTimeoutMs, timeoutMsMin, apiReadTimeoutMs);
   if (problem !== null) return problem;
   const isUsual = options.heartbeatMs === undefined && options.electionTimeoutMs === undefined;
   const finestMs = [heartbeatMs, electionTimeoutMs].every((ms) => ms % tickMs === 0) ? tickMs : tickMsMin;
@@ -145,6 +171,8 @@ export function timingOf(name: ProfileName, options: TimingOptions): TimingProfi
       expectedDelayTicks: options.electionTimeoutMs === undefined ? (raft.expectedDelayTicks ?? 0) : 0,
       ...(isUsual && raft.idleHeartbeatTicks !== undefined ? { idleHeartbeatTicks: raft.idleHeartbeatTicks } : {}),
     },
+    writeTimeoutMs,
+    readTimeoutMs,
     roleLeaseSeconds,
     nodeGraceMs,
     nodeStartupGraceMs: Math.max(nodeGraceMs, profile.nodeStartupGraceMs),

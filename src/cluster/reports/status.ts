@@ -45,6 +45,8 @@ export interface StatusSources {
   readonly api: ApiClient;
   readonly faults: Faults;
   readonly topology: () => Topology;
+  /** How long it can take until the Lease of a former leader of the controllers has expired. */
+  readonly takeoverMs: number;
   /** The name of the cluster. */
   readonly name: string;
   readonly masters: () => readonly string[];
@@ -182,10 +184,10 @@ export class StatusReader {
    * whenever that reason changes.
    */
   async untilReady(progress: (text: string) => void): Promise<void> {
-    const { fabric, nodes, progressAtMs } = this.#sources;
+    const { fabric, nodes, progressAtMs, takeoverMs } = this.#sources;
     const beganMs = fabric.monotonicMs();
     await this.untilLeader();
-    const timeoutMs = readyTimeoutMs + readyTimeoutMsPerNode * nodes().length + (await this.patienceMs());
+    const timeoutMs = readyTimeoutMs + takeoverMs + readyTimeoutMsPerNode * nodes().length + (await this.patienceMs());
     let shown = '';
     for (;;) {
       const lookedAtMs = fabric.monotonicMs();

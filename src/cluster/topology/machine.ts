@@ -3,6 +3,7 @@
  * registry.
  */
 import { ingressAddress, nameServerAddress } from '../../base/service-network.ts';
+import { hasShortcut } from '../../base/shortcuts.ts';
 import type { BalancerArgs } from '../../kubernetes/protocol/args/balancer.ts';
 import type { DnsArgs } from '../../kubernetes/protocol/args/dns.ts';
 import type { IngressArgs, ProxyArgs, TunnelArgs } from '../../kubernetes/protocol/args/proxy.ts';
@@ -32,6 +33,7 @@ export function proxyArgs(blueprint: BlueprintOptions, place: Omit<ProxyPlace, '
   return {
     ...place,
     apiServers: blueprint.roster.members().map(apiServerPath),
+    triesOneEndpoint: !hasShortcut(blueprint.options.timing, 'nextEndpoint'),
     hasAddresses: networksOfCluster(blueprint).hasAddresses,
     ...placeAmongMachines(blueprint),
   };

@@ -1,4 +1,6 @@
 /** The threads and actors of a master, and the arguments of each actor. */
+
+import { hasShortcut } from '../../base/shortcuts.ts';
 import type { ApiServerSettings } from '../../control-plane/apiserver/objects/settings.ts';
 import type { ControllersArgs } from '../../kubernetes/protocol/args/controllers.ts';
 import type { EtcdArgs } from '../../kubernetes/protocol/args/etcd.ts';
@@ -63,13 +65,13 @@ export function designMaster(blueprint: BlueprintOptions, master: string): Maste
 function storeThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
   const { options, roster, clusterId } = blueprint;
   if (options.etcd !== null) return etcdStoreThread(options.etcd, roster, master);
-  const { tickMs, raft } = options.timing;
+  const { tickMs, raft, withoutShortcuts, writeTimeoutMs } = options.timing;
   const args = (start: 'first' | 'again'): StoreArgs => ({
     clusterId,
     id: replicaIdOf(master),
     peers: roster.replicas().map((name) => ({ id: replicaIdOf(name), path: storePath(name) })),
     intent: start === 'again' ? { type: 'resume' } : intentOf(blueprint, master),
-    timing: raft,
+    timing: { ...raft, withoutShortcuts },
     tickMs,
     folder: dataPath(blueprint, master),
     // Simulated disks lose what is not synced.
@@ -77,7 +79,9 @@ function storeThread(blueprint: BlueprintOptions, master: string): ThreadDesign 
     // Only at the first start. The user has not agreed to lose data through later damage.
     cutsDamage: options.cutDamagedLog && start === 'first',
     retentionMs: options.store.historyMs ?? historyMs,
-    settings: options.store,
+    settings: hasShortcut(options.timing, 'repeatedWrites')
+      ? options.store
+      : { requestTimeoutMs: writeTimeoutMs, ...options.store },
     ...(blueprint.formerQuotaBytes === undefined ? {} : { formerQuotaBytes: blueprint.formerQuotaBytes }),
   });
   return {
@@ -118,10 +122,12 @@ export function foundersOf(options: Pick<CheckedOptions, 'learners'>, roster: Me
 
 function apiThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
   const { options, roster, identity } = blueprint;
-  const { evictionSeconds } = options.timing;
+  const { evictionSeconds, withoutShortcuts, writeTimeoutMs, readTimeoutMs } = options.timing;
   const { tokenKey, acceptedKeys, tokens, flags } = options.apiServer;
   const apiServerArgs = (): ApiServerSettings => ({
-    replicas: preferring(master, roster.members()).map(storePath),
+    replicas: (hasShortcut(options.timing, 'otherMasters') ? preferring(master, roster.members()) : [master]).map(
+      storePath,
+    ),
     peers: roster.members().flatMap((other) => (other === master ? [] : [apiServerPath(other)])),
     elections: {
       controllers: options.controllers.length === 0 ? null : electionKeys.controllers,
@@ -137,6 +143,9 @@ function apiThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
     ],
     address: `${listenHost}:${identity?.ports[balancerPath] ?? 443}`,
     ...(identity === null ? {} : { balancer: balancerPath }),
+    withoutShortcuts,
+    writeTimeoutMs,
+    readTimeoutMs,
     tolerationSeconds: evictionSeconds,
     tokenKey: tokenKey ?? identity?.tokenKey ?? simulatedTokenKey,
     ...(acceptedKeys.length === 0 ? {} : { acceptedKeys }),
@@ -196,10 +205,12 @@ function controlThread(blueprint: BlueprintOptions, master: string): ThreadDesig
   const { pods: podNetwork, services: serviceNetwork } = networksOfCluster(blueprint);
   const { timing } = options;
   const ordered = <Path>(path: (name: string) => Path): Path[] => preferring(master, roster.members()).map(path);
+  const apiServers = () => (hasShortcut(timing, 'otherMasters') ? ordered(apiServerPath) : [apiServerPath(master)]);
   const controllersArgs = (): ControllersArgs => ({
-    servers: ordered(apiServerPath),
+    servers: apiServers(),
     replicas: ordered(storePath),
     candidate: master,
+    withoutShortcuts: timing.withoutShortcuts,
     roleLeaseSeconds: timing.roleLeaseSeconds,
     controllers: options.controllers,
     authority: {
@@ -228,10 +239,11 @@ function controlThread(blueprint: BlueprintOptions, master: string): ThreadDesig
     },
   });
   const schedulerArgs = (): SchedulerArgs => ({
-    apiServers: ordered(apiServerPath),
+    apiServers: apiServers(),
     replicas: ordered(storePath),
     electionKey: electionKeys.scheduler,
     candidate: master,
+    withoutShortcuts: timing.withoutShortcuts,
     leaseSeconds: timing.roleLeaseSeconds,
     ...(options.scheduler ?? { configuration: {}, modules: [] }),
   });

@@ -13,6 +13,7 @@
 
 import { assert } from '../../base/assert.ts';
 import { controllerOf, type KubeObject, nameOf } from '../../kubernetes/api/object-meta.ts';
+import { isOutcomeUnknown } from '../../kubernetes/api/store-failures.ts';
 import type { ApiAnswer } from '../../kubernetes/client/api-client.ts';
 import { isFenceRefusal } from '../../kubernetes/protocol/fence-refusal.ts';
 import { type Flow, sleep } from '../../runtime/actor/flow.ts';
@@ -70,7 +71,7 @@ function isUnknown({ verb, body }: ApiCall, answer: Answer): boolean {
  * attempt.
  */
 function tellsNothing(answer: Answer): boolean {
-  return answer.type === 'unanswered' || (answer.type === 'refused' && answer.status.code === 504);
+  return answer.type === 'unanswered' || (answer.type === 'refused' && isOutcomeUnknown(answer.status));
 }
 
 function isRefusal(answer: Answer): boolean {

@@ -5,7 +5,7 @@ import type { Lease } from '../kinds/lease/strategy.ts';
 import type { Fence } from '../protocol/apiserver.ts';
 import type { ApiAnswer, ApiServerClient } from './api-client.ts';
 
-const resource: GroupVersionResource = { group: 'coordination.k8s.io', version: 'v1', resource: 'leases' };
+export const leases: GroupVersionResource = { group: 'coordination.k8s.io', version: 'v1', resource: 'leases' };
 
 /** Sends a patch first, because an update would need the present resourceVersion. */
 export function* writeLease(
@@ -15,8 +15,8 @@ export function* writeLease(
   fence: Fence | null = null,
 ): Flow<ApiAnswer> {
   const { name = '', namespace = '' } = lease.metadata;
-  const place = { resource, namespace, name, fence };
+  const place = { resource: leases, namespace, name, fence };
   const patched = yield* api.call({ verb: 'patch', patch: 'merge', body: lease, ...place }, timeoutMs);
   if (patched.type !== 'refused' || patched.status.code !== 404) return patched;
-  return yield* api.call({ verb: 'create', resource, namespace, fence, body: lease }, timeoutMs);
+  return yield* api.call({ verb: 'create', resource: leases, namespace, fence, body: lease }, timeoutMs);
 }

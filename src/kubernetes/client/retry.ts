@@ -10,6 +10,7 @@
 import { utf8Text } from '../../base/bytes.ts';
 import type { AskOutcome } from '../../runtime/actor/flow.ts';
 import type { JsonObject } from '../api/json/json.ts';
+import { isOutcomeUnknown } from '../api/store-failures.ts';
 import type { ApiRequest, ApiResponse, ResourceRequest } from '../protocol/apiserver.ts';
 
 /** The result of one attempt at a request. */
@@ -38,11 +39,14 @@ export function attemptEnd(subresource: string, outcome: AskOutcome<ApiResponse>
       return subresource === 'eviction' ? 'answered' : 'notDone';
     case 503:
       return 'notDone';
-    case 504:
-      return 'abandoned';
     default:
-      return 'answered';
+      return leavesOutcomeUnknown(outcome.reply) ? 'abandoned' : 'answered';
   }
+}
+
+/** Returns whether a write with this response may have taken effect. */
+export function leavesOutcomeUnknown({ status: code, bytes }: ApiResponse): boolean {
+  return isOutcomeUnknown({ ...(code === 500 ? objectOf(bytes) : {}), code });
 }
 
 /** Returns whether a request may be sent again after an attempt with this result. */
@@ -99,9 +103,12 @@ function isGiven(value: unknown): boolean {
 
 /** Returns the body. Returns an empty object if there is no body or it is not JSON. */
 export function bodyOf({ body }: ResourceRequest): JsonObject {
-  if (body?.encoding !== 'json') return {};
+  return body?.encoding === 'json' ? objectOf(body.bytes) : {};
+}
+
+function objectOf(json: Uint8Array): JsonObject {
   try {
-    const value = JSON.parse(utf8Text(body.bytes)) as JsonObject | null;
+    const value = JSON.parse(utf8Text(json)) as JsonObject | null;
     return typeof value === 'object' && value !== null ? value : {};
   } catch {
     return {};

@@ -64,6 +64,8 @@ export interface Candidacy {
   readonly pathOf?: (name: string) => DeathWatchRef;
   /** With true, a leader steps down if its links to the other masters lose messages; see link-probe.ts. */
   readonly needsSoundLinks?: boolean;
+  /** With true, the candidate was chosen elsewhere, and ends the leadership of any other one. */
+  readonly preempts?: boolean;
 }
 
 export type LeadershipEvent =
@@ -125,6 +127,7 @@ class Standing {
     if (campaign.type === 'won') return this.#lead$(campaign);
     this.#leave();
     if (campaign.type === 'failed') return this.#pause$();
+    if (this.#candidacy.preempts === true) return concat(this.#end$(campaign), this.#pause$());
     const { leader } = campaign;
     // The key of an earlier life of this actor.
     if (this.#candidacy.pathOf !== undefined && leader === this.#candidacy.name) return this.#end$(campaign);

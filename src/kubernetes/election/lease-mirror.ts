@@ -7,9 +7,8 @@
 import type { WallMs } from '../../base/brand.ts';
 import { timestampMicros } from '../../base/time.ts';
 import { type Flow, sleep } from '../../runtime/actor/flow.ts';
-import type { GroupVersionResource } from '../api/group-version.ts';
 import type { ApiServerClient } from '../client/api-client.ts';
-import { writeLease } from '../client/lease-write.ts';
+import { leases, writeLease } from '../client/lease-write.ts';
 import type { Lease } from '../kinds/lease/strategy.ts';
 import type { Fence } from '../protocol/apiserver.ts';
 
@@ -30,7 +29,6 @@ const leaseSecondsMin = 15;
 /** A write that failed is tried again after this time. */
 const retryMs = 1_000;
 
-const resource: GroupVersionResource = { group: 'coordination.k8s.io', version: 'v1', resource: 'leases' };
 const namespace = 'kube-system';
 
 /** Renews the Lease twice within its duration while the flow runs. Cancel the flow when the leadership is lost. */
@@ -55,7 +53,7 @@ function* readTransitions(
   api: ApiServerClient,
   timeoutMs: number,
 ): Flow<number | null> {
-  const answer = yield* api.call({ verb: 'get', resource, namespace, name }, timeoutMs);
+  const answer = yield* api.call({ verb: 'get', resource: leases, namespace, name }, timeoutMs);
   if (answer.type === 'refused' && answer.status.code === 404) return 0;
   if (answer.type !== 'done') return null;
   const { spec } = answer.object as Lease;

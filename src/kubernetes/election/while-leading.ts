@@ -1,6 +1,7 @@
 /** Runs the work of one master at a time. The controllers and the scheduler run where this candidate leads. */
 
-import { BehaviorSubject, ignoreElements, merge, type Observable, of, switchMap, tap } from 'rxjs';
+import { BehaviorSubject, EMPTY, ignoreElements, merge, type Observable, of, switchMap, tap } from 'rxjs';
+import { hasShortcut, type ShortcutSettings } from '../../base/shortcuts.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { pathOnMember } from '../../runtime/actor/address.ts';
 import type { Effect } from '../../runtime/actor/effect.ts';
@@ -10,6 +11,8 @@ import type { ApiServerClient } from '../client/api-client.ts';
 import type { Fence } from '../protocol/apiserver.ts';
 import { type DeathWatchProtocol, type DeathWatchRef, deathWatches$ } from './death-watch.ts';
 import { type Candidacy, leadership$, resignedReason } from './leadership.ts';
+import { leaseLeadership$ } from './lease-leadership.ts';
+import { LeaseLock } from './lease-lock.ts';
 import { mirrorLeadership } from './lease-mirror.ts';
 
 type Effects = Effect | readonly Effect[];
@@ -19,6 +22,8 @@ export interface LedTask {
   readonly task: string;
   /** The Lease in kube-system that shows users and tools who leads. */
   readonly leaseName: string;
+  /** Whether the program of Kubernetes releases that Lease when it is stopped. */
+  readonly releasesLease: boolean;
   readonly client: ApiServerClient;
   readonly inputs$: Observable<Input<DeathWatchProtocol>>;
 }
@@ -30,13 +35,17 @@ export interface LedTask {
 export function whileLeading$(
   candidacy: Candidacy,
   led: LedTask,
-  context: StreamContext,
+  context: StreamContext<ShortcutSettings>,
   lead: (fence: Fence) => Observable<Effects>,
 ): Observable<Effects> {
   const { task, inputs$ } = led;
   const fence$ = new BehaviorSubject<Fence | null>(null);
   const pathOf = (master: string): DeathWatchRef => actorAt(pathOnMember(context.self.path, master));
-  const led$ = leadership$({ ...candidacy, pathOf, needsSoundLinks: true }, context).pipe(
+  const isInStore = hasShortcut(context.args, 'earlyTakeover');
+  const events$ = isInStore
+    ? leadership$({ ...candidacy, pathOf, needsSoundLinks: true }, context)
+    : leaseLeadership$(candidacy, lockOf(candidacy, led, context), led.releasesLease, context);
+  const led$ = events$.pipe(
     tap((event) => fence$.next(event.type === 'elected' ? event.fence : null)),
     switchMap((event): Observable<Effects> => {
       switch (event.type) {
@@ -44,7 +53,7 @@ export function whileLeading$(
           const { fence } = event;
           const fields = { candidate: candidacy.name, createRevision: fence.createRevision };
           const elected: Effect = { type: 'log', level: 'info', message: `elected to run the ${task}`, fields };
-          return merge(of(elected), lead(fence), mirror$(candidacy, led, context, fence));
+          return merge(of(elected), lead(fence), isInStore ? mirror$(candidacy, led, context, fence) : EMPTY);
         }
         case 'deposed': {
           const { reason } = event;
@@ -61,6 +70,11 @@ export function whileLeading$(
     }),
   );
   return merge(deathWatches$(inputs$, fence$), led$);
+}
+
+function lockOf({ name, ttlSeconds }: Candidacy, { leaseName, client }: LedTask, context: StreamContext): LeaseLock {
+  const { now, random } = context;
+  return new LeaseLock({ name: leaseName, holder: name, leaseSeconds: ttlSeconds, client, now, random });
 }
 
 function mirror$(

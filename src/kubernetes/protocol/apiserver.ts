@@ -248,5 +248,6 @@ export interface ApiServerProtocol extends Protocol {
 /** The address of an API server. */
 export type ApiServerRef = ActorRef<ApiServerProtocol>;
 
-/** The time that a sender waits for the answer to a call. The request timeout of kube-apiserver is also 34 s. */
+/** The time that a sender waits for the answer to a write, and to a read. These are the limits of kube-apiserver. */
 export const apiCallTimeoutMs = 34_000;
+export const apiReadTimeoutMs = 60_000;

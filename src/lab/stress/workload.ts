@@ -24,7 +24,7 @@ import { Histories, type HistoryOptions } from './histories.ts';
 /** How long the final reads and the final state may take. A minute is enough for nodes that are restarted. */
 export const patienceMs = 60_000;
 /** The object is gone or has changed, its version is too old, a budget forbids it, or nobody can serve. */
-const expectedCodes: ReadonlySet<number> = new Set([404, 409, 410, 429, 503, 504]);
+const expectedCodes: ReadonlySet<number> = new Set([404, 409, 410, 429, 503]);
 
 /** What a run gives to one of its workloads. */
 export interface WorkloadContext
@@ -153,6 +153,7 @@ export abstract class Workload {
     const outcome = await this.measure(run);
     if (outcome.type === 'done') return outcome;
     const { type, error } = outcome;
+    if (type === 'unclear') return outcome;
     const isOdd = error instanceof StatusError ? !expectedCodes.has(error.status.code ?? 0) : type === 'failed';
     if (isOdd && !/fault plan|no (member|master) /.test(error.message))
       invariant.note(`a request failed with ${error}`);

@@ -65,7 +65,7 @@ export class RouteTable<Endpoint extends SocketAddress = SocketAddress> {
     const known = affinityMs > 0 ? knownEndpoint(entry, client, nowMs) : -1;
     const first = known === -1 ? entry.turn++ % endpoints.length : known;
     if (affinityMs > 0) remember(entry, client, { endpoint: nameOf(endpoints[first]), lastMs: nowMs });
-    return inTurn(endpoints, first);
+    return entry.route.triesOneEndpoint ? endpoints.slice(first, first + 1) : inTurn(endpoints, first);
   }
 }
 

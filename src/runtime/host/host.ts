@@ -188,10 +188,12 @@ export class Host implements Kernel {
     for (const cell of this.#life.cells()) this.#life.end(cell, 'killed');
   }
 
-  /** Pauses an actor. Its inputs wait. */
+  /** Pauses an actor and its children. Their inputs wait. */
   suspend(path: string): void {
     const cell = this.#life.cellAt(path);
-    if (cell !== undefined) cell.status = 'suspended';
+    if (cell === undefined) return;
+    cell.status = 'suspended';
+    for (const child of cell.children) this.suspend(child);
   }
 
   resume(path: string): void {
@@ -199,6 +201,7 @@ export class Host implements Kernel {
     if (cell?.status !== 'suspended') return;
     cell.status = 'running';
     if (cell.mailbox.length > 0) this.#runnable.add(cell);
+    for (const child of cell.children) this.resume(child);
     this.#world.wake();
   }
 

@@ -147,6 +147,7 @@ export class Lifecycle {
       exposed: kernel.transport.inspector !== null ? new Map() : undefined,
     };
     const cell = new Cell(spec, role, context, faults);
+    if (spec.parent !== undefined && this.#cells.get(spec.parent)?.status === 'suspended') cell.status = 'suspended';
     cell.life = role.start(spec.args, context);
     this.#cells.set(path, cell);
     for (const [port, open] of Object.entries(role.ports ?? {})) {

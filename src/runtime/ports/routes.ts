@@ -25,6 +25,8 @@ export interface Route<Endpoint extends SocketAddress = SocketAddress> extends S
    * endpoint.
    */
   readonly affinityMs: number;
+  /** If an endpoint refuses a connection, no other one is tried. */
+  readonly triesOneEndpoint?: true;
   /** Addresses and blocks such as `10.0.0.0/8` from which clients can connect. Absent if all clients can. */
   readonly sources?: readonly string[];
 }

@@ -4,6 +4,7 @@
  * one costs at most an election or a probe.
  */
 import { assert } from '../../base/assert.ts';
+import { hasShortcut } from '../../base/shortcuts.ts';
 import { maybeCampaign } from './election.ts';
 import type { ReplicaId } from './message.ts';
 import { noReplica } from './message.ts';
@@ -19,7 +20,7 @@ export function onPeerGone(state: RaftState, peer: ReplicaId): void {
   if (state.leaseHolder === peer) state.leaseHolder = noReplica;
   if (state.role === 'leader') {
     abandon(state, peer);
-  } else if (state.role === 'follower' && state.leader === peer) {
+  } else if (state.role === 'follower' && state.leader === peer && hasShortcut(state.timing, 'earlyElection')) {
     forgetLeader(state);
     state.deadLeader = peer;
     state.hurryUntilTick = state.tick + state.timing.electionTicks;

@@ -4,6 +4,7 @@
  */
 
 import { assert } from '../../base/assert.ts';
+import { hasShortcut } from '../../base/shortcuts.ts';
 import { isPromotable, maybeCampaign } from './election.ts';
 import { countAwaited, followerPatience, idleFactor, isPressed, pressIfUnanswered, ticksToPressure } from './idling.ts';
 import { noReplica } from './message.ts';
@@ -52,6 +53,7 @@ function electionWait(state: RaftState): number {
   }
   if (electionTimeout < timing.electionTicks) return electionTimeout;
   if (leader === noReplica) return electionTimeout + additionalWait(state);
+  if (!hasShortcut(timing, 'orderedElection')) return followerPatience(state, electionTimeout + additionalWait(state));
   // All followers have heard the leader at about the same time. In a fixed order, the first one need not wait for a
   // random time. But the others must not regard the leader as alive when it asks for their votes.
   const inOrder = timing.electionTicks + hearingSkewTicks + ticksBehindOthers(state, leader);
@@ -120,6 +122,7 @@ function isQuorumActive({ id, membership, progress }: RaftState): boolean {
 
 /** Returns for how many ticks this replica waits for others in addition to an election timeout. */
 function additionalWait({ lateness, othersLateness, timing, tick }: RaftState): number {
+  if (!hasShortcut(timing, 'adaptiveTimeouts')) return 0;
   const usual = Math.max(lateness.usualAt(tick), othersLateness);
   return Math.min(usual * delaysToWait, timing.electionTicks * waitElectionsMax);
 }

@@ -1,7 +1,8 @@
 /**
  * Times in ticks of the host's clock. An election timeout must be several times as long as the time between heartbeats.
  */
-export interface RaftTiming {
+import type { ShortcutSettings } from '../../base/shortcuts.ts';
+export interface RaftTiming extends ShortcutSettings {
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
   /** The time between heartbeats of an idle group; see idling.ts. Absent: as in a busy one. */

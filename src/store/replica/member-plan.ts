@@ -68,13 +68,18 @@ export function joinStep(replica: ReplicaId, statuses: readonly StoreStatus[]): 
 export function leaveStep(replica: ReplicaId, statuses: readonly StoreStatus[]): MemberStep {
   const leader = leaderAmong(statuses);
   if (leader === undefined) return noLeader;
-  if (leader.id === replica) {
-    const successor = followersOf(leader, statuses).toSorted((left, right) => right.applied - left.applied)[0];
-    return successor === undefined
-      ? wait('no other replica can lead in its place')
-      : request({ type: 'transferLeadership', to: successor.id });
-  }
-  return request({ type: 'memberRemove', replica });
+  return leader.id === replica ? handOverStep(replica, statuses) : request({ type: 'memberRemove', replica });
+}
+
+/** Returns the next step for another replica to lead in place of `replica`. */
+export function handOverStep(replica: ReplicaId, statuses: readonly StoreStatus[]): MemberStep {
+  const leader = leaderAmong(statuses);
+  if (leader === undefined) return noLeader;
+  if (leader.id !== replica) return done;
+  const successor = followersOf(leader, statuses).toSorted((left, right) => right.applied - left.applied)[0];
+  return successor === undefined
+    ? wait('no other replica can lead in its place')
+    : request({ type: 'transferLeadership', to: successor.id });
 }
 
 /**

@@ -20,16 +20,27 @@ import type { AppliedBatch } from './state-machine.ts';
 import { definiteError, indefiniteError, type StoreError } from './store-error.ts';
 import type { RequestHandle } from './store-request.ts';
 
+export interface ProposerOptions {
+  readonly origin: Origin;
+  readonly quotaBytes: () => number;
+  readonly raft: RaftNode;
+  readonly effects: EffectQueue;
+  /** With false, a lost command waits for its deadline and has an unknown outcome, as in etcd. */
+  readonly reportsLosses: boolean;
+}
+
 export class Proposer {
   readonly #origin: Origin;
   readonly #raft: RaftNode;
   readonly #effects: EffectQueue;
   readonly #queue: ProposalQueue;
+  readonly #reportsLosses: boolean;
   /** True if a no-op must be proposed. Other commands make it unnecessary. */
   #isNoopDue = false;
   #proposedAtMs: MonotonicMs;
 
-  constructor(origin: Origin, quotaBytes: () => number, raft: RaftNode, effects: EffectQueue, nowMs: MonotonicMs) {
+  constructor({ origin, quotaBytes, raft, effects, reportsLosses }: ProposerOptions, nowMs: MonotonicMs) {
+    this.#reportsLosses = reportsLosses;
     this.#origin = origin;
     this.#raft = raft;
     this.#effects = effects;
@@ -75,7 +86,7 @@ export class Proposer {
       this.#proposedAtMs = nowMs;
       this.#isNoopDue = false;
     }
-    if (!this.#isNoopDue) return;
+    if (!this.#isNoopDue || !this.#reportsLosses) return;
     this.#isNoopDue = false;
     this.#proposedAtMs = nowMs;
     if (this.#queue.inFlightCount > 0) this.#raft.propose(this.#queue.noopEntry());
@@ -100,7 +111,7 @@ export class Proposer {
     if (origin.replica !== this.#origin.replica || origin.session !== this.#origin.session) return;
     assert(outcomes.length === batch.commands.length, 'every command has an outcome', { firstNumber });
     const lost = definiteError('proposalDropped', 'the proposal was lost and will never be applied');
-    this.#failAll(this.#queue.takeBelow(firstNumber), lost);
+    if (this.#reportsLosses) this.#failAll(this.#queue.takeBelow(firstNumber), lost);
     for (const [index, outcome] of outcomes.entries()) {
       const handle = this.#queue.complete((firstNumber + index) as ProposalNumber)?.handle ?? null;
       if (handle !== null) this.#effects.reply(handle, outcomeReply(outcome));

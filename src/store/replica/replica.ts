@@ -13,6 +13,7 @@
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Random } from '../../base/random.ts';
+import { hasShortcut } from '../../base/shortcuts.ts';
 import type { LeaseId, Revision } from '../mvcc/key-value.ts';
 import type { Keyspace } from '../mvcc/keyspace.ts';
 import { isReadOnly } from '../mvcc/transaction.ts';
@@ -38,8 +39,8 @@ import { type AppliedBatch, StateMachine } from './state-machine.ts';
 import { definiteError, type StoreError } from './store-error.ts';
 import type { RequestHandle, StoreRequest, StoreStatus } from './store-request.ts';
 
-/** Deadlines are checked once in this many ticks. */
-const deadlineTicks = 10;
+/** The time between two checks of deadlines. */
+const deadlineCheckMs = 100;
 
 export class Replica {
   readonly id: ReplicaId;
@@ -57,6 +58,9 @@ export class Replica {
   /** The end of the log at the start. */
   readonly #startIndex: number;
   readonly #tickMs: number;
+  readonly #deadlineTicks: number;
+  /** No request waits longer, however patient its client is. */
+  readonly #timeoutMsMax: number;
   #nowMs: MonotonicMs;
   readonly #quota: Quota;
   /** Why new data are refused, as the host knows it; null if they are accepted. */
@@ -72,6 +76,7 @@ export class Replica {
     this.#random = options.random;
     this.#startMs = nowMs;
     this.#tickMs = tickMs;
+    this.#deadlineTicks = Math.ceil(deadlineCheckMs / tickMs);
     this.#nowMs = nowMs;
     this.#machine = new StateMachine(options.formerQuotaBytes);
     this.#quota = new Quota(this.#settings.quotaBytes);
@@ -84,7 +89,10 @@ export class Replica {
     this.#startIndex = raft.status().lastIndex;
     this.#quota.startBytes = mvcc.keyspace.bytes;
     this.#origin = { replica: id, session: session as Session };
-    this.#proposer = new Proposer(this.#origin, () => this.#quota.entryBytes, raft, effects, nowMs);
+    const reportsLosses = hasShortcut(timing, 'repeatedWrites');
+    this.#timeoutMsMax = reportsLosses ? Number.POSITIVE_INFINITY : requestTimeoutMs;
+    const quotaBytes = (): number => this.#quota.entryBytes;
+    this.#proposer = new Proposer({ origin: this.#origin, quotaBytes, raft, effects, reportsLosses }, nowMs);
     const electionMs = timing.electionTicks * tickMs;
     this.#lessor = new Lessor(mvcc, this.#proposer, { electionMs, requestTimeoutMs, leaseCheckpointMs });
     const readsLocally = timing.settings?.readMode === 'local';
@@ -120,7 +128,7 @@ export class Replica {
     this.setTime(nowMs);
     this.#ticks += 1;
     this.#log.raft.tick();
-    if (this.#ticks < deadlineTicks) return;
+    if (this.#ticks < this.#deadlineTicks) return;
     this.#ticks = 0;
     this.#proposer.expire(nowMs);
     this.#members.expire(nowMs);
@@ -145,7 +153,7 @@ export class Replica {
     const { raft } = this.#log;
     // A leader wakes up for its heartbeats, which is often enough to check its deadlines.
     if (this.#isLeader || !this.#isWaiting) return raft.quietTicks();
-    return Math.min(raft.quietTicks(), Math.max(0, deadlineTicks - this.#ticks - 1));
+    return Math.min(raft.quietTicks(), Math.max(0, this.#deadlineTicks - this.#ticks - 1));
   }
 
   /**
@@ -182,7 +190,7 @@ export class Replica {
   request(handle: RequestHandle, request: StoreRequest, timeoutMs: number = this.#settings.requestTimeoutMs): void {
     const refused = checkRequest(request) ?? this.#checkLoad(request);
     if (refused !== null) this.#effects.fail(handle, refused);
-    else this.#accept(handle, request, (this.#nowMs + timeoutMs) as MonotonicMs);
+    else this.#accept(handle, request, (this.#nowMs + Math.min(timeoutMs, this.#timeoutMsMax)) as MonotonicMs);
   }
 
   /** Sets the free space on the disk. Requests that store data are refused if it is low. */

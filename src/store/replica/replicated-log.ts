@@ -9,6 +9,7 @@
  */
 import { assert, must } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
+import { hasShortcut } from '../../base/shortcuts.ts';
 import type { Entry, LogIndex, Membership, Message, ReplicaId, SnapshotMetadata, Term } from '../raft/message.ts';
 import { RaftNode } from '../raft/node.ts';
 import type { Ready } from '../raft/ready.ts';
@@ -47,6 +48,7 @@ export class ReplicatedLog {
   readonly #id: ReplicaId;
   readonly #catchUp: { readonly entries: number; readonly bytes: number };
   readonly #machine: StateMachine;
+  readonly #waitsForDisk: boolean;
   readonly #plan: DiskPlan;
   readonly #persists = new PersistQueue();
   readonly #transfers: SnapshotTransfers;
@@ -77,6 +79,7 @@ export class ReplicatedLog {
     this.#nowMs = options.nowMs;
     this.#catchUp = { entries: settings.catchUpEntries, bytes: settings.catchUpBytes };
     this.#machine = machine;
+    this.#waitsForDisk = !hasShortcut(options.timing, 'asyncStorage');
     this.#emit = emit;
     this.#listener = listener;
     this.session = DiskPlan.nextSequence(segments);
@@ -124,7 +127,7 @@ export class ReplicatedLog {
 
   /** Carries out everything that Raft requests after the inputs so far. */
   advance(): void {
-    while (this.raft.hasReady()) this.#handle(this.raft.ready());
+    while (!this.#isBlocked() && this.raft.hasReady()) this.#handle(this.raft.ready());
     this.#received = null;
     const { bytes } = this.#machine.mvcc.keyspace;
     if (this.#saving !== null || this.#mustPause(bytes)) return;
@@ -191,6 +194,11 @@ export class ReplicatedLog {
       return;
     }
     this.#write(this.#plan.markSnapshot(metadata), { ready: null, messages: [], mark: metadata, memberships: [] });
+  }
+
+  /** etcd takes the next Ready when the last one is durable. A received snapshot is kept only for this turn. */
+  #isBlocked(): boolean {
+    return this.#waitsForDisk && this.#persists.isBusy && this.#received === null;
   }
 
   /** After a failure, waits before the next attempt, unless the state has become much smaller. */

@@ -5,6 +5,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
+import { hasShortcut, type ShortcutSettings } from '../../base/shortcuts.ts';
 import type { Revision } from '../mvcc/key-value.ts';
 
 /** The interval while the store has no space. */
@@ -12,20 +13,24 @@ const shortIntervalMs = 10_000;
 
 export class Retention {
   readonly #intervalMs: number;
+  readonly #fullIntervalMs: number;
   #markedAtMs: MonotonicMs | null = null;
   #mark: Revision | null = null;
 
-  constructor(intervalMs: number) {
+  constructor(intervalMs: number, settings: ShortcutSettings = {}) {
     assert(intervalMs > 0, 'history is kept for some time', { intervalMs });
     this.#intervalMs = intervalMs;
+    this.#fullIntervalMs = hasShortcut(settings, 'earlyCompaction')
+      ? Math.min(intervalMs, shortIntervalMs)
+      : intervalMs;
   }
 
   /**
    * Returns the revision for compaction once per interval: the revision that was current one interval ago. Otherwise
-   * returns null. Without space, the history is shorter, so that deleted data free space soon.
+   * returns null. Without space, the history can be shorter, so that deleted data free space soon.
    */
   due(nowMs: MonotonicMs, current: Revision, hasSpace = true): Revision | null {
-    const intervalMs = hasSpace ? this.#intervalMs : Math.min(this.#intervalMs, shortIntervalMs);
+    const intervalMs = hasSpace ? this.#intervalMs : this.#fullIntervalMs;
     if (this.#markedAtMs !== null && nowMs - this.#markedAtMs < intervalMs) return null;
     const due = this.#mark;
     assert(due === null || current >= due, 'revisions only rise', { due, current });

@@ -4,8 +4,9 @@
  * segments are frequent.
  */
 import type { Random } from '../../../src/base/random.ts';
+import { allShortcuts, type Shortcut } from '../../../src/base/shortcuts.ts';
 import { quotaBytesDefault } from '../../../src/store/mvcc/limits.ts';
-import { type RaftSettings } from '../../../src/store/raft/timing.ts';
+import type { RaftSettings } from '../../../src/store/raft/timing.ts';
 import type { ReplicaSettings } from '../../../src/store/replica/replica-options.ts';
 
 const faultNames = [
@@ -43,6 +44,7 @@ export interface Swarm {
   /** After so long the leader compacts the history by itself. */
   readonly retentionMs: number;
   readonly raft: RaftSettings;
+  readonly withoutShortcuts: readonly Shortcut[];
   readonly idleHeartbeatTicks: number;
   /** The quotas from which each start of a replica draws. */
   readonly quotas: readonly number[];
@@ -68,6 +70,7 @@ export function drawSwarm(random: Random): Swarm {
     compactChance: random.pick([0, 0.02, 0.1]),
     retentionMs: random.pick([800, 60_000]),
     raft: { preVote: random.chance(0.7), checkQuorum: readMode === 'lease' || random.chance(0.7), readMode },
+    withoutShortcuts: random.chance(0.7) ? [] : allShortcuts.filter(() => random.chance(0.7)),
     idleHeartbeatTicks: random.pick([5, 20]),
     quotas: random.chance(0.6)
       ? [quotaBytesDefault]

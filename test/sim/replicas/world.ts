@@ -16,8 +16,8 @@ import { membershipOf } from '../../../src/store/raft/membership.ts';
 import type { ReplicaId } from '../../../src/store/raft/message.ts';
 import { type InheritedState, restoredLog } from '../../../src/store/replica/bootstrap-log.ts';
 import { readDirectory, segmentFile } from '../../../src/store/replica/disk-plan.ts';
-import { type LogOwner } from '../../../src/store/replica/log-replay.ts';
-import { type ReplicaSettings } from '../../../src/store/replica/replica-options.ts';
+import type { LogOwner } from '../../../src/store/replica/log-replay.ts';
+import type { ReplicaSettings } from '../../../src/store/replica/replica-options.ts';
 import { decodeSegmentLengths, segmentLengthsFile, watermarkFile } from '../../../src/store/replica/segment-lengths.ts';
 import type { StoreStatus } from '../../../src/store/replica/store-request.ts';
 import { readSurvivingLog, type SurvivingLog } from '../../../src/store/replica/surviving-log.ts';
@@ -111,7 +111,7 @@ export class StoreWorld {
       id: id as ReplicaId,
       peers: this.ids.map((peer) => ({ id: peer as ReplicaId, path: actorAt(replicaPath(peer)) })),
       intent: start === 'first' ? found : { type: 'resume' },
-      timing: { ...timing, idleHeartbeatTicks, settings: raft },
+      timing: { ...timing, idleHeartbeatTicks, settings: raft, withoutShortcuts: this.#swarm.withoutShortcuts },
       tickMs,
       folder: path,
       isDurable: true,

@@ -148,13 +148,15 @@ export const clusterOptions = {
   profile: {
     ...choice(['fast', 'kubernetes']),
     default: 'fast',
-    help: '`fast` detects failures within seconds, and `kubernetes` has the timings of Kubernetes',
+    help: '`fast` gets over faults at once, and `kubernetes` has the times and errors of Kubernetes',
+    page: 'profiles.md',
     flag: { usage: '--profile <timing>', default: 'fast' },
   },
   timing: {
     check: object(),
     default: {},
-    help: '`heartbeatMs`, `electionTimeoutMs`, `roleLeaseSeconds`, `nodeGraceMs` and `evictionSeconds`, instead of those of the profile',
+    help: 'times such as `electionTimeoutMs` and `roleLeaseSeconds`, instead of those of the profile',
+    page: 'profiles.md#times',
   },
   preVote: {
     ...onOrOff,

@@ -7,6 +7,7 @@ import { untilBeat } from '../../../base/beats.ts';
 import type { WatchItem } from '../../../kubernetes/protocol/store.ts';
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { StreamReader } from '../../../runtime/actor/exchanges.ts';
+import type { StreamEndReason } from '../../../runtime/actor/failure.ts';
 import type { Flow } from '../../../runtime/actor/flow.ts';
 import type { FlowEnd, FlowRunner } from '../../../runtime/actor/flow-runner.ts';
 import { inSlices } from '../../../runtime/actor/sliced-work.ts';
@@ -35,7 +36,7 @@ export class Cacher {
   readonly #extensions: AvailabilityController;
   readonly #reader: StreamReader<WatchItem> = {
     item: (item) => this.#item(item),
-    ended: () => this.#ended(),
+    ended: (reason) => this.#ended(reason),
   };
   #isBootstrapping = false;
   /** The store has been read completely, and the watch continues from there. */
@@ -95,10 +96,11 @@ export class Cacher {
   }
 
   /** The store's watch has ended. Watches another replica: at once if one is trusted, otherwise after a pause. */
-  #ended(): readonly Effect[] {
+  #ended(reason: StreamEndReason): readonly Effect[] {
     this.#feed.ended();
     const searched = this.#search();
-    const { replicas, stamp } = this.#environment;
+    const { replicas, contact, stamp } = this.#environment;
+    if (reason === 'rejected') contact.noteRefused(stamp.monotonicMs);
     const next = replicas.current(stamp.monotonicMs);
     if (replicas.isTrusted(next, stamp.monotonicMs)) return [...searched, ...this.follow()];
     return [...searched, { type: 'timer', key: 'follow', afterMs: followRetryMs }];
@@ -126,15 +128,17 @@ export class Cacher {
    * needs only one round of messages.
    */
   probe(): readonly Effect[] {
-    const { monotonicMs } = this.#environment.stamp;
+    const { roundRobin, stamp } = this.#environment;
+    const { monotonicMs } = stamp;
     const next: Effect = { type: 'timer', key: 'probe', afterMs: untilBeat(storeProbeMs, monotonicMs, storeProbeMs) };
-    if (this.#isProbing) return [next];
+    const pings = roundRobin === null ? [] : this.#runner.start(roundRobin.ping(), null, () => []).effects;
+    if (this.#isProbing) return [next, ...pings];
     this.#isProbing = true;
     const { effects } = this.#runner.start(probeReplicas(this.#environment), requestTimeoutMs, () => {
       this.#isProbing = false;
       return [];
     });
-    return [next, ...effects, ...this.reconsider()];
+    return [next, ...pings, ...effects, ...this.reconsider()];
   }
 
   flush(): readonly Effect[] {

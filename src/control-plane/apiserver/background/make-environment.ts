@@ -1,6 +1,7 @@
 /** Creates the state that the handlers of one API server share. */
 
 import type { Random } from '../../../base/random.ts';
+import { hasShortcut } from '../../../base/shortcuts.ts';
 import { ColumnTable } from '../../../kubernetes/kinds/columns/table.ts';
 import { builtInSchemas } from '../../../kubernetes/kinds/decoding/schema.ts';
 import { Features } from '../../../kubernetes/kinds/features/features.ts';
@@ -20,6 +21,7 @@ import { ServedShapes } from '../objects/catalog/served-shapes.ts';
 import type { ApiServerSettings } from '../objects/settings.ts';
 import { EventLease } from '../objects/storage/event-lease.ts';
 import { ReplicaChoice } from '../objects/storage/replica-choice.ts';
+import { RoundRobin } from '../objects/storage/round-robin.ts';
 import { kubernetesPrefix, storagePrefix } from '../objects/storage/storage-prefix.ts';
 import { StoreContact } from '../objects/storage/store-contact.ts';
 import { WriteHistory } from '../objects/storage/write-history.ts';
@@ -49,6 +51,9 @@ export function makeEnvironment(settings: ApiServerSettings, random: Random, sta
     cache,
     barrier: new ReadBarrier(),
     replicas,
+    roundRobin: hasShortcut(settings, 'preferredReplica')
+      ? null
+      : new RoundRobin(replicas, () => environment.stamp.monotonicMs),
     contact: new StoreContact(replicas),
     rights: new RbacAuthorizer(cache, catalog),
     policies: new Policies(cache, catalog),

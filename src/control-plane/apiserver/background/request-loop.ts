@@ -1,5 +1,6 @@
 /** Runs a flow for each request and each stream, and translates its answer into effects. */
 
+import { hasShortcut } from '../../../base/shortcuts.ts';
 import { StatusError } from '../../../kubernetes/api/status.ts';
 import { badRequest } from '../../../kubernetes/api/status-errors.ts';
 import { isRead } from '../../../kubernetes/client/retry.ts';
@@ -54,11 +55,13 @@ export class Requests {
   readonly #extensions = new ExtensionStreams();
   readonly #paths: NonResourcePaths;
   readonly #warnings: StartWarnings;
+  readonly #readTimeoutMs: number;
   readonly #calls = new Map<RequestId, Open>();
   readonly #openings = new Map<StreamId, Opening>();
 
   constructor(environment: RequestEnvironment, runner: FlowRunner, hub: WatchHub, relays: Relays) {
     this.#environment = environment;
+    this.#readTimeoutMs = environment.settings.readTimeoutMs ?? barrierTimeoutMs;
     this.#runner = runner;
     this.#hub = hub;
     this.#relays = relays;
@@ -73,7 +76,7 @@ export class Requests {
       api.type === 'nonResource'
         ? handlePath(this.#environment, this.#paths, api)
         : handleResource(this.#environment, api);
-    const limitMs = Math.min(timeoutMs, requestTimeoutMs);
+    const limitMs = Math.min(timeoutMs, Math.max(requestTimeoutMs, isRead(api) ? this.#readTimeoutMs : 0));
     const sinceMs = this.#environment.stamp.monotonicMs;
     this.#environment.requestMetrics.began(api);
     const { id, effects } = this.#runner.start(flow, limitMs, (end) => this.#answered(request, api, sinceMs, end));
@@ -170,7 +173,7 @@ export class Requests {
   passBarrier(): readonly Effect[] {
     const batch = this.#environment.barrier.takeBatch();
     if (batch === null) return [];
-    const { effects } = this.#runner.start(passBarrier(this.#environment), barrierTimeoutMs, (end) => {
+    const { effects } = this.#runner.start(passBarrier(this.#environment), this.#readTimeoutMs, (end) => {
       batch.outcome = end.type === 'returned' ? { type: 'passed' } : { type: 'failed', error: errorOf(end) };
       return this.#runner.signal(batch.signal);
     });
@@ -179,7 +182,7 @@ export class Requests {
 
   #answered(request: RequestId, api: ApiRequest, sinceMs: number, end: FlowEnd<Answer>): readonly Effect[] {
     this.#calls.delete(request);
-    const response = responseOf(api, end);
+    const response = responseOf(this.#environment, api, end);
     this.#environment.requestMetrics.ended(api, sinceMs, response?.status ?? null);
     if (response === null) return [];
     const answer = reply(
@@ -204,7 +207,7 @@ export class Requests {
         return watchTimeout(stream, result.plan);
       }
     }
-    const response = responseOf(api, end);
+    const response = responseOf(this.#environment, api, end);
     if (response === null) return [];
     requestMetrics.answered(api, sinceMs, response.status);
     return refuse(stream, audit?.answered(api, response) ?? response);
@@ -227,9 +230,12 @@ function* handlePath(
 }
 
 /** Returns the answer to a request that has no stream; null if the client has disconnected. */
-function responseOf(api: ApiRequest, end: FlowEnd<Answer>): ApiResponse | null {
+function responseOf({ settings }: RequestEnvironment, api: ApiRequest, end: FlowEnd<Answer>): ApiResponse | null {
   if (end.type === 'cancelled' && end.reason === 'caller') return null;
-  if (end.type !== 'returned') return errorResponse(repeatable(api, failureOf(end)));
+  if (end.type !== 'returned') {
+    const failure = failureOf(end);
+    return errorResponse(hasShortcut(settings, 'repeatedReads') ? repeatable(api, failure) : failure);
+  }
   const { result } = end;
   if (result.type === 'complete') return result.response;
   const needsUpgrade = result.type === 'session' || result.type === 'upgrade';

@@ -6,9 +6,7 @@
 import type { Random } from '../../../base/random.ts';
 import type { ColumnTable } from '../../../kubernetes/kinds/columns/table.ts';
 import type { Schemas } from '../../../kubernetes/kinds/decoding/schema.ts';
-
 import type { Features } from '../../../kubernetes/kinds/features/features.ts';
-
 import type { ClockReading } from '../../../runtime/actor/input.ts';
 import type { AuditLog } from './audit/audit-log.ts';
 import type { ReadBarrier } from './cache/read-barrier.ts';
@@ -18,6 +16,7 @@ import type { ServedShapes } from './catalog/served-shapes.ts';
 import type { ApiServerSettings } from './settings.ts';
 import type { EventLease } from './storage/event-lease.ts';
 import type { ReplicaChoice } from './storage/replica-choice.ts';
+import type { RoundRobin } from './storage/round-robin.ts';
 import type { StoreContact } from './storage/store-contact.ts';
 import type { WriteHistory } from './storage/write-history.ts';
 import type { WriteQueue } from './storage/write-queue.ts';
@@ -35,6 +34,8 @@ export interface ObjectEnvironment {
   readonly cache: WatchCache;
   readonly barrier: ReadBarrier;
   readonly replicas: ReplicaChoice;
+  /** Null if requests go to the replica that `replicas` has chosen. */
+  readonly roundRobin: RoundRobin | null;
   readonly contact: StoreContact;
   readonly eventLease: EventLease;
   readonly writeTurns: WriteQueue;

@@ -45,6 +45,15 @@ export const storeProbeMs = 1_000;
  */
 export const storeSilenceMs = 3_000;
 
+/** kube-apiserver closes a connection to etcd that has been silent for this time. */
+export const keepaliveMs = 40_000;
+
+/** The time in which the store must answer a health check, as in kube-apiserver. */
+export const healthTimeoutMs = 2_000;
+
+/** kube-apiserver gives up its cache when etcd has refused its watch for this time, for lack of a leader. */
+export const leaderlessCacheMs = 30_000;
+
 /** The number of keys on one page of the initial read of the store. */
 export const syncPageKeys = 500;
 

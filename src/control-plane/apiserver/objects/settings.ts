@@ -1,4 +1,6 @@
 /** The settings of an API server. They are plain data. */
+
+import type { ShortcutSettings } from '../../../base/shortcuts.ts';
 import type { ApiServerRef } from '../../../kubernetes/protocol/apiserver.ts';
 import type { BalancerRef } from '../../../kubernetes/protocol/balancer.ts';
 import type { StoreRef } from '../../../kubernetes/protocol/store.ts';
@@ -6,9 +8,12 @@ import type { CryptoArgs, TokenKey } from '../../../runtime/ports/crypto-port.ts
 import type { ClientCertificate } from '../../../runtime/ports/extensions-port.ts';
 import type { FlagSettings } from './flag-settings.ts';
 
-export interface ApiServerSettings extends CryptoArgs {
+export interface ApiServerSettings extends CryptoArgs, ShortcutSettings {
   /** Store replicas in order of preference. The replica of the same master comes first. */
   readonly replicas: readonly StoreRef[];
+  /** The time limits for the store. Default: `storeWriteTimeoutMs` and `barrierTimeoutMs`. */
+  readonly writeTimeoutMs?: number;
+  readonly readTimeoutMs?: number;
   /** The other API servers, which remember writes of their own. */
   readonly peers?: readonly ApiServerRef[];
   /** The elections of those who do the work of the cluster; null if nobody does that work. */

@@ -1,5 +1,6 @@
 /** The arguments of a master's controllers. */
 
+import type { ShortcutSettings } from '../../../base/shortcuts.ts';
 import type { ControllerSettings } from '../../../control-plane/controllers/registry.ts';
 import type { ActorRef, Protocol } from '../../../runtime/actor/protocol.ts';
 import type { Authority, CertificateArgs } from '../../../runtime/ports/certificate-port.ts';
@@ -7,7 +8,7 @@ import type { DeathWatchProtocol } from '../../election/death-watch.ts';
 import type { ApiServerRef, Credentials, Fence } from '../apiserver.ts';
 import type { StoreRef } from '../store.ts';
 
-export interface ControllersArgs {
+export interface ControllersArgs extends ShortcutSettings {
   /** Paths of API servers. The server of the same master comes first. */
   readonly servers: readonly ApiServerRef[];
   /** Paths of store replicas. The replica of the same master comes first. */

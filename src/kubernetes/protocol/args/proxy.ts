@@ -17,6 +17,8 @@ export type ProxyInput = Input<ProxyProtocol, ProxyEvents>;
 /** `nodeName` is empty for the proxy of the machine's own programs. */
 export interface ProxyArgs extends ProxyPlace {
   readonly apiServers: readonly ApiServerRef[];
+  /** See `Route`. */
+  readonly triesOneEndpoint?: boolean;
   /**
    * The path of the balancer, for a proxy that starts its watches when an API server is available. Absent: the proxy
    * starts its watches when they are needed.

@@ -1,12 +1,13 @@
 /** The arguments of a scheduler. */
 
+import type { ShortcutSettings } from '../../../base/shortcuts.ts';
 import type { SchedulerConfiguration } from '../../../control-plane/scheduler/configuration.ts';
 import type { SchedulerLimits } from '../../../control-plane/scheduler/limits.ts';
 import type { ApiServerRef } from '../apiserver.ts';
 import type { StoreRef } from '../store.ts';
 
 /** The arguments of a scheduler. Paths are in order of preference: those of the same master come first. */
-export interface SchedulerArgs {
+export interface SchedulerArgs extends ShortcutSettings {
   readonly apiServers: readonly ApiServerRef[];
   readonly replicas: readonly StoreRef[];
   /** The key of the election in the store. */

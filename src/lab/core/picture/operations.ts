@@ -1,4 +1,6 @@
 /** Describes the requests of clients for their lanes. */
+
+import { leavesOutcomeUnknown } from '../../../kubernetes/client/retry.ts';
 import type { ApiResponse } from '../../../kubernetes/protocol/apiserver.ts';
 import type { AskOutcome } from '../../../runtime/actor/flow.ts';
 import type { Body } from '../../../runtime/actor/protocol.ts';
@@ -29,8 +31,10 @@ export function operationOf(
 function resultOf(outcome: AskOutcome<unknown>, isOfApi: boolean): readonly [string, ClientOperation['result']] {
   if (outcome.type === 'failed') return [outcome.failure.code, outcome.failure.definite ? 'failed' : 'unclear'];
   if (isOfApi) {
-    const { status } = outcome.reply as ApiResponse;
-    return [String(status), status < 400 || status === 404 ? 'done' : status === 504 ? 'unclear' : 'failed'];
+    const response = outcome.reply as ApiResponse;
+    const { status } = response;
+    if (status < 400 || status === 404) return [String(status), 'done'];
+    return [String(status), leavesOutcomeUnknown(response) ? 'unclear' : 'failed'];
   }
   const reply = outcome.reply as StoreReply;
   return reply.type === 'failed' ? [reply.error.code, reply.error.definite ? 'failed' : 'unclear'] : ['done', 'done'];

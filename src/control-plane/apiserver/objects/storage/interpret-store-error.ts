@@ -11,6 +11,7 @@ import {
   timeout,
   tooManyRequests,
 } from '../../../../kubernetes/api/status-errors.ts';
+import { storeFailure } from '../../../../kubernetes/api/store-failures.ts';
 import type { SendFailure } from '../../../../runtime/actor/failure.ts';
 import type { StoreError, StoreErrorCode } from '../../../../store/replica/store-error.ts';
 
@@ -56,4 +57,22 @@ export function interpretStoreError(error: StoreError, isRead: boolean): StoreVe
 export function interpretSendFailure(failure: SendFailure, isRead: boolean): StoreVerdict {
   if (failure.definite || isRead) return { type: 'retry', isReplicaSuspect: true };
   return { type: 'refuse', error: timeout('request did not complete within the allotted timeout') };
+}
+
+/** Returns what kube-apiserver makes of a failed write, which it never repeats. Null if that is the same as above. */
+export function interpretSingleWrite(failure: StoreError | SendFailure): StoreVerdict | null {
+  switch (failure.code) {
+    case 'timeout':
+    case 'outcomeUnknown':
+      return { type: 'refuse', error: storeFailure('lostWrite') };
+    case 'deadlineExceeded':
+      return { type: 'refuse', error: storeFailure('silentConnection') };
+    case 'peerFailed':
+      return { type: 'refuse', error: storeFailure('brokenConnection') };
+    case 'noLeader':
+    case 'noSpace':
+      return { type: 'refuse', error: storeFailure(failure.code) };
+    default:
+      return null;
+  }
 }

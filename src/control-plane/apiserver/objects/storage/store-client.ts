@@ -6,14 +6,15 @@
 import { must } from '../../../../base/assert.ts';
 import { hasBug } from '../../../../base/bugs.ts';
 import { ownBytes } from '../../../../base/bytes.ts';
+import { hasShortcut } from '../../../../base/shortcuts.ts';
 import { ask, type Flow, sleep, waitFor } from '../../../../runtime/actor/flow.ts';
 import { singleKey } from '../../../../store/mvcc/key-range.ts';
 import type { KeyValue, Revision } from '../../../../store/mvcc/key-value.ts';
 import { isReadOnly, type RangeQuery, rangeQuery, type Transaction } from '../../../../store/mvcc/transaction.ts';
 import type { StoreReply, StoreRequest } from '../../../../store/replica/store-request.ts';
 import type { ObjectEnvironment } from '../environment.ts';
-import { storeReadTimeoutMs, storeRetryMs, storeWriteTimeoutMs } from '../limits.ts';
-import { interpretSendFailure, interpretStoreError } from './interpret-store-error.ts';
+import { healthTimeoutMs, storeReadTimeoutMs, storeRetryMs, storeWriteTimeoutMs } from '../limits.ts';
+import { interpretSendFailure, interpretSingleWrite, interpretStoreError } from './interpret-store-error.ts';
 
 /** The signal that the cache has reached a higher revision, or is complete again. */
 export const cacheSignal = 'cache';
@@ -28,22 +29,27 @@ export function* askStore<Type extends StoreReply['type']>(
   environment: ObjectEnvironment,
   request: StoreRequest,
   expected: Type,
+  roundRobin = environment.roundRobin,
 ): Flow<ReplyOfType<Type>> {
+  const { contact, replicas, settings } = environment;
   const isRead = changesNothing(request);
-  const timeoutMs = isRead ? storeReadTimeoutMs : storeWriteTimeoutMs;
+  const isSingleWrite = !isRead && !hasShortcut(settings, 'repeatedWrites');
+  const timeoutMs = isRead ? storeReadTimeoutMs : (settings.writeTimeoutMs ?? storeWriteTimeoutMs);
   for (;;) {
-    const { contact, replicas } = environment;
-    const replica = replicas.current(environment.stamp.monotonicMs);
-    const outcome = yield* ask(replica, 'request', request, timeoutMs);
+    const replica = roundRobin?.next() ?? replicas.current(environment.stamp.monotonicMs);
+    const outcome = yield* roundRobin?.ask(replica, request, isRead) ?? ask(replica, 'request', request, timeoutMs);
     if (outcome.type === 'reply' && outcome.reply.type === expected) {
       contact.noteAnswer(environment.stamp.monotonicMs);
       if (outcome.reply.type === 'revision') replicas.noteLeader(replica, outcome.reply.isLeader);
       return outcome.reply as ReplyOfType<Type>;
     }
-    const verdict =
+    const failure =
       outcome.type === 'failed'
-        ? interpretSendFailure(outcome.failure, isRead)
-        : interpretStoreError(must(outcome.reply.type === 'failed' ? outcome.reply.error : null, expected), isRead);
+        ? outcome.failure
+        : must(outcome.reply.type === 'failed' ? outcome.reply.error : null, expected);
+    const verdict =
+      (isSingleWrite ? interpretSingleWrite(failure) : null) ??
+      ('message' in failure ? interpretStoreError(failure, isRead) : interpretSendFailure(failure, isRead));
     if (verdict.type === 'refuse') throw verdict.error;
     if (verdict.isReplicaSuspect) replicas.suspect(replica, environment.stamp.monotonicMs);
     yield* sleep(storeRetryMs);
@@ -106,14 +112,24 @@ export function* passBarrier(environment: ObjectEnvironment): Flow<void> {
 export function* probeReplicas(environment: ObjectEnvironment): Flow<void> {
   const { replicas } = environment;
   const { preferred } = replicas;
-  if (replicas.current(environment.stamp.monotonicMs) === preferred) {
-    yield* readRevision(environment);
-    return;
-  }
   const request: StoreRequest = { type: 'readRevision' };
-  const outcome = yield* ask(preferred, 'request', request, storeReadTimeoutMs);
-  if (outcome.type === 'reply' && outcome.reply.type === 'revision') replicas.restore();
-  else yield* readRevision(environment);
+  if (replicas.current(environment.stamp.monotonicMs) !== preferred) {
+    const outcome = yield* ask(preferred, 'request', request, storeReadTimeoutMs);
+    if (outcome.type === 'reply' && outcome.reply.type === 'revision') return replicas.restore();
+  }
+  yield* askStore(environment, request, 'revision', null);
+}
+
+/** Returns whether a majority of the store confirms a read within the time of a health check. */
+export function* isStoreHealthy(environment: ObjectEnvironment): Flow<boolean> {
+  const endMs = environment.stamp.monotonicMs + healthTimeoutMs;
+  for (let nowMs = environment.stamp.monotonicMs; nowMs < endMs; nowMs = environment.stamp.monotonicMs) {
+    const replica = environment.roundRobin?.next() ?? environment.replicas.current(nowMs);
+    const outcome = yield* ask(replica, 'request', { type: 'readRevision' }, endMs - nowMs);
+    if (outcome.type === 'reply' && outcome.reply.type === 'revision') return true;
+    yield* sleep(storeRetryMs);
+  }
+  return false;
 }
 
 function changesNothing(request: StoreRequest): boolean {

@@ -13,6 +13,8 @@ export class StoreContact {
   #answeredAtMs: MonotonicMs | null = null;
   /** The time since which no replica has served a watch; null if one does. */
   #unwatchedSinceMs: MonotonicMs | null = null;
+  /** The time since which replicas refuse the watch, because they know no leader. */
+  #refusedSinceMs: MonotonicMs | null = null;
 
   constructor(replicas: ReplicaChoice) {
     this.#replicas = replicas;
@@ -30,9 +32,19 @@ export class StoreContact {
     return isNew;
   }
 
+  noteRefused(nowMs: MonotonicMs): void {
+    this.#refusedSinceMs ??= nowMs;
+  }
+
   /** Records that a replica serves the watch of the store. */
   noteWatched(): void {
     this.#unwatchedSinceMs = null;
+    this.#refusedSinceMs = null;
+  }
+
+  /** Returns for how long replicas have refused the watch. */
+  refusedForMs(nowMs: MonotonicMs): number {
+    return nowMs - (this.#refusedSinceMs ?? nowMs);
   }
 
   /** Returns whether clients should use another API server. A single master has none, so it never loses the store. */

@@ -3,6 +3,7 @@
  * pkg/util/webhook/client.go and pkg/util/proxy/proxy.go.
  */
 
+import { hasShortcut } from '../../../../base/shortcuts.ts';
 import { quoted } from '../../../../kubernetes/api/json/json.ts';
 import type { Service } from '../../../../kubernetes/kinds/service/types.ts';
 import type {
@@ -51,5 +52,6 @@ function endpointsOfService(
   const found = endpointsOf(slicesOf(environment, namespace, name), known.name ?? '', 'tcp');
   const chosen = chooseOnce(clusterEndpoints(found, anywhere), environment.random);
   if (chosen.length === 0) return { problem: `no endpoints available for service ${quoted(name)}` };
-  return chosen.map(({ host, port: target, pod }) => ({ host, port: target, isPod: pod !== null }));
+  const tried = hasShortcut(environment.settings, 'nextEndpoint') ? chosen : chosen.slice(0, 1);
+  return tried.map(({ host, port: target, pod }) => ({ host, port: target, isPod: pod !== null }));
 }

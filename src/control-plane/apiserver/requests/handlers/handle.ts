@@ -6,6 +6,7 @@
 import { hasConfidentialValues, withoutPatchedObject } from '../../../../kubernetes/api/redaction.ts';
 import { StatusError, statusErrorOf } from '../../../../kubernetes/api/status.ts';
 import { notFound, notServed } from '../../../../kubernetes/api/status-errors.ts';
+import { isOutcomeUnknown } from '../../../../kubernetes/api/store-failures.ts';
 import { deprecationWarning, removedIn } from '../../../../kubernetes/kinds/features/lifecycle.ts';
 import { subresourceOf } from '../../../../kubernetes/kinds/registry.ts';
 import type { ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
@@ -57,7 +58,7 @@ type Handler = (environment: RequestEnvironment, call: Call) => Flow<Answer>;
 const connectVerbs = ['get', 'create', 'update', 'patch', 'delete', 'options'];
 
 /** Refusals that say nothing about the object: it is missing, has changed, or the store does not answer. */
-const passing: ReadonlySet<number> = new Set([404, 409, 503, 504]);
+const passing: ReadonlySet<number> = new Set([404, 409, 503]);
 
 const requests = 'certificates.k8s.io/certificatesigningrequests';
 
@@ -178,7 +179,8 @@ function* rememberingRefusal(environment: RequestEnvironment, call: Call, handle
   try {
     return yield* handled;
   } catch (error: unknown) {
-    if (!(error instanceof StatusError) || passing.has(error.status.code)) throw error;
+    if (!(error instanceof StatusError) || passing.has(error.status.code) || isOutcomeUnknown(error.status))
+      throw error;
     const { memory, cache, stamp } = environment;
     memory.refused(call, error, cache.revision, stamp.wallMs);
     // The errors of controllers, custom actors and workloads end up in logs, events and reports.

@@ -4,34 +4,38 @@
  */
 
 import { utf8 } from '../../../../base/bytes.ts';
+import { hasShortcut } from '../../../../base/shortcuts.ts';
 import type { Query } from '../../../../kubernetes/api/request.ts';
 import { notServed } from '../../../../kubernetes/api/status-errors.ts';
 import { hasParameter, valuesOf } from '../../../../kubernetes/http/query.ts';
 import type { ApiResponse, ApiServerReadiness } from '../../../../kubernetes/protocol/apiserver.ts';
+import type { Flow } from '../../../../runtime/actor/flow.ts';
+import { isStoreHealthy } from '../../objects/storage/store-client.ts';
 import type { RequestEnvironment } from '../environment.ts';
 
 interface Check {
   readonly name: string;
   readonly isPassed: (environment: RequestEnvironment) => boolean;
+  /** In kube-apiserver, the check sends a request to the store. */
+  readonly asksStore?: true;
 }
 
 const ping: Check = { name: 'ping', isPassed: () => true };
 const hasStore: Check['isPassed'] = ({ contact, stamp }) => !contact.isSilent(stamp.monotonicMs);
+const etcd: Check = { name: 'etcd', isPassed: hasStore, asksStore: true };
 /** These pass when the API server has started, whatever becomes of the store afterwards. */
 const startChecks: readonly Check[] = [
   { name: 'informer-sync', isPassed: ({ cache }) => cache.isSynced },
   { name: 'poststarthook/bootstrap-objects', isPassed: ({ isBootstrapped }) => isBootstrapped },
   { name: 'poststarthook/rbac/bootstrap-roles', isPassed: ({ hasRights }) => hasRights },
 ];
-/** An API server is alive if it answers. It is ready if its cache follows a store that has a majority. */
-const checksByRoot: ReadonlyMap<string, readonly Check[]> = new Map([
-  ['healthz', [ping]],
-  ['livez', [ping]],
-  [
-    'readyz',
-    [ping, { name: 'etcd', isPassed: hasStore }, { name: 'etcd-readiness', isPassed: hasStore }, ...startChecks],
-  ],
-]);
+const roots = ['healthz', 'livez', 'readyz'];
+
+/** An API server is ready if its cache follows a store that has a majority. */
+function checksOf({ settings }: RequestEnvironment, root: string): readonly Check[] {
+  if (root === 'readyz') return [ping, etcd, { ...etcd, name: 'etcd-readiness' }, ...startChecks];
+  return hasShortcut(settings, 'lenientHealth') ? [ping] : [ping, etcd];
+}
 
 export function isHealthPath(path: string): boolean {
   return /^\/(healthz|livez|readyz)(\/|$)/.test(path);
@@ -44,26 +48,24 @@ export function readinessOf(environment: RequestEnvironment): ApiServerReadiness
 }
 
 /** Answers a path for which `isHealthPath` is true. Throws StatusError NotFound for an unknown check. */
-export function healthOf(environment: RequestEnvironment, path: string, query: Query): ApiResponse {
+export function* healthOf(environment: RequestEnvironment, path: string, query: Query): Flow<ApiResponse> {
   const [, root = '', ...rest] = path.split('/');
-  const all = checksByRoot.get(root) ?? [];
+  const all = checksOf(environment, root);
   if (rest.length > 0) {
     const check = all.find(({ name }) => name === rest.join('/'));
     if (check === undefined) throw notServed();
-    return passes(environment, root, check)
+    return (yield* failedAmong(environment, root, [check])).length === 0
       ? plainText(200, 'ok')
       : plainText(500, 'internal server error: not ready\n');
   }
   const excluded = new Set(valuesOf(query, 'exclude'));
   const lines: string[] = [];
-  let isPassed = true;
+  const included = all.filter(({ name }) => !excluded.has(name));
+  const failed = yield* failedAmong(environment, root, included);
+  const isPassed = failed.length === 0;
   for (const check of all) {
     if (excluded.delete(check.name)) lines.push(`[+]${check.name} excluded: ok`);
-    else if (passes(environment, root, check)) lines.push(`[+]${check.name} ok`);
-    else {
-      lines.push(`[-]${check.name} failed: reason withheld`);
-      isPassed = false;
-    }
+    else lines.push(failed.includes(check) ? `[-]${check.name} failed: reason withheld` : `[+]${check.name} ok`);
   }
   if (excluded.size > 0) {
     const names = [...excluded].sort().map((name) => JSON.stringify(name));
@@ -75,15 +77,20 @@ export function healthOf(environment: RequestEnvironment, path: string, query: Q
 }
 
 /** Answers `/metrics/slis`. Runs all checks, because usually nobody else does so regularly. */
-export function healthMetrics(environment: RequestEnvironment): ApiResponse {
-  for (const [root, checks] of checksByRoot) for (const check of checks) passes(environment, root, check);
+export function* healthMetrics(environment: RequestEnvironment): Flow<ApiResponse> {
+  for (const root of roots) yield* failedAmong(environment, root, checksOf(environment, root));
   return plainText(200, environment.healthMetrics.page());
 }
 
-function passes(environment: RequestEnvironment, root: string, { name, isPassed }: Check): boolean {
-  const result = isPassed(environment);
-  environment.healthMetrics.note(root, name, result);
-  return result;
+/** Runs checks, and returns those that fail. They share one request to the store. */
+function* failedAmong(environment: RequestEnvironment, root: string, checks: readonly Check[]): Flow<readonly Check[]> {
+  const mustAsk = !hasShortcut(environment.settings, 'lenientHealth') && checks.some(({ asksStore }) => asksStore);
+  const hasAnswered = mustAsk && (yield* isStoreHealthy(environment));
+  const failed = checks.filter(
+    ({ asksStore, isPassed }) => !(mustAsk && asksStore ? hasAnswered : isPassed(environment)),
+  );
+  for (const check of checks) environment.healthMetrics.note(root, check.name, !failed.includes(check));
+  return failed;
 }
 
 export function plainText(status: number, text: string): ApiResponse {

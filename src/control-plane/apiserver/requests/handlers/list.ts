@@ -14,6 +14,7 @@ import { inSlices } from '../../../../runtime/actor/sliced-work.ts';
 import { type KeyRange, prefixRange } from '../../../../store/mvcc/key-range.ts';
 import type { Revision } from '../../../../store/mvcc/key-value.ts';
 import { rangeQuery } from '../../../../store/mvcc/transaction.ts';
+import { requireCache } from '../../objects/cache/abandoned-cache.ts';
 import { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import { awaitRevision, parseResourceVersion } from '../../objects/cache/revision-text.ts';
 import { candidatesOf, isUnfiltered, type Selection, selects } from '../../objects/cache/selection.ts';
@@ -78,6 +79,7 @@ export function* readPage(
     yield* awaitRevision(environment, revision);
     return yield* readAt(environment, call, selection, revision, null, options.limit);
   }
+  if (options.resourceVersion !== '') requireCache(environment);
   yield* freshen(environment, options.resourceVersion);
   yield* prepareToSelect(environment, call, selection);
   return yield* converting(environment, () =>

@@ -91,9 +91,9 @@ export class NonResourcePaths {
     const path = request.path === '/' ? '/' : trimRight(request.path, '/');
     const { verb = 'get' } = request;
     if (verb !== 'get' && verb !== 'head') yield* this.#refuseVerb(path);
-    if (isHealthPath(path)) return healthOf(this.#environment, path, request);
+    if (isHealthPath(path)) return yield* healthOf(this.#environment, path, request);
     if (path === '/metrics') return plainText(200, metricsPage(this.#environment));
-    if (path === healthMetricsPath) return healthMetrics(this.#environment);
+    if (path === healthMetricsPath) return yield* healthMetrics(this.#environment);
     const document = yield* this.#document(path, formOf(path, request.accept));
     const cacheHeaders = yield* this.#cacheHeaders(path, request.parameters['hash']);
     const headers = { ETag: document.etag, Vary: 'Accept', ...cacheHeaders };

@@ -14,6 +14,7 @@ import { watchOptions } from '../../../../kubernetes/http/options.ts';
 import { type WatchEventType, watchFrame } from '../../../../kubernetes/http/watch-frame.ts';
 import { type Flow, sleep } from '../../../../runtime/actor/flow.ts';
 import { isInternal } from '../../access/internal.ts';
+import { requireCache } from '../../objects/cache/abandoned-cache.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import { parseResourceVersion } from '../../objects/cache/revision-text.ts';
 import { candidatesOf, type Selection, selects } from '../../objects/cache/selection.ts';
@@ -29,6 +30,7 @@ import { freshen } from './get.ts';
 
 export function* handleWatch(environment: RequestEnvironment, call: Call): Flow<Answer> {
   if (isInternal(call.request)) yield* findStore(environment);
+  requireCache(environment);
   // The cluster's own informers always stream their lists.
   const options = watchOptions(call.request, isInternal(call.request) || environment.features.isEnabled('WatchList'));
   const selection = callSelection(call, options);

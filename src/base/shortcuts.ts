@@ -1,0 +1,72 @@
+/**
+ * The shortcuts by which a cluster gets over a fault sooner than Kubernetes, or hides it from clients. The profile
+ * `fast` takes all of them, and `kubernetes` none. The table in docs/profiles.md is made from this one.
+ */
+
+export const shortcutTable = {
+  earlyElection: {
+    taken: 'The followers of a killed leader notice its closed connections, and elect at once.',
+    real: 'They wait for their election timeouts.',
+  },
+  orderedElection: {
+    taken: 'Followers stand for election in a fixed order, the first one after one election timeout.',
+    real: 'Each one waits for a random time of one to two election timeouts. Votes can split.',
+  },
+  adaptiveTimeouts: {
+    taken: 'Election timeouts grow while the machine is busy.',
+    real: 'They stay as they are, so a busy machine has elections.',
+  },
+  asyncStorage: {
+    taken: 'A replica goes on while its disk syncs. The two fastest disks of three commit a write.',
+    real: 'A replica waits for each sync. A slow disk of the leader delays all writes, and its heartbeats.',
+  },
+  repeatedWrites: {
+    taken: 'A write that was lost with a leader is found out and repeated. One with an unknown outcome gets 504.',
+    real: 'It fails after 7 s with 500 `etcdserver: request timed out`, and its outcome is unknown.',
+  },
+  repeatedReads: {
+    taken: 'A read that times out gets `Retry-After`, so that client libraries repeat it.',
+    real: 'It gets a plain 504.',
+  },
+  earlyCompaction: {
+    taken: 'A full store keeps only 10 to 20 s of history, and so frees itself.',
+    real: 'It keeps 5 to 10 minutes.',
+  },
+  otherMasters: {
+    taken: 'API servers can use the replicas of other masters, and controllers and scheduler their API servers.',
+    real: 'As with kubeadm, they use those of their own master, if it has them.',
+  },
+  preferredReplica: {
+    taken: 'An API server with several replicas uses one of them, and leaves it after 2 s of silence.',
+    real: 'It uses them in turn, and leaves one out after 40 s of silence.',
+  },
+  lenientHealth: {
+    taken: '`/livez` and `/healthz` pass without the store. `/readyz` fails after 3 s without it.',
+    real: 'All three ask the store, and fail if it does not answer in 2 s.',
+  },
+  lastingCache: {
+    taken: 'An API server without a majority keeps the watches of its clients open, and serves from its cache.',
+    real: 'After 34 s without a leader, it ends all watches, and answers new ones and lists from its cache with 429.',
+  },
+  earlyTakeover: {
+    taken: 'Controllers and scheduler are elected in the store. The lease of a dead or stopping leader ends at once.',
+    real: 'They poll a Lease through the API, and wait until it expires. Only a stopping scheduler releases it.',
+  },
+  nextEndpoint: {
+    taken: 'If a pod of a Service or of a webhook refuses a connection, the next pod gets it.',
+    real: 'The client gets the refusal.',
+  },
+} as const satisfies Record<string, { readonly taken: string; readonly real: string }>;
+
+export type Shortcut = keyof typeof shortcutTable;
+
+/** Settings that say which shortcuts a part must not take. */
+export interface ShortcutSettings {
+  readonly withoutShortcuts?: readonly Shortcut[];
+}
+
+export const allShortcuts = Object.keys(shortcutTable) as readonly Shortcut[];
+
+export function hasShortcut({ withoutShortcuts }: ShortcutSettings, name: Shortcut): boolean {
+  return withoutShortcuts?.includes(name) !== true;
+}

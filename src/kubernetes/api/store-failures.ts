@@ -1,0 +1,19 @@
+/** The errors of etcd as kube-apiserver passes them on: with the code 500, and without a reason. */
+import { type Status, StatusError } from './status.ts';
+
+const ofUnknownOutcomes = {
+  lostWrite: 'etcdserver: request timed out',
+  noLeader: 'rpc error: code = DeadlineExceeded desc = context deadline exceeded',
+  brokenConnection: 'rpc error: code = Unavailable desc = error reading from server: EOF',
+  silentConnection: 'rpc error: code = Unavailable desc = keepalive ping failed to receive ACK within timeout',
+};
+const messages = { ...ofUnknownOutcomes, noSpace: 'etcdserver: mvcc: database space exceeded' };
+
+export function storeFailure(cause: keyof typeof messages): StatusError {
+  return new StatusError(500, '', messages[cause]);
+}
+
+/** Returns whether a write that got this answer may have taken effect, or may still do so. */
+export function isOutcomeUnknown({ code, message = '' }: Pick<Status, 'code' | 'message'>): boolean {
+  return code === 504 || (code === 500 && Object.values(ofUnknownOutcomes).includes(message));
+}
