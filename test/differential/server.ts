@@ -1,8 +1,7 @@
 /** An etcd and a kube-apiserver from a folder of programs: the real ones, or those of `threemaster envtest`. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, openSync, readFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { Agent, request as requestHttps } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -13,10 +12,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { parse as parseYaml } from 'yaml';
 import { removeTreeSync } from '../../src/platform/system/files.ts';
 import { freePort } from '../free-port.ts';
+import { accessFlags, adminToken } from './access.ts';
 import { isInitialEnd } from './built-in/watches.ts';
 import { namespace, noAnswer, type Request, type Response, type Tree } from './request.ts';
 
-export const adminToken = 'admin-token';
 const startTimeoutMs = 120_000;
 const requestTimeoutMs = 60_000;
 
@@ -24,17 +23,9 @@ const requestTimeoutMs = 60_000;
 const goRuntime = { GOMAXPROCS: '1', GOGC: '800' };
 
 const defaultFlags = [
-  // Only a label: without an address, the real server does not start on a machine that has only loopback.
-  '--advertise-address=192.0.2.1',
-  '--endpoint-reconciler-type=none',
   // The cache needs a newer etcd than conda-forge has for watches with initial events, and it makes reads lag.
   '--watch-cache=false',
   '--allow-privileged=true',
-  '--authorization-mode=RBAC',
-  '--bind-address=127.0.0.1',
-  '--disable-admission-plugins=ServiceAccount',
-  '--service-account-issuer=https://127.0.0.1',
-  '--service-cluster-ip-range=10.0.0.0/24',
 ];
 
 export class Server implements AsyncDisposable {
@@ -81,32 +72,26 @@ export class Server implements AsyncDisposable {
   }
 
   async #start(given: string | null, flags: readonly string[]): Promise<void> {
-    const file = (name: string): string => join(this.folder, name);
     const options = { env: this.#variables, encoding: 'utf8' } as const;
     const assets = given ?? execFileSync(process.execPath, ['dist/command.js', 'envtest'], options).trim();
-    const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-    writeFileSync(file('key'), privateKey.export({ type: 'sec1', format: 'pem' }));
-    writeFileSync(file('tokens'), `${adminToken},admin,1,system:masters\n`);
     const etcdUrl = `http://127.0.0.1:${await freePort()}`;
     const etcd = this.run(assets, 'etcd', [
       `--listen-client-urls=${etcdUrl}`,
       `--advertise-client-urls=${etcdUrl}`,
       `--listen-peer-urls=http://127.0.0.1:${await freePort()}`,
-      `--data-dir=${file('data')}`,
+      `--data-dir=${join(this.folder, 'data')}`,
       '--unsafe-no-fsync=true',
     ]);
     await this.#started('etcd', etcd, async () => (await fetch(`${etcdUrl}/health`)).ok);
     this.port = await freePort();
-    const byName = new Map([...defaultFlags, ...flags].map((flag) => [flag.split('=')[0], flag]));
+    const all = [...accessFlags(this.folder), ...defaultFlags, ...flags];
+    const byName = new Map(all.map((flag) => [flag.split('=')[0], flag]));
     if (given === null) for (const name of ['--endpoint-reconciler-type', '--watch-cache']) byName.delete(name);
     const server = this.run(assets, 'kube-apiserver', [
       ...byName.values(),
       `--etcd-servers=${etcdUrl}`,
       `--secure-port=${this.port}`,
       `--cert-dir=${this.folder}`,
-      `--token-auth-file=${file('tokens')}`,
-      `--service-account-key-file=${file('key')}`,
-      `--service-account-signing-key-file=${file('key')}`,
     ]);
     await this.#started(
       'kube-apiserver',

@@ -1,11 +1,9 @@
 /** Runs scenarios with the real kube-controller-manager and with Threemaster's controllers, and compares the states. */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
+import { writeKubeconfig } from '../access.ts';
 import { Comparison } from '../comparison.ts';
 import { isBranch, patchTypes, type Request, type Tree } from '../request.ts';
-import { adminToken } from '../server.ts';
 import { Session } from '../session.ts';
 import { podUpdates } from './kubelet.ts';
 import { withoutListed } from './listed.ts';
@@ -51,17 +49,8 @@ export interface StateDifference {
 export async function startControlPlanes(assets: string): Promise<Comparison> {
   const comparison = await Comparison.start(assets, [], { THREEMASTER_CONTROLLERS: controllers.join() });
   const { real, ours } = comparison;
-  const kubeconfig = join(real.folder, 'kubeconfig');
-  const cluster = { server: `https://127.0.0.1:${real.port}`, 'insecure-skip-tls-verify': true };
-  const config = {
-    clusters: [{ name: 'real', cluster }],
-    users: [{ name: 'admin', user: { token: adminToken } }],
-    contexts: [{ name: 'real', context: { cluster: 'real', user: 'admin' } }],
-    'current-context': 'real',
-  };
-  writeFileSync(kubeconfig, JSON.stringify(config));
   real.run(assets, 'kube-controller-manager', [
-    `--kubeconfig=${kubeconfig}`,
+    `--kubeconfig=${writeKubeconfig(real.folder, real.port)}`,
     `--controllers=${controllers.join()},root-ca-certificate-publisher-controller`,
     '--leader-elect=false',
     '--secure-port=0',
