@@ -14,7 +14,7 @@ export interface ProgramClientParts {
   readonly bridge: Bridge;
   readonly fabric: Fabric;
   readonly random: Random;
-  /** Return the paths of the servers that run at the moment, the preferred one first. */
+  /** Return the paths of the servers that accept connections, the preferred one first. */
   readonly replicas: () => readonly StoreRef[];
   readonly apiServers: () => readonly ApiServerRef[];
 }

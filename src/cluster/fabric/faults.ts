@@ -270,10 +270,7 @@ export class Faults {
     return [...this.#partition, ...this.#disturbances, ...[...this.#added].flat()];
   }
 
-  /**
-   * Returns the actors that can reach most of the others, or all actors if there is no majority side. Clients outside
-   * use the same side.
-   */
+  /** Returns the actors that can reach most of the others, or all actors if there is no majority side. */
   majorityOf<Path extends string>(paths: readonly Path[]): readonly Path[] {
     const rules = this.rules();
     if (rules.length === 0) return paths;

@@ -82,6 +82,14 @@ export class Launcher {
     return this.#actorsDown.get(path) === 'killed';
   }
 
+  /** Returns false if a connection to an actor would be refused. One that is paused or cut off still accepts it. */
+  isListening(path: string): boolean {
+    if (this.isActorKilled(path)) return false;
+    for (const { name, actors } of this.#threads.values())
+      if (actors.some((actor) => actor.path === path)) return this.#up.has(name);
+    return false;
+  }
+
   /** Returns whether the topology has actors at all these paths, whether they run or not. */
   holds(...paths: readonly string[]): boolean {
     const planned = new Set([...this.#threads.values()].flatMap(({ actors }) => actors.map(({ path }) => path)));

@@ -87,9 +87,10 @@ export class RunningCluster {
   readonly parts: ClusterParts;
   readonly reports: Reports;
   readonly faults: Faults;
+  /** The clients with which the cluster looks after itself. They avoid the masters that have a fault. */
   readonly store: StoreClient;
   readonly api: ApiClient;
-  /** The client of the user's program. It can be paused. The cluster itself uses `store` and `api`. */
+  /** The client of the user's program. It can be paused. */
   readonly program: ProgramClient;
   readonly nodes: Nodes;
   readonly refusals: Refusals;
@@ -164,10 +165,12 @@ export class RunningCluster {
     });
   }
 
+  /** Such a client knows nothing of faults. It learns from answers, timeouts and refused connections. */
   #makeClient(options: ClientOptions = {}): ProgramClient {
-    const { bridge, fabric, random } = this.parts;
-    const replicas = () => this.#replicas();
-    const apiServers = () => this.apiServers();
+    const { bridge, fabric, random, roster, launcher } = this.parts;
+    const isListening = (path: string): boolean => launcher.isListening(path);
+    const replicas = () => someOrAll(roster.members().map(storePath), isListening);
+    const apiServers = () => roster.members().map(apiServerPath).filter(isListening);
     return new ProgramClient({ bridge, fabric, random, replicas, apiServers }, options);
   }
 
@@ -271,15 +274,14 @@ export class RunningCluster {
   /** Returns the paths of the replicas that run, or of all replicas if none runs. */
   #replicas(): readonly StoreRef[] {
     const paths = this.faults.majorityOf(this.parts.roster.members().map(storePath));
-    const running = paths.filter((path) => this.faults.isRunning(path));
-    return running.length > 0 ? running : paths;
+    return someOrAll(paths, (path) => this.faults.isRunning(path));
   }
 
   /** See Cluster.apiOf. */
   apiOf(master: string, client: ProgramClient): ApiClient {
     const server = apiServerPath(master);
     this.faults.target(server);
-    return new ApiClient(client.parts, () => (this.faults.isRunning(server) ? [server] : []));
+    return new ApiClient(client.parts, () => (this.parts.launcher.isListening(server) ? [server] : []));
   }
 
   /** See Cluster.status. */
@@ -381,4 +383,9 @@ export class RunningCluster {
       },
     });
   }
+}
+
+function someOrAll<Path>(paths: readonly Path[], isPreferred: (path: Path) => boolean): readonly Path[] {
+  const preferred = paths.filter(isPreferred);
+  return preferred.length > 0 ? preferred : paths;
 }

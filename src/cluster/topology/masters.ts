@@ -128,6 +128,7 @@ function apiThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
     replicas: (hasShortcut(options.timing, 'otherMasters') ? preferring(master, roster.members()) : [master]).map(
       storePath,
     ),
+    hostname: master,
     peers: roster.members().flatMap((other) => (other === master ? [] : [apiServerPath(other)])),
     elections: {
       controllers: options.controllers.length === 0 ? null : electionKeys.controllers,

@@ -8,6 +8,7 @@ import type { Effect } from '../../runtime/actor/effect.ts';
 import type { Input } from '../../runtime/actor/input.ts';
 import { actorAt } from '../../runtime/actor/protocol.ts';
 import type { ApiServerClient } from '../client/api-client.ts';
+import { EventRecorder } from '../kinds/event/event-recorder.ts';
 import type { Fence } from '../protocol/apiserver.ts';
 import { type DeathWatchProtocol, type DeathWatchRef, deathWatches$ } from './death-watch.ts';
 import { type Candidacy, leadership$, resignedReason } from './leadership.ts';
@@ -80,9 +81,10 @@ function lockOf({ name, ttlSeconds }: Candidacy, { leaseName, client }: LedTask,
 function mirror$(
   { name: holder, ttlSeconds: leaseSeconds }: Candidacy,
   { leaseName, client }: LedTask,
-  { run$, now }: StreamContext,
+  { run$, now, random }: StreamContext,
   fence: Fence,
 ): Observable<never> {
   const leadership = { name: leaseName, holder, leaseSeconds, acquiredWallMs: now().wallMs, fence };
-  return run$(() => mirrorLeadership(leadership, client, () => now().wallMs)).pipe(ignoreElements());
+  const recorder = new EventRecorder({ component: leaseName, host: '' }, random);
+  return run$(() => mirrorLeadership(leadership, client, recorder, () => now().wallMs)).pipe(ignoreElements());
 }

@@ -33,7 +33,7 @@ function get(path: string): Request {
 
 /** Returns the paths of the objects of a resource. */
 async function initialObjects(real: Server, root: string, resource: string): Promise<readonly string[]> {
-  // The only Lease is the identity of the real server.
+  // The only Lease is the identity of the server, whose name depends on the host.
   if (resource === 'leases') return [];
   const { body } = await real.send(get(`${root}/${resource}`));
   return body.items

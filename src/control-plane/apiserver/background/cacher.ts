@@ -21,6 +21,7 @@ import { AvailabilityController } from './availability-controller.ts';
 import { bootstrap, bootstrapRights } from './bootstrap/bootstrap.ts';
 import { publishAddress } from './bootstrap/system-services.ts';
 import { CrdController } from './definitions/crd-controller.ts';
+import { IdentityLease } from './identity-lease.ts';
 
 /** The time for a complete read of the store, which may be large. After this time, the read starts again. */
 const synchronizeTimeoutMs = 60_000;
@@ -34,6 +35,7 @@ export class Cacher {
   readonly #hub: WatchHub;
   readonly #definitions: CrdController;
   readonly #extensions: AvailabilityController;
+  readonly #identity: IdentityLease | null;
   readonly #reader: StreamReader<WatchItem> = {
     item: (item) => this.#item(item),
     ended: (reason) => this.#ended(reason),
@@ -54,6 +56,9 @@ export class Cacher {
     this.#hub = hub;
     this.#definitions = new CrdController(environment, runner, hub);
     this.#extensions = new AvailabilityController(environment, runner);
+    const { hostname } = environment.settings;
+    const hasIdentity = hostname !== undefined && environment.features.isEnabled('APIServerIdentity');
+    this.#identity = hasIdentity ? new IdentityLease(environment, runner, hostname) : null;
   }
 
   /** Reads the whole store again. Ends all watches, because the changes in between are unknown. */
@@ -92,7 +97,7 @@ export class Cacher {
 
   /** Handles a timer; returns null if the timer belongs to another part. */
   timer(key: string): readonly Effect[] | null {
-    return this.#extensions.timer(key);
+    return this.#identity?.timer(key) ?? this.#extensions.timer(key);
   }
 
   /** The store's watch has ended. Watches another replica: at once if one is trusted, otherwise after a pause. */
@@ -160,13 +165,18 @@ export class Cacher {
     if (environment.hasRights || this.#isBootstrapping) return [];
     this.#isBootstrapping = true;
     const { isBootstrapped } = environment;
-    const flow = isBootstrapped ? bootstrapRights(environment) : bootstrap(environment);
+    const flow = isBootstrapped ? bootstrapRights(environment) : bootstrap(environment, this.#identity?.original());
     const { effects } = this.#runner.start(flow, requestTimeoutMs, (end) => {
       this.#isBootstrapping = false;
       if (end.type !== 'returned') return retryBootstrap(end);
       if (isBootstrapped) {
         environment.hasRights = true;
-        return [...this.#runner.signal(rightsSignal), ...this.#definitions.work(), ...this.#publishAddress()];
+        return [
+          ...this.#runner.signal(rightsSignal),
+          ...this.#definitions.work(),
+          ...this.#publishAddress(),
+          ...(this.#identity?.start() ?? []),
+        ];
       }
       environment.isBootstrapped = true;
       // Requests that wait for the initial objects run before the roles are created.

@@ -14,6 +14,8 @@ export interface ApiServerSettings extends CryptoArgs, ShortcutSettings {
   /** The time limits for the store. Default: `storeWriteTimeoutMs` and `barrierTimeoutMs`. */
   readonly writeTimeoutMs?: number;
   readonly readTimeoutMs?: number;
+  /** The name of the master, for the identity Lease. Without it, there is no such Lease. */
+  readonly hostname?: string;
   /** The other API servers, which remember writes of their own. */
   readonly peers?: readonly ApiServerRef[];
   /** The elections of those who do the work of the cluster; null if nobody does that work. */

@@ -5,6 +5,7 @@ import { gatedResources } from './served-registry.ts';
 
 /** The gates that rules ask for, besides those of fields and resources. A test compares this list with the sources. */
 const ruleGates: readonly FeatureGate[] = [
+  'APIServerIdentity',
   'ClearingNominatedNodeNameAfterBinding',
   'CrossNamespaceVolumeDataSource',
   'HPAScaleToZero',

@@ -52,13 +52,13 @@ const storageClasses = [
 ];
 
 /** Creates the missing initial objects, except for the roles. */
-export function* bootstrap(environment: RequestEnvironment): Flow<void> {
+export function* bootstrap(environment: RequestEnvironment, identityLease?: Original): Flow<void> {
   const mark = defaultsMark(environment);
   const isAlone = environment.settings.flags?.isAlone === true;
   const originals = isAlone
     ? [...systemNamespaces(), ...priorityClasses(), tokenTracking(environment.stamp.wallMs)]
     : firstObjects();
-  const revision = yield* ensure(environment, originals, mark);
+  const revision = yield* ensure(environment, originals.concat(identityLease ?? []), mark);
   if (mark.length > 0) environment.defaultsSince = revision;
   if (environment.settings.usesEtcd === true) yield* repairAllocations(environment);
   yield* ensureServices(environment);
