@@ -2,7 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import * as faults from '../src/cluster/core/faults/limits.ts';
 import { faultPlanSchema } from '../src/cluster/core/faults/schema.ts';
-import { mastersMax, nodesMax } from '../src/cluster/core/options/table.ts';
+import { mastersMax } from '../src/cluster/core/options/control-plane.ts';
+import { nodesMax } from '../src/cluster/core/options/table.ts';
 import * as api from '../src/control-plane/apiserver/objects/limits.ts';
 import { webhookAnswerBytesMax } from '../src/control-plane/apiserver/objects/webhooks/limits.ts';
 import * as images from '../src/node/images/limits.ts';

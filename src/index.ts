@@ -66,6 +66,7 @@ export type {
 export { FaultPlanError } from './cluster/core/faults/plan-error.ts';
 export { readyFaultPlans } from './cluster/core/faults/ready-plans.ts';
 export type { FaultProgress, FaultReport, InjectedFault } from './cluster/core/faults/report.ts';
+export type { MasterGroup, MasterOptions, MasterPart } from './cluster/core/options/control-plane.ts';
 export type { RecoveryOptions, RecoveryReport, SavedSnapshot } from './cluster/core/recovery-report.ts';
 export type { ClusterEvent, Leadership, LogEntry, ObservedMessage } from './cluster/events.ts';
 export type { SlownessOptions } from './cluster/fabric/faults.ts';
@@ -194,6 +195,7 @@ export type { RuntimeHandler } from './kubernetes/protocol/runtime-handlers.ts';
 export type { Credential } from './node/images/challenge.ts';
 export type { ImageContent, ImageLayer, PushedImage } from './node/images/content.ts';
 export type { NodeDescription } from './node/kubelet/node/node-object.ts';
+export type { LoadBalancerOptions } from './node/network/round-robin.ts';
 export { Cluster } from './platform/cluster/node-platform.ts';
 export { TextFileError } from './platform/io/text-file.ts';
 export type { Container, ContainerMain } from './programs/container/container.ts';

@@ -1,9 +1,9 @@
 /**
  * The balancer actor. Its address stays the same when a master dies. It checks whether each API server is ready, and
  * sends new connections to a ready one, for which they can wait a while. It resets the connections of a dead master. It
- * does not repeat requests, because clients do that.
+ * does not repeat requests, because clients do that. With health checks, it follows checked-masters.ts instead.
  */
-import { combineLatest, concat, filter, map, merge, mergeMap, of, shareReplay, switchMap } from 'rxjs';
+import { combineLatest, concat, EMPTY, filter, map, merge, mergeMap, of, shareReplay, switchMap } from 'rxjs';
 import type { BalancerArgs } from '../../src/kubernetes/protocol/args/balancer.ts';
 import type { BalancerProtocol } from '../../src/kubernetes/protocol/balancer.ts';
 import type { GatewayAddress, ListenFailure } from '../../src/kubernetes/protocol/gateway.ts';
@@ -12,6 +12,7 @@ import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { eventsOf, ofType } from '../../src/runtime/actor/inputs.ts';
 import { answers } from '../../src/runtime/actor/serving.ts';
 import type { RelayEvent } from '../../src/runtime/ports/relay-port.ts';
+import { CheckedMasters } from './checked-masters.ts';
 import { ReadyMasters } from './ready-masters.ts';
 import { relay } from './relay.ts';
 
@@ -22,7 +23,9 @@ interface BalancerEvents {
 
 export const balancerActor: Actor<BalancerArgs, BalancerProtocol, BalancerEvents> = (inputs$, context) => {
   const { args, args$ } = context;
-  const readyMasters = new ReadyMasters(args.probeMs, context);
+  const checked = args.checks && new CheckedMasters(args.checks, context);
+  const routed$ = checked?.answers$(inputs$) ?? EMPTY;
+  const readyMasters = checked ?? new ReadyMasters(args.probeMs, context);
   const relayEvents$ = eventsOf(inputs$, 'tcp');
 
   const stop$ = inputs$.pipe(ofType('stop'));
@@ -45,7 +48,7 @@ export const balancerActor: Actor<BalancerArgs, BalancerProtocol, BalancerEvents
   );
   const { host, port, also } = args;
   const listen = relay({ type: 'listen', host, port, ...(also === undefined ? {} : { also }) });
-  return concat(of(listen), merge(complaints$, answered$, joined$, chosen$, draining$, drained$));
+  return concat(of(listen), merge(complaints$, answered$, routed$, joined$, chosen$, draining$, drained$));
 };
 
 function listeningOf(event: RelayEvent): readonly (GatewayAddress | ListenFailure)[] {

@@ -12,6 +12,7 @@ import type { SimulatedCode } from '../../src/runtime/sim/simulated-roles.ts';
 import { openSimulatedWebhooks } from '../../src/runtime/sim/simulated-webhooks.ts';
 import type { Universe } from '../../src/runtime/sim/universe.ts';
 import { apiServerMachine } from '../apiserver/step-machine.ts';
+import { simulatedBalancerActor } from '../balancer/simulated-balancer.ts';
 import { controllerActor } from '../controllers/controller.ts';
 import { controllersActor } from '../controllers/controllers.ts';
 import { kubeletActor } from '../kubelet/kubelet.ts';
@@ -69,6 +70,10 @@ export function simulatedRoles(entry: string, universe: Universe, code: Simulate
       ];
     case 'master':
       return ['store', 'api', 'control'].flatMap((part) => simulatedRoles(part, universe, code));
+    case 'balancer':
+      return [defineRole({ name: 'balancer', actor: simulatedBalancerActor })];
+    case 'masters':
+      return ['master', 'balancer'].flatMap((part) => simulatedRoles(part, universe, code));
     default:
       return unreachable(entry as never);
   }

@@ -23,6 +23,7 @@ import {
   wholeNumber,
 } from '../base/argument-checks.ts';
 import { emits, callOptions as options, rejects, rejectsEach, throws } from './actor-api/checked-calls.ts';
+import { masterFields } from './core/options/control-plane.ts';
 
 const member = text('the name of a member such as "master-0"');
 const reference = text('a reference such as "deployment/web"');
@@ -105,12 +106,12 @@ export const clusterCalls = {
   pause: rejects({ name: member, options: pausing }),
   slow: rejects({ name: member, options: slowness }),
   resume: rejects({ name: member }),
-  restart: rejects({ name: member }),
+  restart: rejects({ name: member, options: options({ emulatedVersion: masterFields.emulatedVersion }) }),
   partition: rejectsEach('a group', listOf(member, 'a list of members such as ["master-0"]')),
   isolate: rejects({ name: member }),
   disturb: rejectsEach('a rule', faultRule),
   recover: rejects({ options: options(recoveryChecks) }),
-  addMaster: rejects({ options: options({ learner: trueOrFalse }) }),
+  addMaster: rejects({ options: options({ learner: trueOrFalse, ...masterFields }) }),
   promoteMaster: rejects({ name: member }),
   removeMaster: rejects({ name: member }),
   addNode: rejects({ options: options({ group: text() }) }),

@@ -37,6 +37,7 @@ import {
 import type { WhyOptions } from './api/why.ts';
 import { clusterCalls } from './cluster-calls.ts';
 import type { ClusterStatus } from './core/cluster-status.ts';
+import type { MasterOptions } from './core/options/control-plane.ts';
 import type { RecoveryOptions, RecoveryReport, SavedSnapshot } from './core/recovery-report.ts';
 import type { ClusterEvent, Leadership, LogEntry, ObservedMessage } from './events.ts';
 import type { Fabric } from './fabric/fabric.ts';
@@ -358,10 +359,12 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Starts a member, or a part of one, again. Parts that are running are killed first.
-   * @example await cluster.restart('node-1');
+   * Starts a member, or a part of one, again. Parts that are running are killed first. With `emulatedVersion`, a master
+   * returns with this release of Kubernetes.
+   * @example await cluster.restart('master-1', { emulatedVersion: '1.35' });
    */
-  restart(name: string): Promise<void> {
+  async restart(name: string, { emulatedVersion }: Pick<MasterOptions, 'emulatedVersion'> = {}): Promise<void> {
+    if (emulatedVersion !== undefined) await this.#running.masters.setVersion(name, emulatedVersion);
     return this.#faults.restart(name);
   }
 
@@ -409,8 +412,11 @@ export class Cluster implements AsyncDisposable {
    * again. With `learner`, the new replica has no vote until `promoteMaster`, so it does not count for the majority.
    * @example const { name } = await cluster.addMaster({ learner: true });
    */
-  async addMaster({ learner = false }: { readonly learner?: boolean } = {}): Promise<Member> {
-    return new Member(this.#faults, await this.#running.masters.add({ isLearner: learner }));
+  async addMaster({
+    learner = false,
+    ...master
+  }: MasterOptions & { readonly learner?: boolean } = {}): Promise<Member> {
+    return new Member(this.#faults, await this.#running.masters.add({ isLearner: learner, ...master }));
   }
 
   /**

@@ -32,7 +32,10 @@ export interface ClusterView {
   readonly universe: Universe | null;
   /** Null for a simulated cluster. */
   readonly identity: ClusterIdentity | null;
-  readonly roster: Pick<MemberList, 'members' | 'replicas' | 'beganAsLearner'>;
+  readonly roster: Pick<
+    MemberList,
+    'members' | 'replicas' | 'withPart' | 'voters' | 'has' | 'optionsOf' | 'beganAsLearner'
+  >;
   readonly faults: FaultView;
   readonly status: Pick<StatusReader, 'leader' | 'slowMasters'>;
   readonly events$: Observable<ClusterEvent>;

@@ -84,8 +84,8 @@ export class CustomActors {
     const customArgs = (): CustomArgs => ({
       modules: [url],
       args,
-      apiServers: roster.members().map(apiServerPath),
-      replicas: roster.members().map(storePath),
+      apiServers: roster.withPart('apiserver').map(apiServerPath),
+      replicas: roster.withPart('store').map(storePath),
     });
     return { name, entry: 'custom', actors: [{ path: name, role: 'custom', args: customArgs, follows: 'masters' }] };
   }

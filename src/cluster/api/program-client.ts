@@ -8,6 +8,7 @@ import type { ClientOptions } from '../fabric/client-bridge.ts';
 import { ClientBridge } from '../fabric/client-bridge.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 import { ApiClient, type ApiClientParts } from './api-client.ts';
+import { balancedAddress, balancedCalls } from './balanced-calls.ts';
 import { StoreClient } from './store-client.ts';
 
 export interface ProgramClientParts {
@@ -17,6 +18,8 @@ export interface ProgramClientParts {
   /** Return the paths of the servers that accept connections, the preferred one first. */
   readonly replicas: () => readonly StoreRef[];
   readonly apiServers: () => readonly ApiServerRef[];
+  /** A load balancer chooses among the API servers. */
+  readonly isBalanced: boolean;
 }
 
 export class ProgramClient {
@@ -27,12 +30,17 @@ export class ProgramClient {
   readonly #bridge: ClientBridge;
   readonly #fabric: Fabric;
 
-  constructor({ bridge, fabric, random, replicas, apiServers }: ProgramClientParts, options: ClientOptions) {
+  constructor(
+    { bridge, fabric, random, replicas, apiServers, isBalanced }: ProgramClientParts,
+    options: ClientOptions,
+  ) {
     this.#bridge = new ClientBridge(bridge, fabric, options);
     this.#fabric = fabric;
     this.parts = { bridge: this.#bridge, fabric, random };
     this.store = new StoreClient(this.#bridge, fabric, () => this.#bridge.usable(replicas()));
-    this.api = new ApiClient(this.parts, () => this.#bridge.usable(apiServers()));
+    this.api = isBalanced
+      ? new ApiClient({ ...this.parts, bridge: balancedCalls(this.#bridge) }, () => [balancedAddress])
+      : new ApiClient(this.parts, () => this.#bridge.usable(apiServers()));
   }
 
   /** Begins with the same servers as `former`, so that equal calls have equal effects. */

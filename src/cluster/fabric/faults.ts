@@ -362,6 +362,8 @@ export class Faults {
     if (target !== undefined) return target;
     if (this.#roster.isRetired(memberOf(name))) throw replacedError(memberOf(name));
     const members = membersOf(topology);
+    if (members.includes(memberOf(name)))
+      throw new ClusterOptionsError(`no member ${name}; there are ${this.partsOf(memberOf(name)).join(', ')}`);
     throw new ClusterOptionsError(
       `no member ${name}; there are ${members.join(', ')}, and parts such as ${members[0]}/store`,
     );

@@ -41,7 +41,7 @@ export interface Injection {
 export interface InjectorSources {
   readonly faults: Faults;
   readonly clients: FaultyClients;
-  readonly masters: Pick<Masters, 'add' | 'remove'>;
+  readonly masters: Pick<Masters, 'add' | 'remove' | 'setVersion' | 'optionsOf'>;
   /** Resolves with the members. If leaders are needed, waits up to a time limit for an election. */
   readonly membership: (needs: Needs) => Promise<Membership>;
   /** Compacts the store up to its newest revision. */
@@ -83,11 +83,7 @@ export class FaultInjector {
     switch (action.type) {
       case 'kill': {
         const targets = await this.#choose(action.targets, random);
-        const kill = (name: string) => async (): Promise<Heal> => {
-          await this.#world.held.kill(name);
-          return ({ held }) => held.endKill(name);
-        };
-        return { targets, heal: await this.#all(targets.map(kill)) };
+        return { targets, heal: await this.#all(targets.map((name) => () => this.#kill(name))) };
       }
       case 'pause': {
         const isWhole = action.targets.some((choice) => choice.type === 'name' && choice.name === wholeCluster);
@@ -151,6 +147,11 @@ export class FaultInjector {
         for (const choice of action.pods) targets.push(...(await this.#sources.deletePods(choice, random)));
         return { targets, heal: async () => {} };
       }
+      case 'upgrade': {
+        const targets = await this.#choose(action.targets, random);
+        for (const name of targets) await masters.setVersion(name, action.version);
+        return { targets, heal: await this.#all(targets.map((name) => () => this.#kill(name))) };
+      }
       case 'addMasters': {
         const targets: string[] = [];
         const join = async (): Promise<Heal> => {
@@ -163,14 +164,20 @@ export class FaultInjector {
       case 'removeMasters': {
         const targets = await this.#choose(action.targets, random);
         const leave = (name: string) => async (): Promise<Heal> => {
+          const options = masters.optionsOf(name);
           await masters.remove(name);
-          return async (world) => void (await world.masters.add());
+          return async (world) => void (await world.masters.add(options));
         };
         return { targets, heal: await this.#all(targets.map(leave)) };
       }
       default:
         throw new InvariantError(`${action.type} changes neither data nor members`);
     }
+  }
+
+  async #kill(name: string): Promise<Heal> {
+    await this.#world.held.kill(name);
+    return ({ held }) => held.endKill(name);
   }
 
   /** A client may end before it is connected again. */
@@ -204,11 +211,8 @@ export class FaultInjector {
    */
   async #disturbDisks(targets: readonly string[], fault: Omit<DiskFault, 'of'>): Promise<Heal> {
     const { faults } = this.#sources;
-    const stores = targets.flatMap((name) => {
-      const own = faults.partsOf(name).filter((path) => path === storePath(memberOf(path)));
-      if (own.length === 0) throw new NotInjectedError(`${name} has no disk: only the stores of masters have`);
-      return own;
-    });
+    const stores = targets.flatMap((name) => faults.partsOf(name).filter((path) => path === storePath(memberOf(path))));
+    if (stores.length === 0) throw new NotInjectedError(`${targets[0]} has no disk: only the stores of masters have`);
     const { slowerByMs, isFull, failure } = fault;
     const heal = await this.#disturbHosts({ disks: stores.map((of) => ({ of, slowerByMs, isFull, failure })) });
     return async (world) => {

@@ -14,14 +14,14 @@ import { type FaultMoment, type FaultPlan, faultMoments } from '../core/faults/p
 import { FaultPlanError, shown } from '../core/faults/plan-error.ts';
 import type { FaultProgress, FaultReport } from '../core/faults/report.ts';
 import type { Membership, Needs } from '../core/faults/targets.ts';
+import { hasPart, masterParts } from '../core/options/control-plane.ts';
 import type { ClusterEvent, Leadership } from '../events.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 import type { FaultyClients } from '../fabric/faults.ts';
 import { type Faults, wholeCluster, wholeProgram } from '../fabric/faults.ts';
-import type { Masters } from '../membership/masters.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import type { StatusReader } from '../reports/status.ts';
-import { FaultInjector } from './fault-injector.ts';
+import { FaultInjector, type InjectorSources } from './fault-injector.ts';
 import { FaultRun, type FaultRunSources } from './fault-run.ts';
 import type { HistoryReaders } from './history-readers.ts';
 import { deletePods, nodeLabels } from './labelled-targets.ts';
@@ -36,7 +36,7 @@ export interface FaultPlanSources {
   readonly historyReaders: HistoryReaders;
   readonly sites: () => ReadonlyMap<string, readonly string[]>;
   readonly status: StatusReader;
-  readonly masters: Pick<Masters, 'add' | 'remove'>;
+  readonly masters: InjectorSources['masters'];
   readonly members: () => readonly string[];
   readonly nodes: () => readonly string[];
   readonly events$: Observable<ClusterEvent>;
@@ -254,11 +254,14 @@ export class FaultPlans {
   }
 
   async #membership(needs: Needs): Promise<Membership> {
-    const { members, nodes, sites } = this.#sources;
+    const { masters, members, nodes, sites } = this.#sources;
     const leaders = needs.leaders ? await this.#leaders() : noLeaders;
     const labels = needs.labels ? await nodeLabels(this.#sources.api) : new Map<string, StringMap>();
     const clients = [...this.#sources.clients.keys()].filter((name) => name !== wholeProgram);
-    return { masters: members(), nodes: nodes(), clients, labels, leaders, sites: sites() };
+    const lacking = members().flatMap((name) =>
+      masterParts.filter((part) => !hasPart(masters.optionsOf(name), part)).map((part) => `${name}/${part}`),
+    );
+    return { masters: members(), lacking, nodes: nodes(), clients, labels, leaders, sites: sites() };
   }
 
   async #compact(): Promise<unknown> {

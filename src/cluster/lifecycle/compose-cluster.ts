@@ -54,8 +54,10 @@ export function composeCluster(foundation: ClusterFoundation): RunningCluster {
   const supervisor = new ThreadSupervisor(fabric, launcher, seed, (thread) =>
     cluster.onThreadCrash(thread, 'given up'),
   );
-  const listenersOf = (master: string): readonly ListenerRef[] =>
-    options.serveEtcd ? [gatewayPath(master), etcdPath(master)] : [gatewayPath(master)];
+  const listenersOf = (master: string): readonly ListenerRef[] => [
+    ...(roster.has(master, 'apiserver') ? [gatewayPath(master)] : []),
+    ...(options.serveEtcd && roster.has(master, 'store') ? [etcdPath(master)] : []),
+  ];
   const listeners = new Listeners(
     bridge,
     identity,

@@ -169,9 +169,10 @@ export class RunningCluster {
   #makeClient(options: ClientOptions = {}): ProgramClient {
     const { bridge, fabric, random, roster, launcher } = this.parts;
     const isListening = (path: string): boolean => launcher.isListening(path);
-    const replicas = () => someOrAll(roster.members().map(storePath), isListening);
-    const apiServers = () => roster.members().map(apiServerPath).filter(isListening);
-    return new ProgramClient({ bridge, fabric, random, replicas, apiServers }, options);
+    const replicas = () => someOrAll(roster.withPart('store').map(storePath), isListening);
+    const apiServers = () => roster.withPart('apiserver').map(apiServerPath).filter(isListening);
+    const isBalanced = this.parts.options.loadBalancer !== null;
+    return new ProgramClient({ bridge, fabric, random, replicas, apiServers, isBalanced }, options);
   }
 
   /**
@@ -236,7 +237,12 @@ export class RunningCluster {
     this.nodes.inherit(former.nodes);
     this.customActors.inherit(former.customActors);
     const masters = roster.record.masters.flatMap(({ name }) => Object.values(designMaster(name)).flat());
-    launcher.inherit(former.parts.launcher, [...masters, ...this.nodes.designs(), ...this.customActors.designs()]);
+    launcher.inherit(former.parts.launcher, [
+      ...launcher.topology.threads.values(),
+      ...masters,
+      ...this.nodes.designs(),
+      ...this.customActors.designs(),
+    ]);
     supervisor.inherit(former.parts.supervisor);
     this.faults.inherit(former.faults);
     this.refusals.inherit(former.refusals);
@@ -267,13 +273,14 @@ export class RunningCluster {
 
   /** Returns the paths of the API servers that run. */
   apiServers(): readonly ApiServerRef[] {
-    const paths = this.parts.roster.members().map(apiServerPath);
-    return this.faults.majorityOf(paths).filter((path) => this.faults.isRunning(path));
+    const paths = this.parts.roster.withPart('apiserver').map(apiServerPath);
+    const running = this.status.runningServers();
+    return this.faults.majorityOf(paths).filter((path) => running.includes(path));
   }
 
   /** Returns the paths of the replicas that run, or of all replicas if none runs. */
   #replicas(): readonly StoreRef[] {
-    const paths = this.faults.majorityOf(this.parts.roster.members().map(storePath));
+    const paths = this.faults.majorityOf(this.parts.roster.withPart('store').map(storePath));
     return someOrAll(paths, (path) => this.faults.isRunning(path));
   }
 

@@ -5,6 +5,7 @@
 import { Random } from '../../base/random.ts';
 import type { Inspector } from '../../runtime/host/inspector.ts';
 import type { ModulesEvent } from '../../runtime/ports/modules-port.ts';
+import { hasPart, type MasterOptions, masterParts } from '../core/options/control-plane.ts';
 import { Bridge } from '../fabric/bridge.ts';
 import type { FabricEvents } from '../fabric/fabric.ts';
 import { needed } from '../options/environment.ts';
@@ -54,6 +55,7 @@ export async function startCluster(
   }
   try {
     const roster = new MemberList(rosterOf(asked, options.masters, folder), folder.saveRoster);
+    if (folder.isExisting && options.controlPlane) await adoptControlPlane(asked.controlPlane, roster, folder);
     if (asked.cutDamagedLog && roster.replicas().length > 1) throw new ClusterOptionsError(cutDamagedLogError);
     const machine = (await backend.claim?.(roster)) ?? null;
     const random = new Random(seed, 'requests');
@@ -122,14 +124,34 @@ async function pluginsOf({ scheduler }: CheckedOptions, platform: Platform): Pro
  * different number of masters than the existing cluster has.
  */
 function rosterOf(
-  { masters, learners, machine }: CheckedOptions,
+  { controlPlane, learners, machine }: CheckedOptions,
   asked: number | undefined,
   { path, roster }: DataFolder,
 ): MemberListRecord {
-  if (roster === null) return firstMemberList(masters, firstOfMachine(machine).master, learners);
+  if (roster === null) return firstMemberList(controlPlane, firstOfMachine(machine).master, learners);
   const held = roster.masters.filter(({ phase }) => phase === 'member').length;
   if (asked === undefined || asked === held) return roster;
   throw new ClusterOptionsError(
     `${path} holds a cluster of ${held} masters, not ${asked}; leave masters out, or say ${held}`,
   );
+}
+
+/** Gives the masters of an existing cluster the versions of the option. Throws if their parts differ from it. */
+async function adoptControlPlane(
+  asked: readonly MasterOptions[],
+  roster: MemberList,
+  { path }: DataFolder,
+): Promise<void> {
+  const describe = (master: MasterOptions): string =>
+    `[${masterParts.filter((part) => hasPart(master, part)).join(', ')}${master.replicas === 'own' ? '; own replica' : ''}]`;
+  const held = roster
+    .members()
+    .map((name) => describe(roster.optionsOf(name)))
+    .join(' ');
+  if (held !== asked.map(describe).join(' '))
+    throw new ClusterOptionsError(`${path} holds other masters than controlPlane has: ${held}; leave controlPlane out`);
+  for (const [index, name] of roster.members().entries()) {
+    const version = asked[index]?.emulatedVersion;
+    if (version !== undefined) await roster.setVersion(name, version);
+  }
 }

@@ -13,11 +13,12 @@ import { membersOf } from '../../store/raft/membership.ts';
 import { joinStep, leaveStep, lossComplaint, type MemberStep, strayStep } from '../../store/replica/member-plan.ts';
 import type { StoreReply, StoreStatus } from '../../store/replica/store-request.ts';
 import { type StoreClient, StoreRequestError } from '../api/store-client.ts';
-import { mastersMax } from '../core/options/table.ts';
+import { hasPart, type MasterOptions, sizeProblem } from '../core/options/control-plane.ts';
 import type { ClusterEvent } from '../events.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 import type { Launcher } from '../fabric/launcher.ts';
-import { ClusterOptionsError } from '../options/options.ts';
+import { masterProblem, neededParts } from '../options/master-options.ts';
+import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts';
 import type { StatusReader } from '../reports/status.ts';
 import { type MasterDesign } from '../topology/masters.ts';
 import { type MemberList, type NewMaster } from '../topology/member-list.ts';
@@ -26,6 +27,7 @@ import type { ThreadDesign } from '../topology/topology.ts';
 import { MembershipError } from './membership-error.ts';
 
 export interface MastersSources {
+  readonly options: CheckedOptions;
   readonly roster: MemberList;
   readonly fabric: Fabric;
   readonly launcher: Launcher;
@@ -102,10 +104,10 @@ export class Masters {
   add(master: NewMaster = {}): Promise<string> {
     return this.inTurn(async () => {
       const { roster, emit, fabric } = this.#sources;
-      if (master.isLearner) this.#assertReplicas();
-      if (roster.replicas().length >= mastersMax) {
-        throw new MembershipError('tooMany', `a cluster has at most ${mastersMax} masters`);
-      }
+      this.#assertValid(master);
+      if (master.isLearner) this.#assertReplica(master);
+      const excess = sizeProblem([...roster.present().map((name) => roster.optionsOf(name)), master]);
+      if (excess !== null) throw new MembershipError('tooMany', excess);
       await this.#assertQuorum();
       const name = await roster.add(master);
       await this.#join(name, joinTimeoutMs);
@@ -118,15 +120,26 @@ export class Masters {
   /** Gives the replica of a learner a vote. Does nothing if the replica has one. */
   promote(name: string): Promise<void> {
     return this.inTurn(async () => {
-      this.#assertReplicas();
       const { roster, fabric } = this.#sources;
-      if (!roster.members().includes(name)) {
-        throw new ClusterOptionsError(`no master ${name}; there are ${roster.members().join(', ')}`);
-      }
+      this.#assertMember(name);
+      this.#assertReplica(roster.optionsOf(name));
       await this.#assertQuorum();
       const plan: Planner = (statuses) => joinStep(replicaIdOf(name), statuses);
       await this.#carryOut(plan, { what: name, endMs: fabric.monotonicMs() + joinTimeoutMs });
     });
+  }
+
+  /** Chooses the version that a master emulates from its next start on. */
+  setVersion(name: string, emulatedVersion: string): Promise<void> {
+    return this.inTurn(async () => {
+      this.#assertMember(name);
+      this.#assertValid({ emulatedVersion });
+      await this.#sources.roster.setVersion(name, emulatedVersion);
+    });
+  }
+
+  optionsOf(name: string): MasterOptions {
+    return this.#sources.roster.optionsOf(name);
   }
 
   /** Removes a master permanently. Does nothing if it was removed before. */
@@ -141,7 +154,8 @@ export class Masters {
       if (!isUnderWay && roster.members().length === 1) {
         throw new MembershipError('lastMaster', `${name} is the last master: a cluster has at least one`);
       }
-      if (!isUnderWay) await this.#assertDispensable(name);
+      if (!isUnderWay) this.#assertPartsRemain(name);
+      if (!isUnderWay && roster.has(name, 'store')) await this.#assertDispensable(name);
       try {
         if (roster.phaseOf(name) === 'abandoned') await this.#finishRemoval(name, leaveTimeoutMs);
         else {
@@ -189,7 +203,25 @@ export class Masters {
     return this.#sources.fabric.drive(mine);
   }
 
-  #assertReplicas(): void {
+  #assertMember(name: string): void {
+    const members = this.#sources.roster.members();
+    if (!members.includes(name)) throw new ClusterOptionsError(`no master ${name}; there are ${members.join(', ')}`);
+  }
+
+  #assertValid(master: MasterOptions): void {
+    const problem = masterProblem(master, this.#sources.options);
+    if (problem !== null) throw new ClusterOptionsError(problem);
+  }
+
+  #assertPartsRemain(name: string): void {
+    const { roster, options } = this.#sources;
+    const last = neededParts(options).find((part) => roster.withPart(part).join() === name);
+    if (last === undefined) return;
+    throw new MembershipError('lastMaster', `${name} is the last master with the part ${last}: add another one first`);
+  }
+
+  #assertReplica(master: MasterOptions): void {
+    if (!hasPart(master, 'store')) throw new ClusterOptionsError('a master without a store is no learner and no voter');
     if (this.#sources.hasReplicas) return;
     throw new ClusterOptionsError('there are no learners: the data are in an etcd, so no master has a vote');
   }
@@ -228,17 +260,18 @@ export class Masters {
     try {
       if (!launcher.holds(...pathsOf(store))) await launcher.add(store);
       await launcher.reconfigure('replicas');
-      await this.#carryOut((statuses) => nextStep(replicaIdOf(name), statuses), {
-        what: name,
-        endMs,
-        // The phase is saved before the request, because the replica may get a vote even if the request seems to fail.
-        before: ({ type }) => (type === 'memberPromote' ? roster.set(name, 'promoting') : Promise.resolve()),
-      });
+      if (roster.has(name, 'store'))
+        await this.#carryOut((statuses) => nextStep(replicaIdOf(name), statuses), {
+          what: name,
+          endMs,
+          // The phase is saved before the request, because the replica may get a vote even if the request seems to fail.
+          before: ({ type }) => (type === 'memberPromote' ? roster.set(name, 'promoting') : Promise.resolve()),
+        });
       await launcher.add(api);
       await launcher.add(control);
       for (const other of others) await launcher.add(other);
       await places.open(name);
-      await this.#untilServing(name, endMs);
+      if (roster.has(name, 'apiserver')) await this.#untilServing(name, endMs);
       await roster.set(name, 'member');
       await launcher.reconfigure('replicas', 'masters');
     } catch (error) {
@@ -310,6 +343,7 @@ export class Masters {
 
   /** Removes the replica of a master, a voter or a learner, from the members of the store. */
   async #removeReplica(name: string, endMs: number): Promise<void> {
+    if (!this.#sources.roster.has(name, 'store')) return;
     const replica = replicaIdOf(name);
     await this.#carryOut((statuses) => leaveStep(replica, statuses), {
       what: name,

@@ -40,7 +40,7 @@ export class MemberRequests {
     if (change.type === 'add')
       return (await this.#refusal(change)) ?? { replica: replicaIdOf(await masters.add(change)) };
     const { replica } = change;
-    const name = roster.members().find((master) => replicaIdOf(master) === replica);
+    const name = roster.withPart('store').find((master) => replicaIdOf(master) === replica);
     if (name === undefined) return { reason: 'unknownMember', message: `there is no member ${replica}` };
     const refusal = await this.#refusal(change, name);
     if (refusal !== null) return refusal;

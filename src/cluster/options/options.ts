@@ -6,8 +6,10 @@ import { chooseControllers, defaultControllers } from '../../control-plane/contr
 import type { NodeGroup } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import type { RuntimeHandler } from '../../kubernetes/protocol/runtime-handlers.ts';
 import { mirrorProblem, type RegistryMirrors } from '../../node/images/mirrors.ts';
+import { type LoadBalancerOptions, withUsualChecks } from '../../node/network/round-robin.ts';
 import type { RaftSettings } from '../../store/raft/timing.ts';
 import type { ReplicaSettings } from '../../store/replica/replica-options.ts';
+import { hasPart, type MasterGroup, type MasterOptions, mastersOf } from '../core/options/control-plane.ts';
 import { collect, type Row } from '../core/options/row.ts';
 import { clusterOptions } from '../core/options/table.ts';
 import type { LogEntry } from '../events.ts';
@@ -17,6 +19,7 @@ import type { OperatingSystem } from './environment.ts';
 import { needed } from './environment.ts';
 import { type CheckedEtcd, checkEtcdOptions, type EtcdOptions } from './etcd-options.ts';
 import { checkMachines, type MachineProfile } from './machines.ts';
+import { controlPlaneProblem } from './master-options.ts';
 import { checkNodeGroups, type NodeGroupOptions } from './node-group-options.ts';
 import { ClusterOptionsError, requireOption } from './options-error.ts';
 import { type CheckedScheduler, checkSchedulerOptions, type SchedulerOptions } from './scheduler-options.ts';
@@ -38,6 +41,17 @@ export interface ClusterOptions {
    * members count instead.
    */
   readonly learners?: number;
+  /**
+   * Groups of masters that differ, in the order of their numbers. It replaces `masters`. See docs/control-planes.md.
+   * Default: each master has all parts.
+   */
+  readonly controlPlane?: readonly MasterGroup[];
+  /**
+   * A load balancer like HAProxy, for `api` and for clients outside. It passes connections to the API servers in turn,
+   * and learns of failures only by its health checks. Default: connections go to the leader, and failures are known at
+   * once.
+   */
+  readonly loadBalancer?: LoadBalancerOptions;
   /** The number of worker nodes, 0 to 5,000. Default: 1. */
   readonly nodes?: number;
   /**
@@ -221,6 +235,9 @@ type WithDefaults = {
 
 /** What is computed from options, or has another form than the option. */
 interface Derived {
+  /** One entry for each master of a new cluster. */
+  readonly controlPlane: readonly MasterOptions[];
+  readonly loadBalancer: Required<LoadBalancerOptions> | null;
   readonly threadsPerMaster: number;
   readonly nodesPerThread: number;
   /** How many containers of a node can start at the same time. */
@@ -256,17 +273,23 @@ type StoreOptions = Partial<ReplicaSettings> & {
 export function checkOptions(options: ClusterOptions, os: OperatingSystem | null): CheckedOptions {
   const given = checkAgainstTable(options);
   const { simulated, ...all } = { ...defaults, ...given } as WithDefaults;
-  const { masters, nodes, scheduler, registry, cni, etcd } = all;
-  requireOption('learners', wholeNumber(0, masters - 1), all.learners);
+  const { nodes, scheduler, registry, cni, etcd } = all;
+  const controlPlane = mastersOf(given);
+  const masters = controlPlane.length;
+  if ((given.masters ?? masters) !== masters)
+    refuse(`masters is ${given.masters}, but controlPlane has ${masters}: leave out masters`);
   if (all.dataDirectory !== null) refuse(dataDirectoryProblem(all.dataDirectory, needed(os, 'dataDirectory')));
   refuse(checkMachines(all.machines));
   refuse(mirrorProblem(all.registryMirrors)?.replace(/^/, 'registryMirrors: ') ?? null);
   for (const { runtime = 'simulated' } of [all, ...all.machines])
     refuse(runtimeProblem(runtime, simulated !== null, os));
   const processors = os?.processors() ?? 1;
-  return {
+  const checked: CheckedOptions = {
     ...all,
-    threadsPerMaster: masterThreadsOf(given, processors),
+    masters,
+    controlPlane,
+    loadBalancer: all.loadBalancer && withUsualChecks(all.loadBalancer),
+    threadsPerMaster: masterThreadsOf({ ...given, masters }, processors),
     nodesPerThread: all.nodesPerThread ?? usualNodesPerThread(nodes, given, processors),
     startsAtOnce: startsAtOnceFor(nodes, processors),
     timing: refuse(withRaftSettings(refuse(timingOf(all.profile, all.timing)), given)),
@@ -282,6 +305,10 @@ export function checkOptions(options: ClusterOptions, os: OperatingSystem | null
     etcd: etcd && refuse(checkEtcdOptions(etcd, needed(os, 'etcd').pem)),
     simulatedSeed: simulated?.seed ?? null,
   };
+  refuse(controlPlaneProblem(checked));
+  const stores = controlPlane.filter((master) => hasPart(master, 'store'));
+  requireOption('learners', wholeNumber(0, stores.length - 1), all.learners);
+  return checked;
 }
 
 /** Returns the options that are settings of the API servers. */

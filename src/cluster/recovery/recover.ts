@@ -76,8 +76,9 @@ async function findSurvivors(cluster: RunningCluster): Promise<readonly string[]
 async function endOldCluster(cluster: RunningCluster, candidates: readonly string[]): Promise<RecoveryPlan> {
   const { faults, parts } = cluster;
   const { roster, launcher, designMaster, identity } = parts;
-  const living = livingMasters(cluster);
-  const old = roster.replicas().filter((name) => launcher.holds(storePath(name)));
+  const storeless = roster.members().filter((name) => !roster.has(name, 'store'));
+  const living = [...livingMasters(cluster), ...storeless.filter((name) => faults.downParts(name).length === 0)];
+  const old = [...roster.replicas().filter((name) => launcher.holds(storePath(name))), ...storeless];
   let planned: readonly ThreadDesign[] = [];
   // A majority that came back now would acknowledge writes that the new cluster lacks.
   roster.setRetiring(old);

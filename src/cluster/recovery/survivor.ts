@@ -75,7 +75,7 @@ export function planRecovery(
     facts: {
       master: masterName(roster.record.next),
       survivor,
-      replaced: roster.replicas(),
+      replaced: roster.present(),
       keptRevision,
       revision: state.revision + revisionBump,
       oldFiles: hasDataDirectory ? files.folder(survivor) : null,

@@ -28,8 +28,12 @@ import type { Bridge } from '../fabric/bridge.ts';
 import { withinTime } from '../fabric/deadline.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 import type { Faults } from '../fabric/faults.ts';
+import type { CheckedOptions } from '../options/options.ts';
+import { usesOwnReplica } from '../topology/masters.ts';
+import type { MemberList } from '../topology/member-list.ts';
 import { apiServerPath, electionKeys, replicaIdOf, storePath } from '../topology/names.ts';
 import type { ThreadDesign, Topology } from '../topology/topology.ts';
+import { balancerDelayMs, unusedByBalancer } from './balancer.ts';
 import { reportDivergence } from './divergence.ts';
 import { machinesOf, machineTrouble } from './machines.ts';
 
@@ -39,6 +43,7 @@ export interface StoreMemberStatus extends StoreStatus {
 }
 
 export interface StatusSources {
+  readonly options: CheckedOptions;
   readonly fabric: Fabric;
   readonly bridge: Bridge;
   readonly store: StoreClient;
@@ -49,6 +54,7 @@ export interface StatusSources {
   readonly takeoverMs: number;
   /** The name of the cluster. */
   readonly name: string;
+  readonly roster: MemberList;
   readonly masters: () => readonly string[];
   /** Masters whose replicas run or should run, including masters that are joining or leaving. */
   readonly replicas: () => readonly string[];
@@ -140,22 +146,22 @@ export class StatusReader {
    * `stores` are the states of the replicas that answer.
    */
   async survivors(stores: readonly StoreMemberStatus[]): Promise<{ names: string[]; areMajority: boolean }> {
-    const { replicas, masters, faults } = this.#sources;
+    const { replicas, roster, faults } = this.#sources;
     const names: string[] = [];
     for (const name of replicas()) {
       if (!faults.isStopped(storePath(name)) && !(await faults.hasEnded(storePath(name)))) names.push(name);
     }
-    const membership = furthestAmong(stores)?.membership ?? membershipOf(masters().map(replicaIdOf));
+    const membership = furthestAmong(stores)?.membership ?? membershipOf(roster.withPart('store').map(replicaIdOf));
     return { names, areMajority: areMajority(names.map(replicaIdOf), membership) };
   }
 
   /** Resolves with what the user can do if no majority of the masters runs. */
   async #majorityNotes(stores: readonly StoreMemberStatus[]): Promise<string[]> {
-    const { etcd, masters, name } = this.#sources;
+    const { etcd, roster, name } = this.#sources;
     if (etcd !== null || leaderAmong(stores) !== undefined) return [];
     const { names, areMajority: areEnough } = await this.survivors(stores);
     if (areEnough) return [];
-    const lost = masters().filter((master) => !names.includes(master));
+    const lost = roster.withPart('store').filter((master) => !names.includes(master));
     const furthest = furthestAmong(stores);
     const kept = furthest === undefined ? '' : ` ${furthest.name} has the data up to revision ${furthest.revision}.`;
     return [
@@ -207,12 +213,20 @@ export class StatusReader {
    */
   async patienceMs(): Promise<number> {
     const bytes = (await this.leading())?.bytes ?? 0;
-    return Math.round((bytes / 1e6) * readyTimeoutMsPerMegabyte);
+    return Math.round((bytes / 1e6) * readyTimeoutMsPerMegabyte) + balancerDelayMs(this.#sources.options);
   }
 
   /** Resolves with the first reason why the cluster is not ready, or null if it is. */
   async missing(): Promise<string | null> {
     return this.#missingOf(this.#look({ needsStore: true }));
+  }
+
+  /** Returns the API servers that run, without those whose only replica does not. */
+  runningServers(): readonly ApiServerRef[] {
+    const { roster, faults } = this.#sources;
+    const hasReplica = (name: string) => !usesOwnReplica(this.#sources, name) || faults.isRunning(storePath(name));
+    const paths = roster.withPart('apiserver').filter(hasReplica).map(apiServerPath);
+    return paths.filter((path) => faults.isRunning(path));
   }
 
   /** Resolves with whether the API server of a master is ready. */
@@ -306,7 +320,7 @@ export class StatusReader {
   }
 
   #look({ needsStore = false } = {}): Observation {
-    const { store, api, masters, faults } = this.#sources;
+    const { store, api } = this.#sources;
     const holderOf = async (key: string): Promise<string | null> => {
       const held = await store.get(key, { timeoutMs: answerTimeoutMs }).catch(() => undefined);
       return held === undefined ? null : textOf(held);
@@ -314,9 +328,7 @@ export class StatusReader {
     return {
       stores: once(() => this.storeStatuses()),
       servers: once(async () => {
-        const running = masters()
-          .map(apiServerPath)
-          .filter((path) => faults.isRunning(path));
+        const running = this.runningServers();
         const ready = await Promise.all(
           running.map(async (path) => ((await this.#isReady(path, needsStore)) ? [path] : [])),
         );
@@ -351,6 +363,8 @@ export class StatusReader {
       const trouble = this.#masterTrouble(master, stores, servers);
       if (trouble !== null) return trouble;
     }
+    const unused = await unusedByBalancer(this.#sources, servers);
+    if (unused !== undefined) return `the load balancer does not use ${unused} yet`;
     const roles = new Set([...topology().threads.values()].flatMap(({ actors }) => actors.map(({ role }) => role)));
     for (const [role, holder] of Object.entries(await look.holders()))
       if (holder === null && roles.has(role)) return `no master leads the ${role}`;
@@ -370,10 +384,10 @@ export class StatusReader {
 
   /** Returns why a master does not serve, or null if it does. Parts that were stopped on purpose do not count. */
   #masterTrouble(master: string, stores: readonly StoreMemberStatus[], servers: ReadonlySet<string>): string | null {
-    const { faults } = this.#sources;
+    const { faults, roster } = this.#sources;
     const server = apiServerPath(master);
-    if (faults.isRunning(server) && !servers.has(server)) return `${server} is not ready`;
-    if (!faults.isRunning(storePath(master))) return null;
+    if (this.runningServers().includes(server) && !servers.has(server)) return `${server} is not ready`;
+    if (!roster.has(master, 'store') || !faults.isRunning(storePath(master))) return null;
     const leader = leaderAmong(stores);
     const replica = stores.find(({ name }) => name === master);
     if (replica === undefined && this.#sources.etcd !== null) return 'the etcd does not answer';

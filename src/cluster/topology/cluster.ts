@@ -10,7 +10,7 @@ import { linksBetween, type ThreadDesign, type Topology, threadsOf } from './top
 export function designCluster(blueprint: BlueprintOptions): Topology {
   const { roster } = blueprint;
   const members = new Set(roster.members());
-  const masters = roster.replicas().map((name) => ({ name, design: designMaster(blueprint, name) }));
+  const masters = roster.present().map((name) => ({ name, design: designMaster(blueprint, name) }));
   const serving = masters.filter(({ name }) => members.has(name));
   const threads = threadsOf(
     sharing(

@@ -4,7 +4,7 @@
  */
 import { ingressAddress, nameServerAddress } from '../../base/service-network.ts';
 import { hasShortcut } from '../../base/shortcuts.ts';
-import type { BalancerArgs } from '../../kubernetes/protocol/args/balancer.ts';
+import type { BalancerArgs, SimulatedBalancerArgs } from '../../kubernetes/protocol/args/balancer.ts';
 import type { DnsArgs } from '../../kubernetes/protocol/args/dns.ts';
 import type { IngressArgs, ProxyArgs, TunnelArgs } from '../../kubernetes/protocol/args/proxy.ts';
 import type { RegistryArgs } from '../../kubernetes/protocol/args/registry.ts';
@@ -32,7 +32,7 @@ const balancerProbeMs = 250;
 export function proxyArgs(blueprint: BlueprintOptions, place: Omit<ProxyPlace, 'hasAddresses'>): ProxyArgs {
   return {
     ...place,
-    apiServers: blueprint.roster.members().map(apiServerPath),
+    apiServers: blueprint.roster.withPart('apiserver').map(apiServerPath),
     triesOneEndpoint: !hasShortcut(blueprint.options.timing, 'nextEndpoint'),
     hasAddresses: networksOfCluster(blueprint).hasAddresses,
     ...placeAmongMachines(blueprint),
@@ -53,14 +53,17 @@ export function tunnelCredentials({ options, identity }: BlueprintOptions): Pick
 /** Returns the thread that gives programs of this machine access to the API, to Services and to names. */
 export function balancerThread(blueprint: BlueprintOptions): ThreadDesign[] {
   const { identity, roster, options } = blueprint;
-  if (identity === null) return [];
+  if (identity === null) return simulatedBalancer(blueprint);
   const networks = networksOfCluster(blueprint);
   const args = (): BalancerArgs => ({
     host: options.apiServer.host ?? listenHost,
     port: identity.ports[balancerPath] ?? 0,
     ...(options.bind === null ? {} : { also: options.bind }),
-    masters: roster.members().map((name) => ({ name, gateway: gatewayPath(name), apiServer: apiServerPath(name) })),
+    masters: roster
+      .withPart('apiserver')
+      .map((name) => ({ name, gateway: gatewayPath(name), apiServer: apiServerPath(name) })),
     probeMs: balancerProbeMs,
+    ...(options.loadBalancer === null ? {} : { checks: options.loadBalancer }),
   });
   const machineArgs = (): ProxyArgs => ({
     ...proxyArgs(blueprint, { nodeName: '', nodeAddress: listenHost, zone: '' }),
@@ -69,14 +72,14 @@ export function balancerThread(blueprint: BlueprintOptions): ThreadDesign[] {
     ...tunnelCredentials(blueprint),
   });
   const ingressArgs = (): IngressArgs => ({
-    apiServers: roster.members().map(apiServerPath),
+    apiServers: roster.withPart('apiserver').map(apiServerPath),
     balancer: balancerPath,
     address: networks.hasAddresses ? ingressAddress(networks.services) : listenHost,
     certificate: identity.certificates.server,
     key: identity.certificates.serverKey,
   });
   const dnsArgs = (): DnsArgs => ({
-    apiServers: roster.members().map(apiServerPath),
+    apiServers: roster.withPart('apiserver').map(apiServerPath),
     balancer: balancerPath,
     ...nameServerPlace(networks, identity),
   });
@@ -96,6 +99,16 @@ export function balancerThread(blueprint: BlueprintOptions): ThreadDesign[] {
       ],
     },
   ];
+}
+
+function simulatedBalancer({ options: { loadBalancer: checks }, roster }: BlueprintOptions): ThreadDesign[] {
+  if (checks === null) return [];
+  const args = (): SimulatedBalancerArgs => ({
+    masters: roster.withPart('apiserver').map((name) => ({ name, apiServer: apiServerPath(name) })),
+    checks,
+  });
+  const actor = { path: balancerPath, role: 'balancer', args, follows: 'masters' } as const;
+  return [{ name: balancerPath, entry: 'balancer', actors: [actor] }];
 }
 
 /** Returns the actor by which other machines reach the pods of this one. */

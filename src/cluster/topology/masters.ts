@@ -1,6 +1,7 @@
 /** The threads and actors of a master, and the arguments of each actor. */
 
 import { hasShortcut } from '../../base/shortcuts.ts';
+import type { FlagSettings } from '../../control-plane/apiserver/objects/flag-settings.ts';
 import type { ApiServerSettings } from '../../control-plane/apiserver/objects/settings.ts';
 import type { ControllersArgs } from '../../kubernetes/protocol/args/controllers.ts';
 import type { EtcdArgs } from '../../kubernetes/protocol/args/etcd.ts';
@@ -12,6 +13,7 @@ import { simulatedTokenKey } from '../../runtime/sim/simulated-crypto.ts';
 import { membershipOf } from '../../store/raft/membership.ts';
 import type { Membership } from '../../store/raft/message.ts';
 import type { StartIntent } from '../../store/replica/replica-start.ts';
+import type { MasterPart } from '../core/options/control-plane.ts';
 import type { CheckedEtcd } from '../options/etcd-options.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import { type BlueprintOptions, dataPath, networksOfCluster } from './blueprint.ts';
@@ -44,10 +46,12 @@ export interface MasterDesign {
 }
 
 export function designMaster(blueprint: BlueprintOptions, master: string): MasterDesign {
-  const store = storeThread(blueprint, master);
-  const api = apiThread(blueprint, master);
+  const ifChosen = (part: MasterPart, design: ThreadDesign): ThreadDesign =>
+    blueprint.roster.has(master, part) ? design : { ...design, actors: [] };
+  const store = ifChosen('store', storeThread(blueprint, master));
+  const api = ifChosen('apiserver', apiThread(blueprint, master));
   const control = controlThread(blueprint, master);
-  const others = etcdThread(blueprint, master);
+  const others = etcdThread(blueprint, master).map((design) => ifChosen('store', design));
   const { threadsPerMaster, etcd } = blueprint.options;
   if (threadsPerMaster === 3) return { store, api, control, others };
   const parts = threadsPerMaster === 2 ? [store, api] : [store, api, control];
@@ -115,7 +119,7 @@ function intentOf({ options, roster, isExisting }: BlueprintOptions, master: str
 
 /** Returns the first members of a new cluster. */
 export function foundersOf(options: Pick<CheckedOptions, 'learners'>, roster: MemberList): Membership {
-  const replicas = roster.members().map(replicaIdOf);
+  const replicas = roster.withPart('store').map(replicaIdOf);
   const voters = replicas.length - options.learners;
   return membershipOf(replicas.slice(0, voters), replicas.slice(voters));
 }
@@ -123,13 +127,11 @@ export function foundersOf(options: Pick<CheckedOptions, 'learners'>, roster: Me
 function apiThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
   const { options, roster, identity } = blueprint;
   const { evictionSeconds, withoutShortcuts, writeTimeoutMs, readTimeoutMs } = options.timing;
-  const { tokenKey, acceptedKeys, tokens, flags } = options.apiServer;
+  const { tokenKey, acceptedKeys, tokens } = options.apiServer;
   const apiServerArgs = (): ApiServerSettings => ({
-    replicas: (hasShortcut(options.timing, 'otherMasters') ? preferring(master, roster.members()) : [master]).map(
-      storePath,
-    ),
+    replicas: (usesOwnReplica(blueprint, master) ? [master] : preferredBy(master, 'store', roster)).map(storePath),
     hostname: master,
-    peers: roster.members().flatMap((other) => (other === master ? [] : [apiServerPath(other)])),
+    peers: roster.withPart('apiserver').flatMap((other) => (other === master ? [] : [apiServerPath(other)])),
     elections: {
       controllers: options.controllers.length === 0 ? null : electionKeys.controllers,
       scheduler: options.scheduler === null ? null : electionKeys.scheduler,
@@ -150,7 +152,7 @@ function apiThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
     tolerationSeconds: evictionSeconds,
     tokenKey: tokenKey ?? identity?.tokenKey ?? simulatedTokenKey,
     ...(acceptedKeys.length === 0 ? {} : { acceptedKeys }),
-    ...(Object.keys(flags).length === 0 ? {} : { flags }),
+    flags: flagsOf(blueprint, master),
     rootCertificate: rootCertificateOf(blueprint),
     ...(identity === null ? {} : { frontProxy: identity.frontProxy }),
     serviceNetwork: networksOfCluster(blueprint).services,
@@ -179,6 +181,20 @@ function apiThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
   return { name: `${master}/api`, entry: 'api', actors: [apiServer, gateway] };
 }
 
+/** Returns whether the API server of a master depends on the replica beside it. */
+export function usesOwnReplica(
+  { options, roster }: Pick<BlueprintOptions, 'options' | 'roster'>,
+  master: string,
+): boolean {
+  const { replicas = hasShortcut(options.timing, 'otherMasters') ? 'all' : 'own' } = roster.optionsOf(master);
+  return replicas === 'own' && roster.has(master, 'store');
+}
+
+function flagsOf({ options: { apiServer }, roster }: BlueprintOptions, master: string): FlagSettings {
+  const { emulatedVersion } = roster.optionsOf(master);
+  return emulatedVersion === undefined ? apiServer.flags : { ...apiServer.flags, emulatedVersion };
+}
+
 /** Returns whether the masters run neither controllers nor a scheduler. */
 function isServerOnly({ scheduler, controllers }: CheckedOptions): boolean {
   return scheduler === null && controllers.length === 0;
@@ -205,11 +221,12 @@ function controlThread(blueprint: BlueprintOptions, master: string): ThreadDesig
   const { options, roster, identity } = blueprint;
   const { pods: podNetwork, services: serviceNetwork } = networksOfCluster(blueprint);
   const { timing } = options;
-  const ordered = <Path>(path: (name: string) => Path): Path[] => preferring(master, roster.members()).map(path);
-  const apiServers = () => (hasShortcut(timing, 'otherMasters') ? ordered(apiServerPath) : [apiServerPath(master)]);
+  const usesOwnServer = !hasShortcut(timing, 'otherMasters') && roster.has(master, 'apiserver');
+  const apiServers = () => (usesOwnServer ? [master] : preferredBy(master, 'apiserver', roster)).map(apiServerPath);
+  const replicas = () => preferredBy(master, 'store', roster).map(storePath);
   const controllersArgs = (): ControllersArgs => ({
     servers: apiServers(),
-    replicas: ordered(storePath),
+    replicas: replicas(),
     candidate: master,
     withoutShortcuts: timing.withoutShortcuts,
     roleLeaseSeconds: timing.roleLeaseSeconds,
@@ -236,12 +253,12 @@ function controlThread(blueprint: BlueprintOptions, master: string): ThreadDesig
       serviceNetwork,
       autoscaler: timing.autoscaler,
       rootCertificate: rootCertificateOf(blueprint),
-      features: options.apiServer.flags,
+      features: flagsOf(blueprint, master),
     },
   });
   const schedulerArgs = (): SchedulerArgs => ({
     apiServers: apiServers(),
-    replicas: ordered(storePath),
+    replicas: replicas(),
     electionKey: electionKeys.scheduler,
     candidate: master,
     withoutShortcuts: timing.withoutShortcuts,
@@ -250,7 +267,9 @@ function controlThread(blueprint: BlueprintOptions, master: string): ThreadDesig
   });
   const controllers = { path: controllersPath(master), role: 'controllers', args: controllersArgs } as const;
   const scheduler = { path: schedulerPath(master), role: 'scheduler', args: schedulerArgs } as const;
-  const actors = options.scheduler === null ? [controllers] : [controllers, scheduler];
+  const actors = (options.scheduler === null ? [controllers] : [controllers, scheduler]).filter(({ role }) =>
+    roster.has(master, role),
+  );
   return {
     name: `${master}/control`,
     entry: 'control',
@@ -272,7 +291,7 @@ function etcdThread({ options, roster, identity, clusterId }: BlueprintOptions, 
     certificate: certificates.server,
     key: certificates.serverKey,
     authority: certificates.authority,
-    members: roster.members().map((name) => {
+    members: roster.withPart('store').map((name) => {
       const port = ports[etcdPath(name)];
       const clientUrls = port === undefined ? [] : [`https://${listenHost}:${port}`];
       return { id: replicaIdOf(name), name, clientUrls, peerUrls: roster.peerUrls(name) };
@@ -282,7 +301,10 @@ function etcdThread({ options, roster, identity, clusterId }: BlueprintOptions, 
   return [{ name: etcdPath(master), entry: 'etcd', actors: [actor] }];
 }
 
-/** Returns the masters in order of preference, with `master` first. */
-function preferring(master: string, masters: readonly string[]): string[] {
-  return [master, ...masters.filter((other) => other !== master)];
+/** Returns the masters that have a part, with `master` first. Masters without that part begin with different ones. */
+function preferredBy(master: string, part: MasterPart, roster: MemberList): string[] {
+  const all = roster.withPart(part);
+  if (roster.has(master, part)) return [master, ...all.filter((other) => other !== master)];
+  const first = (replicaIdOf(master) - 1) % all.length;
+  return [...all.slice(first), ...all.slice(0, first)];
 }

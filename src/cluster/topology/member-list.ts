@@ -7,6 +7,7 @@
  *      \___________\_____________________/________^
  */
 import { BehaviorSubject, type Observable } from 'rxjs';
+import { hasPart, type MasterOptions, type MasterPart, mastersOf } from '../core/options/control-plane.ts';
 
 /**
  * `joining`: the replica may be a learner, and has never had a vote. `promoting`: the replica may have a vote.
@@ -15,7 +16,7 @@ import { BehaviorSubject, type Observable } from 'rxjs';
  */
 export type MasterPhase = 'joining' | 'promoting' | 'member' | 'leaving' | 'abandoned';
 
-interface RosterEntry {
+interface RosterEntry extends MasterOptions {
   readonly name: string;
   readonly phase: MasterPhase;
   /** The master began without a vote. Only the store knows whether it has got one since. */
@@ -24,7 +25,7 @@ interface RosterEntry {
   readonly peerUrls?: readonly string[];
 }
 
-export interface NewMaster {
+export interface NewMaster extends MasterOptions {
   readonly isLearner?: boolean;
   readonly peerUrls?: readonly string[];
 }
@@ -43,18 +44,21 @@ export function masterName(index: number): string {
 }
 
 /**
- * Returns the roster of a new cluster. `first` is the number of its first master. The last masters are the learners.
+ * Returns the roster of a new cluster. `first` is the number of its first master. The last masters with a store are
+ * the learners.
  */
-export function firstMemberList(masters: number, first = 0, learners = 0): MemberListRecord {
-  const entries = Array.from(
-    { length: masters },
-    (_, index): RosterEntry => ({
+export function firstMemberList(masters: number | readonly MasterOptions[], first = 0, learners = 0): MemberListRecord {
+  const all = typeof masters === 'number' ? mastersOf({ masters }) : masters;
+  const stores = all.flatMap((master, index) => (hasPart(master, 'store') ? [index] : []));
+  const entries = all.map(
+    (master, index): RosterEntry => ({
       name: masterName(first + index),
       phase: 'member',
-      ...(index < masters - learners ? {} : { isLearner: true }),
+      ...(stores.includes(index, stores.length - learners) ? { isLearner: true } : {}),
+      ...givenOptions(master),
     }),
   );
-  return { masters: entries, next: first + masters };
+  return { masters: entries, next: first + all.length };
 }
 
 export class MemberList {
@@ -92,9 +96,33 @@ export class MemberList {
     return this.in('member');
   }
 
+  /** Returns the masters that serve, are joining or are leaving. */
+  present(): string[] {
+    return this.in('joining', 'promoting', 'member', 'leaving');
+  }
+
   /** Returns the masters whose replicas run, or should run. */
   replicas(): string[] {
-    return this.in('joining', 'promoting', 'member', 'leaving');
+    return this.present().filter((name) => this.has(name, 'store'));
+  }
+
+  /** Returns the masters that serve and have a part. */
+  withPart(part: MasterPart): string[] {
+    return this.members().filter((name) => this.has(name, part));
+  }
+
+  /** Returns the masters that serve and certainly have a vote. */
+  voters(): string[] {
+    return this.withPart('store').filter((name) => !this.beganAsLearner(name));
+  }
+
+  has(name: string, part: MasterPart): boolean {
+    return hasPart(this.optionsOf(name), part);
+  }
+
+  /** A master that is not listed yet has the defaults. */
+  optionsOf(name: string): MasterOptions {
+    return givenOptions(this.record.masters.find((entry) => entry.name === name) ?? {});
   }
 
   in(...phases: readonly MasterPhase[]): string[] {
@@ -120,13 +148,17 @@ export class MemberList {
     return this.record.masters.find((entry) => entry.name === name)?.peerUrls ?? [];
   }
 
-  async setPeerUrls(name: string, peerUrls: readonly string[]): Promise<void> {
-    const masters = this.record.masters.map((entry) => (entry.name === name ? { ...entry, peerUrls } : entry));
-    await this.#change({ ...this.record, masters });
+  setPeerUrls(name: string, peerUrls: readonly string[]): Promise<void> {
+    return this.#update(name, { peerUrls });
+  }
+
+  setVersion(name: string, emulatedVersion: string): Promise<void> {
+    return this.#update(name, { emulatedVersion });
   }
 
   /** Adds a master in the phase `joining` and returns its name. */
-  async add({ isLearner = false, peerUrls }: NewMaster = {}): Promise<string> {
+  async add(master: NewMaster = {}): Promise<string> {
+    const { isLearner = false, peerUrls } = master;
     const { masters, next } = this.record;
     const name = masterName(next);
     const entry: RosterEntry = {
@@ -134,6 +166,7 @@ export class MemberList {
       phase: 'joining',
       ...(isLearner ? { isLearner } : {}),
       ...(peerUrls && { peerUrls }),
+      ...givenOptions(master),
     };
     await this.#change({ ...this.record, masters: [...masters, entry], next: next + 1 });
     return name;
@@ -154,17 +187,24 @@ export class MemberList {
   }
 
   async set(name: string, phase: MasterPhase): Promise<void> {
-    if (this.phaseOf(name) === phase) return;
-    const masters = this.record.masters.map((entry) => (entry.name === name ? { ...entry, phase } : entry));
-    await this.#change({ ...this.record, masters });
+    if (this.phaseOf(name) !== phase) await this.#update(name, { phase });
   }
 
   async remove(name: string): Promise<void> {
     await this.#change({ ...this.record, masters: this.record.masters.filter((entry) => entry.name !== name) });
   }
 
+  #update(name: string, fields: Partial<RosterEntry>): Promise<void> {
+    const masters = this.record.masters.map((entry) => (entry.name === name ? { ...entry, ...fields } : entry));
+    return this.#change({ ...this.record, masters });
+  }
+
   async #change(record: MemberListRecord): Promise<void> {
     await this.#keep(record);
     this.#record$.next(record);
   }
+}
+
+function givenOptions({ parts, replicas, emulatedVersion }: MasterOptions): MasterOptions {
+  return { ...(parts && { parts }), ...(replicas && { replicas }), ...(emulatedVersion && { emulatedVersion }) };
 }

@@ -54,7 +54,7 @@ export function designNode(blueprint: BlueprintOptions, index: number, group = '
   const zone = ('zone' in description ? description.zone : undefined) ?? description.labels?.[zoneLabel] ?? '';
   const kubeletArgs = (): KubeletArgs => ({
     node: { ...description, ...machineLabels(options, description.labels), capacity, name, address },
-    apiServers: roster.members().map(apiServerPath),
+    apiServers: roster.withPart('apiserver').map(apiServerPath),
     runtime: runtimeOf(name),
     resolver: { cluster: [nameServerAddress(networks.services)], machine: machineResolver ?? nobody },
     limits: options.profile === 'fast' ? fastKubeletLimits : kubeletLimits,

@@ -11,9 +11,18 @@ interface BalancerAddress {
 
 export interface BalancerProtocol extends Protocol {
   readonly tells: object;
-  /** Is answered when the balancer listens and at least one master is ready, or when the balancer cannot listen. */
-  readonly asks: { readonly address: { readonly request: null; readonly reply: BalancerAddress | ListenFailure } };
+  readonly asks: {
+    /** Is answered when the balancer listens and at least one master is ready, or when the balancer cannot listen. */
+    readonly address: { readonly request: null; readonly reply: BalancerAddress | ListenFailure };
+    /** With health checks: the master for a connection that needs no socket. Null if all are down. */
+    readonly route: { readonly request: null; readonly reply: { readonly master: string | null } };
+    /** With health checks: the masters that are up. */
+    readonly backends: { readonly request: null; readonly reply: readonly string[] };
+  };
   readonly streams: object;
 }
+
+/** The messages of the log entries about health checks. Their field `master` has the name. */
+export const backendMessages = { up: 'an API server is up', down: 'an API server is down' } as const;
 
 export type BalancerRef = ActorRef<BalancerProtocol>;

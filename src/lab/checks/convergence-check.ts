@@ -4,6 +4,7 @@ import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { buildRequest } from '../../cluster/api/build-request.ts';
 import { StoreRequestError } from '../../cluster/api/store-client.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { neededParts } from '../../cluster/options/master-options.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { type KubeObject, uidOf } from '../../kubernetes/api/object-meta.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
@@ -117,11 +118,15 @@ export class ConvergenceCheck {
     this.#tested.add('leases').add('caches');
     const live = [...core.nodes.keys()].filter((node) => core.nodes.get(node) === 'live');
     const found = await Promise.all([
-      ...core.masters.map((master) => this.#masterDebts(master, stored)),
+      ...this.#withPart(core, 'apiserver').map((master) => this.#masterDebts(master, stored)),
       ...(isJudged && state.facts.components.has('kubelet') ? live : []).map((node) => this.#nodeDebts(node, state)),
       this.#storeDebts(core, keyValues, revision),
     ]);
     return [...found.flat(), ...this.#informerDebts(new Set([...core.masters, ...live]))];
+  }
+
+  #withPart({ masters }: Core, part: 'store' | 'apiserver'): readonly string[] {
+    return masters.filter((master) => this.#cluster.inspection.roster.has(master, part));
   }
 
   #stateOf(stored: readonly KeyValue[], { nodes }: Core): ClusterState {
@@ -187,11 +192,11 @@ export class ConvergenceCheck {
   }
 
   /** Each replica commits a write that changes nothing, passes on a renewal, and has the same keys and leases. */
-  async #storeDebts({ masters }: Core, keyValues: readonly KeyValue[], revision: Revision): Promise<readonly Debt[]> {
+  async #storeDebts(core: Core, keyValues: readonly KeyValue[], revision: Revision): Promise<readonly Debt[]> {
     const { store } = this.#cluster;
     const hasReplicas = this.#cluster.inspection.options.etcd === null;
     const digests = new Set<string>();
-    const asked = masters.map(async (master) => {
+    const asked = this.#withPart(core, 'store').map(async (master) => {
       const options = { replica: storePath(master), timeoutMs: answerWithinMs };
       const read = await attempt(async () => {
         const nothing = { type: 'deleteRange', range: singleKey('\0no such key'), previous: false } as const;
@@ -242,7 +247,9 @@ function coreOf(cluster: Cluster): Core {
   const nodes = cluster.nodes();
   return findCore({
     masters,
-    voters: masters.filter((master) => !roster.beganAsLearner(master)),
+    voters: roster.voters(),
+    apiServers: roster.withPart('apiserver'),
+    needed: neededParts(options).map((part) => roster.withPart(part)),
     // With an etcd, any master is enough.
     possibleVoters: options.etcd === null ? roster.replicas() : [],
     nodes,

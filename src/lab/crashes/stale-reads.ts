@@ -41,7 +41,7 @@ export class StaleReads {
     this.#cluster = cluster;
     const options = { range: prefixRange(registryPrefix), startRevision: 0 as Revision };
     const body = { type: 'watch', request: { options, progressMs: 0 } } as const;
-    const [master = ''] = cluster.masters();
+    const [master = ''] = cluster.inspection.roster.withPart('store');
     // `cluster.store` is not used here: with a subscription to it, time would pass while the program is idle.
     this.#watching = cluster.inspection.actors.stream(storePath(master), body).subscribe({
       next: (item) => this.#note(item),

@@ -91,7 +91,7 @@ class Feed {
   }
 
   #watch(): Observable<WatchItem> {
-    const masters = this.#cluster.masters();
+    const masters = this.#cluster.inspection.roster.withPart('store');
     this.#turn += 1;
     const replica = storePath(masters[this.#turn % masters.length] ?? '');
     const options = { range: this.#range, startRevision: (this.through + 1) as Revision, previous: true };

@@ -39,7 +39,7 @@ export class Reader {
   }
 
   anyServer(): ApiClient {
-    return this.#workload.apiOf(this.#random.pick(this.#workload.cluster.masters()));
+    return this.#workload.apiOf(this.#random.pick(this.#workload.cluster.inspection.roster.withPart('apiserver')));
   }
 
   /** Resolves with the objects of all pages. `between` runs before each further page. */

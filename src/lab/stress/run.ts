@@ -253,8 +253,7 @@ export class StressRun {
 
   #isOutageForced(): boolean {
     const { faults, roster, options } = this.#cluster.inspection;
-    const voters = roster.members().filter((master) => !roster.beganAsLearner(master));
-    return isOutageForced(faults, roster.members(), options.etcd === null ? voters : null);
+    return isOutageForced(faults, roster.withPart('apiserver'), options.etcd === null ? roster.voters() : null);
   }
 
   /**

@@ -195,9 +195,9 @@ export abstract class Workload {
     return this.#random[client] as Random;
   }
 
-  /** Returns a master for any whole number, each in turn. */
-  masterAt(turn: number): string {
-    const masters = this.cluster.masters();
+  /** Returns a master with this part for any whole number, each in turn. */
+  masterAt(turn: number, part: 'store' | 'apiserver' = 'apiserver'): string {
+    const masters = this.cluster.inspection.roster.withPart(part);
     return masters[turn % masters.length] ?? '';
   }
 

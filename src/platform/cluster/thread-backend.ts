@@ -87,7 +87,7 @@ async function serve(cluster: RunningCluster, folder: DataFolder): Promise<void>
   const others = options.registry === null ? [] : [registryPath];
   await listeners.openAll(roster.members(), others, await cluster.status.patienceMs());
   const endpoints = (): string[] =>
-    roster.members().map((name) => `https://${listenHost}:${identity.ports[etcdPath(name)]}`);
+    roster.withPart('store').map((name) => `https://${listenHost}:${identity.ports[etcdPath(name)]}`);
   const etcd = options.serveEtcd ? await openEtcdAccess(folder.path, identity, endpoints) : null;
   cluster.access = { ...(await openAccess(options, folder.path, identity, cluster.api)), etcd };
 }

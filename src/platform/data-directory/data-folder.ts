@@ -24,6 +24,7 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { chmod, mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { must } from '../../base/assert.ts';
+import { hasPart } from '../../cluster/core/options/control-plane.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import {
   type DataFolder,
@@ -216,7 +217,7 @@ async function mustLock(path: string): Promise<{ release(): Promise<void> }> {
  * their lengths: their logs were copied one after another, and together might have forgotten an acknowledged write.
  */
 async function acceptCopy(path: string, { masters }: MemberListRecord): Promise<void> {
-  const [only, ...others] = masters.map(({ name }) => name);
+  const [only, ...others] = masters.filter((master) => hasPart(master, 'store')).map(({ name }) => name);
   if (only === undefined || others.length > 0) return;
   for (const file of [join(path, only, segmentLengthsFile), watermarkPath(path, only)]) await rm(file, { force: true });
 }

@@ -6,6 +6,7 @@
 import { cp, mkdir, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { WallMs } from '../../base/brand.ts';
+import { hasPart } from '../../cluster/core/options/control-plane.ts';
 import type { CheckedOptions } from '../../cluster/options/options.ts';
 import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
 import { chooseFormerQuota } from '../../cluster/recovery/quota-choice.ts';
@@ -31,7 +32,8 @@ export async function checkLogs(
       `cluster.json in ${path} is an older copy: it does not know ${unlisted.join(', ')}. ${remedy}`,
     );
   }
-  const masters = roster.masters.map(({ name }) => name);
+  const stores = roster.masters.filter((master) => hasPart(master, 'store'));
+  const masters = stores.map(({ name }) => name);
   const areMarked = (await Promise.all(masters.map((name) => hasOwnWatermark(path, name)))).every(Boolean);
   const mustRead = formerQuotaBytes === undefined || !areMarked;
   const logs = [...(await readLogs(replicaFilesIn(path), clusterId, mustRead ? masters : [])).logs.values()];
@@ -44,7 +46,7 @@ export async function checkLogs(
   }
   const { bytes, note, isDoubtful } = chooseFormerQuota(formerQuotaBytes, options.store, logs);
   // Otherwise the start fails, and a recovery makes the choice.
-  const voters = roster.masters.filter(({ phase, isLearner }) => phase === 'member' && isLearner !== true);
+  const voters = stores.filter(({ phase, isLearner }) => phase === 'member' && isLearner !== true);
   const isFinal = formerQuotaBytes === undefined && (logs.length * 2 > voters.length || options.cutDamagedLog);
   if (note === null || !isFinal) return { formerQuotaBytes: bytes, isFinal, notes: [] };
   const message = isDoubtful ? `${note} ${await keepCopy(path, masters)}` : note;

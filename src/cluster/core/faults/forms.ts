@@ -13,6 +13,7 @@ import {
   trueOrFalse,
 } from '../../../base/argument-checks.ts';
 import { parseDurationMs } from '../../../base/duration.ts';
+import { emulatedVersions } from '../../../kubernetes/kinds/features/features.ts';
 import { stepTimesMax } from './limits.ts';
 import { faultMoments } from './plan.ts';
 import { type PodChoice, podsPattern, readPodChoice } from './pod-targets.ts';
@@ -130,6 +131,13 @@ export function count(max: number): Form<number> {
 export const flag: Form<boolean> = form(trueOrFalse, { type: 'boolean' });
 const text: Form<string> = form(textMatching(/./s, 'a text'), { type: 'string', minLength: 1 });
 export const history = wordForm('the word history', ['history']);
+/** In YAML, a version without quotes is a number. */
+const versions: readonly unknown[] = [...emulatedVersions, ...emulatedVersions.map(Number)];
+export const version: Form<string> = form(
+  accepting(`one of ${emulatedVersions.join(', ')}`, (value) => versions.includes(value)),
+  { enum: versions },
+  (value: string | number) => Number(value).toFixed(2),
+);
 const happening = wordForm(`one of ${faultMoments.join(', ')}`, faultMoments);
 
 export const pods: Form<readonly PodChoice[]> = choicesForm(

@@ -4,7 +4,8 @@
  */
 
 import { Random } from '../../../base/random.ts';
-import { mastersMax } from '../options/table.ts';
+import { emulatedVersions } from '../../../kubernetes/kinds/features/features.ts';
+import { mastersMax } from '../options/control-plane.ts';
 import type { LinkFault, PlannedAction, Targets } from './actions.ts';
 import * as forms from './forms.ts';
 import type { FaultAction } from './plan.ts';
@@ -12,7 +13,10 @@ import type { FaultAction } from './plan.ts';
 type KeysOf<Union> = Union extends unknown ? keyof Union : never;
 
 /** The field that names the fault. */
-export type FaultName = Exclude<KeysOf<FaultAction>, 'for' | 'by' | 'run' | 'of' | 'chance' | 'rate' | 'to' | 'oneWay'>;
+export type FaultName = Exclude<
+  KeysOf<FaultAction>,
+  'for' | 'by' | 'run' | 'of' | 'chance' | 'rate' | 'to' | 'oneWay' | 'version'
+>;
 
 export type Fields = Readonly<Record<string, forms.Form<unknown>>>;
 
@@ -205,6 +209,15 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (pods) => ({ type: 'deletePods', pods }),
     weights: { node: 3 },
     draw: () => ({ deletePods: 'random pod' }),
+  }),
+  upgrade: kind({
+    help: 'stops masters, and starts them with another emulated version at the end',
+    subject: forms.target,
+    needs: { ...lasts, version: forms.version },
+    action: (targets, { version }) => ({ type: 'upgrade', targets, version }),
+    // A test relies on the APIs of its version. So a search upgrades only the clusters whose versions it has drawn.
+    weights: {},
+    draw: (upgrade, duration, random) => ({ upgrade, version: random.pick(emulatedVersions), for: duration }),
   }),
   addMasters: kind({
     help: 'adds masters, and with a duration removes them at the end',

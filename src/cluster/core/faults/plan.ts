@@ -122,6 +122,8 @@ export type FaultAction =
   | { readonly compact: 'history' }
   /** Deletes pods at once, like `kubectl delete --force`. Their controllers replace them. */
   | { readonly deletePods: FaultPods }
+  /** Stops masters, and starts them with this emulated version, such as `1.35`, at the end. */
+  | ({ readonly upgrade: FaultTarget; readonly version: string } & Lasting)
   /** Adds this number of masters. With `for`, they are removed at the end. */
   | ({ readonly addMasters: number } & Partial<Lasting>)
   /** Removes masters permanently. With `for`, the same number of new masters is added at the end. */

@@ -36,6 +36,8 @@ export interface Needs {
 export interface Membership {
   readonly masters: readonly string[];
   readonly nodes: readonly string[];
+  /** The parts that masters were built without, such as `master-0/apiserver`. */
+  readonly lacking?: readonly string[];
   /** The clients in the program that can be paused by themselves. */
   readonly clients: readonly string[];
   /** The labels of each node. Empty if no choice depends on them. */
@@ -138,17 +140,21 @@ function chooseOne(
     const leader = membership.leaders[choice.of];
     return leader === null ? [] : [withPart(leader)];
   }
-  const group = groupOf(choice.of, choice.labels, membership).map(withPart);
+  const group = groupOf(choice.of, choice.labels, membership)
+    .map(withPart)
+    .filter((name) => !membership.lacking?.includes(name));
   const free = group.filter((name) => !taken.includes(name));
   return takeShare(free, choice.share, group.length, random);
 }
 
 function groupOf(group: Group, selector: LabelSelector | null, membership: Membership): readonly string[] {
-  const { masters, nodes, clients, labels, leaders } = membership;
+  const { masters, nodes, clients, labels, leaders, lacking = [] } = membership;
   if (selector !== null) return nodes.filter((name) => matchesLabels(selector, labels.get(name) ?? {}));
   if (group === 'client') return clients;
   if (group === 'node') return nodes;
-  return group === 'master' ? masters : masters.filter((name) => name !== leaders.store);
+  return group === 'master'
+    ? masters
+    : masters.filter((name) => name !== leaders.store && !lacking.includes(`${name}/store`));
 }
 
 /** Chooses some of `free`: a share of a group that has `size` members. */

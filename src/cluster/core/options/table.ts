@@ -16,9 +16,11 @@ import {
   recordOf,
   secret,
   text,
+  textMatching,
   wholeNumber,
 } from '../../../base/argument-checks.ts';
 import { bugNames } from '../../../base/bugs.ts';
+import { masterGroups, mastersMax } from './control-plane.ts';
 import { readPublishRequest } from './publish-request.ts';
 import type { Rows } from './row.ts';
 import {
@@ -34,8 +36,6 @@ import {
   type ValueType,
 } from './value-types.ts';
 
-/** More than 7 masters make each write slower and the cluster no safer. */
-export const mastersMax = 7;
 export const nodesMax = 5_000;
 
 const seed = wholeNumber(0, Number.MAX_SAFE_INTEGER);
@@ -67,6 +67,24 @@ export const clusterOptions = {
     default: 0,
     help: 'the number of masters without a vote. They serve requests, and writes do not wait for them',
     excludes: ownStore,
+  },
+  controlPlane: {
+    check: masterGroups,
+    help: 'groups of masters with chosen `parts`, `replicas` and `emulatedVersion`, such as an external etcd or an arbiter',
+    page: 'control-planes.md',
+  },
+  loadBalancer: {
+    check: options({
+      healthPath: textMatching(
+        /^\/(healthz|livez|readyz)(\/ping|\?[\w=&/-]+)?$/,
+        '/readyz, /livez or /healthz, also with /ping or ?exclude=etcd',
+      ),
+      intervalMs: wholeNumber(10, 60_000),
+      failures: wholeNumber(1, 100),
+      successes: wholeNumber(1, 100),
+    }),
+    help: 'a load balancer like HAProxy before the API servers: `healthPath`, `intervalMs`, `failures` and `successes`',
+    page: 'control-planes.md#the-load-balancer',
   },
   nodes: {
     ...count(0, nodesMax),

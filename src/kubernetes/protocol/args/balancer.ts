@@ -1,5 +1,6 @@
 /** The arguments of the balancer. */
 
+import type { LoadBalancerOptions } from '../../../node/network/round-robin.ts';
 import type { ActorRef } from '../../../runtime/actor/protocol.ts';
 import type { ApiServerRef } from '../apiserver.ts';
 import type { GatewayProtocol } from '../gateway.ts';
@@ -18,4 +19,12 @@ export interface BalancerArgs {
   readonly masters: readonly Master[];
   /** The interval of the readiness checks. */
   readonly probeMs: number;
+  /** With these, the balancer works like HAProxy. */
+  readonly checks?: Required<LoadBalancerOptions>;
+}
+
+/** A simulated balancer has no sockets, and its masters have no gateways. */
+export interface SimulatedBalancerArgs {
+  readonly masters: readonly Omit<Master, 'gateway'>[];
+  readonly checks: Required<LoadBalancerOptions>;
 }

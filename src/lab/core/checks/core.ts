@@ -6,6 +6,10 @@ export interface Troubles {
   /** The masters that certainly have a vote, and those that may have one. */
   readonly voters: readonly string[];
   readonly possibleVoters: readonly string[];
+  /** The masters with an API server. Default: all. */
+  readonly apiServers?: readonly string[];
+  /** For each part that the cluster needs, the masters that have it. */
+  readonly needed?: readonly (readonly string[])[];
   readonly nodes: readonly string[];
   readonly rules: readonly FaultRule[];
   /** Whether a part of the member is stopped, or has a fault of its disk, clock or processor. */
@@ -27,6 +31,7 @@ export interface Core {
 
 export function findCore(troubles: Troubles): Core {
   const { masters, voters, possibleVoters, nodes, rules, isImpaired, partsOf, isStopped } = troubles;
+  const { apiServers = masters, needed = [] } = troubles;
   // A link with any rule counts as cut.
   const strict = rules.map((rule) => ({ ...rule, drop: 1 }));
   const isLinked = (one: string, other: string): boolean =>
@@ -46,10 +51,11 @@ export function findCore(troubles: Troubles): Core {
     possibleVoters.filter((other) => isLinked(master, other)).length >
     voters.filter((other) => !isLinked(master, other)).length;
   const leaders = masters.filter(mayLead);
-  const core = able.filter((master) => leaders.every((leader) => isLinked(master, leader)));
+  const served = able.filter((master) => leaders.every((leader) => isLinked(master, leader)));
+  const core = needed.every((owners) => owners.some((master) => served.includes(master))) ? served : [];
   const healthOf = (node: string): NodeHealth => {
     const kubelet = `${node}/kubelet`;
-    if (isStopped(kubelet) || masters.every((master) => isCut(rules, kubelet, `${master}/apiserver`))) return 'dead';
+    if (isStopped(kubelet) || apiServers.every((master) => isCut(rules, kubelet, `${master}/apiserver`))) return 'dead';
     return !isImpaired(node) && [...able, 'main'].every((other) => isLinked(node, other)) ? 'live' : 'unsure';
   };
   const healths = new Map(nodes.map((node) => [node, healthOf(node)]));

@@ -15,12 +15,11 @@ export class Handovers extends Workload {
   }
 
   operate(_client: number, random: Random): Promise<Attempt<boolean>> {
-    return this.measure(() => handOver(this.cluster, random.pick(this.cluster.masters())));
+    return this.measure(() => handOver(this.cluster, random.pick(this.cluster.inspection.roster.withPart('store'))));
   }
 
   override judge(): Promise<void> {
-    const { roster } = this.cluster.inspection;
-    const voters = roster.members().filter((master) => !roster.beganAsLearner(master));
+    const voters = this.cluster.inspection.roster.voters();
     const faultOf = async (): Promise<string | null> => {
       while (voters[0] !== undefined && (await handOver(this.cluster, voters[0]))) voters.shift();
       return voters.length === 0 ? null : `${voters[0]} does not become the leader`;

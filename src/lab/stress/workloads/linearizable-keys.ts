@@ -44,7 +44,7 @@ abstract class LinearizableKeys extends Workload {
   /** Chooses the next call. `value` is unique. */
   protected abstract draw(key: SharedKey, value: string, random: Random): KeyCall;
 
-  protected abstract run(call: KeyCall, master: string, random: Random): Promise<KeyAnswer>;
+  protected abstract run(call: KeyCall, turn: number, random: Random): Promise<KeyAnswer>;
 
   async operate(client: number, random: Random): Promise<Attempt<KeyAnswer>> {
     const index = Math.floor(client / clientsPerKey);
@@ -53,7 +53,7 @@ abstract class LinearizableKeys extends Workload {
     const call = this.draw(key, `${key.operations}-${random.uint32().toString(36)}`, random);
     key.operations += 1;
     key.underWay += 1;
-    const run = (): Promise<KeyAnswer> => this.run(call, this.masterAt(turn), random);
+    const run = (): Promise<KeyAnswer> => this.run(call, turn, random);
     const outcome = await this.measure(() => this.histories.record(`${this.name}-${client}`, call, run));
     key.underWay -= 1;
     if (outcome.type === 'done' && call.value !== undefined) key.latest = call.value;
@@ -79,9 +79,9 @@ export class Registers extends LinearizableKeys {
     return draw < 0.8 ? { op: 'put', key, value } : { op: 'cas', key, value, expected: latest };
   }
 
-  protected run({ op, key, value = '', expected = null }: KeyCall, master: string): Promise<KeyAnswer> {
+  protected run({ op, key, value = '', expected = null }: KeyCall, turn: number): Promise<KeyAnswer> {
     const { store } = this.cluster;
-    const options = { replica: storePath(master), timeoutMs };
+    const options = { replica: storePath(this.masterAt(turn, 'store')), timeoutMs };
     if (op === 'put') return store.put(key, value, options);
     if (op !== 'cas') return op === 'get' ? store.get(key, options) : store.delete(key, options);
     const compare: Compare =
@@ -98,8 +98,8 @@ export class Objects extends LinearizableKeys {
     return random.chance(0.4) ? { op: 'put', key, value } : { op: 'get', key };
   }
 
-  protected async run({ op, key, value }: KeyCall, master: string, random: Random): Promise<KeyAnswer> {
-    const api = this.apiOf(master);
+  protected async run({ op, key, value }: KeyCall, turn: number, random: Random): Promise<KeyAnswer> {
+    const api = this.apiOf(this.masterAt(turn));
     const name = key.replace('/', '-');
     const reference = `configmap/${name}`;
     if (op === 'put') {

@@ -61,7 +61,7 @@ export class Masters extends Workload {
     const { voters, learners } = leader.membership;
     const isMember = (name: string): boolean =>
       voters.includes(replicaIdOf(name)) || (learners.includes(replicaIdOf(name)) && roster.beganAsLearner(name));
-    const masters = cluster.masters();
+    const masters = roster.withPart('store');
     if (masters.every(isMember) && voters.length + learners.length === masters.length) return null;
     return `the store has the voters [${voters}] and the learners [${learners}] for ${masters.join(', ')}`;
   }

@@ -21,7 +21,7 @@ export class Ranges extends Workload {
 
   operate(_client: number, random: Random): Promise<Attempt<void>> {
     const { cluster } = this;
-    const replica = storePath(random.pick(cluster.masters()));
+    const replica = storePath(random.pick(cluster.inspection.roster.withPart('store')));
     const revision = random.pick([0, Math.max(1, this.#revision - random.integer(0, revisionsBack))]) as Revision;
     const range = random.pick([prefixRange('stress-'), prefixRange(registryPrefix)]);
     const query = rangeQuery(range, { revision, limit: random.integer(1, 8), keysOnly: random.chance(0.2) });

@@ -30,7 +30,7 @@ export class Replicas extends Workload {
   /** Compares the replicas that answer. Resolves with the reason why one of them did not, or null. */
   async #compare(revision: Revision): Promise<string | null> {
     const mastersByDigest = new Map<string, string>();
-    const doubts = this.cluster.masters().map(async (master) => {
+    const doubts = this.cluster.inspection.roster.withPart('store').map(async (master) => {
       const options = { replica: storePath(master), timeoutMs: followMs };
       const answer = await attempt(() => this.cluster.store.request({ type: 'hash', revision }, 'hash', options));
       if (answer.type === 'done') mastersByDigest.set(answer.value.digest, master);

@@ -64,7 +64,9 @@ export class Watcher {
       if (cause instanceof StoreRequestError && cause.code === 'compacted') next = null;
     };
     const watch = (revision: number): Observable<Event> =>
-      cluster.store.watch(prefix, revision, { replica: storePath(this.#random.pick(cluster.masters())) });
+      cluster.store.watch(prefix, revision, {
+        replica: storePath(this.#random.pick(cluster.inspection.roster.withPart('store'))),
+      });
     return defer(begin).pipe(switchMap(watch), tap({ next: take, error }), retry(this.#soon), repeat(this.#soon));
   }
 

@@ -1,0 +1,25 @@
+/** Sends requests and watches to the API server that the load balancer chooses, as if each had a new connection. */
+import { defer, switchMap } from 'rxjs';
+import { type ActorRef, actorAt, type Protocol } from '../../runtime/actor/protocol.ts';
+import type { ActorCalls } from '../fabric/client-bridge.ts';
+import { apiServerPath, balancerPath } from '../topology/names.ts';
+
+/** The address of all API servers. No actor has it, so a request that the balancer does not pass on is refused. */
+export const balancedAddress = apiServerPath(balancerPath);
+
+const connectTimeoutMs = 5_000;
+
+export function balancedCalls(calls: ActorCalls): ActorCalls {
+  const connect = async <P extends Protocol>(to: ActorRef<P>): Promise<ActorRef<P>> => {
+    const outcome = await calls.ask(balancerPath, { type: 'route', request: null }, connectTimeoutMs);
+    const master = outcome.type === 'reply' ? outcome.reply.master : null;
+    return master === null ? to : actorAt(apiServerPath(master));
+  };
+  return {
+    get isClosed() {
+      return calls.isClosed;
+    },
+    ask: async (to, body, timeoutMs) => calls.ask(await connect(to), body, timeoutMs),
+    stream: (to, body) => defer(() => connect(to)).pipe(switchMap((server) => calls.stream(server, body))),
+  };
+}

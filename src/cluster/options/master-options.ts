@@ -1,0 +1,42 @@
+/** Checks that the options of masters fit each other, and the rest of the cluster. */
+import { checkFeatureSettings } from '../../kubernetes/kinds/features/check-settings.ts';
+import { hasPart, type MasterOptions, type MasterPart, sizeProblem } from '../core/options/control-plane.ts';
+import type { CheckedOptions } from './options.ts';
+
+/** Returns what is wrong with one master, or null. */
+export function masterProblem(master: MasterOptions, options: CheckedOptions): string | null {
+  const { apiServer, etcd } = options;
+  const { parts, replicas, emulatedVersion } = master;
+  if (etcd !== null && (parts !== undefined || replicas !== undefined))
+    return 'with an etcd, the masters have no store of their own: leave out parts and replicas';
+  if (!neededParts(options).some((part) => hasPart(master, part)))
+    return `a master has only ${parts?.join(' and ')}, which this cluster does not run`;
+  if (replicas === 'own' && !(hasPart(master, 'store') && hasPart(master, 'apiserver')))
+    return `replicas 'own' needs the parts store and apiserver, but the master has ${parts?.join(', ')}`;
+  return emulatedVersion === undefined ? null : checkFeatureSettings({ ...apiServer.flags, emulatedVersion });
+}
+
+/** Returns the parts that at least one master must have. */
+export function neededParts({ controllers, scheduler }: CheckedOptions): readonly MasterPart[] {
+  const parts: MasterPart[] = ['store', 'apiserver'];
+  if (controllers.length > 0) parts.push('controllers');
+  if (scheduler !== null) parts.push('scheduler');
+  return parts;
+}
+
+/** Returns what is wrong with the masters of a new cluster, or null. */
+export function controlPlaneProblem(options: CheckedOptions): string | null {
+  const { controlPlane } = options;
+  const missing = neededParts(options).find((part) => !controlPlane.some((master) => hasPart(master, part)));
+  const problems = [
+    sizeProblem(controlPlane),
+    missing === undefined ? null : `no master has the part ${missing}: add it to a group${remedies[missing] ?? ''}`,
+    ...controlPlane.map((master) => masterProblem(master, options)),
+  ];
+  return problems.find((problem) => problem !== null)?.replace(/^/, 'controlPlane: ') ?? null;
+}
+
+const remedies: Readonly<Partial<Record<MasterPart, string>>> = {
+  controllers: ', or set controllers: []',
+  scheduler: ', or set scheduler: false',
+};

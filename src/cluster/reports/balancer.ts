@@ -1,0 +1,32 @@
+/** A cluster with the option `loadBalancer` is ready when the health checks have found its API servers. */
+import { memberOf } from '../../runtime/actor/address.ts';
+import type { Bridge } from '../fabric/bridge.ts';
+import type { Fabric } from '../fabric/fabric.ts';
+import type { Faults } from '../fabric/faults.ts';
+import type { CheckedOptions } from '../options/options.ts';
+import { balancerPath } from '../topology/names.ts';
+
+interface BalancerSources {
+  readonly options: CheckedOptions;
+  readonly fabric: Fabric;
+  readonly bridge: Bridge;
+  readonly faults: Faults;
+}
+
+const answerTimeoutMs = 1_000;
+
+/** Resolves with one of the ready `servers` that gets no connections, unless a fault can be the reason. */
+export async function unusedByBalancer(
+  { options, fabric, bridge, faults }: BalancerSources,
+  servers: Iterable<string>,
+): Promise<string | undefined> {
+  if (options.loadBalancer === null || faults.rules().length > 0 || !faults.isRunning(balancerPath)) return undefined;
+  const outcome = await fabric.drive(bridge.ask(balancerPath, { type: 'backends', request: null }, answerTimeoutMs));
+  const used = outcome.type === 'reply' ? outcome.reply : [];
+  return [...servers].map(memberOf).find((master) => !used.includes(master) && faults.isRunning(`${master}/api`));
+}
+
+/** Returns how long the health checks can take to find an API server that is ready. */
+export function balancerDelayMs({ loadBalancer }: CheckedOptions): number {
+  return loadBalancer === null ? 0 : loadBalancer.intervalMs * (loadBalancer.successes + 1);
+}
