@@ -85,6 +85,7 @@ export type { NodeGroupOptions } from './cluster/options/node-group-options.ts';
 export {
   type ClusterOptions,
   ClusterOptionsError,
+  type LoadBalancerOptions,
   type RegistryOptions,
 } from './cluster/options/options.ts';
 export type { SchedulerOptions } from './cluster/options/scheduler-options.ts';
@@ -195,7 +196,6 @@ export type { RuntimeHandler } from './kubernetes/protocol/runtime-handlers.ts';
 export type { Credential } from './node/images/challenge.ts';
 export type { ImageContent, ImageLayer, PushedImage } from './node/images/content.ts';
 export type { NodeDescription } from './node/kubelet/node/node-object.ts';
-export type { LoadBalancerOptions } from './node/network/round-robin.ts';
 export { Cluster } from './platform/cluster/node-platform.ts';
 export { TextFileError } from './platform/io/text-file.ts';
 export type { Container, ContainerMain } from './programs/container/container.ts';

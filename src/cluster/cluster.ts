@@ -299,13 +299,16 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Resolves with the leader when a master other than `former` leads the store. Use it when `former` fails.
+   * Resolves with the leader when a master other than `former` leads the store. Use it when `former` fails. `api` and
+   * `store` then continue at the new leader.
    * @example const { name } = await cluster.waitForNewLeader('master-0');
    */
   async waitForNewLeader(former: Member | string): Promise<Member> {
     const name = typeof former === 'string' ? former : former.name;
     this.#faults.target(name);
-    return new Member(this.#faults, await this.#running.status.untilLeader(name));
+    const leader = await this.#running.status.untilLeader(name);
+    this.#client.prefer(leader);
+    return new Member(this.#faults, leader);
   }
 
   /**

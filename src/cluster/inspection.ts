@@ -28,16 +28,20 @@ export interface ClusterView {
   readonly clock: Clock;
   /** Reaches any actor by its path. */
   readonly actors: ActorCalls;
+  /** The cluster's own clients, which avoid the masters that have a fault. */
+  readonly observer: Pick<RunningCluster, 'store' | 'api'>;
+  /** Returns whether the cluster has an actor at this path, running or not. */
+  hasActor(path: string): boolean;
   /** The threads, disks and messages of the simulation. Null on real threads. */
   readonly universe: Universe | null;
   /** Null for a simulated cluster. */
   readonly identity: ClusterIdentity | null;
   readonly roster: Pick<
     MemberList,
-    'members' | 'replicas' | 'withPart' | 'voters' | 'has' | 'optionsOf' | 'beganAsLearner'
+    'members' | 'present' | 'replicas' | 'withPart' | 'voters' | 'has' | 'optionsOf' | 'beganAsLearner'
   >;
   readonly faults: FaultView;
-  readonly status: Pick<StatusReader, 'leader' | 'slowMasters'>;
+  readonly status: Pick<StatusReader, 'leader' | 'holders' | 'slowMasters'>;
   readonly events$: Observable<ClusterEvent>;
   readonly logs$: Observable<LogEntry>;
   /** Emits the leader that each replica knows, now and at each change. */
@@ -78,6 +82,8 @@ export function viewCluster(running: RunningCluster): ClusterView {
     options,
     clock: fabric,
     actors: bridge,
+    observer: running,
+    hasActor: (path) => parts.launcher.holds(path),
     universe: fabric instanceof SimulatedFabric ? fabric.universe : null,
     identity,
     roster,

@@ -7,28 +7,30 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { Subscription } from 'rxjs';
 import { faultKinds } from '../cluster/core/faults/kinds.ts';
-import type { ClusterEvent } from '../cluster/events.ts';
+import { masterParts } from '../cluster/core/options/control-plane.ts';
+import type { ClusterEvent, LogEntry } from '../cluster/events.ts';
 import type { AskListener } from '../cluster/fabric/bridge.ts';
 import type { ClusterView } from '../cluster/inspection.ts';
-import { storePath } from '../cluster/topology/names.ts';
+import { apiServerPath, balancerPath, storePath } from '../cluster/topology/names.ts';
+import { backendMessages } from '../kubernetes/protocol/balancer.ts';
 import type { StoreLeadership } from '../kubernetes/protocol/store.ts';
 import { raftMessageOf } from '../lab/core/engine/flood.ts';
 import { operationOf } from '../lab/core/picture/operations.ts';
 import { pictureHtml } from '../lab/core/picture/picture.ts';
-import type { MasterRole, MasterState, Recording, StoreMessage } from '../lab/core/picture/recording.ts';
+import type { MasterState, Recording, StoreMessage } from '../lab/core/picture/recording.ts';
 import { RecordingBuilder } from '../lab/core/picture/recording-builder.ts';
 import { isStore, memberOf } from '../lab/core/replay/places.ts';
 import type { SentMessage } from '../runtime/host/inspector.ts';
 import { Universe } from '../runtime/sim/universe.ts';
 import type { Replica } from '../store/replica/replica.ts';
+import { MasterOutages } from './master-outages.ts';
+import { FactReader, type StoredFact, storedFacts$ } from './stored-facts.ts';
 
-const rolesOfEvents: Readonly<Partial<Record<ClusterEvent['type'], MasterRole | null>>> = {
-  killed: 'down',
-  paused: 'paused',
-  resumed: null,
-  restarted: 'follower',
-  masterRemoved: 'absent',
-};
+/** The master that has the key of an elected role. If its actor has died since, a restart does not make it lead. */
+interface Holder {
+  readonly master: string | null;
+  hasDied: boolean;
+}
 
 export class RunRecorder {
   readonly #builder = new RecordingBuilder();
@@ -36,18 +38,29 @@ export class RunRecorder {
   readonly #cluster: ClusterView;
   readonly #startMs: number;
   readonly #sites: ReadonlyMap<string, readonly string[]>;
+  readonly #outages: MasterOutages;
+  /** The actor whose state the lane of each master shows: its store, if it has one. */
+  readonly #masters = new Map<string, string>();
+  readonly #holders = new Map<string, Holder>();
+  /** The masters that have failed the health checks of the load balancer. */
+  readonly #unhealthy = new Set<string>();
   #endMs: number | null = null;
 
   /** With `clients: false`, the requests of the program are left out. */
   constructor(cluster: ClusterView, { clients = true }: { readonly clients?: boolean } = {}) {
-    const { clock, roster, faults, universe, replicaViews$, events$ } = cluster;
+    const { clock, faults, universe, replicaViews$, events$, logs$ } = cluster;
     this.#cluster = cluster;
     this.#startMs = clock.trueMs();
     this.#sites = cluster.sites();
-    for (const master of roster.members()) this.#builder.noteRole(master, 0, 'follower');
+    this.#outages = new MasterOutages(cluster);
+    this.#noteMasters(0);
     this.#builder.noteRules(0, faults.rules());
     if (universe !== null) this.#listenTo(universe);
-    else this.#subscription.add(replicaViews$.subscribe((view) => this.#noteReplica(view.master, view)));
+    else {
+      this.#subscription.add(replicaViews$.subscribe((view) => this.#noteReplica(view.master, view)));
+      this.#subscription.add(storedFacts$(cluster).subscribe((fact) => this.#noteFact(fact)));
+    }
+    this.#subscription.add(logs$.subscribe((entry) => this.#noteHealthCheck(entry)));
     this.#subscription.add(events$.subscribe((event) => this.#noteEvent(event)));
     if (clients) this.#listenToClients();
   }
@@ -93,10 +106,14 @@ export class RunRecorder {
   }
 
   #listenTo(universe: Universe): void {
+    const facts = new FactReader();
     const look = (thread: string, path: string): void => {
       const exposed = universe.thread(thread)?.host.cellAt(path)?.context.exposed ?? [];
-      for (const [replica, type] of exposed)
-        if (type === 'replica') this.#noteReplica(memberOf(path), (replica as Replica).status());
+      for (const [replica, type] of exposed) {
+        if (type !== 'replica') continue;
+        this.#noteReplica(memberOf(path), (replica as Replica).status());
+        for (const fact of facts.read((replica as Replica).keyspace)) this.#noteFact(fact);
+      }
     };
     for (const { name } of universe.threads())
       for (const master of this.#cluster.roster.members()) look(name, storePath(master));
@@ -124,13 +141,53 @@ export class RunRecorder {
     });
   }
 
+  #noteFact(fact: StoredFact): void {
+    if (fact.type === 'workload') return this.#builder.lanes.noteWorkload(this.#nowMs(), fact.object, fact.isDeleted);
+    this.#holders.set(fact.role, { master: fact.master, hasDied: false });
+    this.#noteHolders(this.#nowMs());
+  }
+
+  #noteHolders(atMs: number): void {
+    for (const [role, holder] of this.#holders) {
+      // The holder can be a master of another machine.
+      const outage = this.#masters.has(holder.master ?? '') ? this.#outages.of(`${holder.master}/${role}`) : null;
+      holder.hasDied ||= outage === 'down';
+      this.#builder.lanes.noteRole(role, atMs, holder.master, holder.hasDied ? 'down' : outage);
+    }
+  }
+
+  #noteHealthCheck({ actor, message, fields }: LogEntry): void {
+    if (actor !== balancerPath) return;
+    if (message === backendMessages.down) this.#unhealthy.add(String(fields['master']));
+    if (message === backendMessages.up) this.#unhealthy.delete(String(fields['master']));
+    this.#noteMasters(this.#nowMs());
+  }
+
+  #noteMasters(atMs: number): void {
+    const { roster, options } = this.#cluster;
+    const { lanes } = this.#builder;
+    for (const master of roster.present())
+      this.#masters.set(master, `${master}/${masterParts.find((part) => roster.has(master, part))}`);
+    for (const [master, path] of this.#masters) {
+      const outage = this.#outages.of(path);
+      this.#builder.noteOutage(master, atMs, outage, isStore(path) ? 'follower' : 'running');
+      const ofApi = this.#outages.of(apiServerPath(master));
+      const { emulatedVersion } = roster.optionsOf(master);
+      if (emulatedVersion !== undefined) lanes.showApiServers();
+      lanes.noteApiServer(master, atMs, ofApi, emulatedVersion ?? options.emulatedVersion);
+    }
+    const servers = roster.withPart('apiserver');
+    const unused = servers.filter((master) => this.#unhealthy.has(master));
+    if (options.loadBalancer !== null) lanes.noteBalancer(atMs, unused, servers.length);
+    this.#noteHolders(atMs);
+  }
+
   #noteEvent(event: ClusterEvent): void {
     const builder = this.#builder;
     const atMs = this.#nowMs();
     if (event.type === 'stopped') return this.close();
-    const role = rolesOfEvents[event.type];
-    const [, master] = /^(master-\d+)(\/store)?$/.exec('name' in event ? event.name : '') ?? [];
-    if (role !== undefined && master !== undefined) builder.noteRole(master, atMs, role);
+    if ('name' in event && /^master-\d+\/(store|api|apiserver)$/.test(event.name)) builder.lanes.showApiServers();
+    if (this.#outages.take(event)) this.#noteMasters(atMs);
     if (event.type === 'faultBegan' || event.type === 'faultHealed') {
       const text = [event.fault, event.fault === 'partition' ? '' : event.targets.join(', ')].join(' ').trim();
       if (event.type === 'faultBegan')

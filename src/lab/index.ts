@@ -14,7 +14,13 @@ export type {
   Operation,
 } from './core/designs/run.ts';
 export { FailoverReport, type FailoverRow, type TrafficRow } from './core/failover/report.ts';
-export type { FailoverFault, FailoverPhase, FailoverRound, FailoverSetup } from './core/failover/round.ts';
+export type {
+  FailoverFault,
+  FailoverPhase,
+  FailoverRole,
+  FailoverRound,
+  FailoverSetup,
+} from './core/failover/round.ts';
 export type { FuzzFailure, FuzzProgress, FuzzReport } from './core/fuzz/report.ts';
 export {
   always,

@@ -13,9 +13,9 @@ import { copyForPrograms } from '../../kubernetes/api/json/json-for-programs.ts'
 import type { KubernetesObject, NewObject, TypedObject } from '../../kubernetes/api/kubernetes-object.ts';
 import type { PatchType } from '../../kubernetes/api/request.ts';
 import { StatusError } from '../../kubernetes/api/status.ts';
-import { badRequest, isConflict } from '../../kubernetes/api/status-errors.ts';
+import { badRequest, isConflict, serviceUnavailable } from '../../kubernetes/api/status-errors.ts';
 import { newUid } from '../../kubernetes/api/uid.ts';
-import { Attempts, retryDelayMs } from '../../kubernetes/client/attempts.ts';
+import { Attempts, answerOf, retryDelayMs } from '../../kubernetes/client/attempts.ts';
 import { type DiscoveryDocument, discoveryRequest } from '../../kubernetes/client/discovered-kinds.ts';
 import {
   findKindOf,
@@ -141,6 +141,11 @@ export class ApiClient {
   inherit(former: ApiClient): void {
     this.#servers.follow(former.#servers);
     this.#kinds.inherit(former.#kinds);
+  }
+
+  /** @internal */
+  prefer(server: ApiServerRef): void {
+    if (this.#running().includes(server)) this.#servers.replace([server]);
   }
 
   // Without a type parameter, the object can have any fields. This signature comes last, because `ReturnType` uses the
@@ -367,6 +372,13 @@ export class ApiClient {
   async send(sent: ApiRequest): Promise<ApiResponse> {
     const request = completed(sent);
     return this.#gate.call(request, () => this.#fabric.drive(this.#sendUntilAnswered(request)));
+  }
+
+  /** Does the same as `request`, as a client without retries does. @internal */
+  async requestOnce(request: ApiRequest, timeoutMs: number): Promise<KubernetesObject> {
+    const to = this.#server();
+    if (to === undefined) throw serviceUnavailable('no API server is running');
+    return objectIn(answerOf(await this.#fabric.drive(this.#bridge.ask(to, { type: 'call', request }, timeoutMs))));
   }
 
   async #sendUntilAnswered(request: ApiRequest): Promise<ApiResponse> {

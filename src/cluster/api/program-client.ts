@@ -7,6 +7,7 @@ import type { Bridge } from '../fabric/bridge.ts';
 import type { ClientOptions } from '../fabric/client-bridge.ts';
 import { ClientBridge } from '../fabric/client-bridge.ts';
 import type { Fabric } from '../fabric/fabric.ts';
+import { apiServerPath, storePath } from '../topology/names.ts';
 import { ApiClient, type ApiClientParts } from './api-client.ts';
 import { balancedAddress, balancedCalls } from './balanced-calls.ts';
 import { StoreClient } from './store-client.ts';
@@ -47,6 +48,12 @@ export class ProgramClient {
   inherit(former: ProgramClient): void {
     this.store.inherit(former.store);
     this.api.inherit(former.api);
+  }
+
+  /** Sends the next requests to this master, as far as it has the servers for them. */
+  prefer(master: string): void {
+    this.store.prefer(storePath(master));
+    this.api.prefer(apiServerPath(master));
   }
 
   /** Holds the calls of this client and the answers to it, until `resume`. */

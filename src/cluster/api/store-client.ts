@@ -71,6 +71,11 @@ export class StoreClient {
     this.#replicas.follow(former.#replicas);
   }
 
+  /** @internal */
+  prefer(replica: StoreRef): void {
+    if (this.#running().includes(replica)) this.#replicas.replace([replica]);
+  }
+
   /**
    * Reads one key. Resolves with undefined if it does not exist. The read is linearizable.
    * @example const found = await cluster.store.get('lamp');

@@ -61,7 +61,7 @@ class Gate {
   }
 }
 
-/** A client returns to a server that has not answered after this number of timeouts. */
+/** A client returns to a server that could not serve after this number of timeouts. */
 const avoidedTimeouts = 3;
 
 const timedOut = { type: 'failed', failure: sendFailures.deadlineExceeded } as const;
@@ -72,7 +72,7 @@ export class ClientBridge implements ActorCalls {
   readonly #options: ClientOptions;
   readonly #process = new Gate();
   readonly #network = new Gate();
-  /** The time until which the client avoids each server that has not answered. */
+  /** The time until which the client avoids each server that could not serve. */
   readonly #avoidedUntilMs = new Map<string, number>();
   #cuts = 0;
 
@@ -108,8 +108,10 @@ export class ClientBridge implements ActorCalls {
   usable<Path extends string>(servers: readonly Path[]): readonly Path[] {
     const { place } = this.#options;
     if (place === undefined || servers.length === 0) return servers;
-    const answering = servers.filter((path) => (this.#avoidedUntilMs.get(path) ?? 0) <= this.#fabric.monotonicMs());
-    const all = answering.length > 0 ? answering : servers;
+    const nowMs = this.#fabric.monotonicMs();
+    const usableAtMs = (path: string): number => Math.max(nowMs, this.#avoidedUntilMs.get(path) ?? 0);
+    const soonestMs = Math.min(...servers.map(usableAtMs));
+    const all = servers.filter((path) => usableAtMs(path) === soonestMs);
     const leastMs = Math.min(...all.map(place.delayMs));
     const nearest = all.filter((path) => place.delayMs(path) === leastMs);
     return [nearest[place.number % nearest.length] as Path];
@@ -132,7 +134,7 @@ export class ClientBridge implements ActorCalls {
     const delayMs = place?.delayMs(to) ?? 0;
     if (delayMs > 0) await this.#travel(delayMs);
     const outcome = await this.#bridge.ask(to, this.#signed(body), Math.min(timeoutMs, place?.timeoutMs ?? timeoutMs));
-    if (place !== undefined && outcome.type === 'failed' && outcome.failure.code === 'deadlineExceeded')
+    if (place !== undefined && cannotServe(outcome))
       this.#avoidedUntilMs.set(to, this.#fabric.monotonicMs() + avoidedTimeouts * place.timeoutMs);
     if (delayMs > 0) await this.#travel(delayMs);
     if (this.#network.isClosed && !(await this.#reconnectsBefore(endMs))) return this.whenRunning(timedOut);
@@ -179,6 +181,16 @@ export class ClientBridge implements ActorCalls {
   #travel(delayMs: number): Promise<void> {
     return new Promise((resolve) => void this.#fabric.after(delayMs, resolve));
   }
+}
+
+/** Returns whether a server was silent, or has answered that it has no store with a leader. */
+function cannotServe(outcome: AskOutcome<unknown>): boolean {
+  if (outcome.type === 'failed') return outcome.failure.code === 'deadlineExceeded';
+  const { status, error } = (outcome.reply ?? {}) as {
+    readonly status?: unknown;
+    readonly error?: { readonly code: string };
+  };
+  return (typeof status === 'number' && status >= 500) || error?.code === 'noLeader';
 }
 
 /** Subscribers keep their AsyncLocalStorage, as with the callbacks of Node.js. */

@@ -54,7 +54,15 @@ interface FaultSources {
 /** The questions that `Faults` answers about the present faults. */
 export type FaultView = Pick<
   Faults,
-  'rules' | 'target' | 'partsOf' | 'isStopped' | 'isImpaired' | 'hasUselessDisk' | 'refusesWrites' | 'stopsClients'
+  | 'rules'
+  | 'target'
+  | 'partsOf'
+  | 'downParts'
+  | 'isStopped'
+  | 'isImpaired'
+  | 'hasUselessDisk'
+  | 'refusesWrites'
+  | 'stopsClients'
 >;
 
 export class Faults {

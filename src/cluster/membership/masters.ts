@@ -264,7 +264,7 @@ export class Masters {
         await this.#carryOut((statuses) => nextStep(replicaIdOf(name), statuses), {
           what: name,
           endMs,
-          // The phase is saved before the request, because the replica may get a vote even if the request seems to fail.
+          // The phase is saved first, because the replica may get a vote even if the request seems to fail.
           before: ({ type }) => (type === 'memberPromote' ? roster.set(name, 'promoting') : Promise.resolve()),
         });
       await launcher.add(api);

@@ -27,7 +27,7 @@ import { type CheckedStages, checkStages } from './stage-options.ts';
 import { masterThreadsOf, startsAtOnceFor, usualNodesPerThread } from './thread-defaults.ts';
 import { type ProfileName, type TimingOptions, type TimingProfile, timingOf, withRaftSettings } from './timing.ts';
 
-export { ClusterOptionsError };
+export { ClusterOptionsError, type LoadBalancerOptions };
 
 export interface ClusterOptions {
   /**

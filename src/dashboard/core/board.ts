@@ -118,6 +118,7 @@ export class Board {
       name: this.#name,
       ready,
       missing,
+      impaired: status.masters.filter((master) => isImpaired(master, status)).map(({ name }) => name),
       leader,
       term,
       nodes: this.#knowsNodes ? { count: this.#nodes.size, ready: readyNodes } : null,
@@ -134,6 +135,13 @@ export function changeBetween(before: BoardTexts, after: BoardTexts): string | n
   const gone = [...before.keys()].filter((key) => !after.has(key));
   if (set.length + gone.length === 0) return null;
   return `{"set":{${set.map(([key, text]) => `${JSON.stringify(key)}:${text}`).join(',')}},"gone":${JSON.stringify(gone)}}`;
+}
+
+/** A link between two followers can be cut while both are ready. */
+function isImpaired({ ready, cutOffFrom = [] }: MemberStatus, { masters }: ClusterStatus): boolean {
+  const isReadyMaster = (other: string): boolean =>
+    masters.some((each) => each.ready && each.name === other.split('/')[0]);
+  return !ready || cutOffFrom.some((other) => other === '*' || isReadyMaster(other));
 }
 
 function masterView(master: MemberStatus, leaders: ClusterStatus['leaders']): MasterView {

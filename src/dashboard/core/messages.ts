@@ -7,6 +7,8 @@ export interface ClusterView {
   readonly ready: boolean;
   /** The first reason why the masters are not ready, or null. */
   readonly missing: string | null;
+  /** The masters that are down, paused, cut off or not ready. The cluster can be ready without them. */
+  readonly impaired: readonly string[];
   readonly leader: string | null;
   readonly term: number;
   /** Null until the first nodes are known, and likewise for pods. */

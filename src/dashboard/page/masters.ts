@@ -68,9 +68,11 @@ export function showCluster(cluster: ClusterView): void {
   document.title = `${cluster.name}: ${cluster.leader ?? 'no leader'}`;
   setText(byId('name'), `threemaster ${cluster.name}`);
   const state = byId('state');
-  state.className = `state ${cluster.ready ? 'good' : 'bad'}`;
-  setText(state, cluster.ready ? 'ready' : 'not ready');
-  setText(byId('missing'), [cluster.missing ?? '', ...cluster.notes].filter(Boolean).join('. '));
+  const isDegraded = cluster.impaired.length > 0;
+  state.className = `state ${cluster.ready ? (isDegraded ? 'poor' : 'good') : 'bad'}`;
+  setText(state, cluster.ready ? (isDegraded ? 'degraded' : 'ready') : 'not ready');
+  const reason = cluster.missing ?? (isDegraded ? `trouble with ${cluster.impaired.join(', ')}` : '');
+  setText(byId('missing'), [reason, ...cluster.notes].filter(Boolean).join('. '));
   setText(byId('term'), cluster.leader === null ? 'no leader' : `${cluster.leader} leads in term ${cluster.term}`);
   byId<HTMLButtonElement>('kill-leader').disabled = cluster.leader === null;
   const { nodes, pods } = cluster;

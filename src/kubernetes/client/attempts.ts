@@ -118,7 +118,8 @@ function mayBeOwnDoing({ status }: ApiResponse): boolean {
   return status >= 400 && status !== 404;
 }
 
-function answerOf(outcome: AskOutcome<ApiResponse>): ApiResponse {
+/** Returns the response, or an error response that tells whether the request may have had an effect. */
+export function answerOf(outcome: AskOutcome<ApiResponse>): ApiResponse {
   if (outcome.type === 'reply') return outcome.reply;
   const { code, definite } = outcome.failure;
   return responseOf(

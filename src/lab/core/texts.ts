@@ -46,3 +46,11 @@ export function shortened(text: string, lengthMax = 60): string {
 export function errorText(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
+
+/** Names the timing profiles of the clusters in a report. */
+export function profileNote(profiles: readonly (string | undefined)[]): string {
+  const names = [...new Set(profiles.map((profile) => profile ?? 'fast'))];
+  const named = `Profile${names.length > 1 ? 's' : ''}: ${names.join(', ')}.`;
+  if (!names.includes('fast')) return named;
+  return `${named} Real clusters are slower than fast, and return more errors. The profile kubernetes predicts them.`;
+}

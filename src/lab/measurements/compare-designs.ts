@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os';
 import { namedTargets } from '../../cluster/core/faults/named-targets.ts';
 import { parseFaultPlan } from '../../cluster/core/faults/parse-plan.ts';
 import { FaultPlanError } from '../../cluster/core/faults/plan-error.ts';
+import { mastersOf } from '../../cluster/core/options/control-plane.ts';
 import { ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
 import { WorkerPool } from '../../platform/io/worker-pool.ts';
 import { DesignReport } from '../core/designs/report.ts';
@@ -66,8 +67,8 @@ function planOf(name: string, design: Design, options: DesignOptions): Omit<Desi
   if ('simulated' in design)
     throw new ClusterOptionsError(`the design ${name} cannot have the option simulated: all get the same seeds`);
   const { links = [], faults: own, sites, ...given } = design;
-  const cluster = { masters: 3, nodes: 0, ...checkAgainstTable(given) };
-  const regions = placeDesign(options.regions, memberNames(cluster.masters, cluster.nodes), sites);
+  const cluster = { ...(given.controlPlane ? {} : { masters: 3 }), nodes: 0, ...checkAgainstTable(given) };
+  const regions = placeDesign(options.regions, memberNames(mastersOf(cluster).length, cluster.nodes), sites);
   if (typeof regions === 'string') throw new ClusterOptionsError(regions);
   const known = regionNames(regions);
   const faults = [options.faults, own].filter((plan) => plan !== undefined);

@@ -1,29 +1,17 @@
 /** Measures one design with one seed: writes under load while faults happen, messages, and how many masters can die. */
 
 import { filter } from 'rxjs';
-import { Random } from '../../base/random.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { FaultPlan } from '../../cluster/core/faults/plan.ts';
 import type { FaultReport } from '../../cluster/core/faults/report.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { pictureOnPage, RunRecorder } from '../../dashboard/run-recorder.ts';
-import { memberOf } from '../../runtime/actor/address.ts';
-import { type Attempt, attempt, poll } from '../attempt.ts';
-import {
-  type DesignFault,
-  type DesignRun,
-  type FailedOperation,
-  gapsOf,
-  masterSites,
-  needlessElections,
-  type Operation,
-} from '../core/designs/run.ts';
-import { delayBetween } from '../core/regions.ts';
+import { attempt, poll } from '../attempt.ts';
+import { type DesignFault, type DesignRun, gapsOf, masterSites, needlessElections } from '../core/designs/run.ts';
 import { isStore } from '../core/replay/places.ts';
 import { handOver } from '../hand-over.ts';
-import { runClient } from '../stress/clients.ts';
-import type { OwnWorkload } from '../stress/workloads/own.ts';
 import { type Layout, placeMembers } from './layout.ts';
+import { type Load, runLoad } from './load.ts';
 
 const pollMs = 20;
 const leadMs = 30_000;
@@ -33,16 +21,7 @@ const idleMs = 1_000;
 /** How long writes are tried after a master was killed. Far masters need several seconds for an election. */
 const survivalMs = 15_000;
 
-/** Writes a key of its own. */
-const put: OwnWorkload = ({ cluster, client }) => cluster.store.put(`lab/${client}`, 'x');
-
-export interface DesignTask extends Layout, Pick<DesignRun, 'design' | 'seed' | 'lastedMs'> {
-  readonly workload: OwnWorkload | undefined;
-  /** The region of each client. */
-  readonly clients: readonly string[];
-  /** Operations a second of each client. */
-  readonly rate: number;
-  readonly timeoutMs: number;
+export interface DesignTask extends Layout, Load, Pick<DesignRun, 'design'> {
   readonly faults: readonly FaultPlan[];
   readonly isDrawn: boolean;
 }
@@ -56,7 +35,8 @@ export interface Measurement {
 /** The cluster must have just started. Its masters are killed at the end. */
 export async function measureDesign(cluster: Cluster, task: DesignTask): Promise<Measurement> {
   const { design, seed, lastedMs } = task;
-  const [first = ''] = cluster.masters();
+  const { roster, options } = cluster.inspection;
+  const [first = ''] = roster.voters();
   // The place of the leader decides how long writes take.
   if (!(await poll(cluster, () => handOver(cluster, first), Boolean, leadMs, pollMs * 10)))
     throw new Error(`${first} did not become the leader within ${leadMs / 1_000} s`);
@@ -64,7 +44,7 @@ export async function measureDesign(cluster: Cluster, task: DesignTask): Promise
   const messagesPerWrite = await countMessages(cluster, first);
   const statuses = await cluster.storeStatuses();
   const voters = statuses.filter(({ id, membership }) => membership.voters.includes(id)).map(({ name }) => name);
-  const sites = masterSites(task.regions, cluster.masters(), voters);
+  const sites = masterSites(task.regions, cluster.masters(), voters, roster.withPart('apiserver'));
   const electedMs: number[] = [];
   const elections = cluster.leadership$
     .pipe(filter(({ term }) => statuses.every((status) => term > status.term)))
@@ -76,52 +56,20 @@ export async function measureDesign(cluster: Cluster, task: DesignTask): Promise
   const failing = task.faults.map((plan) => cluster.faults.run(plan, { signal: over.signal }));
   // A wrong plan is refused at once, and its error must not wait for the end of the load.
   const refused = Promise.all(failing).then(() => new Promise<never>(() => {}));
-  const { operations, failures } = await Promise.race([runClients(cluster, task, over.signal), refused]);
+  const { operations, failures } = await Promise.race([runLoad(cluster, task, over.signal), refused]);
   recorder?.close();
   over.abort();
   elections.unsubscribe();
   const faults = (await Promise.all(failing)).flatMap((report) => faultsOf(report, startMs));
   // A design can be unable to keep a leader on its links. That is a result.
   const isUnusable = (await attempt(() => cluster.ready())).type !== 'done' && !(await canWrite(cluster));
-  const survives = isUnusable ? 0 : await killOneByOne(cluster);
+  // The masters that die could also be those with the API servers.
+  const survives = isUnusable ? 0 : Math.min(await killOneByOne(cluster), roster.withPart('apiserver').length - 1);
   const withoutServiceMs = gapsOf({ operations, lastedMs }).reduce((most, [from, to]) => Math.max(most, to - from), 0);
   const load = { lastedMs, operations, failed: failures.length, failures, withoutServiceMs };
   const counts = { messagesPerWrite, survives, needlessElections: needlessElections(electedMs, faults) };
-  const run = { design, seed, ...load, ...counts, isUnusable, sites, faults };
+  const run = { design, seed, profile: options.profile, ...load, ...counts, isUnusable, sites, faults };
   return { run, picture: recorder && pictureOnPage(recorder.recording()) };
-}
-
-/**
- * Runs the clients until the time is over and all have their answers. Each uses the nearest master that answers, and
- * its messages travel as long as those between the regions. Rejects with an error that no cluster causes.
- */
-async function runClients(
-  whole: Cluster,
-  { clients, regions, seed, lastedMs, rate, timeoutMs, workload = put }: DesignTask,
-  signal: AbortSignal,
-): Promise<Required<Pick<DesignRun, 'operations' | 'failures'>>> {
-  const startMs = whole.nowMs();
-  const source = new Random(seed, 'clients');
-  const operations = Object.fromEntries(clients.map((region): [string, Operation[]] => [region, []]));
-  const failures: FailedOperation[] = [];
-  const pace = { endMs: startMs + lastedMs, rate: rate * clients.length };
-  const work = async (region: string, client: number): Promise<void> => {
-    const delayMs = (path: string): number => delayBetween(regions, region, memberOf(path));
-    const { cluster, close } = whole.inspection.openClient({ place: { delayMs, number: client, timeoutMs } });
-    const random = source.fork(`client ${client}`);
-    const operate = async (): Promise<Attempt<unknown>> => {
-      const beganMs = cluster.nowMs();
-      const outcome = await attempt(() => workload({ cluster, client, random, signal, record: (_call, run) => run() }));
-      if (outcome.type === 'failed') throw outcome.error;
-      const operation = { atMs: beganMs - startMs, ms: cluster.nowMs() - beganMs };
-      if (outcome.type === 'done') operations[region]?.push(operation);
-      else failures.push({ ...operation, isUnclear: outcome.type === 'unclear' });
-      return outcome;
-    };
-    await runClient(cluster, operate, pace, { client, clients: clients.length }).finally(close);
-  };
-  await Promise.all(clients.map(work));
-  return { operations, failures };
 }
 
 /** Resolves with the number of messages between stores for each write, without those that are always sent. */

@@ -1,5 +1,6 @@
 /** Experiments that measure what happens in clusters when the leading master fails. */
 
+import { mastersOf } from '../../cluster/core/options/control-plane.ts';
 import { ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
 import { timingOf } from '../../cluster/options/timing.ts';
 import { FailoverReport } from '../core/failover/report.ts';
@@ -21,6 +22,7 @@ import { openService } from './traffic.ts';
 export async function measureFailover(given: FailoverOptions = {}): Promise<FailoverReport> {
   checkArguments({ options: [given, failoverOptions] });
   const { masters = [1, 3, 5], cluster = {}, ...options } = given;
+  if (cluster.controlPlane && !given.masters) return measureSetups([{ name: 'controlPlane', cluster }], options);
   const setups = masters.map((count) => ({
     name: countText(count, 'master'),
     cluster: { ...cluster, masters: count },
@@ -42,7 +44,8 @@ export async function measureSetups(setups: readonly Setup[], options: Compariso
       for (const fault of faults) {
         for (let round = 1; round <= rounds; round += 1) {
           if (signal?.aborted === true) return;
-          const { picture, ...times } = await measureRound(cluster, fault, round);
+          const earlier = measured.slice(measured.length - round + 1);
+          const { picture, ...times } = await measureRound(cluster, fault, earlier);
           if (picture !== null) pictures.set(`${fault} ${name}`, picture);
           const last = { setup: name, ...times };
           measured.push(last);
@@ -58,7 +61,7 @@ function layoutOf({ cluster: given, links = [], regions = noRegions }: Setup): L
   const cluster = { nodes: 2, ...checkAgainstTable(given) };
   if (cluster.nodes === 0)
     throw new ClusterOptionsError('at least one node is needed, for the Service that is measured');
-  const problem = regionsProblem(regions, memberNames(cluster.masters ?? 1, cluster.nodes).flat());
+  const problem = regionsProblem(regions, memberNames(mastersOf(cluster).length, cluster.nodes).flat());
   if (problem !== null) throw new ClusterOptionsError(problem);
   return { cluster, regions, links };
 }
@@ -68,5 +71,5 @@ function describe({ name, cluster }: Setup): FailoverSetup {
   if (typeof timing === 'string') throw new ClusterOptionsError(timing);
   const { tickMs, raft, roleLeaseSeconds } = timing;
   const timings = { electionTimeoutMs: raft.electionTicks * tickMs, roleLeaseMs: roleLeaseSeconds * 1_000 };
-  return { name, timings, isLone: (cluster.masters ?? 1) === 1 };
+  return { name, profile: cluster.profile ?? 'fast', timings, isLone: mastersOf(cluster).length === 1 };
 }

@@ -1,26 +1,33 @@
 /** Measures one failover of a running cluster: the leading master fails, and the time of each phase is taken. */
 
-import { defer, filter, firstValueFrom, map, type Observable, ReplaySubject, repeat, retry } from 'rxjs';
+import { defer, filter, firstValueFrom, fromEvent, map, type Observable, ReplaySubject, repeat, retry } from 'rxjs';
 import { utf8Text } from '../../base/bytes.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import type { MasterPart } from '../../cluster/core/options/control-plane.ts';
 import { withinTime } from '../../cluster/fabric/deadline.ts';
+import { neededParts } from '../../cluster/options/master-options.ts';
 import type { ReplicaView } from '../../cluster/reports/leadership.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { registryPrefix } from '../../control-plane/apiserver/objects/storage/storage-prefix.ts';
 import { pictureOnPage, RunRecorder } from '../../dashboard/run-recorder.ts';
+import type { NewObject } from '../../kubernetes/api/kubernetes-object.ts';
 import { attempt } from '../attempt.ts';
 import { type FailoverFault, type FailoverRound, withPhases } from '../core/failover/round.ts';
 import { manifest, replicatedSpec } from '../core/stress/manifests.ts';
+import { chooseVictim } from './choose-victim.ts';
+import { createOnce } from './load.ts';
 import { sendTraffic } from './traffic.ts';
 
 /** The limit for a phase. A longer phase counts as not happened. */
 const limitMs = 60_000;
-/** How long the only master is down. No other master can take over. */
+/** How long the only master with some part is down. No other master can take over. */
 const loneOutageMs = 1_000;
 const retryMs = 1;
-const attemptMs = 1_000;
+/** A write that a failed leader has taken can wait for seconds. So the next one begins this often in an election. */
+const attemptsPerElection = 10;
 /** A picture begins this long before the fault, so that it shows who led. */
 const leadInMs = 100;
+const containers = [{ name: 'main', image: 'pause' }];
 
 /**
  * Resolves when all phases have ended or the limit has passed, and the cluster is ready again. The first round is
@@ -29,48 +36,53 @@ const leadInMs = 100;
 export async function measureRound(
   cluster: Cluster,
   fault: FailoverFault,
-  round: number,
+  earlier: readonly FailoverRound[],
 ): Promise<Omit<FailoverRound, 'setup'> & { readonly picture: string | null }> {
+  const round = earlier.length + 1;
+  const { victim, moved } = await chooseVictim(cluster, earlier);
+  const { roster, options, clock, replicaViews$ } = cluster.inspection;
   const recorder = round === 1 ? new RunRecorder(cluster.inspection) : null;
   const recordedFromMs = cluster.nowMs();
   if (recorder !== null) await cluster.sleep(leadInMs);
   const statuses = await cluster.storeStatuses();
-  const { name: victim = '', term = 0 } = statuses.find(({ role }) => role === 'leader') ?? {};
-  const others = cluster.masters().filter((name) => name !== victim);
-  const isLone = others.length === 0;
-  const views$ = cluster.inspection.replicaViews$;
+  const { term = 0 } = statuses.find(({ role }) => role === 'leader') ?? {};
+  const isOnly = (part: MasterPart): boolean => roster.withPart(part).join() === victim;
+  const survivors = (part: MasterPart) => roster.withPart(part).filter((name) => name !== victim || isOnly(part));
+  const isLone = neededParts(options).some(isOnly);
   const isBereft = (view: ReplicaView): boolean =>
     view.master !== victim && (view.role !== 'follower' || view.leader === 0 || view.term > term);
   let noticed: number | null = null;
   const hasLeader = new ReplaySubject<void>(1);
-  const isBound = new ReplaySubject<boolean>();
-  const watching = views$.subscribe((view) => {
+  const watching = replicaViews$.subscribe((view) => {
     if (isBereft(view)) noticed ??= cluster.nowMs() - faultAtMs;
     if (view.role === 'leader' && view.term > term) hasLeader.next();
   });
   const over = new AbortController();
   const traffic = sendTraffic(cluster, over.signal);
   const name = `failover-${fault}-${round}`;
-  const survivors = isLone ? [victim] : others;
   const faultAtMs = cluster.nowMs();
   const undo = await inject(cluster, fault, victim);
   // A supervisor restarts a dead process at once.
   const outage = isLone && (fault === 'kill' ? undo() : cluster.sleep(loneOutageMs).then(undo));
   const within = (phase: Promise<unknown>): Promise<number | null> => {
     const ended = phase.then(() => cluster.nowMs() - faultAtMs);
-    return withinTime<number | null>(cluster.inspection.clock, ended, limitMs, null);
+    return withinTime<number | null>(clock, ended, limitMs, null);
   };
-  watching.add(podChanges(cluster, survivors[0] ?? '', name).subscribe(isBound));
-  const set = manifest('ReplicaSet', { name }, { spec: replicatedSpec(name, 1) });
-  void insist(cluster, survivors, over.signal, (master) => cluster.apiOf(master).create(set));
-  const write = (master: string) =>
-    cluster.store.put(`/lab/${name}`, 'x', { replica: storePath(master), timeoutMs: attemptMs });
+  const create = (object: NewObject) => insist(cluster, survivors('apiserver'), over.signal, object);
+  const untilPod = (object: NewObject, needsNode: boolean): Promise<unknown> => {
+    const isBound = new ReplaySubject<boolean>();
+    watching.add(podChanges(cluster, survivors('store')[0] ?? '', object.metadata?.name ?? '').subscribe(isBound));
+    void create(object);
+    return firstValueFrom(isBound.pipe(filter((hasNode) => hasNode || !needsNode)));
+  };
+  // After a pause, the only replica still leads in the same term.
+  const needsElection = moved.includes('store') && (fault === 'kill' || !isOnly('store'));
   const [elected, written, controlled, scheduled] = await Promise.all([
-    // After a pause, the only master still leads in the same term.
-    isLone && fault !== 'kill' ? null : within(firstValueFrom(hasLeader)),
-    within(insist(cluster, survivors.toReversed(), over.signal, write)),
-    within(firstValueFrom(isBound)),
-    within(firstValueFrom(isBound.pipe(filter(Boolean)))),
+    needsElection ? within(firstValueFrom(hasLeader)) : null,
+    within(create(manifest('ConfigMap', { name }))),
+    within(untilPod(manifest('ReplicaSet', { name: `${name}-set` }, { spec: replicatedSpec(name, 1) }), false)),
+    // This pod needs no controller.
+    within(untilPod(manifest('Pod', { name: `${name}-pod` }, { spec: { containers } }), true)),
   ]);
 
   await outage;
@@ -79,11 +91,12 @@ export async function measureRound(
   over.abort();
   const requests = await traffic;
   watching.unsubscribe();
-  await attempt(() => cluster.api.delete(`replicaset/${name}`));
   await cluster.ready();
+  for (const probe of [`replicaset/${name}-set`, `pod/${name}-pod`, `configmap/${name}`])
+    await attempt(() => cluster.api.delete(probe));
   const phases = { noticed, elected, written, controlled, scheduled };
   const picture = recorder && pictureOnPage(withPhases(recorder.recording(), faultAtMs - recordedFromMs, phases));
-  return { fault, round, phases, traffic: requests, picture };
+  return { fault, round, moved, phases, traffic: requests, picture };
 }
 
 /** Resolves with a function that ends the fault. */
@@ -94,26 +107,36 @@ async function inject(cluster: Cluster, fault: FailoverFault, victim: string): P
   return () => (fault === 'kill' ? cluster.restart(victim) : cluster.resume(victim));
 }
 
-/** Tries one of the masters after another until an attempt succeeds, or until the signal is aborted. */
+/** Tries one of the masters after another until the object exists, or until the signal is aborted. */
 async function insist(
   cluster: Cluster,
   masters: readonly string[],
   signal: AbortSignal,
-  run: (master: string) => Promise<unknown>,
+  object: NewObject,
 ): Promise<void> {
-  for (let turn = 0; !signal.aborted; turn += 1) {
-    const outcome = await attempt(() => run(masters[turn % masters.length] as string));
-    if (outcome.type === 'failed') throw outcome.error;
-    // An earlier attempt without an answer may have created the object.
-    if (outcome.type === 'done' || outcome.type === 'conflict') return;
-    await cluster.sleep(retryMs);
+  const { tickMs, raft } = cluster.inspection.options.timing;
+  const created = new AbortController();
+  const isCreated = firstValueFrom(fromEvent(created.signal, 'abort'));
+  for (let turn = 0; !signal.aborted && !created.signal.aborted; turn += 1) {
+    void attempt(() => createOnce(cluster.apiOf(masters[turn % masters.length] as string), object, limitMs)).then(
+      ({ type }) => {
+        // An earlier attempt without an answer may have created the object.
+        if (type === 'done' || type === 'conflict') created.abort();
+      },
+    );
+    await withinTime<unknown>(
+      cluster.inspection.clock,
+      isCreated,
+      (tickMs * raft.electionTicks) / attemptsPerElection,
+      null,
+    );
   }
 }
 
-/** Emits whether the pod of a ReplicaSet has a node, at each change. Starts again if the watch ends. */
+/** Emits whether a pod whose name begins like this has a node, at each change. Starts again if the watch ends. */
 function podChanges(cluster: Cluster, master: string, name: string): Observable<boolean> {
   const soon = { delay: () => cluster.sleep(retryMs) };
-  const prefix = `${registryPrefix}pods/default/${name}-`;
+  const prefix = `${registryPrefix}pods/default/${name}`;
   return defer(() => cluster.store.watch(prefix, 1, { replica: storePath(master) })).pipe(
     retry(soon),
     repeat(soon),

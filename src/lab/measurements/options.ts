@@ -75,7 +75,7 @@ export interface Design extends Omit<ClusterOptions, 'simulated'> {
 export interface DesignOptions {
   /** The round-trip times between regions. Masters are distributed over the regions in turn. Default: one region. */
   readonly regions?: DesignRegions;
-  /** What each client does again and again. Default: it writes a key of its own. */
+  /** What each client does again and again. Default: it creates a ConfigMap through the API, without retries. */
   readonly workload?: OwnWorkload;
   /** The number of clients in each region. Default: 10 in each. */
   readonly clients?: Readonly<Record<string, number>>;

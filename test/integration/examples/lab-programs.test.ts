@@ -107,6 +107,9 @@ test.for([
   ['partial-partition', /true: 0 elections\n.*false: ([5-9]|\d\d) elections/],
   ['lease-reads', /readIndex: no old answer\nlease: .* was committed before/],
   ['sites', /\none site .* none\ntwo sites .* us\nthree sites .* eu or us or asia/],
+  ['external-etcd', /\nstacked .* 1 master down.*\narbiter .*\nexternal .* 0\.\d\d ±\S+ s/],
+  ['rolling-upgrade', /master-0:(?=.*200).*404.*404.*\n.*\nafter master-2: 200 200 200/],
+  ['load-balancer', /\nonly a ping .* 4\d \(.*\nreadyz, 3.* [12]\d \(.*\nreadyz, 2.* 1?\d \(/],
   ['election-timeout', /electionTimeoutMs=70 [^]*electionTimeoutMs=1000 /],
 ] as const)('the example masters/%s shows its effect', async ([name, effect]) => {
   expect(await run(`examples/masters/${name}.mjs`)).toMatch(effect);

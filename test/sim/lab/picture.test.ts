@@ -52,3 +52,22 @@ test('a timeline draws a partition in each of its forms, and keys stay text', as
   expect(page).toContain('put &lt;/script&gt;&lt;b&gt; at master-0');
   expect(page).not.toMatch(/<b>|secret/);
 });
+
+test('lanes show who leads the roles and how many pods are ready, and a dead part is never alive', async () => {
+  await using cluster = await Cluster.start({ masters: 5, threadsPerMaster: 1, simulated: { seed: 1 } });
+  const holder = (await cluster.status()).leaders.controllers ?? '';
+  const dead = cluster.masters().find((master) => master !== holder);
+  await cluster.kill(`${dead}/server`);
+  const recorder = new RunRecorder(cluster.inspection);
+  await cluster.pause(`${dead}`, { forMs: 100 });
+  await cluster.pause(holder);
+  await cluster.sleep(4_000);
+  await cluster.apply('examples/web.yaml');
+  await cluster.settled();
+  const { masters, lanes = [] } = recorder.recording();
+  const textsOf = (lane: string) => lanes.find(({ name }) => name === lane)?.states.map(({ text }) => text);
+  expect(masters.find(({ name }) => name === dead)?.states).toMatchObject([{ role: 'down' }]);
+  const successor = (await cluster.status()).leaders.controllers;
+  expect(textsOf('controllers')).toEqual([holder, `${holder}, paused`, 'nobody', successor]);
+  expect(textsOf('pods of web')?.join()).toMatch(/^0 of (\d) ready.*,\1 of \1 ready$/);
+});

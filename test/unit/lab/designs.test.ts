@@ -41,6 +41,7 @@ test('a row has the median of all seeds, a margin, the worst outage and what eve
   expect(report.rows()).toEqual([
     {
       design: 'one <b>',
+      profile: 'fast',
       latency: { eu: { p50: { median: 11, margin: 3 }, p99: { median: 11, margin: 3 } }, 'a & b': null },
       withoutService: { median: 200, margin: 300, worst: 300 },
       messagesPerWrite: { median: 6, margin: 0 },
@@ -65,7 +66,7 @@ test('the page has a line for each seed and region with operations, and the tabl
   expect(page.match(/class="fault"/g)).toHaveLength(3);
   expect(page).toContain('<td>one &lt;b&gt;');
   expect(page).not.toContain('<b>');
-  expect(report.toCsv().split('\n')[1]).toBe('"one <b>",1,10,10,,,100,6,1,0,0,0');
+  expect(report.toCsv().split('\n')[1]).toBe('"one <b>",1,10,10,,,100,6,1,0,0,0,fast');
 });
 
 test('an outage is a gap in the line with a bar below it, and failures have marks', () => {

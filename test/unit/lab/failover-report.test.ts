@@ -40,7 +40,7 @@ test('rows have the distribution of each phase, and count rounds in which it did
 test('a CSV file has a line a round and quotes what needs it', () => {
   const lines = report.toCsv().split('\n');
   expect(lines).toHaveLength(6);
-  expect(lines[1]).toBe('"a, ""quoted"" <b>",kill,1,,1,10,2000,2100,10,0,1');
+  expect(lines[1]).toBe('"a, ""quoted"" <b>",kill,1,,1,10,2000,2100,10,0,1,,');
 });
 
 test('the page asks nobody for anything, and takes names as text', () => {

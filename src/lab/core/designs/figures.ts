@@ -24,6 +24,7 @@ export interface LatencyFigures {
 /** A row of the table. All times are milliseconds. */
 export interface DesignRow {
   readonly design: string;
+  readonly profile?: string;
   /** The latency of successful operations, by the region of the clients. Null if none succeeded in some run. */
   readonly latency: Readonly<Record<string, LatencyFigures | null>>;
   readonly withoutService: Figure & { readonly worst: number };
@@ -54,6 +55,7 @@ export function rowOf(design: string, runs: readonly DesignRun[]): DesignRow {
   const gaps = runs.map(({ withoutServiceMs }) => withoutServiceMs);
   return {
     design,
+    profile: runs[0]?.profile ?? 'fast',
     latency: Object.fromEntries(regions.map((region) => [region, latencyOf(runs, region)])),
     withoutService: { ...figureOf(gaps), worst: Math.max(...gaps) },
     messagesPerWrite: figureOf(runs.map(({ messagesPerWrite }) => messagesPerWrite)),

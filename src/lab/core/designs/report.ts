@@ -38,13 +38,13 @@ export class DesignReport {
     const regions = Object.keys(this.rows()[0]?.latency ?? {});
     const columns = regions.flatMap((region) => [`${region}_p50_ms`, `${region}_p99_ms`]);
     const others = ['without_service_ms', 'messages_per_write', 'survives', 'failed', 'unclear', 'needless_elections'];
-    const head = ['design', 'seed', ...columns, ...others];
+    const head = ['design', 'seed', ...columns, ...others, 'profile'];
     const lines = this.runs.map((run) => {
-      const { latency, unclear, needlessElections } = rowOf(run.design, [run]);
+      const { profile, latency, unclear, needlessElections } = rowOf(run.design, [run]);
       const times = regions.flatMap((region) => [latency[region]?.p50.median, latency[region]?.p99.median]);
       const { design, seed, withoutServiceMs, messagesPerWrite, survives, failed } = run;
       const counts = [messagesPerWrite, survives, failed, unclear.median, needlessElections.median];
-      return [csvQuoted(design), seed, ...times, withoutServiceMs, ...counts];
+      return [csvQuoted(design), seed, ...times, withoutServiceMs, ...counts, profile];
     });
     return csvText([head, ...lines]);
   }

@@ -18,7 +18,7 @@ export interface FailedOperation extends Operation {
 export interface MasterSite {
   readonly name: string;
   readonly masters: number;
-  /** True if the other sites have a majority of the voters. */
+  /** True if the other sites have a majority of the voters, and an API server. */
   readonly mayFail: boolean;
 }
 
@@ -28,6 +28,8 @@ export type DesignFault = Pick<InjectedFault, 'targets' | 'fromMs' | 'untilMs'> 
 export interface DesignRun {
   readonly design: string;
   readonly seed: number;
+  /** The timing profile of the cluster. */
+  readonly profile?: string;
   /** The length of the load, in milliseconds. */
   readonly lastedMs: number;
   /** The successful operations of the clients in each region, in the order of their ends. */
@@ -63,11 +65,17 @@ export function needlessElections(electedMs: readonly number[], faults: readonly
 }
 
 /** Returns the number of masters in each site that has some, and whether the others have a majority without it. */
-export function masterSites(regions: Regions, masters: readonly string[], voters: readonly string[]): MasterSite[] {
+export function masterSites(
+  regions: Regions,
+  masters: readonly string[],
+  voters: readonly string[],
+  apiServers = masters,
+): MasterSite[] {
   return Object.entries(regions.members).flatMap(([name, members]) => {
     const count = masters.filter((master) => members.includes(master)).length;
     const left = voters.filter((voter) => !members.includes(voter)).length;
-    return count === 0 ? [] : [{ name, masters: count, mayFail: left > voters.length / 2 }];
+    const mayFail = left > voters.length / 2 && apiServers.some((master) => !members.includes(master));
+    return count === 0 ? [] : [{ name, masters: count, mayFail }];
   });
 }
 
@@ -76,4 +84,16 @@ export function gapsOf({ operations, lastedMs }: Pick<DesignRun, 'operations' | 
   const ends = Object.values(operations).flatMap((own) => own.map(({ atMs, ms }) => Math.min(atMs + ms, lastedMs)));
   const moments = [0, ...ends.toSorted((one, other) => one - other), lastedMs];
   return moments.slice(1).map((untilMs, index) => [moments[index] ?? 0, untilMs]);
+}
+
+/** Returns the operations that were due while a client waited for this one, and that it could not begin in time. */
+export function missedOperations(
+  { atMs, ms }: Operation,
+  hasSucceeded: boolean,
+  { rate, timeoutMs, lastedMs }: { readonly rate: number; readonly timeoutMs: number; readonly lastedMs: number },
+): readonly FailedOperation[] {
+  if (rate === Infinity || (hasSucceeded && ms <= timeoutMs)) return [];
+  const everyMs = 1_000 / rate;
+  const length = Math.floor(Math.min(ms, lastedMs - atMs) / everyMs) - 1;
+  return Array.from({ length }, (_, index) => ({ atMs: atMs + (index + 1) * everyMs, ms: 0, isUnclear: false }));
 }

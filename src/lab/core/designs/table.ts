@@ -1,5 +1,5 @@
 /** The table of designs, for the text and the page. */
-import { type Column, countText, secondsText, type Table, tableOf } from '../texts.ts';
+import { type Column, countText, profileNote, secondsText, type Table, tableOf } from '../texts.ts';
 import type { DesignRow, Figure, LatencyFigures } from './figures.ts';
 import { type DesignRun } from './run.ts';
 
@@ -10,6 +10,7 @@ export function designsTable(rows: readonly DesignRow[]): Table {
   const latencies = Object.keys(rows[0]?.latency ?? {}).map((region): Column<DesignRow> => {
     return [`Latency in ${region}`, ({ latency }) => latencyText(latency[region] ?? null)];
   });
+  const ofProfile: Column<DesignRow> = ['Profile', ({ profile = '' }) => profile];
   const ofSites: readonly Column<DesignRow>[] = [
     ['Masters in', ({ sites }) => sites.map(({ name, masters }) => `${name} ${masters}`).join(', ')],
     [
@@ -19,6 +20,7 @@ export function designsTable(rows: readonly DesignRow[]): Table {
   ];
   return tableOf(rows, [
     ['Design', ({ design }) => design],
+    ...(new Set(rows.map(({ profile }) => profile)).size > 1 ? [ofProfile] : []),
     ...latencies,
     ['Without service', ({ withoutService }) => `${figureText(withoutService, 2, 1_000)} s`],
     ['Worst', ({ withoutService }) => secondsText(withoutService.worst, 2)],
@@ -33,7 +35,8 @@ export function designsTable(rows: readonly DesignRow[]): Table {
 /** Explains the figures and their margins. */
 export function tableLegend(runs: readonly DesignRun[]): string {
   const seeds = new Set(runs.map(({ seed }) => seed)).size;
-  const figures = `Latency of operations: p50 / p99 in milliseconds, the median of ${countText(seeds, 'run')}.`;
+  const profiles = profileNote(runs.map(({ profile }) => profile));
+  const figures = `${profiles}\nLatency of operations: p50 / p99 in milliseconds, the median of ${countText(seeds, 'run')}.`;
   if (seeds < 2) return `${figures}\nOne run does not show how much is chance. Use more seeds to compare designs.`;
   const doubt = seeds < certainSeeds ? ` With fewer than ${certainSeeds} runs, others may be equal, too.` : '';
   return `${figures}\nThe number after ± is how far other seeds can move the figure. Designs whose ranges overlap may be equal.${doubt}`;

@@ -3,7 +3,7 @@
 import { groupBy } from '../collections.ts';
 import { escapeHtml, htmlPage, htmlTable, type Pictures } from '../page/html.ts';
 import { type Distribution, distributionOf } from '../statistics.ts';
-import { type Column, csvQuoted, csvText, durationText, tableOf, tableText } from '../texts.ts';
+import { type Column, csvQuoted, csvText, durationText, profileNote, tableOf, tableText } from '../texts.ts';
 import {
   type FailoverFault,
   type FailoverPhase,
@@ -11,10 +11,13 @@ import {
   type FailoverSetup,
   failoverPhaseNames,
   failoverPhases,
+  failoverRoles,
+  roleOf,
+  roundsOf,
   windowOf,
 } from './round.ts';
 
-/** The times of one phase for one set-up and one fault. */
+/** The times of one phase for one set-up and one fault, from the rounds in which its role had to move. */
 export interface FailoverRow extends Pick<FailoverRound, 'setup' | 'fault'> {
   readonly phase: FailoverPhase;
   /** Milliseconds since the fault. Null if the phase never ended within the limit. */
@@ -67,19 +70,27 @@ export class FailoverReport {
       ['Fault', ({ fault }) => fault],
       ['Setup', ({ name }) => name],
       ...failoverPhaseNames.map((phase): Column<Series> => [phase, (series) => timesText(rowOf(series, phase))]),
+      ['Moved', ({ rounds }) => failoverRoles.map((role) => roundsOf(role, rounds).length).join('/')],
       ['Requests lost', (series) => `${trafficOf(series).failed} of ${trafficOf(series).sent}`],
     ]);
-    return `Milliseconds from the fault to each phase: median (p99)\n\n${tableText(table)}`;
+    const legend = [
+      'Milliseconds from the fault to each phase: median (p99)',
+      'MOVED counts the rounds in which store/controllers/scheduler had to move. Each phase is from those of its role.',
+      this.#profileNote(),
+    ];
+    return `${legend.join('\n')}\n\n${tableText(table)}`;
   }
 
   /** Returns one line for each round. */
   toCsv(): string {
     const head = ['setup', 'fault', 'round', ...failoverPhaseNames.map((name) => `${name}_ms`)];
-    const lines = this.rounds.map(({ setup, fault, round, phases, traffic: { sent, failed, longestGapMs } }) => {
+    const lines = this.rounds.map(({ setup, fault, round, moved, phases, traffic: { sent, failed, longestGapMs } }) => {
       const name = /[",\r\n]/.test(setup) ? csvQuoted(setup) : setup;
-      return [name, fault, round, ...failoverPhaseNames.map((phase) => phases[phase]), sent, failed, longestGapMs];
+      const { profile } = this.setups.find((each) => each.name === setup) ?? {};
+      const rest = [sent, failed, longestGapMs, moved?.join(' '), profile];
+      return [name, fault, round, ...failoverPhaseNames.map((phase) => phases[phase]), ...rest];
     });
-    return csvText([[...head, 'requests', 'requests_failed', 'longest_gap_ms'], ...lines]);
+    return csvText([[...head, 'requests', 'requests_failed', 'longest_gap_ms', 'moved', 'profile'], ...lines]);
   }
 
   /** Returns an HTML page with the picture of each first round, which needs no other file. */
@@ -94,7 +105,7 @@ export class FailoverReport {
     ]);
     return htmlPage(
       'Failovers of the leading master',
-      `<p class="note">Time from the fault to the end of each phase. The expected times follow from the configured timings. Controllers and scheduler wait only if the lost master led them.</p>
+      `<p class="note">Time from the fault to the end of each phase. The expected times follow from the configured timings. Each phase is from the rounds in which the lost master led its role: the store, the controllers or the scheduler. ${this.#profileNote()}</p>
 ${Array.from(byFault, ([fault, all]) => faultSection(fault, all, this.#pictures)).join('\n')}
 <h2>Requests to a Service during the failovers</h2>
 ${htmlTable(traffic)}`,
@@ -103,6 +114,10 @@ ${htmlTable(traffic)}`,
 
   toJSON(): object {
     return { setups: this.setups, rows: this.rows(), traffic: this.traffic(), rounds: this.rounds };
+  }
+
+  #profileNote(): string {
+    return profileNote(this.setups.map(({ profile }) => profile));
   }
 
   #series(): readonly Series[] {
@@ -114,7 +129,8 @@ ${htmlTable(traffic)}`,
   }
 }
 
-function rowOf({ name: setup, fault, rounds }: Series, phase: FailoverPhase): FailoverRow {
+function rowOf({ name: setup, fault, rounds: all }: Series, phase: FailoverPhase): FailoverRow {
+  const rounds = roundsOf(roleOf(phase), all);
   const times = rounds.flatMap(({ phases }) => phases[phase] ?? []);
   return { setup, fault, phase, times: distributionOf(times), missing: rounds.length - times.length };
 }
@@ -134,6 +150,7 @@ function faultSection(fault: FailoverFault, all: readonly Series[], pictures: Pi
       return [
         index === 0 ? failoverPhases[phase] : '',
         series.name,
+        String((times?.count ?? 0) + missing),
         ...(['median', 'p90', 'p99', 'max'] as const).map((name) => (times === null ? '-' : durationText(times[name]))),
         series.isLone ? '' : expected,
         times === null || missing === 0 ? '' : String(missing),
@@ -145,6 +162,6 @@ function faultSection(fault: FailoverFault, all: readonly Series[], pictures: Pi
     return picture === undefined ? '' : `<h3>The first round of ${escapeHtml(name)}</h3>\n${picture}`;
   });
   return `<h2>${faultTitles[fault]}</h2>
-${htmlTable([['Until', 'Set-up', 'Median', 'p90', 'p99', 'Longest', 'Expected', 'Did not happen'], ...rows])}
+${htmlTable([['Until', 'Set-up', 'Rounds', 'Median', 'p90', 'p99', 'Longest', 'Expected', 'Did not happen'], ...rows])}
 ${firstRounds.join('\n')}`;
 }

@@ -11,13 +11,26 @@ export type FailoverFault = 'kill' | 'pause' | 'partition';
 export const failoverPhases = {
   noticed: 'another master knows that the leader is gone',
   elected: 'the store has a leader again',
-  written: 'a write is acknowledged',
+  written: 'a write through the API is acknowledged',
   controlled: 'a controller has made a pod',
-  scheduled: 'the pod has a node',
+  scheduled: 'the scheduler has given a pod a node',
 } as const;
 
 export type FailoverPhase = keyof typeof failoverPhases;
 export const failoverPhaseNames = Object.keys(failoverPhases) as readonly FailoverPhase[];
+
+export const failoverRoles = ['store', 'controllers', 'scheduler'] as const;
+export type FailoverRole = (typeof failoverRoles)[number];
+
+/** Returns the role whose failover a phase measures. */
+export function roleOf(phase: FailoverPhase): FailoverRole {
+  return phase === 'controlled' ? 'controllers' : phase === 'scheduled' ? 'scheduler' : 'store';
+}
+
+/** Returns the rounds in which a role had to move. The others say nothing about its failover. */
+export function roundsOf(role: FailoverRole, rounds: readonly FailoverRound[]): readonly FailoverRound[] {
+  return rounds.filter(({ moved = failoverRoles }) => moved.includes(role));
+}
 
 export interface FailoverRound {
   /** The name of the measured set-up. */
@@ -25,6 +38,8 @@ export interface FailoverRound {
   readonly fault: FailoverFault;
   /** The number of the round within one set-up and one fault, from 1. */
   readonly round: number;
+  /** The roles that the failed master led. */
+  readonly moved?: readonly FailoverRole[];
   /**
    * The time when each phase ended. Null if it did not end within the limit, or if the phase cannot happen, as when the
    * only master has failed.
@@ -41,6 +56,8 @@ export interface FailoverRound {
 
 export interface FailoverSetup {
   readonly name: string;
+  /** The timing profile of the cluster. */
+  readonly profile?: string;
   readonly timings: {
     /** A follower starts an election if it has heard nothing for this time, or for up to twice this time. */
     readonly electionTimeoutMs: number;
@@ -64,7 +81,7 @@ export function windowOf(
   { electionTimeoutMs, roleLeaseMs }: FailoverSetup['timings'],
 ): readonly [fromMs: number, toMs: number] {
   if (fault === 'kill') return [0, 0];
-  const heldMs = phase === 'controlled' || phase === 'scheduled' ? roleLeaseMs + electionTimeoutMs : 0;
+  const heldMs = roleOf(phase) === 'store' ? 0 : roleLeaseMs + electionTimeoutMs;
   return [electionTimeoutMs + heldMs, 2 * electionTimeoutMs + heldMs];
 }
 

@@ -1,12 +1,13 @@
-/** Draws a run over time: a lane for each master with its role and term, a lane for each client, and the faults. */
+/** Draws a run over time: lanes for the masters with their roles and terms, for what they run, and for the clients. */
 
 import { escapeHtml } from '../page/html.ts';
 import { rounded } from '../statistics.ts';
-import { durationText } from '../texts.ts';
-import type { ClientOperation, FaultArea, MasterState, Recording } from './recording.ts';
+import { durationText, shortened } from '../texts.ts';
+import type { ClientOperation, FaultArea, LaneState, MasterState, Recording } from './recording.ts';
 
 export const lanesWidth = 820;
 const labelWidth = 130;
+const labelLengthMax = 20;
 const laneHeight = 30;
 const top = 26;
 const axisHeight = 48;
@@ -16,8 +17,8 @@ const characterWidth = 6.8;
 const roles = ['leader', 'follower', 'candidate', 'paused', 'down'];
 const results = ['done', 'failed', 'unclear'];
 
-export function lanesHeight({ masters, clients }: Recording): number {
-  return top + (masters.length + clients.length) * laneHeight + axisHeight;
+export function lanesHeight({ masters, lanes = [], clients }: Recording): number {
+  return top + (masters.length + lanes.length + clients.length) * laneHeight + axisHeight;
 }
 
 /** Returns the horizontal position of a time. */
@@ -28,15 +29,16 @@ export function positionOf({ fromMs = 0, lastedMs }: Recording, atMs: number): n
 
 /** Returns the elements of the lanes, with a line of the class `cursor` at a moment. */
 export function lanesMarks(recording: Recording, atMs: number): string {
-  const { masters, clients } = recording;
-  const names = [...masters, ...clients].map(({ name }) => name);
+  const { masters, lanes = [], clients } = recording;
+  const names = [...masters, ...lanes, ...clients].map(({ name }) => name);
   const x = (ms: number): number => positionOf(recording, ms);
+  const stateLanes = [...masters.map(({ states }) => roleStates(states)), ...lanes.map(({ states }) => states)];
   const bottom = top + names.length * laneHeight;
   return [
     ...recording.faults.map((fault, index) => faultMarks(fault, recording.faults[index + 1], names, x)),
-    ...names.map((name, lane) => `<text x="0" y="${middleOf(lane) + 4}">${escapeHtml(name)}</text>`),
-    ...masters.map(({ states }, lane) => roleMarks(states, recording.lastedMs, middleOf(lane), x)),
-    ...clients.map(({ operations }, lane) => operationMarks(operations, middleOf(masters.length + lane), x)),
+    ...names.map((name, lane) => `<text x="0" y="${middleOf(lane) + 4}">${labelOf(name)}</text>`),
+    ...stateLanes.map((states, lane) => stateMarks(states, recording.lastedMs, middleOf(lane), x)),
+    ...clients.map(({ operations }, lane) => operationMarks(operations, middleOf(stateLanes.length + lane), x)),
     axisMarks(recording, bottom, x),
     ...[...roles, ...(clients.length === 0 ? [] : results)].map((name, index) => {
       const left = labelWidth + index * 84;
@@ -66,20 +68,31 @@ function faultMarks(fault: FaultArea, next: FaultArea | undefined, names: readon
   return `${areas.join('')}${room < 5 ? '' : `<text class="soft" x="${left}" y="${top - 9}">${label}</text>`}`;
 }
 
-function roleMarks(states: readonly MasterState[], lastedMs: number, y: number, x: Scale): string {
+function labelOf(name: string): string {
+  if (name.length <= labelLengthMax) return escapeHtml(name);
+  return `${escapeHtml(shortened(name, labelLengthMax - 2))}<title>${escapeHtml(name)}</title>`;
+}
+
+function roleStates(states: readonly MasterState[]): readonly LaneState[] {
   const changes = states.filter(
     ({ role, term }, index) => role !== states[index - 1]?.role || term !== states[index - 1]?.term,
   );
-  const bars = changes.map(({ atMs, role, term }, index) => {
-    if (role === 'absent') return '';
+  return changes.map(({ atMs, role: look, term }) => {
+    if (look === 'running') return { atMs, look, text: 'running, without a store', short: look };
+    if (look === 'down' || term === 0) return { atMs, look, text: look };
+    return { atMs, look, text: `${look}, term ${term}`, short: String(term) };
+  });
+}
+
+function stateMarks(states: readonly LaneState[], lastedMs: number, y: number, x: Scale): string {
+  const bars = states.map(({ atMs, look, text, short = text }, index) => {
+    if (look === 'absent') return '';
     const left = x(atMs);
-    const text = role === 'down' ? role : `${role}, term ${term}`;
-    const width = Math.max(1, x(changes[index + 1]?.atMs ?? lastedMs) - left - 1);
-    const label = [text, role === 'down' ? role : String(term)].find(
-      ({ length }) => length * characterWidth + 8 < width,
-    );
-    const bar = `<rect class="${role}" x="${left}" y="${y - 10}" width="${width.toFixed(1)}" height="20"><title>${text}</title></rect>`;
-    return label === undefined ? bar : `${bar}<text class="on-${role}" x="${left + 5}" y="${y + 4}">${label}</text>`;
+    const width = Math.max(1, x(states[index + 1]?.atMs ?? lastedMs) - left - 1);
+    const label = [text, short].find(({ length }) => length * characterWidth + 8 < width);
+    const bar = `<rect class="${look}" x="${left}" y="${y - 10}" width="${width.toFixed(1)}" height="20"><title>${escapeHtml(text)}</title></rect>`;
+    if (label === undefined) return bar;
+    return `${bar}<text class="on-${look}" x="${left + 5}" y="${y + 4}">${escapeHtml(label)}</text>`;
   });
   return bars.join('');
 }

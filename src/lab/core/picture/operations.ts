@@ -21,19 +21,24 @@ export function operationOf(
   const request = describeRequestTo(to, body);
   if (request === null || administration.test(request.type)) return null;
   const { type, parts } = request;
-  const [answer, result] = resultOf(outcome, isApiServer(to));
+  const [answer, result] = resultOf(outcome, isApiServer(to), type);
   const isWrite = parts.some((part) => part.type === 'write');
   // Values can be secret.
   const text = `${type} ${parts[0]?.name ?? ''} at ${memberOf(to)}: ${answer}`;
   return { text, result: result === 'unclear' && !isWrite ? 'failed' : result };
 }
 
-function resultOf(outcome: AskOutcome<unknown>, isOfApi: boolean): readonly [string, ClientOperation['result']] {
+function resultOf(
+  outcome: AskOutcome<unknown>,
+  isOfApi: boolean,
+  verb: string,
+): readonly [string, ClientOperation['result']] {
   if (outcome.type === 'failed') return [outcome.failure.code, outcome.failure.definite ? 'failed' : 'unclear'];
   if (isOfApi) {
     const response = outcome.reply as ApiResponse;
     const { status } = response;
-    if (status < 400 || status === 404) return [String(status), 'done'];
+    // An object can be absent, but a list is only missing if its API is.
+    if (status < 400 || (status === 404 && verb !== 'list')) return [String(status), 'done'];
     return [String(status), leavesOutcomeUnknown(response) ? 'unclear' : 'failed'];
   }
   const reply = outcome.reply as StoreReply;

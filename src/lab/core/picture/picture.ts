@@ -18,6 +18,7 @@ export const pictureStyle = `
 .run .area { fill: ${red}; fill-opacity: .14; } .run .cursor { stroke: var(--ink, #1b1f24); stroke-width: 1.5; }
 .run .leader { fill: ${blue}; } .run .follower { fill: #c3d5e3; } .run .candidate { fill: ${purple}; } .run .paused { fill: #e9dfb4; } .run .down { fill: #6e7781; }
 .run .done { fill: ${green}; } .run .failed { fill: ${red}; } .run .unclear { fill: ${amber}; } .run .disc { stroke: var(--ground, #fff); stroke-width: 3; }
+.run .running { fill: #bfe3d3; } .run .degraded { fill: #f5cf8e; } .run .on-running, .run .on-degraded { fill: #1b1f24; }
 .run .on-leader, .run .on-down { fill: #fff; } .run .on-follower, .run .on-candidate, .run .on-paused { fill: #1b1f24; }`;
 
 export const playerStyle = `

@@ -3,12 +3,14 @@
 import { type FaultRule, isCut } from '../../../runtime/host/faults.ts';
 import { addTo, countUpTo } from '../collections.ts';
 import { rounded } from '../statistics.ts';
+import { LaneBuilder } from './lane-builder.ts';
 import type {
   ClientOperation,
   FaultArea,
   LinkState,
   MasterRole,
   MasterState,
+  Outage,
   Recording,
   StoreMessage,
 } from './recording.ts';
@@ -20,6 +22,7 @@ const clientsMax = 12;
 const logEveryMs = 5;
 
 export class RecordingBuilder {
+  readonly lanes = new LaneBuilder();
   readonly #masters = new Map<string, MasterState[]>();
   readonly #clients = new Map<string, ClientOperation[]>();
   #faults: FaultArea[] = [];
@@ -27,14 +30,18 @@ export class RecordingBuilder {
   readonly #messages: StoreMessage[] = [];
   /** The role that each master has when it is not paused. */
   readonly #roles = new Map<string, MasterRole>();
+  readonly #outages = new Map<string, Outage>();
   #items = 0;
   #fromMs = 0;
 
-  /** Takes what the replica of a master knows about itself. */
-  noteReplica(master: string, state: MasterState): void {
+  /** Takes what the replica of a master knows about itself. Its last reports can arrive after its death. */
+  noteReplica(master: string, reported: MasterState): void {
+    const outage = this.#outages.get(master);
+    if (outage === 'down' || outage === 'absent') return;
+    const state = outage === undefined ? reported : { ...reported, role: outage };
     const states = this.#statesOf(master);
     const last = states.at(-1);
-    this.#roles.set(master, state.role);
+    this.#roles.set(master, reported.role);
     if (last?.role !== state.role || last.term !== state.term) return void states.push({ ...last, ...state });
     if (state.lastIndex === undefined) return;
     if ((last.lastIndex === state.lastIndex && last.commit === state.commit) || !this.#hasRoom()) return;
@@ -51,11 +58,14 @@ export class RecordingBuilder {
     states.push({ ...last, atMs: rounded(atMs), lastIndex, commit });
   }
 
-  /** Takes a change of a master from outside. Null ends a pause. */
-  noteRole(master: string, atMs: number, role: MasterRole | null): void {
+  /** Takes the state of a master as seen from outside. `first` is the role with which it starts. */
+  noteOutage(master: string, atMs: number, outage: Outage | null, first: MasterRole = 'follower'): void {
     const states = this.#statesOf(master);
-    if (role !== null && role !== 'paused') this.#roles.set(master, role);
-    states.push({ term: 0, ...states.at(-1), atMs, role: role ?? this.#roles.get(master) ?? 'follower' });
+    if (outage === null) this.#outages.delete(master);
+    else this.#outages.set(master, outage);
+    if (outage === 'down') this.#roles.delete(master);
+    const role = outage ?? this.#roles.get(master) ?? first;
+    if (role !== states.at(-1)?.role) states.push({ term: 0, ...states.at(-1), atMs, role });
   }
 
   noteMessage(atMs: number, from: string, to: string, carries: StoreMessage[3]): void {
@@ -102,6 +112,7 @@ export class RecordingBuilder {
     const since = <State extends { readonly atMs: number }>(states: readonly State[]): State[] =>
       states.slice(Math.max(0, countUpTo(states, atMs, (state) => state.atMs) - 1));
     for (const [master, states] of this.#masters) this.#masters.set(master, since(states));
+    this.lanes.trim(since);
     this.#links = since(this.#links);
     this.#faults = this.#faults.filter(({ untilMs }) => untilMs > atMs);
   }
@@ -114,6 +125,7 @@ export class RecordingBuilder {
       ...(this.#fromMs > 0 && { fromMs: this.#fromMs }),
       lastedMs: Math.max(1, endMs),
       masters: Array.from(this.#masters, ([name, states]) => ({ name, ...places.get(name), states })),
+      lanes: this.lanes.shown(),
       clients: clients.toSorted((one, other) => one.name.localeCompare(other.name, 'en', { numeric: true })),
       faults: this.#faults.map((fault) => ({ ...fault, untilMs: Math.min(fault.untilMs, endMs) })),
       links: this.#links,

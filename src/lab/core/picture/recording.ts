@@ -1,7 +1,11 @@
 /** What the picture of a run shows, as plain data. All times are milliseconds since the recording began. */
 import { countUpTo } from '../collections.ts';
 
-export type MasterRole = 'leader' | 'follower' | 'candidate' | 'paused' | 'down' | 'absent';
+/** The role of its replica. A master without a store is `running`. */
+export type MasterRole = 'leader' | 'follower' | 'candidate' | 'running' | 'paused' | 'down' | 'absent';
+
+/** What keeps a master or one of its parts from working. */
+export type Outage = Extract<MasterRole, 'paused' | 'down' | 'absent'>;
 
 /** The state of a master from a time on. The ends of its log are known in simulation and in the dashboard. */
 export interface MasterState {
@@ -45,11 +49,29 @@ export interface RecordedMaster {
   readonly states: readonly MasterState[];
 }
 
+/** What a lane shows from a time on. `short` replaces the text in a narrow bar. */
+export interface LaneState {
+  readonly atMs: number;
+  readonly look: MasterRole | 'degraded';
+  readonly text: string;
+  readonly short?: string;
+}
+
+/** The kinds of lanes between those of masters and clients, in their order. */
+export const laneTypes = ['apiserver', 'balancer', 'role', 'workload'] as const;
+
+export interface Lane {
+  readonly type: (typeof laneTypes)[number];
+  readonly name: string;
+  readonly states: readonly LaneState[];
+}
+
 export interface Recording {
   /** What was earlier is forgotten. Default: 0. */
   readonly fromMs?: number;
   readonly lastedMs: number;
   readonly masters: readonly RecordedMaster[];
+  readonly lanes?: readonly Lane[];
   readonly clients: readonly { readonly name: string; readonly operations: readonly ClientOperation[] }[];
   readonly faults: readonly FaultArea[];
   readonly links: readonly LinkState[];

@@ -68,8 +68,8 @@ function siteMarks(site: string, places: readonly Point[]): string {
 /** The name and the log are on the outer side of a master. */
 function masterMarks({ name, site }: RecordedMaster, state: MasterState, [x, y]: Point, newest: number): string {
   const { role, term, lastIndex, commit = 0 } = state;
-  const disc = `<circle class="${role} disc" cx="${x}" cy="${y}" r="${masterRadius}"><title>${role}, term ${term}</title></circle>`;
-  const inner = `<text class="on-${role}" x="${x}" y="${y + 4}" text-anchor="middle">${role === 'down' ? role : `term ${term}`}</text>`;
+  const disc = `<circle class="${role} disc" cx="${x}" cy="${y}" r="${masterRadius}"><title>${term === 0 ? role : `${role}, term ${term}`}</title></circle>`;
+  const inner = `<text class="on-${role}" x="${x}" y="${y + 4}" text-anchor="middle">${role === 'down' || term === 0 ? role : `term ${term}`}</text>`;
   const first = y < ringSize / 2 ? y - masterRadius - 34 : y + masterRadius + 14;
   const head = `<text class="halo" x="${x}" y="${first}" text-anchor="middle">${escapeHtml(site === undefined ? name : `${name} in ${site}`)}${role === 'leader' ? ' leads' : ''}</text>`;
   if (lastIndex === undefined) return `${disc}${inner}${head}`;

@@ -95,7 +95,7 @@ test('the store is asked elsewhere after one write of unknown outcome', async ()
   expect(textOf((await cluster.store.get('key')) as KeyValue)).toBe('after');
 });
 
-test('a program that has cut a master off is not sent there', async () => {
+test('a program that has waited for a new leader no longer asks the former one', async () => {
   await using cluster = await start(1);
   const { name: leader } = await cluster.leader();
   await cluster.isolate(leader);

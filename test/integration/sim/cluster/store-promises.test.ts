@@ -24,7 +24,7 @@ test.for(
   const keys = ['job/a', 'job/b', 'job/c', 'job/d', 'job/e'];
   for (const key of keys.slice(0, before)) await cluster.store.put(key, '');
   await cluster[fault]('master-0');
-  for (const key of keys.slice(before)) await cluster.store.put(key, '');
+  for (const key of keys.slice(before)) await cluster.store.put(key, '', { replica: 'master-1/store' });
   await cluster.sleep(10_000);
   watch.unsubscribe();
   expect(seen).toEqual(keys);
@@ -58,7 +58,7 @@ test('a resumed leader does not answer from a lease that has ended during its pa
   await cluster.store.get('a');
   await cluster.pause('master-0');
   await cluster.isolate('master-0');
-  await cluster.store.put('a', 'new');
+  await cluster.store.put('a', 'new', { replica: 'master-1/store' });
   const read = cluster.store.get('a', { replica: 'master-0/store', timeoutMs: 500 }).catch(() => 'no answer');
   await cluster.sleep(10);
   await cluster.resume('master-0');

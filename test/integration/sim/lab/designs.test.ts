@@ -176,3 +176,17 @@ test('the page has a picture of the first run of each design, with the masters b
   for (const picture of pictures) expect(picture).toContain('<title>kill master-1</title>');
   expect(JSON.stringify(report)).not.toContain('"states"');
 });
+
+test('the default load needs an API server', async () => {
+  const faults = { steps: [{ at: '500ms', kill: 'every master/apiserver', for: '2s' }] };
+  const { runs } = await compare({ bare }, { faults, seconds: 3, seeds: 1, clients: { here: 1 } });
+  expect(runs[0]?.withoutServiceMs).toBeGreaterThan(2_000);
+});
+
+test.each([{}, { workload }])('an outage costs the operations that were due during it: %o', async (own) => {
+  const faults = { steps: [{ at: '500ms', kill: 'site eu', for: '4s' }] };
+  const load = { regions: { roundTripMs }, faults, seconds: 5, seeds: 1, clients: { us: 1 }, ...own };
+  const report = await compare({ one: { ...bare, sites: ['eu'] }, three: bare }, load);
+  expect(rowOf(report, 'one').failed.median).toBeGreaterThan(35);
+  expect(rowOf(report, 'three').failed.median).toBeLessThan(25);
+});

@@ -14,8 +14,9 @@ test('phases follow each other, no request to a Service is lost, and equal seeds
   const [report, again] = [await measure(), await measure()];
   expect(report.rounds.map(({ fault }) => fault)).toEqual(['kill', 'pause', 'partition']);
   for (const { fault, phases, traffic } of report.rounds) {
-    const times = failoverPhaseNames.map((name) => phases[name] ?? Number.NaN);
-    expect(times).toEqual(times.toSorted((left, right) => left - right));
+    const [noticed = 0, elected = 0, ...later] = failoverPhaseNames.map((name) => phases[name] ?? Number.NaN);
+    expect(noticed).toBeLessThanOrEqual(elected);
+    expect(elected).toBeLessThan(Math.min(...later));
     expect(traffic).toMatchObject({ failed: 0 });
     // The election timeout of the profile `fast`.
     if (fault !== 'kill') expect(phases.noticed).toBeGreaterThan(250);
@@ -26,7 +27,8 @@ test('phases follow each other, no request to a Service is lost, and equal seeds
   expect(
     pictures.map((picture) => /<rect class="(down|paused|area)" x="[\d.]+" y="\d+" width="\d{3}/.exec(picture)?.[1]),
   ).toEqual(['down', 'paused', 'area']);
-  for (const picture of pictures) expect(picture).toMatch(/leader, term \d.*<title>the pod has a node after /s);
+  for (const picture of pictures)
+    expect(picture).toMatch(/leader, term \d.*<title>the scheduler has given a pod a node after /s);
 });
 
 test('a lone master is started again, and nobody else notices', async () => {
@@ -73,7 +75,7 @@ test('own timings, learners and regions show in a comparison', async () => {
   const quick = await compare(plain, { name: 'quick', cluster: { ...plain.cluster, timing } }, once);
   const [usual, quicker] = quick.rounds.map(({ phases }) => phases);
   expect(quicker?.noticed).toBeLessThan(200);
-  expect(quicker?.scheduled).toBeLessThan((usual?.scheduled ?? 0) - 1_000);
+  expect(quicker?.controlled).toBeLessThan((usual?.controlled ?? 0) - 1_000);
   expect(quick.setups.map(({ timings }) => timings)).toEqual([
     { electionTimeoutMs: 200, roleLeaseMs: 2_000 },
     { electionTimeoutMs: 100, roleLeaseMs: 1_000 },

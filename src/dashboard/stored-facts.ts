@@ -1,0 +1,65 @@
+/** What the picture of a run takes from the store: who holds the elected roles, and the status of workloads. */
+import { defer, filter, from, map, merge, mergeMap, type Observable, retry, startWith, switchMap } from 'rxjs';
+import { textOf } from '../cluster/api/store-client.ts';
+import type { ClusterView } from '../cluster/inspection.ts';
+import { electionKeys } from '../cluster/topology/names.ts';
+import type { KubernetesObject } from '../kubernetes/api/kubernetes-object.ts';
+import { prefixOf } from '../lab/core/checks/view.ts';
+import { prefixRange, singleKey } from '../store/mvcc/key-range.ts';
+import type { KeyValue } from '../store/mvcc/key-value.ts';
+import type { Keyspace } from '../store/mvcc/keyspace.ts';
+
+export type StoredFact =
+  | { readonly type: 'holder'; readonly role: string; readonly master: string | null }
+  | { readonly type: 'workload'; readonly object: KubernetesObject; readonly isDeleted: boolean };
+
+const workloads = ['deployments', 'statefulsets', 'daemonsets'];
+const prefixes = workloads.map((resource) => prefixOf({ group: 'apps', resource }));
+const roles = new Map<string, string>(Object.entries(electionKeys).map(([role, key]) => [key, role]));
+const retryMs = 500;
+
+/** Emits the present facts of a cluster on threads, and then each change. */
+export function storedFacts$({ observer: { store, api } }: ClusterView): Observable<StoredFact> {
+  const holders = [...roles.keys()].map(singleKey).map((key) =>
+    defer(() => store.range(key)).pipe(
+      switchMap(({ keyValues, revision }) =>
+        store.watch(key, revision + 1).pipe(
+          map(({ type, keyValue }) => factOf(keyValue, type === 'delete')),
+          startWith(...keyValues.map((keyValue) => factOf(keyValue, false))),
+        ),
+      ),
+    ),
+  );
+  const workloads$ = from(workloads).pipe(
+    mergeMap((resource) => api.watch(resource, { namespace: '' })),
+    filter(({ type }) => type !== 'BOOKMARK'),
+    map(({ type, object }): StoredFact => ({ type: 'workload', object, isDeleted: type === 'DELETED' })),
+  );
+  return merge(...[...holders, workloads$].map((facts$) => facts$.pipe(retry({ delay: retryMs }))));
+}
+
+/** Reads the facts from the replicas of a simulated cluster, which takes no message. */
+export class FactReader {
+  #revision = 0;
+  #known = new Map<string, KeyValue>();
+
+  /** Returns what has changed, if this replica is further than all before. */
+  read(keyspace: Keyspace): readonly StoredFact[] {
+    if (keyspace.revision <= this.#revision) return [];
+    this.#revision = keyspace.revision;
+    const former = this.#known;
+    const ranges = [...[...roles.keys()].map(singleKey), ...prefixes.map(prefixRange)];
+    const present: KeyValue[] = [];
+    for (const range of ranges) keyspace.scan(range, keyspace.revision, (keyValue) => present.push(keyValue) > 0);
+    this.#known = new Map(present.map((keyValue) => [keyValue.key, keyValue]));
+    const gone = [...former.values()].filter(({ key }) => !this.#known.has(key));
+    const changed = present.filter(({ key, modRevision }) => former.get(key)?.modRevision !== modRevision);
+    return [...gone.map((each) => factOf(each, true)), ...changed.map((each) => factOf(each, false))];
+  }
+}
+
+function factOf(keyValue: KeyValue, isDeleted: boolean): StoredFact {
+  const role = roles.get(keyValue.key);
+  if (role !== undefined) return { type: 'holder', role, master: isDeleted ? null : textOf(keyValue) };
+  return { type: 'workload', object: JSON.parse(textOf(keyValue)) as KubernetesObject, isDeleted };
+}
