@@ -27,11 +27,11 @@ test('an API server renews its identity Lease, has a new identity after a restar
   expect(after['master-2']).toBeUndefined();
 });
 
-test('each new leader of a role records an event about its Lease', async () => {
-  await using cluster = await Cluster.start({ ...bare, scheduler: {} });
+test.each(['fast', 'kubernetes'] as const)('a new leader records an event about its Lease: %s', async (profile) => {
+  await using cluster = await Cluster.start({ ...bare, scheduler: {}, profile, timing: { roleLeaseSeconds: 1 } });
   const leaders: string[] = [];
   for (const isLast of [false, true]) {
-    await cluster.sleep(1_000);
+    await cluster.sleep(2_500);
     leaders.push((await cluster.status()).leaders.scheduler ?? '');
     if (!isLast) await cluster.kill(`${leaders[0]}/scheduler`);
   }

@@ -1,17 +1,14 @@
 /**
  * Writes the Lease object that shows users and tools who leads. The key in the store decides who leads, and the Lease
  * is only a copy of this information. So if a write fails, the next renewal repeats it, and no other part depends on
- * it. A new leader also records the event `LeaderElection` about the Lease, as client-go does.
+ * it.
  */
 
 import type { WallMs } from '../../base/brand.ts';
 import { timestampMicros } from '../../base/time.ts';
 import { type Flow, sleep } from '../../runtime/actor/flow.ts';
-import type { GroupVersionResource } from '../api/group-version.ts';
-import type { KubeObject } from '../api/object-meta.ts';
 import type { ApiServerClient } from '../client/api-client.ts';
 import { leases, writeLease } from '../client/lease-write.ts';
-import type { EventRecorder } from '../kinds/event/event-recorder.ts';
 import type { Lease } from '../kinds/lease/strategy.ts';
 import type { Fence } from '../protocol/apiserver.ts';
 
@@ -31,48 +28,22 @@ export interface MirroredLeadership {
 const leaseSecondsMin = 15;
 /** A write that failed is tried again after this time. */
 const retryMs = 1_000;
-const eventAttempts = 5;
 
-const events: GroupVersionResource = { group: '', version: 'v1', resource: 'events' };
 const namespace = 'kube-system';
 
 /** Renews the Lease twice within its duration while the flow runs. Cancel the flow when the leadership is lost. */
 export function* mirrorLeadership(
   leadership: MirroredLeadership,
   api: ApiServerClient,
-  recorder: EventRecorder,
   wallMs: () => WallMs,
 ): Flow<void> {
   const leaseSeconds = Math.max(leadership.leaseSeconds, leaseSecondsMin);
   let transitions: number | null = null;
-  let isAnnounced = false;
   for (;;) {
     transitions ??= yield* readTransitions(leadership, api, retryMs);
     const lease = transitions === null ? null : leaseOf({ ...leadership, leaseSeconds }, transitions, wallMs());
-    const written = lease && (yield* writeLease(api, lease, retryMs, leadership.fence));
-    if (written?.type === 'done' && !isAnnounced) {
-      isAnnounced = true;
-      yield* announce(leadership, written.object, api, recorder);
-    }
-    yield* sleep(written?.type === 'done' ? (leaseSeconds * 1000) / 2 : retryMs);
-  }
-}
-
-function* announce(
-  { holder, acquiredWallMs, fence }: MirroredLeadership,
-  object: KubeObject,
-  api: ApiServerClient,
-  recorder: EventRecorder,
-): Flow<void> {
-  const message = `${holder} became leader`;
-  const write = recorder.record(
-    { object, fieldPath: '', type: 'Normal', reason: 'LeaderElection', message },
-    acquiredWallMs,
-  );
-  if (write?.type !== 'create') return;
-  for (let attempt = 0; attempt < eventAttempts; attempt += 1) {
-    const answer = yield* api.call({ verb: 'create', resource: events, namespace, fence, body: write.event }, retryMs);
-    if (answer.type !== 'unanswered') return;
+    const isWritten = lease !== null && (yield* writeLease(api, lease, retryMs, leadership.fence)).type === 'done';
+    yield* sleep(isWritten ? (leaseSeconds * 1000) / 2 : retryMs);
   }
 }
 

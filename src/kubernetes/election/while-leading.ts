@@ -8,9 +8,9 @@ import type { Effect } from '../../runtime/actor/effect.ts';
 import type { Input } from '../../runtime/actor/input.ts';
 import { actorAt } from '../../runtime/actor/protocol.ts';
 import type { ApiServerClient } from '../client/api-client.ts';
-import { EventRecorder } from '../kinds/event/event-recorder.ts';
 import type { Fence } from '../protocol/apiserver.ts';
 import { type DeathWatchProtocol, type DeathWatchRef, deathWatches$ } from './death-watch.ts';
+import { recordElection } from './election-event.ts';
 import { type Candidacy, leadership$, resignedReason } from './leadership.ts';
 import { leaseLeadership$ } from './lease-leadership.ts';
 import { LeaseLock } from './lease-lock.ts';
@@ -54,7 +54,9 @@ export function whileLeading$(
           const { fence } = event;
           const fields = { candidate: candidacy.name, createRevision: fence.createRevision };
           const elected: Effect = { type: 'log', level: 'info', message: `elected to run the ${task}`, fields };
-          return merge(of(elected), lead(fence), isInStore ? mirror$(candidacy, led, context, fence) : EMPTY);
+          const mirrored$ = isInStore ? mirror$(candidacy, led, context, fence) : EMPTY;
+          const recorded$ = context.run$(() => recordElection(led.leaseName, candidacy.name, led.client, context));
+          return merge(of(elected), lead(fence), mirrored$, recorded$.pipe(ignoreElements()));
         }
         case 'deposed': {
           const { reason } = event;
@@ -81,10 +83,9 @@ function lockOf({ name, ttlSeconds }: Candidacy, { leaseName, client }: LedTask,
 function mirror$(
   { name: holder, ttlSeconds: leaseSeconds }: Candidacy,
   { leaseName, client }: LedTask,
-  { run$, now, random }: StreamContext,
+  { run$, now }: StreamContext,
   fence: Fence,
 ): Observable<never> {
   const leadership = { name: leaseName, holder, leaseSeconds, acquiredWallMs: now().wallMs, fence };
-  const recorder = new EventRecorder({ component: leaseName, host: '' }, random);
-  return run$(() => mirrorLeadership(leadership, client, recorder, () => now().wallMs)).pipe(ignoreElements());
+  return run$(() => mirrorLeadership(leadership, client, () => now().wallMs)).pipe(ignoreElements());
 }

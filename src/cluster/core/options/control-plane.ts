@@ -1,5 +1,13 @@
 /** The option `controlPlane`: which parts each master has, and how its API server differs from the others. */
-import { type Check, exactFields, listBetween, oneOf, text, wholeNumber } from '../../../base/argument-checks.ts';
+import {
+  type Check,
+  exactFields,
+  listBetween,
+  listOf,
+  oneOf,
+  text,
+  wholeNumber,
+} from '../../../base/argument-checks.ts';
 
 /** More than 7 replicas of the store make each write slower and the cluster no safer. */
 export const mastersMax = 7;
@@ -30,9 +38,7 @@ export const masterFields: Readonly<Record<keyof MasterOptions, Check>> = {
   emulatedVersion: text("a text such as '1.34'"),
 };
 
-export const masterGroups: Check = listBetween(
-  1,
-  controlPlaneMax,
+export const masterGroups: Check = listOf(
   exactFields({}, { count: wholeNumber(1, controlPlaneMax), ...masterFields }),
   "a list of groups of masters, such as [{ count: 3, parts: ['store'] }, { count: 2 }]",
 );

@@ -54,7 +54,7 @@ export function makeEnvironment(settings: ApiServerSettings, random: Random, sta
     roundRobin: hasShortcut(settings, 'preferredReplica')
       ? null
       : new RoundRobin(replicas, () => environment.stamp.monotonicMs),
-    contact: new StoreContact(replicas),
+    contact: new StoreContact(() => environment.peers.length > 0),
     rights: new RbacAuthorizer(cache, catalog),
     policies: new Policies(cache, catalog),
     audit,

@@ -145,7 +145,7 @@ function faultSection(fault: FailoverFault, all: readonly Series[], pictures: Pi
   const rows = failoverPhaseNames.flatMap((phase) =>
     all.map((series, index) => {
       const { times, missing } = rowOf(series, phase);
-      const due = windowOf(phase, fault, series.timings);
+      const due = windowOf(phase, fault, series.timings, series.profile);
       const expected = due[1] === 0 ? 'at once' : [...new Set(due)].map(durationText).join(' to ');
       return [
         index === 0 ? failoverPhases[phase] : '',

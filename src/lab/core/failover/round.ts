@@ -71,15 +71,22 @@ export interface FailoverSetup {
 /**
  * Returns when a phase is due according to the timings. A time outside of this window has another cause.
  *
- * A kill is noticed at once, because the ports close, and all roles move. Other faults are noticed after the election
- * timeout. A new leader of the store extends each lease by its full time and an election timeout
- * (src/store/replica/lease-clock.ts). Only then can another master take over the controllers or the scheduler.
+ * With the profile `fast`, a kill is noticed at once, because the ports close, and all roles move. Other faults are
+ * noticed after the election timeout. A new leader of the store extends each lease by its full time and an election
+ * timeout (src/store/replica/lease-clock.ts). Only then can another master take over the controllers or the scheduler.
  */
 export function windowOf(
   phase: FailoverPhase,
   fault: FailoverFault,
   { electionTimeoutMs, roleLeaseMs }: FailoverSetup['timings'],
+  profile = 'fast',
 ): readonly [fromMs: number, toMs: number] {
+  if (profile === 'kubernetes') {
+    if (roleOf(phase) === 'store') return [electionTimeoutMs, 2 * electionTimeoutMs];
+    // The last renewal was up to one retry period ago. A candidate sees it, and the expiry, up to 2.2 periods late.
+    const retryPeriodMs = (roleLeaseMs * 2) / 15;
+    return [roleLeaseMs - retryPeriodMs, roleLeaseMs + 4.4 * retryPeriodMs];
+  }
   if (fault === 'kill') return [0, 0];
   const heldMs = roleOf(phase) === 'store' ? 0 : roleLeaseMs + electionTimeoutMs;
   return [electionTimeoutMs + heldMs, 2 * electionTimeoutMs + heldMs];

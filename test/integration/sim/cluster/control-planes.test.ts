@@ -99,8 +99,11 @@ test('each role is measured in the rounds in which it moved, also if it is not w
 });
 
 test.each<[ClusterOptions, string]>([
-  [{ controlPlane: [] }, 'a list of groups of masters'],
-  [{ controlPlane: [{ parts: ['etcd' as never] }] }, 'controlPlane[0].parts[0]'],
+  [{ controlPlane: [] }, 'no master has the part store'],
+  [
+    { controlPlane: [{ parts: ['etcd' as never] }] },
+    'controlPlane[0].parts must be a list with some of store, apiserver',
+  ],
   [{ controlPlane: [{ parts: ['store'] }] }, 'no master has the part apiserver'],
   [{ controlPlane: [{ parts: ['store', 'apiserver'] }] }, 'or set controllers: []'],
   [{ controlPlane: [{}, { parts: ['apiserver'], replicas: 'own' }] }, "'own' needs the parts store and apiserver"],

@@ -5,10 +5,9 @@
  */
 import type { MonotonicMs } from '../../../../base/brand.ts';
 import { storeLostMs, storeSilenceMs } from '../limits.ts';
-import type { ReplicaChoice } from './replica-choice.ts';
 
 export class StoreContact {
-  readonly #replicas: ReplicaChoice;
+  readonly #hasPeers: () => boolean;
   /** Null before the first answer. */
   #answeredAtMs: MonotonicMs | null = null;
   /** The time since which no replica has served a watch; null if one does. */
@@ -16,8 +15,8 @@ export class StoreContact {
   /** The time since which replicas refuse the watch, because they know no leader. */
   #refusedSinceMs: MonotonicMs | null = null;
 
-  constructor(replicas: ReplicaChoice) {
-    this.#replicas = replicas;
+  constructor(hasPeers: () => boolean) {
+    this.#hasPeers = hasPeers;
   }
 
   /** Records an answer that only a store with a leader can give. An idle API server gets one each second. */
@@ -47,9 +46,9 @@ export class StoreContact {
     return nowMs - (this.#refusedSinceMs ?? nowMs);
   }
 
-  /** Returns whether clients should use another API server. A single master has none, so it never loses the store. */
+  /** Returns whether clients should use another API server. The only one never loses the store. */
   isLost(nowMs: MonotonicMs): boolean {
-    return this.#replicas.paths.length > 1 && this.isSilent(nowMs);
+    return this.#hasPeers() && this.isSilent(nowMs);
   }
 
   /** Returns whether the store has not answered for a while. */
