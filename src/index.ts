@@ -13,6 +13,20 @@ export type {
   ObjectChange,
 } from './cluster/actor-api/actor-api.ts';
 export type { CustomActor, CustomActorContext, CustomEffect } from './cluster/actor-api/custom-actor.ts';
+export {
+  type ActorBehaviour,
+  type ActorContext,
+  type ActorDefinition,
+  type ActorMessages,
+  type AnswerOf,
+  type AskOptions,
+  defineActor,
+  type FirstValue,
+  type HandlersOf,
+  type MessageHandlers,
+  type PayloadOf,
+  type UntypedBehaviour,
+} from './cluster/actor-api/define-actor.ts';
 export type { Hold, Hold as ActorLockHandle } from './cluster/actor-api/locks.ts';
 export {
   type ApiClient,
@@ -31,7 +45,7 @@ export {
 } from './cluster/api/api-client.ts';
 export type { Applied, ApplyOptions } from './cluster/api/apply-manifest.ts';
 export type { CoordinationOptions, Held, Held as LockHandle } from './cluster/api/coordination.ts';
-export type { SpawnOptions } from './cluster/api/custom-actors.ts';
+export type { RestartOptions, SpawnOptions } from './cluster/api/custom-actors.ts';
 export type { Dashboard, DashboardOptions } from './cluster/api/dashboard.ts';
 export type { MetricPublisher, MetricReference, MetricValue } from './cluster/api/metric-publisher.ts';
 export type { Published, PublishOptions } from './cluster/api/published-ports.ts';
@@ -100,7 +114,7 @@ export type {
   WebhookFiles,
   WebhookInstallOptions,
 } from './cluster/servers/webhooks.ts';
-export type { SpawnedActor } from './cluster/spawned-actor.ts';
+export type { SpawnedActor, TypedActor } from './cluster/spawned-actor.ts';
 export type {
   ClusterEvent as SchedulingEvent,
   ClusterEventType as SchedulingEventType,
@@ -211,6 +225,7 @@ export type { LogLevel } from './runtime/actor/effect.ts';
 export type { SendFailure, SendFailureCode, StreamEndReason } from './runtime/actor/failure.ts';
 export { AskFailedError, StreamEndedError } from './runtime/actor/failure.ts';
 export type { Flow } from './runtime/actor/flow.ts';
+export type { ThrownError } from './runtime/actor/thrown.ts';
 export type { FaultRule } from './runtime/host/faults.ts';
 export type { ActorFault } from './runtime/host/host-world.ts';
 export type { ProgramUser } from './runtime/ports/programs-port.ts';

@@ -7,7 +7,6 @@ import { openNoDocuments } from '../../src/runtime/ports/document-port.ts';
 import { openSimulatedAuthority } from '../../src/runtime/sim/simulated-authority.ts';
 import { openSimulatedCrypto } from '../../src/runtime/sim/simulated-crypto.ts';
 import { openSimulatedExtensions } from '../../src/runtime/sim/simulated-extensions.ts';
-import { openImportedModules } from '../../src/runtime/sim/simulated-modules.ts';
 import type { SimulatedCode } from '../../src/runtime/sim/simulated-roles.ts';
 import { openSimulatedWebhooks } from '../../src/runtime/sim/simulated-webhooks.ts';
 import type { Universe } from '../../src/runtime/sim/universe.ts';
@@ -59,7 +58,7 @@ export function simulatedRoles(entry: string, universe: Universe, code: Simulate
         defineRole({
           name: 'scheduler',
           actor: schedulerActor,
-          ports: { modules: openImportedModules(modules) },
+          ports: { modules },
         }),
       ];
     case 'node':

@@ -185,7 +185,7 @@ function faultIn(value: unknown, level: number): unknown {
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return null;
   // A circular object has no end.
   if (level === levelsMax) return value;
-  for (const inner of Object.values(value)) {
+  for (const inner of value instanceof Map || value instanceof Set ? value : Object.values(value)) {
     const fault = faultIn(inner, level + 1);
     if (fault !== null) return fault;
   }

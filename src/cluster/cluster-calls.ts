@@ -13,6 +13,7 @@ import {
   number,
   numberFrom,
   object,
+  oneOf,
   optional,
   pathOrUrl,
   plainData,
@@ -71,6 +72,21 @@ const slowness = exactFields(
   'times such as { runMs: 10, ofMs: 200 }',
 );
 
+const policy = oneOf('restart', 'stop', 'escalate');
+const atLeastZero = numberFrom(0);
+const restarts = exactFields(
+  {},
+  {
+    backoffMinMs: atLeastZero,
+    backoffMaxMs: atLeastZero,
+    jitter: chance,
+    resetAfterMs: atLeastZero,
+    restartsMax: atLeastZero,
+    windowMs: atLeastZero,
+  },
+);
+const supervision: Check = (value) => (typeof value === 'object' ? restarts : policy)(value);
+
 export const recoveryChecks = { dryRun: trueOrFalse, survivor: text('the name of a master such as "master-0"') };
 
 export const clusterCalls = {
@@ -116,7 +132,15 @@ export const clusterCalls = {
   removeMaster: rejects({ name: member }),
   addNode: rejects({ options: options({ group: text() }) }),
   removeNode: rejects({ name: member }),
-  spawn: rejects({ name: text('the name of an actor'), module: pathOrUrl, options: options({ args: anything }) }),
+  spawn: rejects({
+    name: text('the name of an actor'),
+    module: either(
+      'a path, a URL or the result of defineActor',
+      pathOrUrl,
+      fields({ module: text(), start: callback }),
+    ),
+    options: options({ args: anything, supervision, member }),
+  }),
   actor: throws({ name: text('the name of an actor') }),
   acquireLock: rejects({ ...turn, options: turnOptions }),
   tryLock: rejects({ ...turn, options: turnOptions }),

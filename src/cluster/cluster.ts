@@ -11,6 +11,7 @@ import type { ImageContent, PushedImage } from '../node/images/content.ts';
 import type { FaultRule } from '../runtime/host/faults.ts';
 import { type Access, type KubeConfigOptions, kubeConfigOptions } from './access.ts';
 import { checkCalls } from './actor-api/checked-calls.ts';
+import { type ActorBehaviour, type ActorDefinition } from './actor-api/define-actor.ts';
 import type { ApiClient } from './api/api-client.ts';
 import type { Applied, ApplyOptions } from './api/apply-manifest.ts';
 import {
@@ -60,7 +61,7 @@ import { leadershipOf } from './reports/leadership.ts';
 import type { StoreMemberStatus } from './reports/status.ts';
 import { ClusterExtensions } from './servers/extensions.ts';
 import { ClusterWebhooks } from './servers/webhooks.ts';
-import { SpawnedActor } from './spawned-actor.ts';
+import { SpawnedActor, type TypedActor } from './spawned-actor.ts';
 
 export class Cluster implements AsyncDisposable {
   static #defaultPlatform: Platform | undefined;
@@ -505,29 +506,39 @@ export class Cluster implements AsyncDisposable {
   // --- Custom actors, locks and elections ----------------------------------------------------------------------------
 
   /**
-   * Starts a custom actor on its own thread and resolves with its handle. The actor is the default export of an ES
-   * module, of the type CustomActor. It runs until you stop it or the cluster stops, and is restarted when it fails. In
-   * a simulated cluster it is simulated, too. Rejects with ClusterOptionsError if the name is taken or the module has
-   * no actor.
-   * @example const counter = await cluster.spawn('counter', './counter.mjs');
+   * Starts an actor on its own thread and resolves with its handle. Pass the result of `defineActor`, or the path or
+   * URL of a module whose default export is an actor. It runs until you stop it or the cluster stops. In a simulated
+   * cluster it is simulated, too. Rejects with ClusterOptionsError if the name is taken or the module has no actor.
+   * @example const counter = await cluster.spawn('counter', './counter.ts');
    */
-  async spawn<Args = unknown>(
+  spawn<Args, Behaviour extends ActorBehaviour>(
     name: string,
-    module: string | URL,
-    options: SpawnOptions<Args> = {},
-  ): Promise<SpawnedActor> {
+    actor: ActorDefinition<Args, Behaviour>,
+    ...options: undefined extends Args
+      ? [SpawnOptions<NoInfer<Args>>?]
+      : [SpawnOptions & { readonly args: NoInfer<Args> }]
+  ): Promise<TypedActor<Behaviour>>;
+  spawn<Args = unknown>(name: string, module: string | URL, options?: SpawnOptions<Args>): Promise<SpawnedActor>;
+  async spawn(
+    name: string,
+    actor: string | URL | Pick<ActorDefinition, 'module'>,
+    options: SpawnOptions = {},
+  ): Promise<object> {
+    const module = typeof actor === 'object' && 'module' in actor ? actor.module : String(actor);
     await this.#running.customActors.spawn(name, module, options);
-    return new SpawnedActor(this.#running, name);
+    return new SpawnedActor(this.#running, this.#client, name);
   }
 
   /**
    * Returns the handle of an actor that was spawned before, for example in the cluster from which this one was forked.
-   * Throws ClusterOptionsError if there is no actor with that name.
+   * Throws ClusterOptionsError if there is no actor with that name. `actor<typeof counter>(name)` has typed messages.
    * @example cluster.actor('counter').tell('increment', 2);
    */
-  actor(name: string): SpawnedActor {
+  actor<Actor = never>(name: string): [Actor] extends [never] ? SpawnedActor : TypedActor<Actor>;
+  actor(name: string): SpawnedActor;
+  actor(name: string): object {
     this.#running.customActors.mustKnow(name);
-    return new SpawnedActor(this.#running, name);
+    return new SpawnedActor(this.#running, this.#client, name);
   }
 
   /**

@@ -3,35 +3,52 @@
 import { AskFailedError } from '../runtime/actor/failure.ts';
 import { type AnyProtocol, actorAt } from '../runtime/actor/protocol.ts';
 import { checkCalls } from './actor-api/checked-calls.ts';
+import { type ActorMessages, type AskOptions, askTimeoutMs } from './actor-api/define-actor.ts';
+import { decodePayload, encodePayload } from './actor-api/payloads.ts';
+import type { ProgramClient } from './api/program-client.ts';
 import { actorCalls } from './cluster-calls.ts';
+import { withinTime } from './fabric/deadline.ts';
 import type { RunningCluster } from './lifecycle/running-cluster.ts';
 import { Member } from './member.ts';
 import { ClusterOptionsError } from './options/options.ts';
 
-const askTimeoutMs = 5_000;
+/** The handle of an actor of `defineActor`. `Actor` is the type of its definition. */
+export type TypedActor<Actor> = Omit<SpawnedActor, 'tell' | 'ask'> & ActorMessages<Actor>;
 
 export class SpawnedActor extends Member {
   readonly #cluster: RunningCluster;
+  readonly #client: ProgramClient;
 
-  constructor(cluster: RunningCluster, name: string) {
+  constructor(cluster: RunningCluster, client: ProgramClient, name: string) {
     super(cluster.faults, name);
     this.#cluster = cluster;
+    this.#client = client;
+  }
+
+  /** The errors that have ended lives of this actor: the last hundred, the oldest first. A kill is no crash. */
+  get crashes(): readonly Error[] {
+    return this.#cluster.customActors.crashesOf(this.name);
   }
 
   /** Sends the actor a message, which arrives in its `tells$(type)`. Delivery is not confirmed. */
   tell(type: string, message?: unknown): void {
-    this.#cluster.parts.bridge.tell(actorAt<AnyProtocol>(this.name), { type, message });
+    this.#cluster.parts.bridge.tell(actorAt<AnyProtocol>(this.name), { type, message: encodePayload(message) });
   }
 
   /**
    * Sends the actor a request and resolves with the reply from its `answers$(type)`. Rejects with AskFailedError if no
-   * reply arrives in time.
+   * reply arrives in time. After a crash of the actor, the question waits for its restart.
    */
-  async ask<Reply>(type: string, request?: unknown, options: { readonly timeoutMs?: number } = {}): Promise<Reply> {
-    const { bridge, fabric } = this.#cluster.parts;
+  async ask<Reply>(type: string, request?: unknown, options: AskOptions = {}): Promise<Reply> {
+    const { bridge, fabric } = this.#client.parts;
     const { timeoutMs = askTimeoutMs } = options;
-    const outcome = await fabric.drive(bridge.ask(actorAt<AnyProtocol>(this.name), { type, request }, timeoutMs));
-    if (outcome.type === 'reply') return outcome.reply as Reply;
+    const body = { type, request: encodePayload(request) };
+    const endMs = fabric.monotonicMs() + timeoutMs;
+    const restart = this.#cluster.customActors.restartOf(this.name);
+    if (restart !== null) await withinTime(fabric, restart, timeoutMs, undefined);
+    const leftMs = Math.max(0, endMs - fabric.monotonicMs());
+    const outcome = await fabric.drive(bridge.ask(actorAt<AnyProtocol>(this.name), body, leftMs));
+    if (outcome.type === 'reply') return decodePayload(outcome.reply) as Reply;
     throw new AskFailedError(this.name, outcome.failure);
   }
 

@@ -3,7 +3,8 @@
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
-import { loadModule } from '../platform/io/load-module.ts';
+import { compileModule } from '../platform/io/user-modules/compile.ts';
+import { instantiateModule } from '../platform/io/user-modules/instantiate.ts';
 import { patchClock } from './timers/patch-clock.ts';
 
 export interface TestModule {
@@ -17,9 +18,6 @@ export interface ModuleForm {
   readonly needed: readonly string[];
   readonly example: string;
 }
-
-/** The number of imports. Each gives a new module, so that no run sees variables of an earlier one. */
-let imports = 0;
 
 export function pathOfModule(module: string | URL): string {
   return module instanceof URL || module.startsWith('file:') ? fileURLToPath(module) : resolve(module);
@@ -37,12 +35,11 @@ export async function withModule<Options>(
 /** Resolves with the default export of a new instance of the module. Rejects with ClusterOptionsError. */
 export async function importOptions<Options>(module: string | URL, { needed, example }: ModuleForm): Promise<Options> {
   const path = pathOfModule(module);
-  imports += 1;
   let exported: { readonly default?: unknown };
   // Libraries keep what they find when they are loaded: V1MicroTime of @kubernetes/client-node extends Date.
   const restoreClock = patchClock();
   try {
-    exported = (await loadModule(`${pathToFileURL(path).href}?run=${imports}`)) as { readonly default?: unknown };
+    exported = await instantiateModule(await compileModule(pathToFileURL(path).href));
   } catch (cause) {
     throw new ClusterOptionsError(`${path} cannot be imported: ${(cause as Error).message}`);
   } finally {

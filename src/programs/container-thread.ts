@@ -3,4 +3,10 @@ import { makeConnectionsSafe } from '../platform/io/safe-connections.ts';
 import { runContainer } from './stand-ins/container-main.ts';
 
 makeConnectionsSafe();
-runContainer();
+runContainer(async (url) => {
+  // A container has a thread of its own, so its variables are new without a compiler.
+  if (!/\.[cm]?tsx?$/.test(url)) return import(url);
+  const { compileModule, stopCompiler } = await import('../platform/io/user-modules/compile.ts');
+  const { instantiateModule } = await import('../platform/io/user-modules/instantiate.ts');
+  return instantiateModule(await compileModule(url).finally(stopCompiler));
+});

@@ -5,6 +5,7 @@
  */
 import { throwError } from 'rxjs';
 import { anything, type Check, describeProblem, options, text } from '../../base/argument-checks.ts';
+import { traced } from './call-sites.ts';
 
 export interface CallChecks {
   readonly fails: 'rejects' | 'emits' | 'throws';
@@ -74,7 +75,7 @@ export function checkCalls<Instance extends object>(
         if (parameters.fails === 'emits') return throwError(() => error);
         throw error;
       }
-      return method.apply(this, args);
+      return traced(() => method.apply(this, args));
     };
     Object.defineProperty(prototype, name, { value: checked, writable: true, configurable: true });
   }

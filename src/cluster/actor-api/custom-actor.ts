@@ -3,6 +3,7 @@ import type { Observable, ObservableInput } from 'rxjs';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import type { Effect } from '../../runtime/actor/effect.ts';
 import type { ActorApi } from './actor-api.ts';
+import { type ActorMessages, type UntypedBehaviour } from './define-actor.ts';
 import type { Hold } from './locks.ts';
 
 /**
@@ -24,15 +25,23 @@ export interface CustomActorContext<Args = unknown>
   readonly api: ActorApi;
   /** The wall clock in milliseconds. In a simulated cluster, this is virtual time, as with `scheduler`. */
   readonly nowMs: () => number;
+  /** Resolves after this time on the clock of the actor, unless this life ends before. */
+  readonly sleep: (durationMs: number) => Promise<void>;
+  /** Returns another spawned actor. Pass the type of its definition: `actor<typeof counter>('counter')`. */
+  readonly actor: <Actor = UntypedBehaviour>(name: string) => ActorMessages<Actor>;
+  /** Adds a line to `cluster.logs$`. */
+  readonly log: (message: string, fields?: Readonly<Record<string, unknown>>) => void;
   /**
    * Takes part in an election while there is a subscriber. Emits whether this actor is the leader, at first `false`.
    * `Cluster.winElection` takes part in the same elections. While this actor leads, all its writes through `api` depend
    * on that: if it has lost the leadership without noticing, they fail with a Conflict.
+   * @deprecated Use `leadership$`, and write with the `api` of the leadership.
    */
   readonly leads$: (name: string) => Observable<boolean>;
   /**
-   * As `leads$`, but emits the leadership, and null while this actor does not have it. Write with its `api`, `put$` and
-   * `transaction$`, which fail after the leadership was lost. Other writes of the actor do not depend on it.
+   * Takes part in an election while there is a subscriber. Emits the leadership, and null while this actor does not
+   * have it. Write with its `api`, `put$` and `transaction$`, which fail after the leadership was lost.
+   * `Cluster.winElection` takes part in the same elections.
    */
   readonly leadership$: (name: string) => Observable<Hold | null>;
   /**
@@ -48,11 +57,11 @@ export interface CustomActorContext<Args = unknown>
   /** Emits the messages of one type that others send to this actor with `tell`. */
   readonly tells$: <Message>(type: string) => Observable<Message>;
   /**
-   * Answers questions of one type, each with the first value that `answer` returns. Merge the result into the stream
-   * that the actor returns.
+   * Answers questions of one type with a value, a Promise, or the first value of an Observable. As in RxJS, an array
+   * or a generator stands for its values. Merge the result into the stream that the actor returns.
    */
   readonly answers$: <Request, Reply>(
     type: string,
-    answer: (request: Request) => ObservableInput<Reply>,
+    answer: (request: Request) => ObservableInput<Reply> | Reply,
   ) => Observable<CustomEffect>;
 }

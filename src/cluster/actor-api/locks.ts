@@ -38,6 +38,7 @@ import type { StoreRef } from '../../kubernetes/protocol/store.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import type { Flow } from '../../runtime/actor/flow.ts';
 import { ActorApi } from './actor-api.ts';
+import { traced } from './call-sites.ts';
 
 /** A lock or a leadership that an actor has. Its writes are refused after it was lost. */
 export interface Hold extends Pick<FencedStore, 'put$' | 'transaction$'> {
@@ -174,8 +175,8 @@ export class ActorLocks {
     return {
       fence,
       api: new ActorApi(this.#connection, this.#context, guard),
-      put$: (key, value) => store.put$(key, value),
-      transaction$: (transaction) => store.transaction$(transaction),
+      put$: (key, value) => traced(() => store.put$(key, value)),
+      transaction$: (transaction) => traced(() => store.transaction$(transaction)),
     };
   }
 

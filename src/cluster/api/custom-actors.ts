@@ -1,10 +1,18 @@
 /** Actors of user code. Each has its own thread, which is restarted after a crash like the threads of the cluster. */
 
-import type { ModulesEvent } from '../../runtime/ports/modules-port.ts';
-import { actorOf, type CustomArgs } from '../actor-api/host-actor.ts';
+import type { Observable } from 'rxjs';
+import { restartByDefault, type Supervision } from '../../runtime/actor/supervision.ts';
+import { reviveError } from '../../runtime/actor/thrown.ts';
+import type { CompiledModule } from '../../runtime/ports/modules-port.ts';
+import type { ActorDefinition } from '../actor-api/define-actor.ts';
+import { type CustomArgs } from '../actor-api/host-actor.ts';
+import { encodePayload } from '../actor-api/payloads.ts';
+import type { ClusterEvent } from '../events.ts';
 import type { Fabric } from '../fabric/fabric.ts';
+import type { Faults } from '../fabric/faults.ts';
 import type { Launcher } from '../fabric/launcher.ts';
 import { ClusterOptionsError } from '../options/options.ts';
+import { type CheckedModule, checkModule } from '../options/user-module.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 import { findTarget, type ThreadDesign } from '../topology/topology.ts';
@@ -12,49 +20,94 @@ import { findTarget, type ThreadDesign } from '../topology/topology.ts';
 export interface SpawnOptions<Args = unknown> {
   /** The value of `context.args` in the actor. It must be plain data, because it is copied. */
   readonly args?: Args;
+  /** What follows a crash. An object changes the times and limits of `restart`, which is the default. */
+  readonly supervision?: 'restart' | 'stop' | 'escalate' | RestartOptions;
+  /** The master or node on which the actor lives, and whose faults it shares. Default: it is a member by itself. */
+  readonly member?: string;
+}
+
+export interface RestartOptions {
+  /** The delay of the first restart. It doubles with each crash. Default: 20. */
+  readonly backoffMinMs?: number;
+  /** Default: 5,000. */
+  readonly backoffMaxMs?: number;
+  /** The random share of the delay, from 0 to 1. Default: 0.2. */
+  readonly jitter?: number;
+  /** After this time without a crash, the delay starts again at its minimum. Default: 30,000. */
+  readonly resetAfterMs?: number;
+  /** After more restarts than this within `windowMs`, the crash is escalated. Default: 10. */
+  readonly restartsMax?: number;
+  /** Default: 60,000. */
+  readonly windowMs?: number;
 }
 
 export interface CustomActorsParts {
   readonly fabric: Fabric;
   readonly launcher: Launcher;
   readonly roster: MemberList;
-  /** Receives the imported modules of actors that are simulated on this thread. */
-  readonly importedModules: Map<string, ModulesEvent>;
+  readonly faults: Pick<Faults, 'isRunning' | 'refreshRules'>;
+  readonly events$: Observable<ClusterEvent>;
   /** Stops the actors of these threads gracefully. */
   readonly end: (threads: readonly ThreadDesign[]) => Promise<void>;
 }
 
+const machineForm = /^(master|node)-\d+$/;
 const nameForm = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 
-interface SpawnedModule {
-  readonly url: string;
-  /** A copy of the user's value. */
+const crashesMax = 100;
+
+interface Spawned {
+  readonly module: CompiledModule;
+  /** An encoded copy of the user's value. */
   readonly args: unknown;
+  readonly supervision: Supervision;
+  readonly member: string | undefined;
 }
 
 export class CustomActors {
   readonly #parts: CustomActorsParts;
-  readonly #spawned = new Map<string, SpawnedModule>();
+  readonly #spawned = new Map<string, Spawned>();
+  readonly #crashes = new Map<string, readonly Error[]>();
+  /** The callers that wait for each crashed actor. */
+  readonly #restarts = new Map<string, (() => void)[]>();
 
   constructor(parts: CustomActorsParts) {
     this.#parts = parts;
+    parts.events$.subscribe((event) => this.#follow(event));
   }
 
-  async spawn(name: string, module: string | URL, { args }: SpawnOptions): Promise<void> {
-    const { fabric, launcher, importedModules } = this.#parts;
-    this.#checkName(name);
-    const url = String(module);
-    const imported = await fabric.environment.importModules([url]);
+  async spawn(name: string, specifier: string, { args, supervision = 'restart', member }: SpawnOptions): Promise<void> {
+    const { fabric, launcher, faults } = this.#parts;
     const copied = checkedArgs(args);
-    checkActor(imported);
-    importedModules.set(url, imported);
-    this.#spawned.set(name, { url, args: copied });
-    await fabric.drive(launcher.add(this.#design(name, { url, args: copied })));
+    const module = actorIn(await fabric.whileStill(() => checkModule(fabric.environment, specifier)));
+    this.#checkName(name);
+    if (member !== undefined) this.#checkMember(member);
+    const spawned = { module, args: copied, supervision: policyOf(supervision), member };
+    this.#spawned.set(name, spawned);
+    this.#crashes.delete(name);
+    await fabric.drive(Promise.all([launcher.add(this.#design(name, spawned)), member && faults.refreshRules()]));
+  }
+
+  names(): readonly string[] {
+    return [...this.#spawned.keys()];
+  }
+
+  /** Returns the last errors that have ended lives of an actor, the oldest first. */
+  crashesOf(name: string): readonly Error[] {
+    return this.#crashes.get(name) ?? [];
+  }
+
+  /** Resolves when a crashed actor runs again. Returns null if the actor does not wait for a restart. */
+  restartOf(name: string): Promise<void> | null {
+    const waiting = this.#restarts.get(name);
+    return waiting === undefined ? null : new Promise((resolve) => void waiting.push(resolve));
   }
 
   /** Takes over the actors of `former`, when this cluster is a fork of its cluster. */
   inherit(former: CustomActors): void {
     for (const [name, source] of former.#spawned) this.#spawned.set(name, source);
+    for (const [name, crashes] of former.#crashes) this.#crashes.set(name, crashes);
+    for (const name of former.#restarts.keys()) this.#restarts.set(name, []);
   }
 
   /** Returns the threads of all actors. */
@@ -65,7 +118,7 @@ export class CustomActors {
   /** Throws ClusterOptionsError if there is no spawned actor with this name. */
   mustKnow(name: string): void {
     if (this.#spawned.has(name)) return;
-    const names = [...this.#spawned.keys()].join(', ');
+    const names = this.names().join(', ');
     throw new ClusterOptionsError(`no actor ${name} was spawned; there ${names === '' ? 'is none' : `are ${names}`}`);
   }
 
@@ -77,17 +130,40 @@ export class CustomActors {
     await end([design]);
     await fabric.drive(launcher.remove([name]));
     this.#spawned.delete(name);
+    this.#endRestart(name);
   }
 
-  #design(name: string, { url, args }: SpawnedModule): ThreadDesign {
+  #follow(event: ClusterEvent): void {
+    if (event.type === 'actorStarted') this.#endRestart(event.path);
+    if (event.type === 'killed') this.#endRestart(event.name);
+    if (event.type !== 'actorFailed' || !this.#spawned.has(event.fault.path)) return;
+    const { path, error, decision } = event.fault;
+    this.#crashes.set(path, [...this.crashesOf(path), reviveError(error)].slice(-crashesMax));
+    if (decision === 'restart') this.#restarts.set(path, []);
+  }
+
+  #endRestart(name: string): void {
+    for (const resume of this.#restarts.get(name) ?? []) resume();
+    this.#restarts.delete(name);
+  }
+
+  #design(name: string, { module, args, supervision, member }: Spawned): ThreadDesign {
     const { roster } = this.#parts;
     const customArgs = (): CustomArgs => ({
-      modules: [url],
+      modules: [module],
       args,
       apiServers: roster.withPart('apiserver').map(apiServerPath),
       replicas: roster.withPart('store').map(storePath),
     });
-    return { name, entry: 'custom', actors: [{ path: name, role: 'custom', args: customArgs, follows: 'masters' }] };
+    const actor = { path: name, role: 'custom', args: customArgs, follows: 'masters', supervision } as const;
+    return { name, entry: 'custom', actors: [actor], home: member };
+  }
+
+  #checkMember(member: string): void {
+    if (!machineForm.test(member))
+      throw new ClusterOptionsError(`member must be a master or a node, such as node-0, not ${JSON.stringify(member)}`);
+    if (!this.#parts.faults.isRunning(member))
+      throw new ClusterOptionsError(`${member} does not run: restart or resume it before you spawn an actor there`);
   }
 
   #checkName(name: string): void {
@@ -96,23 +172,30 @@ export class CustomActors {
         `the name of an actor must be of lower-case letters, digits and hyphens, not ${JSON.stringify(name)}`,
       );
     }
-    if (findTarget(this.#parts.launcher.topology, name) !== undefined || /^(master|node)-\d+$/.test(name)) {
+    if (findTarget(this.#parts.launcher.topology, name) !== undefined || machineForm.test(name)) {
       throw new ClusterOptionsError(`${name} is the name of something else in the cluster`);
     }
   }
 }
 
-function checkActor(imported: ModulesEvent): void {
-  try {
-    actorOf(imported);
-  } catch (error: unknown) {
-    throw new ClusterOptionsError((error as TypeError).message);
-  }
+function actorIn({ exports: { default: actor }, ...compiled }: CheckedModule): CompiledModule {
+  if (typeof actor === 'function' || typeof (actor as Partial<ActorDefinition> | null)?.start === 'function')
+    return compiled;
+  throw new ClusterOptionsError(
+    `the default export of ${compiled.url} must be a function or the result of defineActor, but is ${typeof actor}`,
+  );
+}
+
+function policyOf(supervision: NonNullable<SpawnOptions['supervision']>): Supervision {
+  if (supervision === 'restart') return restartByDefault;
+  if (typeof supervision === 'string') return { type: supervision };
+  const given = Object.entries(supervision).filter(([, value]) => value !== undefined);
+  return { ...restartByDefault, ...Object.fromEntries(given) };
 }
 
 function checkedArgs(args: unknown): unknown {
   try {
-    return structuredClone(args);
+    return encodePayload(structuredClone(args));
   } catch (error: unknown) {
     throw new ClusterOptionsError(`args of an actor must be plain data: ${(error as Error).message}`);
   }

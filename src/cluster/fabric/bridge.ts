@@ -13,9 +13,10 @@ import { Exchanges, type StreamReader, type SubscribeEffect } from '../../runtim
 import { StreamEndedError, type StreamEndReason, sendFailures } from '../../runtime/actor/failure.ts';
 import type { AskOutcome } from '../../runtime/actor/flow.ts';
 import type { Input } from '../../runtime/actor/input.ts';
-import { question, subscription, tell } from '../../runtime/actor/messages.ts';
+import { subscription } from '../../runtime/actor/messages.ts';
 import type { ActorRef, Ask, Body, ItemOf, Protocol, ReplyOf, RequestOf } from '../../runtime/actor/protocol.ts';
 import { defineRole, type Role } from '../../runtime/actor/role.ts';
+import { markCallSite } from '../actor-api/call-sites.ts';
 
 /** How many items can be on their way to user code. */
 const streamCredit = 256;
@@ -75,18 +76,21 @@ export class Bridge {
   /** Sends an actor a request. Resolves with the reply or the failure, and never rejects. */
   ask<P extends Protocol, Type extends keyof P['asks'] & string>(
     to: ActorRef<P>,
-    { type, request }: { readonly type: Type; readonly request: RequestOf<P['asks'][Type]> },
+    body: { readonly type: Type; readonly request: RequestOf<P['asks'][Type]> },
     timeoutMs: number,
   ): Promise<AskOutcome<ReplyOf<P['asks'][Type]>>> {
     if (this.#state === 'closed') return Promise.resolve({ type: 'failed', failure: sendFailures.cancelled });
-    const listening = Array.from(this.askListeners, (listener) => listener(to, { type, request }));
+    const listening = Array.from(this.askListeners, (listener) => listener(to, body));
     return new Promise((resolve) => {
-      const asking = this.#exchanges.ask(question(to, type, request, timeoutMs), (outcome) => {
-        for (const take of listening) take(outcome);
-        this.onDelivery();
-        resolve(outcome);
-        return [];
-      });
+      const asking = this.#exchanges.ask<ReplyOf<P['asks'][Type]>>(
+        { to, body: markCallSite(body), timeoutMs },
+        (outcome) => {
+          for (const take of listening) take(outcome);
+          this.onDelivery();
+          resolve(outcome);
+          return [];
+        },
+      );
       this.emit([asking]);
     });
   }
@@ -109,9 +113,9 @@ export class Bridge {
   /** Sends a message to an actor. */
   tell<P extends Protocol, Type extends keyof P['tells'] & string>(
     to: ActorRef<P>,
-    { type, message }: { readonly type: Type; readonly message: P['tells'][Type] },
+    body: { readonly type: Type; readonly message: P['tells'][Type] },
   ): void {
-    this.emit([tell(to, type, message)]);
+    this.emit([{ type: 'send', to, body: markCallSite(body) }]);
   }
 
   /**
@@ -135,6 +139,7 @@ export class Bridge {
         ),
       );
       const { id } = subscribing;
+      markCallSite(subscribing.body);
       this.emit([subscribing]);
       return () => {
         if (this.#exchanges.close(id)) this.emit([{ type: 'unsubscribe', id }]);

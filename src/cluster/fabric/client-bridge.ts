@@ -167,7 +167,8 @@ export class ClientBridge implements ActorCalls {
   #signed<Body extends { readonly request: unknown }>(body: Body): Body {
     const { name } = this.#options;
     const { request } = body;
-    if (name !== undefined && typeof request === 'object' && request !== null) this.#bridge.senders.set(request, name);
+    // A question to a spawned actor can have any value as its request.
+    if (name !== undefined) this.#bridge.senders.set(typeof request === 'object' ? (request ?? body) : body, name);
     return body;
   }
 

@@ -110,6 +110,8 @@ export interface Fabric {
   afterMessage(number: number, run: () => void): (() => void) | null;
   /** Awaits a promise. In simulation, the clock advances only while something is awaited with this method. */
   drive<T>(promise: Promise<T>): Promise<T>;
+  /** Does work that takes real time. In simulation, the clock stands still for it, and calls end in their order. */
+  whileStill<T>(work: () => Promise<T>): Promise<T>;
   /**
    * Returns an Observable for user code. In simulation, the clock advances while an idle program is subscribed to it;
    * see idle-program.ts.

@@ -1,7 +1,7 @@
 /** Injects faults: kills, pauses and restarts members or parts of them, partitions and disturbs links. */
 import { Random } from '../../base/random.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
-import { type FaultRule, isCut } from '../../runtime/host/faults.ts';
+import { type FaultRule, isCut, type PlacedRule } from '../../runtime/host/faults.ts';
 import { etcdMember } from '../../runtime/host/faulty-calls.ts';
 import type { HostFaults } from '../../runtime/host/host-faults.ts';
 import type { ProcessorFault } from '../../runtime/host/slow-processor.ts';
@@ -9,7 +9,7 @@ import type { ClusterEvent } from '../events.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import { storePath } from '../topology/names.ts';
-import { findTarget, type MemberTarget, membersOf, type ThreadDesign } from '../topology/topology.ts';
+import { findTarget, homesOf, type MemberTarget, membersOf, type ThreadDesign } from '../topology/topology.ts';
 import type { Fabric } from './fabric.ts';
 import type { Launcher } from './launcher.ts';
 import { checkGroups, partitionRules } from './partitions.ts';
@@ -109,6 +109,7 @@ export class Faults {
     this.#assertReplica(name);
     const target = this.target(name);
     this.#emit({ type: 'killed', wallMs: this.#fabric.wallMs(), name });
+    for (const actor of this.residentsOf(name)) await this.kill(actor);
     if (target.type === 'actors') {
       await this.#launcher.killActors(target.thread.name, target.paths);
       return;
@@ -122,6 +123,7 @@ export class Faults {
     if (client !== undefined) return this.#pauseClient(name, client, forMs);
     this.#assertReplica(name);
     const target = this.target(name);
+    for (const actor of this.residentsOf(name)) await this.pause(actor);
     this.#paused.set(name, [...(this.#paused.get(name) ?? []), target]);
     if (target.type === 'actors') {
       await this.#launcher.suspendActors(target.thread.name, target.paths);
@@ -148,6 +150,7 @@ export class Faults {
       this.#emit({ type: 'resumed', wallMs: this.#fabric.wallMs(), name });
       return;
     }
+    for (const actor of this.residentsOf(name)) await this.resume(actor);
     const targets = [...(this.#paused.get(name) ?? []), this.target(name)];
     this.#paused.delete(name);
     await this.#endSlowness(name);
@@ -186,7 +189,12 @@ export class Faults {
       // Members run at different moments. Otherwise slow members would never wait for each other.
       const shiftMs = ofMs * new Random(0, 'slow processor', memberOf(name)).fraction();
       const threads = target.type === 'threads' ? target.threads : [];
-      return threads.map(({ name: thread }) => ({ thread, runMs, ofMs, shiftMs }));
+      return [...threads.map((thread) => thread.name), ...this.residentsOf(name)].map((thread) => ({
+        thread,
+        runMs,
+        ofMs,
+        shiftMs,
+      }));
     });
   }
 
@@ -227,6 +235,7 @@ export class Faults {
       this.#launcher.forgetDown(pathsOf(target.threads));
       await Promise.all(target.threads.map((thread) => this.#launcher.startAgain(thread.name)));
     }
+    for (const actor of this.residentsOf(name)) await this.restart(actor);
     this.#emit({ type: 'restarted', wallMs: this.#fabric.wallMs(), name });
   }
 
@@ -234,24 +243,24 @@ export class Faults {
     for (const name of groups.flat()) this.assertEnd(name);
     checkGroups(groups);
     this.#partition = partitionRules(groups);
-    await this.#apply();
+    await this.refreshRules();
     this.#emit({ type: 'partitioned', wallMs: this.#fabric.wallMs(), groups });
   }
 
   async disturb(rules: readonly FaultRule[]): Promise<void> {
     this.#disturbances = rules;
-    await this.#apply();
+    await this.refreshRules();
   }
 
   /** Adds rules until `end` is called with them. `heal` and other partitions do not affect them. */
   async add(rules: readonly FaultRule[]): Promise<void> {
     this.#added.add(rules);
-    await this.#apply();
+    await this.refreshRules();
   }
 
   async end(rules: readonly FaultRule[]): Promise<void> {
     this.#added.delete(rules);
-    await this.#apply();
+    await this.refreshRules();
   }
 
   /** Adds faults of clocks, disks and processors. `endOnHosts` ends them. */
@@ -269,8 +278,21 @@ export class Faults {
   async heal(): Promise<void> {
     this.#partition = [];
     this.#disturbances = [];
-    await this.#apply();
+    await this.refreshRules();
     this.#emit({ type: 'healed', wallMs: this.#fabric.wallMs() });
+  }
+
+  /** Returns the spawned actors that live on a member. Each has a thread with its name. */
+  residentsOf(member: string): readonly string[] {
+    return homesOf(this.#launcher.topology).flatMap(([actor, home]) => (home === member ? [actor] : []));
+  }
+
+  /** Gives the active rules to all threads. Must also be called when an actor begins to live on a member. */
+  async refreshRules(): Promise<void> {
+    const homes = Object.fromEntries(homesOf(this.#launcher.topology));
+    // Spawned actors rely on the order of their messages, unless a rule names them.
+    const placed = (rule: FaultRule): PlacedRule => (rule.duplicate || rule.reorder ? rule : { homes, ...rule });
+    await this.#fabric.setFaults(Object.keys(homes).length === 0 ? this.rules() : this.rules().map(placed));
   }
 
   /** Returns all active rules. */
@@ -405,10 +427,6 @@ export class Faults {
       processors: all.flatMap(({ processors = [] }) => processors),
       refusals: all.flatMap(({ refusals = [] }) => refusals),
     });
-  }
-
-  async #apply(): Promise<void> {
-    await this.#fabric.setFaults(this.rules());
   }
 }
 

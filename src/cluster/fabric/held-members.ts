@@ -31,7 +31,7 @@ export class HeldMembers {
 
   /** Kills a member or part until `endKill`. Throws if it is down already for another reason. */
   async kill(name: string): Promise<void> {
-    const isOurs = this.#killed.some((held) => isWithin(name, held));
+    const isOurs = this.#killed.some((held) => this.#covers(held, name));
     if (!isOurs && this.#faults.downParts(name).length === this.#faults.partsOf(name).length) {
       throw new Error(`${name} is down already`);
     }
@@ -57,7 +57,7 @@ export class HeldMembers {
     this.#paused.splice(this.#paused.indexOf(name), 1);
     this.#ended.add(name);
     for (const ended of this.#ended) {
-      if (this.#paused.some((held) => isWithin(ended, held))) continue;
+      if (this.#paused.some((held) => this.#covers(held, ended))) continue;
       this.#ended.delete(ended);
       await this.#faults.resume(ended);
       await this.#pauseAgain(ended);
@@ -72,15 +72,20 @@ export class HeldMembers {
     if (await this.#faults.hasEnded(path)) await this.#faults.restart(path);
   }
 
+  #covers(whole: string, part: string): boolean {
+    return isWithin(part, whole) || this.#faults.residentsOf(whole).includes(part);
+  }
+
   async #startAgain(name: string): Promise<void> {
-    const isHeld = (path: string): boolean => this.#killed.some((held) => isWithin(path, held));
+    const isHeld = (path: string): boolean => this.#killed.some((held) => this.#covers(held, path));
     const due = this.#faults.downParts(name).filter((path) => !isHeld(path));
     if (due.length === this.#faults.partsOf(name).length) return this.#faults.restart(name);
-    for (const path of due) await this.#faults.restart(path);
+    const residents = isHeld(name) ? [] : this.#faults.residentsOf(name).filter((actor) => !isHeld(actor));
+    for (const path of [...due, ...residents]) await this.#faults.restart(path);
   }
 
   async #pauseAgain(name: string): Promise<void> {
-    const held = this.#paused.filter((other) => isWithin(other, name) || isWithin(name, other));
+    const held = this.#paused.filter((other) => this.#covers(name, other) || this.#covers(other, name));
     for (const other of new Set(held)) await this.#faults.pause(other);
   }
 }

@@ -19,6 +19,7 @@ import { type Act, type History, Outside } from '../../runtime/sim/outside.ts';
 import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
 import type { SimulatedThread } from '../../runtime/sim/simulated-thread.ts';
 import type { Universe } from '../../runtime/sim/universe.ts';
+import { untraced } from '../actor-api/call-sites.ts';
 import type { Environment } from '../options/environment.ts';
 import type { ReplicaFiles } from '../topology/data-folder.ts';
 import { storePath } from '../topology/names.ts';
@@ -26,12 +27,14 @@ import type { Bridge } from './bridge.ts';
 import type { Fabric, FabricEvents, LinkEnd, ScheduledTask, ThreadPlan } from './fabric.ts';
 import { IdleProgram } from './idle-program.ts';
 import { type ServersWorld, SimulatedServers } from './simulated-servers.ts';
+import type { SimulatedUserCode } from './simulated-user-code.ts';
 
 export interface SimulatedFabricOptions extends FabricEvents {
   readonly environment: Environment;
   readonly universe: Universe;
   readonly bridge: Bridge;
   readonly servers: ServersWorld;
+  readonly userCode: SimulatedUserCode;
   readonly ownThread: string;
   /** Needed for forks. */
   readonly simulatedRoles: SimulatedRoles;
@@ -68,8 +71,8 @@ export class SimulatedFabric implements Fabric {
   readonly #outside: Outside<SimulatedWorld, ScheduledTask>;
   /** True while this cluster repeats the simulation of another one. Then no events are reported. */
   #isFollowing = false;
-  /** The number of `whileStill` calls that wait or run. Time stands still for them. */
-  #lookers = 0;
+  /** Settles after the last call of `whileStill`. Null if there is none, so that time can pass. */
+  #stillness: Promise<void> | null = null;
   /** The number of promises that user code awaits. Time passes while it is above zero. */
   #waiting = 0;
   #isPumping = false;
@@ -236,15 +239,16 @@ export class SimulatedFabric implements Fabric {
     });
   }
 
-  /** Calls `look` when all user code waits for the cluster. Time stands still until `look` has returned. */
-  async whileStill<T>(look: () => T): Promise<T> {
-    this.#lookers += 1;
-    try {
-      await this.environment.nextTurn();
-      return look();
-    } finally {
-      this.#lookers -= 1;
-    }
+  whileStill<T>(work: () => Promise<T>): Promise<T> {
+    // After the next turn, all user code waits for the cluster.
+    const result = Promise.resolve(this.#stillness).then(this.environment.nextTurn).then(work);
+    const end = (): void => {
+      this.#mustDrain = true;
+      if (this.#stillness === stillness) this.#stillness = null;
+    };
+    const stillness = result.then(end, end);
+    this.#stillness = stillness;
+    return result;
   }
 
   /** Returns the recorded history of this simulation, or null if it is too long to be kept. */
@@ -256,14 +260,21 @@ export class SimulatedFabric implements Fabric {
    * Repeats another simulation with the same seed. Returns whether this simulation has reached the same state. `run` is
    * called when a delayed task is due.
    */
-  follow(history: History<SimulatedWorld, ScheduledTask>, run: (task: ScheduledTask) => void): boolean {
+  async follow(history: History<SimulatedWorld, ScheduledTask>, run: (task: ScheduledTask) => void): Promise<boolean> {
+    const { userCode } = this.#options;
     this.#isFollowing = true;
-    const isSame = this.#outside.follow(history, (task) => {
+    const following = this.#outside.follow(history, (task) => {
       this.#mustDrain = true;
       run(task);
     });
+    let next = following.next();
+    while (next.done !== true) {
+      if (userCode.isUnsettled) await userCode.settle();
+      userCode.deliver();
+      next = following.next();
+    }
     this.#isFollowing = false;
-    return isSame;
+    return next.value;
   }
 
   /** From now on, derives all random numbers from another seed. */
@@ -275,7 +286,7 @@ export class SimulatedFabric implements Fabric {
     this.#waiting += 1;
     this.#program.changed();
     this.#mustDrain = true;
-    if (!this.#isPumping) void this.#pump();
+    if (!this.#isPumping) void untraced(() => this.#pump());
     try {
       return await promise;
     } finally {
@@ -302,7 +313,7 @@ export class SimulatedFabric implements Fabric {
 
   #letTimePass(): () => void {
     this.#observingUntilMs = this.universe.nowMs + observingMsMax;
-    if (!this.#isPumping) void this.#pump();
+    if (!this.#isPumping) void untraced(() => this.#pump());
     return () => {
       this.#observingUntilMs = Number.NEGATIVE_INFINITY;
     };
@@ -341,9 +352,11 @@ export class SimulatedFabric implements Fabric {
   }
 
   async #pump(): Promise<void> {
+    const { userCode } = this.#options;
     this.#isPumping = true;
     for (;;) {
-      if (this.#mustDrain || this.#lookers > 0) {
+      while (this.#stillness !== null || userCode.isUnsettled) await (this.#stillness ?? userCode.settle());
+      if (this.#mustDrain) {
         this.#mustDrain = false;
         // The next turn comes after all microtasks, so user code has reacted before it.
         await this.environment.nextTurn();
@@ -351,6 +364,7 @@ export class SimulatedFabric implements Fabric {
         continue;
       }
       if (this.#waiting === 0 && this.universe.nowMs >= this.#observingUntilMs) break;
+      userCode.deliver();
       if (!this.#outside.step()) break;
       if (this.#waiting === 0 && this.universe.steps % observingStepsMax === 0) this.#mustDrain = true;
     }

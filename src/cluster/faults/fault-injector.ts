@@ -223,8 +223,9 @@ export class FaultInjector {
 
   /** Returns the threads of a member or part, because faults of clocks and processors apply to whole threads. */
   #threadsOf(name: string): readonly string[] {
-    const target = this.#sources.faults.target(name);
-    if (target.type === 'threads') return target.threads.map((thread) => thread.name);
+    const { faults } = this.#sources;
+    const target = faults.target(name);
+    if (target.type === 'threads') return [...target.threads.map((thread) => thread.name), ...faults.residentsOf(name)];
     const option = target.thread.entry === 'node' ? 'nodesPerThread' : 'mastersPerThread';
     const remedy = `start the cluster with ${option}: 1`;
     throw new NotInjectedError(`${name} shares the thread ${target.thread.name} with others: ${remedy}`);

@@ -33,6 +33,8 @@ export interface FaultPlanSources {
   readonly fabric: Fabric;
   readonly faults: Faults;
   readonly clients: FaultyClients;
+  /** Returns the names of the spawned actors. */
+  readonly actors: () => readonly string[];
   readonly historyReaders: HistoryReaders;
   readonly sites: () => ReadonlyMap<string, readonly string[]>;
   readonly status: StatusReader;
@@ -261,7 +263,8 @@ export class FaultPlans {
     const lacking = members().flatMap((name) =>
       masterParts.filter((part) => !hasPart(masters.optionsOf(name), part)).map((part) => `${name}/${part}`),
     );
-    return { masters: members(), lacking, nodes: nodes(), clients, labels, leaders, sites: sites() };
+    const actors = this.#sources.actors();
+    return { masters: members(), lacking, nodes: nodes(), clients, actors, labels, leaders, sites: sites() };
   }
 
   async #compact(): Promise<unknown> {

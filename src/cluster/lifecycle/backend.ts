@@ -1,6 +1,5 @@
 /** The steps of a start that differ between a simulated cluster and one on threads, in their order. */
 
-import type { ModulesEvent } from '../../runtime/ports/modules-port.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { Fabric, FabricEvents } from '../fabric/fabric.ts';
 import type { BlueprintOptions } from '../topology/blueprint.ts';
@@ -17,7 +16,7 @@ export interface Backend {
   readonly machine: number;
   /** True if this machine joins the cluster of another one. */
   readonly isInvited: boolean;
-  openFabric(bridge: Bridge, events: FabricEvents, modules: ReadonlyMap<string, ModulesEvent>): Promise<Fabric>;
+  openFabric(bridge: Bridge, events: FabricEvents): Promise<Fabric>;
   /** Takes what these masters need on a real machine. */
   claim?(roster: MemberList): Promise<MachineParts>;
   /** Waits for the listeners, and writes the kubeconfig. */

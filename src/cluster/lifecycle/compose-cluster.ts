@@ -6,7 +6,6 @@
 import { must } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
 import { machineProxyPath } from '../../kubernetes/protocol/proxy.ts';
-import type { ModulesEvent } from '../../runtime/ports/modules-port.ts';
 import { PublishedPorts } from '../api/published-ports.ts';
 import { Bridge } from '../fabric/bridge.ts';
 import type { Fabric } from '../fabric/fabric.ts';
@@ -40,11 +39,10 @@ export interface ClusterFoundation {
   readonly roster: MemberList;
   /** Null for a simulated cluster. */
   readonly machine: MachineParts | null;
-  readonly importedModules: Map<string, ModulesEvent>;
 }
 
 export function composeCluster(foundation: ClusterFoundation): RunningCluster {
-  const { platform, options, seed, random, fabric, bridge, folder, roster, machine, importedModules } = foundation;
+  const { platform, options, seed, random, fabric, bridge, folder, roster, machine } = foundation;
   const identity = machine?.identity ?? null;
   const published = new PublishedPorts(() => launcher.reconfigureAt([machineProxyPath]));
   const drafted = { options, dataFolder: folder.path, ...folder, roster, ownThread, identity, published };
@@ -52,7 +50,7 @@ export function composeCluster(foundation: ClusterFoundation): RunningCluster {
   const topology = designCluster(blueprint);
   const launcher = new Launcher({ fabric, topology, ownThread, ownPaths: [bridgePath] });
   const supervisor = new ThreadSupervisor(fabric, launcher, seed, (thread) =>
-    cluster.onThreadCrash(thread, 'given up'),
+    cluster.reports.emit({ type: 'threadCrashed', wallMs: fabric.wallMs(), thread, reason: 'given up' }),
   );
   const listenersOf = (master: string): readonly ListenerRef[] => [
     ...(roster.has(master, 'apiserver') ? [gatewayPath(master)] : []),
@@ -94,7 +92,6 @@ export function composeCluster(foundation: ClusterFoundation): RunningCluster {
     replicaFiles:
       fabric instanceof SimulatedFabric ? fabric.replicaFiles : must(machine, 'threads run on a machine').replicaFiles,
     cleanUp: folder.cleanUp,
-    importedModules,
     published,
     identity,
   });

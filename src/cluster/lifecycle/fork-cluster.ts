@@ -62,14 +62,14 @@ function checkIsAtRest({ isStopping, masters, faultPlans }: RunningCluster): voi
   throw new ForkError('busy', `${busy}, which the program of the original carries out: fork a moment later`);
 }
 
-function copy(
+async function copy(
   original: RunningCluster,
   from: SimulatedFabric,
   firstSeed: number,
   seed: number,
   inspector?: Inspector,
-): RunningCluster {
-  const { platform, options, roster, importedModules } = original.parts;
+): Promise<RunningCluster> {
+  const { platform, options, roster } = original.parts;
   const history = from.history();
   if (history === null) {
     throw new ForkError('tooLong', 'more has been done to this cluster than it remembers: fork it earlier');
@@ -80,12 +80,11 @@ function copy(
     onCrash: (thread, reason) => cluster?.onThreadCrash(thread, reason),
   };
   const bridge = new Bridge(bridgePath);
-  const modules = new Map(importedModules);
-  const fabric = simulatedFabric(platform, from.simulatedRoles, firstSeed, bridge, events, modules, inspector);
-  if (!fabric.follow(history, (task) => cluster?.run(task))) {
+  const fabric = simulatedFabric(platform, from.simulatedRoles, firstSeed, bridge, events, inspector);
+  if (!(await fabric.follow(history, (task) => cluster?.run(task)))) {
     throw new ForkError(
       'diverged',
-      'the same seed and the same calls have led to another state: something in the cluster does not follow from them, such as an actor or a scheduler plugin of your own that uses Math.random, the time of day or a variable of its module',
+      'the same seed and the same calls have led to another state: something in the cluster does not follow from them, such as an actor or a scheduler plugin of your own that uses Math.random, the time of day or a real timer',
     );
   }
   // Subscribers of messages observe the original, not the fork.
@@ -102,7 +101,6 @@ function copy(
     folder,
     roster: ownRoster,
     machine: null,
-    importedModules: modules,
   });
   cluster.inherit(original);
   if (seed !== from.universe.seed) {

@@ -11,7 +11,6 @@ import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import type { StoreRef } from '../../kubernetes/protocol/store.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
-import type { ModulesEvent } from '../../runtime/ports/modules-port.ts';
 import type { Access } from '../access.ts';
 import { ApiClient } from '../api/api-client.ts';
 import { CustomActors } from '../api/custom-actors.ts';
@@ -74,8 +73,6 @@ export interface ClusterParts {
   readonly replicaFiles: ReplicaFiles;
   /** Returns the thread of node number `index`. `group` is the group of the node, if it has one. */
   readonly designNode: (index: number, group?: string) => ThreadDesign;
-  /** User modules that were imported on this thread for simulated actors; see openImportedModules. */
-  readonly importedModules: Map<string, ModulesEvent>;
   readonly published: PublishedPorts;
   /** Certificates and tokens. Null for a simulated cluster, which has no HTTP server. */
   readonly identity: ClusterIdentity | null;
@@ -143,7 +140,12 @@ export class RunningCluster {
       hasMachines: options.bind !== null,
       progressAtMs: () => this.replayProgress.progressAtMs,
     });
-    this.customActors = new CustomActors({ ...parts, end: (threads) => this.#endThreads(threads) });
+    this.customActors = new CustomActors({
+      ...parts,
+      faults: this.faults,
+      events$: this.reports.events$,
+      end: (threads) => this.#endThreads(threads),
+    });
     this.masters = new Masters({
       ...parts,
       store: this.store,
@@ -197,6 +199,7 @@ export class RunningCluster {
       clients: this.#clients,
       historyReaders: this.historyReaders,
       sites: () => this.sites,
+      actors: () => this.customActors.names(),
       fabric,
       faults: this.faults,
       status: this.status,

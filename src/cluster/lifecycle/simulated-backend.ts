@@ -3,8 +3,6 @@
 import type { BugName } from '../../base/bugs.ts';
 import { defineRole } from '../../runtime/actor/role.ts';
 import type { Inspector } from '../../runtime/host/inspector.ts';
-import type { ModulesEvent } from '../../runtime/ports/modules-port.ts';
-import { openImportedModules } from '../../runtime/sim/simulated-modules.ts';
 import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
 import { Universe } from '../../runtime/sim/universe.ts';
 import { hostActor } from '../actor-api/host-actor.ts';
@@ -12,6 +10,7 @@ import { Bridge } from '../fabric/bridge.ts';
 import type { FabricEvents } from '../fabric/fabric.ts';
 import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
 import { emptyServersWorld } from '../fabric/simulated-servers.ts';
+import { SimulatedUserCode } from '../fabric/simulated-user-code.ts';
 import type { Environment } from '../options/environment.ts';
 import { simulatedFolder } from '../topology/data-folder.ts';
 import { ownThread } from '../topology/names.ts';
@@ -30,8 +29,8 @@ export function simulatedBackend(
     seed,
     machine: 0,
     isInvited: false,
-    openFabric: async (bridge, events, modules) =>
-      simulatedFabric(platform, await platform.loadRoles(bugs), seed, bridge, events, modules, inspector),
+    openFabric: async (bridge, events) =>
+      simulatedFabric(platform, await platform.loadRoles(bugs), seed, bridge, events, inspector),
   };
 }
 
@@ -42,12 +41,14 @@ export function simulatedFabric(
   seed: number,
   bridge: Bridge,
   events: FabricEvents,
-  modules: ReadonlyMap<string, ModulesEvent>,
   inspector?: Inspector,
 ): SimulatedFabric {
   const universe = new Universe({ seed, ...(inspector === undefined ? {} : { inspector }) });
   const servers = emptyServersWorld();
+  const userCode = new SimulatedUserCode(environment);
+  const modules = userCode.openModules;
   return new SimulatedFabric({
+    userCode,
     environment,
     universe,
     bridge,
@@ -56,7 +57,7 @@ export function simulatedFabric(
     // The library hosts the actors of users itself, so that errors and Observables have the classes they import.
     rolesOf: (entry) =>
       entry === 'custom'
-        ? [defineRole({ name: 'custom', actor: hostActor, ports: { modules: openImportedModules(modules) } })]
+        ? [userCode.around(defineRole({ name: 'custom', actor: hostActor, ports: { modules } }))]
         : simulatedRoles(entry, universe, { modules, ...servers }),
     ownThread,
     ownRoles: [bridge.role()],

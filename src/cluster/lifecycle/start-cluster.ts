@@ -4,7 +4,6 @@
  */
 import { Random } from '../../base/random.ts';
 import type { Inspector } from '../../runtime/host/inspector.ts';
-import type { ModulesEvent } from '../../runtime/ports/modules-port.ts';
 import { hasPart, type MasterOptions, masterParts } from '../core/options/control-plane.ts';
 import { Bridge } from '../fabric/bridge.ts';
 import type { FabricEvents } from '../fabric/fabric.ts';
@@ -37,8 +36,7 @@ export async function startCluster(
   options: ClusterOptions,
   variant: StartVariant = {},
 ): Promise<RunningCluster> {
-  const checked = checkOptions(options, platform.os);
-  const importedModules = new Map([[checked.scheduler?.modules.join() ?? '', await pluginsOf(checked, platform)]]);
+  const checked = await withPlugins(checkOptions(options, platform.os), platform);
   const bridge = new Bridge(bridgePath);
   let cluster: RunningCluster | undefined;
   const events: FabricEvents = {
@@ -48,7 +46,7 @@ export async function startCluster(
   const backend = await openBackend(platform, checked, variant);
   const { folder, seed } = backend;
   const asked = { ...checked, machine: backend.machine };
-  const fabric = await backend.openFabric(bridge, events, importedModules);
+  const fabric = await backend.openFabric(bridge, events);
   const startedMs = fabric.monotonicMs();
   for (const message of asked.stages.warnings) {
     asked.log?.({ wallMs: fabric.wallMs(), actor: 'main/stages', level: 'warn', message, fields: {} });
@@ -70,7 +68,6 @@ export async function startCluster(
       folder,
       roster,
       machine,
-      importedModules,
     });
     await launch(cluster, backend);
     cluster.announceReady(fabric.monotonicMs() - startedMs);
@@ -111,12 +108,13 @@ async function launch(cluster: RunningCluster, backend: Backend): Promise<void> 
   backend.onReady?.();
 }
 
-/** Before anything starts, imports the user's scheduler plugins and checks the configuration of the scheduler. */
-async function pluginsOf({ scheduler }: CheckedOptions, platform: Platform): Promise<ModulesEvent> {
+/** Before anything starts, compiles the user's scheduler plugins and checks the configuration of the scheduler. */
+async function withPlugins(options: CheckedOptions, platform: Platform): Promise<CheckedOptions> {
+  const { scheduler } = options;
   const isUsual = scheduler?.modules.length === 0 && Object.keys(scheduler.configuration).length === 0;
-  if (scheduler === null || isUsual) return { type: 'imported', modules: [] };
+  if (scheduler === null || isUsual) return options;
   const { checkScheduler } = await import('../options/check-scheduler.ts');
-  return checkScheduler(scheduler, await platform.importModules(scheduler.modules));
+  return { ...options, scheduler: await checkScheduler(scheduler, platform) };
 }
 
 /**

@@ -2,7 +2,7 @@
 
 import type { Shell } from '../../base/shell-word.ts';
 import type { AcceptedKey, TokenKey } from '../../runtime/ports/crypto-port.ts';
-import type { ModulesEvent } from '../../runtime/ports/modules-port.ts';
+import type { CompiledModule, ModulesEvent } from '../../runtime/ports/modules-port.ts';
 import { ClusterOptionsError } from './options-error.ts';
 
 export interface Environment {
@@ -14,8 +14,10 @@ export interface Environment {
   activeResources(): readonly string[];
   /** Returns a function that runs callbacks in the asynchronous context of this call. */
   captureContext(): (run: () => void) => void;
-  /** Imports modules in order. Never rejects. */
-  importModules(urls: readonly string[]): Promise<ModulesEvent>;
+  /** Prepares a module of the user for `importModules`, on any thread. Rejects if it cannot be compiled. */
+  compileModule(specifier: string): Promise<CompiledModule>;
+  /** Makes new instances of modules, in order. Never rejects. */
+  importModules(modules: readonly CompiledModule[]): Promise<ModulesEvent>;
   /** Shows a warning to the author of the program. */
   warn(text: string, type: string): void;
   /** Null in a browser. */

@@ -1,9 +1,10 @@
 /** The options of the scheduler. */
 import type { SchedulerConfiguration } from '../../control-plane/scheduler/configuration.ts';
+import type { CompiledModule } from '../../runtime/ports/modules-port.ts';
 
 export interface SchedulerOptions extends SchedulerConfiguration {
   /**
-   * URLs of ES modules: `file:`, `data:` or a package name. Each module exports `plugins`, an object with a function
+   * Paths, `file:` or `data:` URLs, or names of packages. Each module exports `plugins`, an object with a function
    * for each plugin. The function takes the arguments from pluginConfig and returns the plugin. The modules are loaded
    * on each scheduler's thread, and once on the calling thread to check them.
    */
@@ -12,7 +13,8 @@ export interface SchedulerOptions extends SchedulerConfiguration {
 
 export interface CheckedScheduler {
   readonly configuration: SchedulerConfiguration;
-  readonly modules: readonly string[];
+  /** They have their scripts once the cluster starts. */
+  readonly modules: readonly CompiledModule[];
 }
 
 /**
@@ -22,6 +24,6 @@ export interface CheckedScheduler {
 export function checkSchedulerOptions({ modules = [], ...configuration }: SchedulerOptions): CheckedScheduler | string {
   const areUrls = Array.isArray(modules) && modules.every((each) => typeof each === 'string' || each instanceof URL);
   return areUrls
-    ? { configuration, modules: modules.map(String) }
+    ? { configuration, modules: modules.map((each) => ({ url: String(each) })) }
     : 'scheduler.modules must be a list of URLs of ES modules';
 }

@@ -33,6 +33,8 @@ export interface ThreadDesign {
    * beginning.
    */
   readonly mayHold?: readonly string[];
+  /** For the thread of a spawned actor: the member whose faults it shares. */
+  readonly home?: string | undefined;
 }
 
 export interface Topology {
@@ -139,4 +141,9 @@ export function findTarget(topology: Topology, name: string): MemberTarget | und
 /** Returns the names of all members. */
 export function membersOf({ threads }: Topology): readonly string[] {
   return [...new Set([...threads.values()].flatMap(({ actors }) => actors.map(({ path }) => memberOf(path))))];
+}
+
+/** Returns the member of each spawned actor that lives on one. */
+export function homesOf({ threads }: Topology): readonly (readonly [actor: string, member: string])[] {
+  return [...threads.values()].flatMap(({ name, home }) => (home === undefined ? [] : [[name, home] as const]));
 }

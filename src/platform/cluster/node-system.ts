@@ -49,6 +49,7 @@ export const nodeEnvironment: Environment = {
     const context = new AsyncResource('ClientStream');
     return (run) => context.runInAsyncScope(run);
   },
+  compileModule: async (specifier) => (await import('../io/user-modules/compile.ts')).compileModule(specifier),
   importModules,
   warn: (text, type) => process.emitWarning(text, type),
   os: nodeSystem,

@@ -234,6 +234,10 @@ export class WorkerFabric implements Fabric {
     return null;
   }
 
+  whileStill<T>(work: () => Promise<T>): Promise<T> {
+    return work();
+  }
+
   drive<T>(promise: Promise<T>): Promise<T> {
     return promise;
   }

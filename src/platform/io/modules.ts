@@ -1,8 +1,9 @@
-/** The Modules port, with the module loader of Node.js. */
+/** The Modules port of Node.js. */
 import type { Address } from '../../runtime/actor/address.ts';
 import type { Port } from '../../runtime/actor/port.ts';
-import type { ModulesArgs, ModulesEvent } from '../../runtime/ports/modules-port.ts';
-import { loadModule } from './load-module.ts';
+import type { CompiledModule, ModulesArgs, ModulesEvent } from '../../runtime/ports/modules-port.ts';
+import { importEach } from './import-modules.ts';
+import { instantiateModule } from './user-modules/instantiate.ts';
 
 /** Opens the port and imports the modules at once. */
 export function openModules(emit: (event: ModulesEvent) => void, _self: Address, { modules = [] }: ModulesArgs): Port {
@@ -10,15 +11,7 @@ export function openModules(emit: (event: ModulesEvent) => void, _self: Address,
   return { handle: () => {}, close: () => {} };
 }
 
-/** Imports modules in order. Never rejects. */
-export async function importModules(urls: readonly string[]): Promise<ModulesEvent> {
-  const modules = [];
-  for (const url of urls) {
-    try {
-      modules.push({ url, exports: (await loadModule(url)) as Record<string, unknown> });
-    } catch (cause) {
-      return { type: 'failed', url, message: cause instanceof Error ? cause.message : String(cause) };
-    }
-  }
-  return { type: 'imported', modules };
+/** Makes new instances of modules, in order. Never rejects. */
+export function importModules(modules: readonly CompiledModule[]): Promise<ModulesEvent> {
+  return importEach(modules, instantiateModule);
 }

@@ -3,7 +3,8 @@
 import type { Platform } from '../../cluster/lifecycle/platform.ts';
 import { needed } from '../../cluster/options/environment.ts';
 import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
-import { importModules } from '../io/modules.ts';
+import { importEach } from '../io/import-modules.ts';
+import { loadModule } from '../io/load-module.ts';
 
 /** `roles` are those of actors/entries/simulation.ts. */
 export function webPlatform(roles: SimulatedRoles): Platform {
@@ -16,7 +17,8 @@ export function webPlatform(roles: SimulatedRoles): Platform {
     // Browsers do not tell what a page waits for, and have no asynchronous contexts.
     activeResources: () => [],
     captureContext: () => (run) => run(),
-    importModules,
+    compileModule: async (url) => ({ url }),
+    importModules: (modules) => importEach(modules, ({ url }) => loadModule(url)),
     warn: (text, type) => console.warn(`${type}: ${text}`),
     // Each set of bugs needs a copy of the code, and a page has only one.
     loadRoles: async (bugs) => needed(bugs.length === 0 ? roles : null, 'the option bugs'),

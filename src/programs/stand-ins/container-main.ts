@@ -19,8 +19,11 @@ import { missingTool, runTool } from './run-tool.ts';
 /** The niceness of containers. They then get about a third of the processor time of a busy master. */
 const containerNiceness = 5;
 
+/** Resolves with the exports of the user's module at a URL. */
+type ImportProgram = (url: string) => Promise<{ readonly default?: unknown }>;
+
 /** Runs the program of this thread. */
-export function runContainer(): void {
+export function runContainer(load: ImportProgram): void {
   yieldToMasters();
   const birth = workerData as ContainerBirth;
   const env = process.env as Readonly<Record<string, string>>;
@@ -32,7 +35,7 @@ export function runContainer(): void {
   leadToServices(new ServiceRoutes(birth, must(parentPort, 'a container runs in a worker thread')));
   resolveAsPod(birth);
   (globalThis as { container?: Container }).container = container;
-  void start(birth, container);
+  void start(birth, container, load);
 }
 
 /** Lowers the priority of this thread. Only Linux has priorities for single threads. */
@@ -45,10 +48,11 @@ function yieldToMasters(): void {
   }
 }
 
-async function start({ start: how }: ContainerBirth, container: Container): Promise<void> {
+async function start({ start: how }: ContainerBirth, container: Container, load: ImportProgram): Promise<void> {
   try {
     container.started(how.type === 'tool' ? missingTool(container) : null);
-    const main = how.type === 'module' ? await mainOf(how.url) : how.type === 'tool' ? runTool : builtIns[how.name];
+    const main =
+      how.type === 'module' ? await mainOf(how.url, load) : how.type === 'tool' ? runTool : builtIns[how.name];
     setImmediate(() => parentPort?.postMessage({ type: 'initialized' } satisfies FromContainer));
     const code = await main?.(container);
     if (typeof code === 'number') process.exit(code);
@@ -59,10 +63,10 @@ async function start({ start: how }: ContainerBirth, container: Container): Prom
 }
 
 /** Imports a module. If it has no default export, the import itself is the whole program. */
-async function mainOf(url: string): Promise<ContainerMain | undefined> {
+async function mainOf(url: string, load: ImportProgram): Promise<ContainerMain | undefined> {
   // Command line programs expect their own path here.
   if (url.startsWith('file:')) process.argv[1] = fileURLToPath(url);
-  const exports = (await import(url)) as { readonly default?: unknown };
+  const exports = await load(url);
   return typeof exports.default === 'function' ? (exports.default as ContainerMain) : undefined;
 }
 

@@ -21,6 +21,11 @@ export class ActorScheduler implements SchedulerLike, Timers {
 
   /** True after the first use. Most actors never schedule anything. */
   isUsed = false;
+  readonly #onAdded: () => void;
+
+  constructor(onAdded: () => void = () => {}) {
+    this.#onAdded = onAdded;
+  }
 
   /** Returns the time of the current step, in milliseconds with an arbitrary origin. */
   now(): number {
@@ -68,6 +73,7 @@ export class ActorScheduler implements SchedulerLike, Timers {
   add(work: () => void, delayMs: number): () => void {
     assert(!Number.isNaN(delayMs), 'a delay is a number');
     this.isUsed = true;
+    this.#onAdded();
     return this.#due.add((this.#nowMs + delayMs) as MonotonicMs, work);
   }
 }

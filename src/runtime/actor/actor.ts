@@ -18,6 +18,8 @@ export interface ActorContext extends ClockReading {
   readonly random: Random;
   /** Shared by the actors of a thread. */
   readonly memo: Memo;
+  /** Gives the actor a step soon, for effects that it has emitted outside of one, as after an `await`. */
+  readonly wake?: () => void;
   /** Only in simulation: the state that the checks of the laboratory may read, each with the name of its type. */
   readonly exposed?: Map<object, string> | undefined;
 }

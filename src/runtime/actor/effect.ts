@@ -4,10 +4,11 @@
  * can compare them, and the simulator can carry them out.
  */
 
-import type { StreamEndReason } from './failure.ts';
+import type { SendFailureCode, StreamEndReason } from './failure.ts';
 import type { RequestId, StreamId } from './input.ts';
 import type { Body } from './protocol.ts';
 import type { Supervision } from './supervision.ts';
+import type { ThrownError } from './thrown.ts';
 
 /** The treatment of a tell if the window and the backlog of its link are full. `reject` makes it a dead letter. */
 export type Overflow = 'reject' | 'dropOldest' | { readonly coalesce: string };
@@ -20,6 +21,13 @@ export type Effect =
   | { readonly type: 'ask'; readonly to: string; readonly id: number; readonly body: Body; readonly timeoutMs: number }
   | { readonly type: 'cancelAsk'; readonly id: number }
   | { readonly type: 'reply'; readonly request: RequestId; readonly body: unknown }
+  /** Fails the ask instead of a reply. */
+  | {
+      readonly type: 'refuse';
+      readonly request: RequestId;
+      readonly code: SendFailureCode;
+      readonly cause: ThrownError;
+    }
   /** `id` must differ from the ids of other open subscriptions of this actor. */
   | {
       readonly type: 'subscribe';

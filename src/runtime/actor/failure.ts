@@ -1,11 +1,21 @@
 /** Reasons for asks without a reply, ended streams and undelivered messages. */
+import { reviveError, type ThrownError } from './thrown.ts';
 
-export type SendFailureCode = 'deadlineExceeded' | 'peerFailed' | 'noSuchActor' | 'mailboxFull' | 'cancelled';
+export type SendFailureCode =
+  | 'deadlineExceeded'
+  | 'peerFailed'
+  | 'noSuchActor'
+  | 'mailboxFull'
+  | 'cancelled'
+  | 'unknownQuestion'
+  | 'answerFailed';
 
 export interface SendFailure {
   readonly code: SendFailureCode;
   /** True if the request certainly had no effect, so that it can be repeated safely. */
   readonly definite: boolean;
+  /** The error of the answer, or the error that has ended the asked actor. */
+  readonly cause?: ThrownError;
 }
 
 export const sendFailures: { readonly [Code in SendFailureCode]: SendFailure & { readonly code: Code } } = {
@@ -14,6 +24,8 @@ export const sendFailures: { readonly [Code in SendFailureCode]: SendFailure & {
   noSuchActor: { code: 'noSuchActor', definite: true },
   mailboxFull: { code: 'mailboxFull', definite: true },
   cancelled: { code: 'cancelled', definite: false },
+  unknownQuestion: { code: 'unknownQuestion', definite: true },
+  answerFailed: { code: 'answerFailed', definite: false },
 };
 
 /**
@@ -26,12 +38,13 @@ export const sendFailures: { readonly [Code in SendFailureCode]: SendFailure & {
  */
 export type StreamEndReason = 'completed' | 'rejected' | 'overflow' | 'gap' | 'peerFailed' | 'noSuchActor';
 
-/** An ask that got no reply. */
+/** An ask that got no reply. If the asked actor has thrown an error, that is the `cause`. */
 export class AskFailedError extends Error {
   readonly failure: SendFailure;
 
   constructor(to: string, failure: SendFailure) {
-    super(`${to} did not answer: ${failure.code}`);
+    const { code, cause } = failure;
+    super(`${to} did not answer: ${code}${cause ? `: ${cause.message}` : ''}`, cause && { cause: reviveError(cause) });
     this.name = 'AskFailedError';
     this.failure = failure;
   }

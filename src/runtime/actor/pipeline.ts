@@ -18,7 +18,7 @@ export class Pipeline implements ActorLife {
   readonly #inputs = new Source<Input>();
   readonly #turnEnds = new Source<ClockReading>();
   readonly #newArgs = new Source<unknown>();
-  readonly #scheduler = new ActorScheduler();
+  readonly #scheduler = new ActorScheduler(() => this.#needStep());
   readonly #links = new Interactions((effects) => this.#take(effects));
   #args: unknown;
   #now: ClockReading;
@@ -26,16 +26,21 @@ export class Pipeline implements ActorLife {
   #emitted: Effect[] = [];
   #failure: { readonly error: unknown } | null = null;
   #isFeeding = false;
+  /** True while a step runs or is certain to come. */
+  #hasStep = true;
+  readonly #wake: ActorContext['wake'];
 
   /** Creates the streams of the actor and subscribes to them. Throws errors that occur during this. */
   constructor(actor: AnyActor, args: unknown, context: ActorContext) {
     this.#args = args;
+    this.#wake = context.wake;
     this.#now = context;
     this.#scheduler.moveTo(context.monotonicMs);
     actor(this.#inputs, this.#surroundings(context)).subscribe({
       next: (effects) => this.#take(effects),
       error: (error: unknown) => {
         this.#failure ??= { error };
+        this.#needStep();
       },
     });
     this.#throwFailure();
@@ -90,6 +95,7 @@ export class Pipeline implements ActorLife {
   #enter(stamp: ClockReading): void {
     assert(!this.#isFeeding, 'an actor is fed one input at a time');
     this.#isFeeding = true;
+    this.#hasStep = true;
     this.#now = stamp;
     this.#scheduler.moveTo(stamp.monotonicMs);
   }
@@ -98,6 +104,7 @@ export class Pipeline implements ActorLife {
     assert(this.#isFeeding, 'a step that ends has begun');
     if (this.#scheduler.isUsed) this.#take(this.#scheduler.timer());
     this.#isFeeding = false;
+    this.#hasStep = false;
     const emitted = this.#emitted.length === 0 ? nothing : this.#emitted;
     if (emitted !== nothing) this.#emitted = [];
     if (this.#failure !== null) this.#throwFailure();
@@ -107,6 +114,13 @@ export class Pipeline implements ActorLife {
   #take(effects: Effect | readonly Effect[]): void {
     if (!Array.isArray(effects)) this.#emitted.push(effects as Effect);
     else for (const effect of effects) this.#emitted.push(effect);
+    this.#needStep();
+  }
+
+  #needStep(): void {
+    if (this.#hasStep) return;
+    this.#hasStep = true;
+    this.#wake?.();
   }
 
   #throwFailure(): void {

@@ -25,6 +25,7 @@ import { StreamEndedError } from './failure.ts';
 import type { Input, RequestId, StreamId } from './input.ts';
 import { ofType } from './inputs.ts';
 import type { ItemOf, Protocol, ReplyOf, RequestOf } from './protocol.ts';
+import { describeError } from './thrown.ts';
 
 export interface Subscription<Request> {
   readonly request: Request;
@@ -34,11 +35,15 @@ export interface Subscription<Request> {
   readonly more$: Observable<number>;
 }
 
-/** Answers each ask of one type with the first value that `answer` returns. */
+/**
+ * Answers each ask of one type with the first value that `answer` returns. With `onError: 'refuse'`, an error of the
+ * answer fails only its ask.
+ */
 export function answers<P extends Protocol, Type extends keyof P['asks'] & string>(
   inputs$: Observable<Input<P>>,
   type: Type,
   answer: (request: RequestOf<P['asks'][Type]>, timeoutMs: number) => Observable<ReplyOf<P['asks'][Type]>>,
+  onError: 'fail' | 'refuse' = 'fail',
 ): Observable<Effect> {
   const pending = new Map<RequestId, Subject<void>>();
   const cancelled$ = inputs$.pipe(
@@ -55,6 +60,10 @@ export function answers<P extends Protocol, Type extends keyof P['asks'] & strin
       return answer(body.request as RequestOf<P['asks'][Type]>, timeoutMs).pipe(
         take(1),
         map((reply): Effect => ({ type: 'reply', request, body: reply })),
+        catchError((error: unknown) => {
+          if (onError === 'fail') throw error;
+          return of<Effect>({ type: 'refuse', request, code: 'answerFailed', cause: describeError(error) });
+        }),
         takeUntil(left$),
         finalize(() => pending.delete(request)),
       );

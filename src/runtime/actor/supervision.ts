@@ -22,7 +22,7 @@ export type Supervision =
       readonly windowMs: number;
     };
 
-export const restartByDefault: Supervision = {
+export const restartByDefault: Extract<Supervision, { type: 'restart' }> = {
   type: 'restart',
   backoffMinMs: 20,
   backoffMaxMs: 5_000,

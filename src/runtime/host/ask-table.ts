@@ -8,6 +8,7 @@ import type { CancelTimer } from '../../base/timer-queue.ts';
 import type { Effect } from '../actor/effect.ts';
 import { type SendFailureCode, sendFailures } from '../actor/failure.ts';
 import type { AnyProtocol, Ask } from '../actor/protocol.ts';
+import type { ThrownError } from '../actor/thrown.ts';
 import type { Cell } from './cell.ts';
 import { type Envelope, operation } from './envelope.ts';
 import { FaultPlane } from './faults.ts';
@@ -112,6 +113,13 @@ export class AskTable {
     this.#kernel.send(entry.peer, cell.self.path, entry.from, [operation.reply, entry.askId, body]);
   }
 
+  /** Gives the asking actor a failure instead of a reply, if it still waits. */
+  failRequest(request: number, code: SendFailureCode, cause?: ThrownError): void {
+    const entry = this.#takeRequest(request);
+    if (entry === undefined) return;
+    this.#kernel.send(entry.peer, entry.cell.self.path, entry.from, [operation.askFailed, entry.askId, code, cause]);
+  }
+
   receiveReply(askId: number, body: unknown, arrival: Arrival): boolean {
     const entry = this.#forget(askId);
     if (entry === undefined) return false;
@@ -119,8 +127,8 @@ export class AskTable {
     return true;
   }
 
-  receiveFailure(askId: number, code: SendFailureCode): void {
-    this.#fail(askId, code);
+  receiveFailure(askId: number, code: SendFailureCode, cause?: ThrownError): void {
+    this.#fail(askId, code, cause);
   }
 
   receiveCancel(peer: string, askId: number): void {
@@ -138,16 +146,12 @@ export class AskTable {
   }
 
   /** Handles the end of an actor: its asks are cancelled, and asks to it fail. */
-  actorGone(cell: Cell): void {
+  actorGone(cell: Cell, cause?: ThrownError): void {
     for (const askId of cell.asks.values()) {
       this.#cancel(askId);
       this.#forget(askId);
     }
-    for (const request of cell.requests) {
-      const entry = this.#takeRequest(request);
-      if (entry === undefined) continue;
-      this.#kernel.send(entry.peer, cell.self.path, entry.from, [operation.askFailed, entry.askId, 'peerFailed']);
-    }
+    for (const request of cell.requests) this.failRequest(request, 'peerFailed', cause);
     assert(cell.asks.size === 0 && cell.requests.size === 0, 'an actor that is gone neither asks nor answers');
   }
 
@@ -161,10 +165,11 @@ export class AskTable {
     this.#kernel.deliver(cell, { type: 'askFailed', id: effect.id, failure: sendFailures[code] });
   }
 
-  #fail(askId: number, code: SendFailureCode): void {
+  #fail(askId: number, code: SendFailureCode, cause?: ThrownError): void {
     const entry = this.#forget(askId);
     if (entry === undefined) return;
-    this.#kernel.deliver(entry.cell, { type: 'askFailed', id: entry.id, failure: sendFailures[code] });
+    const failure = cause === undefined ? sendFailures[code] : { cause, ...sendFailures[code] };
+    this.#kernel.deliver(entry.cell, { type: 'askFailed', id: entry.id, failure });
   }
 
   #cancel(askId: number): void {

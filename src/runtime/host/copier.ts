@@ -5,7 +5,7 @@
  */
 import { ByteSlab } from '../../base/byte-slab.ts';
 import { encodedLength, type OwnedEnvelope, throughCodec } from './codec.ts';
-import type { Envelope } from './envelope.ts';
+import { type Envelope, repeatablePart } from './envelope.ts';
 
 /** The average size of a number, and of the head of a string or a container, in the codec's encoding. */
 const numberBytes = 3;
@@ -29,8 +29,9 @@ export class Copier {
   #measured(original: Envelope, sharesBytes: boolean): OwnedEnvelope {
     this.#length = 0;
     this.#sharesBytes = sharesBytes;
-    const envelope = this.#value(original) as Envelope;
-    return { envelope, length: this.#length };
+    const counted = repeatablePart(original);
+    const envelope = this.#value(counted) as Envelope;
+    return { envelope: counted === original ? envelope : throughCodec(original), length: this.#length };
   }
 
   #value(value: unknown): unknown {

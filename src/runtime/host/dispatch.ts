@@ -37,7 +37,7 @@ export function dispatchEnvelope(tables: Dispatch, link: InboundLink, envelope: 
       return;
     case operation.askFailed:
       consume(arrival);
-      return asks.receiveFailure(envelope[1], envelope[2]);
+      return asks.receiveFailure(envelope[1], envelope[2], envelope[3]);
     case operation.subscribe:
       if (kernel.cellAt(envelope[1]) === undefined) consume(arrival);
       return streams.receiveSubscribe(peer, envelope, arrival);

@@ -41,6 +41,8 @@ export function perform(tables: EffectTables, cell: Cell, effect: Effect): void 
       return asks.cancelAsk(cell, effect.id);
     case 'reply':
       return asks.reply(cell, effect.request, effect.body);
+    case 'refuse':
+      return asks.failRequest(effect.request, effect.code, effect.cause);
     case 'subscribe':
       assert(!cell.subscriptions.has(effect.id), 'subscription id in use', { id: effect.id, actor: cell.self.path });
       return streams.subscribe(cell, effect);

@@ -5,6 +5,7 @@
  */
 import type { ActorStatus, SendFailureCode, StreamEndReason } from '../actor/failure.ts';
 import type { Body } from '../actor/protocol.ts';
+import type { ThrownError } from '../actor/thrown.ts';
 
 /**
  * The first element of an envelope. The values are part of the format between threads of one version, and are never
@@ -45,7 +46,7 @@ export type Envelope =
     ]
   | readonly [op: Operation['cancel'], id: number]
   | readonly [op: Operation['reply'], id: number, body: unknown]
-  | readonly [op: Operation['askFailed'], id: number, code: SendFailureCode]
+  | readonly [op: Operation['askFailed'], id: number, code: SendFailureCode, cause?: ThrownError | undefined]
   | readonly [
       op: Operation['subscribe'],
       to: string,
@@ -83,4 +84,9 @@ export function bodyTypeOf(envelope: Envelope): string {
  */
 export function isControl(envelope: Envelope): boolean {
   return envelope[0] >= operation.watch;
+}
+
+/** Returns the part of an envelope that is the same in each repetition of a run. A stack depends on the machine. */
+export function repeatablePart(envelope: Envelope): Envelope {
+  return envelope[0] === operation.askFailed ? [envelope[0], envelope[1], envelope[2]] : envelope;
 }

@@ -23,6 +23,12 @@ export interface FaultRule {
   readonly reorder?: number;
 }
 
+/** A rule as hosts get it. */
+export interface PlacedRule extends FaultRule {
+  /** The member of each spawned actor that lives on one. */
+  readonly homes?: Readonly<Record<string, string>>;
+}
+
 export interface Disturbance {
   readonly copies: 0 | 1 | 2;
   readonly delayMs: number;
@@ -105,9 +111,17 @@ export function isCut(rules: readonly FaultRule[], from: string, to: string): bo
   return rules.some((rule) => rule.drop === 1 && applies(rule, from, to));
 }
 
-function applies(rule: FaultRule, from: string, to: string): boolean {
-  if (memberOf(from) === memberOf(to)) return false;
-  return isMeant(rule, rule.from, from) && isMeant(rule, rule.to, to);
+function applies(rule: PlacedRule, from: string, to: string): boolean {
+  const sender = placeOf(rule, from);
+  const receiver = placeOf(rule, to);
+  if (memberOf(sender) === memberOf(receiver)) return false;
+  return isMeant(rule, rule.from, sender) && isMeant(rule, rule.to, receiver);
+}
+
+/** A spawned actor counts as the member on which it lives, unless the rule names the actor itself. */
+function placeOf({ homes, from, to, except }: PlacedRule, path: string): string {
+  if (homes === undefined || !Object.hasOwn(homes, path)) return path;
+  return path === from || path === to || except?.includes(path) ? path : (homes[path] ?? path);
 }
 
 function isMeant({ except }: FaultRule, end: string, path: string): boolean {

@@ -1,6 +1,7 @@
 /** What a host needs. Real threads (src/platform/threads) and simulated ones (src/runtime/sim) provide it. */
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { ClockReading } from '../actor/input.ts';
+import type { ThrownError } from '../actor/thrown.ts';
 import type { LogEntry } from './cell.ts';
 import type { Batch } from './packing.ts';
 
@@ -10,7 +11,7 @@ export interface ActorFault {
   readonly incarnation: number;
   readonly phase: 'init' | 'step' | 'flush' | 'port';
   readonly inputType: string;
-  readonly error: { readonly name: string; readonly message: string; readonly stack: string };
+  readonly error: ThrownError;
   /** The number of faults of this actor within the window of its supervision. */
   readonly recent: number;
   readonly decision: 'restart' | 'stop' | 'escalate';

@@ -13,6 +13,7 @@ import type { Memo } from '../actor/memo.ts';
 import type { OpenPort } from '../actor/port.ts';
 import type { Role } from '../actor/role.ts';
 import { FaultRecord, restartByDefault } from '../actor/supervision.ts';
+import { describeError, type ThrownError } from '../actor/thrown.ts';
 import type { AskTable } from './ask-table.ts';
 import { type ActorSpec, Cell } from './cell.ts';
 import { throughCodec } from './codec.ts';
@@ -101,7 +102,7 @@ export class Lifecycle {
   }
 
   /** Ends an actor. Informs its counterparts, and closes its ports. */
-  end(cell: Cell, reason: EndReason): void {
+  end(cell: Cell, reason: EndReason, cause?: ThrownError): void {
     if (cell.status === 'ended') return;
     const { asks, streams, watches, report } = this.#options;
     cell.status = 'ended';
@@ -112,7 +113,7 @@ export class Lifecycle {
     }
     for (const port of cell.ports.values()) port.close();
     for (const timer of cell.timers.values()) timer.cancel();
-    asks.actorGone(cell);
+    asks.actorGone(cell, cause);
     streams.actorGone(cell);
     watches.actorGone(cell);
     watches.statusChanged(cell.self.path, cell.self.incarnation, 'terminated');
@@ -125,7 +126,7 @@ export class Lifecycle {
   /** Ends an actor that threw an error. Its supervision decides what follows. */
   fail(cell: Cell, phase: ActorFault['phase'], inputType: string, error: unknown): void {
     if (cell.status === 'ended') return;
-    this.end(cell, 'failed');
+    this.end(cell, 'failed', describeError(error));
     this.#supervise(cell, phase, inputType, error);
   }
 
@@ -144,6 +145,10 @@ export class Lifecycle {
       self: { path, incarnation },
       random: new Random(spec.seed ?? this.#clusterSeed, path, incarnation),
       memo: this.#options.memo,
+      wake: () => {
+        kernel.deliver(cell, { type: 'io', port: 'self', event: null });
+        wake();
+      },
       exposed: kernel.transport.inspector !== null ? new Map() : undefined,
     };
     const cell = new Cell(spec, role, context, faults);
@@ -205,9 +210,4 @@ export class Lifecycle {
       this.#supervise(new Cell(spec, cell.role, cell.context, cell.faults), 'init', 'init', error);
     }
   }
-}
-
-function describeError(error: unknown): ActorFault['error'] {
-  if (!(error instanceof Error)) return { name: 'Error', message: String(error), stack: '' };
-  return { name: error.name, message: error.message, stack: error.stack ?? '' };
 }

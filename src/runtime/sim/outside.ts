@@ -135,15 +135,18 @@ export class Outside<World, Task = unknown> {
 
   /**
    * Repeats all calls to another universe with the same seed. Returns whether this universe has reached the same state.
-   * There must have been no calls here before. `run` is called for the tasks of open waits.
+   * There must have been no calls here before. `run` is called for the tasks of open waits. Yields before each event.
    */
-  follow(history: History<World, Task>, run: (task: Task) => void): boolean {
+  *follow(history: History<World, Task>, run: (task: Task) => void): Generator<void, boolean> {
     assert(this.#moment === 0, 'a universe follows from its beginning', { moment: this.#moment });
     this.#acts = [...history.acts];
     this.#answers = [...history.answers];
     this.#followed = 0;
     this.#actAgain();
-    while (this.#moment < history.moment && this.step());
+    while (this.#moment < history.moment) {
+      yield;
+      if (!this.step()) break;
+    }
     const isComplete = this.#followed === this.#acts.length && this.#moment === history.moment;
     this.#followed = null;
     for (const [number, task] of history.waits) this.#waits.set(number, { task, run: () => run(task) });

@@ -7,6 +7,7 @@ import { assert, must } from '../../base/assert.ts';
 import type { MonotonicMs, WallMs } from '../../base/brand.ts';
 import { fnv1a, type RunningHash } from '../../base/hash.ts';
 import type { ClockReading } from '../actor/input.ts';
+import { repeatablePart } from '../host/envelope.ts';
 import type { Host } from '../host/host.ts';
 import type { HostEvent, HostWorld } from '../host/host-world.ts';
 import type { Batch } from '../host/packing.ts';
@@ -106,7 +107,8 @@ export class SimulatedThread implements HostWorld {
     link.lastArrivalMs = Math.max(link.lastArrivalMs, nowMs + this.#universe.latencyMs(this.name, peer));
     trace.addNumber(link.hash);
     trace.addNumber(nowMs);
-    trace.addData(batch);
+    if (batch instanceof Uint8Array) trace.addBytes(batch);
+    else for (const { envelope } of batch) trace.addData(repeatablePart(envelope));
     const { id } = link;
     this.#universe.schedule(link.lastArrivalMs - nowMs, () =>
       this.#universe.thread(peer)?.batchArrived(this.name, id, batch),

@@ -1,7 +1,6 @@
 /** Locks and leaderships of spawned actors that are paused for longer than their leases. */
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
-import { builtActor } from './built-actor.ts';
 
 interface Owner {
   readonly data: { readonly by: string; readonly token: string };
@@ -13,7 +12,7 @@ test.each([
   ['leadership$', 1],
   ['leadership$', 2],
 ] as const)('%s, seed %i: an actor writes nothing after another one has taken over', async (args, seed) => {
-  const holder = await builtActor(new URL('./holding-actor.ts', import.meta.url));
+  const holder = new URL('./holding-actor.ts', import.meta.url);
   await using cluster = await Cluster.start({ masters: 3, nodes: 0, simulated: { seed } });
   await cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'owner' } });
   const actors = new Map<string, Awaited<ReturnType<Cluster['spawn']>>>();
@@ -34,7 +33,7 @@ test.each([
 });
 
 test('programs and actors wait for the same lock, and an actor releases it when it stops', async () => {
-  const holder = await builtActor(new URL('./holding-actor.ts', import.meta.url));
+  const holder = new URL('./holding-actor.ts', import.meta.url);
   await using cluster = await Cluster.start({ masters: 3, nodes: 0, simulated: { seed: 3 } });
   await cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'owner' } });
   const own = await cluster.acquireLock('job');
@@ -53,7 +52,7 @@ test('programs and actors wait for the same lock, and an actor releases it when 
 });
 
 test('an actor tells another one something', async () => {
-  const holder = await builtActor(new URL('./holding-actor.ts', import.meta.url));
+  const holder = new URL('./holding-actor.ts', import.meta.url);
   await using cluster = await Cluster.start({ masters: 1, nodes: 0, simulated: { seed: 4 } });
   const options = { args: 'lock$' };
   const [alice, bob] = [await cluster.spawn('alice', holder, options), await cluster.spawn('bob', holder, options)];

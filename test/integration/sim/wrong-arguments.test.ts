@@ -8,7 +8,6 @@ import { expect, test } from 'vitest';
 import { apiCalls } from '../../../src/cluster/api/api-calls.ts';
 import { actorCalls, clusterCalls, metricCalls, storeCalls } from '../../../src/cluster/cluster-calls.ts';
 import { Cluster } from '../../../src/index.ts';
-import { builtActor } from './built-actor.ts';
 
 /** Errors that say what is wrong, by name. */
 const described = ['StatusError', 'StoreRequestError', 'ClusterOptionsError', 'ArgumentError', 'AskFailedError'];
@@ -77,7 +76,7 @@ test('wrong arguments are described, and no actor ends', async () => {
 
 test('messages that cannot be sent are refused', async () => {
   await using cluster = await Cluster.start({ masters: 1, nodes: 0, controllers: [], simulated: { seed: 1 } });
-  const actor = await cluster.spawn('tries', await builtActor(new URL('./trying-actor.ts', import.meta.url)));
+  const actor = await cluster.spawn('tries', new URL('./trying-actor.ts', import.meta.url));
   const failureOf = (...call: readonly unknown[]): Promise<string> => actor.ask('try', call);
   expect(Object.keys(actorCalls)).toEqual(['tell', 'ask']);
   for (const message of [Symbol('s'), circular(), 2n ** 70n]) {

@@ -3,21 +3,16 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { build } from 'esbuild';
 import { filter, firstValueFrom } from 'rxjs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Cluster, type ClusterOptions } from '../../../src/index.ts';
 
 let folder: string;
-let census: URL;
-let echo: URL;
+const census = 'examples/pod-census.ts';
+const echo = new URL('./echo-actor.ts', import.meta.url);
 
-beforeAll(async () => {
+beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'threemaster-actors-'));
-  const entryPoints = ['examples/pod-census.ts', 'test/integration/threads/echo-actor.ts'];
-  const outExtension = { '.js': '.mjs' };
-  await build({ entryPoints, outdir: folder, entryNames: '[name]', outExtension, format: 'esm', bundle: true });
-  [census, echo] = ['pod-census.mjs', 'echo-actor.mjs'].map((name) => pathToFileURL(join(folder, name))) as [URL, URL];
 });
 
 afterAll(() => rmSync(folder, { recursive: true }));

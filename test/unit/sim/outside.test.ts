@@ -47,13 +47,18 @@ function lived(): World {
   return world;
 }
 
+function resultOf(following: Generator<void, boolean>): boolean {
+  const next = following.next();
+  return next.done ? next.value : resultOf(following);
+}
+
 test('a universe that follows another has the same history, and what is still waited for is done by another', () => {
   const original = lived();
   const history = original.outside.history();
   if (history === null) throw new Error('it was short');
   const follower = new World();
   const tasks: string[] = [];
-  expect(follower.outside.follow(history, (name) => tasks.push(name))).toBe(true);
+  expect(resultOf(follower.outside.follow(history, (name) => tasks.push(name)))).toBe(true);
   expect(follower.log).toEqual(original.log);
   expect(follower.log).toContain('after 5 at 5');
   follower.outside.step();
@@ -71,7 +76,7 @@ test('another seed, or an act that does something else, is noticed', () => {
   });
   const history = original.outside.history();
   if (history === null) throw new Error('it was short');
-  expect(new World().outside.follow(history, () => {})).toBe(false);
+  expect(resultOf(new World().outside.follow(history, () => {}))).toBe(false);
 });
 
 test('more acts than are remembered cannot be followed', () => {

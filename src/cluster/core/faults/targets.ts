@@ -7,11 +7,13 @@ import {
 } from '../../../kubernetes/api/selectors/label-selector.ts';
 import { readSelector } from './selector.ts';
 
-type Group = 'master' | 'node' | 'follower' | 'client';
+type Group = 'master' | 'node' | 'follower' | 'client' | 'actor';
 
 /** One text of a FaultTarget. `part` is a part of each chosen member, such as `store`, or empty. */
 export type TargetChoice =
   | { readonly type: 'name'; readonly name: string }
+  /** A spawned actor, which need not exist when the plan begins. */
+  | { readonly type: 'actor'; readonly actor: string }
   | { readonly type: 'site'; readonly name: string }
   | { readonly type: 'leader'; readonly of: 'store' | 'controllers' | 'scheduler'; readonly part: string }
   | {
@@ -40,6 +42,8 @@ export interface Membership {
   readonly lacking?: readonly string[];
   /** The clients in the program that can be paused by themselves. */
   readonly clients: readonly string[];
+  /** The spawned actors. */
+  readonly actors?: readonly string[];
   /** The labels of each node. Empty if no choice depends on them. */
   readonly labels: ReadonlyMap<string, Readonly<Record<string, string>>>;
   /** The members of each site. */
@@ -59,16 +63,17 @@ export type Chosen =
 const segment = '[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?';
 const part = `(?:/(${segment}(?:/${segment})*))?`;
 const leaderForm = new RegExp(`^(?:(controllers|scheduler) )?leader${part}$`);
-const oneForm = new RegExp(`^(?:(random|every) (master|node|follower|client)|(follower))${part}$`);
-const shareForm = new RegExp(`^(?:([1-9]\\d?|100)%|(majority)) of (master|node|follower|client)s${part}$`);
+const oneForm = new RegExp(`^(?:(random|every) (master|node|follower|client|actor)|(follower))${part}$`);
+const shareForm = new RegExp(`^(?:([1-9]\\d?|100)%|(majority)) of (master|node|follower|client|actor)s${part}$`);
 const labelledForm = new RegExp(
   `^((?:(?:random|every) node|(?:(?:[1-9]\\d?|100)%|majority) of nodes)(?:/[^ ]+)?) with (.+)$`,
 );
 const siteForm = /^site (\S+)$/;
+const actorForm = /^actor (\S+)$/;
 const nameForm = new RegExp(`^${segment}(?:/${segment})*$`);
 
 /** The forms of a target, for the JSON schema. */
-export const targetPattern = [leaderForm, oneForm, shareForm, labelledForm, siteForm, nameForm]
+export const targetPattern = [leaderForm, oneForm, shareForm, labelledForm, siteForm, actorForm, nameForm]
   .map(({ source }) => `(?:${source})`)
   .join('|');
 
@@ -101,6 +106,8 @@ export function readTarget(text: string): TargetChoice | undefined {
   }
   const [, site] = siteForm.exec(text) ?? [];
   if (site !== undefined) return { type: 'site', name: site };
+  const [, actor] = actorForm.exec(text) ?? [];
+  if (actor !== undefined) return { type: 'actor', actor };
   return nameForm.test(text) ? { type: 'name', name: text } : undefined;
 }
 
@@ -135,6 +142,7 @@ function chooseOne(
 ): readonly string[] {
   if (choice.type === 'name') return [choice.name];
   if (choice.type === 'site') return membership.sites?.get(choice.name) ?? [];
+  if (choice.type === 'actor') return membership.actors?.includes(choice.actor) ? [choice.actor] : [];
   const withPart = (name: string): string => (choice.part === '' ? name : `${name}/${choice.part}`);
   if (choice.type === 'leader') {
     const leader = membership.leaders[choice.of];
@@ -151,6 +159,7 @@ function groupOf(group: Group, selector: LabelSelector | null, membership: Membe
   const { masters, nodes, clients, labels, leaders, lacking = [] } = membership;
   if (selector !== null) return nodes.filter((name) => matchesLabels(selector, labels.get(name) ?? {}));
   if (group === 'client') return clients;
+  if (group === 'actor') return membership.actors ?? [];
   if (group === 'node') return nodes;
   return group === 'master'
     ? masters
@@ -177,6 +186,7 @@ function reasonOf(choice: TargetChoice): string {
     return choice.of === 'store' ? 'the store has no leader' : `no master leads the ${choice.of}`;
   if (choice.type === 'name') return `there is no ${choice.name}`;
   if (choice.type === 'site') return `no member is in the site ${choice.name}`;
+  if (choice.type === 'actor') return `no actor ${choice.actor} was spawned`;
   const labelled = choice.labels === null ? '' : ` with ${formatLabelSelector(choice.labels)}`;
   return `there is no ${choice.of}${labelled} that could be chosen`;
 }

@@ -3,6 +3,7 @@
 import type { ShortcutSettings } from '../../../base/shortcuts.ts';
 import type { SchedulerConfiguration } from '../../../control-plane/scheduler/configuration.ts';
 import type { SchedulerLimits } from '../../../control-plane/scheduler/limits.ts';
+import type { CompiledModule } from '../../../runtime/ports/modules-port.ts';
 import type { ApiServerRef } from '../apiserver.ts';
 import type { StoreRef } from '../store.ts';
 
@@ -18,6 +19,6 @@ export interface SchedulerArgs extends ShortcutSettings {
   readonly limits?: Partial<SchedulerLimits>;
   /** Default: one profile with the default plugins. */
   readonly configuration?: SchedulerConfiguration;
-  /** The URLs of modules with the user's plugins. They are imported before the scheduler takes part in the election. */
-  readonly modules?: readonly string[];
+  /** The modules with the user's plugins. They are imported before the scheduler takes part in the election. */
+  readonly modules?: readonly CompiledModule[];
 }

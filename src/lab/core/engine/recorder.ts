@@ -53,7 +53,7 @@ export class Recorder implements Inspector {
   /** Returns the client that sends a request or opens a watch, or undefined. All clients share one actor. */
   protected clientOf({ envelope }: SentMessage): string | undefined {
     if (envelope[0] !== operation.ask && envelope[0] !== operation.subscribe) return undefined;
-    return this.#senderOf?.(envelope[6].request as object);
+    return this.#senderOf?.(envelope[6].request as object) ?? this.#senderOf?.(envelope[6]);
   }
 
   get #inspector(): Inspector {

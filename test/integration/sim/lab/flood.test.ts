@@ -1,12 +1,11 @@
 /** A flood of messages is a violation, but a cluster that is busy with its clients is none. */
 import { expect, test } from 'vitest';
 import { type OwnWorkload, stress } from '../../../../src/lab/index.ts';
-import { builtActor } from '../built-actor.ts';
 
 const options = { masters: 3, nodes: 0, controllers: [], scheduler: false, simulated: { seed: 1 } };
 
 test('an actor that asks without end ends the run as violated', async () => {
-  const module = await builtActor(new URL('flooding-actor.ts', import.meta.url));
+  const module = new URL('flooding-actor.ts', import.meta.url);
   const run: OwnWorkload = async ({ cluster }) => {
     await cluster.spawn('flood', module);
     await cluster.sleep(5_000);

@@ -105,23 +105,20 @@ test('a program that acts from within an event is repeated at the same place', a
   expect(fork.traceHash()).toBe(original.traceHash());
 });
 
-/** The module of an actor that counts how often it was asked, in a variable of its own or of the module. */
-function counter(scope: 'actor' | 'module'): string {
-  const text = `let ofModule = 0; export default ({ answers$ }) => {
-    let ofActor = 0;
-    return answers$('count', () => [${scope === 'actor' ? '(ofActor += 1)' : '(ofModule += 1)'}]);
-  };`;
+/** The module of an actor that answers with an expression. */
+function counter(expression: string): string {
+  const text = `let count = 0; export default ({ answers$ }) => answers$('count', () => ${expression});`;
   return `data:text/javascript,${encodeURIComponent(text)}`;
 }
 
 test('an actor of one’s own is forked, too, unless it depends on more than the cluster', async () => {
   await using original = await Cluster.start({ simulated: { seed: 11 } });
-  const actor = await original.spawn('honest', counter('actor'));
+  const actor = await original.spawn('honest', counter('++count'));
   expect(await actor.ask('count')).toBe(1);
   await using fork = await original.fork();
   expect(await fork.actor('honest').ask('count')).toBe(2);
   expect(await actor.ask('count')).toBe(2);
-  await (await original.spawn('leaky', counter('module'))).ask('count');
+  await (await original.spawn('leaky', counter('String(process.hrtime.bigint())'))).ask('count');
   await expect(original.fork()).rejects.toMatchObject({ code: 'diverged' });
   expect(await actor.ask('count')).toBe(3);
 });

@@ -35,7 +35,6 @@ import type { Protocol } from '../../../../src/runtime/actor/protocol.ts';
 import { defineRole, type Role } from '../../../../src/runtime/actor/role.ts';
 import { openNoDocuments } from '../../../../src/runtime/ports/document-port.ts';
 import { openSimulatedCrypto, simulatedTokenKey } from '../../../../src/runtime/sim/simulated-crypto.ts';
-import { openImportedModules } from '../../../../src/runtime/sim/simulated-modules.ts';
 import { Universe } from '../../../../src/runtime/sim/universe.ts';
 import { membershipOf } from '../../../../src/store/raft/membership.ts';
 import type { ReplicaId } from '../../../../src/store/raft/message.ts';
@@ -329,7 +328,6 @@ export class NodeWorld {
     const scheduler = defineRole({
       name: 'scheduler',
       actor: schedulerActor,
-      ports: { modules: openImportedModules(new Map()) },
     });
     universe.startThread(master, [store, apiserver, scheduler]);
     universe.connect(master, paths, 'client', [client]);

@@ -1,0 +1,63 @@
+/**
+ * The Promises of the user's code inside of a simulated cluster: modules that load, and actors that await. They settle
+ * between two events of the simulation. Their results enter it just before the next event and in a fixed order, so
+ * real time has no effect on a run.
+ */
+import type { OpenPort } from '../../runtime/actor/port.ts';
+import type { Role } from '../../runtime/actor/role.ts';
+import type { ModulesArgs, ModulesEvent } from '../../runtime/ports/modules-port.ts';
+import type { Environment } from '../options/environment.ts';
+
+export class SimulatedUserCode {
+  readonly #environment: Environment;
+  readonly #imports: (() => Promise<void>)[] = [];
+  readonly #results: (() => void)[] = [];
+  #hasRun = false;
+
+  constructor(environment: Environment) {
+    this.#environment = environment;
+  }
+
+  /** True if `settle` must be awaited before the next event. */
+  get isUnsettled(): boolean {
+    return this.#hasRun || this.#imports.length > 0;
+  }
+
+  readonly openModules: OpenPort<ModulesEvent, ModulesArgs> = (emit, _self, { modules = [] }) => {
+    const load = async (): Promise<void> => {
+      const event = await this.#environment.importModules(modules);
+      this.#results.push(() => emit(event));
+    };
+    if (modules.length > 0) this.#imports.push(load);
+    return { handle: () => {}, close: () => {} };
+  };
+
+  /** Returns a role whose actors can use Promises. */
+  around(role: Role): Role {
+    const start: Role['start'] = (args, context) => {
+      const life = role.start(args, { ...context, wake: () => this.#results.push(() => context.wake?.()) });
+      return {
+        get wantsTurnEnds() {
+          return life.wantsTurnEnds;
+        },
+        endTurn: (stamp) => life.endTurn(stamp),
+        feed: (input) => {
+          this.#hasRun = true;
+          return life.feed(input);
+        },
+      };
+    };
+    return { ...role, start };
+  }
+
+  async settle(): Promise<void> {
+    this.#hasRun = false;
+    for (const load of this.#imports.splice(0)) await load();
+    await this.#environment.nextTurn();
+  }
+
+  /** Must be called before each event. */
+  deliver(): void {
+    while (this.#results.length > 0) this.#results.shift()?.();
+  }
+}
