@@ -8,16 +8,18 @@ import type { Terminal } from './terminal.ts';
 
 /** Returns 0 only if faults happened, and all runs have passed. Ctrl-C ends the search with the report so far. */
 export async function runFuzz(request: FuzzRequest, terminal: Terminal): Promise<number> {
-  const { module, minutes, failuresMax, seed, bugs } = request;
+  const { module, minutes, runs, threads, failuresMax, seed, bugs } = request;
   const signals = new EndSignals();
   const interrupt = new AbortController();
   void signals.asked.then(() => interrupt.abort());
   const report = await fuzz(module, {
     signal: interrupt.signal,
     minutes,
+    runs,
+    threads,
     seed,
-    ...(failuresMax === null ? {} : { failuresMax }),
     bugs,
+    ...(failuresMax === null ? {} : { failuresMax }),
     onProgress: (figures) => terminal.progress(progressText(figures)),
   }).finally(() => signals.close());
   terminal.progress('');

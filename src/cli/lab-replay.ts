@@ -7,24 +7,29 @@ import type { ReplayRequest } from './core/lab-replay.ts';
 import { replayOperator } from './lab-operator.ts';
 import type { Terminal } from './terminal.ts';
 
-/** Returns 0 if the run passes, as after a correction of the test. */
+/** Returns 0 if the failure is not found any more, as after a correction of the test. */
 export async function runReplay(request: ReplayRequest, terminal: Terminal): Promise<number> {
   const { file, changes, about, until, html, tries } = request;
   const failure = await readFailure(file);
   if (failure.subject === 'program') return replayOperator(failure, request, terminal);
   terminal.progress(`repeating the run of ${file}`);
-  using original = await replay(file);
+  using original = await replay(file, {
+    ...(request.runs === undefined ? {} : { runs: request.runs }),
+    onProgress: ({ done, runs }) => terminal.progress(`tried ${done} of ${runs} runs around the saved faults`),
+  });
   const run = changes.length === 0 ? original : await original.change(...changes);
   terminal.progress('');
   if (!original.isSame)
-    terminal.warn('This is not the run that failed: the test or its module has changed since the file was written.');
+    terminal.warn('This is not the run that failed: the test or the release has changed since the file was written.');
+  if (original.search !== null) terminal.print(original.search.text);
+  else if (!original.isSame) terminal.print('It still fails with the saved faults.');
   if (changes.length > 0) terminal.print(`${original.compare(run).text}\n`);
-  terminal.print(storyAsked(run, request));
+  const isUsual = changes.length === 0 && about === null && until === null;
+  if (!isUsual || run.search === null || run.violation !== null) terminal.print(storyAsked(run, request));
   if (html !== null) {
     await writeFile(html, run.toHtml());
     terminal.warn(`wrote ${html}`);
   }
-  const isUsual = changes.length === 0 && about === null && until === null;
   if (run.violation !== null && tries && isUsual) await tryChanges(run, terminal);
   return run.outcome === 'ok' ? 0 : 1;
 }

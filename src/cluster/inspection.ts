@@ -48,6 +48,8 @@ export interface ClusterView {
   readonly replicaViews$: Observable<ReplicaView>;
   /** Emits each replica that believes that it leads, even if it has a successor. */
   readonly leaderClaims$: Observable<Leadership>;
+  /** Returns the names of the spawned actors. */
+  spawned(): readonly string[];
   /** Returns the members of each site. */
   sites(): ReadonlyMap<string, readonly string[]>;
   /** Returns the name of the client that has sent a request. */
@@ -93,6 +95,7 @@ export function viewCluster(running: RunningCluster): ClusterView {
     logs$: reports.logs$,
     replicaViews$: replicaViews(parts),
     leaderClaims$: claimsOfLeadership(parts),
+    spawned: () => running.customActors.names(),
     sites: () => running.sites,
     senderOf: (request) => bridge.senders.get(request),
     onAsk(listener) {

@@ -8,22 +8,37 @@ import { withinTime } from '../cluster/fabric/deadline.ts';
 import type { Status } from '../kubernetes/api/status.ts';
 import { isNotFound } from '../kubernetes/api/status-errors.ts';
 import { isOutcomeUnknown } from '../kubernetes/api/store-failures.ts';
+import { AskFailedError } from '../runtime/actor/failure.ts';
 import type { OutcomeKind } from './core/stress/meter.ts';
+import { causesOf } from './user-lines.ts';
 
 export type Attempt<T> =
   | { readonly type: 'done'; readonly value: T }
   | { readonly type: Exclude<OutcomeKind, 'done' | 'seen'>; readonly error: Error };
+
+const faultErrors: ReadonlySet<unknown> = new Set([
+  'AskFailedError',
+  'HeldWriteError',
+  'StatusError',
+  'StreamEndedError',
+]);
 
 /**
  * Returns the outcome for an error of a cluster. An error that a cluster cannot cause under faults counts as a failure.
  */
 function kindOf(error: unknown): Exclude<OutcomeKind, 'done' | 'seen'> {
   if (error instanceof WaitTimeoutError) return 'late';
+  if (error instanceof AskFailedError && isCausedByFault(error)) return error.failure.definite ? 'refused' : 'unclear';
   if (error instanceof StoreRequestError) return error.definite ? 'refused' : 'unclear';
   const status = error instanceof StatusError ? error.status : statusOfClientNode(error);
   if (status === undefined) return 'failed';
   if (status.code === 409) return 'conflict';
   return isOutcomeUnknown(status) ? 'unclear' : 'refused';
+}
+
+/** Returns whether a fault can explain an error of an actor. Such an error has lost its class on its way. */
+export function isCausedByFault(error: unknown): boolean {
+  return faultErrors.has(causesOf(error).at(-1)?.name);
 }
 
 /** Returns the status of an ApiException of @kubernetes/client-node, whose body is a Status or its text. */

@@ -24,6 +24,7 @@ import { checkSavable, testOf, writeFailure } from './engine/failure-file.ts';
 import { runTrial, type TrialResult } from './engine/run-trial.ts';
 import { exploreProgram } from './explore-program.ts';
 import { checkArguments } from './lab-calls.ts';
+import { withCallSites } from './user-lines.ts';
 
 /**
  * Resolves with the report. Rejects with ClusterOptionsError for invalid options of the cluster, and with RangeError
@@ -38,7 +39,7 @@ export async function exploreCrashes(
   options: CrashOptions | CrashModuleOptions | ProgramCrashOptions | ProgramModuleOptions,
 ): Promise<CrashReport | ProgramReport> {
   checkArguments({ options: [options, fields({ module: optional(pathOrUrl) })] });
-  return 'program' in options ? exploreProgram(options) : exploreController(options);
+  return 'program' in options ? exploreProgram(options) : withCallSites(() => exploreController(options));
 }
 
 type Points = readonly CrashPoint[];

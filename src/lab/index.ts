@@ -47,6 +47,7 @@ export type { RunChange } from './core/replay/changed-trial.ts';
 export type { BugScore, ControlFailure, ScoreReport, Sighting } from './core/score/score-report.ts';
 export type { Distribution } from './core/statistics.ts';
 export type { MeterReading, OutcomeFigures, OutcomeKind } from './core/stress/meter.ts';
+export type { SourceLine } from './core/stress/source-line.ts';
 export type { Finding, SlowMaster, StressVerdict, WorkloadFigures } from './core/stress/verdict.ts';
 export type { TimelineEntry } from './core/timeline/entry.ts';
 export type { Controller, ControllerContext } from './crashes/controller-run.ts';
@@ -60,6 +61,8 @@ export type {
 } from './crashes/options.ts';
 export { exploreCrashes } from './explore-crashes.ts';
 export { type FuzzOptions, type FuzzOptions as HuntOptions, fuzz, fuzz as hunt } from './fuzz/fuzz.ts';
+export type { ReplayOptions, ReplaySearch } from './fuzz/search-again.ts';
+export type { LabTest } from './fuzz/setups.ts';
 export { builtInInvariants } from './invariants/built-in.ts';
 export { type KeyChange, keys$ } from './invariants/feed.ts';
 export { leaders$, type ObjectsSeen, objects$ } from './invariants/streams.ts';

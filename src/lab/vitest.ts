@@ -1,17 +1,20 @@
 /**
  * The entry `threemaster/vitest`: a cluster for each test or for a file. If a test fails, the events of its cluster are
- * printed.
+ * printed. `fuzzTest` is a search for faults as a test.
  *
  *   const test = clusterTest({ masters: 3, simulated: { seed: 1 } });
  *   test('another master takes over', async ({ cluster }) => { ... });
  */
 
-import { type TestAPI, test, vi } from 'vitest';
-import { exactFields, numberFrom, oneOf } from '../base/argument-checks.ts';
+import { join, parse, relative } from 'node:path';
+import { type RunnerTask, type TestAPI, test, vi } from 'vitest';
+import { callback, either, exactFields, numberFrom, oneOf, text } from '../base/argument-checks.ts';
 import { timerDelayMs } from '../base/timer-limit.ts';
 import { type ClusterOptions, checkAgainstTable } from '../cluster/options/options.ts';
 import { requireOption } from '../cluster/options/options-error.ts';
 import { Cluster } from '../platform/cluster/node-platform.ts';
+import type { LabTest } from './fuzz/setups.ts';
+import { checkArguments } from './lab-calls.ts';
 import { Timeline } from './timeline.ts';
 
 export interface ClusterFixtures {
@@ -63,11 +66,59 @@ export function clusterTest(
         onTestFailed(({ task }) => {
           console.error(`What happened to the cluster of "${task.name}":\n${timeline.toText()}`);
         });
+        const crashes = cluster.inspection.events$.subscribe((event) => {
+          if (event.type === 'actorFailed') console.error(`${event.fault.path} crashed: ${event.fault.error.stack}`);
+        });
         await use(timeline);
+        crashes.unsubscribe();
       },
       { auto: true },
     ],
   });
+}
+
+export interface FuzzTestOptions {
+  /** The number of runs, however long they take. Default: 100. */
+  readonly runs?: number;
+  /** The seed of the choices. Default: 1. */
+  readonly seed?: number;
+  /** The folder for the failures of this test. Default: one in `__failures__` beside the test file. */
+  readonly folder?: string;
+}
+
+/**
+ * Adds a test that searches for faults, as `fuzz` does. `makeTest` is called for each run, so its variables are new in
+ * each. A failure is saved, and tried first from then on. Throws ClusterOptionsError for invalid options.
+ * @example fuzzTest('locks exclude', () => ({ masters: 3, workloads: ['locks'] }), { runs: 5 });
+ */
+export function fuzzTest(
+  name: string,
+  makeTest: () => LabTest | Promise<LabTest>,
+  options: FuzzTestOptions = {},
+): void {
+  checkArguments({
+    name: [name, text()],
+    makeTest: [makeTest, either('a function that returns the test, such as () => ({ workloads })', callback)],
+    options: [options, exactFields({}, { runs: numberFrom(1), seed: numberFrom(0), folder: text() })],
+  });
+  // The number of runs limits the search, so that a slow machine does not test less.
+  test(name, { timeout: 0 }, async ({ task, signal }) => {
+    const { runs = 100, seed = 1, folder = failureFolder(task) } = options;
+    const { searchInline } = await import('./fuzz/inline-search.ts');
+    const report = await searchInline({ name, makeTest, runs, seed, folder, signal });
+    // The report has the line of the user. A stack would only lead here.
+    if (report !== null) throw Object.assign(new Error(report), { name: 'FuzzFailure', stack: '' });
+  });
+}
+
+function failureFolder(task: RunnerTask): string {
+  const titlesOf = ({ suite, name }: RunnerTask): string[] => [...(suite ? titlesOf(suite) : []), name];
+  const { dir, base } = parse(task.file.filepath);
+  const words =
+    titlesOf(task)
+      .join(' ')
+      .match(/[\p{L}\d]+/gu) ?? [];
+  return relative('', join(dir, '__failures__', base, words.join('-').slice(-120)));
 }
 
 function configuredTimeoutMs(): number {

@@ -8,6 +8,8 @@ export interface FuzzRequest {
   /** A file that exports a test, or null for the built-in workloads. */
   readonly module: string | null;
   readonly minutes: number;
+  readonly runs?: number;
+  readonly threads?: number;
   /** The number of different failures after which the search ends, or null. */
   readonly failuresMax: number | null;
   readonly seed: number;
@@ -16,7 +18,9 @@ export interface FuzzRequest {
 }
 
 interface Given {
-  readonly minutes: number;
+  readonly minutes?: number;
+  readonly runs?: number;
+  readonly threads?: number;
   readonly failures?: number;
   readonly seed: number;
   readonly bugs?: readonly BugName[];
@@ -32,8 +36,14 @@ export function addFuzzCommand(lab: Command, take: (request: FuzzRequest) => voi
       '[module]',
       'a file that exports a test: { masters: 3, workloads: [buy] } or { controller, scenario, check } (default: built-in workloads)',
     )
-    .option('--minutes <count>', 'how long to search', wholeNumber(1, 100_000), 5)
+    .option('--minutes <count>', 'how long to search (default: 5, or no limit with --runs)', wholeNumber(1, 100_000))
+    .option('--runs <count>', 'the number of runs, however long they take', wholeNumber(1, 1_000_000_000))
     .option('--failures <count>', 'end after this number of different failures', wholeNumber(1, 1_000))
+    .option(
+      '--threads <count>',
+      'with 1, the same seed gives the same search (default: one for each CPU)',
+      wholeNumber(1, 1_024),
+    )
     .option('--seed <number>', 'the seed of the choices', wholeNumber(0, Number.MAX_SAFE_INTEGER), 1)
     .option(
       '--bug, --bugs <list>',
@@ -41,11 +51,12 @@ export function addFuzzCommand(lab: Command, take: (request: FuzzRequest) => voi
       bugs,
     )
     .allowExcessArguments(false)
-    .action((module: string | undefined, { minutes, failures, seed, bugs: planted = [] }: Given) =>
+    .action((module: string | undefined, { minutes, runs, threads, failures, seed, bugs: planted = [] }: Given) =>
       take({
         type: 'hunt',
         module: module ?? null,
-        minutes,
+        ...(runs === undefined ? { minutes: minutes ?? 5 } : { minutes: minutes ?? Infinity, runs }),
+        ...(threads === undefined ? {} : { threads }),
         failuresMax: failures ?? null,
         seed,
         bugs: planted,

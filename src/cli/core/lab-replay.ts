@@ -21,6 +21,8 @@ export interface ReplayRequest {
   readonly html: string | null;
   /** Whether to look for messages that would have prevented the violation. */
   readonly tries: boolean;
+  /** The number of runs of the search, if the saved run does not fail any more. */
+  readonly runs?: number;
 }
 
 interface Given {
@@ -31,6 +33,7 @@ interface Given {
   readonly about?: string;
   readonly until?: string;
   readonly html?: string;
+  readonly runs?: number;
   readonly tries: boolean;
 }
 
@@ -51,9 +54,10 @@ export function addReplayCommand(lab: Command, take: (request: ReplayRequest) =>
     .option('--about <name>', 'list all messages about a key or an object')
     .option('--until <moment>', "tell what led to a moment: '3.040 s', 'message 4711' or 'pod/web-1 deleted'")
     .option('--report, --html <file>', 'write a page with a line for each member')
+    .option('--runs <count>', 'if the saved run passes now, try so many around it (default: 200)', number)
     .option('--no-tries', 'do not try which message would have prevented the violation')
     .allowExcessArguments(false)
-    .action((file: string, { lose = [], late = [], first = [], kill = [], about, until, html, tries }: Given) =>
+    .action((file: string, { lose = [], late = [], first = [], kill = [], about, until, html, tries, runs }: Given) =>
       take({
         type: 'again',
         file,
@@ -67,6 +71,7 @@ export function addReplayCommand(lab: Command, take: (request: ReplayRequest) =>
         until: until ?? null,
         html: html ?? null,
         tries,
+        ...(runs === undefined ? {} : { runs }),
       }),
     );
 }

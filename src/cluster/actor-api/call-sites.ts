@@ -36,8 +36,12 @@ export function untraced<T>(work: () => T): T {
   return tracer === null ? work() : tracer.within(undefined, work);
 }
 
+export function currentCallSite(): string | undefined {
+  return tracer?.current();
+}
+
 /** Notes that the current call sends a message with this body, and returns the body. */
-export function markCallSite<Body extends object>(body: Body, line = tracer?.current()): Body {
+export function markCallSite<Body extends object>(body: Body, line = currentCallSite()): Body {
   if (line !== undefined) lines.set(body, line);
   return body;
 }
@@ -52,7 +56,7 @@ export function tracedContext<Args>(context: StreamContext<Args>): StreamContext
   if (tracer === null) return context;
   return {
     ...context,
-    run$: (flow) => context.run$(() => marking(flow(), tracer?.current())),
+    run$: (flow) => context.run$(() => marking(flow(), currentCallSite())),
     stream$: (source) => defer(() => context.stream$({ ...source, body: markCallSite(source.body) })),
   };
 }

@@ -7,14 +7,16 @@
 import { AsyncResource } from 'node:async_hooks';
 import { Observable, Subscription } from 'rxjs';
 import { must } from '../../base/assert.ts';
+import { currentCallSite } from '../../cluster/actor-api/call-sites.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { errorResponse } from '../../control-plane/apiserver/objects/calls/answer.ts';
 import { conflict, internalError, timeout } from '../../kubernetes/api/status-errors.ts';
 import type { ApiRequest, ApiResponse } from '../../kubernetes/protocol/apiserver.ts';
 import { type ClientNodeConfig, kubeConfigFor } from '../client-node/kube-config.ts';
-import { type CrashPoint, crashKinds } from '../core/crashes/crash-point.ts';
+import { type CrashPoint, crashKinds, usualDownMs } from '../core/crashes/crash-point.ts';
 import { describeRequest, requestText } from '../core/programs/injection-point.ts';
+import { describeRequestTo } from '../core/replay/messages/describe.ts';
 import { controllerPath } from '../core/replay/places.ts';
 import { errorText } from '../core/texts.ts';
 import type { SubjectContext } from '../subject.ts';
@@ -41,8 +43,6 @@ export interface ControllerContext {
  */
 export type Controller = (context: ControllerContext) => unknown;
 
-/** How long a controller is down after a crash. */
-const downMs = 1_000;
 /** A controller that fails this often is not restarted any more. */
 const failuresMax = 10;
 /** The delay of a late watch. */
@@ -50,7 +50,12 @@ const watchLagMs = 1_000;
 
 export class ControllerRun {
   readonly steps: string[] = [];
-  readonly asked = { requests: [] as string[], behind: [] as number[], watches: [] as string[] };
+  readonly asked = {
+    requests: [] as string[],
+    behind: [] as number[],
+    watches: [] as string[],
+    times: { requests: [] as number[], steps: [] as number[] },
+  };
   readonly #cluster: Cluster;
   readonly #controller: Controller;
   readonly #points: readonly CrashPoint[];
@@ -64,6 +69,9 @@ export class ControllerRun {
   #failures = 0;
   #isDown = false;
   #hits = 0;
+  /** The end of the last downtime that was longer than usual. */
+  #lateUntilMs = Number.NEGATIVE_INFINITY;
+  readonly #stopListening: () => void;
 
   constructor(cluster: Cluster, controller: Controller, points: readonly CrashPoint[], tell: SubjectContext['tell']) {
     this.#tell = tell;
@@ -72,11 +80,27 @@ export class ControllerRun {
     this.#controller = controller;
     this.#points = points;
     this.#staleReads = new StaleReads(cluster, this.#client.api);
+    this.#stopListening = cluster.inspection.onAsk((to, body) => {
+      const isStep = describeRequestTo(to, body)?.parts[0]?.type === 'write';
+      if (isStep && cluster.inspection.senderOf(body.request as object) !== 'controller')
+        this.asked.times.steps.push(cluster.nowMs());
+      return () => {};
+    });
   }
 
   /** Whether all planned faults of the run have happened. */
   get isHit(): boolean {
     return this.#hits === this.#points.length;
+  }
+
+  /** The sum of the downtimes that the faults of the run name. */
+  get downtimeMs(): number {
+    return this.#points.reduce((sum, { downMs = 0 }) => sum + downMs, 0);
+  }
+
+  /** The time until the controller has had a second for its work after a long downtime, or 0. */
+  get lateMs(): number {
+    return Math.max(0, this.#lateUntilMs + usualDownMs - this.#cluster.nowMs());
   }
 
   /** How long the controller has run without a request. */
@@ -122,9 +146,11 @@ export class ControllerRun {
     this.#life?.unsubscribe();
     this.#life = null;
     this.#staleReads.close();
+    this.#stopListening();
   }
 
-  #startAgain(): void {
+  #startAgain(downMs = usualDownMs): void {
+    if (downMs > usualDownMs) this.#lateUntilMs = this.#cluster.nowMs() + downMs;
     this.#life?.unsubscribe();
     this.#isDown = true;
     const start = (): void => {
@@ -140,18 +166,21 @@ export class ControllerRun {
     if (request.type !== 'resource') return send();
     this.#activeMs = this.#cluster.nowMs();
     const number = this.asked.requests.push(request.verb);
+    this.asked.times.requests.push(this.#activeMs);
     const text = requestText(describeRequest(request));
     const revisions = this.#staleReads.revisionsFor(request);
     this.asked.behind.push(revisions.length);
-    this.steps.push(`${String(number).padStart(3)}  ${text}`);
+    const line = currentCallSite();
+    const made = line === undefined ? '' : `  [${line}]`;
+    this.steps.push(`${String(number).padStart(3)}  ${text}${made}`);
     const isHere = (point: CrashPoint): boolean =>
       point.number === number && point.type !== 'lateWatch' && (point.behind ?? 0) <= revisions.length;
-    const { type, behind = 0 } = this.#troubleAt(`request ${number} (${text})`, isHere) ?? {};
+    const { type, behind = 0, downMs } = this.#troubleAt(`request ${number} (${text}${made})`, isHere) ?? {};
     if (type === 'staleRead') return this.#staleReads.answer(request, must(revisions.at(-behind), 'an old revision'));
     if (type === 'conflict') return errorResponse(conflict(request, request.name));
     if (type === 'refusal') return errorResponse(internalError('the lab refused this request'));
     const response = type === 'crashBefore' ? never() : await send();
-    if (type === 'crashBefore' || type === 'crashAfter') this.#startAgain();
+    if (type === 'crashBefore' || type === 'crashAfter') this.#startAgain(downMs);
     return type === 'lostAnswer' ? errorResponse(timeout('the lab lost the answer to this request')) : response;
   }
 

@@ -11,9 +11,12 @@ import { WorkloadInvariant } from '../core/stress/workload-invariant.ts';
 import { errorText } from '../core/texts.ts';
 import type { TrialSubject } from '../subject.ts';
 import { withTimers } from '../timers/with-timers.ts';
+import { sourceOf } from '../user-lines.ts';
 import { ControllerRun } from './controller-run.ts';
 import { type CrashOptions, completeOptions } from './options.ts';
 import { whileTakingUncaught } from './uncaught.ts';
+
+type Ending = Pick<CrashRun, 'wrong' | 'source'> & { readonly isHit?: false };
 
 /** A controller without requests for this time is done. It is longer than the delay of a late watch. */
 const quietMs = 2_000;
@@ -30,12 +33,13 @@ export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
     failing?.catch(() => {});
     const controller = new ControllerRun(cluster, options.controller, points, tell);
     await options.prepare?.(cluster);
-    const play = (): Promise<string | null> => runScenario(options, cluster, controller);
-    const wrong = await whileTakingUncaught((error) => controller.fail(error), play);
+    await options.setup?.(cluster);
+    const play = (): Promise<Ending> => runScenario(options, cluster, controller);
+    const ending = await whileTakingUncaught((error) => controller.fail(error), play);
     // Must come before the stop of the cluster, which the controller would notice.
     controller.end();
     const { asked: requests, isHit, steps } = controller;
-    const run: CrashRun = { point: points[0] ?? null, points, isHit, steps, wrong };
+    const run: CrashRun = { point: points[0] ?? null, points, isHit, steps, ...ending };
     const verdict = crashVerdict(run, trial.seed ?? 0, cluster.nowMs());
     over.abort();
     await failing;
@@ -47,30 +51,35 @@ export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
   };
 }
 
-/** Resolves with the error of the scenario or of the check, or null. A check that fails is repeated. */
-async function runScenario(options: CrashOptions, cluster: Cluster, controller: ControllerRun): Promise<string | null> {
+/** Runs the scenario and the check. A check that fails is repeated. */
+async function runScenario(options: CrashOptions, cluster: Cluster, controller: ControllerRun): Promise<Ending> {
   const { scenario, check, settleMs = 10_000 } = options;
-  const errorOf = (run: (cluster: Cluster) => unknown): Promise<string | null> =>
+  const endingOf = (run: (cluster: Cluster) => unknown): Promise<Ending> =>
     Promise.resolve(cluster)
       .then(run)
-      .then(() => null, errorText);
+      .then(
+        () => ({ wrong: null }),
+        (error: unknown) => ({ wrong: errorText(error), source: sourceOf(error) }),
+      );
   controller.start();
-  const failure = await errorOf(scenario);
-  if (failure !== null) return `the scenario failed: ${failure}`;
+  const played = await endingOf(scenario);
+  // A scenario that needs the controller before its next step leaves no room for a long downtime.
+  if (played.wrong !== null && controller.lateMs > 0) return { wrong: null, isHit: false };
+  if (played.wrong !== null) return { ...played, wrong: `the scenario failed: ${played.wrong}` };
   const deadlineMs = cluster.nowMs() + settleMs;
-  const look = async (): Promise<string | null> => {
-    while (controller.quietMs < quietMs && cluster.nowMs() < deadlineMs)
+  const look = async (): Promise<Ending> => {
+    while ((controller.quietMs < quietMs && cluster.nowMs() < deadlineMs) || controller.lateMs > 0)
       // Rounds up to whole milliseconds. The clock has fractions, and a very short sleep would not advance it.
-      await cluster.sleep(Math.ceil(quietMs - controller.quietMs));
-    return errorOf(check);
+      await cluster.sleep(Math.ceil(Math.max(quietMs - controller.quietMs, controller.lateMs)));
+    return endingOf(check);
   };
-  return poll(cluster, look, (wrong) => wrong === null, settleMs, checkAgainMs);
+  return poll(cluster, look, ({ wrong }) => wrong === null, settleMs + controller.downtimeMs, checkAgainMs);
 }
 
 /** Returns one run in the form of a stress run, which `replay` can explain. `endMs` is the time of the last check. */
-function crashVerdict({ points, wrong }: CrashRun, seed: number, endMs: number): StressVerdict {
+function crashVerdict({ points, wrong, source }: CrashRun, seed: number, endMs: number): StressVerdict {
   const claim = points.length === 0 ? 'it works if nothing goes wrong' : `it survives '${crashGrammar.text(points)}'`;
   const invariant = new WorkloadInvariant('controller', claim, () => endMs);
-  invariant.note(wrong, { names: [controllerPath] });
+  invariant.note(wrong, { names: [controllerPath], source });
   return bareVerdict([invariant.finding()], seed, endMs);
 }

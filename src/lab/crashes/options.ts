@@ -28,6 +28,8 @@ export interface CrashOptions {
   /** Known bugs that the cluster has. Would the controller survive them? `score` describes them. */
   readonly bugs?: readonly BugName[];
   /** Creates what the controller needs before it starts, such as custom resource definitions. */
+  readonly setup?: (cluster: Cluster) => unknown;
+  /** @deprecated Use `setup`. */
   readonly prepare?: (cluster: Cluster) => unknown;
   readonly controller: Controller;
   /** The changes in the cluster while the controller runs. */
@@ -116,6 +118,7 @@ const sharedFields = {
 
 const controllerChecks = exactFields({ controller: callback, scenario: callback, check: callback }, {
   ...sharedFields,
+  setup: callback,
   prepare: callback,
   bugs,
   fakeTimers: trueOrFalse,

@@ -1,12 +1,12 @@
 /** Writes and reads the files of failed runs. */
 
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { prepareOutputFile } from '../../platform/io/output-file.ts';
 import { readTextFile, type TextFileError } from '../../platform/io/text-file.ts';
+import { packageFolder } from '../../platform/io/user-modules/library-files.ts';
 import { type Failure, FailureFileError, failureText, parseFailure } from '../core/engine/failure.ts';
 import type { Trial } from '../core/engine/trial.ts';
 import { pathOfModule, type TestModule } from '../test-module.ts';
@@ -66,14 +66,13 @@ export async function readFailure(file: string): Promise<Failure> {
     const reason = code === 'ENOENT' ? `${file} does not exist` : message;
     throw new FailureFileError(`${reason}; a violated simulated run of \`threemaster lab stress\` writes such a file`);
   });
-  const failure = parseFailure(text, file, packageVersion());
+  const failure = parseFailure(text, file);
   return failure.module === null ? failure : { ...failure, module: resolve(dirname(file), failure.module) };
 }
 
 /** Returns the version of this package. */
 function packageVersion(): string {
-  const worker = createRequire(import.meta.url).resolve('#workers/history');
-  const { version } = JSON.parse(readFileSync(join(worker, '../../../package.json'), 'utf8')) as { version: string };
+  const { version } = JSON.parse(readFileSync(join(packageFolder(), 'package.json'), 'utf8')) as { version: string };
   return version;
 }
 

@@ -1,6 +1,7 @@
 /** Runs a trial on any thread, and returns what it has recorded as plain data. */
 
 import { Random } from '../../base/random.ts';
+import { callSiteOf } from '../../cluster/actor-api/call-sites.ts';
 import { Cluster } from '../../cluster/cluster.ts';
 import { describeEvent } from '../../cluster/reports/event-feed.ts';
 import { RunRecorder } from '../../dashboard/run-recorder.ts';
@@ -10,8 +11,10 @@ import type { Coverage } from '../core/fuzz/coverage.ts';
 import { CoverageRecorder } from '../core/fuzz/coverage.ts';
 import type { Recording } from '../core/picture/recording.ts';
 import { MessageLog } from '../core/replay/message-log.ts';
+import { isSpawned } from '../core/replay/places.ts';
 import type { RunRecord } from '../core/replay/run-message.ts';
 import type { StressVerdict } from '../core/stress/verdict.ts';
+import { withCallSites } from '../user-lines.ts';
 import type { TrialResult } from './run-trial.ts';
 import { runTrial } from './run-trial.ts';
 
@@ -35,17 +38,29 @@ export interface RunLog extends RunRecord {
   readonly recordedFromMs: number;
 }
 
-export async function recordTrial({ trial, record, delays }: TrialTask): Promise<RecordedTrial> {
-  const log = record === 'messages' ? new MessageLog() : null;
+/** Runs trials: on a pool of threads, or on this one. */
+export interface TrialRunner {
+  readonly threads: number;
+  run(task: TrialTask): Promise<RecordedTrial>;
+}
+
+export function recordTrial(task: TrialTask): Promise<RecordedTrial> {
+  return task.record === 'messages' ? withCallSites(() => runRecorded(task)) : runRecorded(task);
+}
+
+async function runRecorded({ trial, record, delays }: TrialTask): Promise<RecordedTrial> {
+  const log = record === 'messages' ? new MessageLog(callSiteOf) : null;
   const coverage = record === 'coverage' ? new CoverageRecorder(new Random(trial.seed ?? 0, 'places')) : null;
   const recorder = log ?? coverage;
   const pictures: { readonly recorder: RunRecorder; readonly fromMs: number }[] = [];
+  const actors = new Set<string>();
   const onCluster = (cluster: Cluster): void => {
     if (log !== null) pictures.push({ recorder: new RunRecorder(cluster.inspection), fromMs: cluster.nowMs() });
     recorder?.open(cluster.inspection.senderOf);
     // A subscription of user code to `cluster.events$` could change when time passes.
     cluster.inspection.events$.subscribe((event) => {
       coverage?.happened(event);
+      if (event.type === 'actorStarted' && isSpawned(event.path)) actors.add(event.path);
       const told = describeEvent(event);
       if (told !== null) log?.tell(cluster.nowMs(), told.about, told.text);
     });
@@ -66,6 +81,6 @@ export async function recordTrial({ trial, record, delays }: TrialTask): Promise
     ...(log === null || drawn === null
       ? {}
       : { log: { messages: log.messages, events: log.events, delays: log.delays, ...drawn } }),
-    ...(coverage === null ? {} : { coverage: coverage.coverage() }),
+    ...(coverage === null ? {} : { coverage: coverage.coverage([...actors]) }),
   };
 }

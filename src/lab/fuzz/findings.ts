@@ -4,21 +4,29 @@ import type { Trial } from '../core/engine/trial.ts';
 import { clusterFaults } from '../core/engine/trial.ts';
 import { kindOfFailure, undecidedOf, violationsOf } from '../core/engine/violation.ts';
 import type { FuzzFailure } from '../core/fuzz/report.ts';
+import { storyOf } from '../core/replay/story.ts';
 import { writeFailure } from '../engine/failure-file.ts';
-import type { FailedTrial } from '../engine/reduce.ts';
+import type { TrialRunner } from '../engine/recorded-trial.ts';
+import { type FailedTrial, reduceTrial } from '../engine/reduce.ts';
 import type { TrialResult } from '../engine/run-trial.ts';
+
+export interface FailurePlace extends Pick<Trial, 'inline'> {
+  /** The beginning of the paths of the files. */
+  readonly files: string;
+}
 
 export class Findings {
   /** By the kind of failure. */
   readonly violated = new Map<string, Omit<FuzzFailure, 'text'>>();
   readonly undecided = new Map<string, Omit<FuzzFailure, 'text'>>();
-  readonly #files: string;
-  readonly #reduce: (failed: FailedTrial) => Promise<FailedTrial>;
+  readonly #place: FailurePlace;
+  readonly #runner: TrialRunner;
+  readonly #signal: AbortSignal | undefined;
 
-  /** `files` is the beginning of the paths of the files. */
-  constructor(files: string, reduce: (failed: FailedTrial) => Promise<FailedTrial>) {
-    this.#files = files;
-    this.#reduce = reduce;
+  constructor(place: FailurePlace, runner: TrialRunner, signal: AbortSignal | undefined) {
+    this.#place = place;
+    this.#runner = runner;
+    this.#signal = signal;
   }
 
   /** Takes the result of the run with this number. Resolves when a new failure is reduced. */
@@ -30,16 +38,36 @@ export class Findings {
     const kind = kindOfFailure(trial, violation);
     const known = all.get(kind);
     if (known !== undefined) return void all.set(kind, { ...known, runs: known.runs + 1 });
-    const wanted = `${this.#files}-${isViolated ? '' : 'undecided-'}${all.size + 1}.json`;
-    const save = (failed: FailedTrial): void => {
-      const { claim, text } = failed.violation;
+    const { files, ...origin } = this.#place;
+    const wanted = `${files}-${isViolated ? '' : 'undecided-'}${all.size + 1}.json`;
+    const save = (failed: FailedTrial, story: readonly string[] = []): void => {
+      const { claim, text, source } = failed.violation;
       const wrong = isViolated && trial.subject === 'workloads' ? {} : { wrong: text };
-      const file = writeFailure(wanted, failed);
+      const file = writeFailure(wanted, { ...failed, trial: { ...failed.trial, ...origin } });
       const runs = all.get(kind)?.runs ?? 1;
-      all.set(kind, { claim, runs, firstRun: run, placed: clusterFaults(failed.trial), ...wrong, file });
+      all.set(kind, {
+        claim,
+        runs,
+        firstRun: run,
+        placed: clusterFaults(failed.trial),
+        ...wrong,
+        error: text,
+        source,
+        story,
+        file,
+        ...origin,
+      });
     };
     // The file exists even if the process ends during the reduction.
     save({ trial, trace, violation });
-    if (isViolated) save(await this.#reduce({ trial, trace, violation }));
+    if (!isViolated) return;
+    const reduced = await reduceTrial(
+      { trial, trace, violation },
+      (each) => this.#runner.run({ trial: each }),
+      this.#signal,
+    );
+    const isTold = violation.source !== undefined && this.#signal?.aborted !== true;
+    const { log } = isTold ? await this.#runner.run({ trial: reduced.trial, record: 'messages' }) : {};
+    save(reduced, log && storyOf(log, reduced.violation).lines);
   }
 }

@@ -11,30 +11,32 @@ import { Random } from '../../base/random.ts';
 import { signal } from '../../cluster/cluster-calls.ts';
 import { prepareOutputFolder } from '../../platform/io/output-file.ts';
 import type { Trial } from '../core/engine/trial.ts';
+import type { FuzzGenerator } from '../core/fuzz/feedback.ts';
 import { Fuzzer } from '../core/fuzz/fuzzer.ts';
 import type { FuzzProgress, FuzzReport } from '../core/fuzz/report.ts';
 import { fuzzReport } from '../core/fuzz/report.ts';
-import type { RecordedTrial } from '../engine/recorded-trial.ts';
-import { reduceTrial } from '../engine/reduce.ts';
+import type { RecordedTrial, TrialRunner } from '../engine/recorded-trial.ts';
 import { search } from '../engine/search.ts';
 import { TrialPool } from '../engine/trial-pool.ts';
 import type { Fields } from '../lab-calls.ts';
 import { bugs, checkArguments, positive, seed, threads } from '../lab-calls.ts';
 import { pathOfModule } from '../test-module.ts';
-import { Findings } from './findings.ts';
+import { type FailurePlace, Findings } from './findings.ts';
 import { generatorFor } from './setups.ts';
 
 export interface FuzzOptions {
-  /** How long to search, in real time. Default: 5. */
+  /** The number of runs, however long they take. A search that ends earlier without a failure is undecided. */
+  readonly runs?: number | undefined;
+  /** How long to search, in real time. Default: 5, or no limit with `runs`. */
   readonly minutes?: number;
-  /** Another name for `minutes`. */
+  /** @deprecated Use `minutes`. */
   readonly minutesMax?: number;
   /** Begin no further run after this number. Default: no limit. */
   readonly runsMax?: number;
   /** End after this number of different failures. Default: no limit. */
   readonly failuresMax?: number;
   /** The number of threads. Default: one for each processor. */
-  readonly threads?: number;
+  readonly threads?: number | undefined;
   /** The seed of the choices. With one thread, the same seed gives the same search. Default: 1. */
   readonly seed?: number;
   /** The folder for the files of failures. Default: the working directory. */
@@ -51,6 +53,7 @@ const fuzzOptions: Check = options({
   signal,
   minutes: positive,
   minutesMax: positive,
+  runs: numberFrom(1),
   runsMax: numberFrom(1),
   failuresMax: numberFrom(1),
   threads,
@@ -63,22 +66,33 @@ const fuzzOptions: Check = options({
 /**
  * `module` exports the options of a test by default, as for `stress` or for a controller of `exploreCrashes`. Null:
  * the built-in workloads. Rejects with ClusterOptionsError for invalid options.
- * @example console.log((await fuzz('seats.mjs', { minutes: 5 })).text);
+ * @example console.log((await fuzz('seats.mjs', { runs: 10 })).text);
  */
 export async function fuzz(module: string | URL | null, options: FuzzOptions = {}): Promise<FuzzReport> {
   checkArguments({
     module: [module, either('a path, a URL or null', pathOrUrl, exactly(null))],
     options: [options, fuzzOptions],
   });
-  const { minutesMax = 5, minutes = minutesMax, runsMax, failuresMax = Infinity, signal } = options;
   const { seed = 1, folder = '', bugs = [] } = options;
   prepareOutputFolder(folder);
   const path = module === null ? null : pathOfModule(module);
-  const fuzzer = new Fuzzer(await generatorFor(path, bugs, new Random(seed, 'hunt')));
-  using pool = new TrialPool(options.threads, signal);
-  const { threads } = pool;
-  const files = join(folder, path === null ? 'hunt' : parse(path).name);
-  const findings = new Findings(files, (failed) => reduceTrial(failed, (trial) => pool.run({ trial }), signal));
+  const generator = await generatorFor(path, bugs, new Random(seed, 'hunt'));
+  using pool = new TrialPool(options.threads, options.signal);
+  return await fuzzWith(generator, pool, { files: join(folder, path === null ? 'hunt' : parse(path).name) }, options);
+}
+
+/** Runs the trials of a generator, and saves their failures. */
+export async function fuzzWith(
+  generator: FuzzGenerator,
+  runner: TrialRunner,
+  place: FailurePlace,
+  options: FuzzOptions,
+): Promise<FuzzReport> {
+  const { runs, runsMax = runs, failuresMax = Infinity, signal } = options;
+  const { minutesMax = runs === undefined ? 5 : Infinity, minutes = minutesMax } = options;
+  const { threads } = runner;
+  const fuzzer = new Fuzzer(generator);
+  const findings = new Findings(place, runner, signal);
   const startedMs = performance.now();
   const counts = { runs: 0, endless: 0, situations: 0 };
   let newPointMs = startedMs;
@@ -87,7 +101,7 @@ export async function fuzz(module: string | URL | null, options: FuzzOptions = {
     const quietSeconds = (performance.now() - newPointMs) / 1_000;
     return { seconds, quietSeconds, threads, ...counts, rare: fuzzer.rare, failures: findings.violated.size };
   };
-  await search<Trial, RecordedTrial>(fuzzer, (trial) => pool.run({ trial, record: 'coverage' }), {
+  await search<Trial, RecordedTrial>(fuzzer, (trial) => runner.run({ trial, record: 'coverage' }), {
     threads,
     minutes,
     runsMax,
@@ -103,5 +117,8 @@ export async function fuzz(module: string | URL | null, options: FuzzOptions = {
       await reducing;
     },
   });
-  return fuzzReport([...findings.violated.values()], [...findings.undecided.values()], progress(), fuzzer.gaps());
+  const gaps = fuzzer.gaps();
+  const cutShort = counts.runs < (runs ?? 0) ? [`the search ended after ${counts.runs} of ${runs} runs`] : [];
+  const doubts = [...gaps.doubts, ...cutShort];
+  return fuzzReport([...findings.violated.values()], [...findings.undecided.values()], progress(), { ...gaps, doubts });
 }

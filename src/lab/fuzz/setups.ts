@@ -2,6 +2,7 @@
 
 import type { BugName } from '../../base/bugs.ts';
 import type { Random } from '../../base/random.ts';
+import type { Trial } from '../core/engine/trial.ts';
 import { ControllerGenerator } from '../core/fuzz/controller-generator.ts';
 import type { FuzzGenerator } from '../core/fuzz/feedback.ts';
 import { type Setup, WorkloadGenerator } from '../core/fuzz/workload-generator.ts';
@@ -10,7 +11,12 @@ import { bareCluster, clusterWithNodes, paced } from '../stress/catalog.ts';
 import type { TestOptions } from '../stress/workloads-subject.ts';
 import { importOptions, type ModuleForm } from '../test-module.ts';
 
+/** A test of your own: workloads as for `stress`, or a controller as for `exploreCrashes`. */
+export type LabTest = TestOptions | CrashOptions;
+
 const secondsUsual = 4;
+/** The search chooses the faults itself. */
+const searched = { faults: null, endsEarly: true };
 /** With so little history, caches and informers that were cut off must list again. */
 const forgetful = { ...clusterWithNodes.store, historyMs: 500 };
 
@@ -60,7 +66,7 @@ const builtIn: readonly TestOptions[] = [
 ];
 
 const huntModule: ModuleForm = {
-  needed: ['workloads', 'controller'],
+  needed: ['workloads', 'controller', 'setup'],
   example: '{ masters: 3, workloads: [buy] } or { controller, scenario, check }',
 };
 
@@ -71,20 +77,31 @@ export async function generatorFor(
   random: Random,
 ): Promise<FuzzGenerator> {
   const planted = bugs.length === 0 ? {} : { bugs };
-  const given = module === null ? null : await importOptions<TestOptions | CrashOptions>(module, huntModule);
-  if (given !== null && 'controller' in given) return new ControllerGenerator({ module, options: planted }, random);
-  // The search chooses the faults itself.
-  const common = { ...planted, faults: null, endsEarly: true };
-  if (given !== null) return new WorkloadGenerator([{ module, options: common, ...sizeOf(given) }], random);
+  if (module !== null) return generatorOf(await importTest(module), { module, options: planted }, random);
   const setups = builtIn.map((options) => {
     return {
       module,
-      options: { ...options, ...common },
+      options: { ...options, ...planted, ...searched },
       ...sizeOf(options),
       masters: options.masters === 1 ? 1 : null,
     };
   });
   return new WorkloadGenerator(setups, random);
+}
+
+/** Rejects with ClusterOptionsError for an unusable module. */
+export function importTest(module: string): Promise<LabTest> {
+  return importOptions(module, huntModule);
+}
+
+/** Returns the generator for a test of the user. Each trial has the module and the options of `base`. */
+export function generatorOf(test: LabTest, base: Pick<Trial, 'module' | 'options'>, random: Random): FuzzGenerator {
+  const { module, options } = base;
+  if ('controller' in test) return new ControllerGenerator({ module, options }, random);
+  return new WorkloadGenerator(
+    [{ module, isOwn: true, options: { ...options, ...searched }, ...sizeOf(test) }],
+    random,
+  );
 }
 
 function sizeOf(test: TestOptions): Omit<Setup, 'module' | 'options'> {

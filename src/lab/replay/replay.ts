@@ -31,6 +31,8 @@ import { readFailure } from '../engine/failure-file.ts';
 import type { RecordedTrial, RunLog, TrialTask } from '../engine/recorded-trial.ts';
 import { runEach } from '../engine/search.ts';
 import { TrialPool } from '../engine/trial-pool.ts';
+import { type ReplayOptions, type ReplaySearch, searchAgain } from '../fuzz/search-again.ts';
+import { importTest } from '../fuzz/setups.ts';
 import { checkArguments, positive } from '../lab-calls.ts';
 import { clusterAt } from './cluster-at.ts';
 
@@ -43,6 +45,7 @@ export interface PreventionOptions {
 
 const preventionOptions: Check = options({ runsMax: numberFrom(0), onProgress: callback });
 
+const replayOptions: Check = options({ runs: numberFrom(0), onProgress: callback });
 const message = wholeNumber(0, Number.MAX_SAFE_INTEGER);
 
 const runChange: Check = either(
@@ -55,17 +58,28 @@ const runChange: Check = either(
 
 /**
  * Replays the run of a file that `stress`, `fuzz` or `exploreCrashes` has written. Rejects with FailureFileError if
- * the file cannot be used. If the test has changed since, the run can be another one: see `isSame`.
+ * the file cannot be used. If the release or the test has changed, and the run does not fail any more, searches around
+ * its faults: see `isSame` and `search`.
  * @example using run = await replay('failure.json');
  */
-export async function replay(file: string): Promise<Run> {
-  checkArguments({ file: [file, text('the path of a failure file')] });
+export async function replay(file: string, given: ReplayOptions = {}): Promise<Run> {
+  checkArguments({ file: [file, text('the path of a failure file')], options: [given, replayOptions] });
   const failure = await readFailure(file);
   if (failure.subject === 'program')
     throw new FailureFileError(`${file} is of a program, whose run has no messages: use \`threemaster lab replay\``);
+  if (failure.inline !== undefined)
+    throw new FailureFileError(`${file} belongs to the test "${failure.inline}": run Vitest, which tries it first`);
   const pool = new TrialPool();
   const task: TrialTask = { trial: failure, record: 'messages' };
-  return new Run(pool, task, await pool.run(task), failure.trace);
+  const saved = await pool.run(task);
+  // A run that was saved as undecided is there to be looked at.
+  const isUndecidedAgain = saved.verdict.outcome === 'unknown' && [failure.trace, null].includes(saved.trace);
+  if (saved.verdict.outcome === 'violated' || isUndecidedAgain) return new Run(pool, task, saved, failure.trace);
+  const test = failure.module === null ? null : await importTest(failure.module);
+  const { result, failing } = await searchAgain(failure, test, pool, given);
+  if (failing === null) return new Run(pool, task, saved, failure.trace, result);
+  const found = { ...task, trial: failing };
+  return new Run(pool, found, await pool.run(found), null, result);
 }
 
 export class Run implements Disposable {
@@ -74,6 +88,8 @@ export class Run implements Disposable {
   readonly trace: string;
   /** Whether this is the run that failed. Always false for changed runs. */
   readonly isSame: boolean;
+  /** The search around the saved faults, or null if none was needed. If it has found a failure, this is that run. */
+  readonly search: ReplaySearch | null;
   /** The first violation, or null. */
   readonly violation: RunViolation | null;
   readonly violations: readonly RunViolation[];
@@ -82,20 +98,28 @@ export class Run implements Disposable {
   readonly #log: RunLog;
 
   /** Throws FailureFileError for a run that did not end. */
-  constructor(pool: TrialPool, task: TrialTask, { verdict, trace, log }: RecordedTrial, expected: string | null) {
+  constructor(
+    pool: TrialPool,
+    task: TrialTask,
+    { verdict, trace, log }: RecordedTrial,
+    expected: string | null,
+    search: ReplaySearch | null = null,
+  ) {
     if (log === undefined || trace === null) throw new FailureFileError(verdict.findings[0]?.details[0] ?? '');
     this.#pool = pool;
     this.#task = task;
     this.#log = log;
     this.verdict = verdict;
     this.trace = trace;
+    this.search = search;
     this.isSame = trace === expected;
     this.violations = violationsOf(verdict);
     this.violation = this.violations[0] ?? null;
   }
 
+  /** That of the search, if there was one. */
   get outcome(): StressVerdict['outcome'] {
-    return this.verdict.outcome;
+    return (this.search ?? this.verdict).outcome;
   }
 
   /** All messages, in the order in which they were sent. */
@@ -106,7 +130,7 @@ export class Run implements Disposable {
   /** Returns the messages that led to a violation, and the faults and elections between them. */
   before(violation: RunViolation | null): Story {
     if (violation !== null) return storyOf(this.#log, violation);
-    return { messages: [], events: [], remarks: [], text: this.#withoutViolation() };
+    return { messages: [], events: [], remarks: [], lines: [], text: this.#withoutViolation() };
   }
 
   /**
@@ -200,7 +224,7 @@ export class Run implements Disposable {
   }
 
   #withoutViolation(): string {
-    return this.outcome === 'ok' ? 'Nothing was violated.' : this.verdict.text;
+    return this.verdict.ok ? 'Nothing was violated.' : this.verdict.text;
   }
 
   #find(moment: string): FoundMoment {

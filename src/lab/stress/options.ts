@@ -7,6 +7,7 @@ import {
   exactFields,
   exactly,
   listOf,
+  numberFrom,
   object,
   pathOrUrl,
   text,
@@ -41,6 +42,12 @@ export interface WorkloadOptions {
 export interface StressOptions {
   /** The workloads: names of built-in ones, your own functions, or either with options. */
   readonly workloads: readonly (WorkloadName | OwnWorkload | WorkloadOptions)[];
+  /** Runs before the clients and the faults begin, for example to spawn actors. */
+  readonly setup?: (cluster: Cluster) => unknown;
+  /** Throws if the final state is wrong. It runs when all clients and faults have ended, until it passes. */
+  readonly check?: (cluster: Cluster) => unknown;
+  /** How long `check` is repeated, in the time of the cluster. Default: 10,000. */
+  readonly settleMs?: number;
   /** How long clients start new operations, in the time of the cluster. Default: 10. */
   readonly seconds?: number;
   /** The faults during the run: a fault plan or a function. */
@@ -98,6 +105,9 @@ const workloadWithOptions = exactFields({ run: workloadName }, workloadFields, '
 const stressFields: Fields<StressOptions> = {
   workloads: listOf((value) => (workloadName(value) === null ? null : workloadWithOptions(value))),
   seconds: finite,
+  setup: callback,
+  check: callback,
+  settleMs: numberFrom(0),
   faults: either('a fault plan or a function', object(), callback, exactly(null)),
   liveness: trueOrFalse,
   invariants: callback,
@@ -127,7 +137,7 @@ export interface CheckedWorkload extends KnownWorkload {
 export function checkOptions(options: StressOptions): readonly CheckedWorkload[] {
   checkArguments({ options: [options, testOptions] });
   const { workloads, faults } = options;
-  if (!Array.isArray(workloads) || workloads.length === 0)
+  if (!Array.isArray(workloads) || (workloads.length === 0 && options.setup === undefined))
     throw new ClusterOptionsError(`workloads must name at least one of ${workloadNames}, or be functions`);
   if (typeof faults === 'object' && faults !== null) parseFaultPlan(faults);
   const names = new Map<string, number>();

@@ -10,7 +10,7 @@ import { withinTime } from '../../cluster/fabric/deadline.ts';
 import { isOutageForced } from '../../cluster/faults/forced-outage.ts';
 import { prepareOutputFile } from '../../platform/io/output-file.ts';
 import type { Attempt } from '../attempt.ts';
-import { attempt } from '../attempt.ts';
+import { attempt, poll } from '../attempt.ts';
 import { ConvergenceCheck } from '../checks/convergence-check.ts';
 import { ModelCheck } from '../checks/model-check.ts';
 import { oneLeaderATerm } from '../core/invariants/built-in.ts';
@@ -30,6 +30,8 @@ import { WorkloadInvariant } from '../core/stress/workload-invariant.ts';
 import { schedulerOf } from '../invariants/clock.ts';
 import { leaders$ } from '../invariants/streams.ts';
 import { type InvariantWatch, type Violation, watchInvariants } from '../invariants/watch-invariants.ts';
+import { sourceOf } from '../user-lines.ts';
+import { ActorCrashes } from './actor-crashes.ts';
 import { runClient } from './clients.ts';
 import { runFaults } from './faults.ts';
 import { type CheckedWorkload, checkOptions, type StressOptions } from './options.ts';
@@ -42,6 +44,8 @@ const progressMs = 500;
 const slowestMs = 5_000;
 const seedMax = 2 ** 32;
 const agreement = 'all replicas, answers and watches agree with the committed log';
+
+type Invariants = Readonly<Record<string, Invariant>>;
 
 /** How a run on a cluster of its own differs. */
 export interface RunConduct {
@@ -73,6 +77,7 @@ export class StressRun {
   #startRevision = 0;
   readonly #findings: Finding[] = [];
   readonly #slowMasters: SlowMasters;
+  readonly #crashes: ActorCrashes;
   readonly #subscriptions = new Subscription();
   #hasEnded = false;
   #onEnd = (): void => {};
@@ -84,6 +89,7 @@ export class StressRun {
   constructor(cluster: Cluster, options: StressOptions, conduct: RunConduct = { placed: null, endsEarly: false }) {
     this.#cluster = cluster;
     this.#slowMasters = new SlowMasters(cluster);
+    this.#crashes = new ActorCrashes(cluster.inspection, (finding) => this.#violated(finding));
     this.#options = options;
     this.#conduct = conduct;
     this.#checked = checkOptions(options);
@@ -125,7 +131,7 @@ export class StressRun {
     const watch = watchInvariants(cluster, invariants);
     this.#subscriptions.add(
       watch.violations$.subscribe({
-        next: (violation) => this.#violated(invariantFinding(violation.invariant, [violation])),
+        next: (violation) => this.#violated(invariantFinding(violation.invariant, [violation], invariants)),
         // The verdict reports it.
         error: () => {},
       }),
@@ -150,11 +156,26 @@ export class StressRun {
       workload.faults = injected;
       if (!this.#hasEnded) this.#add(...(await workload.findings()));
     }
+    await this.#check();
     this.#add(...(await this.#convergence(false)));
+    this.#add(...this.#crashes.findings());
     this.#agreement.doubt = this.#model?.failure ?? null;
     if (this.#model !== null) this.#add(this.#agreement.finding());
-    if (!this.#hasEnded) await this.#judgeInvariants(Object.keys(invariants), watch);
+    if (!this.#hasEnded) await this.#judgeInvariants(invariants, watch);
     return report;
+  }
+
+  /** Repeats the user's check of the final state until it passes. */
+  async #check(): Promise<void> {
+    const cluster = this.#cluster;
+    const { check, settleMs = 10_000 } = this.#options;
+    if (check === undefined || this.#hasEnded) return;
+    const invariant = new WorkloadInvariant('check', 'the final state is right', () => cluster.nowMs());
+    const look = () => this.#inTime(attempt(async () => check(cluster)));
+    const outcome = await poll(cluster, look, (each) => each?.type === 'done' || this.#hasEnded, settleMs);
+    if (outcome === null) invariant.doubt = 'the check did not end in time';
+    else if (outcome.type !== 'done') invariant.note(String(outcome.error), { source: sourceOf(outcome.error) });
+    this.#add(invariant.finding());
   }
 
   /** After a long outage, controllers wait about as long again before their next attempt. */
@@ -215,6 +236,8 @@ export class StressRun {
     const run = `stress-${this.#startRevision}`;
     const confirmsReads = options.timing.raft.settings?.readMode !== 'lease';
     if (isSimulated) this.#model = new ModelCheck(universe, this.#agreement, confirmsReads);
+    this.#subscriptions.add(cluster.inspection.events$.subscribe((event) => this.#crashes.take(event)));
+    await this.#options.setup?.(cluster);
     const onViolation = (finding: Finding): void => this.#violated(finding);
     const hasConverged = async () => (await this.#convergence(false)).every(({ outcome }) => outcome === 'holds');
     const shared = { cluster, seed: this.#seed, history, model: this.#model, signal: this.#over.signal, onViolation };
@@ -228,14 +251,11 @@ export class StressRun {
   }
 
   /** The built-in claims and the claims of the user. */
-  #invariants(): Readonly<Record<string, Invariant>> {
+  #invariants(): Invariants {
     const cluster = this.#cluster;
     return {
       'one leader a term': each(leaders$(cluster), oneLeaderATerm()),
-      'nothing crashes by itself': never(
-        cluster.events$,
-        ({ type }) => type === 'actorFailed' || type === 'threadCrashed',
-      ),
+      'nothing crashes by itself': never(cluster.events$, (event) => this.#crashes.ownerOf(event) === 'cluster'),
       ...this.#options.invariants?.(cluster),
     };
   }
@@ -293,15 +313,15 @@ export class StressRun {
     }
   }
 
-  async #judgeInvariants(names: readonly string[], watch: InvariantWatch): Promise<void> {
+  async #judgeInvariants(invariants: Invariants, watch: InvariantWatch): Promise<void> {
     const watched = await attempt(() => watch.violations());
-    for (const name of names) {
+    for (const name of Object.keys(invariants)) {
       if (watched.type !== 'done') {
         this.#add(unknownFinding('cluster', name, watched.error.message));
         continue;
       }
       const violations = watched.value.filter(({ invariant }) => invariant === name);
-      this.#add(invariantFinding(name, violations));
+      this.#add(invariantFinding(name, violations, invariants));
     }
   }
 
@@ -311,9 +331,10 @@ export class StressRun {
   }
 }
 
-function invariantFinding(name: string, violations: readonly Violation[]): Finding {
+function invariantFinding(name: string, violations: readonly Violation[], invariants: Invariants): Finding {
   const texts = violations.map(({ text }) => text);
-  const seen = violations.map(({ atMs, item }) => ({ atMs, names: namesIn(item) }));
+  const source = sourceOf(invariants[name]);
+  const seen = violations.map(({ atMs, item }) => ({ atMs, names: namesIn(item), source }));
   return { ...findingOf('cluster', name, texts), ...(seen.length === 0 ? {} : { seen }) };
 }
 

@@ -19,7 +19,7 @@ interface SearchOptions {
 
 export type TestOptions = StressOptions & ClusterOptions & SearchOptions;
 
-const stressModule: ModuleForm = { needed: ['workloads'], example: '{ masters: 3, workloads: [buy] }' };
+const stressModule: ModuleForm = { needed: ['workloads', 'setup'], example: '{ masters: 3, workloads: [buy] }' };
 
 /** Rejects with ClusterOptionsError for invalid options, and with FaultPlanError for an invalid plan. */
 export async function workloadsSubject(trial: Trial): Promise<TrialSubject> {
@@ -37,9 +37,9 @@ export async function workloadsSubject(trial: Trial): Promise<TrialSubject> {
 
 export function runWorkloads(cluster: Cluster, options: StressOptions, run: StressRun): Promise<SubjectResult> {
   const work = async (): Promise<SubjectResult> => ({ verdict: await run.run() });
-  const hasOwnCode = options.workloads.some(
-    (each) => typeof (typeof each === 'object' ? each.run : each) === 'function',
-  );
+  const hasOwnCode =
+    options.setup !== undefined ||
+    options.workloads.some((each) => typeof (typeof each === 'object' ? each.run : each) === 'function');
   return hasOwnCode ? withTimers(cluster, options.fakeTimers ?? false, work) : work();
 }
 

@@ -141,6 +141,7 @@ function drawTrial(design: Design, seed: number): Trial {
     master: ['random master'],
     node: Array.from({ length: nodes - 2 }, (_, index) => `node-${index}`),
     part: nodes === 0 ? ['store'] : ['store', 'apiserver', 'controllers', 'scheduler'],
+    actor: [],
     client: design.workloads?.includes('elections') ? ['random client'] : [],
   };
   const allowed = faultChoices.filter(({ fault }) => design.faults?.includes(fault) ?? true);

@@ -53,7 +53,7 @@ test.each([
   'crash after request 1.5',
   'request 1',
 ])('%j names no point', (text) => {
-  expect(() => parseCrashPoint(text)).toThrow("use one of 'crash before request 1'");
+  expect(() => parseCrashPoint(text)).toThrow("use one of 'crash before request 1 for 3000ms'");
 });
 
 function runOf(text: string | null, wrong: string | null, isHit = true): CrashRun {

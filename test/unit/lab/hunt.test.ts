@@ -27,7 +27,14 @@ function drawn(setups: readonly Setup[], count: number): readonly Trial[] {
   return Array.from({ length: count }, () => {
     const next = generator.next();
     const messages = Number(next.options['messages']);
-    generator.learn(next, { messages, newPoints: 1, hasFailed: false, injectionPoints, clients: ['client-0'] });
+    generator.learn(next, {
+      messages,
+      newPoints: 1,
+      hasFailed: false,
+      injectionPoints,
+      actors: [],
+      clients: ['client-0'],
+    });
     return next;
   });
 }
@@ -38,7 +45,7 @@ test('equal seeds draw equal tests, whose plans are valid', () => {
   for (const each of tests) expect(() => parseFaultPlan(clusterFaults(each))).not.toThrow();
 });
 
-test('every kind of fault is drawn early, also for clients, nodes and parts of masters', () => {
+test('every kind of fault is drawn early, also for actors: [], clients, nodes and parts of masters', () => {
   const steps = drawn([setupWith(1_000)], 150).flatMap((each) => each.steps);
   expect(faultNames.filter((name) => name !== 'upgrade' && !steps.some((step) => name in step))).toEqual([]);
   for (const target of [{ pause: 'client-0' }, { isolate: 'client-0' }, { kill: 'node-0' }, { kill: 'leader/store' }])
@@ -95,6 +102,7 @@ function drawnForController(count: number, fails: (crashes: string) => boolean =
       newPoints: 0,
       hasFailed: fails(crashes),
       injectionPoints: [],
+      actors: [],
       clients: [],
       requests,
     });
@@ -132,7 +140,7 @@ test('no test of a controller comes twice, and each extends a run that has passe
 });
 
 const progress = { seconds: 60, threads: 2, runs: 1_240, endless: 0, situations: 3, quietSeconds: 12, failures: 0 };
-const ran = { messages: 1, points: [], rare: [], faults: [], injectionPoints: [], clients: [] };
+const ran = { messages: 1, points: [], rare: [], faults: [], injectionPoints: [], actors: [], clients: [] };
 
 function reportAfter(...runs: readonly { faults: readonly string[]; findings?: readonly Finding[] }[]) {
   const fuzzer = new Fuzzer(new WorkloadGenerator([setupWith(1)], new Random(1)));
@@ -164,7 +172,15 @@ test('a search proves nothing without a fault, or if a workload was never served
 });
 
 test('an undecided run makes the search undecided', () => {
-  const run = { claim: 'cluster: a run ends', runs: 2, firstRun: 1, placed: null, wrong: 'A loop.', file: 'a.json' };
+  const run = {
+    claim: 'cluster: a run ends',
+    runs: 2,
+    firstRun: 1,
+    story: [],
+    placed: null,
+    wrong: 'A loop.',
+    file: 'a.json',
+  };
   const gaps = { neverTried: [], neverReached: [], warnings: [], doubts: [] };
   const { outcome, text } = fuzzReport([], [run], { ...progress, rare: new Set() }, gaps);
   expect(outcome).toBe('unknown');

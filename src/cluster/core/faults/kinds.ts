@@ -20,8 +20,8 @@ export type FaultName = Exclude<
 
 export type Fields = Readonly<Record<string, forms.Form<unknown>>>;
 
-/** A part is one actor of a master, such as its store. */
-export type TargetType = 'master' | 'part' | 'node' | 'client';
+/** A part is one actor of a master, such as its store. An actor is one that the user has spawned. */
+export type TargetType = 'master' | 'part' | 'node' | 'client' | 'actor';
 
 export interface FaultKind {
   readonly help: string;
@@ -66,14 +66,14 @@ function links(
   return { type: 'links', targets, to: to ?? null, oneWay: isOneWay === true, fault };
 }
 
-function messageKind(name: 'drop' | 'duplicate' | 'reorder', help: string, weight: number): FaultKind {
+function messageKind(name: 'drop' | 'duplicate' | 'reorder', help: string, weights: FaultKind['weights']): FaultKind {
   return kind({
     help,
     subject: forms.target,
     needs: byChance,
     may: onLinks,
     action: (targets, values) => links(targets, values, { [name]: values.chance }),
-    weights: { master: weight },
+    weights,
     draw: (target, duration, random) =>
       ({ [name]: target, chance: random.pick([0.05, 0.2, 0.5]), for: duration }) as unknown as FaultAction,
   });
@@ -85,7 +85,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     subject: forms.target,
     needs: lasts,
     action: (targets) => ({ type: 'kill', targets }),
-    weights: { master: 16, part: 6, node: 6 },
+    weights: { master: 16, part: 6, node: 6, actor: 20 },
     draw: (kill, duration) => ({ kill, for: duration }),
   }),
   pause: kind({
@@ -93,7 +93,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     subject: forms.target,
     needs: lasts,
     action: (targets) => ({ type: 'pause', targets }),
-    weights: { master: 8, part: 4, node: 2, client: 16 },
+    weights: { master: 8, part: 4, node: 2, client: 16, actor: 14 },
     draw: (pause, duration) => ({ pause, for: duration }),
   }),
   slow: kind({
@@ -110,7 +110,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     needs: lasts,
     may: oneWay,
     action: (targets, values) => ({ type: 'isolate', targets, oneWay: values.oneWay === true }),
-    weights: { master: 12, part: 2, node: 6, client: 6 },
+    weights: { master: 12, part: 2, node: 6, client: 6, actor: 10 },
     draw: (isolate, duration, random) => ({ isolate, ...(random.chance(0.3) ? { oneWay: true } : {}), for: duration }),
   }),
   partition: kind({
@@ -119,10 +119,15 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     needs: lasts,
     may: oneWay,
     action: (groups, values) => ({ type: 'partition', groups, oneWay: values.oneWay === true }),
-    weights: { master: 4 },
+    weights: { master: 4, actor: 4 },
     // With one master on the other side, the rest still reaches both: a partial partition.
     draw: (target, duration, random) => ({
-      partition: [target, random.pick(['random master', 'majority of masters'])],
+      partition: [
+        target,
+        random.pick(
+          target.startsWith('actor ') ? ['random actor', 'every master'] : ['random master', 'majority of masters'],
+        ),
+      ],
       for: duration,
     }),
   }),
@@ -132,12 +137,13 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     needs: { ...lasts, by: forms.durations },
     may: onLinks,
     action: (targets, values) => links(targets, values, { delayMinMs: values.by[0], delayMaxMs: values.by[1] }),
-    weights: { master: 5, node: 1 },
+    weights: { master: 5, node: 1, actor: 6 },
     draw: (delay, duration, random) => ({ delay, by: random.pick(['20ms', '100ms', '400ms']), for: duration }),
   }),
-  drop: messageKind('drop', 'drops messages', 3),
-  duplicate: messageKind('duplicate', 'duplicates messages that expect no answer', 2),
-  reorder: messageKind('reorder', 'reorders messages that expect no answer', 2),
+  drop: messageKind('drop', 'drops messages', { master: 3, actor: 8 }),
+  // Spawned actors are promised each message at most once and in order, so a search leaves theirs alone.
+  duplicate: messageKind('duplicate', 'duplicates messages that expect no answer', { master: 2 }),
+  reorder: messageKind('reorder', 'reorders messages that expect no answer', { master: 2 }),
   slowDisk: kind({
     help: 'makes each disk command take longer',
     subject: forms.target,

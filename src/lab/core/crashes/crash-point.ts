@@ -26,6 +26,8 @@ export interface CrashPoint {
   readonly number: number;
   /** For a stale read: the number of changes that are missing in the answer. */
   readonly behind?: number;
+  /** For a crash: how long the controller is down. Default: `usualDownMs`. */
+  readonly downMs?: number;
 }
 
 /** The requests and watches of a controller in one run. */
@@ -35,7 +37,13 @@ export interface RecordedRequests {
   /** The number of changes that may be missing in the answer of each request. Absent if there are none. */
   readonly behind?: readonly number[];
   readonly watches: readonly string[];
+  /** The time of each request, and of each step: a write of the scenario. */
+  readonly times?: { readonly requests: readonly number[]; readonly steps: readonly number[] };
 }
+
+export const usualDownMs = 1_000;
+/** The number of longer downtimes that are tried at a request. */
+const downtimesMax = 2;
 
 // For a read, a crash after the request has the same effect on the cluster as a crash before it.
 const writes = /^(?!get$|list$)/;
@@ -53,16 +61,23 @@ export const crashKinds: Readonly<Record<CrashType, readonly [form: string, verb
 
 /** Reads and writes texts such as `crash after request 3, then stale answer to request 5 by 1`. */
 export const crashGrammar = new FaultGrammar<CrashPoint>(
-  Object.entries(crashKinds).map(([type, [form]]) => [form, { type }]),
-  { number: ordinal, behind: ordinal },
+  Object.entries(crashKinds).flatMap(([type, [form]]) =>
+    (isCrash(type) ? [`${form} for {downMs}ms`, form] : [form]).map((text) => [text, { type }] as const),
+  ),
+  { number: ordinal, behind: ordinal, downMs: { ...ordinal, example: '3000' } },
 );
 
 /** Returns every possible fault, in the order in which a run reaches them. */
-export function crashPoints({ requests, behind = [], watches }: RecordedRequests): readonly CrashPoint[] {
+export function crashPoints({ requests, behind = [], watches, times }: RecordedRequests): readonly CrashPoint[] {
   return [
     ...watches.map((_, index): CrashPoint => ({ type: 'lateWatch', number: index + 1 })),
     ...requests.flatMap((verb, index) => [
       ...typesFor(verb).map((type): CrashPoint => ({ type, number: index + 1 })),
+      ...typesFor(verb)
+        .filter(isCrash)
+        .flatMap((type) =>
+          downtimesAt(index, times).map((downMs): CrashPoint => ({ type, number: index + 1, downMs })),
+        ),
       ...Array.from({ length: behind[index] ?? 0 }, (_, changes): CrashPoint => {
         return { type: 'staleRead', number: index + 1, behind: changes + 1 };
       }),
@@ -84,6 +99,17 @@ export function pointsAfter(
   const watch = last?.type === 'lateWatch' ? last.number : before.watches.length;
   const request = points.findLast(({ type }) => type !== 'lateWatch')?.number ?? 0;
   return crashPoints(asked).filter(({ type, number }) => number > (type === 'lateWatch' ? watch : request));
+}
+
+export function isCrash(type: string): boolean {
+  return type === 'crashBefore' || type === 'crashAfter';
+}
+
+/** Returns the downtimes with which a controller misses the next steps that it would see after a usual crash. */
+function downtimesAt(request: number, times: RecordedRequests['times']): readonly number[] {
+  const atMs = times?.requests[request] ?? 0;
+  const past = (times?.steps ?? []).map((stepMs) => Math.ceil((stepMs - atMs) / usualDownMs + 0.25) * usualDownMs);
+  return [...new Set(past)].filter((downMs) => downMs > usualDownMs).slice(0, downtimesMax);
 }
 
 function typesFor(verb: string): readonly CrashType[] {

@@ -1,4 +1,6 @@
 /** The report about a controller or a program that was tested with faults, for programs and for people. */
+
+import { excerptOf, type SourceLine } from '../stress/source-line.ts';
 import { type CrashPoint, crashGrammar } from './crash-point.ts';
 
 /** One run of the scenario of a controller. */
@@ -13,6 +15,8 @@ export interface CrashRun {
   readonly steps: readonly string[];
   /** The error of the final check, or null. */
   readonly wrong: string | null;
+  /** The line of the user that has thrown this error. */
+  readonly source?: SourceLine | undefined;
 }
 
 export interface CrashReport {
@@ -31,7 +35,7 @@ export interface CrashReport {
 }
 
 /** What is known of some faults. */
-export interface Tested extends Pick<CrashRun, 'isHit' | 'steps'> {
+export interface Tested extends Pick<CrashRun, 'isHit' | 'steps' | 'source'> {
   /** The faults as text, for `only`. Empty for a run without faults. */
   readonly faults: string;
   /** What is wrong in the end. */
@@ -69,6 +73,7 @@ export function summaryOf<Result extends Tested>(
   const brief = ({ faults, errors }: Tested): string => `${faults}: ${errors[0]}`;
   const text = [
     { ok: `The ${subject} survives.`, violated: `The ${subject} ${failure}`, unknown: doubt }[outcome],
+    ...(first?.source === undefined ? [] : [`  ${first.errors[0]}`, ...excerptOf(first.source)]),
     ...indented(shown?.steps ?? []),
     ...(first === undefined ? [] : [`In the end: ${first.errors.join('\n            ')}`]),
     ...(first?.faults ? [advice(first)] : []),

@@ -4,6 +4,8 @@
 
 import { RunningHash } from '../../../base/hash.ts';
 import { quoted } from '../../../base/shell-word.ts';
+import type { FaultPlan } from '../../../cluster/core/faults/plan.ts';
+import type { MessageChange } from './message-change.ts';
 import type { Trial } from './trial.ts';
 
 export interface Failure extends Trial {
@@ -13,6 +15,13 @@ export interface Failure extends Trial {
   readonly violated: readonly string[];
   /** The digest of all messages between threads. */
   readonly trace: string;
+}
+
+/** Version 0.2.0 had three lists of faults instead of `steps`. */
+interface FirstFormat extends Omit<Failure, 'subject' | 'steps'> {
+  readonly crashes?: string;
+  readonly placed: FaultPlan | null;
+  readonly changes: readonly MessageChange[];
 }
 
 /** The file is not usable. The message says why, and what to do. */
@@ -32,22 +41,22 @@ export function failureText(failure: Failure): string {
   return `${JSON.stringify({ ...failure, checksum: checksumOf(failure) }, null, 2)}\n`;
 }
 
-/** Parses a failure file. Throws FailureFileError if it is none, is changed, or is from another version. */
-export function parseFailure(text: string, file: string, version: string): Failure {
+/** Parses a failure file of any version. Throws FailureFileError if it is none, or is changed. */
+export function parseFailure(text: string, file: string): Failure {
   const { checksum, ...failure } = objectOf(text, file);
   if (typeof checksum !== 'string' || typeof failure.trace !== 'string')
     throw new FailureFileError(`${file} is not a failure file: \`stress\` writes one with the option failureFile`);
-  if (failure.version !== version) {
-    const remedy = `install threemaster@${failure.version}, or run the test again with this version`;
-    throw new FailureFileError(
-      `${file} was written by version ${failure.version}, and this is ${version}, in which the same seed gives another run: ${remedy}`,
-    );
-  }
   if (checksum !== checksumOf(failure))
     throw new FailureFileError(
       `${file} was changed after it was written, so it does not describe the failed run: use the original file`,
     );
-  return failure;
+  return 'steps' in failure ? failure : fromFirstFormat(failure);
+}
+
+function fromFirstFormat({ crashes, placed, changes, ...rest }: FirstFormat): Failure {
+  const requests = crashes ? crashes.split(', then ').map((request) => ({ request })) : [];
+  const steps = [...(placed?.steps ?? []), ...changes, ...requests];
+  return { ...rest, subject: crashes === undefined ? 'workloads' : 'controller', steps };
 }
 
 function objectOf(text: string, file: string): Failure & { readonly checksum?: unknown } {

@@ -47,6 +47,6 @@ export class FloodMeter {
 /** Returns the message between replicas in an envelope, or null. */
 export function raftMessageOf(envelope: Envelope): Message | null {
   if (envelope[0] !== operation.tell || envelope[4].type !== 'peer') return null;
-  const message = envelope[4].message as PeerMessage;
-  return message.type === 'raft' ? message.message : null;
+  const message = envelope[4].message as PeerMessage | undefined;
+  return message?.type === 'raft' ? message.message : null;
 }

@@ -17,6 +17,8 @@ export interface Trial {
   readonly subject: 'workloads' | 'controller' | 'program';
   /** The file with further options, because they contain functions. Null if there is none. */
   readonly module: string | null;
+  /** The name of the test of Vitest that has these options instead of a module. */
+  readonly inline?: string;
   /**
    * The options of the cluster and of the subject. They take precedence over those of the module. Only a trial without
    * functions here can run on another thread, or be written to a file.

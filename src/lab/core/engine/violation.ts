@@ -1,6 +1,7 @@
 /** The violations in a verdict, each with its time and the names that lead to its messages. */
 
 import { namesInText } from '../stress/names.ts';
+import type { SourceLine } from '../stress/source-line.ts';
 import type { Finding, StressVerdict } from '../stress/verdict.ts';
 import type { Trial } from './trial.ts';
 
@@ -14,6 +15,8 @@ export interface RunViolation {
   readonly names: readonly string[];
   /** The number of the message that is wrong. Absent if the violation is not about one. */
   readonly message?: number;
+  /** The line of the user that has thrown the error, or has made the claim. */
+  readonly source?: SourceLine | undefined;
 }
 
 /** Returns the violations in order. Those that were only found at the end come last. */
@@ -51,8 +54,8 @@ export function hasViolation(verdict: Pick<StressVerdict, 'findings'>, violation
 }
 
 /** Failures of one kind count as one. The claim of a controller names its faults, so the error of its check decides. */
-export function kindOfFailure({ subject }: Trial, { claim, text }: RunViolation): string {
-  return kindOfClaim(subject === 'workloads' ? claim : text);
+export function kindOfFailure({ subject }: Trial, { claim, text, source }: RunViolation): string {
+  return [kindOfClaim(subject === 'workloads' ? claim : text), source?.file, source?.line].join();
 }
 
 /** Returns a claim without its figures, such as `registers: # operations are linearizable`. */

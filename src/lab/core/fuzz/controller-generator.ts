@@ -8,7 +8,7 @@
 
 import { must } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
-import { type CrashPoint, crashGrammar, pointsAfter, type RecordedRequests } from '../crashes/crash-point.ts';
+import { type CrashPoint, crashGrammar, isCrash, pointsAfter, type RecordedRequests } from '../crashes/crash-point.ts';
 import type { Trial } from '../engine/trial.ts';
 import type { Feedback, FuzzGenerator } from './feedback.ts';
 
@@ -21,6 +21,7 @@ interface Candidate {
 }
 
 const nothingAsked: RecordedRequests = { requests: [], watches: [] };
+const downtimesMs = [10, 100, 300, 3_000, 10_000];
 const faultsMax = 3;
 /** The number of faults of a run is one of these. Zero begins a new seed. */
 const faultCounts = [0, 1, 1, 1, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 3, 3, 3, 3];
@@ -60,8 +61,19 @@ export class ControllerGenerator implements FuzzGenerator {
     // With several threads, several runs without faults begin at once. One of them is enough for now.
     if (points.length === 0 && (this.#singlesLeft ?? 0) > 0) return;
     const further = pointsAfter(points, before, requests);
+    const isFirst = this.#singlesLeft === null;
     this.#singlesLeft ??= further.length;
-    for (const point of further) this.#keep(typeOf(point), { seed, points: [...points, point], before: requests });
+    for (const point of further)
+      this.#keep(typeOf(point), {
+        seed,
+        points: [...points, isFirst ? point : this.#withDowntime(point)],
+        before: requests,
+      });
+  }
+
+  #withDowntime(point: CrashPoint): CrashPoint {
+    if (!isCrash(point.type) || point.downMs !== undefined || this.#random.chance(0.5)) return point;
+    return { ...point, downMs: this.#random.pick(downtimesMs) };
   }
 
   #faultCount(): number {
@@ -92,7 +104,7 @@ export class ControllerGenerator implements FuzzGenerator {
   }
 }
 
-/** Old answers of different ages count as different types. */
-function typeOf({ type, behind = 0 }: CrashPoint): string {
-  return `${type} ${behind}`;
+/** Old answers of different ages, and crashes that last past a step, count as different types. */
+function typeOf({ type, behind = 0, downMs }: CrashPoint): string {
+  return `${type} ${behind} ${downMs !== undefined}`;
 }

@@ -14,6 +14,7 @@ import type { SentMessage } from '../../../runtime/host/inspector.ts';
 import type { Message } from '../../../store/raft/message.ts';
 import { raftMessageOf } from '../engine/flood.ts';
 import { Recorder } from '../engine/recorder.ts';
+import { isSpawned } from '../replay/places.ts';
 import { faultLabel, targetType } from './draw-faults.ts';
 import type { RareSituation } from './rare-situations.ts';
 import { rareInput, rareMessage } from './rare-situations.ts';
@@ -28,6 +29,8 @@ export interface Coverage {
   readonly injectionPoints: readonly InjectionPoint[];
   /** The clients that can have faults of their own. */
   readonly clients: readonly string[];
+  /** The actors that the test has spawned. */
+  readonly actors: readonly string[];
 }
 
 /** A message at which a fault can be injected. */
@@ -75,8 +78,10 @@ export class CoverageRecorder extends Recorder {
     this.#random = random;
   }
 
-  coverage(): Coverage {
+  /** `actors` are those that the test has spawned. */
+  coverage(actors: readonly string[]): Coverage {
     return {
+      actors,
       messages: this.#messages,
       points: [...this.#points],
       rare: [...this.#rare],
@@ -91,7 +96,7 @@ export class CoverageRecorder extends Recorder {
     const { type, fault, targets = [] } = event;
     if (type === 'killed' || type === 'paused') this.#down += 1;
     if (type === 'restarted' || type === 'resumed') this.#down = Math.max(0, this.#down - 1);
-    if (type === 'faultBegan') this.#faults.add(faultLabel(fault as FaultName, targetType(targets[0] ?? '')));
+    if (type === 'faultBegan') this.#faults.add(faultLabel(fault as FaultName, targetType(targets[0] ?? 'master-0')));
   }
 
   override sends(message: SentMessage, planned: Disturbance): Disturbance {
@@ -123,8 +128,14 @@ export class CoverageRecorder extends Recorder {
     const known = this.#actors.get(path);
     if (known !== undefined) return known;
     const member = memberOf(path);
-    const part = path.slice(member.length + 1);
-    const actor = { member, canHaveFaults: /^(master|node)-/.test(member), part, hash: fnv1a(part), input: 0 };
+    const part = isSpawned(path) ? path.replace(/\d+$/, '') : path.slice(member.length + 1);
+    const actor = {
+      member,
+      canHaveFaults: isSpawned(path) || /^(master|node)-/.test(member),
+      part,
+      hash: fnv1a(part),
+      input: 0,
+    };
     this.#actors.set(path, actor);
     return actor;
   }
@@ -138,7 +149,8 @@ export class CoverageRecorder extends Recorder {
     const client = this.clientOf(message);
     if (client !== undefined) this.#clients.add(client);
     else if (!sender.canHaveFaults && !receiver.canHaveFaults) return;
-    const kind = client === undefined ? kindOfMessage : `${kindOfMessage} ${kindOfRequest(message)}`;
+    const kind =
+      client === undefined && !isSpawned(message.from) ? kindOfMessage : `${kindOfMessage} ${kindOfRequest(message)}`;
     const points = this.#injectionPoints.get(kind) ?? { seen: 0, kept: [] };
     this.#injectionPoints.set(kind, points);
     points.seen += 1;

@@ -55,12 +55,14 @@ const lastingFaults: ReadonlySet<FaultName> = new Set([
 /** Returns a name for reports, such as `pause of a client`. */
 export function faultLabel(fault: FaultName, target: TargetType): string {
   if (Object.keys(faultKinds[fault].weights).length === 1) return fault;
+  if (target === 'actor') return `${fault} of an actor`;
   return `${fault} of a ${target === 'part' ? 'part of a master' : target}`;
 }
 
 export function targetType(name: string): TargetType {
   if (name.includes('/')) return 'part';
-  return name.startsWith('client-') ? 'client' : name.startsWith('node-') ? 'node' : 'master';
+  const [, type = 'actor'] = /^(client|node|master)-\d+$/.exec(name) ?? [];
+  return type as TargetType;
 }
 
 /** Chooses by weight among the faults that have a target. */
@@ -86,11 +88,19 @@ export function drawSteps(
   seconds: number,
   random: Random,
 ): readonly FaultStep[] {
-  const links = random.pick([[], [oneBehind(seconds)], [slowLinks(seconds, 1, 20)], [slowLinks(seconds, 20, 100)]]);
+  const links = random.pick<FaultStep[]>([
+    [],
+    [oneBehind(seconds)],
+    [slowLinks(seconds, 1, 20)],
+    [slowLinks(seconds, 20, 100)],
+  ]);
+  if (first.target === 'actor' && random.chance(0.5)) links.push(slowActors(seconds, random.pick([20, 100])));
   const gap = names.part.includes('controllers') && random.chance(gapChance) ? watchGap(names, seconds, random) : [];
   if (!isLong(first, random)) return [...links, ...gap, ...repeated([first, ...others], names, seconds, random)];
-  // It ends before the run does, because many bugs show when a member returns.
-  const at = `${Math.round((0.05 + 0.25 * random.fraction()) * seconds * 1_000)}ms`;
+  // It ends before the run does, because many bugs show when a member returns. But later work of clients can also
+  // overwrite what actors have got wrong.
+  const earliest = first.target === 'actor' ? random.pick([0.05, 0.6]) : 0.05;
+  const at = `${Math.round((earliest + 0.25 * random.fraction()) * seconds * 1_000)}ms`;
   const target = drawTarget(first, names, leaderChance, random);
   const long = { at, ...faultKinds[first.fault].draw(target, `${longMs(seconds, random)}ms`, random) };
   return [...links, long, ...(others.length === 0 ? [] : repeated(others, names, seconds, random))];
@@ -135,6 +145,7 @@ export function drawLasting(target: string, seconds: number, random: Random): Fa
 
 /** Clients and nodes mostly show their bugs when the others have given up on them. */
 function isLong({ target }: FaultChoice, random: Random): boolean {
+  if (target === 'actor') return random.chance(0.4);
   return random.chance(target === 'client' || target === 'node' ? 0.7 : 0.2);
 }
 
@@ -145,6 +156,7 @@ function longMs(seconds: number, random: Random): number {
 
 function drawTarget({ fault, target }: FaultChoice, names: TargetNames, shareOfLeader: number, random: Random): string {
   if (target === 'client') return random.pick(names.client);
+  if (target === 'actor') return `actor ${random.pick(names.actor)}`;
   // A new kubelet must take over the containers that are still running.
   if (target === 'node') return random.pick(names.node) + (fault === 'kill' ? random.pick(['', '/kubelet']) : '');
   const isLeader = names.master.length === 0 || random.chance(shareOfLeader);
@@ -162,4 +174,9 @@ export function oneBehind(seconds: number): FaultStep {
 /** On slow links, decisions overlap: a master stands for election before it hears of another candidate. */
 function slowLinks(seconds: number, minMs: number, maxMs: number): FaultStep {
   return { delay: 'every master', by: [`${minMs}ms`, `${maxMs}ms`], for: `${seconds}s` };
+}
+
+/** Messages of different actors then overtake each other, and a fault more often hits work that is half done. */
+function slowActors(seconds: number, maxMs: number): FaultStep {
+  return { delay: 'every actor', by: ['1ms', `${maxMs}ms`], for: `${seconds}s` };
 }

@@ -21,7 +21,15 @@ export interface FuzzResult {
 }
 
 /** A run that does not end counts as a very long one. */
-const endless: Coverage = { messages: 1_000_000, points: [], rare: [], faults: [], injectionPoints: [], clients: [] };
+const endless: Coverage = {
+  messages: 1_000_000,
+  points: [],
+  rare: [],
+  faults: [],
+  injectionPoints: [],
+  clients: [],
+  actors: [],
+};
 
 export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
   readonly points = new Set<number>();
@@ -58,7 +66,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
   }
 
   /** Returns what the runs so far have left out. */
-  gaps(): FuzzGaps {
+  gaps(needsFaults = true): FuzzGaps {
     const { aims } = this.#generator;
     const untested = [...this.#isTested].flatMap(([workload, isTested]) => (isTested ? [] : [workload]));
     return {
@@ -66,7 +74,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
       neverReached: aims.length === 0 ? [] : rareSituations.filter((situation) => !this.rare.has(situation)),
       warnings: [...this.#warnings],
       doubts: [
-        ...(this.#hasFaults ? [] : ['no fault happened']),
+        ...(this.#hasFaults || !needsFaults ? [] : ['no fault happened']),
         ...untested.map((workload) => `the workload ${workload} was not served in any run`),
       ],
     };

@@ -2,6 +2,7 @@
 
 import type { FaultPlan, FaultStep } from '../../../cluster/core/faults/plan.ts';
 import { replayAdvice } from '../engine/failure.ts';
+import { excerptOf, type SourceLine } from '../stress/source-line.ts';
 import { countText } from '../texts.ts';
 import type { RareSituation } from './rare-situations.ts';
 
@@ -16,6 +17,14 @@ export interface FuzzFailure {
   readonly placed: FaultPlan | null;
   /** For a controller: the error of its check. The claim names its faults. For an undecided run: the reason. */
   readonly wrong?: string;
+  /** What was wrong in the run with the smallest plan. */
+  readonly error: string;
+  /** The line of the user that has thrown the error, or has made the claim. */
+  readonly source?: SourceLine | undefined;
+  /** The messages that led to it, one line each. Empty if it has no `source`. */
+  readonly story: readonly string[];
+  /** The name of the test of Vitest that tries the file. Absent for a test in a module. */
+  readonly inline?: string;
   /** The file for `replay`. */
   readonly file: string;
   readonly text: string;
@@ -76,12 +85,13 @@ export function fuzzReport(
   const listed = (head: string, all: readonly string[]): string[] =>
     all.length === 0 ? [] : [`${head}: ${all.join('; ')}`];
   const text = [
+    ...failures.map((each) => each.text),
     progressText(progress),
     ...listed('never tried', gaps.neverTried),
     ...listed('never reached', gaps.neverReached),
     ...gaps.warnings.map((warning) => `warning: ${warning}`),
     ...doubts.map((doubt) => `UNDECIDED  ${doubt}`),
-    ...[...undecided, ...failures].map((each) => each.text),
+    ...undecided.map((each) => each.text),
     ...(outcome === 'ok' ? ['No failure.'] : []),
   ].join('\n');
   const { runs, situations } = progress;
@@ -94,13 +104,16 @@ export function progressText({ seconds, threads, runs, situations, quietSeconds 
 }
 
 function violationText(found: Found): string {
-  const { placed, wrong } = found;
+  const { placed, wrong, error, source } = found;
   const plan = placed === null ? 'It needs no fault' : `Smallest plan: ${placed.steps.map(stepText).join(', then ')}`;
-  return foundText('VIOLATED', found, wrong === undefined ? plan : `In the end: ${wrong}`);
+  if (source === undefined) return foundText('VIOLATED', found, wrong === undefined ? plan : `In the end: ${wrong}`);
+  return [error, ...excerptOf(source), foundText('VIOLATED', found, wrong === undefined ? plan : '')].join('\n');
 }
 
-function foundText(head: string, { claim, runs, file }: Found, cause: string): string {
-  return `${head}  ${claim} (${countText(runs, 'run')}). ${cause}\n${replayAdvice(file)}`;
+function foundText(head: string, { claim, runs, story, file, inline }: Found, cause: string): string {
+  const advice =
+    inline === undefined ? replayAdvice(file) : `Saved as ${file}, which this test tries first from now on.`;
+  return [`${head}  ${claim} (${countText(runs, 'run')}). ${cause}`.trimEnd(), ...story, advice].join('\n');
 }
 
 /** Returns a step as words, such as `kill master-0 for 100ms after message 4709`. */

@@ -26,6 +26,8 @@ import type { Feedback, FuzzGenerator } from './feedback.ts';
 
 /** A kind of trial, without seed and faults. */
 export interface Setup extends Pick<Trial, 'module' | 'options'> {
+  /** True for a test of the user. */
+  readonly isOwn?: boolean;
   /** Null if each trial chooses its masters and learners. */
   readonly masters: number | null;
   readonly nodes: number;
@@ -48,6 +50,7 @@ interface Corpus {
   known: KnownRun[];
   /** Known after the first run. */
   clients: readonly string[];
+  actors: readonly string[];
   /** How often a fault was injected at each kind of message. */
   readonly tried: Map<string, number>;
   begun: number;
@@ -76,12 +79,13 @@ const sizes = [
   [5, 2],
 ] as const;
 const otherSizeChance = 0.35;
-const clientChoices = faultChoices.filter(({ target }) => target === 'client');
+/** The chance that a fault aims at the user's code, in a test with actors. */
+const actorChance = 0.8;
+const ownChoices = faultChoices.filter(({ target }) => target === 'client' || target === 'actor');
 /** The chance that a member has a fault until the others have converged without it. */
 const lastingChance = 0.3;
 
 export class WorkloadGenerator implements FuzzGenerator {
-  readonly aims: readonly string[];
   readonly #random: Random;
   readonly #corpora: readonly Corpus[];
   readonly #running = new Map<Trial, Corpus>();
@@ -91,14 +95,18 @@ export class WorkloadGenerator implements FuzzGenerator {
   /** Earlier set-ups get their first runs sooner. */
   constructor(setups: readonly Setup[], random: Random) {
     assert(setups.length > 0, 'a search needs a set-up');
-    const empty = { clients: [], begun: 0, ended: 0, messages: 0 };
+    const empty = { clients: [], actors: [], begun: 0, ended: 0, messages: 0 };
     this.#corpora = setups.map((setup) => ({ setup, known: [], tried: new Map(), ...empty }));
     this.#random = random;
-    const ofSizes = setups.some(({ masters }) => masters === null) ? sizes : [];
-    const faults = faultChoices.map(({ fault, target }) => faultLabel(fault, target));
-    this.aims = [
-      ...new Set([...faults, ...ofSizes.flatMap(([masters, learners]) => sizeLabels({ masters, learners }))]),
-    ];
+  }
+
+  get aims(): readonly string[] {
+    const hasActors = this.#corpora.some(({ actors }) => actors.length > 0);
+    const ofSizes = this.#corpora.some(({ setup }) => setup.masters === null) ? sizes : [];
+    const faults = faultChoices
+      .filter(({ target }) => hasActors || target !== 'actor')
+      .map(({ fault, target }) => faultLabel(fault, target));
+    return [...new Set([...faults, ...ofSizes.flatMap(([masters, learners]) => sizeLabels({ masters, learners }))])];
   }
 
   next(): Trial {
@@ -112,19 +120,20 @@ export class WorkloadGenerator implements FuzzGenerator {
     return trial;
   }
 
-  learn(trial: Trial, { messages, newPoints, hasFailed, injectionPoints, clients }: Feedback): void {
+  learn(trial: Trial, { messages, newPoints, hasFailed, injectionPoints, clients, actors }: Feedback): void {
     const corpus = must(this.#running.get(trial), 'a trial was generated, and ends once');
     this.#running.delete(trial);
     corpus.ended += 1;
     corpus.messages += messages;
     if (clients.length > corpus.clients.length) corpus.clients = clients;
+    corpus.actors = [...new Set([...corpus.actors, ...actors])];
     if (!hasFailed && injectionPoints.length > 0) corpus.known.push({ trial, injectionPoints, newPoints, draws: 0 });
     if (corpus.known.length > knownMax) corpus.known = corpus.known.toSorted(byWorth).slice(0, knownMax / 2);
   }
 
-  #fresh({ setup, begun, clients }: Corpus): Trial {
+  #fresh({ setup, begun, clients, actors }: Corpus): Trial {
     const random = this.#random;
-    const { module, nodes, parts } = setup;
+    const { module, isOwn = false, nodes, parts } = setup;
     const seconds = Math.ceil(setup.seconds * 10 * (firstShares[begun - 1] ?? 1)) / 10;
     const [masters, learners] = this.#size(begun);
     const options = { ...setup.options, ...(setup.masters === null ? { masters, learners } : {}), seconds };
@@ -133,12 +142,12 @@ export class WorkloadGenerator implements FuzzGenerator {
       node: numbered('node', nodes),
       part: parts,
       client: clients,
+      actor: actors,
     };
     // Many bugs need no failure, and failures would only keep the clients from their work.
-    const steps =
-      begun === 1 ? [oneBehind(seconds)] : drawSteps(this.#choose(names, module !== null), names, seconds, random);
+    const steps = begun === 1 ? [oneBehind(seconds)] : drawSteps(this.#choose(names, isOwn), names, seconds, random);
     const trial = { seed: random.integer(1, seedMax), subject: 'workloads', module, options, steps } as const;
-    if (module !== null || begun === 1 || !random.chance(lastingChance)) return trial;
+    if (isOwn || begun === 1 || !random.chance(lastingChance)) return trial;
     const victim = random.pick(['leader', 'random master', ...names.node.slice(0, 1)]);
     const lasting = drawLasting(victim, seconds, random);
     return { ...trial, options: { ...options, liveness: true }, steps: [...steps, lasting] };
@@ -153,12 +162,15 @@ export class WorkloadGenerator implements FuzzGenerator {
 
   /**
    * Chooses the faults of a run. One of them is new, until all have been drawn. The cluster is not the suspect in the
-   * test of a user, so half of its runs have faults of its clients.
+   * test of a user, so half of its runs have faults of its clients, and most runs if it has actors.
    */
   #choose(names: TargetNames, isOwn: boolean): readonly [FaultChoice, FaultChoice] {
     const random = this.#random;
     const any = (): FaultChoice => must(drawChoice(names, random), 'every cluster has a master');
-    const first = isOwn && random.chance(0.5) ? drawChoice(names, random, clientChoices) : undefined;
+    const first =
+      isOwn && random.chance(names.actor.length > 0 ? actorChance : 0.5)
+        ? drawChoice(names, random, ownChoices)
+        : undefined;
     const chosen = [first ?? any(), drawChoice(names, random, this.#undrawn) ?? any()] as const;
     this.#undrawn = this.#undrawn.filter((choice) => !chosen.includes(choice));
     return chosen;
@@ -171,8 +183,10 @@ export class WorkloadGenerator implements FuzzGenerator {
     const last = Math.max(0, ...(clusterFaults(trial)?.steps ?? []).map(({ message = 0 }) => message));
     const later = injectionPoints.filter(({ number }) => number > last);
     if (later.length === 0 || trial.steps.length >= stepsMax) return null;
+    const ofActors = later.filter(({ members }) => members.some((member) => targetType(member) === 'actor'));
+    const points = ofActors.length > 0 && this.#random.chance(actorChance) ? ofActors : later;
     // The former steps keep their places in the plan, from which their random choices follow.
-    return { ...trial, steps: [...trial.steps, this.#stepAt(later, corpus, trial)] };
+    return { ...trial, steps: [...trial.steps, this.#stepAt(points, corpus, trial)] };
   }
 
   /** Chooses a kind of message that had the fewest faults. Otherwise it would nearly always be a heartbeat. */
@@ -189,9 +203,13 @@ export class WorkloadGenerator implements FuzzGenerator {
       master: master.length > 0 ? master : masters,
       node: of('node'),
       client: of('client'),
+      actor: of('actor'),
       part: setup.parts,
     };
-    const choice = must(drawChoice(names, this.#random), 'every cluster has a master');
+    const choice = must(
+      drawChoice(names, this.#random, names.actor.length > 0 ? ownChoices : faultChoices),
+      'every cluster has a master',
+    );
     return { message: number, ...drawFault(choice, names, Number(options['seconds']), this.#random) };
   }
 }

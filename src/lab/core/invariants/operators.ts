@@ -82,7 +82,7 @@ export function never<T>(stream$: Observable<T>, predicate: (item: T) => boolean
  */
 export function each<T>(stream$: Observable<T>, fault: (item: T) => string | null): Invariant {
   checkClaim(stream$, { fault });
-  return ({ over$ }) =>
+  return located(({ over$ }) =>
     numbered(stream$).pipe(
       takeUntil(over$),
       mergeMap(({ item, number }) => {
@@ -90,7 +90,8 @@ export function each<T>(stream$: Observable<T>, fault: (item: T) => string | nul
         return reason === null ? EMPTY : of({ item, number, reason });
       }),
       catchError(failed),
-    );
+    ),
+  );
 }
 
 /**
@@ -100,7 +101,7 @@ export function each<T>(stream$: Observable<T>, fault: (item: T) => string | nul
 export function eventually<T>(stream$: Observable<T>, predicate: (item: T) => boolean, deadline: Deadline): Invariant {
   checkClaim(stream$, { predicate });
   const withinMs = millisecondsOf(deadline);
-  return ({ scheduler }) =>
+  return located(({ scheduler }) =>
     defer(() => {
       let last: Numbered<T | undefined> = { item: undefined, number: 0 };
       return numbered(stream$).pipe(
@@ -112,7 +113,8 @@ export function eventually<T>(stream$: Observable<T>, predicate: (item: T) => bo
         ),
         catchError(failed),
       );
-    });
+    }),
+  );
 }
 
 /**
@@ -128,7 +130,7 @@ export function leadsTo<T>(
 ): Invariant {
   checkClaim(stream$, { cause, effect });
   const withinMs = millisecondsOf(deadline);
-  return ({ scheduler, over$ }) =>
+  return located(({ scheduler, over$ }) =>
     numbered(stream$).pipe(
       connect((items$) =>
         items$.pipe(
@@ -144,7 +146,8 @@ export function leadsTo<T>(
         ),
       ),
       catchError(failed),
-    );
+    ),
+  );
 }
 
 /** Emits a breach if `met$` emits nothing in time, or completes before that. */
@@ -193,4 +196,9 @@ function millisecondsOf(deadline: Deadline): number {
   const ms = typeof within === 'number' ? within : parseGoDuration(within);
   if (ms === undefined || !(ms >= 0)) throw new RangeError(`within is a time such as 500 or '5s', not ${within}`);
   return ms;
+}
+
+/** Remembers where a claim was made, so that a report can show that line. */
+function located(invariant: Invariant): Invariant {
+  return Object.assign(invariant, { stack: new Error('claim').stack?.split('    at async ')[0] });
 }

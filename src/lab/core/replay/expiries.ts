@@ -3,7 +3,7 @@
  * log, or in a watch that sees a key of the lease go away.
  */
 
-import { isProgram } from './places.ts';
+import { isProgram, isSpawned } from './places.ts';
 import type { RunEvent, RunMessage } from './run-message.ts';
 
 interface HeldLease {
@@ -16,18 +16,23 @@ export function expiries(messages: readonly RunMessage[]): readonly RunEvent[] {
   const leases = new Map<string, HeldLease>();
   const leaseOfKey = new Map<string, string>();
   const events: RunEvent[] = [];
-  for (const { number, atMs, from, to, type, parts } of messages) {
+  for (const { number, atMs, from, to, type, parts, answers = 0 } of messages) {
     for (const part of parts) {
       const { name } = part;
-      if (part.type === 'renewal' && isProgram(to) && !leases.has(name))
+      if (part.type === 'renewal' && (isProgram(to) || isSpawned(to)) && !leases.has(name))
         leases.set(name, { client: to, keys: new Set() });
-      if (part.type === 'write' && isProgram(from)) {
-        const [lease = ''] = part.holders;
+      // A key that somebody asks to delete says nothing about its lease any more.
+      if (part.type === 'write' && part.isDeletion) leaseOfKey.delete(name);
+      // Only the answer tells which of several candidates has written a key.
+      if (part.type === 'written') {
+        const write = messages[answers - 1]?.parts.find((asked) => asked.name === name);
+        const [lease = ''] = write?.type === 'write' ? write.holders : [];
         leaseOfKey.set(name, lease);
         leases.get(lease)?.keys.add(name);
       }
       const isDeletion = part.type === 'event' && part.action === 'deleted';
       const ended = part.type === 'revocation' ? name : isDeletion ? (leaseOfKey.get(name) ?? '') : '';
+      if (isDeletion) leaseOfKey.delete(name);
       const held = leases.get(ended);
       if (held === undefined) continue;
       leases.delete(ended);
@@ -40,7 +45,7 @@ export function expiries(messages: readonly RunMessage[]): readonly RunEvent[] {
 }
 
 function lossText(lease: string, { keys: [key] }: HeldLease): string {
-  const [, type, name] = /^(lock|election)\/(.+)\/[^/]+$/.exec(key ?? '') ?? [];
+  const [, type, name] = /^(lock|election)\/(.+)\/[^/]+$/.exec(key ?? '') ?? /^(election)\/(.+)$/.exec(key ?? '') ?? [];
   if (type !== undefined) return `the ${type} ${name}`;
   return key === undefined ? lease : `${lease} of ${key}`;
 }

@@ -47,7 +47,8 @@ export function briefText(message: RunMessage, subject: Subject, others: readonl
 export function rowOf(each: RunMessage | RunEvent, subject: Subject): Row {
   const time = seconds(each.atMs);
   if (!('number' in each)) return ['', time, each.about.split(', ').map(placeOf).join(', '), '', each.text];
-  return [String(each.number), time, placeOf(each.from), `> ${placeOf(each.to)}`, messageText(each, subject)];
+  const text = `${messageText(each, subject)}${each.line === undefined ? '' : `  [${each.line}]`}`;
+  return [String(each.number), time, placeOf(each.from), `> ${placeOf(each.to)}`, text];
 }
 
 export function remarkRow({ text }: Remark): Row {

@@ -48,6 +48,14 @@ export class MessageLog extends Recorder {
   /** The last term in which each store has led. */
   readonly #terms = new Map<string, number>();
 
+  readonly #lineOf: (body: object) => string | undefined;
+
+  /** `lineOf` returns the line of the user that has sent a message. */
+  constructor(lineOf: (body: object) => string | undefined = () => undefined) {
+    super();
+    this.#lineOf = lineOf;
+  }
+
   /** The faults, elections and expiries, in order. */
   get events(): readonly RunEvent[] {
     return [...this.#events, ...expiries(this.messages)].toSorted((one, other) => one.after - other.after);
@@ -81,6 +89,8 @@ export class MessageLog extends Recorder {
     // An answer concerns what the question named.
     const names = [...new Set(question === null || isItem ? own : [...question.names, ...own])];
     const fault = decided.copies === 0 ? 'lost' : decided.delayMs > 0 ? 'late' : null;
+    const { identity, body } = contentsOf(thread, peer, envelope) ?? {};
+    const line = this.#lineOf(body as object);
     this.messages.push({
       number,
       atMs,
@@ -94,6 +104,7 @@ export class MessageLog extends Recorder {
       ...(fault === null ? {} : { fault }),
       ...(lateMs === 0 ? {} : { lateMs }),
       ...(repeats === undefined ? {} : { repeats }),
+      ...(line === undefined ? {} : { line }),
     });
     if (envelope[0] === operation.ask || envelope[0] === operation.subscribe)
       this.#asked.set(`${thread} ${envelope[0]} ${envelope[4]}`, { number, from, to, names, body: envelope[6] });
@@ -101,7 +112,6 @@ export class MessageLog extends Recorder {
       this.#terms.set(from, leadsTerm);
       this.#events.push({ after: number - 1, atMs, about: from, text: `leads the store in term ${leadsTerm}` });
     }
-    const { identity } = contentsOf(thread, peer, envelope) ?? {};
     if (identity !== undefined)
       for (let copy = 0; copy < decided.copies; copy += 1) addTo(this.#onTheirWay, identity, number);
     return decided;
@@ -201,7 +211,7 @@ function contentsOf(from: string, to: string, envelope: Envelope): { identity: s
 /** Distinguishes messages that can be lost or overtake each other. */
 function fingerprintOf({ type, message }: Body): string {
   const { message: inner } = (message ?? {}) as { readonly message?: Readonly<Record<string, unknown>> };
-  if (inner === undefined) return type;
+  if (!inner) return type;
   const { type: kind, term, index, previousIndex, commit, readContext, entries } = inner;
   const count = Array.isArray(entries) ? entries.length : 0;
   return `${type} ${[kind, term, index, previousIndex, commit, readContext, count].join(' ')}`;

@@ -49,3 +49,8 @@ export function memberOf(path: string): string {
   if (isProgram(path)) return placeOf(path);
   return path.split('/', 1)[0] ?? '';
 }
+
+/** Returns whether the user has spawned an actor. In simulation, all others are parts of a member. */
+export function isSpawned(path: string): boolean {
+  return /^(?!(master|node)-\d+$)[a-z0-9-]+$/.test(path);
+}

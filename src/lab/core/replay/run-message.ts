@@ -27,6 +27,8 @@ export interface RunMessage {
   readonly lateMs?: number;
   /** The earlier attempt with an unknown result that a client library repeats with this write. Absent for others. */
   readonly repeats?: number;
+  /** The line of the user that has sent it, such as `worker.ts:12`. Absent for others. */
+  readonly line?: string;
 }
 
 export type Action = 'created' | 'changed' | 'deleted';

@@ -1,6 +1,7 @@
 /** Chooses the few messages of a run that explain a violation. */
 
-import { isInner, isProgram, isStore, placeOf } from './places.ts';
+import { groupBy } from '../collections.ts';
+import { isInner, isProgram, isSpawned, isStore, placeOf } from './places.ts';
 import { earlyEnds, overdueLeases } from './remarks/leases.ts';
 import { keptObjects } from './remarks/owners.ts';
 import { lastRace } from './remarks/races.ts';
@@ -66,7 +67,7 @@ export function select(record: RunRecord, subject: Subject, ending: Ending): Sel
   const remarks = isOfCluster ? explained : [...explained, ...lastRace(evidence, record.events, end)];
   const needed = new Set(remarks.flatMap((remark) => neededFor(remark, messages, subject)));
   const about = messages.slice(0, end).filter((message) => subject.concerns(message) && isTelling(message));
-  const others = withoutRepetitions(about, subject).filter((message) => !needed.has(message));
+  const others = withoutRepetitions(withoutGossip(about), subject).filter((message) => !needed.has(message));
   const outer = [...needed].filter((message) => !isInner(message));
   const actors = remarks.length === 0 ? null : new Set(outer.flatMap(({ from, to }) => [from, to]));
   const ranked = others.toReversed().toSorted((one, other) => rankOf(one, actors) - rankOf(other, actors));
@@ -140,14 +141,25 @@ function isTelling({ type, names, parts }: RunMessage): boolean {
 function withoutRepetitions(messages: readonly RunMessage[], subject: Subject): readonly RunMessage[] {
   const later = new Set<string>();
   const repeated = new Set<number>();
-  for (const { number, answers = 0, atMs, watch, to, type, parts } of messages.toReversed()) {
-    if (!parts.some((part) => part.type === 'read' || part.type === 'event')) continue;
-    const texts = parts.filter((part) => subject.has(part)).map(({ text }) => text);
+  for (const { number, answers = 0, atMs, watch, to, from, type, parts } of messages.toReversed()) {
+    // Checks and actors ask the same question again and again.
+    const isPolled = answers > 0 && isSpawned(from) && (isSpawned(to) || placeOf(to) === 'client');
+    if (!isPolled && !parts.some((part) => part.type === 'read' || part.type === 'event')) continue;
+    const texts = parts.filter((part) => isPolled || subject.isVague || subject.has(part)).map(({ text }) => text);
+    if (isPolled) texts.push(from);
     const content = [to, type, watch === undefined ? '' : atMs, ...texts].join();
     if (later.has(content)) repeated.add(number).add(answers);
     later.add(content);
   }
   return messages.filter(({ number }) => !repeated.has(number));
+}
+
+/** Keeps the first and the last of equal tells between two actors. */
+function withoutGossip(messages: readonly RunMessage[]): readonly RunMessage[] {
+  const tells = messages.filter(({ from, type }) => isSpawned(from) && type.startsWith('tell '));
+  const equal = groupBy(tells, ({ from, to, type, parts, fault }) => [from, to, type, parts[0]?.text, fault].join());
+  const repeated = new Set([...equal.values()].flatMap((same) => same.slice(1, -1)));
+  return messages.filter((message) => !repeated.has(message));
 }
 
 /** The lowest rank is told first. `actors` are those that the remarks are about, or null without remarks. */
@@ -157,7 +169,7 @@ function rankOf(message: RunMessage, actors: ReadonlySet<string> | null): Rank {
   // The checks of a test follow everything through watches of the store.
   if (watch !== undefined && isStore(from) && isProgram(to)) return 3;
   const asker = watch === undefined && message.answers === undefined ? from : to;
-  return actors?.has(asker) || (actors === null && isProgram(asker)) ? 0 : 1;
+  return actors?.has(asker) || (actors === null && (isProgram(asker) || isSpawned(asker))) ? 0 : 1;
 }
 
 /** Adds the question of each answer, and the other attempts at each repeated write with their answers. */

@@ -1,10 +1,11 @@
 /** Tells what happened to some keys or objects: the messages about them, and the faults and elections between. */
 
 import type { RunViolation } from '../engine/violation.ts';
+import { excerptOf } from '../stress/source-line.ts';
 import { shortened } from '../texts.ts';
 import { aligned, remarkRow, rowOf, seconds } from './lines.ts';
 import type { FoundMoment } from './moment.ts';
-import { controllerPath, isProgram, memberOf, placeOf } from './places.ts';
+import { controllerPath, isProgram, isSpawned, memberOf, placeOf } from './places.ts';
 import { inOrder, type Part, type RunEvent, type RunMessage, type RunRecord } from './run-message.ts';
 import { type Selection, select } from './selection.ts';
 import { Subject } from './subject.ts';
@@ -12,6 +13,8 @@ import { Subject } from './subject.ts';
 export interface Story extends Pick<Selection, 'messages' | 'remarks'> {
   /** The faults and elections between the messages. */
   readonly events: readonly RunEvent[];
+  /** The part of the text with a line for each message, event and remark. */
+  readonly lines: readonly string[];
   readonly text: string;
 }
 
@@ -38,7 +41,11 @@ export function storyOf(record: RunRecord, violation: RunViolation): Story {
   const head = `VIOLATED  ${claim}, ${atMs === null ? 'found at the end' : `at ${seconds(atMs)}`}`;
   // The messages show the content of a record better.
   const detail = text.includes('{"') && names.length > 0 ? names.join(', ') : shortened(text, detailMax);
-  return tell(record, select(record, subject, ending), subject, [`${head}: ${detail}`, legend]);
+  return tell(record, select(record, subject, ending), subject, [
+    `${head}: ${detail}`,
+    ...excerptOf(violation.source),
+    legend,
+  ]);
 }
 
 /** A check can see the change of a key long after it has happened. Returns the answer to its write, or undefined. */
@@ -72,7 +79,8 @@ function tell(record: RunRecord, selection: Selection, subject: Subject, head: r
     const own = remarks.filter(({ about }) => 'number' in each && about === each.number);
     return [rowOf('number' in each ? each : withUnanswered(each, messages, record), subject), ...own.map(remarkRow)];
   });
-  return { messages, events, remarks, text: [...head, ...note, ...aligned(rows)].join('\n') };
+  const lines = [...note, ...aligned(rows)];
+  return { messages, events, remarks, lines, text: [...head, ...lines].join('\n') };
 }
 
 /** Returns the leader at the beginning of a story, and the events that concern its members. */
@@ -83,12 +91,13 @@ function eventsOf({ events, messages: all }: RunRecord, { messages, end }: Selec
   const members = new Set(messages.flatMap(({ from, to }) => [memberOf(from), memberOf(to)]));
   const told = events.filter(({ atMs, about, text }) => {
     if (atMs > untilMs || repeatedEvent.test(text)) return false;
-    if (about === controllerPath) return true;
+    if (about === controllerPath || (isSpawned(about) && members.has(about) && !/ (begins|ends)$/.test(text)))
+      return true;
     const isOfMember = about === '' || about.split(', ').some((path) => members.has(memberOf(path)));
     return atMs >= fromMs && (isOfMember || leading.test(text) || text === 'killed');
   });
   const leader = events.findLast(({ atMs, text }) => atMs < fromMs && leading.test(text));
-  const major = told.filter(({ about, text }) => isProgram(about) || !/ (begins|ends)$/.test(text));
+  const major = told.filter(({ about, text }) => isProgram(about) || isSpawned(about) || !/ (begins|ends)$/.test(text));
   return [...(leader === undefined ? [] : [leader]), ...(told.length > eventsMax ? major : told)];
 }
 
@@ -98,7 +107,11 @@ function withUnanswered(event: RunEvent, told: readonly RunMessage[], { messages
   if (text !== 'killed') return event;
   const answered = new Set(messages.slice(0, after).map(({ answers }) => answers));
   const isOpen = ({ number, from, to, type }: RunMessage): boolean =>
-    number <= after && isProgram(from) && type !== 'watch' && memberOf(to) === memberOf(about) && !answered.has(number);
+    number <= after &&
+    isProgram(from) &&
+    !/^(watch$|tell )/.test(type) &&
+    memberOf(to) === memberOf(about) &&
+    !answered.has(number);
   const open = told.filter(isOpen).map(({ from, number }) => `; ${placeOf(from)} gets no answer to ${number}`);
   return { ...event, text: `${text}${open.join('')}` };
 }

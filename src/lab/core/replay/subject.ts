@@ -37,7 +37,10 @@ export class Subject {
   concerns(message: RunMessage): boolean {
     const { from, to, parts, answers = 0 } = message;
     if (this.hasActor(from) || this.hasActor(to)) return true;
-    return [...parts, ...(this.#messages[answers - 1]?.parts ?? [])].some((part) => this.has(part));
+    const question = this.#messages[answers - 1];
+    // Without a better hint, the story tells what the user's code did last.
+    if (this.isVague && (question ?? message).line !== undefined) return true;
+    return [...parts, ...(question?.parts ?? [])].some((part) => this.has(part));
   }
 
   /** An owner is only known by its name, which is the end of its path. */

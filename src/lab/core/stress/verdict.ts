@@ -7,6 +7,7 @@ import type { FaultReport, InjectedFault } from '../../../cluster/core/faults/re
 import type { HistoryRecord } from '../linearizability/history.ts';
 import { secondsText } from '../texts.ts';
 import type { MeterReading, OutcomeKind } from './meter.ts';
+import { excerptOf, type SourceLine } from './source-line.ts';
 
 export interface Finding {
   /** The name of the workload, or `cluster`. */
@@ -27,6 +28,8 @@ export interface Sight {
   readonly names: readonly string[];
   /** The number of the message that is wrong. Absent if the violation is not about one. */
   readonly message?: number;
+  /** The line of the user that has thrown the error, or has made the claim. */
+  readonly source?: SourceLine | undefined;
 }
 
 export interface WorkloadFigures extends MeterReading {
@@ -108,12 +111,21 @@ function textOf(run: Omit<StressVerdict, 'ok' | 'outcome' | 'text'>, outcome: St
     ...(details.length > detailsShown ? [`            and ${details.length - detailsShown} more`] : []),
   ]);
   return [
-    head,
+    ...withFirstError(head, run.findings),
     ...run.workloads.map(figuresText),
     ...faultLines(run.faults),
     ...run.slowMasters.map(slowText),
     ...findings,
   ].join('\n');
+}
+
+/** A report begins with the first error that has a line of the user. */
+function withFirstError(head: string, findings: readonly Finding[]): readonly string[] {
+  const sights = findings.flatMap(({ seen = [], details }) =>
+    seen.map((sight, index) => ({ text: details[index], ...sight })),
+  );
+  const [first] = sights.filter(({ source }) => source !== undefined).toSorted((one, other) => one.atMs - other.atMs);
+  return first === undefined ? [head] : [`${head}: ${first.text}`, ...excerptOf(first.source)];
 }
 
 /** Returns lines about the faults of a fault plan. The result of a user's own function is not printed. */

@@ -9,6 +9,7 @@ import type { Attempt } from '../../attempt.ts';
 import { attempt } from '../../attempt.ts';
 import type { TimerOwner } from '../../timers/timer-scope.ts';
 import { asTimerOwner } from '../../timers/timer-scope.ts';
+import { sourceOf } from '../../user-lines.ts';
 import type { KeyAnswer, KeyCall } from '../histories.ts';
 import type { WorkloadContext } from '../workload.ts';
 import { Workload } from '../workload.ts';
@@ -33,7 +34,7 @@ export type OwnWorkload = (context: OwnWorkloadContext) => Promise<unknown>;
 
 export class Own extends Workload {
   readonly #run: OwnWorkload;
-  readonly #invariant = this.invariant('nothing went wrong');
+  readonly #invariant = this.invariant('it throws no error');
   readonly #clusters = this.openClients();
 
   constructor(context: WorkloadContext, run: OwnWorkload) {
@@ -57,7 +58,8 @@ export class Own extends Workload {
   override async clear(): Promise<void> {}
 
   #take(outcome: Attempt<unknown>): Attempt<unknown> {
-    if (outcome.type === 'failed' && outcome.error.name !== 'AbortError') this.#invariant.note(String(outcome.error));
+    if (outcome.type === 'failed' && outcome.error.name !== 'AbortError')
+      this.#invariant.note(String(outcome.error), { source: sourceOf(outcome.error) });
     return outcome;
   }
 }

@@ -169,14 +169,13 @@ test('the failure of a controller is repeated and explained', async () => {
   await expect(exploreCrashes({ module })).rejects.toThrow('such as { controller, scenario, check }');
 });
 
-test('a file that is changed, of another version or no failure is refused', async () => {
+test('a file that is changed or no failure is refused', async () => {
   const text = readFileSync(file, 'utf8');
   const refusal = async (changed: string): Promise<string> => {
     writeFileSync(join(folder, 'other.json'), changed);
     return again(join(folder, 'other.json')).then(String, (error: Error) => error.message);
   };
   expect(await refusal(text.replace('"seed": ', '"seed": 4'))).toContain('was changed after it was written');
-  expect(await refusal(text.replace(/"version": ".*?"/, '"version": "0.1.0"'))).toContain('install threemaster@0.1.0');
   expect(await refusal('{}')).toContain('is not a failure file');
   await expect(again(join(folder, 'nothing.json'))).rejects.toThrow('does not exist');
 });

@@ -19,7 +19,7 @@ test('a hunt finds the moment of a kill, and its file repeats the failure', asyn
   try {
     const report = await hunt(module, { minutes: 5, runsMax: 100, failuresMax: 1, threads: 1, folder });
     const [failure] = report.failures;
-    expect(failure?.claim).toBe('buy: nothing went wrong');
+    expect(failure?.claim).toBe('buy: it throws no error');
     // The kill, and perhaps faults that delay the answer until then.
     expect(failure?.placed?.steps.length).toBeLessThanOrEqual(3);
     // This cluster has no nodes, and the failure needs a kill during a request.
@@ -40,7 +40,9 @@ test('a hunt finds the fault that a controller does not survive, and its file re
     const report = await hunt(new URL('pages.mjs', import.meta.url), { runsMax: 5, threads: 1, folder });
     // A crash and a lost answer have the same effect, so they are one failure.
     expect(report.failures).toMatchObject([{ runs: 2, wrong: '2 pages' }]);
-    expect(report.text).toMatch(/it survives '(crash after|lost answer to) request 1' \(2 runs\). In the end: 2 pages/);
+    expect(report.text).toMatch(
+      /^2 pages\n  at .*pages.mjs:\d+\n[^]*it survives '(crash after|lost answer to) request 1' \(2 runs\)/,
+    );
     expect(report.neverReached).toEqual([]);
     using run = await again(report.failures[0]?.file ?? '');
     expect(run.isSame).toBe(true);

@@ -6,8 +6,9 @@ import { operation } from '../../../../runtime/host/envelope.ts';
 import type { SentMessage } from '../../../../runtime/host/inspector.ts';
 import type { PeerMessage } from '../../../../store/replica/peer-message.ts';
 import type { StoreReply, StoreRequest } from '../../../../store/replica/store-request.ts';
-import { isApiServer, isStore } from '../places.ts';
-import { type Description, described } from '../run-message.ts';
+import { isApiServer, isSpawned, isStore } from '../places.ts';
+import { type Description, described, mention } from '../run-message.ts';
+import { ofPayload } from './actor-messages.ts';
 import { ofApiItem, ofApiRequest, ofApiResponse } from './api-messages.ts';
 import { ofPeerMessage } from './raft-messages.ts';
 import { ofStoreItem, ofStoreReply, ofStoreRequest } from './store-messages.ts';
@@ -18,17 +19,20 @@ export function describe({ from, to, envelope }: SentMessage, asked: Body | null
   const ofStore = asked !== null && isStore(from);
   switch (envelope[0]) {
     case operation.tell:
+      if (isSpawned(to)) return ofPayload(`tell ${envelope[4].type}`, envelope[4].message);
       return isStore(to) && envelope[4].type === 'peer'
         ? ofPeerMessage(envelope[4].message as PeerMessage)
         : described(envelope[4].type);
     case operation.ask:
     case operation.subscribe:
+      if (isSpawned(to)) return ofPayload(`ask ${envelope[6].type}`, envelope[6].request);
       return describeRequestTo(to, envelope[6]) ?? described(envelope[6].type);
     case operation.reply:
+      if (isSpawned(from)) return ofPayload('answer', envelope[2]);
       if (ofApi !== null) return ofApiResponse(envelope[2] as ApiResponse, ofApi);
       return ofStore ? ofStoreReply(envelope[2] as StoreReply, asked.request as StoreRequest) : described('answer');
     case operation.askFailed:
-      return described(`failed: ${envelope[2]}`);
+      return described(`failed: ${envelope[2]}`, envelope[3] ? [mention('', envelope[3].message)] : []);
     case operation.item:
       if (ofApi !== null) return ofApiItem(envelope[3] as ApiStreamItem, ofApi);
       return ofStore && asked.type === 'watch' ? ofStoreItem(envelope[3] as WatchItem) : described('item');

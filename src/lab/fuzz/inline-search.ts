@@ -1,0 +1,66 @@
+/** The search of a test whose functions are written in a test file. It runs on this thread. */
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { Random } from '../../base/random.ts';
+import { violationsOf } from '../core/engine/violation.ts';
+import { storyOf } from '../core/replay/story.ts';
+import { readFailure } from '../engine/failure-file.ts';
+import { recordTrial, type TrialRunner } from '../engine/recorded-trial.ts';
+import { fuzzWith } from './fuzz.ts';
+import { searchAgain } from './search-again.ts';
+import { generatorOf, type LabTest } from './setups.ts';
+
+export interface InlineSearch {
+  readonly name: string;
+  /** Is called for each run. */
+  readonly makeTest: () => LabTest | Promise<LabTest>;
+  readonly runs: number;
+  readonly seed: number;
+  /** The folder with the saved failures of this test. */
+  readonly folder: string;
+  readonly signal: AbortSignal;
+}
+
+/** The runs around each saved failure. They do not depend on `runs`, so that a short search keeps its old bugs. */
+const runsAround = 50;
+
+/** Tries the saved failures, and then searches. Resolves with the report if the outcome is not `ok`, or with null. */
+export async function searchInline({
+  name,
+  makeTest,
+  runs,
+  seed,
+  folder,
+  signal,
+}: InlineSearch): Promise<string | null> {
+  const runner: TrialRunner = {
+    threads: 1,
+    async run({ trial, ...task }) {
+      signal.throwIfAborted();
+      return recordTrial({ ...task, trial: { ...trial, options: { ...(await makeTest()), ...trial.options } } });
+    },
+  };
+  const saved = (existsSync(folder) ? readdirSync(folder) : []).filter((file) =>
+    /(?<!undecided-\d+)\.json$/.test(file),
+  );
+  for (const file of saved.toSorted()) {
+    const report = await trySaved(join(folder, file), runner);
+    if (report !== null) return report;
+  }
+  const generator = generatorOf(await makeTest(), { module: null, options: {} }, new Random(seed, 'hunt'));
+  const number = 1 + Math.max(0, ...saved.map((file) => Number.parseInt(file, 10) || 0));
+  const place = { files: join(folder, String(number)), inline: name };
+  const { ok, text } = await fuzzWith(generator, runner, place, { runs, failuresMax: 1 });
+  return ok ? null : text;
+}
+
+async function trySaved(file: string, runner: TrialRunner): Promise<string | null> {
+  const failure = await readFailure(file);
+  const isViolated = (await runner.run({ trial: failure })).verdict.outcome === 'violated';
+  const again = isViolated ? null : await searchAgain(failure, null, runner, { runs: runsAround });
+  if (again?.failing === null) return again.result.outcome === 'ok' ? null : `${file}: ${again.result.text}`;
+  const { verdict, log } = await runner.run({ trial: again?.failing ?? failure, record: 'messages' });
+  const [violation] = violationsOf(verdict);
+  const story = violation && log ? storyOf(log, violation).text : 'A run failed, but not when it was repeated.';
+  return `${story}\nThe saved failure ${file} still fails.`;
+}

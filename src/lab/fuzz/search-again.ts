@@ -1,0 +1,65 @@
+/** Finds out whether a saved failure is still there, after the release or the test has changed. */
+import { Random } from '../../base/random.ts';
+import type { Trial } from '../core/engine/trial.ts';
+import { undecidedOf } from '../core/engine/violation.ts';
+import { Fuzzer } from '../core/fuzz/fuzzer.ts';
+import { NearbyGenerator } from '../core/fuzz/nearby-generator.ts';
+import { countText } from '../core/texts.ts';
+import type { RecordedTrial, TrialRunner } from '../engine/recorded-trial.ts';
+import { search } from '../engine/search.ts';
+import { generatorOf, type LabTest } from './setups.ts';
+
+export interface ReplayOptions {
+  /** The number of runs around the saved faults, if the saved run does not fail any more. Default: 200. */
+  readonly runs?: number;
+  /** Is called after each of them. It must not throw. */
+  readonly onProgress?: (progress: { readonly done: number; readonly runs: number }) => void;
+}
+
+export interface ReplaySearch {
+  /** `violated`: it still fails. `ok`: it was not found. */
+  readonly outcome: 'ok' | 'violated' | 'unknown';
+  /** The number of runs after the saved one. */
+  readonly runs: number;
+  readonly text: string;
+}
+
+/** Fewer runs say too little about a failure that needs a certain moment. */
+const runsMin = 10;
+
+/** Resolves with the result, and with the trial that fails, or null. With `test`, half of the runs have any faults. */
+export async function searchAgain(
+  saved: Trial,
+  test: LabTest | null,
+  runner: TrialRunner,
+  { runs = 200, onProgress }: ReplayOptions,
+): Promise<{ readonly result: ReplaySearch; readonly failing: Trial | null }> {
+  const random = new Random(saved.seed ?? 1, 'again');
+  // A test that has failed under its own faults need not survive others.
+  const wider = test === null || saved.steps.length === 0 ? null : generatorOf(test, saved, random);
+  const fuzzer = new Fuzzer(new NearbyGenerator(saved, wider, random));
+  const failed: Trial[] = [];
+  const undecided = new Set<string>();
+  let done = 0;
+  await search<Trial, RecordedTrial>(fuzzer, (trial) => runner.run({ trial, record: 'coverage' }), {
+    threads: runner.threads,
+    runsMax: runs,
+    isOver: () => failed.length > 0,
+    onResult: (trial, { verdict }) => {
+      done += 1;
+      if (verdict.outcome === 'violated') failed.push(trial);
+      for (const { claim } of undecidedOf(verdict)) undecided.add(`"${claim}" was not decided`);
+      onProgress?.({ done, runs });
+    },
+  });
+  const counted = countText(done, 'run');
+  const doubts = [...undecided, ...fuzzer.gaps(saved.steps.length > 0).doubts];
+  if (done < runsMin) doubts.push(`a search needs at least ${runsMin} runs`);
+  const outcome = failed.length > 0 ? 'violated' : doubts.length > 0 ? 'unknown' : 'ok';
+  const text = {
+    violated: `It still fails: found again in ${counted} around the saved faults.`,
+    ok: `The failure was not found in ${counted} around the saved faults.`,
+    unknown: `UNKNOWN after ${counted} around the saved faults: ${doubts.join('; ')}.`,
+  }[outcome];
+  return { result: { outcome, runs: done, text }, failing: failed[0] ?? null };
+}

@@ -1,0 +1,47 @@
+/** Judges the crashes of the user's actors. An actor may leave the error of a fault to its supervisor. */
+import type { ClusterEvent } from '../../cluster/events.ts';
+import type { ClusterView } from '../../cluster/inspection.ts';
+import { isCausedByFault } from '../attempt.ts';
+import { namesInText } from '../core/stress/names.ts';
+import type { Finding } from '../core/stress/verdict.ts';
+import { WorkloadInvariant } from '../core/stress/workload-invariant.ts';
+import { sourceOf } from '../user-lines.ts';
+
+export class ActorCrashes {
+  readonly #view: ClusterView;
+  readonly #invariant: WorkloadInvariant;
+  readonly #excused = new Set<string>();
+  /** The actors whose thread ends because of a crash that is judged already. */
+  readonly #escalated = new Set<string>();
+
+  constructor(view: ClusterView, onViolation: (finding: Finding) => void) {
+    this.#view = view;
+    this.#invariant = new WorkloadInvariant('actors', 'only faults crash them', () => view.clock.trueMs(), onViolation);
+  }
+
+  /** Returns whose crash an event reports, or null for other events. */
+  ownerOf(event: ClusterEvent): 'user' | 'cluster' | null {
+    if (event.type !== 'actorFailed' && event.type !== 'threadCrashed') return null;
+    const name = event.type === 'actorFailed' ? event.fault.path : event.thread;
+    return this.#view.spawned().includes(name) ? 'user' : 'cluster';
+  }
+
+  take(event: ClusterEvent): void {
+    if (this.ownerOf(event) !== 'user') return;
+    if (event.type === 'threadCrashed' && !this.#escalated.delete(event.thread))
+      this.#invariant.note(`${event.thread} crashed: ${event.reason}`, { names: [event.thread] });
+    if (event.type !== 'actorFailed') return;
+    const { path, error, decision } = event.fault;
+    if (decision === 'escalate') this.#escalated.add(path);
+    const text = `${path} crashed with ${error.name}: ${error.message}`;
+    if (isCausedByFault(error)) this.#excused.add(text);
+    else this.#invariant.note(text, { names: [path, ...namesInText(error.message)], source: sourceOf(error) });
+  }
+
+  /** A finding that holds lists the crashes that faults can explain. */
+  findings(): readonly Finding[] {
+    const finding = this.#invariant.finding();
+    if (finding.outcome !== 'holds') return [finding];
+    return this.#excused.size + this.#view.spawned().length === 0 ? [] : [{ ...finding, details: [...this.#excused] }];
+  }
+}
