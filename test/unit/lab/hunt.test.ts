@@ -6,6 +6,7 @@ import { parseFaultPlan } from '../../../src/cluster/core/faults/parse-plan.ts';
 import { crashGrammar, crashPoints, type RecordedRequests } from '../../../src/lab/core/crashes/crash-point.ts';
 import { clusterFaults, type Trial } from '../../../src/lab/core/engine/trial.ts';
 import { ControllerGenerator } from '../../../src/lab/core/fuzz/controller-generator.ts';
+import { clusterLabels, labelsOfCluster } from '../../../src/lab/core/fuzz/draw-cluster.ts';
 import { Fuzzer } from '../../../src/lab/core/fuzz/fuzzer.ts';
 import { fuzzReport } from '../../../src/lab/core/fuzz/report.ts';
 import { type Setup, sizeLabels, WorkloadGenerator } from '../../../src/lab/core/fuzz/workload-generator.ts';
@@ -55,6 +56,13 @@ test('every kind of fault is drawn early, also for actors: [], clients, nodes an
 test('a set-up without a number of masters gets one to five, and learners', () => {
   const sizes = drawn([{ ...setupWith(1_000), masters: null }], 150).flatMap(({ options }) => sizeLabels(options));
   expect(new Set(sizes)).toEqual(new Set(['1 master', '2 masters', '3 masters', '4 masters', '5 masters', 'learners']));
+});
+
+test('it also gets no shortcuts, other control planes, a load balancer and upgrades', () => {
+  const trials = drawn([{ ...setupWith(1_000), masters: null }], 400);
+  expect(new Set(trials.flatMap(({ options }) => labelsOfCluster(options)))).toEqual(new Set(clusterLabels));
+  expect(trials.some(({ steps }) => steps.some((step) => 'upgrade' in step))).toBe(true);
+  for (const each of trials) expect(() => parseFaultPlan(clusterFaults(each))).not.toThrow();
 });
 
 test('short runs come first', () => {

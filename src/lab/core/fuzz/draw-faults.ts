@@ -9,7 +9,10 @@ import { faultKinds, faultNames } from '../../../cluster/core/faults/kinds.ts';
 import type { FaultAction, FaultStep } from '../../../cluster/core/faults/plan.ts';
 
 /** The names of the possible targets in a cluster. For `part`, the ends of the names, such as `store`. */
-export type TargetNames = Readonly<Record<TargetType, readonly string[]>>;
+export type TargetNames = Readonly<Record<TargetType, readonly string[]>> & {
+  /** Not every master has every part. */
+  readonly hasChosenParts?: boolean;
+};
 
 /** A kind of fault with a type of target. */
 export interface FaultChoice {
@@ -54,7 +57,7 @@ const lastingFaults: ReadonlySet<FaultName> = new Set([
 
 /** Returns a name for reports, such as `pause of a client`. */
 export function faultLabel(fault: FaultName, target: TargetType): string {
-  if (Object.keys(faultKinds[fault].weights).length === 1) return fault;
+  if (Object.keys(faultKinds[fault].weights).length <= 1) return fault;
   if (target === 'actor') return `${fault} of an actor`;
   return `${fault} of a ${target === 'part' ? 'part of a master' : target}`;
 }
@@ -163,7 +166,8 @@ function drawTarget({ fault, target }: FaultChoice, names: TargetNames, shareOfL
   if (target === 'master') return isLeader ? 'leader' : random.pick(names.master);
   const part = random.pick(names.part);
   const leader = part === 'controllers' || part === 'scheduler' ? `${part} leader` : 'leader';
-  return `${isLeader ? leader : random.pick(names.master)}/${part}`;
+  if (isLeader) return `${leader}/${part}`;
+  return `${names.hasChosenParts ? 'random master' : random.pick(names.master)}/${part}`;
 }
 
 /** Old answers only show if one master lags behind the others. A slow leader would slow down all of them. */

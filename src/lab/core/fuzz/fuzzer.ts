@@ -7,6 +7,7 @@ import type { Trial } from '../engine/trial.ts';
 import { isUntested, undecidedOf } from '../engine/violation.ts';
 import type { StressVerdict } from '../stress/verdict.ts';
 import type { Coverage } from './coverage.ts';
+import { labelsOfCluster } from './draw-cluster.ts';
 import type { FuzzGenerator } from './feedback.ts';
 import type { RareSituation } from './rare-situations.ts';
 import { rareSituations } from './rare-situations.ts';
@@ -53,7 +54,8 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     const known = this.points.size;
     for (const point of coverage.points) this.points.add(point);
     for (const situation of coverage.rare) this.rare.add(situation);
-    for (const label of [...coverage.faults, ...sizeLabels(trial.options)]) this.#tried.add(label);
+    for (const label of [...coverage.faults, ...sizeLabels(trial.options), ...labelsOfCluster(trial.options)])
+      this.#tried.add(label);
     this.#hasFaults ||= coverage.faults.length > 0 || (controller?.run.isHit === true && trial.steps.length > 0);
     if (verdict.warning !== undefined) this.#warnings.add(verdict.warning);
     for (const { workload } of verdict.workloads) {

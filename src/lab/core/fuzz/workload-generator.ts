@@ -11,6 +11,7 @@ import type { FaultStep } from '../../../cluster/core/faults/plan.ts';
 import type { Trial } from '../engine/trial.ts';
 import { clusterFaults } from '../engine/trial.ts';
 import type { InjectionPoint } from './coverage.ts';
+import { clusterLabels, drawCluster, hasChosenParts } from './draw-cluster.ts';
 import type { FaultChoice, TargetNames } from './draw-faults.ts';
 import {
   drawChoice,
@@ -106,7 +107,8 @@ export class WorkloadGenerator implements FuzzGenerator {
     const faults = faultChoices
       .filter(({ target }) => hasActors || target !== 'actor')
       .map(({ fault, target }) => faultLabel(fault, target));
-    return [...new Set([...faults, ...ofSizes.flatMap(([masters, learners]) => sizeLabels({ masters, learners }))])];
+    const ofClusters = ofSizes.flatMap(([masters, learners]) => sizeLabels({ masters, learners }));
+    return [...new Set([...faults, ...ofClusters, ...(ofSizes.length > 0 ? [...clusterLabels, 'upgrade'] : [])])];
   }
 
   next(): Trial {
@@ -136,16 +138,21 @@ export class WorkloadGenerator implements FuzzGenerator {
     const { module, isOwn = false, nodes, parts } = setup;
     const seconds = Math.ceil(setup.seconds * 10 * (firstShares[begun - 1] ?? 1)) / 10;
     const [masters, learners] = this.#size(begun);
-    const options = { ...setup.options, ...(setup.masters === null ? { masters, learners } : {}), seconds };
+    const size = { masters, learners };
+    const drawn = setup.masters === null && begun > firstShares.length ? drawCluster(size, seconds, random) : null;
+    const cluster = drawn?.options ?? size;
+    const options = { ...setup.options, ...(setup.masters === null ? cluster : {}), seconds };
     const names = {
-      master: numbered('master', setup.masters ?? masters),
+      master: numbered('master', setup.masters ?? cluster.masters),
+      hasChosenParts: hasChosenParts(options),
       node: numbered('node', nodes),
       part: parts,
       client: clients,
       actor: actors,
     };
     // Many bugs need no failure, and failures would only keep the clients from their work.
-    const steps = begun === 1 ? [oneBehind(seconds)] : drawSteps(this.#choose(names, isOwn), names, seconds, random);
+    const faults = begun === 1 ? [oneBehind(seconds)] : drawSteps(this.#choose(names, isOwn), names, seconds, random);
+    const steps = [...(drawn?.steps ?? []), ...faults];
     const trial = { seed: random.integer(1, seedMax), subject: 'workloads', module, options, steps } as const;
     if (isOwn || begun === 1 || !random.chance(lastingChance)) return trial;
     const victim = random.pick(['leader', 'random master', ...names.node.slice(0, 1)]);
@@ -205,6 +212,7 @@ export class WorkloadGenerator implements FuzzGenerator {
       client: of('client'),
       actor: of('actor'),
       part: setup.parts,
+      hasChosenParts: hasChosenParts(options),
     };
     const choice = must(
       drawChoice(names, this.#random, names.actor.length > 0 ? ownChoices : faultChoices),
