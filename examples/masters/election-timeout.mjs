@@ -2,11 +2,11 @@
 import { writeFileSync } from 'node:fs';
 import { sweep } from 'threemaster/lab';
 
-const links = [{ from: '*', to: '*', delayMinMs: 1, delayMaxMs: 70 }];
+const links = [{ from: '*', to: '*', delayMinMs: 20, delayMaxMs: 70 }];
 const report = await sweep(
   { masters: 3, links, controllers: [], scheduler: false, timing: { heartbeatMs: 10 } },
-  { electionTimeoutMs: [70, 200, 1_000] },
-  { faults: { steps: [{ at: '2s', pause: 'leader', for: '3s' }] }, seconds: 7, seeds: 6, clients: { here: 6 } },
+  { electionTimeoutMs: [50, 300, 2_000] },
+  { faults: { steps: [{ at: '1s', pause: 'leader', for: '4s' }] }, seconds: 6, seeds: 10, clients: { here: 3 } },
 );
 console.log(report.toText());
 writeFileSync('election-timeout.html', report.toHtml());

@@ -104,7 +104,7 @@ async function carryOut(cluster: Cluster, command: PlainCommand): Promise<object
   switch (command.type) {
     case 'status':
       return command.rollouts === true
-        ? { ...(await cluster.status()), rollouts: await rolloutsOf(cluster.api) }
+        ? { ...(await cluster.status()), rollouts: await rolloutsOf(cluster.inspection.observer.api) }
         : cluster.status();
     case 'why': {
       const { object, namespace, sinceMs } = command;

@@ -44,6 +44,7 @@ async function runStress(request: StressRequest, terminal: Terminal): Promise<nu
   const failureFile = save ?? (seed === null ? null : `failure-${seed}.json`);
   const options = {
     ...(masters === undefined ? {} : { masters }),
+    ...(request.profile && { profile: request.profile }),
     ...(count === undefined ? {} : { nodes: count }),
     ...(seconds === undefined ? {} : { seconds }),
     ...(faults === null ? {} : { faults: await faultPlanNamed(faults) }),
@@ -80,7 +81,11 @@ async function runFailovers(request: FailoverRequest, terminal: Terminal): Promi
   const cluster: ClusterOptions = request.seed === null ? {} : { simulated: { seed: request.seed } };
   const report =
     request.type === 'failover'
-      ? await measureFailover({ ...options, masters: request.masters, cluster })
+      ? await measureFailover({
+          ...options,
+          masters: request.masters,
+          cluster: { ...cluster, profile: request.profile ?? 'fast' },
+        })
       : await compare(setupOf(request.setups[0], cluster), setupOf(request.setups[1], cluster), options);
   terminal.progress('');
   terminal.print(report.toText());

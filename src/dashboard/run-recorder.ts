@@ -186,7 +186,8 @@ export class RunRecorder {
     const builder = this.#builder;
     const atMs = this.#nowMs();
     if (event.type === 'stopped') return this.close();
-    if ('name' in event && /^master-\d+\/(store|api|apiserver)$/.test(event.name)) builder.lanes.showApiServers();
+    const [, hitInPart] = /^(master-\d+)\/(?:store|api|apiserver)$/.exec('name' in event ? event.name : '') ?? [];
+    if (hitInPart && this.#cluster.roster.has(hitInPart, 'apiserver')) builder.lanes.showApiServers();
     if (this.#outages.take(event)) this.#noteMasters(atMs);
     if (event.type === 'faultBegan' || event.type === 'faultHealed') {
       const text = [event.fault, event.fault === 'partition' ? '' : event.targets.join(', ')].join(' ').trim();

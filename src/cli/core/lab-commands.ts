@@ -22,7 +22,7 @@ interface LabCommon {
 
 export type FailoverRequest = LabCommon &
   (
-    | { readonly type: 'failover'; readonly masters: readonly number[] }
+    | { readonly type: 'failover'; readonly masters: readonly number[]; readonly profile?: LabSetup['profile'] }
     | { readonly type: 'compare'; readonly setups: readonly [LabSetup, LabSetup] }
   );
 
@@ -44,6 +44,7 @@ export interface DesignsRequest {
 
 export interface StressRequest {
   readonly type: 'stress';
+  readonly profile?: LabSetup['profile'];
   /** A file that exports a test. Its options count unless they are given here. Null for built-in workloads. */
   readonly module: string | null;
   readonly masters?: number;
@@ -77,7 +78,8 @@ export type LabRequest =
   | ReplayRequest
   | FuzzRequest;
 
-interface StressOptionsGiven extends Pick<StressRequest, 'masters' | 'nodes' | 'seconds' | 'workloads' | 'report'> {
+interface StressOptionsGiven
+  extends Pick<StressRequest, 'profile' | 'masters' | 'nodes' | 'seconds' | 'workloads' | 'report'> {
   readonly faults?: string;
   readonly simulated?: number;
   readonly save?: string;
@@ -92,7 +94,7 @@ interface GivenOptions {
 
 /** Adds the commands to `lab`. `take` is called with the parsed command. */
 export function addLabCommands(lab: Command, take: (request: LabRequest) => void): void {
-  withCommon(lab.command('failover'))
+  withProfile(withCommon(lab.command('failover')))
     .description('make the leading master fail repeatedly, and measure how long each part of the failover takes')
     .option(
       '--masters <counts>',
@@ -100,11 +102,16 @@ export function addLabCommands(lab: Command, take: (request: LabRequest) => void
       counts,
       [1, 3, 5],
     )
-    .action(({ masters, ...given }: GivenOptions & { masters: readonly number[] }) =>
-      take({ type: 'failover', masters, ...commonOf(given) }),
+    .action(
+      ({
+        masters,
+        profile,
+        ...given
+      }: GivenOptions & Pick<StressRequest, 'profile'> & { masters: readonly number[] }) =>
+        take({ type: 'failover', masters, ...(profile && { profile }), ...commonOf(given) }),
     );
   addCompareCommand(lab, take);
-  withSeed(lab.command('stress'))
+  withProfile(withSeed(lab.command('stress')))
     .description('load a cluster while faults happen; the exit code is 0 only if all checks passed')
     .argument('[module]', 'a file that exports a test of your own: { masters: 3, workloads: [buy] }')
     .option('--masters <count>', 'number of masters, 1 to 7', wholeNumber(1, 7), 3)
@@ -196,6 +203,11 @@ function addCompareCommand(lab: Command, take: (request: LabRequest) => void): v
         reports,
       });
     });
+}
+
+function withProfile(command: Command): Command {
+  const help = 'kubernetes has the times and errors of real clusters (default: fast)';
+  return command.addOption(command.createOption('--profile <name>', help).choices(['fast', 'kubernetes']));
 }
 
 function checkedFaults(command: Command, text: string): readonly LabFault[] {

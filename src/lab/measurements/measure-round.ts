@@ -1,6 +1,6 @@
 /** Measures one failover of a running cluster: the leading master fails, and the time of each phase is taken. */
 
-import { defer, filter, firstValueFrom, fromEvent, map, type Observable, ReplaySubject, repeat, retry } from 'rxjs';
+import { defer, filter, firstValueFrom, map, type Observable, ReplaySubject, repeat, retry } from 'rxjs';
 import { utf8Text } from '../../base/bytes.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { MasterPart } from '../../cluster/core/options/control-plane.ts';
@@ -114,22 +114,19 @@ async function insist(
   signal: AbortSignal,
   object: NewObject,
 ): Promise<void> {
-  const { tickMs, raft } = cluster.inspection.options.timing;
-  const created = new AbortController();
-  const isCreated = firstValueFrom(fromEvent(created.signal, 'abort'));
-  for (let turn = 0; !signal.aborted && !created.signal.aborted; turn += 1) {
-    void attempt(() => createOnce(cluster.apiOf(masters[turn % masters.length] as string), object, limitMs)).then(
-      ({ type }) => {
-        // An earlier attempt without an answer may have created the object.
-        if (type === 'done' || type === 'conflict') created.abort();
-      },
-    );
-    await withinTime<unknown>(
-      cluster.inspection.clock,
-      isCreated,
-      (tickMs * raft.electionTicks) / attemptsPerElection,
-      null,
-    );
+  const { options, clock } = cluster.inspection;
+  const patienceMs = (options.timing.tickMs * options.timing.raft.electionTicks) / attemptsPerElection;
+  const created$ = new ReplaySubject<true>();
+  const tryAt = async (master: string): Promise<false> => {
+    const { type } = await attempt(() => createOnce(cluster.apiOf(master), object, limitMs));
+    // An earlier attempt without an answer may have created the object.
+    if (type === 'done' || type === 'conflict') created$.next(true);
+    await cluster.sleep(retryMs);
+    return false;
+  };
+  for (let turn = 0; !signal.aborted; turn += 1) {
+    const isCreated = Promise.race([firstValueFrom(created$), tryAt(masters[turn % masters.length] as string)]);
+    if (await withinTime<boolean>(clock, isCreated, patienceMs, false)) return;
   }
 }
 

@@ -105,3 +105,14 @@ test('messages are counted a second, nodes together, and the rest in one row', (
   ]);
   expect(rates.read(1_000, 2)).toEqual([]);
 });
+
+test('masters that are cut off are named, even if each of them is ready', () => {
+  const impairedWith = (...cuts: readonly (readonly string[])[]) => {
+    const board = new Board('a');
+    const whole = status(['master-0', 'master-1', 'master-2']);
+    board.takeStatus({ ...whole, masters: whole.masters.map((each, at) => ({ ...each, cutOffFrom: cuts[at] ?? [] })) });
+    return read(board.texts(), 'cluster');
+  };
+  expect(impairedWith(['node-0'])).toMatchObject({ impaired: [] });
+  expect(impairedWith([], ['master-2'], ['master-1'])).toMatchObject({ impaired: ['master-1', 'master-2'] });
+});

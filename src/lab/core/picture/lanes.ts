@@ -97,19 +97,16 @@ function stateMarks(states: readonly LaneState[], lastedMs: number, y: number, x
   return bars.join('');
 }
 
-/** Operations with the same result that begin at the same pixel get one mark. Failures lie above the others. */
+/** Operations with the same result that begin at the same pixel get one mark. Failures are above the line. */
 function operationMarks(operations: readonly ClientOperation[], y: number, x: Scale): string {
   const marks = new Map<string, ClientOperation>();
   for (const operation of operations) {
     const key = `${operation.result} ${Math.round(x(operation.atMs))}`;
     if (operation.untilMs > (marks.get(key)?.untilMs ?? -Infinity)) marks.set(key, operation);
   }
-  const inOrder = [...marks.values()].toSorted(
-    (one, other) => Number(one.result !== 'done') - Number(other.result !== 'done'),
-  );
-  const bars = inOrder.map(({ atMs, untilMs, text, result }) => {
+  const bars = [...marks.values()].map(({ atMs, untilMs, text, result }) => {
     const width = Math.max(2, x(untilMs) - x(atMs) - 1).toFixed(1);
-    return `<rect class="${result}" x="${x(atMs)}" y="${y - 6}" width="${width}" height="12"><title>${escapeHtml(text)}</title></rect>`;
+    return `<rect class="${result}" x="${x(atMs)}" y="${result === 'done' ? y : y - 10}" width="${width}" height="10"><title>${escapeHtml(text)}</title></rect>`;
   });
   return `<line class="grid" x1="${x(0)}" x2="${x(Infinity)}" y1="${y}" y2="${y}"/>${bars.join('')}`;
 }
