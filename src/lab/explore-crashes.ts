@@ -12,6 +12,7 @@ import { replayAdvice } from './core/engine/failure.ts';
 import type { Trial } from './core/engine/trial.ts';
 import { violationsOf } from './core/engine/violation.ts';
 import type { ProgramReport } from './core/programs/program-report.ts';
+import { profileNote } from './core/texts.ts';
 import {
   type CrashModuleOptions,
   type CrashOptions,
@@ -71,7 +72,7 @@ async function exploreController(given: CrashOptions | CrashModuleOptions): Prom
   const byRun = new Map([first, ...results].map((result) => [result.run, result]));
   const report = crashReport([...byRun.keys()], seed, omitted);
   const warnings = [...byRun.values()].flatMap(({ verdict: { warning } }) => (warning ? [`warning: ${warning}`] : []));
-  const lines = [report.text, ...new Set(warnings)];
+  const lines = [report.text, profileNote([first.verdict.profile]), ...new Set(warnings)];
   const shortest = report.failures[0] && byRun.get(report.failures[0]);
   const violation = shortest && violationsOf(shortest.verdict)[0];
   if (failureFile !== undefined && shortest !== undefined && violation !== undefined)

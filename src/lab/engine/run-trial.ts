@@ -62,7 +62,8 @@ async function runSubject(subject: TrialSubject, trial: TrialPlan, observer: Tri
     const tell = (about: string, text: string): void => observer.tell?.(cluster.nowMs(), about, text);
     const running = subject.run(cluster, { faults: clusterFaults(trial), signal: flooded.signal, tell });
     const result = await Promise.race([flood, running]);
-    return { trace: cluster.traceHash(), ...result };
+    const verdict = { profile: cluster.inspection.options.profile, ...result.verdict };
+    return { trace: cluster.traceHash(), ...result, verdict };
   } finally {
     // The threads of a flooded cluster are gone, so its stop would wait for ever.
     if (!flooded.signal.aborted) await cluster.stop();

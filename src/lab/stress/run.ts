@@ -103,6 +103,7 @@ export class StressRun {
     const report = await working.finally(() => this.#close());
     const verdict = verdictOf({
       seed: this.#seed,
+      profile: this.#cluster.inspection.options.profile,
       seconds: this.#durationMs / 1_000,
       workloads: workloads.map((each) =>
         figuresOf(each, each.meter.total(this.#workedMs.get(each) ?? this.#durationMs)),

@@ -40,6 +40,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
   /** Whether any run has tested each workload. */
   readonly #isTested = new Map<string, boolean>();
   readonly #warnings = new Set<string>();
+  readonly #profiles = new Set<string>();
   #hasFaults = false;
 
   constructor(generator: FuzzGenerator) {
@@ -57,6 +58,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     for (const label of [...coverage.faults, ...sizeLabels(trial.options), ...labelsOfCluster(trial.options)])
       this.#tried.add(label);
     this.#hasFaults ||= coverage.faults.length > 0 || (controller?.run.isHit === true && trial.steps.length > 0);
+    if (verdict.profile !== undefined) this.#profiles.add(verdict.profile);
     if (verdict.warning !== undefined) this.#warnings.add(verdict.warning);
     for (const { workload } of verdict.workloads) {
       const isTested = !verdict.findings.some((finding) => finding.about === workload && isUntested(finding));
@@ -74,6 +76,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     return {
       neverTried: aims.filter((aim) => !this.#tried.has(aim)),
       neverReached: aims.length === 0 ? [] : rareSituations.filter((situation) => !this.rare.has(situation)),
+      profiles: [...this.#profiles],
       warnings: [...this.#warnings],
       doubts: [
         ...(this.#hasFaults || !needsFaults ? [] : ['no fault happened']),

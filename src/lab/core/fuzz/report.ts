@@ -3,7 +3,7 @@
 import type { FaultPlan, FaultStep } from '../../../cluster/core/faults/plan.ts';
 import { replayAdvice } from '../engine/failure.ts';
 import { excerptOf, type SourceLine } from '../stress/source-line.ts';
-import { countText } from '../texts.ts';
+import { countText, profileNote } from '../texts.ts';
 import type { RareSituation } from './rare-situations.ts';
 
 export interface FuzzFailure {
@@ -34,6 +34,8 @@ export interface FuzzGaps {
   /** The faults and the sizes of clusters that no run had. */
   readonly neverTried: readonly string[];
   readonly neverReached: readonly RareSituation[];
+  /** The timing profiles that the runs had. */
+  readonly profiles?: readonly string[];
   /** The warnings of the verdicts. */
   readonly warnings: readonly string[];
   /** The reasons why the runs prove nothing, such as `no fault happened`. */
@@ -89,6 +91,7 @@ export function fuzzReport(
     progressText(progress),
     ...listed('never tried', gaps.neverTried),
     ...listed('never reached', gaps.neverReached),
+    ...(gaps.profiles?.length ? [profileNote(gaps.profiles)] : []),
     ...gaps.warnings.map((warning) => `warning: ${warning}`),
     ...doubts.map((doubt) => `UNDECIDED  ${doubt}`),
     ...undecided.map((each) => each.text),

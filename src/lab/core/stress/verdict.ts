@@ -5,7 +5,7 @@
 
 import type { FaultReport, InjectedFault } from '../../../cluster/core/faults/report.ts';
 import type { HistoryRecord } from '../linearizability/history.ts';
-import { secondsText } from '../texts.ts';
+import { profileNote, secondsText } from '../texts.ts';
 import type { MeterReading, OutcomeKind } from './meter.ts';
 import { excerptOf, type SourceLine } from './source-line.ts';
 
@@ -53,6 +53,8 @@ export interface StressVerdict {
   readonly outcome: 'ok' | 'violated' | 'unknown';
   /** The seed of the workloads' random choices. A simulated run with the same seed gives the same result. */
   readonly seed: number;
+  /** The timing profile of the cluster. */
+  readonly profile?: string;
   /** How long the clients worked, in the time of the cluster. */
   readonly seconds: number;
   readonly workloads: readonly WorkloadFigures[];
@@ -116,6 +118,7 @@ function textOf(run: Omit<StressVerdict, 'ok' | 'outcome' | 'text'>, outcome: St
     ...faultLines(run.faults),
     ...run.slowMasters.map(slowText),
     ...findings,
+    ...(run.profile === undefined ? [] : [profileNote([run.profile])]),
   ].join('\n');
 }
 
