@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { helpText, type Row, type Rows } from '../src/cluster/core/options/row.ts';
 import { clusterOptions, startOptions } from '../src/cluster/core/options/table.ts';
-import { markdownTable } from './markdown-table.ts';
+import { withTable } from './markdown-table.ts';
 import { repositoryText } from './repository-text.ts';
 
 type Line = readonly [name: string, meaning: string];
@@ -40,12 +40,7 @@ const tables = [
 /** Returns the text of each page with its table up to date. The title of the first column identifies the table. */
 export function pagesWithOptionTables(): ReadonlyMap<string, string> {
   return new Map(
-    tables.map(({ page, title, lines }) => {
-      const text = repositoryText(page);
-      const table = new RegExp(`^\\| ${title} +\\|.*\\n(\\|.*\\n)+`, 'm');
-      if (!table.test(text)) throw new Error(`${page} has no table whose first column is "${title}"`);
-      return [page, text.replace(table, () => markdownTable([title, 'meaning'], lines))];
-    }),
+    tables.map(({ page, title, lines }) => [page, withTable(repositoryText(page), [title, 'meaning'], lines)]),
   );
 }
 

@@ -248,3 +248,4 @@ const hint = clientNodeHint(process.versions.node);
 if (hint !== null) process.stderr.write(`threemaster: ${hint}\n`);
 
 export { deleteKey, isAbsent, putKey, readKey, valueIs } from './cluster/api/transaction-parts.ts';
+export type { RestartOptions } from './cluster/lifecycle/running-cluster.ts';

@@ -122,7 +122,10 @@ export const clusterCalls = {
   pause: rejects({ name: member, options: pausing }),
   slow: rejects({ name: member, options: slowness }),
   resume: rejects({ name: member }),
-  restart: rejects({ name: member, options: options({ emulatedVersion: masterFields.emulatedVersion }) }),
+  restart: rejects({
+    name: member,
+    options: options({ graceful: trueOrFalse, emulatedVersion: masterFields.emulatedVersion }),
+  }),
   partition: rejectsEach('a group', listOf(member, 'a list of members such as ["master-0"]')),
   isolate: rejects({ name: member }),
   disturb: rejectsEach('a rule', faultRule),

@@ -48,7 +48,7 @@ import type { Inspection } from './inspection.ts';
 import { inspectCluster } from './inspection.ts';
 import { type ForkOptions, forkCluster } from './lifecycle/fork-cluster.ts';
 import type { Platform } from './lifecycle/platform.ts';
-import type { RunningCluster } from './lifecycle/running-cluster.ts';
+import type { RestartOptions, RunningCluster } from './lifecycle/running-cluster.ts';
 import type { StartVariant } from './lifecycle/start-cluster.ts';
 import { startCluster } from './lifecycle/start-cluster.ts';
 import { Member } from './member.ts';
@@ -363,13 +363,12 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Starts a member, or a part of one, again. Parts that are running are killed first. With `emulatedVersion`, a master
-   * returns with this release of Kubernetes.
+   * Starts a member, or a part of one, again. Parts that are running are killed first, or stopped with `graceful`.
+   * With `emulatedVersion`, a master returns with this release of Kubernetes.
    * @example await cluster.restart('master-1', { emulatedVersion: '1.35' });
    */
-  async restart(name: string, { emulatedVersion }: Pick<MasterOptions, 'emulatedVersion'> = {}): Promise<void> {
-    if (emulatedVersion !== undefined) await this.#running.masters.setVersion(name, emulatedVersion);
-    return this.#faults.restart(name);
+  restart(name: string, options: RestartOptions = {}): Promise<void> {
+    return this.#running.restart(name, options);
   }
 
   /**

@@ -3,6 +3,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { limitsPage } from '../../scripts/limits.ts';
 import { pagesWithOptionTables } from '../../scripts/option-tables.ts';
+import { profilesPage } from '../../scripts/profile-tables.ts';
 import { repositoryText } from '../../scripts/repository-text.ts';
 import { fileRule, generatedRule, matches, rule, type TextFile } from './rule.ts';
 
@@ -13,6 +14,8 @@ generatedRule('docs/limits.md is what the sources say; otherwise run npm run doc
 ]);
 
 generatedRule('the pages have the table of options; otherwise run npm run docs', () => [...pagesWithOptionTables()]);
+
+generatedRule('docs/profiles.md has the shortcuts and the figures; otherwise run npm run docs', () => [profilesPage()]);
 
 function anchorsOf(markdown: string): string[] {
   return matches(markdown, /^#+ (.*)/gm).map((title) =>

@@ -222,10 +222,12 @@ export class Faults {
       this.#fabric.after(forMs, () => void this.resume(wholeCluster), { type: 'resume', member: wholeCluster });
   }
 
-  async restart(name: string): Promise<void> {
+  /** `stop` can end the actors in a gentler way, before what is left of them is killed. */
+  async restart(name: string, stop?: () => Promise<void>): Promise<void> {
     if (this.#roster.isRetired(memberOf(name))) throw replacedError(memberOf(name));
     this.#assertReplica(name);
     const target = this.target(name);
+    if (stop !== undefined) await stop();
     if (target.type === 'actors') {
       await this.#launcher.killActors(target.thread.name, target.paths);
       await this.#launcher.startActorsAgain(target.thread.name, target.paths);

@@ -18,6 +18,7 @@ import { ProgramClient } from '../api/program-client.ts';
 import type { Published, PublishedPorts, PublishOptions } from '../api/published-ports.ts';
 import { StoreClient } from '../api/store-client.ts';
 import type { ClusterStatus } from '../core/cluster-status.ts';
+import type { MasterOptions } from '../core/options/control-plane.ts';
 import type { SavedSnapshot } from '../core/recovery-report.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { ClientOptions } from '../fabric/client-bridge.ts';
@@ -78,6 +79,11 @@ export interface ClusterParts {
   readonly identity: ClusterIdentity | null;
   /** Releases resources outside the fabric, such as temporary folders. */
   readonly cleanUp: () => Promise<void>;
+}
+
+export interface RestartOptions extends Pick<MasterOptions, 'emulatedVersion'> {
+  /** The parts are asked to stop, as by SIGTERM. They answer open requests, and the leader of the store hands over. */
+  readonly graceful?: boolean;
 }
 
 export class RunningCluster {
@@ -292,6 +298,21 @@ export class RunningCluster {
     const server = apiServerPath(master);
     this.faults.target(server);
     return new ApiClient(client.parts, () => (this.parts.launcher.isListening(server) ? [server] : []));
+  }
+
+  /** See Cluster.restart. */
+  async restart(name: string, { emulatedVersion, graceful = false }: RestartOptions): Promise<void> {
+    if (emulatedVersion !== undefined) await this.masters.setVersion(name, emulatedVersion);
+    await this.faults.restart(name, graceful ? () => this.#stopGracefully(name) : undefined);
+  }
+
+  async #stopGracefully(name: string): Promise<void> {
+    const paths = new Set(this.faults.partsOf(name));
+    if (paths.has(storePath(memberOf(name)))) await this.masters.handOver(memberOf(name));
+    const threads = [...this.parts.launcher.topology.threads.values()];
+    await this.#endThreads(
+      threads.map((each) => ({ ...each, actors: each.actors.filter(({ path }) => paths.has(path)) })),
+    );
   }
 
   /** See Cluster.status. */

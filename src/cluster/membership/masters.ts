@@ -10,7 +10,14 @@
  */
 
 import { membersOf } from '../../store/raft/membership.ts';
-import { joinStep, leaveStep, lossComplaint, type MemberStep, strayStep } from '../../store/replica/member-plan.ts';
+import {
+  handOverStep,
+  joinStep,
+  leaveStep,
+  lossComplaint,
+  type MemberStep,
+  strayStep,
+} from '../../store/replica/member-plan.ts';
 import type { StoreReply, StoreStatus } from '../../store/replica/store-request.ts';
 import { type StoreClient, StoreRequestError } from '../api/store-client.ts';
 import { hasPart, type MasterOptions, sizeProblem } from '../core/options/control-plane.ts';
@@ -135,6 +142,18 @@ export class Masters {
       this.#assertMember(name);
       this.#assertValid({ emulatedVersion });
       await this.#sources.roster.setVersion(name, emulatedVersion);
+    });
+  }
+
+  /** Lets another replica lead in place of that of a master. As in etcd, nothing happens if none can do so in time. */
+  async handOver(name: string): Promise<void> {
+    const plan: Planner = (statuses) => {
+      const step = handOverStep(replicaIdOf(name), statuses);
+      return step.type === 'wait' ? { type: 'done' } : step;
+    };
+    const endMs = this.#sources.fabric.monotonicMs() + this.#sources.options.timing.writeTimeoutMs;
+    await this.#carryOut(plan, { what: name, endMs }).catch((error: unknown) => {
+      if (!(error instanceof MembershipError && error.code === 'timeout')) throw error;
     });
   }
 

@@ -3,7 +3,6 @@ import { type Status, StatusError } from './status.ts';
 
 const ofUnknownOutcomes = {
   lostWrite: 'etcdserver: request timed out',
-  noLeader: 'rpc error: code = DeadlineExceeded desc = context deadline exceeded',
   brokenConnection: 'rpc error: code = Unavailable desc = error reading from server: EOF',
   silentConnection: 'rpc error: code = Unavailable desc = keepalive ping failed to receive ACK within timeout',
 };

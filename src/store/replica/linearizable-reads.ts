@@ -96,7 +96,8 @@ export class LinearizableReads {
 
   /** Answers the reads whose index was applied. */
   serve(applied: LogIndex, isLeader: boolean, nowMs: MonotonicMs): void {
-    for (const read of [...this.#queue.takeServable(applied), ...this.#local.takeServable(applied)]) {
+    const reads = this.#queue.takeServable(applied);
+    for (const read of this.#local.length === 0 ? reads : reads.concat(this.#local.takeServable(applied))) {
       if (read.type === 'request') {
         this.#options.effects.reply(read.handle, readReply(this.#options.mvcc, read.request, isLeader));
       } else this.#answer(read, nowMs);

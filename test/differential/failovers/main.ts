@@ -37,7 +37,7 @@ for (const scenario of chosen) {
   const differing = differingRows(scenario, rounds);
   process.stdout.write(`${name}\n`);
   for (const row of rowsOf(real, rounds)) {
-    const verdict = !differing.includes(row) ? '' : `${name}: ${row}` in listedRows ? 'listed' : 'DIFFERS';
+    const verdict = !differing.includes(row) ? '' : listedRows[name]?.includes(row) ? 'listed' : 'DIFFERS';
     if (verdict === 'DIFFERS') unlisted += 1;
     const [found, expected] = [rounds, real].map((each) => summaryOf(samplesOf(each, row), true));
     process.stdout.write(`  ${verdict.padEnd(8)}${row.padEnd(34)}${found?.padEnd(36)} real: ${expected}\n`);

@@ -47,9 +47,8 @@ export const scenarios: readonly Scenario[] = [
   { name: 'the API server of the active controllers is killed', layout, rounds: 5, run: lostApiServer },
   lostStore('a client at the leader, which is cut off', (plane, leader) => plane.cutOff(leader)),
   lostStore('a client at the leader, whose replica is killed', (plane, leader) => plane.kill(`${leader}/store`)),
-  lostStore('two of three replicas are killed', (plane, leader) =>
-    Promise.all(plane.masters.filter((each) => each !== leader).map((each) => plane.kill(`${each}/store`))),
-  ),
+  { name: 'a write right after the majority is lost', layout, rounds: 3, run: writeAtOnce },
+  lostStore('two of three replicas are killed', killOthers),
   {
     name: 'API servers use all replicas, and a follower is paused',
     layout: { ...layout, usesAllReplicas: true },
@@ -132,6 +131,16 @@ async function lostApiServer(plane: ControlPlane): Promise<Findings> {
   await plane.kill(`${master}/api`);
   const found = await all(answerTo(plane, master, 'a write', write), controllersAct(plane, besides(plane, master)));
   return { ...found, ...closeWatch() };
+}
+
+function killOthers(plane: ControlPlane, leader: string): Promise<unknown> {
+  return Promise.all(plane.masters.filter((each) => each !== leader).map((each) => plane.kill(`${each}/store`)));
+}
+
+async function writeAtOnce(plane: ControlPlane): Promise<Findings> {
+  const leader = await plane.leaderOf('store');
+  await killOthers(plane, leader);
+  return answerTo(plane, leader, 'a write', write);
 }
 
 /** A client uses an API server that has been without a majority of the store for ten seconds. */

@@ -59,7 +59,10 @@ export function interpretSendFailure(failure: SendFailure, isRead: boolean): Sto
   return { type: 'refuse', error: timeout('request did not complete within the allotted timeout') };
 }
 
-/** Returns what kube-apiserver makes of a failed write, which it never repeats. Null if that is the same as above. */
+/**
+ * Returns the error of kube-apiserver for a failed write, or null if the rules above apply. With etcd 3.6, a write that
+ * no leader has taken waits for one until the request times out. etcd 3.4 fails it like a lost one.
+ */
 export function interpretSingleWrite(failure: StoreError | SendFailure): StoreVerdict | null {
   switch (failure.code) {
     case 'timeout':
@@ -69,9 +72,8 @@ export function interpretSingleWrite(failure: StoreError | SendFailure): StoreVe
       return { type: 'refuse', error: storeFailure('silentConnection') };
     case 'peerFailed':
       return { type: 'refuse', error: storeFailure('brokenConnection') };
-    case 'noLeader':
     case 'noSpace':
-      return { type: 'refuse', error: storeFailure(failure.code) };
+      return { type: 'refuse', error: storeFailure('noSpace') };
     default:
       return null;
   }

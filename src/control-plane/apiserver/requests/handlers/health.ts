@@ -54,18 +54,20 @@ export function* healthOf(environment: RequestEnvironment, path: string, query: 
   if (rest.length > 0) {
     const check = all.find(({ name }) => name === rest.join('/'));
     if (check === undefined) throw notServed();
-    return (yield* failedAmong(environment, root, [check])).length === 0
+    return (yield* passes(environment, root, check))
       ? plainText(200, 'ok')
       : plainText(500, 'internal server error: not ready\n');
   }
   const excluded = new Set(valuesOf(query, 'exclude'));
   const lines: string[] = [];
-  const included = all.filter(({ name }) => !excluded.has(name));
-  const failed = yield* failedAmong(environment, root, included);
-  const isPassed = failed.length === 0;
+  let isPassed = true;
   for (const check of all) {
     if (excluded.delete(check.name)) lines.push(`[+]${check.name} excluded: ok`);
-    else lines.push(failed.includes(check) ? `[-]${check.name} failed: reason withheld` : `[+]${check.name} ok`);
+    else if (yield* passes(environment, root, check)) lines.push(`[+]${check.name} ok`);
+    else {
+      lines.push(`[-]${check.name} failed: reason withheld`);
+      isPassed = false;
+    }
   }
   if (excluded.size > 0) {
     const names = [...excluded].sort().map((name) => JSON.stringify(name));
@@ -78,19 +80,15 @@ export function* healthOf(environment: RequestEnvironment, path: string, query: 
 
 /** Answers `/metrics/slis`. Runs all checks, because usually nobody else does so regularly. */
 export function* healthMetrics(environment: RequestEnvironment): Flow<ApiResponse> {
-  for (const root of roots) yield* failedAmong(environment, root, checksOf(environment, root));
+  for (const root of roots) for (const check of checksOf(environment, root)) yield* passes(environment, root, check);
   return plainText(200, environment.healthMetrics.page());
 }
 
-/** Runs checks, and returns those that fail. They share one request to the store. */
-function* failedAmong(environment: RequestEnvironment, root: string, checks: readonly Check[]): Flow<readonly Check[]> {
-  const mustAsk = !hasShortcut(environment.settings, 'lenientHealth') && checks.some(({ asksStore }) => asksStore);
-  const hasAnswered = mustAsk && (yield* isStoreHealthy(environment));
-  const failed = checks.filter(
-    ({ asksStore, isPassed }) => !(mustAsk && asksStore ? hasAnswered : isPassed(environment)),
-  );
-  for (const check of checks) environment.healthMetrics.note(root, check.name, !failed.includes(check));
-  return failed;
+function* passes(environment: RequestEnvironment, root: string, { name, isPassed, asksStore }: Check): Flow<boolean> {
+  const mustAsk = asksStore === true && !hasShortcut(environment.settings, 'lenientHealth');
+  const result = mustAsk ? yield* isStoreHealthy(environment) : isPassed(environment);
+  environment.healthMetrics.note(root, name, result);
+  return result;
 }
 
 export function plainText(status: number, text: string): ApiResponse {

@@ -1,0 +1,35 @@
+/** Writes the tables of docs/profiles.md, from the shortcuts and from the recorded failovers. `npm run docs`. */
+import { writeFileSync } from 'node:fs';
+import { shortcutTable } from '../src/base/shortcuts.ts';
+import { differingRows } from '../test/differential/failovers/measure.ts';
+import { recorded, sides } from '../test/differential/failovers/records.ts';
+import { rowsOf, samplesOf, summaryOf } from '../test/differential/failovers/rows.ts';
+import { type Scenario, scenarios } from '../test/differential/failovers/scenarios.ts';
+import { withTable } from './markdown-table.ts';
+import { repositoryText } from './repository-text.ts';
+
+const path = 'docs/profiles.md';
+
+function linesOf(scenario: Scenario): readonly (readonly string[])[] {
+  const rounds = sides.map((side) => recorded(side, scenario.name));
+  const isUsual = (row: string): boolean => rounds.some((each) => each.every((findings) => row in findings));
+  return rowsOf(...rounds)
+    .filter(isUsual)
+    .map((row, index) => [
+      index === 0 ? scenario.name : '',
+      row,
+      ...rounds.map((each, column) => {
+        const summary = summaryOf(samplesOf(each, row), sides[column] === 'real');
+        return differingRows(scenario, each).includes(row) ? `**${summary}**` : summary;
+      }),
+    ]);
+}
+
+/** Returns the path and the text of the page, with its tables up to date. */
+export function profilesPage(): [string, string] {
+  const shortcuts = Object.values(shortcutTable).map(({ taken, real }) => [taken, real]);
+  const page = withTable(repositoryText(path), ['with `fast`', 'with `kubernetes`'], shortcuts);
+  return [path, withTable(page, ['fault', 'measured', ...sides], scenarios.flatMap(linesOf))];
+}
+
+if (process.argv[1]?.endsWith('profile-tables.ts')) writeFileSync(...profilesPage());
