@@ -48,7 +48,7 @@ import type { Inspection } from './inspection.ts';
 import { inspectCluster } from './inspection.ts';
 import { type ForkOptions, forkCluster } from './lifecycle/fork-cluster.ts';
 import type { Platform } from './lifecycle/platform.ts';
-import type { RestartOptions, RunningCluster } from './lifecycle/running-cluster.ts';
+import type { MemberRestartOptions, RunningCluster } from './lifecycle/running-cluster.ts';
 import type { StartVariant } from './lifecycle/start-cluster.ts';
 import { startCluster } from './lifecycle/start-cluster.ts';
 import { Member } from './member.ts';
@@ -367,7 +367,7 @@ export class Cluster implements AsyncDisposable {
    * With `emulatedVersion`, a master returns with this release of Kubernetes.
    * @example await cluster.restart('master-1', { emulatedVersion: '1.35' });
    */
-  restart(name: string, options: RestartOptions = {}): Promise<void> {
+  restart(name: string, options: MemberRestartOptions = {}): Promise<void> {
     return this.#running.restart(name, options);
   }
 

@@ -81,7 +81,7 @@ export interface ClusterParts {
   readonly cleanUp: () => Promise<void>;
 }
 
-export interface RestartOptions extends Pick<MasterOptions, 'emulatedVersion'> {
+export interface MemberRestartOptions extends Pick<MasterOptions, 'emulatedVersion'> {
   /** The parts are asked to stop, as by SIGTERM. They answer open requests, and the leader of the store hands over. */
   readonly graceful?: boolean;
 }
@@ -301,7 +301,7 @@ export class RunningCluster {
   }
 
   /** See Cluster.restart. */
-  async restart(name: string, { emulatedVersion, graceful = false }: RestartOptions): Promise<void> {
+  async restart(name: string, { emulatedVersion, graceful = false }: MemberRestartOptions): Promise<void> {
     if (emulatedVersion !== undefined) await this.masters.setVersion(name, emulatedVersion);
     await this.faults.restart(name, graceful ? () => this.#stopGracefully(name) : undefined);
   }
