@@ -45,7 +45,7 @@ export {
 } from './cluster/api/api-client.ts';
 export type { Applied, ApplyOptions } from './cluster/api/apply-manifest.ts';
 export type { CoordinationOptions, Held, Held as LockHandle } from './cluster/api/coordination.ts';
-export type { MemberRestartOptions, SpawnOptions } from './cluster/api/custom-actors.ts';
+export type { RestartOptions, SpawnOptions } from './cluster/api/custom-actors.ts';
 export type { Dashboard, DashboardOptions } from './cluster/api/dashboard.ts';
 export type { MetricPublisher, MetricReference, MetricValue } from './cluster/api/metric-publisher.ts';
 export type { Published, PublishOptions } from './cluster/api/published-ports.ts';
@@ -248,4 +248,4 @@ const hint = clientNodeHint(process.versions.node);
 if (hint !== null) process.stderr.write(`threemaster: ${hint}\n`);
 
 export { deleteKey, isAbsent, putKey, readKey, valueIs } from './cluster/api/transaction-parts.ts';
-export type { RestartOptions } from './cluster/lifecycle/running-cluster.ts';
+export type { MemberRestartOptions } from './cluster/lifecycle/running-cluster.ts';
