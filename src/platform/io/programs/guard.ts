@@ -26,11 +26,9 @@ while read -r sign group; do
   esac
 done
 for group in $groups; do kill -9 -- "-$group" 2>/dev/null; done
-for file in /proc/[0-9]*/environ; do
-  if grep -qsF "$MARK" "$file" 2>/dev/null; then
-    pid=\${file#/proc/}; pid=\${pid%/environ}
-    if [ "$pid" != "$$" ]; then kill -9 "$pid" 2>/dev/null; fi
-  fi
+for file in $(grep -lsF "$MARK" /proc/[0-9]*/environ 2>/dev/null); do
+  pid=\${file#/proc/}; pid=\${pid%/environ}
+  if [ "$pid" != "$$" ]; then kill -9 "$pid" 2>/dev/null; fi
 done
 rm -rf -- "$FOLDER"
 rmdir -- "$(dirname -- "$FOLDER")" 2>/dev/null
