@@ -48,7 +48,7 @@ export interface RequestDetails {
 /** Builds a request. If there is no namespace and the kind is namespaced, the namespace is `default`. */
 export function buildRequest(
   verb: Verb,
-  info: ResourceInfo,
+  info: Pick<ResourceInfo, 'group' | 'version' | 'resource' | 'isNamespaced'>,
   { namespace }: { readonly namespace?: string },
   { name = '', body, patch, subresource = '', parameters = {}, output = 'object', uid }: RequestDetails,
 ): ResourceRequest {

@@ -17,7 +17,7 @@ import type {
 } from '../../../kubernetes/kinds/pod/types.ts';
 import type { Secret } from '../../../kubernetes/kinds/secret/strategy.ts';
 import { environmentField, resourceField } from '../context/downward.ts';
-import { addressOf, type PodScope } from '../context/pod-context.ts';
+import { addressOf, type EnvironmentScope } from '../context/pod-context.ts';
 import { type EnvFiles, valueInFiles } from './env-files.ts';
 import { serviceVariables } from './service-variables.ts';
 
@@ -36,7 +36,7 @@ type Data = { readonly type: 'data'; readonly data: ReadonlyMap<string, string> 
 const waiting = { type: 'waiting' } as const;
 
 /** Without `files`, variables from files are left out. */
-export function environmentOf(spec: Container, scope: PodScope, files: EnvFiles = new Map()): Environment {
+export function environmentOf(spec: Container, scope: EnvironmentScope, files: EnvFiles = new Map()): Environment {
   const services = serviceVariables(scope.pod, scope.facts.objects);
   if (services === undefined) return waiting;
   const values = new Map<string, string>();
@@ -68,7 +68,7 @@ export function expand(text: string, valueOf: (name: string) => string | undefin
 function valueOfVariable(
   { value = '', valueFrom }: EnvVar,
   container: Container,
-  scope: PodScope,
+  scope: EnvironmentScope,
   valueOf: (name: string) => string | undefined,
 ): Value {
   if (valueFrom === undefined) return { type: 'value', value: expand(value, valueOf) };
@@ -78,7 +78,7 @@ function valueOfVariable(
   return ownField(valueFrom, container, scope);
 }
 
-function ownField({ fieldRef, resourceFieldRef }: EnvVarSource, container: Container, scope: PodScope): Value {
+function ownField({ fieldRef, resourceFieldRef }: EnvVarSource, container: Container, scope: EnvironmentScope): Value {
   const { pod, facts } = scope;
   if (resourceFieldRef !== undefined) {
     const { containerName = container.name } = resourceFieldRef;
@@ -93,7 +93,11 @@ function ownField({ fieldRef, resourceFieldRef }: EnvVarSource, container: Conta
     : { type: 'value', value };
 }
 
-function keyOf({ name = '', key, optional }: KeySelector, type: 'configmap' | 'secret', scope: PodScope): Value {
+function keyOf(
+  { name = '', key, optional }: KeySelector,
+  type: 'configmap' | 'secret',
+  scope: EnvironmentScope,
+): Value {
   const found = dataOf(type, name, optional === true, scope);
   if (found.type !== 'data') return found;
   const value = found.data?.get(key);
@@ -103,7 +107,7 @@ function keyOf({ name = '', key, optional }: KeySelector, type: 'configmap' | 's
   return { type: 'missing', message };
 }
 
-function wholeData({ configMapRef, secretRef }: EnvFromSource, scope: PodScope): Data {
+function wholeData({ configMapRef, secretRef }: EnvFromSource, scope: EnvironmentScope): Data {
   if (configMapRef !== undefined) {
     return dataOf('configmap', configMapRef.name ?? '', configMapRef.optional === true, scope);
   }
@@ -111,7 +115,12 @@ function wholeData({ configMapRef, secretRef }: EnvFromSource, scope: PodScope):
   return { type: 'data', data: null };
 }
 
-function dataOf(type: 'configmap' | 'secret', name: string, isOptional: boolean, { pod, facts }: PodScope): Data {
+function dataOf(
+  type: 'configmap' | 'secret',
+  name: string,
+  isOptional: boolean,
+  { pod, facts }: EnvironmentScope,
+): Data {
   const namespace = namespaceOf(pod);
   const object =
     type === 'configmap'

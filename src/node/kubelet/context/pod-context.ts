@@ -32,7 +32,14 @@ export interface PodScope {
   readonly hasVolumes: boolean;
 }
 
+/** The part of a scope from which the variables of a container follow. */
+export interface EnvironmentScope {
+  readonly pod: Pod;
+  readonly facts: PodPlace & Pick<NodeFacts, 'objects'>;
+  readonly sandbox: Pick<SandboxConfig, 'podIp'>;
+}
+
 /** Returns the address of the pod; with the host's network it is the host's. */
-export function addressOf({ sandbox, facts }: PodScope): string {
+export function addressOf({ sandbox, facts }: EnvironmentScope): string {
   return sandbox.podIp ?? facts.hostIp;
 }
