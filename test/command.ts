@@ -20,7 +20,7 @@ export interface Started {
   readonly masters: number;
 }
 
-const timeoutMs = 60_000;
+const timeoutMs = 240_000;
 
 export class CommandLine implements AsyncDisposable {
   readonly folder = mkdtempSync(join(tmpdir(), 'threemaster-command-'));

@@ -1,51 +1,85 @@
 /** Runs `threemaster lab operator`: tests a program with faults, and prints the report. */
 
-import { readdir, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { manifestText } from '../cluster/options/manifest.ts';
 import type { Failure } from '../lab/core/engine/failure.ts';
 import { programGrammar } from '../lab/core/programs/program-fault.ts';
+import type { CrashProgress, ProgramCrashOptions } from '../lab/crashes/options.ts';
 import { exploreProgram, replayProgram } from '../lab/explore-program.ts';
 import { typedWord } from '../platform/system/user-shell.ts';
 import { CommandError } from './command-error.ts';
-import type { OperatorRequest } from './core/lab-operator.ts';
+import type { OperatorRequest, StepArgument } from './core/lab-operator.ts';
 import type { ReplayRequest } from './core/lab-replay.ts';
 import { progressLine } from './core/progress-line.ts';
 import type { Terminal } from './terminal.ts';
 import { ownCommand } from './typed-command.ts';
 
+const defaultSearchFile = 'search-operator.jsonl';
+/** How often a log gets a line with the progress. A terminal shows it all the time. */
+const logEveryMs = 30_000;
+
 /** Returns 0 only if the program survives. Ctrl-C ends the test, with a report until then. */
 export async function testOperator(request: OperatorRequest, terminal: Terminal): Promise<number> {
-  const { program, scenario, replicas, faultsPerRun, runsMax, minutesMax, quietMs, settleMs } = request;
-  const { only, masters, nodes, controllers, bugs } = request;
-  if (only !== null) checkFaults(only);
-  const files = (await Promise.all(request.prepare.map(manifestsAt))).flat();
-  let startedMs = performance.now();
-  terminal.progress('two runs without faults');
-  const report = await exploreProgram(
-    {
-      program,
-      scenario,
-      replicas,
-      faultsPerRun,
-      runsMax,
-      minutesMax,
-      quietMs,
-      settleMs,
-      ...(only === null ? {} : { only }),
-      cluster: { nodes, bugs, ...(masters && { masters }), ...(controllers && { controllers }) },
-      prepare: files,
-      failureFile: request.save,
-      signal: interruption(),
-      onProgress: ({ done, points }) => {
-        if (done === 0) startedMs = performance.now();
-        terminal.progress(progressLine(done, points, performance.now() - startedMs));
-      },
-    },
-    (faults) => commandFor(request, faults),
+  if (request.only !== null) checkFaults(request.only);
+  const options = { ...(await optionsOf(request)), signal: interruption(), onProgress: showingProgress(terminal) };
+  terminal.progress('three runs without faults');
+  const report = await exploreProgram(options, (faults) => commandFor(request, faults)).finally(() =>
+    terminal.progress(''),
   );
-  terminal.progress('');
   terminal.print(report.text);
+  if (report.omitted + report.unsteady.length > 0 && request.only === null)
+    terminal.print(`To try the rest, run the same command with --continue ${typedWord(options.searchFile)}`);
   return report.ok ? 0 : 1;
+}
+
+async function optionsOf(request: OperatorRequest): Promise<ProgramCrashOptions & { readonly searchFile: string }> {
+  const { program, scenario, prepare, replicas, faultsPerRun, runsMax, minutesMax, quietMs, settleMs, jobs } = request;
+  const { only, deployment, isolate, namespace, ignore, masters, nodes, controllers, scheduler, bugs } = request;
+  const optional = { only, runsMax, jobs, deployment, isolate, namespace, ignore, junitFile: request.junit };
+  return {
+    program,
+    scenario,
+    prepare,
+    replicas,
+    faultsPerRun,
+    minutesMax,
+    quietMs,
+    settleMs,
+    ...Object.fromEntries(Object.entries(optional).filter(([, value]) => value !== undefined && value !== null)),
+    manifests: await Promise.all(
+      (request.manifests ?? []).map(async (path) => (path === '-' ? standardInput() : path)),
+    ),
+    cluster: {
+      ...(nodes !== undefined && { nodes }),
+      bugs,
+      ...(masters && { masters }),
+      ...(controllers && { controllers }),
+      ...(!scheduler && { scheduler }),
+    },
+    failureFile: request.save,
+    searchFile: typeof request.continue === 'string' ? request.continue : defaultSearchFile,
+    resume: request.continue !== undefined,
+  };
+}
+
+async function standardInput(): Promise<string> {
+  if (process.stdin.isTTY)
+    throw new CommandError('--manifests - reads the standard input: begin the line with `kustomize build FOLDER |`');
+  return `${await manifestText(await buffer(process.stdin), null)}\n`;
+}
+
+function showingProgress(terminal: Terminal): (progress: CrashProgress) => void {
+  let startedMs = 0;
+  let loggedMs = 0;
+  return ({ done, points }) => {
+    const nowMs = performance.now();
+    if (done === 0) startedMs = nowMs;
+    const line = progressLine(done, points, nowMs - startedMs);
+    terminal.progress(line);
+    if (process.stderr.isTTY || nowMs - Math.max(startedMs, loggedMs) < logEveryMs) return;
+    loggedMs = nowMs;
+    terminal.warn(line);
+  };
 }
 
 /** Runs `threemaster lab replay` for the failure of a program. Returns 0 only if no run fails. */
@@ -73,29 +107,30 @@ function checkFaults(only: string): void {
   }
 }
 
-/** Returns the files with manifests in a folder, or the file itself. */
-async function manifestsAt(path: string): Promise<readonly string[]> {
-  const found = await stat(path).catch(() => null);
-  if (found?.isDirectory() !== true) return [path];
-  const names = (await readdir(path)).filter((name) => /\.(ya?ml|json)$/.test(name)).toSorted();
-  if (names.length === 0) throw new CommandError(`${path} has no manifests: expected files ending in .yaml or .json`);
-  return names.map((name) => join(path, name));
+function stepFlag(step: StepArgument): string {
+  if (typeof step === 'string') return `--scenario ${typedWord(step)}`;
+  return 'command' in step ? `--exec ${typedWord(step.command)}` : `--until ${typedWord(step.until)}`;
 }
 
 /** Returns the command that repeats these faults. */
 function commandFor(request: OperatorRequest, faults: string): string {
   const { scenario, prepare, program, replicas, masters, nodes, controllers, bugs, quietMs, settleMs } = request;
+  const { manifests, deployment, namespace, ignore, isolate, scheduler } = request;
+  const texts = Object.entries({ manifests, deployment, namespace, ignore });
   return [
     ownCommand(),
     'lab operator',
-    `--scenario ${typedWord(scenario.join(','))}`,
+    ...(scenario.every((step) => typeof step === 'string') ? [scenario.join()] : scenario).map(stepFlag),
+    ...texts.flatMap(([name, value]) => (value === undefined ? [] : [`--${name} ${typedWord(String(value))}`])),
+    ...(isolate === undefined ? [] : [isolate ? '--isolate' : '--no-isolate']),
+    ...(scheduler ? [] : ['--no-scheduler']),
     ...(prepare.length === 0 ? [] : [`--prepare ${typedWord(prepare.join(','))}`]),
     ...(replicas === 1 ? [] : [`--replicas ${replicas}`]),
     ...(masters === undefined ? [] : [`--masters ${masters}`]),
     ...(controllers === undefined ? [] : [`--controllers=${typedWord(controllers.join())}`]),
     ...(quietMs === 700 ? [] : [`--quiet ${quietMs}ms`]),
     ...(settleMs === 10_000 ? [] : [`--settle ${settleMs}ms`]),
-    ...(nodes === 1 ? [] : [`--nodes ${nodes}`]),
+    ...(nodes === undefined ? [] : [`--nodes ${nodes}`]),
     ...(bugs.length === 0 ? [] : [`--bug ${bugs.join()}`]),
     `--only ${typedWord(faults)}`,
     '--',

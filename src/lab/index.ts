@@ -57,6 +57,8 @@ export type {
   CrashProgress,
   ProgramCrashOptions,
   ProgramModuleOptions,
+  ScenarioCommand,
+  ScenarioFunction,
   ScenarioStep,
 } from './crashes/options.ts';
 export { exploreCrashes } from './explore-crashes.ts';

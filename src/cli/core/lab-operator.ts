@@ -4,12 +4,24 @@ import type { BugName } from '../../base/bugs.ts';
 import { clusterOptions } from '../../cluster/core/options/table.ts';
 import { bugs, duration, parser, wholeNumber } from './option-flags.ts';
 
+/** The path of manifests or of a script, a command, or the condition that ends the step before. */
+export type StepArgument = string | { readonly command: string } | { readonly until: string };
+
 export interface OperatorRequest {
   readonly type: 'operator';
   /** A program and its arguments. */
   readonly program: readonly string[];
-  /** Files with manifests, one for each step. */
-  readonly scenario: readonly string[];
+  readonly scenario: readonly StepArgument[];
+  /** Files or folders that install the operator. `-` is the standard input. */
+  readonly manifests?: readonly string[];
+  readonly deployment?: string;
+  readonly isolate?: boolean;
+  readonly namespace?: string;
+  readonly ignore?: readonly string[];
+  readonly jobs?: number;
+  readonly junit?: string;
+  /** Continues a search: from this file, or with true from the default one. */
+  readonly continue?: string | true;
   /** Files or folders with manifests that are applied before the program starts. */
   readonly prepare: readonly string[];
   /** The faults of a report that are repeated, or null to try all. */
@@ -17,27 +29,27 @@ export interface OperatorRequest {
   /** The file for the first failure. */
   readonly save: string;
   readonly faultsPerRun: 1 | 2;
-  readonly runsMax: number;
+  readonly runsMax?: number;
   readonly minutesMax: number;
   readonly quietMs: number;
   readonly settleMs: number;
   readonly replicas: 1 | 2;
   /** By default, the number follows from that of the replicas. */
   readonly masters?: number;
-  readonly nodes: number;
+  readonly nodes?: number;
   readonly controllers?: readonly string[];
+  readonly scheduler: boolean;
   /** Known bugs that the masters have. */
   readonly bugs: readonly BugName[];
 }
 
 interface Given
-  extends Pick<
-    OperatorRequest,
-    'scenario' | 'save' | 'faultsPerRun' | 'replicas' | 'masters' | 'nodes' | 'controllers'
-  > {
+  extends Omit<OperatorRequest, 'type' | 'program' | 'prepare' | 'only' | 'bugs' | `${string}${'Max' | 'Ms'}`> {
+  readonly exec?: unknown;
+  readonly until?: unknown;
   readonly prepare?: readonly string[];
   readonly only?: string;
-  readonly runs: number;
+  readonly runs?: number;
   readonly minutes: number;
   readonly quiet: number;
   readonly settle: number;
@@ -45,62 +57,100 @@ interface Given
 }
 
 const example = `
-A file of the scenario is applied as with \`kubectl apply\`, when the cluster is at rest after the one before. Objects with
-the field \`$patch: delete\` are deleted. The program finds its cluster through the variable KUBECONFIG.
+--scenario, --exec and --until count in their order. Manifests are applied as with \`kubectl apply\`, and objects with
+the field \`$patch: delete\` are deleted. The program and the commands find the cluster through the variable KUBECONFIG.
 
-With two replicas, {replica} in an argument of the program becomes 1 or 2.
+In the arguments of the program:
+  {kubeconfig}  the path of its kubeconfig
+  {port}        a free port; {port:9443} takes the place of that port of its container
+  {root}        the folder with the files of its pod
+  {args}        the arguments of its container
+  {replica}     1 or 2
 
 Examples:
+  kustomize build config/default | threemaster lab operator --manifests - --scenario config/samples/ -- ./bin/manager
   threemaster lab operator --prepare config/crd/bases --scenario create.yaml,scale.yaml,delete.yaml -- ./bin/manager
-  threemaster lab operator --replicas 2 --scenario create.yaml,scale.yaml -- ./bin/manager --leader-elect`;
+  threemaster lab operator --manifests install.yaml --exec 'sh test/e2e.sh' --replicas 2 -- ./bin/manager`;
 
 /** Adds the command to `lab`. `take` is called with the parsed command. */
 export function addOperatorCommand(lab: Command, take: (request: OperatorRequest) => void): void {
   const { controllers } = clusterOptions;
-  lab
+  const scenario: StepArgument[] = [];
+  const command = lab
     .command('operator')
-    .description(
-      'find the crash, lost answer, stale cache or failover that an operator in any language does not survive',
-    )
+    .description('find the crash, refusal, stale cache or failover that an operator in any language does not survive')
     .usage('[options] --scenario <files> -- <program...>')
     .argument('<program...>', 'the operator and its arguments')
-    .requiredOption('--scenario <files>', 'manifests separated by commas, one for each step; can be repeated', files)
+    .option(
+      '--scenario <files>',
+      'manifests, folders or scripts separated by commas, one for each step',
+      (text) => void scenario.push(...files(text)),
+    )
+    .option(
+      '--exec <command>',
+      'a step that runs this command, which must succeed',
+      (text) => void scenario.push({ command: text }),
+    )
+    .option(
+      '--until <command>',
+      'the step before lasts until this command succeeds',
+      (text) => void scenario.push({ until: text }),
+    )
+    .option('--manifests <files>', 'the manifests or folders that install the operator; - is the standard input', files)
+    .option('--deployment <name>', 'the operator among several workloads of the manifests: NAME or NAME/CONTAINER')
+    .option('--isolate', 'give the program the files and ports of a pod (default: with --manifests on Linux)')
+    .option('--no-isolate', 'let the program use the network of this machine')
+    .option('--namespace <name>', 'for objects of --scenario and --prepare that name none (default: default)')
     .option('--prepare <files>', 'manifests or folders to apply before the program starts, such as its CRDs', files)
     .option('--replicas <count>', 'with 2, test the failover between two replicas that share a Lease', one, 1)
+    .option(
+      '--ignore <patterns>',
+      'objects and fields that are not compared, as in site/shop:status.attempts',
+      patterns,
+    )
     .option('--only <faults>', 'repeat only these faults, as a report names them')
     .option('--save <file>', 'the file for `lab replay` if the program fails', 'failure-operator.json')
+    .option('--junit <file>', 'also write the report as JUnit XML')
+    .option('--continue [file]', 'continue a search that was cut short')
+    .option(
+      '--jobs <count>',
+      'the number of runs at the same time (default: up to 8 for each CPU)',
+      wholeNumber(1, 256),
+    )
     .option('--faults-per-run <count>', 'with 2, also try pairs of faults if the program survives each one', one, 1)
-    .option('--runs <count>', 'the largest number of faults to try', wholeNumber(1, 100_000), 100)
-    .option('--minutes <count>', 'begin no further run after this time', wholeNumber(1, 10_000), 10)
+    .option('--runs <count>', 'the largest number of faults to try (default: all)', wholeNumber(1, 100_000))
+    .option('--minutes <count>', 'begin no further run after this time', wholeNumber(1, 10_000), 60)
     .addOption(
-      new Option('--quiet <duration>', 'the cluster is at rest when nothing has changed for this time')
+      new Option('--quiet <duration>', 'a step does not end before nothing has changed for this time')
         .argParser(duration)
         .default(700, '700ms'),
     )
     .addOption(
-      new Option('--settle <duration>', 'how long the program may take to reach the right state after a step')
+      new Option('--settle <duration>', 'how long the program may take to react to a step or a fault')
         .argParser(duration)
         .default(10_000, '10s'),
     )
     .option('--masters <count>', 'number of masters, 1 to 7 (default: 1, or 3 with two replicas)', wholeNumber(1, 7))
-    .option('--nodes <count>', 'number of worker nodes', wholeNumber(0, 1_000), 1)
+    .option('--nodes <count>', 'number of worker nodes (default: 1, or 3 with --manifests)', wholeNumber(0, 1_000))
     .option(controllers.flag.usage, controllers.flag.help.replaceAll('`', ''), parser(controllers))
+    .option('--no-scheduler', 'run no scheduler, because the program is one')
     .option('--bugs, --bug <names>', 'give the masters these known bugs, as `threemaster lab score` names them', bugs)
-    .addHelpText('after', example)
-    .action((program: readonly string[], { only, prepare, bug, runs, minutes, quiet, settle, ...given }: Given) =>
-      take({
-        type: 'operator',
-        program,
-        only: only ?? null,
-        prepare: prepare ?? [],
-        bugs: bug ?? [],
-        runsMax: runs,
-        minutesMax: minutes,
-        quietMs: quiet,
-        settleMs: settle,
-        ...given,
-      }),
-    );
+    .addHelpText('after', example);
+  command.action((program: readonly string[], { exec: _exec, until: _until, ...given }: Given) => {
+    if (scenario.length === 0)
+      command.error("error: required option '--scenario <files>' or '--exec <command>' not specified");
+    take(requestOf(program, { ...given, scenario }));
+  });
+}
+
+function requestOf(program: readonly string[], flags: Given): OperatorRequest {
+  const { only = null, prepare = [], bug: known = [], runs, minutes, quiet, settle, ...given } = flags;
+  const limits = { ...(runs && { runsMax: runs }), minutesMax: minutes, quietMs: quiet, settleMs: settle };
+  return { type: 'operator', program, only, prepare, bugs: known, ...limits, ...given };
+}
+
+function patterns(text: string, former: readonly string[] = []): readonly string[] {
+  return [...former, ...text.split(',')];
 }
 
 /** Collects the values of a repeated option. */

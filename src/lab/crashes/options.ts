@@ -67,13 +67,48 @@ export interface CrashProgress {
 /** The options that a module exports by default. Other options replace them. */
 export type CrashModuleOptions = TestModule & Partial<CrashOptions>;
 
-/** A manifest, or a function that changes objects. Functions must do the same in each run. */
-export type ScenarioStep = Manifest | ((context: { readonly api: ApiClient }) => unknown);
+/** A line for the shell, or a program and its arguments. It finds the cluster through the variable KUBECONFIG. */
+export type ScenarioCommand = string | readonly string[];
+export type ScenarioFunction = (context: { readonly api: ApiClient }) => unknown;
+
+/**
+ * A manifest, a folder of manifests, a function, or a command that must end with exit code 0. Each must do the same in
+ * each run. `until` is no step: the step before lasts until the command succeeds or the function returns true.
+ */
+export type ScenarioStep =
+  | Manifest
+  | ScenarioFunction
+  | { readonly command: ScenarioCommand }
+  | { readonly until: ScenarioCommand | ScenarioFunction };
 
 export interface ProgramCrashOptions
   extends Pick<CrashOptions, 'only' | 'faultsPerRun' | 'settleMs' | 'failureFile' | 'onProgress'> {
-  /** A program and its arguments. It finds its cluster through the variable KUBECONFIG. */
+  /**
+   * A program and its arguments. It finds its cluster through the variable KUBECONFIG. Arguments can contain
+   * `{kubeconfig}`, `{port}`, `{port:NAME}`, `{root}` and `{args}`.
+   */
   readonly program: readonly string[];
+  /** The manifests that install the operator. The program takes the place of its container. */
+  readonly manifests?: readonly Manifest[];
+  /** The operator's workload in `manifests`, as `NAME` or `NAME/CONTAINER`, if there are several. */
+  readonly deployment?: string;
+  /**
+   * Gives the program the files and the ports of a pod, and no network but the cluster's API. Default: true if
+   * `manifests` have a workload, and the machine has Linux namespaces.
+   */
+  readonly isolate?: boolean;
+  /** For the objects of `scenario` and `prepare` that name none. Default: `default`. */
+  readonly namespace?: string;
+  /** Objects and fields that are not compared, such as `secret/cache`, `status.attempts` or `pod/web-*:restarts`. */
+  readonly ignore?: readonly string[];
+  /** The number of runs at the same time. Default: up to 8 for each CPU, or 1 if the test has functions. */
+  readonly jobs?: number;
+  /** Gets the report as JUnit XML. */
+  readonly junitFile?: string;
+  /** Gets each result at once. It is removed when the search has decided everything. */
+  readonly searchFile?: string;
+  /** Continues the search of `searchFile`. Default: false. */
+  readonly resume?: boolean;
   /**
    * The changes in the cluster while the program runs. Each one is made when the cluster has come to rest after the one
    * before.
@@ -90,13 +125,13 @@ export interface ProgramCrashOptions
   readonly prepare?: ((cluster: Cluster) => unknown) | readonly Manifest[];
   /** Throws if the final state of the cluster is wrong. Default: it must be as without faults. */
   readonly check?: (cluster: Cluster) => unknown;
-  /** The largest number of tested faults and pairs. Default: 100. */
+  /** The largest number of tested faults and pairs. Default: all. */
   readonly runsMax?: number;
-  /** No further run begins after this time. Default: 10. */
+  /** No further run begins after this time. Default: 60. */
   readonly minutes?: number;
   /** Another name for `minutes`. */
   readonly minutesMax?: number;
-  /** The cluster is at rest when nobody has changed anything for this time. Default: 700. */
+  /** A step does not end before nothing has changed for this time. Default: 700. */
   readonly quietMs?: number;
   /** Ends the test. The report has the faults that were tested until then. */
   readonly signal?: AbortSignal;
@@ -131,6 +166,15 @@ const programChecks = exactFields(
     ...sharedFields,
     prepare: either('a function or a list of manifests', callback, listOf(anything)),
     check: callback,
+    manifests: listOf(anything, 'a list of manifests'),
+    deployment: text('the name of a workload'),
+    isolate: trueOrFalse,
+    namespace: text('the name of a namespace'),
+    ignore: listOf(accepting('an object or a field', (value) => typeof value === 'string' && value !== '')),
+    jobs: wholeNumber(1, 256),
+    junitFile: file,
+    searchFile: file,
+    resume: trueOrFalse,
     replicas: oneOrTwo,
     runsMax: numberFrom(0),
     minutes: positive,

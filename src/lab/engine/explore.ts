@@ -12,11 +12,15 @@ export interface Exploration<Fault, Result> {
   /** Resolves with null if the run says nothing. */
   readonly run: (schedule: Schedule<Fault>) => Promise<Result | null>;
   readonly hasFailed: (result: Result) => boolean;
+  /** The results of an earlier search that this one continues. */
+  readonly known?: readonly Result[];
   readonly singles: readonly Schedule<Fault>[];
   /** Returns the schedules that follow from the runs with single faults. Null if there are to be none. */
   readonly pairs: ((singles: readonly Result[]) => readonly Schedule<Fault>[]) | null;
   /** Returns the schedules that the budget allows after this number of runs, in the order of their runs. */
   readonly choose: (all: readonly Schedule<Fault>[], done: number) => readonly Schedule<Fault>[];
+  /** The number of runs at the same time. Default: 1. */
+  readonly threads?: number;
   readonly isOver?: SearchOptions<never, never>['isOver'];
   readonly onProgress?: ((progress: { readonly done: number; readonly points: number }) => void) | undefined;
 }
@@ -25,20 +29,23 @@ export interface Exploration<Fault, Result> {
 export async function explore<Fault, Result>(
   exploration: Exploration<Fault, Result>,
 ): Promise<{ readonly results: readonly Result[]; readonly omitted: number }> {
-  const { run, hasFailed, singles, pairs, choose, isOver = () => false, onProgress } = exploration;
+  const { run, hasFailed, singles, pairs, choose, known = [], threads, isOver = () => false, onProgress } = exploration;
   const results: Result[] = [];
   let planned = 0;
   const runAll = async (all: readonly Schedule<Fault>[]): Promise<void> => {
     const chosen = choose(all, results.length);
-    const runOne = ([done, schedule]: readonly [number, Schedule<Fault>]): Promise<Result | null> => {
+    let done = 0;
+    const runOne = async (schedule: Schedule<Fault>): Promise<Result | null> => {
       onProgress?.({ done, points: chosen.length });
-      return run(schedule);
+      const result = await run(schedule);
+      done += 1;
+      return result;
     };
-    for (const result of await runEach([...chosen.entries()], runOne, { isOver }))
-      if (result !== null) results.push(result);
+    for (const result of await runEach(chosen, runOne, { isOver, threads })) if (result !== null) results.push(result);
     planned += all.length;
   };
   await runAll(singles);
-  if (pairs !== null && results.length > 0 && !results.some(hasFailed)) await runAll(pairs(results));
-  return { results, omitted: planned - results.length };
+  const all = [...known, ...results];
+  if (pairs !== null && all.length > 0 && !all.some(hasFailed)) await runAll(pairs(all));
+  return { results: [...known, ...results], omitted: planned - results.length };
 }

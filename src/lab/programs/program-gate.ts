@@ -3,14 +3,16 @@
  * the faults of the run happen: those at a request, dropped watch events, a stale cache, and a replica that is cut off.
  */
 
+import type { IncomingMessage } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { utf8Text } from '../../base/bytes.ts';
 import type { StatusError } from '../../kubernetes/api/status.ts';
-import { expired, invalidObject } from '../../kubernetes/api/status-errors.ts';
+import { expired, internalError, invalidObject } from '../../kubernetes/api/status-errors.ts';
 import { watchListIsOff } from '../../kubernetes/http/options.ts';
 import { flagOf } from '../../kubernetes/http/query.ts';
 import type { Lease } from '../../kubernetes/kinds/lease/strategy.ts';
 import type { ResourceRequest } from '../../kubernetes/protocol/apiserver.ts';
+import { conflictAnnotation } from '../core/programs/compared-fields.ts';
 import {
   describeRequest,
   exactlyAt,
@@ -20,12 +22,13 @@ import {
   type ProgramRequest,
   pointText,
   requestText,
+  sentObject,
 } from '../core/programs/injection-point.ts';
-import { isRestless } from '../core/programs/object-history.ts';
+import { steadyPath } from '../core/programs/object-history.ts';
 import type { ProgramFault } from '../core/programs/program-fault.ts';
 import type { TraceEntry } from '../core/programs/trace.ts';
 import { type Document, documentOf, isWrite } from '../core/replay/messages/api-messages.ts';
-import { type ProxiedExchange, refuse } from './proxied-exchange.ts';
+import { failWatch, type ProxiedExchange, refuse, throttle } from './proxied-exchange.ts';
 import type { Replica } from './replica.ts';
 import type { RunContext } from './run-context.ts';
 
@@ -42,19 +45,20 @@ interface Call {
   readonly request: ProgramRequest;
 }
 
-/** A program that repeats a request more often is polling. That does not keep the cluster from its rest. */
-const repetitionsMax = 3;
+const missingRule = /User .* cannot \w+ (?:resource|path) .*|user .* is attempting to grant RBAC permissions/;
 
 export class ProgramGate {
   /** The requests that have changed something. */
   readonly writes: InjectionPoint[] = [];
+  readonly conditionalWrites: InjectionPoint[] = [];
+  readonly reads: InjectionPoint[] = [];
+  /** What RBAC has refused, and whether the scenario has needed it. */
+  readonly forbidden = new Map<string, boolean>();
   /** When the cluster has accepted each write of a leader. */
   readonly leaderWritesMs: number[] = [];
   readonly watched = new Set<string>();
   /** Whether a replica has asked for more than a Lease. */
   hasWorked = false;
-  /** Resources whose changes the program has missed. It has to list them before it can watch them again. */
-  readonly missed = new Set<string>();
   /** The resources whose watch events are dropped. */
   readonly dropped = new Set<string>();
   /** The cache of an API server that is behind. Without a resource, all are stale. */
@@ -66,6 +70,9 @@ export class ProgramGate {
   readonly #onFault: OnFault;
   readonly #counter = new PointCounter();
   readonly #watches = new Set<Call>();
+  /** For resources whose changes the program has missed: the oldest revision from which it can watch. */
+  readonly #oldestRevisions = new Map<string, number>();
+  #openCount = 0;
   /** The requests that wait. */
   readonly #waiting: (() => void)[] = [];
 
@@ -73,6 +80,16 @@ export class ProgramGate {
     this.#context = context;
     this.#faults = faults.filter((fault) => 'point' in fault);
     this.#onFault = onFault;
+  }
+
+  /** Whether the cluster owes the program an answer. */
+  get isBusy(): boolean {
+    return this.#openCount > this.#waiting.length;
+  }
+
+  /** Whether the program is kept from seeing the current state. */
+  get isHiding(): boolean {
+    return this.dropped.size > 0 || this.stale !== null;
   }
 
   /** Holds back or releases requests and watches. Must be called when a disruption has begun or ended. */
@@ -84,40 +101,70 @@ export class ProgramGate {
   /** Ends the watches whose events were dropped, so that the program has to list their resource. */
   endDropping(resource: string): void {
     this.dropped.delete(resource);
-    for (const { exchange } of [...this.#watches].filter(({ request }) => request.resource === resource)) {
-      this.missed.add(resource);
-      exchange.response.end();
-    }
+    const last = this.#context.history.changes.findLast((change) => change.resource === resource);
+    this.#oldestRevisions.set(resource, last?.revision ?? 0);
+    for (const { exchange, request } of this.#watches) if (request.resource === resource) exchange.response.end();
   }
 
   /** Forwards a request or answers it. Rejects if a connection breaks. */
   async take(exchange: ProxiedExchange, replica: Replica): Promise<void> {
-    const { asked } = exchange;
-    // Reviews ask who a user is and what it may do. Even a former leader records an event, which says that it stops.
-    if (asked === null || asked.resource === 'events' || asked.resource.endsWith('reviews'))
-      return this.#pass({ exchange, replica });
-    const request = { step: this.#context.history.step, ...describeRequest(asked) };
-    const call: Call = { exchange, replica, asked, request };
-    if (request.resource === 'leases') return this.#lease(call);
-    const isWork = !isRestless(asked.resource);
-    if (isWork && request.verb !== 'get') this.#noteWork(call);
-    if (isWrite(request)) return this.#write(call, isWork ? this.#counter.next(request) : null);
-    if (request.verb === 'watch') return this.#watch(call);
-    return isWork && request.verb === 'list' ? this.#list(call) : this.#pass(call);
+    this.#openCount += 1;
+    try {
+      await this.#route(exchange, replica);
+    } finally {
+      this.#openCount -= 1;
+    }
   }
 
-  #noteWork({ replica, request }: Call): void {
+  #route(exchange: ProxiedExchange, replica: Replica): Promise<void> {
+    const { history, activity, clock } = this.#context;
+    const { asked } = exchange;
+    if (asked === null || isAside(asked)) return this.#pass({ exchange, replica });
+    const described = describeRequest(asked);
+    const request = { ...described, step: history.step, object: this.#steadyTarget(asked.resource, described.object) };
+    const call: Call = { exchange, replica, asked, request };
+    if (this.#isOfLock(asked, described.object)) return this.#lease(call);
+    activity.requested(requestText(described), clock.nowMs);
+    if (request.verb === 'get') return this.#get(call);
     this.hasWorked = true;
     if (replica.state === 'starting') replica.state = 'working';
-    const text = requestText(request);
-    const count = (replica.repetitions.get(text) ?? 0) + 1;
-    replica.repetitions.set(text, count);
-    if (count <= repetitionsMax) this.#context.activeMs = this.#context.cluster.nowMs();
+    if (!isWrite(request)) return request.verb === 'watch' ? this.#watch(call) : this.#list(call);
+    history.willWrite(asked.resource, described.object);
+    return this.#write(call, this.#counter.next(request));
+  }
+
+  /** Returns the path of an object without its random parts. */
+  #steadyTarget(resource: string, path: string): string {
+    const { history, setup } = this.#context;
+    const known = history.latest(resource, path);
+    const steady = known === undefined ? path : steadyPath(known);
+    return setup.reference?.maskTarget(`${resource} ${steady}`).slice(resource.length + 1) ?? steady;
+  }
+
+  /** A Lease is a lock, unless it was created without a time of renewal. Then it is an object like others. */
+  #isOfLock(asked: ResourceRequest, path: string): boolean {
+    if (asked.resource !== 'leases') return false;
+    if ((sentObject(asked) as Partial<Lease>).spec?.renewTime) return true;
+    const known = this.#context.history.latest('leases', path)?.object as Lease | undefined;
+    return known === undefined ? asked.verb !== 'create' : known.spec?.renewTime !== undefined;
   }
 
   async #pass(call: Pick<Call, 'exchange' | 'replica'>): Promise<void> {
     await this.#untilConnected(call);
-    call.exchange.pass(await call.exchange.send());
+    await this.#answer(call.exchange, await call.exchange.send());
+  }
+
+  /** Gives the program an answer, and takes note if RBAC has refused the request. */
+  async #answer(exchange: ProxiedExchange, answer: IncomingMessage, read?: Uint8Array): Promise<void> {
+    if (answer.statusCode !== 403) return exchange.pass(answer, read);
+    const body = read ?? (await buffer(answer));
+    const text = utf8Text(body);
+    // In protobuf, the message ends at a control character.
+    const { message = text.replace(/\p{Cc}/gu, '\n') } = documentOf(text) as { readonly message?: string };
+    const [rule] = missingRule.exec(message) ?? [];
+    const isNeeded = this.#context.history.step > 0 && exchange.asked !== null && !isAside(exchange.asked);
+    if (rule !== undefined) this.forbidden.set(rule.replace(/(?<="|scope)"$/, ''), isNeeded);
+    exchange.pass(answer, body);
   }
 
   /** Waits while a request is held up. Rejects if the replica has given it up by then. */
@@ -128,31 +175,72 @@ export class ProgramGate {
     if (exchange.isAbandoned) throw Object.assign(new Error('the program has gone'), { code: 'ECONNRESET' });
   }
 
-  /** `point` is null for the writes of restless resources. */
-  async #write(call: Call, point: InjectionPoint | null): Promise<void> {
-    const { exchange, replica, request } = call;
+  #faultAt(point: InjectionPoint): FaultAtRequest | undefined {
+    return this.#faults.find((fault) => pointText(fault.point) === pointText(point));
+  }
+
+  async #refuse({ exchange, replica }: Call, entry: TraceEntry, fault: FaultAtRequest): Promise<void> {
+    entry.annotation = fault.type === 'throttling' ? '429 Too Many Requests' : '500 Internal Server Error';
+    await this.#onFault(fault, replica);
+    if (fault.type === 'throttling') throttle(exchange.response);
+    else refuse(exchange.response, internalError('etcdserver: leader changed'));
+  }
+
+  /** Changes an object and takes the change back. So a conflict is real, and is followed by a watch event. */
+  async #touch({ resource, version, group, name, namespace }: ResourceRequest): Promise<void> {
+    const { api } = this.#context.cluster;
+    for (const value of ['true', null]) {
+      const patch = { metadata: { annotations: { [conflictAnnotation]: value } } };
+      // If this is refused, there is no conflict, and the fault does not count.
+      await api.patch(`${resource}.${version}.${group}/${name}`, patch, namespace ? { namespace } : {}).catch(() => {});
+    }
+  }
+
+  /** Only reads of existing objects count. A program that takes an error for absence is right about the others. */
+  async #get(call: Call): Promise<void> {
+    const { exchange, request } = call;
+    await this.#untilConnected(call);
+    const answer = await exchange.send();
+    const point = answer.statusCode === 200 ? this.#counter.next(request) : null;
+    if (point?.time === 1 && point.step > 0) this.reads.push(point);
+    const fault = point === null ? undefined : this.#faultAt(point);
+    if (fault?.type !== 'refusal' && fault?.type !== 'throttling') return this.#answer(exchange, answer);
+    answer.resume();
+    return this.#refuse(call, this.#trace(call), fault);
+  }
+
+  async #write(call: Call, point: InjectionPoint): Promise<void> {
+    const { exchange, replica, asked, request } = call;
     const { cluster, history, election } = this.#context;
     const entry = this.#trace(call);
     const sent = election.writeBegun(replica.number, requestText(request), cluster.nowMs());
-    const fault = this.#faults.find((each) => point !== null && pointText(each.point) === pointText(point));
+    const fault = this.#faultAt(point);
     if (fault?.type === 'crashBefore') return this.#onFault(fault, replica);
+    if (fault?.type === 'refusal' || fault?.type === 'throttling') return this.#refuse(call, entry, fault);
+    if (fault?.type === 'conflict') await this.#touch(asked);
     if (fault?.type === 'failover') await this.#onFault(fault, replica);
     if (replica.isCutOff || this.delayed === replica.number) entry.annotation = 'held up';
     await this.#untilConnected(call, true);
     sent(cluster.nowMs());
     const outcome = entry.annotation === '' ? entry : this.#trace(call, ' arrives');
     const { revision } = history;
-    const answer = await exchange.send();
+    const answer = await exchange.sendForJson();
     const body = await buffer(answer);
     const { statusCode = 0, statusMessage = '' } = answer;
     if (statusCode >= 400) outcome.annotation = `${statusCode} ${statusMessage}`.trim();
-    else if (point !== null && hasChanged(request, documentOf(utf8Text(body)), revision)) this.writes.push(point);
+    else if (hasChanged(request, documentOf(utf8Text(body)), revision)) this.#noteWrite(asked, point);
     else outcome.isIdle = outcome === entry && election.deadlineMs(replica.number) === null;
     const isLeader = replica.number === election.leader && !replica.isCutOff;
     if (statusCode < 400 && isLeader) this.leaderWritesMs.push(cluster.nowMs());
-    if (fault === undefined || fault.type === 'failover') return exchange.pass(answer, body);
+    if (fault?.type === 'conflict' && statusCode === 409) await this.#onFault(fault, replica);
+    if (fault?.type !== 'crashAfter' && fault?.type !== 'lostAnswer') return this.#answer(exchange, answer, body);
     await this.#onFault(fault, replica);
     exchange.cut();
+  }
+
+  #noteWrite(asked: ResourceRequest, point: InjectionPoint): void {
+    this.writes.push(point);
+    if (asked.verb !== 'create' && sentObject(asked).metadata?.resourceVersion) this.conditionalWrites.push(point);
   }
 
   async #lease(call: Call): Promise<void> {
@@ -166,42 +254,48 @@ export class ProgramGate {
     if (verb === 'get' && !leases.has(lease)) leases.set(lease, false);
     if (!isWrite(request)) return verb === 'watch' ? this.#watch(call) : this.#pass(call);
     await this.#untilConnected(call);
-    // Clients that prefer protobuf accept JSON, too.
-    const answer = await exchange.send(undefined, { accept: 'application/json' });
+    const answer = await exchange.sendForJson();
     const body = await buffer(answer);
     if ((answer.statusCode ?? 500) < 400) {
       leases.set(lease, true);
       const { spec = {} } = (verb === 'delete' ? {} : documentOf(utf8Text(body))) as Pick<Lease, 'spec'>;
-      const record = { holder: spec.holderIdentity ?? '', durationMs: (spec.leaseDurationSeconds ?? 15) * 1_000 };
+      const ageMs = Math.max(0, Date.now() - Date.parse(spec.renewTime ?? '') || 0);
+      const record = {
+        ageMs,
+        holder: spec.holderIdentity ?? '',
+        durationMs: (spec.leaseDurationSeconds ?? 15) * 1_000,
+      };
       const former = election.leader;
       election.leaseWritten(number, lease, record, cluster.nowMs());
       if (former !== number && election.leader === number) trace.note(`replica ${number} holds the Lease ${lease}`);
     }
-    exchange.pass(answer, body);
+    return this.#answer(exchange, answer, body);
   }
 
   async #list(call: Call): Promise<void> {
     const { exchange, asked, request } = call;
     await this.#untilConnected(call);
-    const entry = this.#trace(call);
     const stale = this.#staleRevision(request.resource);
-    if (stale === null || stale < (oldestAllowed(asked) ?? Infinity)) {
-      exchange.pass(await exchange.send());
-      return void this.missed.delete(request.resource);
-    }
+    if (stale === null || stale < (oldestAllowed(asked) ?? Infinity))
+      return this.#answer(exchange, await exchange.send());
     const lag = this.#context.history.lagAt(stale, request.resource);
-    if (lag.length > 0) entry.annotation = `old, ${lag.join(', ')}`;
-    exchange.pass(await exchange.send({ ...asked.parameters, ...exactlyAt(stale) }));
+    if (lag.length > 0) this.#trace(call).annotation = `old, ${lag.join(', ')}`;
+    return this.#answer(exchange, await exchange.send({ ...asked.parameters, ...exactlyAt(stale) }));
   }
 
   async #watch(call: Call): Promise<void> {
     const { exchange, asked, request } = call;
     await this.#untilConnected(call);
-    if (!isRestless(request.resource)) this.watched.add(request.resource);
+    this.watched.add(request.resource);
     // Many clusters do not have this feature. Without it, clients list first, also from a stale cache.
     if (flagOf(asked, 'sendInitialEvents')) return refuse(exchange.response, noInitialEvents());
-    if (this.missed.has(request.resource)) return refuse(exchange.response, expired('too old resource version'));
-    exchange.pass(await exchange.send());
+    const from = Number(asked.parameters['resourceVersion'] ?? 0);
+    const oldest = this.#oldestRevisions.get(request.resource) ?? 0;
+    if (from > 0 && from < oldest)
+      return failWatch(exchange.response, expired(`too old resource version: ${from} (${oldest})`));
+    const answer = await exchange.send();
+    if (answer.statusCode !== 200) return this.#answer(exchange, answer);
+    exchange.pass(answer);
     exchange.hold(this.#isHeld(call));
     this.#watches.add(call);
     exchange.response.once('close', () => this.#watches.delete(call));
@@ -209,7 +303,7 @@ export class ProgramGate {
 
   #isHeld({ replica, request: { resource } }: Call): boolean {
     if (replica.isCutOff) return true;
-    return !isRestless(resource) && (this.dropped.has(resource) || this.#staleRevision(resource) !== null);
+    return resource !== 'leases' && (this.dropped.has(resource) || this.#staleRevision(resource) !== null);
   }
 
   /** Returns the revision of the stale cache of a resource, or null if it is current. */
@@ -235,6 +329,12 @@ function hasChanged({ verb }: ProgramRequest, { items, metadata = {} }: Document
   const { resourceVersion = Infinity, deletionTimestamp, deletionGracePeriodSeconds, finalizers = [] } = metadata;
   const isGone = deletionTimestamp !== undefined && !deletionGracePeriodSeconds && finalizers.length === 0;
   return isGone || Number(resourceVersion) > revision;
+}
+
+/** Reviews ask who a user is and what it may do. Even a former leader records an event, which says that it stops. */
+function isAside({ group, resource, parameters }: ResourceRequest): boolean {
+  const isReview = group.endsWith('.k8s.io') && resource.endsWith('reviews');
+  return isReview || resource === 'events' || parameters['dryRun'] !== undefined;
 }
 
 function noInitialEvents(): StatusError {

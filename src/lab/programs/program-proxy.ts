@@ -8,6 +8,7 @@ import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { Agent, createServer, request as openRequest } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
+import { createSecureContext } from 'node:tls';
 import type { Access } from '../../cluster/access.ts';
 import type { ClusterCertificates } from '../../cluster/topology/identity.ts';
 import { requestEntityTooLarge, unauthorized } from '../../kubernetes/api/status-errors.ts';
@@ -22,6 +23,10 @@ import { type Forward, ProxiedExchange, refuse } from './proxied-exchange.ts';
 export interface ProgramProxy {
   /** The text of a kubeconfig file that leads here. */
   readonly kubeconfig: string;
+  readonly port: number;
+  readonly token: string;
+  /** Serves a connection that another server has accepted. */
+  accept(socket: Socket): void;
   /** Breaks all connections, as when the program has died. */
   disconnect(): void;
   close(): void;
@@ -35,14 +40,14 @@ const ownHeaders: ReadonlySet<string> = new Set(['accept-encoding', 'authorizati
 
 /** `take` answers a request. If its connection to the cluster breaks, that of the program breaks, too. */
 export async function openProxy(
-  access: Pick<Access, 'url' | 'token' | 'authority'>,
+  access: Pick<Access, 'url' | 'token' | 'authority'> & { readonly namespace?: string },
   certificates: ClusterCertificates,
   take: (exchange: ProxiedExchange) => Promise<void>,
 ): Promise<ProgramProxy> {
   const token = randomBytes(24).toString('hex');
   const isAllowed = ({ headers }: IncomingMessage): boolean =>
     isSameText(headers.authorization ?? '', `Bearer ${token}`);
-  const agent = new Agent({ ca: access.authority, keepAlive: true });
+  const agent = new Agent({ secureContext: createSecureContext({ ca: access.authority }), keepAlive: true });
   const forward: Forward = ({ method, rawHeaders }, path, changed) => {
     const passed = Object.entries(endToEndHeaders(rawHeaders)).filter(([name]) => !ownHeaders.has(name));
     const headers = { ...Object.fromEntries(passed), authorization: `Bearer ${access.token}`, ...changed };
@@ -59,6 +64,8 @@ export async function openProxy(
     const tooLarge = () => refuse(response, requestEntityTooLarge(`the body has more than ${bodyBytesMax} bytes`));
     collectBody(request, bodyBytesMax, whole, tooLarge);
   });
+  // Closing an idle connection could break a request that is just being sent, which would be a fault of its own.
+  server.keepAliveTimeout = 0;
   // The connections of exec, attach and port-forward carry other protocols than HTTP.
   server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
     if (!isAllowed(request)) return void socket.destroy();
@@ -70,9 +77,13 @@ export async function openProxy(
   const sockets = new OpenSockets(server);
   await once(server.listen(0, host), 'listening');
   const { port } = server.address() as AddressInfo;
-  const facts = { name: 'threemaster-lab', server: `https://${host}:${port}`, userName: 'program', token };
+  const { namespace = 'default' } = access;
+  const facts = { namespace, name: 'threemaster-lab', server: `https://${host}:${port}`, userName: 'program', token };
   return {
     kubeconfig: formatKubeconfig(kubeconfig({ ...facts, authorityCertificate: certificates.authority })),
+    port,
+    token,
+    accept: (socket) => void server.emit('connection', socket),
     disconnect: () => sockets.destroy(),
     close: () => {
       server.close();

@@ -47,6 +47,12 @@ export class ProxiedExchange {
     return new Promise((resolve, reject) => upstream.on('response', resolve).on('error', reject).end(this.#body));
   }
 
+  /** Sends the request so that the answer is JSON, which clients that prefer protobuf accept, too. */
+  sendForJson(): Promise<IncomingMessage> {
+    const types = (this.#request.headers.accept ?? '').split(',').filter((type) => !/protobuf|cbor/.test(type));
+    return this.send(undefined, { accept: types.join() || 'application/json' });
+  }
+
   /** Gives the program an answer as it arrives, or with a body that has been read. */
   pass(answer: IncomingMessage, body?: Uint8Array): void {
     this.response.writeHead(answer.statusCode ?? 502, endToEndHeaders(answer.rawHeaders));
@@ -72,4 +78,17 @@ export class ProxiedExchange {
 export function refuse(response: ServerResponse, error: StatusError): void {
   const { status, contentType, bytes } = errorResponse(error);
   response.writeHead(status, { 'content-type': contentType, 'content-length': bytes.length }).end(bytes);
+}
+
+/** Answers as kube-apiserver does if its queues are full: with plain text, and the time to wait. */
+export function throttle(response: ServerResponse): void {
+  const headers = { 'content-type': 'text/plain; charset=utf-8', 'retry-after': '1' };
+  response.writeHead(429, headers).end('Too many requests, please try again later.\n');
+}
+
+/** Answers a watch as kube-apiserver does if it cannot serve it: with 200, and the error as the only event. */
+export function failWatch(response: ServerResponse, { status }: StatusError): void {
+  response
+    .writeHead(200, { 'content-type': 'application/json' })
+    .end(`${JSON.stringify({ type: 'ERROR', object: status })}\n`);
 }

@@ -1,27 +1,19 @@
-/**
- * One replica of a program in one run: its proxy, its starts, the crashes that the run plans, and its own exits. Each
- * start is a process group of its own. It ends with this process, even if this process is killed.
- */
+/** One replica of a program in one run: its proxy, its starts, the crashes that the run plans, and its own exits. */
 
 import type { ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdir, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { must } from '../../base/assert.ts';
-import { ClusterOptionsError } from '../../cluster/options/options.ts';
-import { makeTemporaryFolder, removeTemporaryFolder } from '../../platform/data-directory/temporary-folders.ts';
-import { Guard, markVariable } from '../../platform/io/programs/guard.ts';
-import { removeTree } from '../../platform/system/files.ts';
-import { signalTree, startTree } from '../../platform/system/processes.ts';
+import { isRunnable } from '../../platform/system/runnable.ts';
+import { shortened } from '../core/texts.ts';
+import type { Installed } from './install.ts';
+import { ProgramPod } from './pod/program-pod.ts';
 import { openProxy, type ProgramProxy } from './program-proxy.ts';
 import type { ProxiedExchange } from './proxied-exchange.ts';
 import type { RunContext } from './run-context.ts';
+import { Workspace } from './workspace.ts';
 
 /** A program that ends by itself is started again after a pause, as in a cluster, but not for ever. */
 const pauseMs = 1_000;
 const exitsMax = 5;
-const outputLinesMax = 20;
 
 export class Replica {
   /** From 1. */
@@ -34,46 +26,51 @@ export class Replica {
   readonly exits: string[] = [];
   /** The leases that it has asked for, as `namespace/name`, and whether it has written them. */
   readonly leases = new Map<string, boolean>();
-  /** How often it has made each request since the last rest or start. */
-  readonly repetitions = new Map<string, number>();
+  readonly pod: ProgramPod;
   readonly #context: RunContext;
   readonly #proxy: ProgramProxy;
-  readonly #folder: string;
-  readonly #guard: Guard;
+  readonly #workspace: Workspace;
   #child: ChildProcess | null = null;
   /** What is under way: a crash, or a start. */
   #change: Promise<void> = Promise.resolve();
-  #output = '';
   #exitCount = 0;
 
   /** `take` answers its requests. If the program cannot be run, the run gets an error. */
   static async start(
     context: RunContext,
     number: number,
+    { token, containers }: Installed,
     take: (exchange: ProxiedExchange, replica: Replica) => Promise<void>,
   ): Promise<Replica> {
     const { cluster, setup } = context;
-    const proxy = await openProxy(cluster.access, setup.certificates, (exchange) => take(exchange, replica));
-    // The guard removes this folder, and the one around it.
-    const folder = join(await makeTemporaryFolder('program'), 'program');
-    await mkdir(folder);
-    await writeFile(join(folder, 'kubeconfig'), proxy.kubeconfig, { mode: 0o600 });
-    const replica: Replica = new Replica(context, number, proxy, folder);
+    // With a single master, the balancer would only cost time.
+    const port = cluster.masters().length === 1 ? cluster.access.ports['master-0/gateway'] : undefined;
+    const url = port === undefined ? cluster.access.url : `https://127.0.0.1:${port}`;
+    const access = { ...cluster.access, url, token, namespace: setup.installation.namespace };
+    const proxy = await openProxy(access, setup.certificates, (exchange) => take(exchange, replica));
+    const workspace = await Workspace.open();
+    const pod = new ProgramPod(setup, number, workspace.folder, proxy, containers[number - 1] ?? null);
+    const replica: Replica = new Replica(context, number, proxy, workspace, pod);
     return replica;
   }
 
-  private constructor(context: RunContext, number: number, proxy: ProgramProxy, folder: string) {
+  private constructor(context: RunContext, number: number, proxy: ProgramProxy, workspace: Workspace, pod: ProgramPod) {
     this.number = number;
+    this.pod = pod;
     this.#context = context;
     this.#proxy = proxy;
-    this.#folder = folder;
-    this.#guard = new Guard(folder);
-    this.#then(() => this.#spawn());
+    this.#workspace = workspace;
+    this.#then(() => pod.open().then(() => this.#spawn()));
   }
 
   /** The last lines that the program has written, of all its lives. */
   get output(): readonly string[] {
-    return this.#output === '' ? [] : this.#output.trimEnd().split('\n').slice(-outputLinesMax);
+    return this.#workspace.output;
+  }
+
+  /** Whether the program computes or waits for a CPU, so that its silence means nothing. */
+  get isComputing(): boolean {
+    return this.#child?.pid !== undefined && isRunnable(this.#child.pid);
   }
 
   /** Pauses or resumes the program with all its processes. Needs a POSIX system. */
@@ -96,7 +93,6 @@ export class Replica {
       await sleep(delayMs);
       if (this.#context.error !== null) return;
       if (setup.replicas === 1) await this.#deleteLeases();
-      this.repetitions.clear();
       // A last renewal of the former process can have arrived after its end.
       election.ended(this.number);
       trace.note(setup.replicas === 1 ? 'started again' : `replica ${this.number} started again`);
@@ -104,53 +100,36 @@ export class Replica {
     });
   }
 
+  /** The run must have its `error`, which prevents further starts. */
   async close(): Promise<void> {
-    this.#context.error ??= new Error('the run is over');
     await this.#change;
     await this.#kill();
     this.#proxy.close();
-    this.#guard.close();
-    await removeTree(this.#folder);
-    await removeTemporaryFolder(dirname(this.#folder));
+    this.pod.close();
+    await this.#workspace.close();
   }
 
-  /** Resolves when the program runs. No shell reads its arguments. */
+  /** Resolves when the program runs. */
   async #spawn(): Promise<void> {
-    const { program, replicas } = this.#context.setup;
-    const words = replicas === 1 ? program : program.map((word) => word.replaceAll('{replica}', String(this.number)));
-    const names = replicas === 1 ? {} : { POD_NAME: `replica-${this.number}`, HOSTNAME: `replica-${this.number}` };
-    const own = { KUBECONFIG: join(this.#folder, 'kubeconfig'), [markVariable]: `${this.#folder}/1` };
-    const child = startTree(words, { env: { ...process.env, ...names, ...own }, stdio: ['ignore', 'pipe', 'pipe'] });
-    const collect = (text: string): void => {
-      this.#output = `${this.#output}${text}`.slice(-20_000);
-    };
-    for (const stream of [child.stdout, child.stderr]) stream?.setEncoding('utf8').on('data', collect);
-    await once(child, 'spawn').catch(({ message }: Error) => {
-      throw new ClusterOptionsError(`the program cannot be run: ${message}`);
-    });
-    const group = must(child.pid, 'a program that runs has an id');
+    const { activity, clock } = this.#context;
+    const child = await this.#workspace.start(await this.pod.command(), this.pod.variables());
+    activity.begin(clock.nowMs);
     this.#child = child;
-    this.#guard.add(group);
     child.once('exit', (code) => {
-      signalTree(child, 'SIGKILL');
-      this.#guard.remove(group);
       if (this.#child === child) this.#exited(code === null ? 'by a signal' : `with exit code ${code}`);
     });
   }
 
   /** Resolves when the program has ended with all its processes. */
   async #kill(): Promise<void> {
-    const child = this.#child;
-    if (child === null) return;
     this.#child = null;
-    signalTree(child, 'SIGKILL');
-    await once(child, 'exit');
+    await this.#workspace.kill();
     this.#proxy.disconnect();
   }
 
   #exited(how: string): void {
     const { setup, election, trace } = this.#context;
-    const reason = `${how}: ${this.output.at(-1) ?? ''}`;
+    const reason = `${how}: ${shortened(this.output.at(-1) ?? '', 240)}`;
     trace.note(`${setup.replicas === 1 ? 'the program' : `replica ${this.number}`} ended ${reason}`);
     if (!this.isCutOff && election.deadlineMs(this.number) === null) this.exits.push(reason);
     this.#child = null;

@@ -2,50 +2,101 @@
 
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterCertificates } from '../../cluster/topology/identity.ts';
-import { poll } from '../attempt.ts';
+import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
+import type { Activity } from '../core/programs/activity.ts';
 import type { Election } from '../core/programs/election.ts';
-import type { Difference } from '../core/programs/end-state.ts';
-import type { ObjectChange, ObjectHistory } from '../core/programs/object-history.ts';
+import type { Comparison } from '../core/programs/end-state.ts';
+import type { Installation, TlsFiles } from '../core/programs/installation.ts';
+import type { Noise } from '../core/programs/noise.ts';
+import type { ObjectHistory } from '../core/programs/object-history.ts';
+import type { NameMask } from '../core/programs/random-names.ts';
 import type { Trace } from '../core/programs/trace.ts';
 import type { ProgramCrashOptions } from '../crashes/options.ts';
 import type { ReadStep } from './scenario.ts';
 
+type Completed =
+  | 'program'
+  | 'replicas'
+  | 'cluster'
+  | 'quietMs'
+  | 'settleMs'
+  | 'namespace'
+  | 'isolate'
+  | 'ignore'
+  | 'jobs';
+
 /** The options of all runs, with their defaults, and with what the runs without faults have shown. */
-export interface ProgramSetup
-  extends Required<Pick<ProgramCrashOptions, 'program' | 'replicas' | 'cluster' | 'prepare' | 'quietMs' | 'settleMs'>> {
+export interface ProgramSetup extends Required<Pick<ProgramCrashOptions, Completed>> {
   readonly scenario: readonly ReadStep[];
+  readonly prepare: readonly AnyObject[] | ((cluster: Cluster) => unknown);
+  readonly manifests: readonly AnyObject[];
+  readonly installation: Installation;
   readonly certificates: ClusterCertificates;
+  /** The certificate of the program's webhooks. */
+  readonly servingFiles: TlsFiles;
+  readonly check: ProgramCrashOptions['check'] | undefined;
   /** Ends the run. Its result then says nothing. */
   readonly signal: AbortSignal | undefined;
-  /** How long the program is busy with each step, from step 0. A step does not end earlier, so requeues take place. */
-  readonly busyMs: readonly number[];
-  /** Returns or throws what is wrong in the end of a run. */
-  readonly judge: (changes: readonly ObjectChange[], cluster: Cluster) => Promise<readonly Difference[]>;
-  /** With true, the program gets its time to correct the problems, but those that remain are no errors. */
-  readonly isLenient?: boolean;
+  /** Null in the runs from which it is learnt. */
+  readonly reference: Reference | null;
+}
+
+/** How the scenario goes without faults. */
+export interface Reference {
+  readonly compare: Comparison;
+  /** Masks texts such as `secrets default/shop`. */
+  readonly maskTarget: NameMask;
+  /** For each step from 0: the longest time that nothing happened before an object changed, as for a requeue. */
+  readonly pausesMs: readonly number[];
+  readonly durationMs: number;
+  /** Grows during the search. */
+  readonly noise: Noise;
 }
 
 export interface RunContext {
   readonly setup: ProgramSetup;
   readonly cluster: Cluster;
+  readonly clock: RunClock;
   readonly trace: Trace;
   readonly history: ObjectHistory;
+  /** In the time of `clock`. */
+  readonly activity: Activity;
   /** With a single replica, it never has a leader. */
   readonly election: Election;
-  /** When an object has last changed, or a replica has asked for something new. */
-  activeMs: number;
+  readonly warnings: Set<string>;
   /** Why the run cannot go on, or null. */
   error: unknown;
 }
 
-const pollMs = 20;
+/** How long a program or a pod may take to start. */
+export const startMs = 30_000;
+const tickMs = 50;
+
+/** The time of a run. It stands still while this process is held up, because the program gets no answers then. */
+export class RunClock {
+  nowMs = 0;
+  readonly #waiting: (() => void)[] = [];
+  readonly #timer = setInterval(() => {
+    this.nowMs += tickMs;
+    for (const wake of this.#waiting.splice(0)) wake();
+  }, tickMs);
+
+  tick(): Promise<void> {
+    return new Promise((resolve) => this.#waiting.push(resolve));
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+  }
+}
 
 /** Resolves with true as soon as the condition holds, or with false after the time. Rejects if the run has ended. */
-export function until(context: RunContext, condition: () => boolean, timeoutMs: number): Promise<boolean> {
-  const look = (): boolean => {
+export async function until(context: RunContext, condition: () => boolean, timeoutMs: number): Promise<boolean> {
+  const { clock, setup } = context;
+  for (const endMs = clock.nowMs + timeoutMs; ; await clock.tick()) {
     if (context.error !== null) throw context.error;
-    context.setup.signal?.throwIfAborted();
-    return condition();
-  };
-  return poll(context.cluster, look, Boolean, timeoutMs, pollMs);
+    setup.signal?.throwIfAborted();
+    if (condition()) return true;
+    if (clock.nowMs >= endMs) return false;
+  }
 }

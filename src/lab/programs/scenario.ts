@@ -1,70 +1,70 @@
-/**
- * The steps of a scenario. A step is a manifest as for `kubectl apply`. An object with `$patch: delete` is deleted,
- * which is how Kubernetes writes a deletion in its patches.
- */
+/** Reads the steps of a scenario, so that a mistake is found before the first run. */
 
-import type { ApiClient } from '../../cluster/api/api-client.ts';
-import type { ApiGate } from '../../cluster/api/api-gate.ts';
-import type { Cluster } from '../../cluster/cluster.ts';
-import { readManifest } from '../../cluster/options/manifest.ts';
+import { open } from 'node:fs/promises';
+import { resolve } from 'node:path';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
-import type { ResourceRequest } from '../../kubernetes/protocol/apiserver.ts';
-import { nodeSystem } from '../../platform/cluster/node-system.ts';
-import { unlessAbsent } from '../attempt.ts';
-import { isWrite } from '../core/replay/messages/api-messages.ts';
-import type { ProgramCrashOptions, ScenarioStep } from '../crashes/options.ts';
+import type { ScenarioCommand, ScenarioFunction, ScenarioStep } from '../crashes/options.ts';
+import { readObjects } from './manifest-folders.ts';
 
 export interface ReadStep {
-  /** The objects that the step creates or changes. Unknown for functions. */
-  readonly objects: readonly AnyObject[];
-  readonly apply: (api: ApiClient) => Promise<void>;
+  readonly action: readonly AnyObject[] | ScenarioFunction | { readonly command: ScenarioCommand };
+  /** The step does not end before these hold. */
+  readonly conditions: (ScenarioCommand | ScenarioFunction)[];
 }
 
-/** Reads a step, so that a mistake is found before the first run. Rejects if it is no manifest. */
-export async function readStep(step: ScenarioStep): Promise<ReadStep> {
-  if (typeof step === 'function') return { objects: [], apply: async (api) => void (await step({ api })) };
-  const objects = await readManifest(step, nodeSystem);
-  if (objects.length === 0) throw new ClusterOptionsError(`a step of the scenario has no objects: ${String(step)}`);
-  const apply = async (api: ApiClient): Promise<void> => {
-    for (const object of objects) {
-      if (isDeletion(object)) await remove(api, object);
-      else await api.apply(object);
-    }
-  };
-  return { objects: objects.filter((object) => !isDeletion(object)), apply };
+/** Rejects if an item is no step. */
+export async function readScenario(items: readonly ScenarioStep[]): Promise<readonly ReadStep[]> {
+  if (items.length === 0) throw new ClusterOptionsError('scenario must have at least one step');
+  const steps: ReadStep[] = [];
+  for (const item of items) {
+    if (!has(item, 'until')) steps.push({ action: await readAction(item), conditions: [] });
+    else if (steps.length === 0) throw new ClusterOptionsError('a condition must follow the step that it ends');
+    else steps.at(-1)?.conditions.push(typeof item.until === 'function' ? item.until : checked(item.until));
+  }
+  return steps;
 }
 
-function isDeletion(object: AnyObject): boolean {
+/** Returns the steps in the form of the option, with objects in place of paths. */
+export function scenarioItems(steps: readonly ReadStep[]): readonly ScenarioStep[] {
+  return steps.flatMap(({ action, conditions }) => [action, ...conditions.map((until) => ({ until }))]);
+}
+
+/** Kubernetes writes a deletion in its patches in the same way. */
+export function isDeletion(object: AnyObject): boolean {
   return (object as { readonly $patch?: unknown }).$patch === 'delete';
 }
 
-async function remove(api: ApiClient, { apiVersion, kind, metadata }: AnyObject): Promise<void> {
-  const { name, namespace } = metadata;
-  const [version = '', group = ''] = String(apiVersion).split('/').toReversed();
-  // With a fault, the program can have deleted it already.
-  await unlessAbsent(api.delete(`${kind}.${version}.${group}/${name}`, namespace === undefined ? {} : { namespace }));
+async function readAction(step: Exclude<ScenarioStep, { readonly until: unknown }>): Promise<ReadStep['action']> {
+  if (typeof step === 'function') return step;
+  if (has(step, 'command')) return { command: checked(step.command) };
+  const command = typeof step === 'string' ? await scriptCommand(step) : null;
+  if (command !== null) return { command };
+  const objects = await readObjects([step]);
+  if (objects.length === 0) throw new ClusterOptionsError(`a step of the scenario has no objects: ${String(step)}`);
+  return objects;
 }
 
-/** Creates what a program needs before it starts. */
-export async function prepareCluster(cluster: Cluster, prepare: ProgramCrashOptions['prepare'] = []): Promise<void> {
-  if (typeof prepare === 'function') return void (await prepare(cluster));
-  for (const manifest of prepare) {
-    for (const { object } of await cluster.apply(manifest)) {
-      if (object.kind !== 'CustomResourceDefinition') continue;
-      await cluster.waitFor(`customresourcedefinition/${object.metadata.name}`, 'Established');
-    }
-  }
+/** Resolves with the command that runs a script, or with null for other files. */
+async function scriptCommand(path: string): Promise<readonly string[] | null> {
+  const file = await open(path).catch(() => null);
+  const head = await file?.read(Buffer.alloc(200)).then(
+    ({ buffer }) => String(buffer),
+    () => '',
+  );
+  await file?.close();
+  const interpreter = /^#!(.+)/.exec(head ?? '')?.[1] ?? (head && path.endsWith('.sh') ? 'sh' : null);
+  return interpreter === null ? null : [...interpreter.trim().split(/\s+/), resolve(path)];
 }
 
-/** Calls `onWrite` for each write of the scenario that the cluster has accepted. */
-export function gateOfScenario(onWrite: (request: ResourceRequest) => void): ApiGate {
-  return {
-    call: async (request, send) => {
-      const response = await send();
-      if (request.type === 'resource' && isWrite(request) && response.status < 400) onWrite(request);
-      return response;
-    },
-    watch: (_resource, items$) => items$,
-  };
+function has<Key extends string>(step: ScenarioStep, key: Key): step is Extract<ScenarioStep, Record<Key, unknown>> {
+  return typeof step === 'object' && step !== null && key in step && !('kind' in step);
+}
+
+function checked(command: ScenarioCommand): ScenarioCommand {
+  const words: readonly unknown[] = [command].flat();
+  if (words[0] && words.every((word) => typeof word === 'string')) return command;
+  throw new ClusterOptionsError(
+    `a command must be a line for the shell or a list of words, not ${JSON.stringify(command)}`,
+  );
 }

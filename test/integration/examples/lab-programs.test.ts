@@ -10,7 +10,14 @@ import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { BugName } from '../../../src/base/bugs.ts';
 
-const pages = ['docs/stress.md', 'docs/lab.md', 'docs/masters.md', 'docs/operators.md', 'docs/control-planes.md'];
+const pages = [
+  'docs/stress.md',
+  'docs/lab.md',
+  'docs/masters.md',
+  'docs/operators.md',
+  'docs/operator-faults.md',
+  'docs/control-planes.md',
+];
 /** What the programs of each page print, in their order. */
 const printed = [
   [/^OK after/, /\nstale-api .* \d+\nnone +nobody/, /^OK after/, /^\[\]\n$/],

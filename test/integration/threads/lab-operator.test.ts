@@ -8,13 +8,15 @@ import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, test, vi } from 'vitest';
 import { exploreCrashes, replay } from '../../../src/lab/index.ts';
 import { openProxy } from '../../../src/lab/programs/program-proxy.ts';
-import { Replica } from '../../../src/lab/programs/replica.ts';
-import type { RunContext } from '../../../src/lab/programs/run-context.ts';
+import { Workspace } from '../../../src/lab/programs/workspace.ts';
 import { makeCertificates } from '../../../src/platform/data-directory/certificates.ts';
 import { CommandLine } from '../../command.ts';
+
+// Each test starts several clusters and programs.
+vi.setConfig({ testTimeout: 400_000 });
 
 const folder = mkdtempSync(join(tmpdir(), 'lab-operator-'));
 const metadata = { name: 'shop', labels: { type: 'site' }, finalizers: ['example.com/volume'] };
@@ -58,11 +60,12 @@ test('an operator that deletes only its own volume survives every fault', { time
     scenario: [site, ({ api }) => api.delete('configmap/shop'), site],
     cluster: apiOnly,
     settleMs: 3_000,
+    jobs: 12,
     onProgress: ({ done }) => tested.push(done),
   });
-  expect(report).toMatchObject({ ok: true, hit: tested.length, omitted: 0, failures: [], unsteady: [] });
-  // Three faults at each of four writes, three crashes that last a step, five stale caches, and two gaps in a watch.
-  expect(tested).toHaveLength(22);
+  expect(report, report.text).toMatchObject({ ok: true, hit: tested.length, omitted: 0, failures: [], unsteady: [] });
+  // Four faults at each of four writes, three throttlings, three long crashes, six stale caches, two gaps in a watch.
+  expect(tested).toHaveLength(30);
 });
 
 const sized = (size: number): string => site.replace('{', `{"data":{"size":"${size}"},`);
@@ -172,13 +175,12 @@ test('a program that cannot be run is an error, and so is a scenario without ste
 test('a program ends together with the processes that it has started', async () => {
   const file = join(folder, 'pid');
   const script = `sleep 1000 & echo $! > ${file}; wait`;
-  const setup = { program: ['sh', '-c', script], replicas: 1, certificates: await makeCertificates() };
-  const context = { setup, cluster: { access: {} }, error: null } as unknown as RunContext;
-  const child = await Replica.start(context, 1, async () => {});
+  const workspace = await Workspace.open();
+  await workspace.start(['sh', '-c', script], {});
   await expect.poll(() => readFileSync(file, 'utf8')).toMatch(/^\d+\n$/);
   const isThere = () => spawnSync('kill', ['-0', readFileSync(file, 'utf8').trim()]).status === 0;
   expect(isThere()).toBe(true);
-  await child.close();
+  await workspace.close();
   await expect.poll(isThere).toBe(false);
 });
 

@@ -23,7 +23,11 @@ const failover = { type: fc.constant('failover' as const), action: fc.constantFr
 const fault: fc.Arbitrary<ProgramFault> = fc.oneof(
   fc.record({ ...failover, point }),
   fc.record({ ...failover, before: step }),
-  fc.record({ type: fc.constantFrom('crashBefore' as const, 'lostAnswer' as const), point }),
+  fc.record({
+    type: fc.constantFrom(...(['crashBefore', 'lostAnswer', 'refusal', 'throttling', 'conflict'] as const)),
+    point,
+  }),
+  fc.record({ type: fc.constant('staleResource' as const), resource: fc.constant('sites'), after: step }),
   fc.record({ type: fc.constant('crashAfter' as const), point, downUntil: fc.option(step) }),
   fc.record({ type: fc.constant('droppedEvents' as const), resource: fc.constant('sites'), from: step, to: step }),
   fc.record({
@@ -53,7 +57,7 @@ function endOf(changes: readonly { key: string; size: number | null }[], run: nu
     const own = isRandom ? `c-x${run}` : key;
     const uid = `${run}0000000-0000-0000-0000-${String(index).padStart(12, '0')}`;
     const metadata = { name: own, namespace: 'default', uid, creationTimestamp: `2026-01-0${run}T00:00:00Z` };
-    const object = { apiVersion: 'v1', kind: 'Secret', metadata, data: { size, run: uid } };
+    const object = { apiVersion: 'v1', kind: 'Secret', metadata, data: { size: btoa(`${size}`), run: btoa(uid) } };
     const at = `/registry/secrets/default/${own}`;
     const former = objectsAfter(history.changes).find((each) => each.key === at)?.object ?? null;
     if (size !== null || former !== null) history.take(at, index + 1, former, size === null ? null : object);

@@ -382,24 +382,24 @@ test('experiments are asked for by numbers of masters, set-ups, or workloads', (
 
 test('an operator is tested with its own arguments, and with a file for each step', () => {
   const given =
-    'lab operator --scenario a.yaml,b.yaml --scenario c.yaml --runs 5 --quiet 2s --replicas 2 --controllers all,-job-controller --bug stale-api -- ./manager --metrics 0';
+    'lab operator --scenario a.yaml,b.yaml --exec make --until true --scenario c.yaml --runs 5 --quiet 2s --replicas 2 --controllers all,-job-controller --bug stale-api -- ./manager --metrics 0';
   expect(parseCommandLine(given.split(' '), '1.0.0')).toEqual({
     type: 'lab',
     request: {
       type: 'operator',
       program: ['./manager', '--metrics', '0'],
-      scenario: ['a.yaml', 'b.yaml', 'c.yaml'],
+      scenario: ['a.yaml', 'b.yaml', { command: 'make' }, { until: 'true' }, 'c.yaml'],
+      scheduler: true,
       prepare: [],
       only: null,
       faultsPerRun: 1,
       runsMax: 5,
-      minutesMax: 10,
+      minutesMax: 60,
       quietMs: 2_000,
       settleMs: 10_000,
       replicas: 2,
       controllers: ['*', '-job-controller'],
       save: 'failure-operator.json',
-      nodes: 1,
       bugs: ['stale-api'],
     },
   });

@@ -1,6 +1,9 @@
 /** The report about a controller or a program that was tested with faults, for programs and for people. */
 
+import { groupBy } from '../collections.ts';
+import { outcomeOf } from '../outcome.ts';
 import { excerptOf, type SourceLine } from '../stress/source-line.ts';
+import { countText } from '../texts.ts';
 import { type CrashPoint, crashGrammar } from './crash-point.ts';
 
 /** One run of the scenario of a controller. */
@@ -22,8 +25,10 @@ export interface CrashRun {
 export interface CrashReport {
   /** True if the outcome is `ok`. */
   readonly ok: boolean;
-  /** `unknown` if no fault happened, or if a run of a program failed once but not again. */
+  /** `unknown` if there are doubts, but no failures. */
   readonly outcome: 'ok' | 'violated' | 'unknown';
+  /** What was not decided, such as a search that a limit has cut short. One sentence each. */
+  readonly doubts: readonly string[];
   /** The number of tested faults that happened, and the number of all tested faults. Pairs count as one. */
   readonly hit: number;
   readonly points: number;
@@ -48,41 +53,61 @@ export interface Explored<Result extends Tested> {
   /** The first failure among them is told in full. */
   readonly results: readonly Result[];
   readonly omitted: number;
-  readonly isAborted?: boolean;
+  /** Doubts that do not follow from the results. */
+  readonly doubts?: readonly string[];
 }
+
+const errorsMax = 8;
 
 /** `advice` tells how to repeat a failure. `details` are further lines of the text. */
 export function summaryOf<Result extends Tested>(
   subject: 'controller' | 'program',
-  { results, omitted, isAborted }: Explored<Result>,
+  explored: Explored<Result>,
   advice: (failure: Result) => string,
   details: readonly string[],
 ): Omit<CrashReport, 'failures'> {
-  const [first, ...others] = results.filter(({ errors, isUnsteady }) => errors.length > 0 && !isUnsteady);
+  const { results, omitted } = explored;
+  const failures = results.filter(({ errors, isUnsteady }) => errors.length > 0 && !isUnsteady);
+  const [first, ...others] = failures;
   const unsteady = results.filter(({ isUnsteady }) => isUnsteady);
   const faulty = results.filter(({ faults }) => faults !== '');
   const hit = faulty.filter(({ isHit }) => isHit).length;
   const points = faulty.length;
-  const outcome = first !== undefined ? 'violated' : hit === 0 || unsteady.length > 0 ? 'unknown' : 'ok';
-  const isIdle = points + omitted === 0 && !isAborted;
-  const idle = isIdle ? `the ${subject} changes no object in this scenario` : 'no fault happened';
-  const doubt = hit > 0 ? 'Undecided: a run failed, but not when it was repeated.' : `Nothing was tested: ${idle}.`;
+  const doubts = [...(explored.doubts ?? [])];
+  const idle = points + omitted === 0 ? `the ${subject} changes no object in this scenario` : 'no fault happened';
+  if (hit + doubts.length + failures.length === 0) doubts.push(`Nothing was tested: ${idle}.`);
+  if (unsteady.length > 0) doubts.push('Undecided: a run failed, but not when it was repeated.');
+  if (omitted > 0) doubts.push(`The search was cut short, with ${countText(omitted, 'fault')} left to try.`);
+  const outcome = outcomeOf(failures, doubts);
   const failure = first?.faults ? `does not survive: ${first.faults}` : 'fails even if nothing goes wrong:';
   // If only one thing was tested, somebody wants to know how it went.
   const shown = first ?? (points === 1 ? faulty[0] : undefined);
-  const brief = ({ faults, errors }: Tested): string => `${faults}: ${errors[0]}`;
+  const unknown = doubts.map((doubt) => `UNKNOWN  ${doubt}`).join('\n');
   const text = [
-    { ok: `The ${subject} survives.`, violated: `The ${subject} ${failure}`, unknown: doubt }[outcome],
+    { ok: `The ${subject} survives.`, violated: `The ${subject} ${failure}`, unknown }[outcome],
     ...(first?.source === undefined ? [] : [`  ${first.errors[0]}`, ...excerptOf(first.source)]),
     ...indented(shown?.steps ?? []),
-    ...(first === undefined ? [] : [`In the end: ${first.errors.join('\n            ')}`]),
+    ...(first === undefined ? [] : [`In the end: ${atMost(errorsMax, first.errors).join('\n            ')}`]),
     ...(first?.faults ? [advice(first)] : []),
-    ...section('It does not survive these either:', others.map(brief)),
-    ...section('These ended wrong once, but not again:', unsteady.map(brief)),
+    ...section('It does not survive these either:', briefLines(others)),
+    ...section('These ended wrong once, but not again:', briefLines(unsteady)),
+    ...(first === undefined ? [] : (explored.doubts ?? [])),
     ...details,
     `${hit} of ${points} faults happened${omitted === 0 ? '' : `, ${omitted} were left out`}.`,
   ].join('\n');
-  return { ok: outcome === 'ok', outcome, hit, points, omitted, text };
+  return { ok: outcome === 'ok', outcome, doubts, hit, points, omitted, text };
+}
+
+/** Returns a line for each fault. An error is told once. */
+function briefLines(results: readonly Tested[]): readonly string[] {
+  return [...groupBy(results, ({ errors }) => errors[0])].flatMap(([error, same]) =>
+    same.map(({ faults }, index) => `${faults}: ${index === 0 ? error : 'the same'}`),
+  );
+}
+
+/** Returns the first lines, and the number of the others. */
+export function atMost(count: number, lines: readonly string[]): readonly string[] {
+  return lines.length <= count ? lines : [...lines.slice(0, count), `and ${lines.length - count} more`];
 }
 
 export function crashReport(runs: readonly CrashRun[], seed: number, omitted = 0): CrashReport {

@@ -2,6 +2,7 @@
 
 import type { FaultPlan, FaultStep } from '../../../cluster/core/faults/plan.ts';
 import { replayAdvice } from '../engine/failure.ts';
+import { outcomeOf } from '../outcome.ts';
 import { excerptOf, type SourceLine } from '../stress/source-line.ts';
 import { countText, profileNote } from '../texts.ts';
 import type { RareSituation } from './rare-situations.ts';
@@ -83,7 +84,7 @@ export function fuzzReport(
   const failures = violated.map((found) => ({ ...found, text: violationText(found) }));
   const undecided = unknown.map((found) => ({ ...found, text: foundText('UNDECIDED', found, found.wrong ?? '') }));
   const doubts = failures.length > 0 ? [] : gaps.doubts;
-  const outcome = failures.length > 0 ? 'violated' : undecided.length + doubts.length > 0 ? 'unknown' : 'ok';
+  const outcome = outcomeOf(failures, [...undecided, ...doubts]);
   const listed = (head: string, all: readonly string[]): string[] =>
     all.length === 0 ? [] : [`${head}: ${all.join('; ')}`];
   const text = [

@@ -1,8 +1,8 @@
 /**
  * Chooses the faults for the runs of a program, the most promising ones first: crashes after writes, and restarts at a
- * server that still shows a deleted object.
+ * server that still shows the reason for a deletion.
  */
-import { type InjectionPoint, pointText } from './injection-point.ts';
+import { type InjectionPoint, pointText, requestText } from './injection-point.ts';
 import type { StepRecord } from './object-history.ts';
 import { failoverActions, type ProgramFault } from './program-fault.ts';
 
@@ -10,6 +10,10 @@ import { failoverActions, type ProgramFault } from './program-fault.ts';
 export interface ProgramRecord {
   /** The requests of the program that have changed something, in order. */
   readonly writes: readonly InjectionPoint[];
+  /** Those of them that name a resourceVersion. Only they can meet a conflict. */
+  readonly conditionalWrites: readonly InjectionPoint[];
+  /** The first read of each existing object in each step. */
+  readonly reads: readonly InjectionPoint[];
   readonly replicas: number;
   /** The resources that the program watches. */
   readonly watched: readonly string[];
@@ -19,15 +23,30 @@ export interface ProgramRecord {
 /** A smaller rank is tried earlier. */
 type Ranked<Choice = ProgramFault> = readonly [rank: number, choice: Choice];
 
-const ranks = { deletion: 0, crash: 1, down: 2, lostAnswer: 3, dropped: 4, stale: 5, crashBefore: 6 } as const;
-/** Repeated requests, and those that only write a status, are less likely to be special. */
+const ranks = {
+  deletion: 0,
+  crash: 1,
+  stale: 2,
+  refusal: 3,
+  dropped: 3,
+  down: 4,
+  lostAnswer: 4,
+  conflict: 5,
+  staleResource: 5,
+  read: 6,
+  crashBefore: 7,
+  throttling: 8,
+} as const;
+/** Repeated requests, those of the start, and those that only write a status are less likely to be special. */
 const repetition = 4;
-const status = 3;
+const routine = 3;
 
 /** Returns all faults that can happen in a run like the recorded one, the most promising first. */
 export function chooseFaults(record: ProgramRecord): readonly ProgramFault[] {
   if (record.replicas > 1) return byRank(ofFailovers(record));
-  return byRank([...ofWrites(record), ...ofStaleCaches(record), ...ofDroppedEvents(record)]);
+  return byRank(
+    [ofWrites, ofRefusals, ofStaleCaches, ofStaleResources, ofDroppedEvents].flatMap((some) => some(record)),
+  );
 }
 
 /**
@@ -54,7 +73,7 @@ function byRank<Choice>(ranked: readonly Ranked<Choice>[]): readonly Choice[] {
 
 function ofWrites({ writes, steps }: ProgramRecord): readonly Ranked[] {
   return writes.flatMap((point): readonly Ranked[] => {
-    const penalty = (point.time - 1) * repetition + (point.resource.includes('/') ? status : 0);
+    const penalty = penaltyOf(point);
     const lasting: Ranked = [ranks.down + penalty, { type: 'crashAfter', point, downUntil: point.step + 1 }];
     return [
       [ranks.crash + penalty, { type: 'crashAfter', point, downUntil: null }],
@@ -64,6 +83,24 @@ function ofWrites({ writes, steps }: ProgramRecord): readonly Ranked[] {
       [ranks.crashBefore + penalty, { type: 'crashBefore', point }],
     ];
   });
+}
+
+function ofRefusals({ writes, conditionalWrites, reads }: ProgramRecord): readonly Ranked[] {
+  const at = (points: readonly InjectionPoint[], type: 'refusal' | 'conflict' | 'throttling', rank: number) =>
+    points.map((point): Ranked => [rank + penaltyOf(point), { type, point }]);
+  // Client libraries handle 429 alike in every step.
+  const texts = writes.map(requestText);
+  const distinct = writes.filter((point, index) => texts.indexOf(requestText(point)) === index);
+  return [
+    ...at(writes, 'refusal', ranks.refusal),
+    ...at(conditionalWrites, 'conflict', ranks.conflict),
+    ...at(reads, 'refusal', ranks.read),
+    ...at(distinct, 'throttling', ranks.throttling),
+  ];
+}
+
+function penaltyOf({ time, resource, step }: InjectionPoint): number {
+  return (time - 1) * repetition + (resource.includes('/') || step === 0 ? routine : 0);
 }
 
 /**
@@ -80,9 +117,11 @@ function ofFailovers({ writes, steps }: ProgramRecord): readonly Ranked[] {
 }
 
 /** A restart after each step, the last one first, at a server with each former state of the scenario's objects. */
-function ofStaleCaches({ steps }: ProgramRecord): readonly Ranked[] {
+function ofStaleCaches({ steps, writes }: ProgramRecord): readonly Ranked[] {
+  // A state that has made the program delete something can do so again, when the object is back.
+  const deleting = new Set(writes.flatMap(({ verb, step }) => (verb.startsWith('delete') ? [step] : [])));
   const states = steps.flatMap(({ changes }, step) =>
-    changes.map(({ isDeletion }, index) => ({ step, change: index + 1, isDeletion })),
+    changes.map(({ isDeletion }, index) => ({ step, change: index + 1, isDeletion: isDeletion || deleting.has(step) })),
   );
   return [...steps.keys()].toReversed().flatMap((after) => {
     // The last state is the current one.
@@ -91,6 +130,17 @@ function ofStaleCaches({ steps }: ProgramRecord): readonly Ranked[] {
       return [isDeletion ? ranks.deletion : ranks.stale, { type: 'staleCache', after, ...state }];
     });
   });
+}
+
+/** A restart after each step, at a server that has missed what followed from the step for one watched resource. */
+function ofStaleResources({ watched, steps }: ProgramRecord): readonly Ranked[] {
+  return steps.flatMap(({ resources, changes }, after) =>
+    resources
+      .filter((resource) => after > 0 && watched.includes(resource))
+      // `ofStaleCaches` has the later states of the scenario's own objects.
+      .filter((resource) => after === 1 || !changes.some((change) => change.resource === resource))
+      .map((resource): Ranked => [ranks.staleResource, { type: 'staleResource', after, resource }]),
+  );
 }
 
 function ofDroppedEvents({ watched, steps }: ProgramRecord): readonly Ranked[] {

@@ -14,8 +14,8 @@ export interface UnleasedWrite {
   /**
    * - `inFlight`: it began while the replica led, and the cluster got it later.
    * - `beforeDeadline`: it began after the loss of the Lease, but before the replica had to notice that.
-   * - `late`: it began after that deadline. Only this is a failure.
-   * - `standby`: the replica has not led since its start.
+   * - `late`: it began after that deadline. This is a failure.
+   * - `standby`: the replica has not led since its start. This is a failure, unless the write is one of starting.
    */
   readonly type: 'inFlight' | 'beforeDeadline' | 'late' | 'standby';
   /** From 1. */
@@ -39,6 +39,8 @@ export interface LeaseRecord {
   /** Empty if the replica has released the Lease. */
   readonly holder: string;
   readonly durationMs: number;
+  /** How old its `renewTime` was when the cluster answered. Default: 0. */
+  readonly ageMs?: number;
 }
 
 /** The time in which one process of a replica has led. */
@@ -64,8 +66,25 @@ export class Election {
   readonly #askers = new Map<string, Set<number>>();
   readonly #terms = new Map<number, Term>();
   readonly #thefts = new Set<string>();
+  /** The objects that replicas write when they start, such as the certificate of a webhook. */
+  readonly #startObjects = new Set<string>();
+  #hasStarted = false;
 
-  /** The violations so far. */
+  /** The work that replicas have done although they have never led. */
+  get standbyErrors(): readonly string[] {
+    const work = this.writes.filter(
+      ({ type, request }) => type === 'standby' && !this.#startObjects.has(objectOf(request)),
+    );
+    const texts = work.map(({ replica, request }) => `replica ${replica} began to ${request} while the other one led`);
+    return [...new Set(texts)].slice(0, lateWritesMax);
+  }
+
+  /** Takes note that the replicas have started, and that the scenario begins. */
+  started(): void {
+    this.#hasStarted = true;
+  }
+
+  /** The other violations so far. */
   get errors(): readonly string[] {
     const late = this.writes.filter(({ type }) => type === 'late');
     const texts = late.map(
@@ -98,7 +117,7 @@ export class Election {
     this.leader = record.holder === '' ? null : replica;
     if (this.leader === null) return;
     this.durationMs = record.durationMs;
-    this.#terms.set(replica, { ...record, renewedMs: atMs, resumedMs: atMs, lostMs: null });
+    this.#terms.set(replica, { ...record, renewedMs: atMs - (record.ageMs ?? 0), resumedMs: atMs, lostMs: null });
   }
 
   resumed(replica: number, atMs: number): void {
@@ -125,6 +144,7 @@ export class Election {
       const afterLossMs = Math.round(nowMs - (this.#terms.get(replica)?.lostMs ?? nowMs));
       this.writes.push({ type, replica, request, afterLossMs });
     };
+    if (!this.#hasStarted) this.#startObjects.add(objectOf(request));
     const isLeader = this.leader === replica;
     const deadlineMs = this.deadlineMs(replica);
     if (deadlineMs !== null) add(atMs > deadlineMs ? 'late' : 'beforeDeadline', atMs);
@@ -133,4 +153,9 @@ export class Election {
       if (isLeader && this.deadlineMs(replica) !== null) add('inFlight', sentMs);
     };
   }
+}
+
+/** Returns a request without its verb. */
+function objectOf(request: string): string {
+  return request.slice(request.indexOf(' ') + 1);
 }

@@ -1,109 +1,170 @@
 /**
- * Compares the end of a run with the end of a run without faults: which objects there are, how many, and their content,
- * status, labels, finalizers and owners. Times, uids, versions, addresses in a status and the random ends of names do
- * not count, nor does anything that also differs between two runs without faults.
+ * Compares the state after a step with that of two runs without faults: which objects there are, their fields, and how
+ * often they were replaced. A value that differs between these two runs is random. It must still be present, and
+ * still be equal to its copies.
  */
 
-import { equalJson, isJsonObject, sortedJson } from '../../../kubernetes/api/json/json.ts';
-import { type AnyObject, isBeingDeleted } from '../../../kubernetes/api/object-meta.ts';
 import { redacted } from '../../../kubernetes/api/redaction.ts';
-import { addTo, groupBy } from '../collections.ts';
 import { shortened } from '../texts.ts';
-import { contentOf, type ObjectChange, type ObjectState, objectsAfter } from './object-history.ts';
+import { deletionField } from './compared-fields.ts';
+import { isPastCondition } from './conditions.ts';
+import { byGravity, type Difference, ignoring } from './difference.ts';
+import type { Changes } from './object-history.ts';
+import { hidesStep, type ProgramFault } from './program-fault.ts';
+import { learnNameMask } from './random-names.ts';
+import { deletionSteps, isRetainedClaim, missedReplacement, rolloutSteps, surplusStep } from './replacements.ts';
+import { RunState } from './run-state.ts';
 
-type Changes = readonly ObjectChange[];
+/** Returns the differences of a run with these faults after a step, by default the last. The gravest comes first. */
+export type Comparison = (changes: Changes, step?: number, faults?: readonly ProgramFault[]) => readonly Difference[];
 
-export interface Difference {
-  /** A name, or a name and a field. */
-  readonly subject: string;
-  readonly text: string;
-  /** Whether the program cannot correct it any more. */
-  readonly isLasting: boolean;
+interface Runs {
+  readonly one: RunState;
+  readonly other: RunState;
+  readonly found: RunState;
+  readonly faults: readonly ProgramFault[];
 }
 
-/** The objects with one name, but for its random end: `secret/shop`, or `pod/web-*`. */
-interface Namesakes {
-  readonly changes: Changes;
-  /** The values of those that exist in the end, by the path of the field. */
-  readonly fields: ReadonlyMap<string, string>;
+type Place = Pick<Difference, 'name' | 'path'>;
+type Finding = Omit<Difference, 'isWritten'>;
+
+const absent = 'absent';
+const revisions = /^(controllerrevision\/|replicaset\/.*\*)/;
+/** Shorter values can be equal to another, or be a part of it, by chance. */
+const equalLengthMin = 4;
+const partLengthMin = 8;
+
+/** `ignored` has patterns as for `ignoring`. */
+export function comparisonWith(first: Changes, second: Changes, ignored: readonly string[] = []): Comparison {
+  const maskName = learnNameMask(new RunState(first).names, new RunState(second).names);
+  const isIgnored = ignoring(ignored);
+  const usual = new Map<number, Pick<Runs, 'one' | 'other'>>();
+  return (changes, step = Infinity, faults = []) => {
+    const stateOf = (all: Changes): RunState =>
+      new RunState(
+        all.filter((change) => change.step <= step),
+        maskName,
+      );
+    const { one, other } = usual.get(step) ?? { one: stateOf(first), other: stateOf(second) };
+    usual.set(step, { one, other });
+    const found = stateOf(changes);
+    const runs = { one, other, found, faults };
+    const names = [...new Set([...one.names, ...found.names])].toSorted();
+    return [...names.flatMap((name) => ofObjects(name, runs)), ...ofCopies(runs, isIgnored)]
+      .filter((finding) => !isIgnored(finding))
+      .map((finding): Difference => {
+        const isWritten = [one, found].some((run) => run.get(finding.name).changes.some((change) => change.isWritten));
+        return { ...finding, isWritten, text: `${finding.text} if nothing goes wrong` };
+      })
+      .toSorted(byGravity);
+  };
 }
 
-/** Fields that the cluster chooses, by kind. */
-const chosen: Readonly<Record<string, readonly string[]>> = {
-  PersistentVolumeClaim: ['volumeName'],
-  Pod: ['nodeName'],
-  Service: ['clusterIP', 'clusterIPs', 'healthCheckNodePort'],
-};
-const chosenAnywhere: ReadonlySet<string> = new Set(['nodePort', 'observedGeneration', 'resourceVersion', 'uid']);
-const address = /\b\d{1,3}(?:\.\d{1,3}){3}\b/g;
-/** Resources whose objects the cluster deletes itself when it replaces them. */
-const replaced: ReadonlySet<string> = new Set(['controllerrevisions', 'pods', 'replicasets']);
-const random =
-  /[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}|\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)|(?<=kube-api-access-)[a-z0-9]{5}/g;
-/** Stands for a field: whether the object is being deleted. */
-const deletion = 'deletion';
-const none: Namesakes = { changes: [], fields: new Map() };
+function ofObjects(name: string, runs: Runs): readonly Finding[] {
+  const { one, other, found, faults } = runs;
+  const {
+    count: usual,
+    changes: [creation],
+  } = one.get(name);
+  const { count, changes } = found.get(name);
+  const isSteady = usual === other.get(name).count;
+  if (isSteady && count === usual) return [...ofFields(name, runs), ...ofReplacements(name, runs)];
+  if (!isSteady && (count > 0 || usual === 0 || other.get(name).count === 0)) return [];
+  const isSkipped = creation !== undefined && changes.length === 0 && hidesStep(faults, creation.step);
+  if (isSkipped && isRetainedClaim(creation, one.changes)) return [];
+  return [{ type: 'existence', name, path: '', text: countText(name, usual, count) }];
+}
 
-/** Returns a function that compares the changes of a run with those of two runs without faults. */
-export function comparisonWith(one: Changes, other: Changes): (changes: Changes) => readonly Difference[] {
-  const prefixes = randomPrefixes(one, other);
-  const expected = endStateOf(one, prefixes);
-  const compare = (changes: Changes, fromStep: number): readonly Difference[] => {
-    const state = endStateOf(changes, prefixes);
-    return [...new Set([...expected.keys(), ...state.keys()])].toSorted().flatMap((name) => {
-      const usual = expected.get(name) ?? none;
-      const found = state.get(name) ?? none;
-      const isTouched = [...usual.changes, ...found.changes].some(({ step }) => step >= fromStep);
-      return isTouched ? differencesOf(name, usual, found) : [];
+function ofFields(name: string, { one, other, found }: Runs): readonly Finding[] {
+  const paths = new Set([...one.get(name).fields.keys(), ...found.get(name).fields.keys()]);
+  return [...paths].flatMap((path): readonly Finding[] => {
+    const place = { name, path };
+    const expected = valueAt(one, place);
+    const value = valueAt(found, place);
+    if (value === expected || value === valueAt(other, place)) return [];
+    const finding = (usual: string): Finding => ({
+      type: typeOf(path),
+      text: fieldText(place, value, usual),
+      ...place,
     });
-  };
-  // What the cluster makes for itself is noise, too: in a later run it can appear after the start of the program.
-  const noise = new Set(compare(other, -1).map(({ subject }) => subject));
-  // Objects that are as they were before the program started say nothing about it.
-  return (changes) => compare(changes, 0).filter(({ subject }) => !noise.has(subject));
-}
-
-/** Whether a change alters something that is compared. The renewal of a timestamp does not. */
-export function isCompared({ former, object, isGone }: ObjectChange): boolean {
-  if (former === null || isGone) return true;
-  return !equalJson(Object.fromEntries(fieldsOf(former)), Object.fromEntries(fieldsOf(object)));
-}
-
-/** Returns the objects of a run by name. Names that begin with one of `prefixes` end at random. */
-function endStateOf(all: Changes, prefixes: readonly string[]): ReadonlyMap<string, Namesakes> {
-  const first = all.find(({ step }) => step >= 0)?.revision ?? 0;
-  const last = all.at(-1)?.revision ?? 0;
-  // Some programs write a resourceVersion into a label.
-  const masked = (text: string): string => {
-    const version = Number(/^"(\d+)"$/.exec(text)?.[1]);
-    return version >= first && version <= last ? '*' : text;
-  };
-  const namesakesOf = (changes: Changes): Namesakes => {
-    const values = new Map<string, string[]>();
-    for (const { object } of objectsAfter(changes))
-      for (const [path, value] of fieldsOf(object)) addTo(values, path, masked(value));
-    return { changes, fields: new Map(Array.from(values, ([path, each]) => [path, each.toSorted().join(' ')])) };
-  };
-  const groups = groupBy(all, (change) => steadyName(change, prefixes));
-  return new Map(Array.from(groups, ([name, changes]) => [name, namesakesOf(changes)]));
-}
-
-function differencesOf(name: string, usual: Namesakes, found: Namesakes): readonly Difference[] {
-  const difference = (subject: string, text: string, isLasting = false): Difference => {
-    return { subject: `${name} ${subject}`, text: `${text} if nothing goes wrong`, isLasting };
-  };
-  const usualCount = objectsAfter(usual.changes).length;
-  const count = objectsAfter(found.changes).length;
-  if (count !== usualCount) return [difference('', countText(name, usualCount, count))];
-  const fields = [...new Set([...usual.fields.keys(), ...found.fields.keys()])].flatMap((path) => {
-    const expected = usual.fields.get(path) ?? 'absent';
-    const value = found.fields.get(path) ?? 'absent';
-    return expected === value ? [] : [difference(path, fieldText(name, path, value, expected))];
+    if (expected !== valueAt(other, place))
+      return isEmpty(value) && isRandom(place, one, other) ? [finding('present')] : [];
+    // Some programs write a resourceVersion into a label.
+    const owner = one.versionOwner(expected);
+    if (owner !== undefined && owner === found.versionOwner(value)) return [];
+    const type = /^status\.conditions\.(.*)\./.exec(path)?.[1];
+    const isPast = type !== undefined && isPastCondition(type, one.get(name).changes, found.get(name).changes);
+    return isPast ? [] : [finding(expected)];
   });
-  const losses = lossesOf(usual.changes, found.changes).map((step) =>
-    difference('deleted', `${name} was deleted in step ${step}, and created again; it stays`, true),
-  );
-  return [...fields, ...losses];
+}
+
+function ofReplacements(name: string, { one, other, found, faults }: Runs): readonly Finding[] {
+  if (revisions.test(name)) return [];
+  const usual = [one.get(name).changes, other.get(name).changes];
+  const { changes, fields } = found.get(name);
+  const isPod = name.startsWith('pod/');
+  const at = (step: number | undefined, type: Finding['type'], text: string): readonly Finding[] =>
+    step === undefined ? [] : [{ type, name, path: 'restarts', text: `${name} ${text}` }];
+  const deleted = surplusStep(usual, changes, (some) => deletionSteps(some, name.includes('*')));
+  const rolled = surplusStep(usual, changes, rolloutSteps);
+  const kept = missedReplacement(usual, changes);
+  // A program that misses a change and its reversal has nothing to do, unless the change should have destroyed data.
+  const isSkipped = one.get(name).changes.some(({ isGone, step }) => isGone && hidesStep(faults, step));
+  const hasData =
+    name.startsWith('persistentvolumeclaim/') ||
+    (name.startsWith('secret/') && [...fields.keys()].some((path) => isRandom({ name, path }, one, other)));
+  // Every controller follows the old wish that a stale cache shows. Pods are made to be replaced.
+  const isStale = faults.some((fault) => 'after' in fault);
+  return [
+    ...at(deleted, isPod ? 'restart' : 'loss', `was deleted in step ${deleted}, and created again; it stays`),
+    ...at(rolled, 'restart', `has restarted its pods once more in step ${rolled}; it does not`),
+    ...(isSkipped && !hasData ? [] : at(kept, 'kept', `was not replaced; it is deleted and created by step ${kept}`)),
+  ].filter(({ type }) => type !== 'restart' || !isStale);
+}
+
+/** Finds fields that no longer have the random value of another field, such as a password. */
+function ofCopies({ one, other, found }: Runs, isIgnored: (place: Place) => boolean): readonly Finding[] {
+  const places = one.names
+    .flatMap((name) => Array.from(one.get(name).fields.keys(), (path) => ({ name, path })))
+    .filter((place) => isRandom(place, one, other) && !isEmpty(valueAt(found, place)) && !isIgnored(place));
+  return places.flatMap((copy, index): readonly Finding[] => {
+    const isBroken = (source: Place, position: number): boolean => {
+      // Of two equal fields, the later one counts as the copy.
+      if (position >= index && contains(one, source, copy)) return false;
+      return contains(one, copy, source) && contains(other, copy, source) && !contains(found, copy, source);
+    };
+    const source = places.find(isBroken);
+    if (source === undefined) return [];
+    const text = `${copy.path} of ${copy.name} does not match ${source.path} of ${source.name}; it does`;
+    return [{ type: 'content', text, ...copy }];
+  });
+}
+
+function contains(run: RunState, copy: Place, source: Place): boolean {
+  const texts = ({ name, path }: Place): readonly string[] =>
+    (run.get(name).fields.get(path) ?? []).map((value) => value.replace(/^"|"$/g, ''));
+  const has = (text: string, part: string): boolean =>
+    part.length >= partLengthMin ? text.includes(part) : part.length >= equalLengthMin && text === part;
+  return texts(copy).every((text) => texts(source).some((part) => has(text, part)));
+}
+
+function valueAt(run: RunState, { name, path }: Place): string {
+  return run.get(name).fields.get(path)?.join(' ') ?? absent;
+}
+
+function isEmpty(value: string): boolean {
+  return value === absent || value === '""';
+}
+
+function isRandom(place: Place, one: RunState, other: RunState): boolean {
+  const values = [valueAt(one, place), valueAt(other, place)];
+  return values[0] !== values[1] && !values.some(isEmpty);
+}
+
+function typeOf(path: string): Finding['type'] {
+  if (path === deletionField) return 'existence';
+  if (path.startsWith('status')) return 'status';
+  return /^(annotations|finalizers|labels|ownerReferences)\b/.test(path) ? 'metadata' : 'content';
 }
 
 function countText(name: string, usual: number, found: number): string {
@@ -112,81 +173,11 @@ function countText(name: string, usual: number, found: number): string {
   return `there are ${found} ${name}; there are ${usual}`;
 }
 
-function fieldText(name: string, path: string, value: string, expected: string): string {
-  if (path === deletion)
-    return value === 'true' ? `${name} is being deleted; it stays` : `${name} is not being deleted; it is`;
+function fieldText({ name, path }: Place, value: string, expected: string): string {
+  if (path === deletionField)
+    return value.includes('true') ? `${name} is being deleted; it stays` : `${name} is not being deleted; it is`;
   const isSecret = name.startsWith('secret/') && path.startsWith('data.');
-  const told = (text: string, secret: string): string => (isSecret && text !== 'absent' ? secret : shortened(text));
-  const usual = told(expected, value === 'absent' ? 'present' : 'different');
+  const told = (text: string, secret: string): string => (isSecret && !isEmpty(text) ? secret : shortened(text));
+  const usual = told(expected, isEmpty(value) ? 'present' : 'different');
   return `${path} of ${name} is ${told(value, redacted)}; it is ${usual}`;
-}
-
-/**
- * Returns the steps in which an object was deleted that should have stayed. It has lost its content, even if it was
- * created again. A deletion that only comes later than usual is no loss.
- */
-function lossesOf(usual: Changes, found: Changes): readonly number[] {
-  const deletionSteps = (changes: Changes): readonly number[] =>
-    changes.filter(({ isGone, resource }) => isGone && !replaced.has(resource)).map(({ step }) => step);
-  const meant = deletionSteps(usual);
-  const done = deletionSteps(found);
-  const hasMore = (isCounted: (step: number) => boolean): boolean =>
-    done.filter(isCounted).length > meant.filter(isCounted).length;
-  return [...new Set(done)].filter((last) => {
-    const shouldExist = objectsAfter(usual.filter(({ step }) => step <= last)).length > 0;
-    return shouldExist && hasMore((step) => step === last) && hasMore((step) => step <= last);
-  });
-}
-
-/** Returns the fields that are compared, with their paths. */
-function fieldsOf(object: AnyObject): readonly (readonly [string, string])[] {
-  const { finalizers = [], labels = {}, ownerReferences = [] } = object.metadata;
-  const walk = (value: unknown, path: string): readonly (readonly [string, string])[] => {
-    if (typeof value !== 'object' || value === null)
-      return [[path, path.startsWith('status') ? steadyText(value).replaceAll(address, '*') : steadyText(value)]];
-    return Object.entries(value).flatMap(([name, inner]) => {
-      if (chosenAnywhere.has(name) || (path === 'spec' && chosen[object.kind]?.includes(name))) return [];
-      return walk(inner, Array.isArray(value) ? `${path}[${name}]` : path === '' ? name : `${path}.${name}`);
-    });
-  };
-  // The order of these lists means nothing.
-  const owners = ownerReferences.toSorted((left, right) => (steadyText(left) < steadyText(right) ? -1 : 1));
-  const metadata = { finalizers: finalizers.toSorted(), labels, ownerReferences: owners };
-  const fields = walk({ ...metadata, ...contentOf(object), status: comparedStatus(object) }, '');
-  return [...fields, [deletion, String(isBeingDeleted(object))]];
-}
-
-function steadyText(value: unknown): string {
-  return sortedJson(value).replaceAll(random, '*');
-}
-
-/** Returns the status with its conditions by type, without their messages, which often tell the way to the state. */
-function comparedStatus({ kind, status = {} }: AnyObject): unknown {
-  if (!isJsonObject(status)) return status;
-  // The rest tells where and how often the kubelet has started the containers.
-  const own = kind === 'Pod' ? { phase: status['phase'] ?? null } : status;
-  const { conditions } = status;
-  if (!Array.isArray(conditions) || !conditions.every(isJsonObject)) return own;
-  const byType = conditions.map(({ type, message: _message, ...condition }) => [String(type), condition]);
-  return { ...own, conditions: Object.fromEntries(byType) };
-}
-
-/** Returns the name of an object with `*` in place of its random parts. */
-function steadyName({ name, object: { metadata } }: ObjectState, prefixes: readonly string[]): string {
-  const steady = name.replaceAll(random, '*');
-  if (metadata.generateName) return steady.replace(String(metadata.name), `${metadata.generateName}*`);
-  const prefix = prefixes.find((each) => steady.startsWith(each));
-  return prefix === undefined ? steady : `${prefix}*`;
-}
-
-/** Returns the beginnings, up to the last dash, of names that have another end in each of two runs. */
-function randomPrefixes(one: Changes, other: Changes): readonly string[] {
-  const namesOf = (changes: Changes): ReadonlySet<string> => new Set(changes.map((change) => steadyName(change, [])));
-  const left = namesOf(one);
-  const right = namesOf(other);
-  const onlyRight = [...right].filter((name) => !left.has(name));
-  return [...left]
-    .filter((name) => !right.has(name))
-    .map((name) => name.slice(0, name.lastIndexOf('-') + 1))
-    .filter((prefix) => prefix !== '' && onlyRight.some((name) => name.startsWith(prefix)));
 }

@@ -3,12 +3,12 @@
  * would differ, because real threads and processes never send all requests in the same order.
  */
 
-import { must } from '../../../base/assert.ts';
 import { parseBody } from '../../../kubernetes/api/body.ts';
-import type { KubeObject } from '../../../kubernetes/api/object-meta.ts';
+import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
 import { decodeProtobuf } from '../../../kubernetes/kinds/decoding/decode-protobuf.ts';
 import { builtInSchemas } from '../../../kubernetes/kinds/decoding/schema.ts';
 import type { ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
+import { steadyName } from './random-names.ts';
 
 /** What a program asks for, without a number. */
 export interface ProgramRequest {
@@ -80,17 +80,23 @@ export function describeRequest(request: ResourceRequest): Omit<ProgramRequest, 
 }
 
 /** Returns the name of a new object, or `web-*` for a name with a random end. Empty if there is none. */
-function nameInBody({ group, version, body }: ResourceRequest): string {
+function nameInBody(request: ResourceRequest): string {
+  const { name, generateName } = sentObject(request).metadata ?? {};
+  return steadyName({ name: String(name ?? ''), generateName: String(generateName ?? '') });
+}
+
+/** Returns the object or the patch in a request, unchecked. Without one, the result has no fields. */
+export function sentObject({ group, version, body }: ResourceRequest): Partial<AnyObject> {
+  if (body === null) return {};
   try {
-    const { encoding, bytes } = must(body, 'a creation has a body');
+    const { encoding, bytes } = body;
     const object: unknown =
       encoding === 'protobuf'
         ? decodeProtobuf(bytes, { group, version, kind: '' }, builtInSchemas)
         : parseBody(bytes, encoding);
-    const { name, generateName } = (object as KubeObject).metadata;
-    return String(name || (generateName ? `${generateName}*` : ''));
+    return object ?? {};
   } catch {
     // The API server will refuse the body.
-    return '';
+    return {};
   }
 }

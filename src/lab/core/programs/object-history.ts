@@ -3,6 +3,7 @@
 import { assert, must } from '../../../base/assert.ts';
 import { equalJson } from '../../../kubernetes/api/json/json.ts';
 import { type AnyObject, isBeingDeleted, uidOf } from '../../../kubernetes/api/object-meta.ts';
+import { steadyName } from './random-names.ts';
 
 /** An object at one moment. */
 export interface ObjectState {
@@ -23,7 +24,11 @@ export interface ObjectChange extends ObjectState {
   /** Null for a creation. */
   readonly former: AnyObject | null;
   readonly isGone: boolean;
+  /** Whether the program or the scenario has written the object by then. */
+  readonly isWritten: boolean;
 }
+
+export type Changes = readonly ObjectChange[];
 
 /** What happened in one step of the scenario. */
 export interface StepRecord {
@@ -33,12 +38,26 @@ export interface StepRecord {
   readonly resources: readonly string[];
 }
 
-/** Resources that the cluster itself writes all the time, or that follow from others. */
-const restless = new Set(['apiservices', 'csinodes', 'endpoints', 'endpointslices', 'events', 'leases', 'nodes']);
+/** Resources whose objects the cluster makes for itself, or derives from others. */
+const ofCluster: ReadonlySet<string> = new Set([
+  'apiservices',
+  'csinodes',
+  'endpoints',
+  'endpointslices',
+  'ipaddresses',
+  'nodes',
+  'persistentvolumes',
+  'volumeattachments',
+]);
 
-/** Whether a resource says nothing about the work of a program. */
-export function isRestless(resource: string): boolean {
-  return restless.has(resource);
+/** Whether a change can say something about the work of a program. */
+export function isRelevant({ resource, isWritten }: ObjectChange): boolean {
+  return isWritten || !ofCluster.has(resource);
+}
+
+/** Returns the path of an object with `*` in place of a generated suffix, as in the request that creates it. */
+export function steadyPath({ path, object: { metadata } }: ObjectState): string {
+  return path.replace(/[^/]*$/, steadyName(metadata));
 }
 
 export class ObjectHistory {
@@ -46,17 +65,38 @@ export class ObjectHistory {
   step = -1;
   /** The revision of the last change. */
   revision = 0;
-  /** All changes so far, except those of restless resources. */
+  /** All changes so far, except those of Events and of Leases that are locks. */
   readonly changes: ObjectChange[] = [];
+  /** The last change of each object, by resource and path. */
+  readonly #latest = new Map<string, ObjectChange>();
+  readonly #written = new Set<string>();
+
+  /** The objects that exist. */
+  get objects(): Changes {
+    return [...this.#latest.values()].filter(({ isGone }) => !isGone);
+  }
+
+  /** Returns the last change of an object, which can be its deletion. */
+  latest(resource: string, path: string): ObjectChange | undefined {
+    return this.#latest.get(`${resource} ${path}`);
+  }
+
+  /** Takes note that the program or the scenario is about to write an object. */
+  willWrite(resource: string, path: string): void {
+    this.#written.add(`${resource} ${path}`);
+  }
 
   /** Takes a change of a key such as `/registry/secrets/default/shop`, and returns it if it matters. */
   take(key: string, revision: number, former: AnyObject | null, next: AnyObject | null): ObjectChange | null {
     assert(revision >= this.revision, 'changes arrive in order', { revision });
     this.revision = revision;
     const state = stateOf(key, must(next ?? former, 'a change has an object'));
-    if (isRestless(state.resource)) return null;
-    const change: ObjectChange = { step: this.step, revision, key, former, isGone: next === null, ...state };
+    const { resource, path } = state;
+    const isWritten = [path, steadyPath(state)].some((each) => this.#written.has(`${resource} ${each}`));
+    if (resource === 'events' || (resource === 'leases' && !isWritten)) return null;
+    const change: ObjectChange = { step: this.step, revision, key, former, isGone: next === null, isWritten, ...state };
     this.changes.push(change);
+    this.#latest.set(`${resource} ${path}`, change);
     return change;
   }
 
@@ -85,7 +125,9 @@ export class ObjectHistory {
         .map(({ revision, resource, isGone, object }) => {
           return { revision, resource, isDeletion: isGone || isBeingDeleted(object) };
         });
-      return { changes, resources: [...new Set(all.map(({ resource }) => resource))] };
+      // Nodes report their status all the time.
+      const news = all.filter(({ resource, isWritten }) => isWritten || resource !== 'nodes');
+      return { changes, resources: [...new Set(news.map(({ resource }) => resource))] };
     });
   }
 }

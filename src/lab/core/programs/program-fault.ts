@@ -19,15 +19,21 @@ export type FailoverFault = { readonly type: 'failover'; readonly action: (typeo
  * - `crashAfter`: the request is done, and the program is killed before it gets the answer. With `downUntil`, it is
  *   started again when that step of the scenario has been applied.
  * - `lostAnswer`: the request is done, but the program gets a broken connection.
+ * - `refusal`, `throttling`: the request has no effect, and fails with 500 or 429.
+ * - `conflict`: somebody else changes the object first, so that the request fails with 409.
  * - `droppedEvents`: the program gets no watch events of a resource from the beginning of step `from` to the end of
  *   step `to`. Then it has to list the resource again, so that it never sees the states between.
  * - `staleCache`: after step `after` the program is killed and started again. Its API server has a stale cache, as it
  *   was after a change of one of the scenario's objects. Only the resource of this object is stale. Later the server
  *   catches up.
  * - `staleServer`: the same with all resources.
+ * - `staleResource`: the same with any one resource, as it was before that step.
  */
 export type ProgramFault =
-  | { readonly type: 'crashBefore' | 'lostAnswer'; readonly point: InjectionPoint }
+  | {
+      readonly type: 'crashBefore' | 'lostAnswer' | 'refusal' | 'throttling' | 'conflict';
+      readonly point: InjectionPoint;
+    }
   | { readonly type: 'crashAfter'; readonly point: InjectionPoint; readonly downUntil: number | null }
   | { readonly type: 'droppedEvents'; readonly resource: string; readonly from: number; readonly to: number }
   | {
@@ -36,6 +42,7 @@ export type ProgramFault =
       readonly step: number;
       readonly change: number;
     }
+  | { readonly type: 'staleResource'; readonly after: number; readonly resource: string }
   | FailoverFault;
 
 const step: Field = { pattern: '\\d+', example: '1', read: Number };
@@ -55,10 +62,14 @@ export const programGrammar = new FaultGrammar<ProgramFault>(
     ['crash after {point}', { type: 'crashAfter', downUntil: null }],
     ['crash after {point} until step {downUntil}', { type: 'crashAfter' }],
     ['lost answer to {point}', { type: 'lostAnswer' }],
+    ['refusal of {point}', { type: 'refusal' }],
+    ['throttling of {point}', { type: 'throttling' }],
+    ['conflict at {point}', { type: 'conflict' }],
     ['no news of {resource} from step {from} to {to}', { type: 'droppedEvents' }],
     ['dropped watch events of {resource} from step {from} to {to}', { type: 'droppedEvents' }],
     ...['old', 'stale'].flatMap((word): Form[] => [
       [`${word} cache ${staleSince}`, { type: 'staleCache' }],
+      [`${word} cache of {resource} after step {after}`, { type: 'staleResource' }],
       [`${word} server ${staleSince}`, { type: 'staleServer' }],
     ]),
     ...failoverActions.flatMap((action): Form[] => [
@@ -68,6 +79,14 @@ export const programGrammar = new FaultGrammar<ProgramFault>(
   ],
   { point, resource, step, downUntil: step, from: step, to: step, after: step, before: step, change: step },
 );
+
+/** Whether a fault lasts from this step into the next, so that the program may never see the state between them. */
+export function hidesStep(faults: readonly ProgramFault[], step: number): boolean {
+  return faults.some((fault) => {
+    if (fault.type === 'droppedEvents') return fault.from <= step && step < fault.to;
+    return fault.type === 'crashAfter' && fault.point.step <= step && step < (fault.downUntil ?? 0);
+  });
+}
 
 /** Returns why a fault cannot happen with these numbers of replicas and masters, or null if it can. */
 export function obstacleTo(fault: ProgramFault, replicas: number, masters: number, hasSignals: boolean): string | null {

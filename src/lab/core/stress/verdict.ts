@@ -5,6 +5,7 @@
 
 import type { FaultReport, InjectedFault } from '../../../cluster/core/faults/report.ts';
 import type { HistoryRecord } from '../linearizability/history.ts';
+import { outcomeOf } from '../outcome.ts';
 import { profileNote, secondsText } from '../texts.ts';
 import type { MeterReading, OutcomeKind } from './meter.ts';
 import { excerptOf, type SourceLine } from './source-line.ts';
@@ -85,8 +86,8 @@ export function unknownFinding(about: string, claim: string, reason: string): Fi
 
 /** Completes the verdict from figures and findings. A violation takes precedence over an undecided claim. */
 export function verdictOf(run: Omit<StressVerdict, 'ok' | 'outcome' | 'text'>): StressVerdict {
-  const has = (outcome: Finding['outcome']): boolean => run.findings.some((finding) => finding.outcome === outcome);
-  const outcome = has('violated') ? 'violated' : has('unknown') ? 'unknown' : 'ok';
+  const those = (outcome: Finding['outcome']) => run.findings.filter((finding) => finding.outcome === outcome);
+  const outcome = outcomeOf(those('violated'), those('unknown'));
   return { ...run, ok: outcome === 'ok', outcome, text: textOf(run, outcome) };
 }
 

@@ -72,6 +72,21 @@ test('a new process has never led, and a former leader can be elected again', ()
   expect(judged(election, 2, 61)).toEqual(['standby']);
 });
 
+test('a standby may write what replicas write at their start, and nothing else', () => {
+  const election = led();
+  election.writeBegun(1, 'create secrets default/ca', 10_000);
+  election.started();
+  for (const write of ['update secrets default/ca', request]) election.writeBegun(2, write, 11_000);
+  expect(election.standbyErrors).toEqual([`replica 2 began to ${request} while the other one led`]);
+});
+
+test('a renewal that arrives after it has expired does not make the takeover a theft', () => {
+  const election = led();
+  election.leaseWritten(1, lease, { holder: 'id-1', durationMs: 15_000, ageMs: 16_000 }, 28_000);
+  renew(election, 2, 29);
+  expect(election.errors).toEqual([]);
+});
+
 test('a released Lease is free at once, and its former holder must stop', () => {
   const election = led();
   renew(election, 1, 11, '');

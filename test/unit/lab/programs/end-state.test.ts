@@ -1,32 +1,48 @@
 /** What differs between the ends of two runs, and what an old list lacks. */
 import { expect, test } from 'vitest';
 import type { JsonObject } from '../../../../src/kubernetes/api/json/json.ts';
-import { comparisonWith, isCompared } from '../../../../src/lab/core/programs/end-state.ts';
+import { Activity } from '../../../../src/lab/core/programs/activity.ts';
+import { comparisonWith } from '../../../../src/lab/core/programs/end-state.ts';
 import { ObjectHistory, objectsAfter } from '../../../../src/lab/core/programs/object-history.ts';
+import { programGrammar } from '../../../../src/lab/core/programs/program-fault.ts';
 
-/** One change: the step, the name of a secret, and its new content. Null deletes it. */
+/** One change: the step, the name of a Secret or `Kind/name`, and its new content. Null deletes it. */
 type Step = readonly [step: number, name: string, content: JsonObject | null, metadata?: JsonObject];
 
 let uids = 0;
 
+/** Objects with annotations count as written by the program. */
 function historyOf(steps: readonly Step[]): ObjectHistory {
   const history = new ObjectHistory();
-  for (const [index, [step, name, content, metadata]] of steps.entries()) {
+  for (const [index, [step, reference, content, metadata]] of steps.entries()) {
     history.step = step;
-    const key = `/registry/secrets/default/${name}`;
+    const [name = '', kind = 'Secret'] = reference.split('/').toReversed();
+    if (metadata?.['annotations']) history.willWrite(`${kind.toLowerCase()}s`, `default/${name}`);
+    const key = `/registry/${kind.toLowerCase()}s/default/${name}`;
     const present = objectsAfter(history.changes).find((each) => each.key === key)?.object ?? null;
     uids += 1;
     const uid = present?.metadata.uid ?? `00000000-0000-0000-0000-${String(uids).padStart(12, '0')}`;
-    const type = { apiVersion: 'v1', kind: 'Secret' };
-    const object = content && { ...type, metadata: { name, namespace: 'default', uid, ...metadata }, ...content };
+    const type = { apiVersion: 'v1', kind };
+    const encoded = Object.entries(content?.['data'] ?? {}).map(([field, value]) => [field, btoa(String(value))]);
+    const data = kind === 'Secret' ? { data: Object.fromEntries(encoded) } : {};
+    const object = content && {
+      ...type,
+      metadata: { name, namespace: 'default', uid, ...metadata },
+      ...content,
+      ...data,
+    };
     history.take(key, index + 1, present, object);
   }
   return history;
 }
 
-function textsOf(usual: readonly Step[], found: readonly Step[]): readonly string[] {
-  const { changes } = historyOf(usual);
-  return comparisonWith(changes, changes)(historyOf(found).changes).map(({ text }) => text);
+function textsOf(
+  usual: readonly Step[],
+  found: readonly Step[],
+  { second = usual, only = '', ignore = [] as string[] } = {},
+) {
+  const compare = comparisonWith(historyOf(usual).changes, historyOf(second).changes, ignore);
+  return compare(historyOf(found).changes, Infinity, only ? programGrammar.parse(only) : []).map(({ text }) => text);
 }
 
 test('missing objects, other counts and other fields are reported', () => {
@@ -47,7 +63,7 @@ test('missing objects, other counts and other fields are reported', () => {
 
 test('the status, labels, finalizers and owners count', () => {
   const conditions = [{ type: 'Ready', status: 'True' }];
-  const metadata = { labels: { role: 'primary' }, finalizers: ['a'], ownerReferences: [{ name: 'shop', uid: 'u' }] };
+  const metadata = { labels: { role: 'primary' }, finalizers: ['a'], ownerReferences: [{ name: 'shop' }] };
   const usual: Step[] = [[1, 'a', { status: { phase: 'Ready', conditions } }, metadata]];
   const found: Step[] = [[1, 'a', { status: { conditions: [{ type: 'Ready', status: 'False' }] } }]];
   expect(textsOf(usual, found).map((text) => text.replace(' if nothing goes wrong', ''))).toEqual([
@@ -67,26 +83,101 @@ test('generations, addresses, the messages and times of conditions, and the orde
     return [1, 'a', { status }, { ownerReferences: order([{ name: 'x' }, { name: 'y' }]) }];
   };
   const [one, other] = [state(1, (items) => items), state(2, (items) => items.toReversed())];
-  expect(textsOf([one], [other])).toEqual([]);
-  const { changes } = historyOf([one, other, [1, 'a', { status: { phase: 'Ready' } }], [1, 'a', null]]);
-  expect(changes.map(isCompared)).toEqual([true, false, true, true]);
+  const service = (run: number): Step => [1, 'Service/web', { spec: { clusterIPs: [`10.0.0.${run}`] } }];
+  expect(textsOf([service(1), one], [service(2), other])).toEqual([]);
+  expect(textsOf([service(1), one], [service(1), other])).toHaveLength(1);
 });
 
-test('times, uids and versions do not count', () => {
-  const [early, late] = ['2026-01-01T00:00:00Z', '2026-01-02T00:00:00Z'];
-  const uid = '0f3c2a10-aaaa-4bbb-8ccc-0123456789ab';
-  const one: Step[] = [
-    [1, 'a', { data: { made: early, version: '1' } }, { resourceVersion: '1' }],
+test('of conditions that form a log, only the last counts', () => {
+  const run = (...types: string[]): Step[] =>
+    types.map((_, index) => {
+      const conditions = types.slice(0, index + 1).map((type) => ({ type, status: 'True' }));
+      return [1, 'a', { status: { conditions } }];
+    });
+  const usual = run('Starting', 'Ready');
+  expect(textsOf(usual, run('Error', 'Starting', 'Ready'))).toEqual([]);
+  expect(textsOf(usual, run('Starting', 'Error', 'Starting', 'Ready'))).toEqual([]);
+  expect(textsOf(usual, run('Starting', 'Ready', 'Error'))).toHaveLength(1);
+  expect(textsOf(run('Ready'), run('Error', 'Ready'))).toHaveLength(1);
+});
+
+test('times and versions do not count, but other numbers do', () => {
+  const run = (day: number, version: number): Step[] => [
+    ...Array.from({ length: day }, (): Step => [1, 'source', {}]),
+    [1, 'copy', { data: { made: `2026-01-0${day}T00:00:00Z`, version } }],
+  ];
+  expect(textsOf(run(1, 1), run(2, 2))).toEqual([]);
+  expect(textsOf(run(1, 1), run(2, 3))).toHaveLength(1);
+});
+
+test('a random value must be present, and equal to its copies', () => {
+  const run = (password: string, copy = password): Step[] => [
+    [1, 'login', { data: password ? { password } : {} }],
+    [1, 'ConfigMap/app', { data: { url: `db://ann:${copy}@db` } }],
+  ];
+  const textsFor = (found: Step[]) => textsOf(run('aaaaaaaa'), found, { second: run('bbbbbbbb') }).join();
+  expect(textsFor(run('cccccccc'))).toBe('');
+  expect(textsFor(run(''))).toMatch(/^data.password of secret\/login is absent; it is present/);
+  expect(textsFor(run('cccccccc', 'dddddddd'))).toMatch(/^data.url of configmap\/app does not match data.password/);
+});
+
+test('objects of the cluster count only if the program writes them, and former revisions never', () => {
+  const revision = (hash: string, replicas: number): Step => [
+    1,
+    `ReplicaSet/web-${hash}`,
+    { spec: { replicas } },
+    { labels: { 'pod-template-hash': hash } },
+  ];
+  const usual: Step[] = [revision('aaaaaa', 0), revision('bbbbbb', 1), [1, 'EndpointSlice/web', {}], [1, 'Node/a', {}]];
+  expect(textsOf(usual, [revision('cccccc', 1)])).toEqual([]);
+  expect(textsOf([...usual, [1, 'Node/a', {}, { annotations: { drained: 'yes' } }]], usual)).toEqual([
+    'annotations.drained of node/a is absent; it is "yes" if nothing goes wrong',
+  ]);
+});
+
+test('a restart must not be missing or too many, unless the fault has hidden its reason or shown an old one', () => {
+  const run = (name: string, ...steps: number[]): Step[] => [
+    [1, name, {}, { annotations: {} }],
+    ...steps.flatMap((step): Step[] => [
+      [step, name, null],
+      [step, name, {}],
+    ]),
+  ];
+  const [pod, claim] = ['Pod/web', 'PersistentVolumeClaim/data'];
+  const blind = { only: 'no news of sites from step 2 to 3' };
+  expect(textsOf(run(pod, 2), run(pod)).join()).toMatch(/^pod\/web was not replaced/);
+  expect(textsOf(run(pod, 2), run(pod, 2, 2)).join()).toMatch(/^pod\/web was deleted in step 2/);
+  expect(textsOf(run(pod, 2), [[2, pod, {}]])).toEqual([]);
+  expect(textsOf(run(pod, 2), run(pod, 2, 2), { only: 'old cache of pods after step 2' })).toEqual([]);
+  expect(textsOf(run(pod, 2, 3), run(pod), blind)).toEqual([]);
+  expect(textsOf(run(claim, 2, 3), run(claim), blind)).toHaveLength(1);
+});
+
+test('the gravest difference comes first, and patterns leave some out', () => {
+  const usual: Step[] = [
+    [1, 'a', { status: { tries: 1 } }, { labels: { x: '1' } }],
     [1, 'b', {}],
   ];
-  const other: Step[] = [
-    [1, 'a', { data: { made: late, version: '2' } }, { resourceVersion: '9', labels: {} }],
-    [1, 'b', {}],
-  ];
-  expect(textsOf(one, other)).toEqual([]);
-  expect(
-    textsOf([[1, 'a', { data: { owner: uid } }]], [[1, 'a', { data: { owner: uid.replace('0f', '1f') } }]]),
-  ).toEqual([]);
+  const left = (...ignore: string[]) => textsOf(usual, [[1, 'a', {}]], { ignore }).map((text) => text.split(' ')[0]);
+  expect(left()).toEqual(['secret/b', 'labels.x', 'status.tries']);
+  expect(left('status', 'secret/b')).toEqual(['labels.x']);
+  expect(left('secret/*:metadata.labels', 'pod:status', 'status.t')).toEqual(['secret/b', 'status.tries']);
+  expect(left('Secret')).toEqual([]);
+});
+
+test('polling, and a field that counts or flaps, soon are no progress any more', () => {
+  const lastProgress = (beatAt: (turn: number) => number): number => {
+    const activity = new Activity();
+    const { changes } = historyOf(
+      Array.from({ length: 20 }, (_, turn): Step => [1, 'a', { status: { beat: beatAt(turn) } }]),
+    );
+    for (const [turn, change] of changes.entries()) {
+      activity.requested('update secrets default/a', turn);
+      activity.changed(change, turn);
+    }
+    return activity.activeMs;
+  };
+  expect([lastProgress((turn) => turn), lastProgress((turn) => turn % 2)]).toEqual([8, 2]);
 });
 
 test('an object that is deleted while it should stay has lost its content', () => {

@@ -19,7 +19,9 @@ const asked = (step: number, text: string): ProgramRequest => {
 
 function recordOf(requests: readonly ProgramRequest[], steps: ProgramRecord['steps']): ProgramRecord {
   const counter = new PointCounter();
-  return { replicas: 1, writes: requests.map((each) => counter.next(each)), watched: ['sites', 'secrets'], steps };
+  const writes = requests.map((each) => counter.next(each));
+  const conditionalWrites = writes.filter(({ verb }) => verb === 'update');
+  return { replicas: 1, writes, conditionalWrites, reads: [], watched: ['sites', 'secrets'], steps };
 }
 
 const nothing = { changes: [], resources: [] };
@@ -47,15 +49,22 @@ test('a restart at an old cache that shows a deletion comes first, then crashes 
     'old cache after step 2 as of change 1 in step 2',
     'crash after create secrets default/a in step 1',
     'crash after delete secrets default/a in step 2',
-    'crash after create secrets default/a in step 1 until step 2',
-    'lost answer to create secrets default/a in step 1',
-    'lost answer to delete secrets default/a in step 2',
+    'old cache after step 2 as of change 1 in step 1',
+    'refusal of create secrets default/a in step 1',
+    'refusal of delete secrets default/a in step 2',
     'no news of sites from step 1 to 2',
     'no news of secrets from step 1 to 1',
     'no news of secrets from step 2 to 2',
-    'old cache after step 2 as of change 1 in step 1',
+    'crash after create secrets default/a in step 1 until step 2',
+    'lost answer to create secrets default/a in step 1',
+    'lost answer to delete secrets default/a in step 2',
+    'old cache of sites after step 1',
+    'old cache of secrets after step 1',
+    'old cache of secrets after step 2',
     'crash before create secrets default/a in step 1',
     'crash before delete secrets default/a in step 2',
+    'throttling of create secrets default/a in step 1',
+    'throttling of delete secrets default/a in step 2',
   ]);
 });
 

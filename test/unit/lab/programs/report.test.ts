@@ -1,14 +1,18 @@
 /** The outcome and the text of the report about a program. */
 import { expect, test } from 'vitest';
-import { type ProgramResult, programReport } from '../../../../src/lab/core/programs/program-report.ts';
+import { junitText } from '../../../../src/lab/core/programs/junit.ts';
+import { Noise } from '../../../../src/lab/core/programs/noise.ts';
+import { combined, type ProgramResult, programReport } from '../../../../src/lab/core/programs/program-report.ts';
 import { Trace } from '../../../../src/lab/core/programs/trace.ts';
+import { profileNote } from '../../../../src/lab/core/texts.ts';
 
 const faults = 'crash after create secrets default/volume in step 1';
 const record = { replicas: 1, writes: [], watched: [], steps: [] };
 const nothing = {
   record,
-  changes: [],
-  busyMs: [],
+  forbidden: [],
+  subjects: [],
+  durationMs: 0,
   steps: [],
   errors: [],
   output: [],
@@ -18,7 +22,7 @@ const nothing = {
 };
 const passed: ProgramResult = { faults, isHit: true, failed: 0, runs: 1, ...nothing };
 const reportOf = (results: readonly ProgramResult[], omitted = 0, exits: readonly string[] = []) =>
-  programReport({ exits }, { results, omitted }, (only) => `again --only '${only}'`);
+  programReport({ exits, forbidden: [], warnings: [] }, { results, omitted }, (only) => `again --only '${only}'`);
 
 test('a report has the trace of a failure and the command that repeats it', () => {
   const trace = new Trace();
@@ -36,6 +40,7 @@ The program does not survive: crash after create secrets default/volume in step 
     1  create secrets default/volume: 409 Conflict (2 times)
 In the end: secret/volume is missing; it exists if nothing goes wrong
 This happened in 2 of 2 runs. Again: again --only 'crash after create secrets default/volume in step 1'
+${profileNote(['fast'])}
 1 of 1 faults happened, 3 were left out.`);
 });
 
@@ -43,12 +48,32 @@ test.each<[string, readonly ProgramResult[], number, string]>([
   ['without a planned fault', [], 0, 'Nothing was tested: the program changes no object'],
   ['if all faults were left out', [], 4, 'Nothing was tested: no fault happened'],
   ['if no fault happened', [{ ...passed, isHit: false }], 0, 'Nothing was tested: no fault happened'],
+  ['if some faults were left out', [passed], 4, 'UNKNOWN  The search was cut short, with 4 faults left'],
   ['after a single failed run', [passed, { ...passed, errors: ['lost'], failed: 1, runs: 3 }], 0, 'Undecided'],
 ])('the outcome is unknown %s', (_name, results, omitted, headline) => {
   const report = reportOf(results, omitted);
   expect(report).toMatchObject({ outcome: 'unknown', ok: false, failures: [] });
   expect(report.text).toContain(headline);
   expect(report.text).not.toContain('survives');
+});
+
+const failing = (subject: string): ProgramResult => ({ ...passed, errors: [subject], subjects: [subject], failed: 1 });
+
+test('a failure needs the same error twice, after its fault, and not in a control run', () => {
+  expect(combined([failing('a'), passed, failing('a')])).toMatchObject({ failed: 2, runs: 3 });
+  expect(combined([failing('a'), failing('b')])?.failed).toBe(1);
+  expect(combined([failing('a'), { ...failing('a'), isHit: false }])?.failed).toBe(1);
+  const noise = new Noise();
+  noise.add([{ type: 'status', name: 'site/a', path: 'status.tries', text: '', isWritten: true }]);
+  const subjects = ['site/a:status.phase', 'site/a:spec.size', 'site/b:status.tries'];
+  expect(subjects.map((subject) => noise.strikeFrom(failing(subject)).failed)).toEqual([0, 1, 1]);
+});
+
+test('JUnit XML has a case for each fault, and no character that XML forbids', () => {
+  const results = [passed, { ...passed, isHit: false }, { ...failing('<a>\u0007'), failed: 2 }];
+  const text = junitText(reportOf(results), results);
+  expect(text).toContain('tests="4" failures="1" errors="0" skipped="1"');
+  expect(text).toContain('<failure message="&lt;a&gt;">');
 });
 
 test('exits, the times of failovers and unavoidable writes are facts, and no failures', () => {
@@ -66,5 +91,6 @@ Failovers:
 The program ended by itself, and was started again:
   without faults: by a signal: bye
   pause leader before step 1: with exit code 2: panic
+${profileNote(['fast'])}
 1 of 1 faults happened.`);
 });
