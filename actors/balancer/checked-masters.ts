@@ -1,5 +1,5 @@
 /**
- * The masters behind a balancer with the option `loadBalancer`. It knows of them only what its health checks tell. So a
+ * The masters behind a balancer with health checks. It knows of them only what these checks tell. So a
  * dead master gets connections until it has failed enough checks, and a master that is down keeps those that it has.
  */
 

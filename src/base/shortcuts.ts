@@ -52,6 +52,10 @@ export const shortcutTable = {
     taken: 'Controllers and scheduler are elected in the store. The lease of a dead or stopping leader ends at once.',
     real: 'They poll a Lease through the API, and wait until it expires. Only a stopping scheduler releases it.',
   },
+  informedBalancer: {
+    taken: 'The address of the cluster leads to the leader of the store, and leaves a dead master at once.',
+    real: 'It leads to the masters in turn, until one has failed three health checks, as with HAProxy.',
+  },
   nextEndpoint: {
     taken: 'If a pod of a Service or of a webhook refuses a connection, the next pod gets it.',
     real: 'The client gets the refusal.',

@@ -1,9 +1,10 @@
-/** A cluster with the option `loadBalancer` is ready when the health checks have found its API servers. */
+/** A cluster whose balancer has health checks is ready when they have found its API servers. */
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 import type { Faults } from '../fabric/faults.ts';
 import type { CheckedOptions } from '../options/options.ts';
+import { balancerChecks } from '../topology/machine.ts';
 import { balancerPath } from '../topology/names.ts';
 
 interface BalancerSources {
@@ -20,13 +21,15 @@ export async function unusedByBalancer(
   { options, fabric, bridge, faults }: BalancerSources,
   servers: Iterable<string>,
 ): Promise<string | undefined> {
-  if (options.loadBalancer === null || faults.rules().length > 0 || !faults.isRunning(balancerPath)) return undefined;
+  if (balancerChecks(options) === null || faults.rules().length > 0 || !faults.isRunning(balancerPath))
+    return undefined;
   const outcome = await fabric.drive(bridge.ask(balancerPath, { type: 'backends', request: null }, answerTimeoutMs));
   const used = outcome.type === 'reply' ? outcome.reply : [];
   return [...servers].map(memberOf).find((master) => !used.includes(master) && faults.isRunning(`${master}/api`));
 }
 
 /** Returns how long the health checks can take to find an API server that is ready. */
-export function balancerDelayMs({ loadBalancer }: CheckedOptions): number {
-  return loadBalancer === null ? 0 : loadBalancer.intervalMs * (loadBalancer.successes + 1);
+export function balancerDelayMs(options: CheckedOptions): number {
+  const checks = balancerChecks(options);
+  return checks === null ? 0 : checks.intervalMs * (checks.successes + 1);
 }

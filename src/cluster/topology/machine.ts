@@ -9,9 +9,11 @@ import type { DnsArgs } from '../../kubernetes/protocol/args/dns.ts';
 import type { IngressArgs, ProxyArgs, TunnelArgs } from '../../kubernetes/protocol/args/proxy.ts';
 import type { RegistryArgs } from '../../kubernetes/protocol/args/registry.ts';
 import { machineProxyPath } from '../../kubernetes/protocol/proxy.ts';
+import { withUsualChecks } from '../../node/network/round-robin.ts';
 import type { ProxyPlace } from '../../node/network/service-routes.ts';
 import type { NameServerPlace } from '../../runtime/ports/programs-port.ts';
 import { registryOwner } from '../access.ts';
+import type { CheckedOptions } from '../options/options.ts';
 import { type BlueprintOptions, dataPath, networksOfCluster } from './blueprint.ts';
 import { registryFolder } from './data-folder.ts';
 import type { ClusterIdentity } from './identity.ts';
@@ -50,11 +52,22 @@ export function tunnelCredentials({ options, identity }: BlueprintOptions): Pick
   return { tunnel: { ...identity.machine, authority: identity.certificates.authority } };
 }
 
+/** Returns the health checks of the balancer. Null if it needs none, or if there is no balancer. */
+export function balancerChecks({
+  loadBalancer,
+  timing,
+  simulatedSeed,
+}: CheckedOptions): CheckedOptions['loadBalancer'] {
+  if (loadBalancer !== null) return loadBalancer;
+  return hasShortcut(timing, 'informedBalancer') || simulatedSeed !== null ? null : withUsualChecks({});
+}
+
 /** Returns the thread that gives programs of this machine access to the API, to Services and to names. */
 export function balancerThread(blueprint: BlueprintOptions): ThreadDesign[] {
   const { identity, roster, options } = blueprint;
   if (identity === null) return simulatedBalancer(blueprint);
   const networks = networksOfCluster(blueprint);
+  const checks = balancerChecks(options);
   const args = (): BalancerArgs => ({
     host: options.apiServer.host ?? listenHost,
     port: identity.ports[balancerPath] ?? 0,
@@ -63,7 +76,7 @@ export function balancerThread(blueprint: BlueprintOptions): ThreadDesign[] {
       .withPart('apiserver')
       .map((name) => ({ name, gateway: gatewayPath(name), apiServer: apiServerPath(name) })),
     probeMs: balancerProbeMs,
-    ...(options.loadBalancer === null ? {} : { checks: options.loadBalancer }),
+    ...(checks === null ? {} : { checks }),
   });
   const machineArgs = (): ProxyArgs => ({
     ...proxyArgs(blueprint, { nodeName: '', nodeAddress: listenHost, zone: '' }),

@@ -38,3 +38,9 @@ test('connections go to the API servers in turn, whose versions are kept', async
   await cluster.kill('master-2');
   await expect.poll(() => versionsOf(cluster)).toEqual(['35', '35']);
 });
+
+test('with the profile kubernetes, the address of the cluster leads to the masters in turn', async () => {
+  const controlPlane = [{ emulatedVersion: '1.34' }, { emulatedVersion: '1.35' }];
+  await using cluster = await Cluster.start({ profile: 'kubernetes', controlPlane, nodes: 0 });
+  await expect.poll(() => versionsOf(cluster)).toEqual(['34', '35']);
+});
