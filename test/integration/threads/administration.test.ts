@@ -17,7 +17,9 @@ async function run<Result>(
   use: (cluster: Cluster) => Promise<Result>,
   options: ClusterOptions = {},
 ) {
-  await using cluster = await Cluster.start({ nodes: 0, controllers: [], scheduler: false, dataDirectory, ...options });
+  // Some tests combine the logs of several starts, so a cluster must write nothing by itself.
+  const silent = { nodes: 0, controllers: [], scheduler: false, featureGates: { APIServerIdentity: false } } as const;
+  await using cluster = await Cluster.start({ ...silent, dataDirectory, ...options });
   return await use(cluster);
 }
 

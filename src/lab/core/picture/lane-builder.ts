@@ -66,8 +66,9 @@ export class LaneBuilder {
       if (type === 'apiserver' && !this.#showsApiServers) return [];
       if (type === 'role') return own.toSorted((one, other) => one.name.localeCompare(other.name));
       if (type !== 'workload') return own;
-      const busiest = own.toSorted((one, other) => other.states.length - one.states.length).slice(0, workloadsShown);
-      return own.filter((lane) => busiest.includes(lane));
+      const busiest = own.toSorted((one, other) => other.states.length - one.states.length);
+      const shown = new Set(busiest.slice(0, workloadsShown));
+      return own.filter((lane) => shown.has(lane));
     });
   }
 
