@@ -2,8 +2,10 @@
 
 import type { BugName } from '../../base/bugs.ts';
 import type { Random } from '../../base/random.ts';
+import { mastersOf } from '../../cluster/core/options/control-plane.ts';
 import type { Trial } from '../core/engine/trial.ts';
 import { ControllerGenerator } from '../core/fuzz/controller-generator.ts';
+import { hasChosenParts } from '../core/fuzz/draw-cluster.ts';
 import type { FuzzGenerator } from '../core/fuzz/feedback.ts';
 import { type Setup, WorkloadGenerator } from '../core/fuzz/workload-generator.ts';
 import type { CrashOptions } from '../crashes/options.ts';
@@ -105,8 +107,9 @@ export function generatorOf(test: LabTest, base: Pick<Trial, 'module' | 'options
 }
 
 function sizeOf(test: TestOptions): Omit<Setup, 'module' | 'options'> {
-  const { masters = 1, nodes = 1, seconds = secondsUsual, controllers, scheduler = true } = test;
+  const { nodes = 1, seconds = secondsUsual, controllers, scheduler = true } = test;
   const hasControllers = !Array.isArray(controllers) || controllers.length > 0;
   const roles = [...(hasControllers ? ['controllers'] : []), ...(scheduler === false ? [] : ['scheduler'])];
-  return { masters, nodes, parts: ['store', 'apiserver', ...roles], seconds };
+  const masters = mastersOf(test).length;
+  return { masters, hasChosenParts: hasChosenParts(test), nodes, parts: ['store', 'apiserver', ...roles], seconds };
 }

@@ -42,7 +42,7 @@ export function labelsOfCluster(options: Trial['options']): readonly string[] {
   return clusterLabels.filter((label) => tests[label]?.(options));
 }
 
-export function hasChosenParts(options: Trial['options']): boolean {
+export function hasChosenParts(options: Parameters<typeof mastersOf>[0]): boolean {
   return mastersOf(options).some(({ parts }) => parts !== undefined);
 }
 

@@ -31,6 +31,8 @@ export interface Setup extends Pick<Trial, 'module' | 'options'> {
   readonly isOwn?: boolean;
   /** Null if each trial chooses its masters and learners. */
   readonly masters: number | null;
+  /** Not every master has every part. */
+  readonly hasChosenParts?: boolean;
   readonly nodes: number;
   /** The parts of each master, such as `store`. */
   readonly parts: readonly string[];
@@ -144,7 +146,7 @@ export class WorkloadGenerator implements FuzzGenerator {
     const options = { ...setup.options, ...(setup.masters === null ? cluster : {}), seconds };
     const names = {
       master: numbered('master', setup.masters ?? cluster.masters),
-      hasChosenParts: hasChosenParts(options),
+      hasChosenParts: setup.hasChosenParts || hasChosenParts(cluster),
       node: numbered('node', nodes),
       part: parts,
       client: clients,
@@ -212,7 +214,7 @@ export class WorkloadGenerator implements FuzzGenerator {
       client: of('client'),
       actor: of('actor'),
       part: setup.parts,
-      hasChosenParts: hasChosenParts(options),
+      hasChosenParts: setup.hasChosenParts || hasChosenParts(options),
     };
     const choice = must(
       drawChoice(names, this.#random, names.actor.length > 0 ? ownChoices : faultChoices),
