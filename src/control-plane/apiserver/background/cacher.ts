@@ -139,9 +139,9 @@ export class Cacher {
     const pings = roundRobin === null ? [] : this.#runner.start(roundRobin.ping(), null, () => []).effects;
     if (this.#isProbing) return [next, ...pings];
     this.#isProbing = true;
-    const { effects } = this.#runner.start(probeReplicas(this.#environment), requestTimeoutMs, () => {
+    const { effects } = this.#runner.start(probeReplicas(this.#environment), requestTimeoutMs, (end) => {
       this.#isProbing = false;
-      return [];
+      return end.type === 'returned' && this.#isRead && this.#feed.isUnconfirmed ? this.#feed.follow(this.#reader) : [];
     });
     return [next, ...pings, ...effects, ...this.reconsider()];
   }

@@ -114,3 +114,16 @@ test.each<[ClusterOptions, string]>([
 ])('%j is refused', async (options, message) => {
   await expect(Cluster.start({ ...options, simulated })).rejects.toThrow(message);
 });
+
+test('an API server watches the store again if the request for its watch was lost', async () => {
+  const controlPlane = [{ parts: ['store'] }, { parts: ['apiserver'] }] as const;
+  await using cluster = await Cluster.start({ ...bare, controlPlane, simulated });
+  await cluster.kill('master-0');
+  await cluster.sleep(100);
+  await cluster.isolate('master-1');
+  await cluster.restart('master-0');
+  await cluster.sleep(1_000);
+  await cluster.heal();
+  await cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'later' } });
+  await expect(cluster.api.list('configmaps')).resolves.toHaveLength(1);
+});

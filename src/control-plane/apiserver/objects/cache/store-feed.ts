@@ -15,7 +15,13 @@ import { everyKey, prefixRange } from '../../../../store/mvcc/key-range.ts';
 import { firstRevision, type KeyValue, type Revision } from '../../../../store/mvcc/key-value.ts';
 import { rangeQuery } from '../../../../store/mvcc/transaction.ts';
 import type { ObjectEnvironment } from '../environment.ts';
-import { historyRevisions, storeWatchCredit, storeWatchCreditBatch, syncPageKeys } from '../limits.ts';
+import {
+  historyRevisions,
+  storeReadTimeoutMs,
+  storeWatchCredit,
+  storeWatchCreditBatch,
+  syncPageKeys,
+} from '../limits.ts';
 import { allocationPrefix } from '../storage/allocation.ts';
 import { registryPrefix } from '../storage/storage-prefix.ts';
 import { readRange, readRevision } from '../storage/store-client.ts';
@@ -45,6 +51,8 @@ export class StoreFeed {
   readonly #exchanges: Exchanges;
   /** The current watch; null if there is none. */
   #followed: { readonly replica: string; readonly subscription: number } | null = null;
+  /** When the current watch was requested; null since its first item. */
+  #requestedAtMs: number | null = null;
   #consumed = 0;
   /** Events of a revision that has not arrived completely. A list must show all events of a revision or none. */
   #begun: readonly Event[] = [];
@@ -65,6 +73,7 @@ export class StoreFeed {
     const replica = replicas.current(stamp.monotonicMs);
     this.#consumed = 0;
     this.#begun = [];
+    this.#requestedAtMs = stamp.monotonicMs;
     const startRevision = (cache.revision + 1) as Revision;
     // The watch covers all keys, because the cache follows the store's revision. It omits the values of keys that hold
     // no object.
@@ -82,9 +91,16 @@ export class StoreFeed {
     return this.#followed !== null && replicas.current(stamp.monotonicMs) !== this.#followed.replica;
   }
 
+  /** Returns whether the replica should long have confirmed the watch. A partition can have lost the request. */
+  get isUnconfirmed(): boolean {
+    const nowMs = this.#environment.stamp.monotonicMs;
+    return this.isFollowing && nowMs - (this.#requestedAtMs ?? nowMs) >= storeReadTimeoutMs;
+  }
+
   /** Handles an item of the watch. */
   take(item: WatchItem): FeedOutcome {
     const { cache, memory, stamp } = this.#environment;
+    this.#requestedAtMs = null;
     this.#consumed += 1;
     switch (item.type) {
       case 'watching':
