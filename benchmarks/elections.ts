@@ -17,7 +17,7 @@ export async function benchElections(): Promise<Figure[]> {
   await using cluster = await Cluster.start({ masters: 3, nodes: 3 });
   using client = new ApiClient(cluster.access);
   const leaders = new Set<string>();
-  const subscription = cluster.leadership$.subscribe(({ term }) => leaders.add(String(term)));
+  const subscription = cluster.storeLeader$.subscribe(({ term }) => leaders.add(String(term)));
   const ended = new AbortController();
   const counts = { rounds: 0 };
   const failures: string[] = [];

@@ -1,10 +1,9 @@
 /**
  * An example of your own actor. It keeps the ConfigMap `pod-census` up to date, which has the number of pods on each
- * node. Compile it to JavaScript (`esbuild examples/pod-census.ts --bundle --format=esm --outfile=pod-census.mjs`),
- * then:
+ * node.
  *
  *     const cluster = await Cluster.start({ masters: 3, nodes: 3 });
- *     const census = await cluster.spawn('census', new URL('./pod-census.mjs', import.meta.url));
+ *     const census = await cluster.spawn('census', 'examples/pod-census.ts');
  *     await cluster.apply('web.yaml');
  *     await (await cluster.leader()).kill(); // The actor continues with the other masters.
  *     console.log(await census.ask('total'));
@@ -13,10 +12,10 @@
  * random numbers come from `random`. If you spawn it twice under two names, one actor writes, and the other takes over
  * when the first one dies. If the actor fails, it is restarted.
  */
-import { combineLatest, debounceTime, filter, ignoreElements, merge, of, switchMap, tap } from 'rxjs';
-import type { CustomActor, Pod } from 'threemaster';
+import { combineLatest, debounceTime, EMPTY, switchMap, tap } from 'rxjs';
+import { defineActor, type Pod } from 'threemaster';
 
-const census: CustomActor = ({ api, scheduler, leads$, answers$ }) => {
+export default defineActor(import.meta.url, ({ api, scheduler, leadership$ }) => {
   const nodeOf = new Map<string, string>();
 
   const podChanges$ = api.watch$<Pod>('pods').pipe(
@@ -27,16 +26,12 @@ const census: CustomActor = ({ api, scheduler, leads$, answers$ }) => {
     // A rollout changes many pods at once.
     debounceTime(50, scheduler),
   );
-  const written$ = combineLatest([leads$('pod-census'), podChanges$]).pipe(
-    filter(([isLeader]) => isLeader),
+  const written$ = combineLatest([leadership$('pod-census'), podChanges$]).pipe(
     // All actors use the same field manager, so a field that is left out is removed, whichever actor wrote it.
-    switchMap(() => api.apply$(configMapOf(nodeOf), { fieldManager: 'pod-census' })),
+    switchMap(([turn]) => turn?.api.apply$(configMapOf(nodeOf), { fieldManager: 'pod-census' }) ?? EMPTY),
   );
-  const answered$ = answers$('total', () => of(nodeOf.size));
-  return merge(written$.pipe(ignoreElements()), answered$);
-};
-
-export default census;
+  return { asks: { total: () => nodeOf.size }, run: () => written$ };
+});
 
 function configMapOf(nodeOf: ReadonlyMap<string, string>) {
   const counts: Record<string, number> = {};

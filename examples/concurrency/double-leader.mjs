@@ -3,7 +3,7 @@
 //
 //   npx threemaster lab fuzz examples/concurrency/double-leader.mjs --failures 1
 import { CoordinationV1Api, CoreV1Api, KubeConfig, V1MicroTime } from '@kubernetes/client-node';
-import { kubeConfigFor, never, objects$ } from 'threemaster/lab';
+import { clientNodeConfig, never, objects$ } from 'threemaster/lab';
 
 const place = { namespace: 'default', name: 'leader' };
 const leaseDurationSeconds = 15;
@@ -26,7 +26,7 @@ async function renew(leases, identity) {
 }
 
 async function candidate({ cluster, client, signal }) {
-  const config = kubeConfigFor(cluster, KubeConfig);
+  const config = clientNodeConfig(cluster, KubeConfig);
   const [leases, core] = [config.makeApiClient(CoordinationV1Api), config.makeApiClient(CoreV1Api)];
   let term = null;
   const electing = setInterval(async () => {

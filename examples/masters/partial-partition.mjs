@@ -6,7 +6,7 @@ for (const isOn of [true, false]) {
   const settings = { preVote: isOn, checkQuorum: isOn };
   const cluster = await Cluster.start({ masters: 3, nodes: 0, ...settings, simulated: { seed: 1 } });
   let elections = -1;
-  cluster.leadership$.subscribe(() => (elections += 1));
+  cluster.storeLeader$.subscribe(() => (elections += 1));
   await cluster.faults.run({
     steps: [{ partition: [['master-0', 'master-1'], 'master-2'], oneWay: true, for: '10s' }],
   });

@@ -6,11 +6,12 @@
 import { CoreV1Api, KubeConfig, makeInformer, type V1ConfigMap } from '@kubernetes/client-node';
 import type { Cluster } from 'threemaster';
 import type { Controller } from 'threemaster/lab';
+import { clientNodeConfig } from 'threemaster/lab';
 
 const namespace = 'default';
 
-export const wrong: Controller = async ({ kubeConfig }) => {
-  const { core, sites } = connect(kubeConfig(KubeConfig));
+export const wrong: Controller = async ({ api }) => {
+  const { core, sites } = connect(clientNodeConfig({ api }, KubeConfig));
   sites.on('add', async ({ metadata }) => {
     await createPage(core, metadata?.name ?? '');
   });
@@ -21,8 +22,8 @@ export const wrong: Controller = async ({ kubeConfig }) => {
 };
 
 /** Every event, and also the start, has the same effect: compare the existing pages with the sites. */
-export const right: Controller = async ({ kubeConfig }) => {
-  const { core, sites } = connect(kubeConfig(KubeConfig));
+export const right: Controller = async ({ api }) => {
+  const { core, sites } = connect(clientNodeConfig({ api }, KubeConfig));
   let isWanted = false;
   let working: Promise<void> | null = null;
   const reconcile = async (): Promise<void> => {

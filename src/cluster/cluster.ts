@@ -220,7 +220,7 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Returns the options for `KubeConfig.loadFromOptions` of @kubernetes/client-node.
-   * @example new KubeConfig().loadFromOptions(cluster.kubeConfig());
+   * @deprecated Use `KubeConfig.loadFromFile(cluster.kubeconfigPath)`, or `clientNodeConfig` of `threemaster/lab`.
    */
   kubeConfig(): KubeConfigOptions {
     return kubeConfigOptions(this.name, this.access);
@@ -481,10 +481,14 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Emits the current leader of the store, then each new one. */
-  get leadership$(): Observable<Leadership> {
+  get storeLeader$(): Observable<Leadership> {
     return this.#fabric.observable(leadershipOf(this.#running.parts));
   }
 
+  /** @deprecated Use `storeLeader$`. */
+  get leadership$(): Observable<Leadership> {
+    return this.storeLeader$;
+  }
   /**
    * Emits every message between actors. This is expensive while there are subscribers, because each message is reported
    * to the main thread.

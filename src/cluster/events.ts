@@ -1,4 +1,4 @@
-/** The items of `cluster.events$`, `leadership$`, `logs$` and `messages$`. */
+/** The items of `cluster.events$`, `storeLeader$`, `logs$` and `messages$`. */
 
 import type { LogEntry } from '../runtime/host/cell.ts';
 import type { ActorFault } from '../runtime/host/host-world.ts';

@@ -1,7 +1,7 @@
 /** The entry `threemaster/lab`: experiments with clusters, and checks of the results. */
 
 export type { BugName } from '../base/bugs.ts';
-export { type ClientNodeConfig, kubeConfigFor } from './client-node/kube-config.ts';
+export { type ClientNodeConfig, clientNodeConfig, kubeConfigFor } from './client-node/kube-config.ts';
 export { type CrashPoint, type CrashType } from './core/crashes/crash-point.ts';
 export type { CrashReport, CrashRun } from './core/crashes/crash-report.ts';
 export type { DesignRow, Figure, LatencyFigures } from './core/designs/figures.ts';
@@ -62,12 +62,12 @@ export type {
   ScenarioStep,
 } from './crashes/options.ts';
 export { exploreCrashes } from './explore-crashes.ts';
-export { type FuzzOptions, type FuzzOptions as HuntOptions, fuzz, fuzz as hunt } from './fuzz/fuzz.ts';
+export { type FuzzOptions, type FuzzOptions as HuntOptions, fuzz, hunt } from './fuzz/fuzz.ts';
 export type { ReplayOptions, ReplaySearch } from './fuzz/search-again.ts';
 export type { LabTest } from './fuzz/setups.ts';
 export { builtInInvariants } from './invariants/built-in.ts';
 export { type KeyChange, keys$ } from './invariants/feed.ts';
-export { leaders$, type ObjectsSeen, objects$ } from './invariants/streams.ts';
+export { leaderClaims$, leaders$, type ObjectsSeen, objects$ } from './invariants/streams.ts';
 export { type InvariantWatch, type Violation, watchInvariants } from './invariants/watch-invariants.ts';
 export { compare } from './measurements/compare.ts';
 export { measureFailover } from './measurements/measure-failover.ts';
@@ -81,7 +81,7 @@ export type {
   Setup,
 } from './measurements/options.ts';
 export { type SweepValues, sweep } from './measurements/sweep.ts';
-export { Run, replay, replay as again } from './replay/replay.ts';
+export { again, Run, replay } from './replay/replay.ts';
 export { type ScoreOptions, score } from './score/score.ts';
 export { shrink } from './shrink.ts';
 export type { WorkloadName } from './stress/catalog.ts';

@@ -11,7 +11,8 @@ import { checkArguments } from './lab-calls.ts';
  * Resolves with a plan that fails, but no longer fails if any step is removed or any of its times is halved. `fails`
  * tries a plan. It must always use the same conditions, such as a simulated cluster with one seed. Rejects with
  * RangeError if the plan itself does not fail.
- * @example await shrink({ steps: [] }, async (faults) => !(await stress({ module: 'seats.mjs', faults })).ok);
+ * @example
+ * await shrink(plan, async (faults) => !(await stress({ module: 'seats.mjs', simulated: { seed }, faults })).ok);
  */
 export async function shrink(
   plan: FaultPlan,

@@ -4,7 +4,8 @@
  * test/integration/examples/programs.test.ts.
  */
 import assert from 'node:assert/strict';
-import { Cluster, type KubernetesObject, StatusError } from 'threemaster';
+import { of } from 'rxjs';
+import { type ActorContext, Cluster, defineActor, type KubernetesObject, StatusError } from 'threemaster';
 
 interface ConfigMap {
   apiVersion: string;
@@ -65,4 +66,24 @@ try {
   await assert.rejects(api.update({ apiVersion: 'v1', kind: 'ConfigMap', metadata: {} }), /no metadata.name/);
 } finally {
   await cluster.stop();
+}
+
+/** Is only compiled: a wrong name, payload or argument of an actor is an error. */
+export async function useTypedActor(running: Cluster): Promise<readonly number[]> {
+  const counter = defineActor(import.meta.url, ({ args }: ActorContext<{ first: number }>) => ({
+    tells: { add: (amount: number) => amount },
+    asks: { now: () => args.first, later: async (factor: number) => [factor], streamed: () => of(1) },
+  }));
+  const actor = await running.spawn('counter', counter, { args: { first: 1 } });
+  // @ts-expect-error The arguments are missing.
+  await running.spawn('counter', counter);
+  // @ts-expect-error There is no such message.
+  actor.tell('subtract', 1);
+  // @ts-expect-error The payload is no number.
+  running.actor<typeof counter>('counter').tell('add', '1');
+  // @ts-expect-error The payload is missing.
+  await actor.ask('later');
+  // @ts-expect-error The answer is no text.
+  (await actor.ask('now')) satisfies string;
+  return [await actor.ask('now'), ...(await actor.ask('later', 2, { timeoutMs: 5 })), await actor.ask('streamed')];
 }

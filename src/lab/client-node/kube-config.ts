@@ -28,9 +28,9 @@ interface RequestContext {
 /**
  * Returns a KubeConfig for the administrator of a cluster, simulated or not. Pass the class KubeConfig that your
  * program imports, so that the versions match. `exec`, `attach`, `cp` and port-forwarding need a socket, and reject.
- * @example const config = kubeConfigFor(cluster, KubeConfig);
+ * @example const config = clientNodeConfig(cluster, KubeConfig);
  */
-export function kubeConfigFor<Config extends ClientNodeConfig>(
+export function clientNodeConfig<Config extends ClientNodeConfig>(
   target: { readonly api: ApiClient },
   KubeConfig: new () => Config,
 ): Config {
@@ -53,3 +53,6 @@ export function kubeConfigFor<Config extends ClientNodeConfig>(
     },
   });
 }
+
+/** @deprecated Use `clientNodeConfig`. */
+export const kubeConfigFor: typeof clientNodeConfig = clientNodeConfig;

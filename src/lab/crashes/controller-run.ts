@@ -13,7 +13,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { errorResponse } from '../../control-plane/apiserver/objects/calls/answer.ts';
 import { conflict, internalError, timeout } from '../../kubernetes/api/status-errors.ts';
 import type { ApiRequest, ApiResponse } from '../../kubernetes/protocol/apiserver.ts';
-import { type ClientNodeConfig, kubeConfigFor } from '../client-node/kube-config.ts';
+import { type ClientNodeConfig, clientNodeConfig } from '../client-node/kube-config.ts';
 import { type CrashPoint, crashKinds, usualDownMs } from '../core/crashes/crash-point.ts';
 import { describeRequest, requestText } from '../core/programs/injection-point.ts';
 import { describeRequestTo } from '../core/replay/messages/describe.ts';
@@ -26,7 +26,7 @@ import { StaleReads } from './stale-reads.ts';
 export interface ControllerContext {
   /** The same client as `cluster.api`. */
   readonly api: ApiClient;
-  /** Returns a KubeConfig for controllers that use @kubernetes/client-node. Pass the class KubeConfig. */
+  /** @deprecated Use `clientNodeConfig({ api }, KubeConfig)`. */
   readonly kubeConfig: <Config extends ClientNodeConfig>(KubeConfig: new () => Config) => Config;
   /** Waits in the time of the cluster. */
   readonly sleep: (durationMs: number) => Promise<void>;
@@ -123,7 +123,7 @@ export class ControllerRun {
     });
     const context: ControllerContext = {
       api,
-      kubeConfig: (KubeConfig) => kubeConfigFor({ api }, KubeConfig),
+      kubeConfig: (KubeConfig) => clientNodeConfig({ api }, KubeConfig),
       sleep: (durationMs) => ifAlive(this.#cluster.sleep(durationMs)),
       signal,
     };

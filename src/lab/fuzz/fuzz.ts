@@ -122,3 +122,6 @@ export async function fuzzWith(
   const doubts = [...gaps.doubts, ...cutShort];
   return fuzzReport([...findings.violated.values()], [...findings.undecided.values()], progress(), { ...gaps, doubts });
 }
+
+/** @deprecated Use `fuzz`. */
+export const hunt: typeof fuzz = fuzz;

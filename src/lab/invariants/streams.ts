@@ -49,11 +49,14 @@ function readObject<T>(text: string, revision: number): T {
 }
 
 /**
- * Emits whenever a replica of the store reports that it leads. `cluster.leadership$` leaves out a second leader in the
+ * Emits whenever a replica of the store reports that it leads. `cluster.storeLeader$` leaves out a second leader in the
  * same term, which must never happen.
- * @example leaders$(cluster).subscribe(({ leader, term }) => console.log(leader, term));
+ * @example leaderClaims$(cluster).subscribe(({ leader, term }) => console.log(leader, term));
  */
-export function leaders$(cluster: Cluster): Observable<Leadership> {
+export function leaderClaims$(cluster: Cluster): Observable<Leadership> {
   checkArguments({ cluster: [cluster, runningCluster] });
   return cluster.inspection.leaderClaims$;
 }
+
+/** @deprecated Use `leaderClaims$`. */
+export const leaders$: typeof leaderClaims$ = leaderClaims$;

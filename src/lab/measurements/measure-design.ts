@@ -46,7 +46,7 @@ export async function measureDesign(cluster: Cluster, task: DesignTask): Promise
   const voters = statuses.filter(({ id, membership }) => membership.voters.includes(id)).map(({ name }) => name);
   const sites = masterSites(task.regions, cluster.masters(), voters, roster.withPart('apiserver'));
   const electedMs: number[] = [];
-  const elections = cluster.leadership$
+  const elections = cluster.storeLeader$
     .pipe(filter(({ term }) => statuses.every((status) => term > status.term)))
     .subscribe(() => electedMs.push(cluster.nowMs() - startMs));
   await placeMembers(cluster, task);

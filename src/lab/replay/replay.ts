@@ -82,6 +82,9 @@ export async function replay(file: string, given: ReplayOptions = {}): Promise<R
   return new Run(pool, found, await pool.run(found), null, result);
 }
 
+/** @deprecated Use `replay`. */
+export const again: typeof replay = replay;
+
 export class Run implements Disposable {
   readonly verdict: StressVerdict;
   /** The digest of all messages between threads. Equal runs have equal digests. */

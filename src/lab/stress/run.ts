@@ -28,7 +28,7 @@ import {
 } from '../core/stress/verdict.ts';
 import { WorkloadInvariant } from '../core/stress/workload-invariant.ts';
 import { schedulerOf } from '../invariants/clock.ts';
-import { leaders$ } from '../invariants/streams.ts';
+import { leaderClaims$ } from '../invariants/streams.ts';
 import { type InvariantWatch, type Violation, watchInvariants } from '../invariants/watch-invariants.ts';
 import { sourceOf } from '../user-lines.ts';
 import { ActorCrashes } from './actor-crashes.ts';
@@ -255,7 +255,7 @@ export class StressRun {
   #invariants(): Invariants {
     const cluster = this.#cluster;
     return {
-      'one leader a term': each(leaders$(cluster), oneLeaderATerm()),
+      'one leader a term': each(leaderClaims$(cluster), oneLeaderATerm()),
       'nothing crashes by itself': never(cluster.events$, (event) => this.#crashes.ownerOf(event) === 'cluster'),
       ...this.#options.invariants?.(cluster),
     };

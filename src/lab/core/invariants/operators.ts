@@ -96,7 +96,7 @@ export function each<T>(stream$: Observable<T>, fault: (item: T) => string | nul
 
 /**
  * Claims that an item satisfies the predicate within this time after the start of the watch.
- * @example eventually(cluster.leadership$, ({ term }) => term > 2, { within: '5s' });
+ * @example eventually(cluster.storeLeader$, ({ term }) => term > 2, { within: '5s' });
  */
 export function eventually<T>(stream$: Observable<T>, predicate: (item: T) => boolean, deadline: Deadline): Invariant {
   checkClaim(stream$, { predicate });
