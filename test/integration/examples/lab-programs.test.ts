@@ -123,12 +123,6 @@ test.for([
   expect(await run(`examples/masters/${name}.mjs`)).toMatch(effect);
 });
 
-test('the counter of docs/actor-semantics.md counts', async () => {
-  writeNamedFiles('docs/actor-semantics.md');
-  const { stdout, stderr } = await promisify(execFile)(process.execPath, ['main.mjs'], { cwd: folder });
-  expect([stdout, stderr]).toEqual(['5\n', '']);
-});
-
 test('the example of a test passes', async () => {
   const config = resolve(folder, 'vitest.config.mjs');
   // Users have the package in node_modules, from where Vitest takes it as it is.

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { docExamples } from '../../../scripts/manual/examples.ts';
 import { writeTypes } from '../../../scripts/types.ts';
 import { unexportedTypes } from '../../unexported-types.ts';
 
@@ -45,25 +46,22 @@ test.each(programs)(
 );
 
 test('the examples in the documentation of public calls pass the compiler', async () => {
-  const examples = ['actors', 'src']
-    .flatMap((top) => readdirSync(top, { recursive: true, encoding: 'utf8' }).map((name) => join(top, name)))
-    .filter((file) => file.endsWith('.ts'))
-    .flatMap((file) => [...readFileSync(file, 'utf8').matchAll(/@example(?:\s+\*)? (.*;)/g)]);
+  const examples = docExamples();
   expect(examples.length).toBeGreaterThan(90);
   const entries = ['index', 'lab/index', 'lab/vitest'];
   const [library, lab] = [
     Object.keys(await import('../../../src/index.ts')),
     Object.keys(await import('../../../src/lab/index.ts')),
   ];
-  const imports = [library, lab.filter((name) => !library.includes(name)), ['clusterTest']].map(
+  const imports = [library, lab.filter((name) => !library.includes(name)), ['clusterTest', 'fuzzTest']].map(
     (names, index) => `import { ${names.join(', ')} } from './types/src/${entries[index]}.js';`,
   );
   const program = [
     "import { readFileSync } from 'node:fs';",
     "import { KubeConfig } from '@kubernetes/client-node';",
     ...imports,
-    'declare const cluster: Cluster;',
-    ...examples.map(([, code]) => `{ ${code} }`),
+    'declare const cluster: Cluster, seed: number, plan: Parameters<typeof shrink>[0];',
+    ...examples.map((code) => `{ ${code} }`),
   ];
   writeFileSync(join(folder, 'examples.ts'), program.join('\n'));
   const config = { extends: '../tsconfig.json', compilerOptions: { noUnusedLocals: false }, include: ['examples.ts'] };

@@ -1,0 +1,111 @@
+/**
+ * Runs the shell commands of the manual and the `@example`s in a project with the installed package, and compares the
+ * output that the pages show. Usage: npm run manual -- [--record] [--slow] [PAGE... | examples]
+ */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, dirname, join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { examplesTest } from './examples.ts';
+import { type Block, blocksOf, commandsOf, fileNameOf, recordedOutput, showsOutput } from './page.ts';
+
+const flag = { type: 'boolean', default: false } as const;
+const { values, positionals } = parseArgs({ options: { record: flag, slow: flag }, allowPositionals: true });
+const pages = ['README.md', ...readdirSync('docs').flatMap((name) => (name.endsWith('.md') ? [`docs/${name}`] : []))];
+/** Ends what the commands of a page have started, and names the command that failed. */
+const prelude = `set -eo pipefail
+trap 'echo "failed: $BASH_COMMAND" >&2' ERR
+trap 'set +e; trap - ERR; for name in $(ls ~/.threemaster); do threemaster delete --name $name; done; kill $(jobs -p); wait' EXIT`;
+
+/** Runs a command where only this machine can be reached. */
+const within = process.env['RUN_WITHIN'] ?? resolve('.ci/alone');
+const project = mkdtempSync(join(tmpdir(), 'manual-'));
+try {
+  install();
+  for (const name of positionals.length > 0 ? positionals : [...pages, 'examples']) {
+    const startedMs = performance.now();
+    const faults = name === 'examples' ? runExamples() : runPage(name);
+    if (faults === null) continue;
+    const seconds = ((performance.now() - startedMs) / 1_000).toFixed(0);
+    process.stdout.write([`${faults.length === 0 ? 'ok' : 'FAILED'} ${name}, ${seconds} s`, ...faults, ''].join('\n'));
+    if (faults.length > 0) process.exitCode = 1;
+  }
+} finally {
+  rmSync(project, { recursive: true, force: true });
+}
+
+function install(): void {
+  const npm = (cwd: string, ...args: string[]): string =>
+    execFileSync('npm', ['--silent', ...args], { cwd, encoding: 'utf8' });
+  const { devDependencies: versions } = JSON.parse(readFileSync('package.json', 'utf8'));
+  const archive = npm('.', 'pack', '--pack-destination', project).trim();
+  const tools = [`vitest@${versions.vitest}`, versions['client-node-1'].replace('npm:', ''), 'tsx@4'];
+  writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }');
+  npm(project, 'install', '--no-audit', '--prefer-offline', `./${archive}`, ...tools);
+}
+
+/** Returns what is wrong, or null if the page has nothing to run. */
+function runPage(page: string): readonly string[] | null {
+  let text = readFileSync(page, 'utf8');
+  const blocks = blocksOf(text);
+  const chosen = blocks.filter(
+    ({ language, marks }) => language === 'sh' && !marks.has('not run') && (values.slow || !marks.has('slow')),
+  );
+  if (chosen.length === 0) return null;
+  const folder = folderWith(blocks);
+  const outputOf = ({ offset }: Block): string => join(folder, `.output-${offset}`);
+  const script = chosen.map(
+    (block) => `${block.marks.get('before') ?? ''}\n{\n${commandsOf(block)}} > '${outputOf(block)}'`,
+  );
+  const faults = runScript(folder, script.join('\n'));
+  const last = chosen.map(outputOf).findLast((file) => existsSync(file));
+  if (faults.length > 0) return [last === undefined ? '' : readFileSync(last, 'utf8'), ...faults];
+  for (const { code, offset } of blocks.filter(({ marks }) => marks.has('output')).toReversed()) {
+    const commands = blocks.findLast((block) => block.language === 'sh' && block.offset < offset);
+    if (commands === undefined || !chosen.includes(commands)) continue;
+    const printed = readFileSync(outputOf(commands), 'utf8');
+    const shown = values.record ? recordedOutput(code, printed) : code;
+    text = text.slice(0, offset) + shown + text.slice(offset + code.length);
+    if (!showsOutput(shown, printed))
+      faults.push(`The page shows:\n${shown}But this was printed (see --record):\n${printed}`);
+  }
+  if (values.record) writeFileSync(page, text);
+  return faults;
+}
+
+function runExamples(): readonly string[] {
+  const folder = folderWith(pages.flatMap((page) => blocksOf(readFileSync(page, 'utf8'))));
+  writeFileSync(join(folder, 'calls.test.ts'), examplesTest(values.slow));
+  return runScript(folder, 'vitest run --silent=true calls.test.ts');
+}
+
+/** Makes a folder with the examples of the package, and with the blocks that are files. */
+function folderWith(blocks: readonly Block[]): string {
+  const folder = mkdtempSync(join(project, 'page-'));
+  cpSync(join(project, 'node_modules/threemaster/examples'), join(folder, 'examples'), { recursive: true });
+  for (const block of blocks) {
+    const name = fileNameOf(block);
+    if (name === undefined) continue;
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), block.code);
+  }
+  return folder;
+}
+
+/** Returns the output if the script fails. It has the folder as its home, and no variable that leads elsewhere. */
+function runScript(folder: string, script: string): string[] {
+  const PATH = [join(project, 'node_modules/.bin'), process.env['PATH']].join(delimiter);
+  const KUBECONFIG = join(folder, '.threemaster/default/kubeconfig');
+  const env = {
+    PATH,
+    KUBECONFIG,
+    HOME: folder,
+    NO_COLOR: '1',
+    npm_config_offline: 'true',
+    STEP_TIMEOUT: process.env['STEP_TIMEOUT'],
+  };
+  const command = ['bash', '-c', `${prelude}\n${script}`];
+  const { status, stdout, stderr } = spawnSync(within, command, { cwd: folder, env, encoding: 'utf8' });
+  return status === 0 ? [] : [stdout, stderr];
+}
