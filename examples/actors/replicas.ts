@@ -16,6 +16,7 @@ export function replicas(hasBug: boolean): LabTest {
         await cluster.spawn(name, replica, { args: { peers: names.filter((peer) => peer !== name), hasBug } });
     },
     workloads: [{ run: write, rate: 5 }],
+    settleMs: 3_000,
     async check(cluster) {
       const values = await Promise.all(names.map((name) => cluster.actor<typeof replica>(name).ask('read')));
       assert(new Set(values).size === 1, `the replicas have ${values.join(', ')}`);

@@ -16,7 +16,7 @@ const pages = ['README.md', ...readdirSync('docs').flatMap((name) => (name.endsW
 /** Ends what the commands of a page have started, and names the command that failed. */
 const prelude = `set -eo pipefail
 trap 'echo "failed: $BASH_COMMAND" >&2' ERR
-trap 'set +e; trap - ERR; for name in $(ls ~/.threemaster); do threemaster delete --name $name; done; kill $(jobs -p); wait' EXIT`;
+trap 'set +e; trap - ERR; for name in $(ls ~/.threemaster); do threemaster delete --name $name; done; jobs -p | xargs -r kill; wait' EXIT`;
 
 /** Runs a command where only this machine can be reached. */
 const within = process.env['RUN_WITHIN'] ?? resolve('.ci/alone');

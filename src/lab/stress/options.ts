@@ -46,7 +46,7 @@ export interface StressOptions {
   readonly setup?: (cluster: Cluster) => unknown;
   /** Throws if the final state is wrong. It runs when all clients and faults have ended, until it passes. */
   readonly check?: (cluster: Cluster) => unknown;
-  /** How long `check` is repeated, in the time of the cluster. Default: 10,000. */
+  /** How long `check` is repeated. Default: 60,000, because a watch needs 35 s to notice a lost change. */
   readonly settleMs?: number;
   /** How long clients start new operations, in the time of the cluster. Default: 10. */
   readonly seconds?: number;

@@ -169,7 +169,7 @@ export class StressRun {
   /** Repeats the user's check of the final state until it passes. */
   async #check(): Promise<void> {
     const cluster = this.#cluster;
-    const { check, settleMs = 10_000 } = this.#options;
+    const { check, settleMs = patienceMs } = this.#options;
     if (check === undefined || this.#hasEnded) return;
     const invariant = new WorkloadInvariant('check', 'the final state is right', () => cluster.nowMs());
     const look = () => this.#inTime(attempt(async () => check(cluster)));

@@ -20,7 +20,9 @@ async function storyWith(bug: BugName): Promise<string> {
   for (let seed = 1; seed <= seedsMax; seed += 1) {
     const { verdict, log } = await pool.run({ trial: testFor(bug, seed), record: 'messages' });
     const [violation] = violationsOf(verdict);
-    if (violation !== undefined && log !== null) return storyOf(log, violation).text;
+    const story = violation && storyOf(log, violation);
+    // The messages prove a lost event only if the watch has shown the key before, and goes on after it.
+    if (story && (bug !== 'lost-event' || story.remarks.length > 0)) return story.text;
   }
   throw new Error(`none of ${seedsMax} seeds fails`);
 }
