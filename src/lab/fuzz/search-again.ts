@@ -4,6 +4,7 @@ import type { Trial } from '../core/engine/trial.ts';
 import { undecidedOf } from '../core/engine/violation.ts';
 import { Fuzzer } from '../core/fuzz/fuzzer.ts';
 import { NearbyGenerator } from '../core/fuzz/nearby-generator.ts';
+import { outcomeOf } from '../core/outcome.ts';
 import { countText } from '../core/texts.ts';
 import type { RecordedTrial, TrialRunner } from '../engine/recorded-trial.ts';
 import { search } from '../engine/search.ts';
@@ -55,7 +56,7 @@ export async function searchAgain(
   const counted = countText(done, 'run');
   const doubts = [...undecided, ...fuzzer.gaps(saved.steps.length > 0).doubts];
   if (done < runsMin) doubts.push(`a search needs at least ${runsMin} runs`);
-  const outcome = failed.length > 0 ? 'violated' : doubts.length > 0 ? 'unknown' : 'ok';
+  const outcome = outcomeOf(failed, doubts);
   const text = {
     violated: `It still fails: found again in ${counted} around the saved faults.`,
     ok: `The failure was not found in ${counted} around the saved faults.`,
