@@ -96,6 +96,7 @@ export class Candidate extends StoreRequests {
         return isInTime ? { type: 'won', fence: outcome.fence, ...granted } : { type: 'failed' };
       }
       if (reply.type === 'failed' && reply.code === 'leaseNotFound') break;
+      yield* this.pauseIfAllDown();
     }
     return { type: 'failed' };
   }
@@ -119,6 +120,7 @@ export class Candidate extends StoreRequests {
         return granted;
       }
       isUnknown ||= reply.type !== 'failed' || !reply.definite;
+      yield* this.pauseIfAllDown();
     }
     return isUnknown ? 'unknown' : null;
   }
