@@ -1,6 +1,7 @@
 /** Completes the options for the test of a program, and reads its manifests. */
 
 import { availableParallelism, totalmem } from 'node:os';
+import { mastersOf } from '../../cluster/core/options/control-plane.ts';
 import { type ClusterOptions, ClusterOptionsError } from '../../cluster/options/options.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import { type Installation, installationOf, withCertificate } from '../core/programs/installation.ts';
@@ -76,7 +77,7 @@ function isIsolated(wish: boolean | undefined, { operator }: Installation): bool
  * a slow node or its only master for dead.
  */
 function clusterOf({ replicas = 1, cluster = {} }: ProgramCrashOptions, { operator }: Installation): ClusterOptions {
-  const { masters = replicas === 1 ? 1 : 3, profile } = cluster;
+  const { masters = mastersOf(cluster, replicas === 1 ? 1 : 3).length, profile } = cluster;
   const timing = { nodeGraceMs: 50_000, ...(masters === 1 && { roleLeaseSeconds: 60 }), ...cluster.timing };
   // Real operators often spread three pods over nodes.
   const nodes = operator === null ? {} : { nodes: 3, nodesPerThread: 3 };

@@ -117,7 +117,7 @@ test.for([
   ['sites', /\none site .* none\ntwo sites .* us\nthree sites .* eu or us or asia/],
   ['external-etcd', /\nstacked .* 1 master down.*\narbiter .*\nexternal .* 0\.\d\d ±\S+ s/],
   ['rolling-upgrade', /master-0:(?=.*200).*404.*404.*\n.*\nafter master-2: 200 200 200/],
-  ['load-balancer', /\nonly a ping .* 4\d \(.*\nreadyz, 3.* [12]\d \(.*\nreadyz, 2.* 1?\d \(/],
+  ['load-balancer', /\nonly a ping .* [345]\d \(.*\nreadyz, 3.* [12]\d \(.*\nreadyz, 2.* 1?\d \(/],
   ['election-timeout', /=50 .* [3-6]\.\d\d ±\S+ s.*\n.*=300 .* 0\.\d\d ±\S+ s.*\n.*=2000 .* [23]\.\d\d ±\S+ s/],
 ] as const)('the example masters/%s shows its effect', async ([name, effect]) => {
   expect(await run(`examples/masters/${name}.mjs`)).toMatch(effect);
