@@ -12,7 +12,7 @@ import {
 /** More than 7 replicas of the store make each write slower and the cluster no safer. */
 export const mastersMax = 7;
 /** The limit for masters with and without a store together. */
-export const controlPlaneMax = 12;
+const controlPlaneMax = 12;
 
 export const masterParts = ['store', 'apiserver', 'controllers', 'scheduler'] as const;
 export type MasterPart = (typeof masterParts)[number];
