@@ -1,5 +1,7 @@
 /** What happened in one run, as lines: the requests of the program, the changes of the scenario, and the faults. */
 
+import { countText } from '../texts.ts';
+
 export interface TraceEntry {
   readonly text: string;
   readonly isRequest: boolean;
@@ -9,10 +11,7 @@ export interface TraceEntry {
   isIdle: boolean;
 }
 
-type Line = Pick<TraceEntry, 'text' | 'isRequest'> & { times: number };
-
-const linesMax = 60;
-const repeatedLinesMax = 6;
+const requestsMax = 40;
 
 export class Trace {
   readonly #entries: TraceEntry[] = [];
@@ -28,32 +27,26 @@ export class Trace {
     this.#entries.push({ text, isRequest: false, annotation: '', isIdle: false });
   }
 
-  /** Returns the lines. Requests have numbers. Lines that are repeated in turn are told once. */
+  /** Returns the lines. Between two notes, a repeated request is told once. Only the last requests are shown. */
   get lines(): readonly string[] {
-    const lines: Line[] = [];
-    for (const { text, isRequest, annotation, isIdle } of this.#entries) {
-      if (isIdle) continue;
-      lines.push({ text: annotation === '' ? text : `${text}: ${annotation}`, isRequest, times: 1 });
-      foldRepetition(lines);
+    const lines = new Map<string, { readonly text: string; readonly isRequest: boolean; times: number }>();
+    let noteCount = 0;
+    for (const { text: plain, isRequest, annotation } of this.#entries.filter(({ isIdle }) => !isIdle)) {
+      if (!isRequest) noteCount += 1;
+      const text = annotation === '' ? plain : `${plain}: ${annotation}`;
+      const line = lines.get(`${noteCount} ${text}`) ?? { text, isRequest, times: 0 };
+      line.times += 1;
+      lines.set(`${noteCount} ${text}`, line);
     }
+    const hiddenCount = lines.size - noteCount - requestsMax;
     let number = 0;
-    const numbered = lines.map(({ text, isRequest, times }) => {
-      if (isRequest) number += 1;
-      return `${isRequest ? String(number).padStart(3) : '   '}  ${text}${times === 1 ? '' : ` (${times} times)`}`;
+    const shown = [...lines.values()].flatMap(({ text, isRequest, times }) => {
+      if (!isRequest) return `     ${text}`;
+      number += 1;
+      return number <= hiddenCount
+        ? []
+        : `${String(number).padStart(3)}  ${text}${times === 1 ? '' : ` (${times} times)`}`;
     });
-    const left = numbered.length - linesMax;
-    return left <= 0 ? numbered : [`     ... ${left} earlier lines`, ...numbered.slice(left)];
-  }
-}
-
-/** If the last lines are the same as those before, counts them there. */
-function foldRepetition(lines: Line[]): void {
-  for (let length = 1; length <= repeatedLinesMax; length += 1) {
-    const last = lines.slice(-length);
-    const before = lines.slice(-2 * length, -length);
-    if (before.length < length || last.some(({ text }, index) => text !== before[index]?.text)) continue;
-    lines.length -= length;
-    for (const line of before) line.times += 1;
-    return;
+    return hiddenCount > 0 ? [`     (without the first ${countText(hiddenCount, 'request')})`, ...shown] : shown;
   }
 }

@@ -57,6 +57,17 @@ test.each<[string, readonly ProgramResult[], number, string]>([
   expect(report.text).not.toContain('survives');
 });
 
+test('a long trace keeps its faults, and tells a repeated request once', () => {
+  const trace = new Trace();
+  trace.note('the program crashed');
+  for (let turn = 0; turn < 84; turn += 1) trace.request(`create secrets ${turn % 42}`);
+  expect(trace.lines.slice(0, 3)).toEqual([
+    '     (without the first 2 requests)',
+    '     the program crashed',
+    '  3  create secrets 2 (2 times)',
+  ]);
+});
+
 const failing = (subject: string): ProgramResult => ({ ...passed, errors: [subject], subjects: [subject], failed: 1 });
 
 test('a failure needs the same error twice, after its fault, and not in a control run', () => {
