@@ -21,7 +21,7 @@ export interface Learnt {
 }
 
 /** The two runs are this far apart, so that times in seconds differ between them. */
-const offsetMs = 2_000;
+const offsetMs = 1_500;
 const differencesMax = 10;
 const sequential =
   'two runs at the same time have disturbed each other, so the search made one after the other. ' +
@@ -59,12 +59,13 @@ export function controlDoubts({ errors }: ProgramResult, { differences }: Noise)
 
 /** Resolves with two runs that overlap, or with null if they may have disturbed each other. */
 async function sideBySide(runner: Runner, setup: ProgramSetup): Promise<readonly RunResult[] | null> {
-  const runs: Promise<RunResult>[] = [];
-  await new Promise<void>((resolve) => runs.push(runner.once(setup, resolve)));
-  // Even the shortest run waits twice for `settleMs`.
-  runs.push(sleep(Math.min(offsetMs, setup.settleMs)).then(() => runner.once(setup)));
-  await Promise.allSettled(runs);
-  const both = await Promise.all(runs);
+  const later: Promise<RunResult>[] = [];
+  const first = await runner.once(setup, () => {
+    later.push(sleep(offsetMs).then(() => runner.once(setup)));
+    return Promise.allSettled(later);
+  });
+  // If the program has not even started, there is no second run.
+  const both = [first, (await later[0]) ?? first];
   const [one, other] = both.map(
     ({ result }) => `${result.failed} ${result.exits.length} ${result.record.writes.length > 0}`,
   );

@@ -19,9 +19,9 @@ export class Runner {
    */
   readonly #starts: Promise<void>[] = Array.from({ length: availableParallelism() }, () => Promise.resolve());
 
-  /** Makes a run without faults. `onStarted` is called when the program has begun to work, or the run has ended. */
-  async once(setup: ProgramSetup, onStarted?: () => void): Promise<RunResult> {
-    return run(setup, [], await this.#turn(onStarted));
+  /** Makes a run without faults. `beside` is called when the program has started, which stays up until its end. */
+  async once(setup: ProgramSetup, beside?: () => Promise<unknown>): Promise<RunResult> {
+    return run(setup, [], await this.#turn(), beside);
   }
 
   /**
@@ -42,17 +42,21 @@ export class Runner {
   }
 
   /** Resolves when a run may start, with the function that ends its start. */
-  async #turn(onStarted?: () => void): Promise<() => void> {
+  async #turn(): Promise<() => void> {
     let started = (): void => {};
     const start = new Promise<void>((resolve) => {
       started = resolve;
     });
-    this.#starts.push(start.then(onStarted));
+    this.#starts.push(start);
     await this.#starts.shift();
     return started;
   }
 }
 
-function run(setup: ProgramSetup, faults: Faults, started: () => void): Promise<RunResult> {
-  return runWork(setup.cluster, (cluster) => new ProgramRun(setup, cluster, faults).run(started)).finally(started);
+function run(setup: ProgramSetup, faults: Faults, started: () => void, beside?: () => unknown): Promise<RunResult> {
+  const onStarted = (): unknown => {
+    started();
+    return beside?.();
+  };
+  return runWork(setup.cluster, (cluster) => new ProgramRun(setup, cluster, faults).run(onStarted)).finally(started);
 }

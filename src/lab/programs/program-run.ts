@@ -80,21 +80,26 @@ export class ProgramRun {
 
   /**
    * Resolves with what has happened. Rejects with ClusterOptionsError if the program cannot be run at all. `onStarted`
-   * is called when the program has begun to work.
+   * is called when the program has begun to work. The program stays up until the result of that call has settled.
    */
-  async run(onStarted: () => void): Promise<RunResult> {
+  async run(onStarted: () => unknown): Promise<RunResult> {
     const { cluster, clock, history, warnings } = this.#context;
     const feed = keys$(cluster, '/registry/')
       .pipe(tap((change) => this.#note(change)))
       .subscribe({ error: (error: unknown) => this.#fail(error) });
+    let awaited: unknown;
+    const started = (): void => {
+      awaited = onStarted();
+    };
     try {
-      const problems = await this.#play(await install(this.#context), onStarted).catch((error: unknown): Problem[] => {
+      const problems = await this.#play(await install(this.#context), started).catch((error: unknown): Problem[] => {
         if (error instanceof ClusterOptionsError) throw error;
         return [['the scenario', errorText(error)]];
       });
       const { pausesMs } = this.#pace;
       return { result: this.#result(problems), changes: [...history.changes], pausesMs, warnings: [...warnings] };
     } finally {
+      await Promise.allSettled([awaited]);
       this.#fail(new Error('the run is over'));
       feed.unsubscribe();
       clock.stop();

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { exploreCrashes, type ProgramCrashOptions } from '../../../src/lab/index.ts';
 import { sandboxObstacle } from '../../../src/lab/programs/pod/sandbox.ts';
+import { nodeSystem } from '../../../src/platform/cluster/node-system.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'lab-shipped-'));
 const fixture = 'test/fixtures/shipped-operator';
@@ -63,6 +64,18 @@ test.concurrent('a control run that ends differently leaves the outcome unknown'
   });
   expect(report).toMatchObject({ outcome: 'unknown', points: 0 });
   expect(report.text).toMatch(/^UNKNOWN {2}A control run.*--ignore .?configmap\/shop:data.isLate/s);
+});
+
+test.concurrent('a program with a fixed port gets one run at a time', { timeout }, async () => {
+  const port = String(await nodeSystem.listenablePort('127.0.0.1', 0));
+  const report = await exploreCrashes({
+    ...options,
+    program: [...manager, '{root}/etc/sites/tls', port],
+    manifests: [readFileSync(`${fixture}/install.yaml`, 'utf8').replaceAll('9443', port)],
+    jobs: 2,
+    runsMax: 0,
+  });
+  expect(report.text).toContain('warning: two runs at the same time have disturbed each other');
 });
 
 const script = join(folder, 'step.mjs');
