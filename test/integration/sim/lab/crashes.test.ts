@@ -52,9 +52,7 @@ test('a controller that fails is started again, and one that always fails is lef
     onProgress: (progress) => told.push(progress),
   });
   expect(ok).toBe(false);
-  expect(text).toMatch(
-    /^The controller fails even if nothing goes wrong:\n[^]*?\n +1 {2}get configmaps default\/none +\[/,
-  );
+  expect(text).toMatch(/^The controller fails even if nothing goes wrong:\n +1 {2}get configmaps default\/none +\[/);
   expect(text).toContain('failed: configmaps "none" not found\n       started again');
   expect(text).toContain('left down after 10 failures');
   expect(told).toEqual([]);
