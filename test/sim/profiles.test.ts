@@ -59,6 +59,17 @@ test.each(['fast', 'kubernetes'])('%s: paused controllers do nothing, and stand 
   }
 });
 
+test('a former leader whose disk blocks it still ends requests in time', async () => {
+  await using cluster = await start();
+  const leader = await cluster.leader();
+  const fault = cluster.faults.run({ steps: [{ slowDisk: leader.name, by: '5s', for: '5s' }] });
+  await cluster.waitForNewLeader(leader);
+  const startMs = cluster.nowMs();
+  await expect(cluster.apiOf(leader.name).create(note)).rejects.toThrow('etcdserver: request timed out');
+  expect(cluster.nowMs() - startMs).toBeLessThan(700);
+  await fault;
+});
+
 test('the controllers stop while another program holds their Lease', async () => {
   await using cluster = await start({ masters: 1 });
   await cluster.api.patch(lease[0], { spec: { holderIdentity: 'other', leaseDurationSeconds: 5 } }, lease[1]);

@@ -151,8 +151,9 @@ export class Replica {
    */
   quietTicks(): number {
     const { raft } = this.#log;
-    // A leader wakes up for its heartbeats, which is often enough to check its deadlines.
-    if (this.#isLeader || !this.#isWaiting) return raft.quietTicks();
+    // A leader wakes up for its heartbeats, which is often enough to check its deadlines. One whose disk blocks it
+    // does not learn that it was replaced.
+    if ((this.#isLeader && !this.#log.isBlocked) || !this.#isWaiting) return raft.quietTicks();
     return Math.min(raft.quietTicks(), Math.max(0, this.#deadlineTicks - this.#ticks - 1));
   }
 

@@ -107,6 +107,11 @@ export class ReplicatedLog {
     return this.#isOpen;
   }
 
+  /** etcd takes the next Ready when the last one is durable. A received snapshot is kept only for this turn. */
+  get isBlocked(): boolean {
+    return this.#waitsForDisk && this.#persists.isBusy && this.#received === null;
+  }
+
   get appliedIndex(): LogIndex {
     return this.#applied.index;
   }
@@ -127,7 +132,7 @@ export class ReplicatedLog {
 
   /** Carries out everything that Raft requests after the inputs so far. */
   advance(): void {
-    while (!this.#isBlocked() && this.raft.hasReady()) this.#handle(this.raft.ready());
+    while (!this.isBlocked && this.raft.hasReady()) this.#handle(this.raft.ready());
     this.#received = null;
     const { bytes } = this.#machine.mvcc.keyspace;
     if (this.#saving !== null || this.#mustPause(bytes)) return;
@@ -194,11 +199,6 @@ export class ReplicatedLog {
       return;
     }
     this.#write(this.#plan.markSnapshot(metadata), { ready: null, messages: [], mark: metadata, memberships: [] });
-  }
-
-  /** etcd takes the next Ready when the last one is durable. A received snapshot is kept only for this turn. */
-  #isBlocked(): boolean {
-    return this.#waitsForDisk && this.#persists.isBusy && this.#received === null;
   }
 
   /** After a failure, waits before the next attempt, unless the state has become much smaller. */
