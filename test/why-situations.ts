@@ -384,7 +384,7 @@ export const otherSituations: readonly Situation[] = [
     async prepare(cluster) {
       const hard = { pods: '0' };
       await apply({ apiVersion: 'v1', kind: 'ResourceQuota', metadata: { name: 'none' }, spec: { hard } })(cluster);
-      await cluster.waitFor('resourcequota/none', ({ status }) => status !== undefined);
+      await cluster.waitFor('resourcequota/none', ({ status }) => status?.used !== undefined);
       await apply(pod('web'))(cluster).catch(() => {});
     },
     object: 'pod/web',
