@@ -7,7 +7,10 @@ import type { Changes } from './object-history.ts';
 /** The conditions of an object after each of its changes. */
 type Lists = readonly (readonly JsonObject[])[];
 
-/** Whether a condition that differs between two runs is over: it is an earlier entry of a log, or new and False. */
+/**
+ * Whether a condition that differs between two runs is over: it is an earlier entry of a log, new and False, or
+ * the trace of a phase that the program has not seen this time.
+ */
 export function isPastCondition(type: string, usualChanges: Changes, foundChanges: Changes): boolean {
   const usual = usualChanges.map(({ object }) => conditionsOf(object));
   const found = foundChanges.map(({ object }) => conditionsOf(object));
@@ -15,7 +18,10 @@ export function isPastCondition(type: string, usualChanges: Changes, foundChange
   const current = (lists: Lists): JsonObject | undefined => lists.at(-1)?.find((each) => each['type'] === type);
   const isEarlier = latest(usual) === latest(found) && latest(found) !== type;
   if (repeatsTypes(usual) || repeatsTypes(found)) return isEarlier;
-  if (current(usual) !== undefined) return false;
+  const statuses = (lists: Lists): unknown[] =>
+    lists.flat().flatMap((each) => (each['type'] === type ? [each['status']] : []));
+  const wasPhase = statuses(usual)[0] === 'True' && current(usual)?.['status'] === 'False';
+  if (current(usual) !== undefined) return wasPhase && statuses(found).length === 0;
   return current(found)?.['status'] === 'False' || (isEarlier && onlyGrows(usual));
 }
 

@@ -101,6 +101,16 @@ test('of conditions that form a log, only the last counts', () => {
   expect(textsOf(run('Ready'), run('Error', 'Ready'))).toHaveLength(1);
 });
 
+test('a condition may be missing if it only tells of a phase that is over', () => {
+  const ready = { type: 'Ready', status: 'True' };
+  const run = (...statuses: string[]): Step[] =>
+    statuses.map((status) => [1, 'a', { status: { conditions: [ready, { type: 'Progressing', status }] } }]);
+  const without: Step[] = [[1, 'a', { status: { conditions: [ready] } }]];
+  expect(textsOf(run('True', 'False'), without)).toEqual([]);
+  expect(textsOf(run('True', 'False'), run('True'))).toHaveLength(1);
+  expect(textsOf(run('False'), without)).toHaveLength(1);
+});
+
 test('times and versions do not count, but other numbers do', () => {
   const run = (day: number, version: number): Step[] => [
     ...Array.from({ length: day }, (): Step => [1, 'source', {}]),
