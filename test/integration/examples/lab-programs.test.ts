@@ -10,26 +10,26 @@ import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { BugName } from '../../../src/base/bugs.ts';
 
-const pages = [
-  'docs/stress.md',
-  'docs/lab.md',
-  'docs/masters.md',
-  'docs/operators.md',
-  'docs/operator-faults.md',
-  'docs/control-planes.md',
-];
 /** What the programs of each page print, in their order. */
-const printed = [
-  [/^OK after/, /\nstale-api .* \d+\nnone +nobody/, /^OK after/, /^\[\]\n$/],
-  [/message \d+/, /VIOLATED +cluster: nobody has two seats/, /^without master-0, master-[12] leads\n/, /killed/],
-  [/\n3 voters [^]*\n3 \+ learner /, /\nkill +3 masters +\d+/, /\nkill +near [^]*\nkill +far /],
-  [/^The program survives/, /^The controller survives/, /^node-0\n$/],
-  [/store: 'master-[0-4]',\s+controllers: 'master-[56]'/],
-];
+const printed = {
+  'docs/stress.md': [/^OK after/, /\nstale-api .* \d+\nnone +nobody/, /^OK after/, /^\[\]\n$/],
+  'docs/lab.md': [
+    /message \d+/,
+    /VIOLATED +cluster: nobody has two seats/,
+    /^without master-0, master-[12] leads\n/,
+    /killed/,
+  ],
+  'docs/masters.md': [/\n3 voters [^]*\n3 \+ learner /, /\nkill +3 masters +\d+/, /\nkill +near [^]*\nkill +far /],
+  'docs/operator-faults.md': [/^The program survives/],
+  'docs/operators.md': [/^The controller survives/, /^node-0\n$/],
+  'docs/profiles.md': [/^etcdserver: request timed out\n$/],
+  'docs/control-planes.md': [/store: 'master-[0-4]',\s+controllers: 'master-[56]'/],
+};
+const pages = Object.keys(printed);
 const programsOf = (page: string): string[] =>
   [...readFileSync(page, 'utf8').matchAll(/```ts\n(.*?)```/gs)].map(([, code = '']) => code);
-const programs = pages.flatMap((page, place) =>
-  programsOf(page).map((code, index) => [page, index + 1, code, printed[place]?.[index]] as const),
+const programs = pages.flatMap((page) =>
+  programsOf(page).map((code, index) => [page, index + 1, code, printed[page][index]] as const),
 );
 let folder: string;
 
