@@ -1,7 +1,7 @@
 /**
- * Checks the promise on which `readMode: 'lease'` rests: a replica that has answered a heartbeat helps no election for
- * an election timeout, unless the leader has died or has asked for it. A broken promise gives an old answer only with
- * several further faults at the right times, so the messages themselves are checked.
+ * Checks the promise on which `readMode: 'lease'` rests: a replica that answers a heartbeat helps no election for an
+ * election timeout from its arrival, unless the leader has died or has asked for it. A broken promise gives an old
+ * answer only with several further faults at the right times, so the messages themselves are checked.
  */
 import type { StoreState } from '../../../actors/store/step-machine.ts';
 import type { StoreProtocol } from '../../../src/kubernetes/protocol/store.ts';
@@ -15,6 +15,8 @@ export class ReadLeases {
   readonly #evidence: Evidence;
   /** The last answer of each replica, also from its former lives. */
   readonly #granted = new Map<number, { leader: number; term: number; atMs: number }>();
+  /** When each heartbeat first arrived, by `leader replica term round`. A disk can hold the answer back. */
+  readonly #heardAtMs = new Map<string, number>();
   /** The terms whose leaders have asked for a successor. */
   readonly #handedOver = new Set<number>();
   /** The replicas whose death the current turn has reported. */
@@ -24,8 +26,16 @@ export class ReadLeases {
     this.#evidence = evidence;
   }
 
-  take({ idOf }: StoreState, input: Input<StoreProtocol>): void {
-    if (input.type === 'watched' && input.status === 'terminated') this.#dead.add(idOf.get(input.path));
+  take({ idOf, args: { id } }: StoreState, input: Input<StoreProtocol>, nowMs: number): void {
+    if (input.type === 'watched' && input.status === 'terminated') {
+      const peer = idOf.get(input.path);
+      this.#dead.add(peer);
+      for (const key of this.#heardAtMs.keys()) if (key.startsWith(`${peer} ${id} `)) this.#heardAtMs.delete(key);
+    }
+    const message = input.type === 'tell' && input.body.message.type === 'raft' ? input.body.message.message : null;
+    if (message?.type !== 'heartbeat') return;
+    const key = `${message.from} ${id} ${message.term} ${message.readContext}`;
+    if (!this.#heardAtMs.has(key)) this.#heardAtMs.set(key, nowMs);
   }
 
   /** Takes the effects of a turn. */
@@ -38,8 +48,10 @@ export class ReadLeases {
     for (const message of messages) {
       const { type, to: leader, term } = message;
       if (type === 'timeoutNow') this.#handedOver.add(term);
-      if (type === 'heartbeatReply' && message.readContext !== noRound)
-        this.#granted.set(id, { leader, term, atMs: nowMs });
+      if (type !== 'heartbeatReply' || message.readContext === noRound) continue;
+      const atMs = this.#heardAtMs.get(`${leader} ${id} ${term} ${message.readContext}`);
+      if (atMs !== undefined && atMs >= (this.#granted.get(id)?.atMs ?? 0))
+        this.#granted.set(id, { leader, term, atMs });
     }
     if (this.#dead.has(this.#granted.get(id)?.leader)) this.#granted.delete(id);
     this.#dead.clear();

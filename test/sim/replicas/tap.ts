@@ -53,7 +53,7 @@ export class Tap {
       init,
       step: (state, input) => {
         this.#keepAlives.take(state, input as never, this.#nowMs());
-        this.#readLeases.take(state, input as never);
+        this.#readLeases.take(state, input as never, this.#nowMs());
         const effects = step(state, input as never);
         this.#checkLengths(state, effects);
         if (state.running === null && input.type === 'io') this.#noteRepair(effects);
