@@ -2,7 +2,7 @@
  * npm run mutants: measures how many bugs `hunt` notices (mutation testing). It makes small random changes in a copy of
  * the repository, one at a time, keeps those that fail a unit test of the changed code, and hunts in each.
  *
- *   npm run mutants -- --seed 1 --count 21 [--cpu-seconds 180] [--sample sample.json]
+ *   npm run mutants -- --seed 1 --count 21 [--cpu-seconds 90] [--sample sample.json]
  */
 import { spawnSync } from 'node:child_process';
 import {
@@ -20,7 +20,7 @@ import { join, resolve } from 'node:path';
 import { Command } from 'commander';
 import { Random } from '../../src/base/random.ts';
 import { type Area, areas } from './areas.ts';
-import { type Mutation, mutated, mutationsOf } from './mutations.ts';
+import { type Mutation, mutated, mutationsOf, overlap, probeAt } from './mutations.ts';
 
 /** A mutation that a unit test notices. */
 interface Mutant extends Mutation {
@@ -36,13 +36,14 @@ interface Options {
 }
 
 /** Unit tests that take longer are in an endless loop, or the machine is too busy. The mutation is left out. */
-const testsTimeoutMs = 150_000;
+const testsTimeoutMs = 40_000;
+const probesAtOnce = 60;
 
 const options = new Command('npm run mutants --')
   .description('Plants random bugs, and reports the share that a hunt notices.')
   .option('--seed <seed>', 'the seed of the sample', Number, 1)
   .option('--count <count>', 'the size of the sample', Number, 3 * areas.length)
-  .option('--cpu-seconds <seconds>', 'the CPU time of each hunt; with 0, only the sample is drawn', Number, 180)
+  .option('--cpu-seconds <seconds>', 'the CPU time of each hunt; with 0, only the sample is drawn', Number, 90)
   .option('--percent-min <percent>', 'exits with 1 if a smaller share is noticed', Number, 0)
   .option('--sample <file>', 'keeps the sample, so that it is drawn only once')
   .parse()
@@ -60,23 +61,49 @@ for (const name of ['src', 'actors', 'scripts', 'test', 'package.json', 'tsconfi
   cpSync(name, join(copy, name), { recursive: true });
 symlinkSync(resolve('node_modules'), join(copy, 'node_modules'));
 
-const sample = drawSample(options);
-if (options.cpuSeconds > 0) report(sample.slice(0, options.count));
+const outcomes: string[] = [];
+for (const mutant of sample(options)) {
+  const { area, file, line, operator, before } = mutant;
+  console.log(`${area}: ${file}:${line}, ${operator}: ${before.replace(/\s+/g, ' ').slice(0, 100)}`);
+  if (options.cpuSeconds === 0) continue;
+  const result = withMutations([mutant], huntOnce);
+  if (result !== null) outcomes.push(result.replace(/ .*/s, ''));
+  console.log(`  ${result ?? 'outdated'}; ${outcomes.length - countOf('missed')} of ${outcomes.length} so far`);
+}
+if (outcomes.length > 0) report();
 
-function drawSample({ seed, count, sample: file }: Options): readonly Mutant[] {
+/** Draws each mutant when it is needed, so that results come from the start. The areas take turns. */
+function* sample({ seed, count, sample: file }: Options): Generator<Mutant> {
   const mutants: Mutant[] = file !== undefined && existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : [];
-  while (mutants.length < count) {
-    const area = areas[mutants.length % areas.length] as Area;
-    if (mutants.length < areas.length && testStatus(area) !== 0) throw new Error(`the tests of ${area.name} fail`);
-    const candidates = new Random(seed, 'mutants', mutants.length).shuffle(mutationsIn(area));
-    const found = candidates.find((mutation) =>
-      withMutation(mutation, () => isBuilt(mutation) && testStatus(area) === 1),
-    );
-    if (found === undefined) throw new Error(`no test of ${area.name} notices a mutation`);
-    mutants.push({ area: area.name, ...found });
+  const sources = areas.map((area) => mutantsOf(area, new Random(seed, 'mutants', area.name, mutants.length)));
+  for (let index = 0; index < count; index += 1) {
+    const mutant: Mutant = mutants[index] ?? sources[index % areas.length]?.next().value;
+    mutants[index] = mutant;
     if (file !== undefined) writeFileSync(file, JSON.stringify(mutants, null, 2));
+    yield mutant;
   }
-  return mutants;
+}
+
+/** One run of all tests tells which files reach each candidate. Only these then run with its mutation. */
+function* mutantsOf(area: Area, random: Random): Generator<Mutant> {
+  const all = random.shuffle(mutationsIn(area));
+  for (let start = 0; start < all.length; start += probesAtOnce) {
+    const candidates = all
+      .slice(start, start + probesAtOnce)
+      .filter((one, index, batch) => !batch.slice(0, index).some((other) => overlap(one, other)));
+    writeFileSync(join(copy, 'probes.txt'), '');
+    const probed = withMutations(candidates.map(probeAt), () => runTests(area.tests));
+    if (probed?.status !== 0) throw new Error(`the tests of ${area.name} fail without a mutation:\n${probed?.stderr}`);
+    const reached = readFileSync(join(copy, 'probes.txt'), 'utf8')
+      .split('\n')
+      .map((line) => line.split('\t'));
+    for (const [index, mutation] of candidates.entries()) {
+      const tests = reached.flatMap(([number, test = '']) => (number === `${index}` ? [test] : []));
+      const fails = (): boolean => isBuilt(mutation) && runTests(tests, testsTimeoutMs).status === 1;
+      if (tests.length > 0 && withMutations([mutation], fails)) yield { area: area.name, ...mutation };
+    }
+  }
+  throw new Error(`the tests of ${area.name} notice no further mutation`);
 }
 
 function mutationsIn({ folders }: Area): readonly Mutation[] {
@@ -92,44 +119,50 @@ function isBuilt({ file }: Mutation): boolean {
   return spawnSync('node_modules/.bin/esbuild', [file], { cwd: copy }).status === 0;
 }
 
-/** Returns the exit code of the unit tests, or null. Threads end with their process, even in an endless loop. */
-function testStatus({ tests }: Area): number | null {
-  const flags = ['--project', 'fast', '--bail', '1', '--pool', 'threads', '--maxWorkers', '1'];
-  return node(['node_modules/vitest/vitest.mjs', 'run', ...flags, ...tests], testsTimeoutMs).status;
+function runTests(filters: readonly string[], timeoutMs = 0): ReturnType<typeof node> {
+  return node(
+    ['node_modules/vitest/vitest.mjs', 'run', '--config', 'scripts/mutants/vitest.config.ts', ...filters],
+    timeoutMs,
+  );
 }
 
-function report(mutants: readonly Mutant[]): void {
-  const outcomes = mutants.flatMap((mutant) => {
-    const { area, file, line, operator, before } = mutant;
-    const result = withMutation(mutant, huntOnce) ?? 'outdated';
-    const [outcome] = result.split(' ');
-    const code = before.replace(/\s+/g, ' ').slice(0, 100);
-    console.log(`${area}: ${file}:${line}, ${operator}: ${code}\n  ${result}`);
-    return outcome === 'outdated' ? [] : [outcome];
-  });
-  const count = (outcome: string): number => outcomes.filter((each) => each === outcome).length;
+function countOf(outcome: string): number {
+  return outcomes.filter((each) => each === outcome).length;
+}
+
+function report(): void {
+  const noticed = outcomes.length - countOf('missed');
   console.log(
-    `${outcomes.length - count('missed')} of ${outcomes.length} noticed in ${options.cpuSeconds} s of CPU time: ` +
-      `${count('violation')} by a check, ${count('endless')} by a run without an end, ${count('error')} by an error`,
+    `${noticed} of ${outcomes.length} noticed in ${options.cpuSeconds} s of CPU time: ` +
+      `${countOf('violation')} by a check, ${countOf('endless')} by a run without an end, ${countOf('error')} by an error`,
   );
-  if (100 * (outcomes.length - count('missed')) < options.percentMin * outcomes.length) process.exitCode = 1;
+  if (100 * noticed < options.percentMin * outcomes.length) process.exitCode = 1;
+}
+
+function build(): void {
+  const built = node(['scripts/run.mjs', 'scripts/build.ts', 'none']);
+  if (built.status !== 0) throw new Error(`the build failed: ${built.stderr}`);
 }
 
 function huntOnce(): string {
-  const built = node(['scripts/run.mjs', 'scripts/build.ts', 'none']);
-  if (built.status !== 0) throw new Error(`the build failed: ${built.stderr}`);
-  return node(['scripts/mutants/hunt.mjs', String(options.cpuSeconds)]).stdout.trim() || 'error';
+  build();
+  const { stdout, stderr } = node(['scripts/mutants/hunt.mjs', String(options.cpuSeconds)]);
+  // Unit tests must not find the code of this mutant.
+  rmSync(join(copy, 'dist'), { recursive: true });
+  return stdout.trim() || `error (${stderr.slice(0, 200)})`;
 }
 
-/** Returns null if the file has changed since the mutation was drawn. */
-function withMutation<T>(mutation: Mutation, run: () => T): T | null {
-  const path = join(copy, mutation.file);
+/** The mutations must not overlap. Returns null if a file has changed since they were drawn. */
+function withMutations<T>(mutations: readonly Mutation[], run: () => T): T | null {
+  const [last, ...others] = mutations.toSorted((left, right) => right.start - left.start);
+  if (last === undefined) return run();
+  const path = join(copy, last.file);
   const source = readFileSync(path, 'utf8');
-  const changed = mutated(source, mutation);
+  const changed = mutated(source, last);
   if (changed === null) return null;
   writeFileSync(path, changed);
   try {
-    return run();
+    return withMutations(others, run);
   } finally {
     writeFileSync(path, source);
   }

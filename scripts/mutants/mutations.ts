@@ -14,7 +14,7 @@ export interface Mutation {
 const boundaries: Readonly<Record<string, string>> = { '<': '<=', '<=': '<', '>': '>=', '>=': '>' };
 const swaps: Readonly<Record<string, string>> = { '&&': '||', '||': '&&', '+': '-', '-': '+' };
 
-/** Returns all mutations of a file, except in assertions and in the planted bugs. */
+/** Returns all mutations of a file, except in assertions, marks and the planted bugs. */
 export function mutationsOf(file: string, source: string): readonly Mutation[] {
   const found: Mutation[] = [];
   const spared: Node[] = [];
@@ -32,7 +32,7 @@ export function mutationsOf(file: string, source: string): readonly Mutation[] {
   };
   new Visitor({
     LabeledStatement: (node) => void spared.push(node),
-    CallExpression: (node) => void (text(node.callee) === 'assert' && spared.push(node)),
+    CallExpression: (node) => void (/^(assert|mark)$/.test(text(node.callee)) && spared.push(node)),
     ConditionalExpression: ({ test }) => negate(test),
     BinaryExpression: replaceOperator,
     LogicalExpression: replaceOperator,
@@ -49,4 +49,16 @@ export function mutationsOf(file: string, source: string): readonly Mutation[] {
 /** Returns the changed source, or null if the source is not the one that the mutation was made for. */
 export function mutated(source: string, { start, before, after }: Mutation): string | null {
   return source.startsWith(before, start) ? source.slice(0, start) + after + source.slice(start + before.length) : null;
+}
+
+/** Returns a change that leaves the code as it is, but notes its number when the code runs. See probe.ts. */
+export function probeAt(mutation: Mutation, number: number): Mutation {
+  const { operator, before } = mutation;
+  const note = `globalThis.mutantProbes?.add(${number})`;
+  return { ...mutation, after: operator.startsWith('dropped') ? `{ ${note}; ${before} }` : `(${note}, ${before})` };
+}
+
+export function overlap(one: Mutation, other: Mutation): boolean {
+  const isBefore = (first: Mutation, second: Mutation): boolean => first.start + first.before.length <= second.start;
+  return one.file === other.file && !isBefore(one, other) && !isBefore(other, one);
 }
