@@ -78,6 +78,7 @@ const lease = (renewTime: string): ApiAnswer =>
 test.each<[string, ApiAnswer, boolean]>([
   ['has not been renewed there either', lease('once'), true],
   ['is gone', { type: 'refused', status: { code: 404 } as never }, true],
+  ['is answered with an error', { type: 'refused', status: { code: 504 } as never }, false],
   ['was renewed behind the back of the cache', lease('later'), false],
   ['cannot be asked for', { type: 'unanswered', definite: true }, false],
 ])('a silent node is asked for beyond the caches; its lease %s', (_name, answer, isLost) => {

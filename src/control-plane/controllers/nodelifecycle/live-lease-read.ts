@@ -17,5 +17,7 @@ export function leaseQuestion(node: Node): RequestSubject {
 /** Tells whether the API shows no later renewal than the cache; false if it does not answer. */
 export function confirmsSilence(answer: ApiAnswer | undefined, cached: Lease | undefined): boolean {
   if (answer === undefined || answer.type === 'unanswered') return false;
-  return answer.type === 'refused' || (answer.object as Lease).spec?.renewTime === cached?.spec?.renewTime;
+  // Any other error says nothing about the node.
+  if (answer.type === 'refused') return answer.status.code === 404;
+  return (answer.object as Lease).spec?.renewTime === cached?.spec?.renewTime;
 }
