@@ -2,6 +2,7 @@
 import { clientNodeHint } from './platform/cluster/client-node-hint.ts';
 
 export type { BugName } from './base/bugs.ts';
+export type { Mark } from './base/marks.ts';
 export type { Random } from './base/random.ts';
 export type { Access, EtcdAccess, KubeConfigOptions } from './cluster/access.ts';
 export type {
@@ -76,6 +77,7 @@ export type {
   FaultStep,
   FaultTarget,
   FaultTiming,
+  FaultTrigger,
 } from './cluster/core/faults/plan.ts';
 export { FaultPlanError } from './cluster/core/faults/plan-error.ts';
 export { readyFaultPlans } from './cluster/core/faults/ready-plans.ts';

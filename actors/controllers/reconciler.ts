@@ -4,6 +4,7 @@
  */
 
 import { EMPTY, forkJoin, ignoreElements, map, merge, mergeMap, type Observable, of } from 'rxjs';
+import { mark } from '../../src/base/marks.ts';
 import type { AnyController, ReconcileContext, WriteFailure } from '../../src/control-plane/controllers/controller.ts';
 import { eventWrite } from '../../src/control-plane/controllers/event-write.ts';
 import { outdatedCreations } from '../../src/control-plane/controllers/outdated-creations.ts';
@@ -114,6 +115,7 @@ export class Reconciler {
       return merge(...recorded$);
     }
     if (end.type === 'failed') this.#failures.set(key, end.failure);
+    mark('reconcileFailed');
     const message = end.type === 'failed' ? (end.failure.status.message ?? null) : null;
     const failures = queue.failed(key, end.requirements, because, message);
     return merge(...recorded$, end.type === 'failed' ? report$(key, failures, end.failure) : EMPTY);

@@ -5,6 +5,7 @@
  */
 
 import { assert, must } from '../../src/base/assert.ts';
+import { mark } from '../../src/base/marks.ts';
 import type { StoreArgs } from '../../src/kubernetes/protocol/args/store.ts';
 import type { DiskCommand, DiskEvent } from '../../src/runtime/ports/disk-port.ts';
 import {
@@ -193,6 +194,7 @@ function* renew({ segments }: ReplayedLog, lengths: SegmentLengths): Steps<void>
 function* cutTornEnd({ sequence, bytes }: Repair, files: readonly SegmentFile[]): Steps<Cut> {
   const file = segmentFile(sequence);
   const segment = files.find((one) => one.sequence === sequence)?.bytes ?? new Uint8Array();
+  mark('tornWriteCut');
   const keptAs = tornFile(sequence, bytes);
   yield { type: 'replace', id: 0, file: keptAs, chunks: [segment.subarray(bytes)], isOptional: true };
   yield { type: 'truncate', id: 0, file, bytes };

@@ -1,5 +1,6 @@
 /** All that the laboratory and the command use of a cluster, besides its public calls. */
 import type { Observable } from 'rxjs';
+import { type ReachedMark } from '../runtime/host/host-world.ts';
 import type { Inspector } from '../runtime/host/inspector.ts';
 import type { Universe } from '../runtime/sim/universe.ts';
 import type { ProgramClient } from './api/program-client.ts';
@@ -44,6 +45,7 @@ export interface ClusterView {
   readonly status: Pick<StatusReader, 'leader' | 'holders' | 'slowMasters'>;
   readonly events$: Observable<ClusterEvent>;
   readonly logs$: Observable<LogEntry>;
+  readonly marks$: Observable<ReachedMark>;
   /** Emits the leader that each replica knows, now and at each change. */
   readonly replicaViews$: Observable<ReplicaView>;
   /** Emits each replica that believes that it leads, even if it has a successor. */
@@ -93,6 +95,7 @@ export function viewCluster(running: RunningCluster): ClusterView {
     status,
     events$: reports.events$,
     logs$: reports.logs$,
+    marks$: reports.marks$,
     replicaViews$: replicaViews(parts),
     leaderClaims$: claimsOfLeadership(parts),
     spawned: () => running.customActors.names(),

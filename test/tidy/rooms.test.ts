@@ -185,9 +185,10 @@ fileRule('only rooms with node use the globals of Node.js', {
   bad: ['src/cluster/new.ts', 'process.cwd();', 'Buffer.from(text);', 'setImmediate(go);'],
 });
 
-/** The global variables that there are. They are caches of pure functions, or are filled once at the start. */
+/** The global variables that there are. No result depends on them, unless they are filled once at the start. */
 const knownGlobals = new Set([
   'src/base/bugs.ts present',
+  'src/base/marks.ts listener',
   'src/control-plane/apiserver/background/bootstrap/bootstrap.ts flows',
   'src/control-plane/apiserver/background/bootstrap/bootstrap.ts rights',
   'src/control-plane/apiserver/objects/storage/ensure.ts entriesByObject',

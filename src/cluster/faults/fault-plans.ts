@@ -10,10 +10,11 @@ import { StoreClient } from '../api/store-client.ts';
 import { planCalls } from '../cluster-calls.ts';
 import { namedTargets } from '../core/faults/named-targets.ts';
 import { type PlannedFaults, parseFaultPlan } from '../core/faults/parse-plan.ts';
-import { type FaultMoment, type FaultPlan, faultMoments } from '../core/faults/plan.ts';
+import type { FaultPlan } from '../core/faults/plan.ts';
 import { FaultPlanError, shown } from '../core/faults/plan-error.ts';
 import type { FaultProgress, FaultReport } from '../core/faults/report.ts';
 import type { Membership, Needs } from '../core/faults/targets.ts';
+import { type Trigger } from '../core/faults/triggers.ts';
 import { hasPart, masterParts } from '../core/options/control-plane.ts';
 import type { ClusterEvent, Leadership } from '../events.ts';
 import type { Fabric } from '../fabric/fabric.ts';
@@ -25,6 +26,7 @@ import { FaultInjector, type InjectorSources } from './fault-injector.ts';
 import { FaultRun, type FaultRunSources } from './fault-run.ts';
 import type { HistoryReaders } from './history-readers.ts';
 import { deletePods, nodeLabels } from './labelled-targets.ts';
+import { eventOccurrence, type Occurrence, stateOccurrences$ } from './occurrences.ts';
 
 /** How many members an error message lists. */
 const namesShown = 6;
@@ -42,9 +44,10 @@ export interface FaultPlanSources {
   readonly members: () => readonly string[];
   readonly nodes: () => readonly string[];
   readonly events$: Observable<ClusterEvent>;
+  readonly marks$: Observable<Occurrence>;
   readonly leadership$: Observable<Leadership>;
   readonly emit: (event: ClusterEvent) => void;
-  readonly api: Pick<ApiClient, 'list' | 'delete'>;
+  readonly api: Pick<ApiClient, 'list' | 'delete' | 'watch'>;
   readonly store: Pick<StoreClient, 'revision' | 'request'>;
 }
 
@@ -187,10 +190,14 @@ export class FaultPlans {
     { plan, onFault, leader }: Pick<FaultRunSources, 'plan' | 'onFault'> & { readonly leader: Leader },
     former: FaultRun | null = null,
   ): RunningPlan {
-    const { fabric, emit } = this.#sources;
-    const moments$ = new Subject<FaultMoment>();
+    const { fabric, emit, api, marks$ } = this.#sources;
+    const moments$ = new Subject<Occurrence>();
+    const occurrences$ = (trigger: Trigger): Observable<Occurrence> =>
+      trigger.type === 'state'
+        ? stateOccurrences$(api, trigger)
+        : merge(moments$, marks$).pipe(filter(({ name }) => name === trigger.text));
     const follow: Follow = { leader };
-    const run = new FaultRun({ plan, number, fabric, injector: this.#injector, moments$, emit, onFault }, former);
+    const run = new FaultRun({ plan, number, fabric, injector: this.#injector, occurrences$, emit, onFault }, former);
     // A fork that follows the leadership sends other messages than its original.
     const listening = run.needsMoments ? this.#moments(follow).subscribe(moments$) : null;
     const report = run.run().finally(() => {
@@ -236,7 +243,7 @@ export class FaultPlans {
   }
 
   /** Emits the events for which steps can wait. */
-  #moments(follow: Follow): Observable<FaultMoment> {
+  #moments(follow: Follow): Observable<Occurrence> {
     const { events$, leadership$ } = this.#sources;
     const elected$ = leadership$.pipe(
       filter(({ leader, term }) => {
@@ -246,13 +253,9 @@ export class FaultPlans {
         follow.leader = { name: leader, term };
         return true;
       }),
-      map((): FaultMoment => 'leaderElected'),
+      map(({ leader }) => ({ name: 'leaderElected', member: leader })),
     );
-    const happened$ = events$.pipe(
-      map(({ type }) => faultMoments.find((moment) => moment === type)),
-      filter((moment) => moment !== undefined),
-    );
-    return merge(elected$, happened$);
+    return merge(elected$, events$.pipe(map(eventOccurrence)));
   }
 
   async #membership(needs: Needs): Promise<Membership> {

@@ -6,15 +6,17 @@
  * If the cluster is forked during the run, the fork runs the rest of the plan. It goes through the same steps again,
  * with the record of what has already happened.
  */
-import { filter, type Observable, Subject, take, takeUntil } from 'rxjs';
+import { NEVER, type Observable, ReplaySubject, Subject, Subscription, take, takeUntil } from 'rxjs';
 import { Random } from '../../base/random.ts';
+import { aimedAt } from '../core/faults/actions.ts';
 import type { PlannedFaults, PlannedStep } from '../core/faults/parse-plan.ts';
-import type { FaultMoment } from '../core/faults/plan.ts';
 import type { FaultProgress, FaultReport, InjectedFault } from '../core/faults/report.ts';
 import { beginsOf, momentsOf } from '../core/faults/timing.ts';
+import { type Trigger } from '../core/faults/triggers.ts';
 import type { ClusterEvent } from '../events.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 import type { FaultInjector, Injection } from './fault-injector.ts';
+import { type Occurrence } from './occurrences.ts';
 import { PlanWaits } from './plan-waits.ts';
 
 export interface FaultRunSources {
@@ -23,8 +25,7 @@ export interface FaultRunSources {
   readonly number: number;
   readonly fabric: Fabric;
   readonly injector: FaultInjector;
-  /** The events for which steps can wait. */
-  readonly moments$: Observable<FaultMoment>;
+  readonly occurrences$: (trigger: Trigger) => Observable<Occurrence>;
   readonly emit: (event: ClusterEvent) => void;
   /** Called when a fault begins, and when it has ended. */
   readonly onFault: (fault: FaultProgress) => void;
@@ -39,6 +40,11 @@ interface BegunFault {
   readonly untilMs: number | null;
 }
 
+/** One time that the anchor of a step has happened. */
+interface Round extends Pick<Occurrence, 'member'> {
+  readonly beganMs: number;
+}
+
 const notInjected: Injection = { targets: [], heal: async () => {} };
 
 export class FaultRun {
@@ -48,8 +54,8 @@ export class FaultRun {
   /** The number of faults that have begun or could not begin. */
   #count = 0;
   readonly #startedMs: number;
-  /** When each round of each step began, by the index of the step. */
-  readonly #rounds = new Map<number, readonly number[]>();
+  /** The rounds of each step, by the index of the step. */
+  readonly #rounds = new Map<number, readonly Round[]>();
   /** The faults that have begun, by name, and the names of those that are over. */
   readonly #begun = new Map<string, BegunFault>();
   readonly #over = new Set<string>();
@@ -101,9 +107,11 @@ export class FaultRun {
 
   /** True if a step still waits for events. */
   get needsMoments(): boolean {
-    return this.plan.steps.some(
-      (step) => step.anchor.type === 'moment' && (this.#rounds.get(step.index)?.length ?? 0) < momentsOf(step),
-    );
+    return this.plan.steps.some((step) => {
+      const { anchor, index, until } = step;
+      const beginsAtEvent = anchor.type === 'moment' && anchor.moment.type === 'event';
+      return until?.type === 'event' || (beginsAtEvent && (this.#rounds.get(index)?.length ?? 0) < momentsOf(step));
+    });
   }
 
   async run(): Promise<FaultReport> {
@@ -168,28 +176,31 @@ export class FaultRun {
    * Runs a step at each occurrence of an event, up to the number of times in the plan. Ends when the plan's time for
    * waiting is over.
    */
-  async #runAtMoments(step: PlannedStep, moment: FaultMoment): Promise<void> {
+  async #runAtMoments(step: PlannedStep, moment: Trigger): Promise<void> {
     const before = this.#rounds.get(step.index) ?? [];
     const running = before.map((_, round) => this.#runFaults(step, round));
-    await new Promise<void>((done, fail) => {
-      const moments$ = this.#sources.moments$.pipe(
-        filter((each) => each === moment),
-        take(momentsOf(step) - before.length),
-        takeUntil(this.#over$),
-      );
-      const next = (): unknown => running.push(this.#runFaults(step, running.length));
-      moments$.subscribe({ next, error: fail, complete: done });
+    const reason = await new Promise<string>((done) => {
+      const moments$ = this.#sources
+        .occurrences$(moment)
+        .pipe(take(momentsOf(step) - before.length), takeUntil(this.#over$));
+      const next = ({ member }: Occurrence): unknown => running.push(this.#runFaults(step, running.length, member));
+      moments$.subscribe({
+        next,
+        error: ({ message }: Error) => done(message),
+        complete: () => done(`${moment.text} did not happen`),
+      });
     });
-    if (running.length === 0) this.#giveUp(step, `${moment} did not happen`);
+    if (running.length === 0) this.#giveUp(step, reason);
     await Promise.all(running);
   }
 
   /** `round` is how often the step has run before. */
-  async #runFaults(step: PlannedStep, round: number): Promise<void> {
+  async #runFaults(step: PlannedStep, round: number, concerned: string | null = null): Promise<void> {
     const random = new Random(this.plan.seed, 'step', step.index, round);
     const rounds = this.#rounds.get(step.index) ?? [];
-    const beganMs = rounds[round] ?? this.#sources.fabric.trueMs();
-    if (rounds[round] === undefined) this.#rounds.set(step.index, [...rounds, beganMs]);
+    const { beganMs, member } = rounds[round] ?? { beganMs: this.#sources.fabric.trueMs(), member: concerned };
+    const aimed = member === null ? step : { ...step, action: aimedAt(step.action, member) };
+    if (rounds[round] === undefined) this.#rounds.set(step.index, [...rounds, { beganMs, member }]);
     this.#setBusy(1);
     const faults: Promise<unknown>[] = [];
     // Only the next fault has a timer, so that faults cost no memory before they begin.
@@ -199,7 +210,7 @@ export class FaultRun {
       if (this.#over.has(name)) continue;
       if (!this.#begun.has(name)) await this.#wait(`${name} begins`, beganMs + delayMs);
       if (this.#isAborted && !this.#begun.has(name)) continue;
-      faults.push(this.#runFault(step, name, own).then(() => this.#over.add(name)));
+      faults.push(this.#runFault(aimed, name, own).then(() => this.#over.add(name)));
     }
     await Promise.all(faults);
     this.#setBusy(-1);
@@ -210,20 +221,43 @@ export class FaultRun {
     const fromMs = known?.fromMs ?? this.#sources.fabric.trueMs();
     const number = known?.number ?? this.#takeNumber();
     let injection = known?.injection ?? notInjected;
+    // The end can come while the fault is still being injected.
+    const end$ = new ReplaySubject<Occurrence>(1);
+    const listening = (step.until === null ? NEVER : this.#sources.occurrences$(step.until)).subscribe(end$);
+    let prevented: string | null = null;
     try {
       const { untilMs, ...begun } = known ?? (await this.#begin(step, { name, number, fromMs, random }));
       injection = begun.injection;
       if (untilMs !== null) {
-        await this.#wait(`${name} ends`, untilMs);
+        if (!this.#isAborted) prevented = await this.#waitForEnd(name, untilMs, end$);
         if (this.#heals) {
           await this.#change(() => this.#sources.injector.heal(injection));
           this.#tell('faultHealed', step, injection);
         }
       }
-      this.#note(step, number, { targets: injection.targets, fromMs, prevented: null });
     } catch (error) {
-      this.#note(step, number, { targets: injection.targets, fromMs, prevented: (error as Error).message });
+      prevented = (error as Error).message;
     }
+    listening.unsubscribe();
+    this.#note(step, number, { targets: injection.targets, fromMs, prevented });
+  }
+
+  /** Waits for the end of a fault. Resolves with the error of a trigger that cannot be watched, or with null. */
+  async #waitForEnd(name: string, untilMs: number, end$: Observable<Occurrence>): Promise<string | null> {
+    const listening = new Subscription();
+    const failure = await new Promise<string | null>((resolve) => {
+      const cancel = this.#waits.begin(`${name} ends`, untilMs, () => resolve(null));
+      // A timer lets the fault end between two events of a simulation.
+      const endNow = (reason: string | null): void => {
+        cancel();
+        this.#waits.begin(`${name} ends`, this.#sources.fabric.trueMs(), () => resolve(reason));
+      };
+      listening.add(
+        end$.pipe(take(1)).subscribe({ next: () => endNow(null), error: ({ message }: Error) => endNow(message) }),
+      );
+    });
+    listening.unsubscribe();
+    return failure;
   }
 
   async #begin(

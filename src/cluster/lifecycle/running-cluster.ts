@@ -213,6 +213,7 @@ export class RunningCluster {
       members: () => roster.members(),
       nodes: () => this.nodes.names(),
       events$: this.reports.events$,
+      marks$: this.reports.marks$,
       leadership$: leadershipOf(this.parts),
       api: this.api,
       store: this.store,

@@ -2,6 +2,7 @@
 import { Observable, Subject, type Subscription, share } from 'rxjs';
 import type { WallMs } from '../../base/brand.ts';
 import type { ActorFault } from '../../runtime/host/host-world.ts';
+import { type ReachedMark } from '../../runtime/host/host-world.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import type { ClusterEvent, LogEntry, ObservedMessage } from '../events.ts';
 import type { Fabric } from '../fabric/fabric.ts';
@@ -10,6 +11,7 @@ export class Reports {
   readonly #fabric: Fabric;
   readonly #events$ = new Subject<ClusterEvent>();
   readonly #logs$ = new Subject<LogEntry>();
+  readonly #marks$ = new Subject<ReachedMark>();
   readonly #messages$ = new Subject<ObservedMessage>();
 
   constructor(fabric: Fabric, log: ((entry: LogEntry) => void) | null) {
@@ -23,6 +25,10 @@ export class Reports {
 
   get logs$(): Observable<LogEntry> {
     return this.#logs$.asObservable();
+  }
+
+  get marks$(): Observable<ReachedMark> {
+    return this.#marks$.asObservable();
   }
 
   /** Threads report messages only while there is a subscriber. */
@@ -60,6 +66,9 @@ export class Reports {
       case 'log':
         this.#logs$.next(event.entry);
         return;
+      case 'mark':
+        this.#marks$.next(event);
+        return;
       case 'messageSent':
         this.#messages$.next(event);
         return;
@@ -73,7 +82,7 @@ export class Reports {
   }
 
   complete(): void {
-    for (const subject of [this.#events$, this.#logs$, this.#messages$]) subject.complete();
+    for (const subject of [this.#events$, this.#logs$, this.#marks$, this.#messages$]) subject.complete();
   }
 }
 

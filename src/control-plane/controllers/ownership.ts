@@ -6,6 +6,7 @@
  */
 
 import { assert } from '../../base/assert.ts';
+import { mark } from '../../base/marks.ts';
 import type { GroupVersionResource } from '../../kubernetes/api/group-version.ts';
 import {
   controllerOf,
@@ -71,6 +72,7 @@ function adopt(
   assert(controllerOf(object) === undefined, 'only an object without a controller is adopted', {
     name: nameOf(object),
   });
+  mark('orphanAdopted');
   const held = finalizers.length === 0 ? {} : { finalizers };
   const body = { metadata: { ownerReferences: [controllerReference(owner)], uid: object.metadata.uid, ...held } };
   return patch(resource, object, body, { type: 'strategic', accepts: [404] });

@@ -12,6 +12,7 @@
  */
 
 import { assert } from '../../base/assert.ts';
+import { mark } from '../../base/marks.ts';
 import { controllerOf, type KubeObject, nameOf } from '../../kubernetes/api/object-meta.ts';
 import { isOutcomeUnknown } from '../../kubernetes/api/store-failures.ts';
 import type { ApiAnswer } from '../../kubernetes/client/api-client.ts';
@@ -34,6 +35,7 @@ export function* retryCreations(
 ): Flow<readonly Answer[]> {
   const repeated = writes.filter((write, index) => isUnknown(write, first[index] as Answer));
   if (repeated.length === 0) return first;
+  mark('creationInDoubt');
   const answers = new Map(writes.map((write, index) => [write, first[index] as Answer]));
   yield* repeat(repeated, answers, send);
   const refused = repeated.filter((write) => isRefusal(answers.get(write) as Answer));

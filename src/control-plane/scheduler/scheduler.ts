@@ -10,6 +10,7 @@
 
 import { assert, must } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
+import { mark } from '../../base/marks.ts';
 import type { Random } from '../../base/random.ts';
 import { nameOf, uidOf } from '../../kubernetes/api/object-meta.ts';
 import type { Node } from '../../kubernetes/kinds/node/strategy.ts';
@@ -210,6 +211,7 @@ export class Scheduler {
   bindFailed(uid: string, nowMs: MonotonicMs): void {
     const binding = this.#endBinding(uid);
     if (binding === undefined) return;
+    mark('bindingFailed');
     if (!this.snapshot.isAssumed(uid)) {
       this.#queue.delete(uid);
       this.#unreserve(binding);
@@ -258,6 +260,7 @@ export class Scheduler {
       return clear;
     }
     const { nodeName, victims } = found;
+    mark('preemptionBegun');
     const displaced = [...nominations.on(nodeName).values()].filter(({ priority }) => priority < pod.priority);
     for (const { uid } of displaced) {
       nominations.delete(uid);

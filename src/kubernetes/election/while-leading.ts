@@ -1,6 +1,7 @@
 /** Runs the work of one master at a time. The controllers and the scheduler run where this candidate leads. */
 
 import { BehaviorSubject, EMPTY, ignoreElements, merge, type Observable, of, switchMap, tap } from 'rxjs';
+import { mark } from '../../base/marks.ts';
 import { hasShortcut, type ShortcutSettings } from '../../base/shortcuts.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { pathOnMember } from '../../runtime/actor/address.ts';
@@ -51,6 +52,7 @@ export function whileLeading$(
     switchMap((event): Observable<Effects> => {
       switch (event.type) {
         case 'elected': {
+          mark('roleTaken');
           const { fence } = event;
           const fields = { candidate: candidacy.name, createRevision: fence.createRevision };
           const elected: Effect = { type: 'log', level: 'info', message: `elected to run the ${task}`, fields };
@@ -59,6 +61,7 @@ export function whileLeading$(
           return merge(of(elected), lead(fence), mirrored$, recorded$.pipe(ignoreElements()));
         }
         case 'deposed': {
+          if (event.reason !== resignedReason) mark('roleLost');
           const { reason } = event;
           const level = reason === resignedReason ? 'info' : 'warn';
           return of<Effect>({ type: 'log', level, message: `stopped running the ${task}`, fields: { reason } });

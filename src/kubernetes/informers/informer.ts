@@ -12,6 +12,8 @@
  * never older than the cache, so an informer does not go back in time. Models client-go tools/cache/reflector.go,
  * watchList. In client-go, changes also pass through a queue; here they are passed on in the step in which they arrive.
  */
+
+import { mark } from '../../base/marks.ts';
 import type { Memo } from '../../runtime/actor/memo.ts';
 import type { IndexFunction } from '../api/object-index.ts';
 import { type KubeObject, objectKey } from '../api/object-meta.ts';
@@ -150,8 +152,10 @@ export class Informer<T extends KubeObject = KubeObject> {
   }
 
   #replace(listed: ReadonlyMap<string, T>, revision: number, changes: Change<T>[]): void {
+    if (this.#revision > 0) mark('informerRelisted');
     for (const key of Array.from(this.indexer.keys())) {
       if (listed.has(key)) continue;
+      mark('deletionMissed');
       const object = this.indexer.delete(key);
       if (object !== undefined) changes.push({ type: 'deleted', object });
     }

@@ -4,6 +4,7 @@
  */
 
 import { filter, type Observable, Subject, startWith } from 'rxjs';
+import { registryPrefix } from '../../control-plane/apiserver/objects/storage/storage-prefix.ts';
 import type { ExposedInformer } from '../../kubernetes/informers/exposed-informer.ts';
 import { parseWatchEvents } from '../../kubernetes/informers/watch-event.ts';
 import type { ApiResponse, ApiStreamItem } from '../../kubernetes/protocol/apiserver.ts';
@@ -14,18 +15,21 @@ import { operation } from '../../runtime/host/envelope.ts';
 import type { SentMessage } from '../../runtime/host/inspector.ts';
 import type { Universe } from '../../runtime/sim/universe.ts';
 import type { Event } from '../../store/mvcc/event.ts';
-import { prefixRange } from '../../store/mvcc/key-range.ts';
+import { containsKey, prefixRange } from '../../store/mvcc/key-range.ts';
+import { type Transaction } from '../../store/mvcc/transaction.ts';
 import type { Replica } from '../../store/replica/replica.ts';
 import type { StoreReply, StoreRequest } from '../../store/replica/store-request.ts';
 import { ApiModel } from '../core/checks/api-model.ts';
 import { CommittedLog } from '../core/checks/committed-log.ts';
+import { DeletionAudit } from '../core/checks/deletion-audit.ts';
 import { RaftModel } from '../core/checks/raft-model.ts';
+import { ReplicaStates } from '../core/checks/replica-states.ts';
 import { StoreLedger } from '../core/checks/store-ledger.ts';
-import { ReplicaFollower, storeReplyFault, storeWatchJudge } from '../core/checks/store-model.ts';
+import { compactionFault, ReplicaFollower, storeReplyFault, storeWatchJudge } from '../core/checks/store-model.ts';
 import { StoredObjects } from '../core/checks/view.ts';
 import { raftMessageOf } from '../core/engine/flood.ts';
 import { apiRequestIn } from '../core/replay/messages/describe.ts';
-import { isStore } from '../core/replay/places.ts';
+import { isApiServer, isStore } from '../core/replay/places.ts';
 import { namesInText } from '../core/stress/names.ts';
 import type { Sight } from '../core/stress/verdict.ts';
 
@@ -40,6 +44,8 @@ interface Exchange {
 
 type Claim = { readonly note: (violation: string, sight: Partial<Sight>) => void };
 
+type Claims = Readonly<Record<'agreement' | 'deletions', Claim>>;
+
 type Judges = Pick<Exchange, 'judge' | 'judgeLoss'>;
 
 export class ModelCheck {
@@ -48,15 +54,19 @@ export class ModelCheck {
   /** The error that has ended the check, or null. */
   failure: string | null = null;
   readonly #universe: Universe;
-  readonly #claim: Claim;
+  readonly #claims: Claims;
   readonly #confirmsReads: boolean;
   readonly #api = new ApiModel(this.log, this.objects);
   readonly #changes$ = new Subject<Event>();
   readonly #ledger = new StoreLedger();
   readonly #raft = new RaftModel();
+  readonly #states = new ReplicaStates();
+  readonly #deletions = new DeletionAudit(this.log, this.objects);
   readonly #known = new WeakSet<Replica>();
   readonly #replicas = new ReplicaFollower(this.log, (change) => {
     this.#note('the store', this.#ledger.committed(change, this.#universe.nowMs));
+    const unwanted = this.#deletions.committed(change);
+    if (unwanted !== null) this.#claims.deletions.note(unwanted, { names: storyNames(unwanted) });
     this.#changes$.next(change);
   });
   /** Once a clock has run too fast, leases can end early. */
@@ -66,10 +76,10 @@ export class ModelCheck {
   readonly #streams = new Map<string, Exchange>();
 
   /** `confirmsReads` is false if leaders trust their leases. */
-  constructor(universe: Universe, claim: Claim, confirmsReads: boolean) {
+  constructor(universe: Universe, claims: Claims, confirmsReads: boolean) {
     this.#confirmsReads = confirmsReads;
     this.#universe = universe;
-    this.#claim = claim;
+    this.#claims = claims;
     for (const { thread, path } of this.#actors()) this.#follow(thread, path);
     for (const message of universe.messages.subscriptions.values()) this.#take(message, false);
     universe.messages.listeners.add(this.#listener);
@@ -122,9 +132,10 @@ export class ModelCheck {
   #follow(thread: string, path: string, raft: ReturnType<typeof raftMessageOf> = null): void {
     const [replica] = isStore(path) ? this.#exposed<Replica>(thread, path, 'replica') : [];
     if (replica === undefined) return;
-    if (!this.#known.has(replica)) this.#note(path, this.#raft.restarted(replica.status()));
+    if (!this.#known.has(replica)) this.#note(path, this.#raft.restarted(replica.status(), replica.votedFor));
     this.#known.add(replica);
     this.#note(path, this.#replicas.follow(replica.keyspace));
+    this.#note(path, this.#states.compare(replica, this.log.base));
     this.#note(path, raft && this.#raft.sent(raft, () => replica.status()));
   }
 
@@ -133,6 +144,7 @@ export class ModelCheck {
       case operation.ask:
       case operation.subscribe: {
         const exchanges = envelope[0] === operation.ask ? this.#asks : this.#streams;
+        if (isStore(to) && !isApiServer(from) && writesObjects(envelope[6])) this.#deletions.seesAllRequests = false;
         const judges = isStore(to)
           ? this.#storeJudges(to, envelope[6], isNew)
           : this.#apiJudges(to, envelope[6], isNew);
@@ -159,11 +171,12 @@ export class ModelCheck {
       this.#note(from, exchange.judge(body as never, thread), `; its client is ${exchange.client}`);
   }
 
-  /** Stories name an object by its resource, namespace and name. */
   #note(culprit: string, fault: string | null, rest = ''): void {
     if (fault === null) return;
-    const names = namesInText(fault.replace(/\/registry\/(apps\/|batch\/|policy\/|\w+\.[\w.]+\/)?/g, ''));
-    this.#claim.note(`${culprit} ${fault}${rest}`, { names, message: this.#universe.messages.last });
+    this.#claims.agreement.note(`${culprit} ${fault}${rest}`, {
+      names: storyNames(fault),
+      message: this.#universe.messages.last,
+    });
   }
 
   #storeJudges(server: string, { type, request }: Body, isNew: boolean): Judges | null {
@@ -175,9 +188,11 @@ export class ModelCheck {
     const leaderFault = this.#confirmsReads && needsLeader(request as StoreRequest) ? this.#raft.asked() : null;
     const judge = (reply: StoreReply, thread: string): string | null => {
       const fault = settle(reply) ?? storeReplyFault(log, request as StoreRequest, reply, known);
-      if (fault !== null || leaderFault === null || reply.type === 'failed') return fault;
       const [replica] = this.#exposed<Replica>(thread, server, 'replica');
-      return replica === undefined ? null : leaderFault(replica.status());
+      if (fault !== null || replica === undefined) return fault;
+      if (reply.type === 'failed')
+        return compactionFault(request as StoreRequest, reply, replica.keyspace.compactRevision);
+      return leaderFault?.(replica.status()) ?? null;
     };
     return { judge, judgeLoss: () => settle(null) };
   }
@@ -186,7 +201,12 @@ export class ModelCheck {
     const known = this.log.revision;
     const asked = apiRequestIn(server, body);
     if (asked?.type !== 'resource') return null;
-    if (body.type === 'call') return { judge: (response: ApiResponse) => this.#api.replyFault(asked, response, known) };
+    const settle = this.#deletions.asked(asked);
+    const judgeReply = (response: ApiResponse): string | null => {
+      if (response.status < 300 || response.status === 404) settle?.();
+      return this.#api.replyFault(asked, response, known);
+    };
+    if (body.type === 'call') return { judge: judgeReply };
     if (asked.verb !== 'watch') return null;
     const judgeEvent = this.#api.watchJudge(asked, isNew ? known : null);
     let isRefused = false;
@@ -202,4 +222,23 @@ export class ModelCheck {
 
 function needsLeader(request: StoreRequest): boolean {
   return request.type === 'range' ? !request.serializable : ['readRevision', 'leaseKeepAlive'].includes(request.type);
+}
+
+/** Stories name an object by its resource, namespace and name. */
+function storyNames(fault: string): readonly string[] {
+  return namesInText(fault.replace(/\/registry\/(apps\/|batch\/|policy\/|\w+\.[\w.]+\/)?/g, ''));
+}
+
+function writesObjects({ type, request }: Body): boolean {
+  const writes = ({ success, failure }: Transaction): boolean =>
+    [...success, ...failure].some((step) => {
+      if (step.type === 'transaction') return writes(step.transaction);
+      if (step.type === 'put') return step.key.startsWith(registryPrefix);
+      return (
+        step.type === 'deleteRange' &&
+        (step.range.start.startsWith(registryPrefix) || containsKey(step.range, registryPrefix))
+      );
+    });
+  const asked = request as StoreRequest;
+  return type === 'request' && asked.type === 'transaction' && writes(asked.transaction);
 }

@@ -57,6 +57,7 @@ async function runRecorded({ trial, record, delays }: TrialTask): Promise<Record
   const onCluster = (cluster: Cluster): void => {
     if (log !== null) pictures.push({ recorder: new RunRecorder(cluster.inspection), fromMs: cluster.nowMs() });
     recorder?.open(cluster.inspection.senderOf);
+    cluster.inspection.marks$.subscribe(({ name }) => coverage?.reached(name));
     // A subscription of user code to `cluster.events$` could change when time passes.
     cluster.inspection.events$.subscribe((event) => {
       coverage?.happened(event);

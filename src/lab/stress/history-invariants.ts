@@ -8,6 +8,8 @@ import { type HistoryClaim, historyChecks } from '../core/checks/history-checks.
 import type { WorkloadInvariant } from '../core/stress/workload-invariant.ts';
 import { Workload } from './workload.ts';
 
+const failoverMs = 6_000;
+
 export class HistoryInvariants {
   /** The uids of the pods that the workload deletes without a grace period. */
   readonly forced = new Set<string>();
@@ -19,7 +21,10 @@ export class HistoryInvariants {
   constructor(workload: Workload, claims: readonly HistoryClaim[], scope = `default/${workload.prefix}-`) {
     this.#workload = workload;
     const history = new History(scope);
-    const checks = claims.map((claim) => [workload.invariant(claim), historyChecks[claim](this.forced)] as const);
+    const { nodeGraceMs } = workload.cluster.inspection.options.timing;
+    const checks = claims.map(
+      (claim) => [workload.invariant(claim), historyChecks[claim](this.forced, nodeGraceMs)] as const,
+    );
     workload.follow(registryPrefix, (change) => {
       const entry = history.add(change, workload.cluster.nowMs());
       if (entry === null) return;
@@ -36,7 +41,16 @@ export class HistoryInvariants {
     await this.#workload.catchUp();
     const nodes = this.#workload.cluster.nodes();
     const faults = this.#workload.faults;
-    const spared = { untouched: untouchedNodes(nodes, faults), unbroken: unbrokenNodes(nodes, faults) };
+    const { nodeGraceMs, evictionSeconds } = this.#workload.cluster.inspection.options.timing;
+    // With less time, a kubelet may not find a working API server before its pods are evicted.
+    const isPatient = nodeGraceMs + evictionSeconds * 1_000 >= failoverMs;
+    // On real threads, a change arrives some time after its commit.
+    const hasTrueTimes = this.#workload.isSimulated && faults?.every(({ fault }) => fault !== 'driftClock');
+    const spared = {
+      untouched: untouchedNodes(isPatient ? nodes : [], faults),
+      unbroken: unbrokenNodes(nodes, faults),
+      timed: new Set(hasTrueTimes ? nodes : []),
+    };
     for (const [invariant, { text, node, ifNodeIs }] of this.#suspected.values())
       if (spared[ifNodeIs].has(node)) invariant.note(text);
   }

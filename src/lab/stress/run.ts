@@ -64,12 +64,10 @@ export class StressRun {
   readonly #durationMs: number;
   readonly #over = new AbortController();
   readonly #faultsOver = new AbortController();
-  readonly #agreement = new WorkloadInvariant(
-    'cluster',
-    agreement,
-    () => this.#cluster.nowMs(),
-    (finding) => this.#violated(finding),
-  );
+  readonly #modelClaims = {
+    agreement: this.#claim(agreement),
+    deletions: this.#claim('objects are deleted only for a reason'),
+  };
   readonly #workloads: Workload[] = [];
   /** The time until the last client of each workload had its answer. */
   readonly #workedMs = new Map<Workload, number>();
@@ -160,8 +158,10 @@ export class StressRun {
     await this.#check();
     this.#add(...(await this.#convergence(false)));
     this.#add(...this.#crashes.findings());
-    this.#agreement.doubt = this.#model?.failure ?? null;
-    if (this.#model !== null) this.#add(this.#agreement.finding());
+    for (const claim of Object.values(this.#modelClaims)) {
+      claim.doubt = this.#model?.failure ?? null;
+      if (this.#model !== null) this.#add(claim.finding());
+    }
     if (!this.#hasEnded) await this.#judgeInvariants(invariants, watch);
     return report;
   }
@@ -211,6 +211,15 @@ export class StressRun {
     for (const { subscriptions } of this.#workloads) subscriptions.unsubscribe();
   }
 
+  #claim(text: string): WorkloadInvariant {
+    return new WorkloadInvariant(
+      'cluster',
+      text,
+      () => this.#cluster.nowMs(),
+      (finding) => this.#violated(finding),
+    );
+  }
+
   /** Takes a violation that was noticed before its claim is judged. */
   #violated(finding: Finding): void {
     if (this.#conduct.endsEarly) this.#add(finding);
@@ -236,7 +245,7 @@ export class StressRun {
     this.#startRevision = await cluster.store.revision();
     const run = `stress-${this.#startRevision}`;
     const confirmsReads = options.timing.raft.settings?.readMode !== 'lease';
-    if (isSimulated) this.#model = new ModelCheck(universe, this.#agreement, confirmsReads);
+    if (isSimulated) this.#model = new ModelCheck(universe, this.#modelClaims, confirmsReads);
     this.#subscriptions.add(cluster.inspection.events$.subscribe((event) => this.#crashes.take(event)));
     await this.#options.setup?.(cluster);
     const onViolation = (finding: Finding): void => this.#violated(finding);

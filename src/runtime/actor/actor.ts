@@ -4,6 +4,7 @@
  * without streams (docs/adr/0023-actors-are-streams.md).
  */
 import type { Observable, SchedulerLike } from 'rxjs';
+import { type MarkListener } from '../../base/marks.ts';
 import type { Random } from '../../base/random.ts';
 import type { Address } from './address.ts';
 import type { Effect } from './effect.ts';
@@ -20,6 +21,8 @@ export interface ActorContext extends ClockReading {
   readonly memo: Memo;
   /** Gives the actor a step soon, for effects that it has emitted outside of one, as after an `await`. */
   readonly wake?: () => void;
+  /** Gets the marks that the actor reaches in its steps. */
+  readonly onMark?: MarkListener;
   /** Only in simulation: the state that the checks of the laboratory may read, each with the name of its type. */
   readonly exposed?: Map<object, string> | undefined;
 }

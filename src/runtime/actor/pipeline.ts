@@ -5,6 +5,7 @@
  */
 import { Observable } from 'rxjs';
 import { assert } from '../../base/assert.ts';
+import { routeMarks } from '../../base/marks.ts';
 import type { ActorContext, ActorLife, AnyActor, StreamContext } from './actor.ts';
 import { ActorScheduler } from './actor-scheduler.ts';
 import type { Effect } from './effect.ts';
@@ -29,11 +30,13 @@ export class Pipeline implements ActorLife {
   /** True while a step runs or is certain to come. */
   #hasStep = true;
   readonly #wake: ActorContext['wake'];
+  readonly #onMark: ActorContext['onMark'];
 
   /** Creates the streams of the actor and subscribes to them. Throws errors that occur during this. */
   constructor(actor: AnyActor, args: unknown, context: ActorContext) {
     this.#args = args;
     this.#wake = context.wake;
+    this.#onMark = context.onMark;
     this.#now = context;
     this.#scheduler.moveTo(context.monotonicMs);
     actor(this.#inputs, this.#surroundings(context)).subscribe({
@@ -95,6 +98,7 @@ export class Pipeline implements ActorLife {
   #enter(stamp: ClockReading): void {
     assert(!this.#isFeeding, 'an actor is fed one input at a time');
     this.#isFeeding = true;
+    routeMarks(this.#onMark);
     this.#hasStep = true;
     this.#now = stamp;
     this.#scheduler.moveTo(stamp.monotonicMs);
@@ -104,6 +108,7 @@ export class Pipeline implements ActorLife {
     assert(this.#isFeeding, 'a step that ends has begun');
     if (this.#scheduler.isUsed) this.#take(this.#scheduler.timer());
     this.#isFeeding = false;
+    routeMarks(undefined);
     this.#hasStep = false;
     const emitted = this.#emitted.length === 0 ? nothing : this.#emitted;
     if (emitted !== nothing) this.#emitted = [];

@@ -2,6 +2,8 @@
  * Runs a step machine. Most messages of a cluster go to step machines, so there is no other code between the host and
  * the step.
  */
+
+import { routeMarks } from '../../base/marks.ts';
 import type { ActorContext, ActorLife, StepMachine } from './actor.ts';
 import type { Effect } from './effect.ts';
 import type { ClockReading, Input } from './input.ts';
@@ -10,18 +12,26 @@ export class StepMachineLife implements ActorLife {
   readonly wantsTurnEnds: boolean;
   readonly #machine: StepMachine<unknown, unknown>;
   readonly #state: unknown;
+  readonly #onMark: ActorContext['onMark'];
 
   constructor(machine: StepMachine<unknown, unknown>, args: unknown, context: ActorContext) {
     this.#machine = machine;
+    this.#onMark = context.onMark;
     this.#state = machine.init(args, context);
     this.wantsTurnEnds = machine.flush !== undefined;
   }
 
   feed(input: Input): readonly Effect[] {
-    return this.#machine.step(this.#state, input);
+    routeMarks(this.#onMark);
+    const effects = this.#machine.step(this.#state, input);
+    routeMarks(undefined);
+    return effects;
   }
 
   endTurn(stamp: ClockReading): readonly Effect[] {
-    return this.#machine.flush?.(this.#state, stamp) ?? [];
+    routeMarks(this.#onMark);
+    const effects = this.#machine.flush?.(this.#state, stamp) ?? [];
+    routeMarks(undefined);
+    return effects;
   }
 }

@@ -1,5 +1,6 @@
 /** What a host needs. Real threads (src/platform/threads) and simulated ones (src/runtime/sim) provide it. */
 import type { MonotonicMs } from '../../base/brand.ts';
+import { type Mark } from '../../base/marks.ts';
 import type { ClockReading } from '../actor/input.ts';
 import type { ThrownError } from '../actor/thrown.ts';
 import type { LogEntry } from './cell.ts';
@@ -17,12 +18,19 @@ export interface ActorFault {
   readonly decision: 'restart' | 'stop' | 'escalate';
 }
 
+export interface ReachedMark {
+  readonly name: Mark;
+  /** The member that the mark is about. */
+  readonly member: string;
+}
+
 export type HostEvent =
   | { readonly type: 'started'; readonly path: string; readonly incarnation: number }
   | { readonly type: 'ended'; readonly path: string; readonly incarnation: number; readonly reason: EndReason }
   | { readonly type: 'fault'; readonly fault: ActorFault }
   /** No parent on this thread handles the fault. The cluster decides what happens to the thread. */
   | { readonly type: 'escalated'; readonly path: string }
+  | ({ readonly type: 'mark' } & ReachedMark)
   | { readonly type: 'log'; readonly entry: LogEntry };
 
 export type EndReason = 'stopped' | 'killed' | 'failed' | 'parentEnded';

@@ -7,7 +7,7 @@
 import { assert, must } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
 import type { ActorContext } from '../actor/actor.ts';
-import { assertPath } from '../actor/address.ts';
+import { assertPath, memberOf } from '../actor/address.ts';
 import { stopGraceMs } from '../actor/limits.ts';
 import type { Memo } from '../actor/memo.ts';
 import type { OpenPort } from '../actor/port.ts';
@@ -149,6 +149,7 @@ export class Lifecycle {
         kernel.deliver(cell, { type: 'io', port: 'self', event: null });
         wake();
       },
+      onMark: (name, member = memberOf(path)) => report({ type: 'mark', name, member }),
       exposed: kernel.transport.inspector !== null ? new Map() : undefined,
     };
     const cell = new Cell(spec, role, context, faults);

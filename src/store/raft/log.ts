@@ -14,6 +14,7 @@
  */
 import { assert, must } from '../../base/assert.ts';
 import { ownBytes } from '../../base/bytes.ts';
+import { mark } from '../../base/marks.ts';
 import { entryBytes } from './limits.ts';
 import { maxIndex, minIndex, nextIndex, previousIndex } from './log-index.ts';
 import type { Entry, LogIndex, Membership, SnapshotMetadata, Term } from './message.ts';
@@ -286,6 +287,7 @@ export class RaftLog {
   }
 
   #truncate(lastKept: LogIndex): void {
+    mark('logTruncated');
     assert(lastKept >= this.committed && lastKept >= this.#offset, 'truncation of the committed part', {
       lastKept,
       committed: this.committed,

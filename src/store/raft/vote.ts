@@ -5,6 +5,7 @@
  */
 import { assert, must } from '../../base/assert.ts';
 import { hasBug } from '../../base/bugs.ts';
+import { mark } from '../../base/marks.ts';
 import { isPromotable, recordVote } from './election.ts';
 import { type Message, noReplica, type Term } from './message.ts';
 import { firstElectionTerm, mayHaveGrantedLease } from './read-lease.ts';
@@ -24,6 +25,7 @@ export function onVote(state: RaftState, message: VoteRequest): void {
   const free = state.votedFor === noReplica && state.leader === noReplica;
   const granted = (free || state.votedFor === message.from) && isLogSufficient(state, message);
   if (!granted) return reply(state, message, state.term, false);
+  mark('voteGranted');
   state.votedFor = message.from;
   state.electionElapsed = 0;
   reply(state, message, message.term, true);

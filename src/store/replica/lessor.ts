@@ -4,6 +4,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
+import { mark } from '../../base/marks.ts';
 import type { LeaseId } from '../mvcc/key-value.ts';
 import type { Mvcc } from '../mvcc/mvcc.ts';
 import type { Term } from '../raft/message.ts';
@@ -64,6 +65,7 @@ export class Lessor {
   tick(nowMs: MonotonicMs): void {
     if (this.#term === null) return;
     for (const id of this.#clock.takeDue(nowMs, leaseRevocationsPerTurn)) {
+      mark('leaseExpired');
       this.#propose({ type: 'leaseRevoke', id }, this.#term, nowMs);
     }
     const checkpoints = this.#clock.takeCheckpoints(nowMs);

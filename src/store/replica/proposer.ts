@@ -8,6 +8,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
+import { mark } from '../../base/marks.ts';
 import type { Term } from '../raft/message.ts';
 import type { RaftNode } from '../raft/node.ts';
 import type { Command, Origin, ProposalNumber } from './command.ts';
@@ -95,6 +96,7 @@ export class Proposer {
   /** Starts to find out which commands in flight the former leader has lost. */
   leaderChanged(): void {
     this.#isNoopDue = this.#queue.inFlightCount > 0;
+    if (this.#isNoopDue) mark('proposalsInDoubt');
   }
 
   /** Starts to find out what happened to commands that have been in flight for long. */

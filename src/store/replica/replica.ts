@@ -12,10 +12,12 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
+import { mark } from '../../base/marks.ts';
 import type { Random } from '../../base/random.ts';
 import { hasShortcut } from '../../base/shortcuts.ts';
 import type { LeaseId, Revision } from '../mvcc/key-value.ts';
 import type { Keyspace } from '../mvcc/keyspace.ts';
+import { type LeaseTable } from '../mvcc/lease-table.ts';
 import { isReadOnly } from '../mvcc/transaction.ts';
 import type { PullResult, WatcherId, WatchOptions } from '../mvcc/watcher.ts';
 import type { ReplicaId } from '../raft/message.ts';
@@ -86,6 +88,7 @@ export class Replica {
     const { raft, session } = this.#log;
     const { mvcc } = this.#machine;
     const { requestTimeoutMs, leaseCheckpointMs } = this.#settings;
+    if (options.start.type === 'replayed') mark('logReplayed');
     this.#startIndex = raft.status().lastIndex;
     this.#quota.startBytes = mvcc.keyspace.bytes;
     this.#origin = { replica: id, session: session as Session };
@@ -217,6 +220,7 @@ export class Replica {
 
   /** Reports whether the snapshot was saved. If not, a later one is tried when it is due. */
   snapshotSaved(ok: boolean): void {
+    if (ok) mark('snapshotSaved');
     this.#log.snapshotSaved(ok);
   }
 
@@ -278,6 +282,19 @@ export class Replica {
   /** The applied state, for checks. A snapshot replaces it. */
   get keyspace(): Keyspace {
     return this.#machine.mvcc.keyspace;
+  }
+
+  get leases(): LeaseTable {
+    return this.#machine.mvcc.leases;
+  }
+
+  get appliedIndex(): number {
+    return this.#log.appliedIndex;
+  }
+
+  /** The candidate that has the vote of this replica in its term. */
+  get votedFor(): ReplicaId {
+    return this.#log.raft.status().votedFor;
   }
 
   get revision(): Revision {
@@ -406,6 +423,7 @@ export class Replica {
     assert((role === 'leader') === (leader === this.id), 'only the leader leads', { role, leader });
     const isOnlyLeader = term > before.term || [leader, before.leader].includes(noReplica) || leader === before.leader;
     assert(isOnlyLeader, 'a term has one leader', { term, leader, before: before.leader });
+    if (before.role === 'leader' && role !== 'leader') mark('leaderSteppedDown');
     this.#leadership = leadership;
     this.#lessor.leadershipChanged(leadership, this.#nowMs);
     if (leadership.leader === noReplica) return;

@@ -9,6 +9,7 @@
  */
 import { assert, must } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
+import { mark } from '../../base/marks.ts';
 import { hasShortcut } from '../../base/shortcuts.ts';
 import type { Entry, LogIndex, Membership, Message, ReplicaId, SnapshotMetadata, Term } from '../raft/message.ts';
 import { RaftNode } from '../raft/node.ts';
@@ -273,6 +274,7 @@ export class ReplicatedLog {
     this.#applied = { index: entry.index, term: entry.term };
     if (entry.type === 'membership') {
       this.#setMembership(this.raft.applyMembership(entry));
+      mark('membershipApplied');
       memberships.push({ entry, membership: this.#membership });
     } else if (entry.data.length > 0) this.#listener.batchApplied(this.#machine.apply(entry.data));
     if (entry.index % hashEveryEntries === 0) this.#roundHashes = this.hashes().slice(-keptHashes);
@@ -290,6 +292,7 @@ export class ReplicatedLog {
       applied: this.#applied.index,
     });
     received.state.install(this.#machine);
+    mark('snapshotInstalled');
     this.#roundHashes = [];
     this.#applied = { index: snapshot.index, term: snapshot.term };
     this.#setMembership(snapshot.membership);

@@ -4,6 +4,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
+import { mark } from '../../base/marks.ts';
 import type { Message, ReplicaId } from '../raft/message.ts';
 import { firstAskNumber } from './ask-numbers.ts';
 import { snapshotStallMs, snapshotWindowChunks } from './limits.ts';
@@ -141,6 +142,7 @@ export class SnapshotTransfers {
     this.#outgoing.get(message.to)?.close();
     const outgoing = new OutgoingSnapshot(message, this.#nextTransfer, source);
     this.#nextTransfer += 1;
+    mark('snapshotSent');
     this.#outgoing.set(message.to, outgoing);
     return outgoing.takeChunks();
   }

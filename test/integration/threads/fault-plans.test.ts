@@ -83,3 +83,14 @@ test('a program that is paused for longer than its lease cannot write under its 
   await expect(lock.put('user', 'ann, late')).rejects.toMatchObject({ code: 'lockLost' });
   expect((await running).faults).toMatchObject([{ targets: ['program'], prevented: null }]);
 });
+
+test('a mark on another thread begins a fault', async () => {
+  await using cluster = await Cluster.start({ masters: 1, nodes: 0, controllers: [], scheduler: false });
+  const running = cluster.faults.run({
+    steps: [
+      { kill: 'master-0/store', for: '10ms' },
+      { when: 'logReplayed', slowDisk: 'that member', by: '1ms', for: '10ms' },
+    ],
+  });
+  expect((await running).faults).toMatchObject([{ fault: 'kill' }, { targets: ['master-0'], prevented: null }]);
+});

@@ -13,7 +13,7 @@ function historyOf(...changes: History): History {
 
 function checkOf(claim: keyof typeof historyChecks) {
   return (changes: History, spared = new Set<string>(), forced = new Set<string>()): readonly string[] => {
-    const [history, check] = [new Objects('default/'), historyChecks[claim](forced)];
+    const [history, check] = [new Objects('default/'), historyChecks[claim](forced, 50)];
     return changes.flatMap(([key, object], index) => {
       const entry = history.add({ key, value: object === null ? null : JSON.stringify(object) }, index * 10);
       const violation = entry === null ? null : check(entry);
@@ -259,4 +259,64 @@ test('a ReplicaSet that is deleted while its owner exists is found', () => {
   const owned: Change = [key, { ...object, metadata: { name: 'old', ownerReferences } }];
   expect(check([deployment(3), owned, [deployment(3)[0], null], [key, null]])).toEqual([]);
   expect(check([deployment(3), owned, [key, null]])).toEqual(['old was deleted for no reason']);
+});
+
+function stored(path: string, spec: object, status: object = {}, metadata: object = {}): Change {
+  return [`/registry/${path}`, { metadata: { name: path.split('/').at(-1), uid: 'set', ...metadata }, spec, status }];
+}
+
+const ready = { podIP: 'a', conditions: [{ type: 'Ready', status: 'True' }] };
+const running = (isReady: boolean): Change =>
+  pod('a', 'node-1', { ...ready, containerStatuses: [{ ready: isReady, state: { running: {} } }] });
+const work = (spec: object, status = {}, generation = 1): Change =>
+  stored('batch/jobs/default/work', spec, status, { generation });
+const budget = (disruptionsAllowed: number): Change =>
+  stored(
+    'policy/poddisruptionbudgets/default/a',
+    { minAvailable: '50%' },
+    { expectedPods: 3, currentHealthy: 3, disruptionsAllowed },
+  );
+const service = (name: string, clusterIP: string): Change => stored(`services/default/${name}`, { clusterIP });
+const claim = (finalizers: string[]): Change => stored('persistentvolumeclaims/default/a', {}, {}, { finalizers });
+const slice: Change = [
+  '/registry/discovery.k8s.io/endpointslices/default/a',
+  { endpoints: [{ conditions: { ready: true }, targetRef: { uid: 'a' } }] },
+];
+const calm = stored('nodes/node-1', {});
+const lost = stored(
+  'nodes/node-1',
+  { taints: [{ key: 'lost', effect: 'NoExecute' }] },
+  { conditions: [{ type: 'Ready', status: 'Unknown' }] },
+);
+const renewal = stored('coordination.k8s.io/leases/kube-node-lease/node-1', {});
+const evicted = (tolerationSeconds: number): Change =>
+  stored(
+    'pods/default/a',
+    { nodeName: 'node-1', tolerations: [{ operator: 'Exists', tolerationSeconds }] },
+    { conditions: [{ type: 'DisruptionTarget', reason: 'DeletionByTaintManager' }] },
+  );
+
+test.each<readonly [keyof typeof historyChecks, right: History, wrong: History]>([
+  [
+    'objects keep their identity, and generations only rise',
+    [work({}), work({ suspend: true }, {}, 2)],
+    [work({}), work({ suspend: true })],
+  ],
+  ['the status of a pod agrees with its containers', [running(true)], [running(false)]],
+  ['a kubelet forgets nothing about running pods', [running(false), running(true)], [running(true), running(false)]],
+  ['a Job fails only for a reason, and ends once', [work({}), work({})], [work({}), work({}, { failed: 1 })]],
+  [
+    'controllers create only pods that are asked for',
+    [work({ suspend: true }, {}, 2), pod('a', '')],
+    [work({ suspend: true }), pod('a', '')],
+  ],
+  ['claims are protected and retained', [claim(['kubernetes.io/pvc-protection'])], [claim([])]],
+  ['a disruption budget keeps its minimum', [budget(1)], [budget(2)]],
+  ['no address is given twice', [service('a', '1'), service('a', '1')], [service('a', '1'), service('b', '1')]],
+  ['only pods that were ready get requests', [running(true), slice], [pod('a', ''), slice]],
+  ['a node is lost only after its grace period', [renewal, calm, calm, lost], [calm, renewal, renewal, lost]],
+  ['a pod stays for as long as it tolerates a taint', [calm, lost, evicted(0)], [calm, lost, evicted(1)]],
+])('%s', (name, right, wrong) => {
+  expect(checkOf(name)(right, new Set(['node-1']))).toEqual([]);
+  expect(checkOf(name)(wrong, new Set(['node-1']))).toHaveLength(1);
 });

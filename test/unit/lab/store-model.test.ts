@@ -3,10 +3,12 @@ import { expect, test } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
 import { CommittedLog } from '../../../src/lab/core/checks/committed-log.ts';
 import { RaftModel } from '../../../src/lab/core/checks/raft-model.ts';
+import { ReplicaStates } from '../../../src/lab/core/checks/replica-states.ts';
 import { StoreLedger } from '../../../src/lab/core/checks/store-ledger.ts';
 import { storeReplyFault, storeWatchJudge } from '../../../src/lab/core/checks/store-model.ts';
 import type { Event } from '../../../src/store/mvcc/event.ts';
 import { everyKey, singleKey } from '../../../src/store/mvcc/key-range.ts';
+import { Mvcc } from '../../../src/store/mvcc/mvcc.ts';
 import { putOperation, rangeQuery } from '../../../src/store/mvcc/transaction.ts';
 import type { StoreRequest } from '../../../src/store/replica/store-request.ts';
 
@@ -125,4 +127,41 @@ test('a read is wrong if its leader has not asked a follower since, or had a suc
   for (const message of [acknowledge(2, 1), append(3, 1, { from: 3 })]) model.sent(message as never, () => leader);
   expect(early(leader)).toBeNull();
   expect(model.asked()(leader)).toBe('answers in term 2, although term 3 had a leader before the request');
+});
+
+test('a forgotten vote is found, and a vote for a candidate that lacks committed entries', () => {
+  const model = new RaftModel();
+  const vote = (term: number, lastIndex: number): string | null => {
+    model.sent({ type: 'vote', from: 1, to: 2, term, lastIndex, lastTerm: 1 } as never, undefined as never);
+    const reply = { type: 'voteReply', from: 2, to: 1, term, granted: true, commit: 5, commitTerm: 1 };
+    return model.sent(reply as never, undefined as never);
+  };
+  expect(vote(2, 5)).toBeNull();
+  expect(model.restarted({ id: 2, term: 2, lastIndex: 5 } as never, 1)).toBeNull();
+  expect(model.restarted({ id: 2, term: 2, lastIndex: 5 } as never, 0)).toContain('forgotten its vote');
+  expect(vote(3, 4)).toContain('lacks the committed entry 5');
+});
+
+test('a key without a lease that vanishes is found', () => {
+  const ledger = new StoreLedger();
+  const deletion = { ...changes[2], type: 'delete', previous: changes[0].keyValue } as const;
+  ledger.asked(write('a', 'x'), 0);
+  expect(ledger.committed(deletion, 0)).toContain('nobody has asked');
+  ledger.asked(transaction({ type: 'deleteRange', range: singleKey('a') }), 0);
+  expect(ledger.committed(deletion, 0)).toBeNull();
+});
+
+test('a replica that differs in more than its keys is found', () => {
+  const states = new ReplicaStates();
+  const compare = (status: object, { keyspace, leases } = new Mvcc()): string | null => {
+    const usual = { compactRevision: 3, membership: { voters: [1], learners: [2] } };
+    return states.compare({ appliedIndex: 9, keyspace, leases, status: () => ({ ...usual, ...status }) as never }, 0);
+  };
+  expect([compare({}), compare({})]).toEqual([null, null]);
+  expect(compare({ compactRevision: 0 })).toBe('has compactRevision 0 after entry 9, where a replica had 3');
+  expect(compare({ membership: { voters: [1], learners: [] } })).toContain('has learners []');
+  const detached = new Mvcc();
+  detached.keyspace.put('a', utf8('x'), 7 as never);
+  detached.keyspace.commit();
+  expect(compare({}, detached)).toContain('a to lease 7');
 });

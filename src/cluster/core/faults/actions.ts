@@ -42,3 +42,20 @@ export type PlannedAction =
   | { readonly type: 'compact' }
   | { readonly type: 'deletePods'; readonly pods: readonly PodChoice[] }
   | { readonly type: 'addMasters'; readonly count: number };
+
+export function choicesOf(action: PlannedAction): Targets {
+  if (action.type === 'partition') return action.groups.flat();
+  if (action.type === 'links') return [...action.targets, ...(action.to ?? [])];
+  return 'targets' in action ? action.targets : [];
+}
+
+/** Replaces the target `that member` by a name. */
+export function aimedAt(action: PlannedAction, member: string): PlannedAction {
+  const named = (targets: Targets): Targets =>
+    targets.map((each) =>
+      each.type === 'concerned' ? { type: 'name', name: each.part === '' ? member : `${member}/${each.part}` } : each,
+    );
+  if (action.type === 'partition') return { ...action, groups: action.groups.map(named) };
+  if (action.type === 'links') return { ...action, targets: named(action.targets), to: action.to && named(action.to) };
+  return 'targets' in action ? { ...action, targets: named(action.targets) } : action;
+}

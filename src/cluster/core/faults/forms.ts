@@ -18,6 +18,7 @@ import { stepTimesMax } from './limits.ts';
 import { faultMoments } from './plan.ts';
 import { type PodChoice, podsPattern, readPodChoice } from './pod-targets.ts';
 import { readTarget, type TargetChoice, targetPattern } from './targets.ts';
+import { readTrigger, triggerSchema } from './triggers.ts';
 
 /** The form of one field. */
 export interface Form<Value> {
@@ -91,6 +92,14 @@ const common = {
     targetPattern,
     readTarget,
   ),
+  trigger: form(
+    accepting(
+      `one of ${faultMoments.join(', ')}, a mark such as nodeLost, or a state such as 'node/node-0 is not Ready'`,
+      (value) => typeof value === 'string' && readTrigger(value) !== undefined,
+    ),
+    triggerSchema,
+    readTrigger,
+  ),
 };
 
 /** Schemas that other schemas refer to. */
@@ -105,6 +114,7 @@ function reference<Name extends keyof typeof common>(name: Name): (typeof common
 export const duration = reference('duration');
 const moment = reference('time');
 export const target = reference('target');
+export const trigger = reference('trigger');
 export const offset = durationForm('a duration such as 500ms or -30s', signedForm, { minimum: -daysMs });
 
 export const durations: Form<readonly [number, number]> = form(
@@ -138,7 +148,6 @@ export const version: Form<string> = form(
   { enum: versions },
   (value: string | number) => Number(value).toFixed(2),
 );
-const happening = wordForm(`one of ${faultMoments.join(', ')}`, faultMoments);
 
 export const pods: Form<readonly PodChoice[]> = choicesForm(
   "pods such as 'random pod', 'every pod with app=web' or '50% of pods in shop', or a list of them",
@@ -156,7 +165,7 @@ export const groups: Form<readonly (readonly TargetChoice[])[]> = form(
 export const timingFields = {
   name: text,
   at: moment,
-  when: happening,
+  when: trigger,
   message: count(1_000_000_000),
   after: text,
   times: count(stepTimesMax),

@@ -15,7 +15,7 @@ type KeysOf<Union> = Union extends unknown ? keyof Union : never;
 /** The field that names the fault. */
 export type FaultName = Exclude<
   KeysOf<FaultAction>,
-  'for' | 'by' | 'run' | 'of' | 'chance' | 'rate' | 'to' | 'oneWay' | 'version'
+  'for' | 'until' | 'by' | 'run' | 'of' | 'chance' | 'rate' | 'to' | 'oneWay' | 'version'
 >;
 
 export type Fields = Readonly<Record<string, forms.Form<unknown>>>;
@@ -40,7 +40,7 @@ type Values<Of extends Fields> = {
   readonly [Name in keyof Of]: Of[Name] extends forms.Form<infer Value> ? Value : never;
 };
 
-/** Gives `action` the types of the fields. */
+/** Gives `action` the types of the fields. Each fault that lasts can end early. */
 function kind<Subject, Needs extends Fields, May extends Fields>(
   row: Pick<FaultKind, 'help' | 'weights' | 'draw'> & {
     readonly subject: forms.Form<Subject>;
@@ -49,7 +49,8 @@ function kind<Subject, Needs extends Fields, May extends Fields>(
     readonly action: (subject: Subject, values: Values<Needs> & Partial<Values<May>>) => PlannedAction;
   },
 ): FaultKind {
-  return { needs: {}, may: {}, ...row };
+  const { needs = {}, may = {} } = row;
+  return { ...row, needs, may: 'for' in needs || 'for' in may ? { ...may, until: forms.trigger } : may };
 }
 
 const lasts = { for: forms.duration };

@@ -1,7 +1,6 @@
 /** Finds the members that a plan names. */
-import type { PlannedAction } from './actions.ts';
+import { choicesOf } from './actions.ts';
 import type { PlannedFaults } from './parse-plan.ts';
-import type { TargetChoice } from './targets.ts';
 
 export interface NamedTarget {
   /** The place in the plan, such as `steps[2].kill`. */
@@ -21,10 +20,4 @@ export function namedTargets({ steps }: PlannedFaults): readonly NamedTarget[] {
       return [{ path: `steps[${index}].${fault}`, name: choice.name, isSite: choice.type === 'site' }];
     }),
   );
-}
-
-function choicesOf(action: PlannedAction): readonly TargetChoice[] {
-  if (action.type === 'partition') return action.groups.flat();
-  if (action.type === 'links') return [...action.targets, ...(action.to ?? [])];
-  return 'targets' in action ? action.targets : [];
 }

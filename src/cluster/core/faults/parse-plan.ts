@@ -1,17 +1,18 @@
 /** Checks a fault plan, and converts it into a form that can be run. */
 
 import type { PlannedAction } from './actions.ts';
+import { choicesOf } from './actions.ts';
 import type { Form } from './forms.ts';
 import { exclusiveFields, planFields, timingFields } from './forms.ts';
 import { type FaultName, faultKinds, faultNames } from './kinds.ts';
 import { planFaultsMax } from './limits.ts';
-import type { FaultMoment } from './plan.ts';
 import { FaultPlanError, shown } from './plan-error.ts';
+import type { Trigger } from './triggers.ts';
 
 /** The moment from which the times of a step count. */
 type Anchor =
   | { readonly type: 'start' }
-  | { readonly type: 'moment'; readonly moment: FaultMoment }
+  | { readonly type: 'moment'; readonly moment: Trigger }
   | { readonly type: 'message'; readonly number: number }
   | { readonly type: 'step'; readonly step: number };
 
@@ -29,6 +30,8 @@ export interface PlannedStep {
   readonly withinMs: number | null;
   /** How long the fault lasts. Null for permanent changes. */
   readonly forMs: number | null;
+  /** What ends the fault before that time, or null. */
+  readonly until: Trigger | null;
 }
 
 export interface PlannedFaults {
@@ -74,12 +77,10 @@ function parseStep(step: Values, index: number, names: readonly unknown[]): Plan
   const { run, of } = values;
   if (fault === 'slow' && (run as number) >= (of as number))
     throw new FaultPlanError(`${path}.run`, `a time shorter than ${shown(step['of'])}`, shown(step['run']));
-  return {
-    index,
-    fault,
-    action: action(values[fault] as never, values as never),
-    ...timingOf(values, path, index, names),
-  };
+  const planned = action(values[fault] as never, values as never);
+  if (values['when'] === undefined && choicesOf(planned).some(({ type }) => type === 'concerned'))
+    throw new FaultPlanError(`${path}.when`, "the moment that 'that member' refers to", 'nothing');
+  return { index, fault, action: planned, ...timingOf(values, path, index, names) };
 }
 
 function faultOf(step: Values, path: string): FaultName {
@@ -126,23 +127,26 @@ function timingOf(
   if (times !== undefined && repeats === undefined && when === undefined) {
     throw new FaultPlanError(path, 'every, within or when beside times', 'none of them');
   }
+  if (values['until'] !== undefined && values['for'] === undefined)
+    throw new FaultPlanError(`${path}.for`, 'the longest duration beside until', 'nothing');
   const number = values['message'] as number | undefined;
   return {
     anchor:
       number === undefined
-        ? anchorOf(when as FaultMoment | undefined, after as string | undefined, path, index, names)
+        ? anchorOf(when as Trigger | undefined, after as string | undefined, path, index, names)
         : { type: 'message', number },
     atMs: at as number,
     times: (times as number | undefined) ?? 1,
     everyMs: (every as number | undefined) ?? null,
     withinMs: (within as number | undefined) ?? null,
     forMs: (values['for'] as number | undefined) ?? null,
+    until: (values['until'] as Trigger | undefined) ?? null,
   };
 }
 
 /** A step can wait only for an earlier step, so that no step waits for itself. */
 function anchorOf(
-  when: FaultMoment | undefined,
+  when: Trigger | undefined,
   after: string | undefined,
   path: string,
   index: number,

@@ -3,6 +3,7 @@
  * when and for how long. It is data, so the same plan runs in simulation and on threads, and the same seed chooses the
  * same times and targets. See docs/fault-plans.md.
  */
+import { type Mark } from '../../../base/marks.ts';
 
 /** `500ms`, `3s`, `1.5m`, `1h`, or a number of milliseconds. */
 export type FaultDuration = string | number;
@@ -12,7 +13,7 @@ export type FaultDuration = string | number;
  * made when the fault begins: `leader`, `controllers leader`, `scheduler leader`, `follower`, `random master`, `random
  * node`, `every follower`, `every node`, `30% of nodes`, `majority of masters`. A part can follow each of them:
  * `leader/store`. Nodes can be chosen by their labels: `random node with zone=a`. In `compare`, `site eu` means
- * all members of a region. A list combines targets.
+ * all members of a region. `that member` is the one that `when` is about. A list combines targets.
  */
 export type FaultTarget = string | readonly string[];
 
@@ -41,6 +42,12 @@ export const faultMoments = [
   'masterRemoved',
 ] as const;
 
+/**
+ * An event, a mark such as `nodeLost`, or a state of an object: `node/node-0 is not Ready`, `any pod with app=web in
+ * shop is Running`, `job/backup is deleted`.
+ */
+export type FaultTrigger = FaultMoment | Mark | `${string} is ${string}`;
+
 /** When the faults of a step begin. Default: one fault at the start of the plan. */
 export interface FaultTiming {
   /** The name by which `after` in other steps refers to this step. */
@@ -48,7 +55,7 @@ export interface FaultTiming {
   /** The delay after the start of the plan, or after the moment of `when` or `after`. */
   readonly at?: FaultDuration;
   /** The step waits until this happens. */
-  readonly when?: FaultMoment;
+  readonly when?: FaultTrigger;
   /**
    * The step waits until the message with this number has been sent. Only simulated clusters number their messages;
    * `threemaster lab replay` shows the numbers.
@@ -67,6 +74,8 @@ export interface FaultTiming {
 /** How long a fault lasts. */
 interface Lasting {
   readonly for: FaultDuration;
+  /** The fault ends as soon as this happens, and after `for` at the latest. */
+  readonly until?: FaultTrigger;
 }
 
 /** Limits a network fault to some of the messages of its targets. */

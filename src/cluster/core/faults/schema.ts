@@ -6,7 +6,7 @@ import { faultKinds } from './kinds.ts';
 /** Properties that all steps have. */
 const timing = {
   properties: schemasOf(timingFields),
-  dependentRequired: { every: ['times'], within: ['times'] },
+  dependentRequired: { every: ['times'], within: ['times'], until: ['for'] },
   allOf: [
     ...exclusiveFields.map((required) => ({ not: { required } })),
     { anyOf: [{ not: { required: ['times'] } }, ...['every', 'within', 'when'].map((name) => ({ required: [name] }))] },
@@ -16,7 +16,7 @@ const timing = {
 /** Each step forbids additional properties, so it must list the common ones, too. */
 const timed = Object.fromEntries(Object.keys(timingFields).map((name) => [name, {}]));
 
-/** Returns the schema in draft 2020-12. One rule cannot be expressed in it: `after` must name an earlier step. */
+/** Returns the schema (2020-12). It lacks two rules: `after` names an earlier step, `that member` needs `when`. */
 export function faultPlanSchema(): object {
   return {
     $schema: 'https://json-schema.org/draft/2020-12/schema',

@@ -14,6 +14,8 @@ export type TargetChoice =
   | { readonly type: 'name'; readonly name: string }
   /** A spawned actor, which need not exist when the plan begins. */
   | { readonly type: 'actor'; readonly actor: string }
+  /** The member that the `when` of the step is about. */
+  | { readonly type: 'concerned'; readonly part: string }
   | { readonly type: 'site'; readonly name: string }
   | { readonly type: 'leader'; readonly of: 'store' | 'controllers' | 'scheduler'; readonly part: string }
   | {
@@ -68,12 +70,22 @@ const shareForm = new RegExp(`^(?:([1-9]\\d?|100)%|(majority)) of (master|node|f
 const labelledForm = new RegExp(
   `^((?:(?:random|every) node|(?:(?:[1-9]\\d?|100)%|majority) of nodes)(?:/[^ ]+)?) with (.+)$`,
 );
+const concernedForm = new RegExp(`^that member${part}$`);
 const siteForm = /^site (\S+)$/;
 const actorForm = /^actor (\S+)$/;
 const nameForm = new RegExp(`^${segment}(?:/${segment})*$`);
 
 /** The forms of a target, for the JSON schema. */
-export const targetPattern = [leaderForm, oneForm, shareForm, labelledForm, siteForm, actorForm, nameForm]
+export const targetPattern = [
+  leaderForm,
+  oneForm,
+  shareForm,
+  labelledForm,
+  concernedForm,
+  siteForm,
+  actorForm,
+  nameForm,
+]
   .map(({ source }) => `(?:${source})`)
   .join('|');
 
@@ -104,6 +116,8 @@ export function readTarget(text: string): TargetChoice | undefined {
     const labels = readSelector(selector);
     return choice?.type !== 'some' || labels === undefined ? undefined : { ...choice, labels };
   }
+  const concerned = concernedForm.exec(text);
+  if (concerned !== null) return { type: 'concerned', part: concerned[1] ?? '' };
   const [, site] = siteForm.exec(text) ?? [];
   if (site !== undefined) return { type: 'site', name: site };
   const [, actor] = actorForm.exec(text) ?? [];
@@ -141,6 +155,7 @@ function chooseOne(
   random: Random,
 ): readonly string[] {
   if (choice.type === 'name') return [choice.name];
+  if (choice.type === 'concerned') return [];
   if (choice.type === 'site') return membership.sites?.get(choice.name) ?? [];
   if (choice.type === 'actor') return membership.actors?.includes(choice.actor) ? [choice.actor] : [];
   const withPart = (name: string): string => (choice.part === '' ? name : `${name}/${choice.part}`);
@@ -185,6 +200,7 @@ function reasonOf(choice: TargetChoice): string {
   if (choice.type === 'leader')
     return choice.of === 'store' ? 'the store has no leader' : `no master leads the ${choice.of}`;
   if (choice.type === 'name') return `there is no ${choice.name}`;
+  if (choice.type === 'concerned') return 'the moment of the step is about no member';
   if (choice.type === 'site') return `no member is in the site ${choice.name}`;
   if (choice.type === 'actor') return `no actor ${choice.actor} was spawned`;
   const labelled = choice.labels === null ? '' : ` with ${formatLabelSelector(choice.labels)}`;

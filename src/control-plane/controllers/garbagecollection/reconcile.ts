@@ -5,6 +5,7 @@
  */
 
 import { assert } from '../../../base/assert.ts';
+import { mark } from '../../../base/marks.ts';
 import type { GroupVersionResource } from '../../../kubernetes/api/group-version.ts';
 import {
   finalizersOf,
@@ -119,6 +120,7 @@ function collect(observed: GarbageObserved): Plan {
   const exact = resourceVersion === undefined ? options : { ...options, resourceVersion };
   const loosening = waiting.length > 0 ? loosened(observed) : null;
   if (loosening !== null) return plan([premises, [loosening]], { requeueAfterMs: 1 });
+  mark('garbageFound');
   return plan([premises, [remove(resource, item, exact)]]);
 }
 

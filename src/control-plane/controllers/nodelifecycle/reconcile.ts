@@ -7,6 +7,7 @@
 
 import { untilBeat } from '../../../base/beats.ts';
 import type { WallMs } from '../../../base/brand.ts';
+import { mark } from '../../../base/marks.ts';
 import { timestampSeconds } from '../../../base/time.ts';
 import { isBeingDeleted, nameOf, namespaceOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import type { RequestSubject } from '../../../kubernetes/client/api-client.ts';
@@ -74,6 +75,8 @@ export function reconcileNode(observed: NodeObserved, context: NodeContext, timi
   const { node } = observed;
   const verdict = judge(observed, context, timing);
   const { judged, isLost, isSilent, isDisrupted } = verdict;
+  if (isLost) mark('nodeLost', nameOf(node));
+  if (isLost && isDisrupted) mark('allNodesLost', nameOf(node));
   const nodeWrites = [
     ...(isLost ? [update(nodeResource, judged, 'status')] : []),
     ...specWrites(observed, context, verdict, timing.podNetwork),
@@ -167,6 +170,7 @@ function specWrites(
   }
   const taints = wantedTaints(node, isDisrupted, wallMs);
   if (taints !== null) spec['taints'] = taints;
+  if (taints !== null && isMarked(node)) mark('nodeTainted', nameOf(node));
   if (Object.keys(spec).length === 0) return [];
   const { resourceVersion } = node.metadata;
   return [patch(nodeResource, node, { metadata: { resourceVersion }, spec }, { accepts: [404] })];
@@ -206,6 +210,7 @@ function evict(
     if (leftMs <= 0) doomed.push(pod);
     else nextMs = Math.min(nextMs, leftMs);
   }
+  if (doomed.length > 0) mark('podEvicted', nameOf(node));
   memory.keepIntolerant(nameOf(node), intolerant);
   return {
     marks: doomed.map((pod) => disruptionMark(pod, wallMs)),

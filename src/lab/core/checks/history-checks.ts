@@ -2,6 +2,7 @@
 
 import { controllerOf, isBeingDeleted, nameOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { findCondition, isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
+import { type DaemonSet } from '../../../kubernetes/kinds/daemonset/strategy.ts';
 import type { Job } from '../../../kubernetes/kinds/job/types.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import type { PersistentVolume } from '../../../kubernetes/kinds/persistentvolume/types.ts';
@@ -15,8 +16,20 @@ import type { VolumeAttachment } from '../../../kubernetes/kinds/volumeattachmen
 import { boundOnce, ordinalOnce } from '../invariants/built-in.ts';
 import { hasEnded, isActive, isReady, isTracked } from './cluster-state.ts';
 import { type Entry, type HistoryCheck, PodCensus, Recent, type Violation } from './history.ts';
+import { checkGrace, checkTolerations } from './node-checks.ts';
 import { admits, fits } from './pod-rules.ts';
 import { checkReplicaSets, checkRollouts } from './rollouts.ts';
+import {
+  checkAddresses,
+  checkBudgetStatus,
+  checkCreations,
+  checkEndpoints,
+  checkJobEnds,
+  checkMetadata,
+  checkPodMemory,
+  checkPodStatus,
+  checkRetention,
+} from './status-checks.ts';
 
 /** Each function returns a new check. `forced` has the uids of the pods that a user deletes without a grace period. */
 export const historyChecks = {
@@ -37,7 +50,18 @@ export const historyChecks = {
   'a Job counts each succeeded pod once': checkJobCounts,
   'evictions keep to the disruption budgets': checkBudgets,
   'a disk has one node and one claim': checkDisks,
-} satisfies Readonly<Record<string, (forced: ReadonlySet<string>) => HistoryCheck>>;
+  'objects keep their identity, and generations only rise': () => checkMetadata,
+  'the status of a pod agrees with its containers': () => checkPodStatus,
+  'a kubelet forgets nothing about running pods': () => checkPodMemory,
+  'a Job fails only for a reason, and ends once': checkJobEnds,
+  'controllers create only pods that are asked for': checkCreations,
+  'claims are protected and retained': () => checkRetention,
+  'a disruption budget keeps its minimum': () => checkBudgetStatus,
+  'no address is given twice': checkAddresses,
+  'only pods that were ready get requests': checkEndpoints,
+  'a node is lost only after its grace period': (_forced: unknown, nodeGraceMs: number) => checkGrace(nodeGraceMs),
+  'a pod stays for as long as it tolerates a taint': checkTolerations,
+} satisfies Readonly<Record<string, (forced: ReadonlySet<string>, nodeGraceMs: number) => HistoryCheck>>;
 
 /** Pods with such names come when no other pod is on its way to a node or from it. */
 export const fillerPrefix = 'filler-';
@@ -104,7 +128,9 @@ function checkCollection({ resource, object, previous, history }: Entry): Violat
 
 function checkRemovals(forced: ReadonlySet<string>): HistoryCheck {
   return ofPods((pod, { object }) =>
-    object === null && !forced.has(uidOf(pod)) ? ordinalOnce({ type: 'delete', object: pod }) : null,
+    object === null && !forced.has(uidOf(pod)) && pod.spec.terminationGracePeriodSeconds !== 0
+      ? ordinalOnce({ type: 'delete', object: pod })
+      : null,
   );
 }
 
@@ -157,19 +183,25 @@ function checkOrdinals(): HistoryCheck {
     if (set?.spec.podManagementPolicy !== 'OrderedReady') return null;
     if (isReady(pod)) wereReady.add(`${uidOf(set)} ${name}`);
     const former = name.replace(/\d+$/, (ordinal) => String(Number(ordinal) - 1));
-    const isInTurn = previous !== null || name.endsWith('-0') || wereReady.has(`${uidOf(set)} ${former}`);
+    const isInTurn =
+      previous !== null ||
+      name.endsWith(`-${set.spec.ordinals?.start ?? 0}`) ||
+      wereReady.has(`${uidOf(set)} ${former}`);
     return isInTurn ? null : `${name} exists, but ${former} has not been ready`;
   });
 }
 
-/** Never two pods of a DaemonSet on one node, but for one that is going. */
+/** Never two pods of a DaemonSet on one node, but for one that is going, or a surge. */
 function checkDaemons(): HistoryCheck {
   const census = new PodCensus();
+  const surging = new Set<string | undefined>();
   return ofPods((pod, entry) => {
     const owner = controllerOf(pod);
+    if (entry.history.ownerOf<DaemonSet>(pod, 'daemonsets')?.spec.updateStrategy?.rollingUpdate?.maxSurge)
+      surging.add(owner?.uid);
     const place = `${owner?.name} ${owner?.uid} on ${[...(pinnedNodes(pod) ?? [pod.spec.nodeName])]}`;
     const count = census.take(place, pod, entry, owner?.kind === 'DaemonSet' && isActive(pod));
-    return count > 1 ? `${nameOf(pod)} is pod ${count} of ${place}` : null;
+    return count > (surging.has(owner?.uid) ? 2 : 1) ? `${nameOf(pod)} is pod ${count} of ${place}` : null;
   });
 }
 
@@ -210,7 +242,7 @@ function checkJobCounts(): HistoryCheck {
     const before = (previous as Job | null)?.status?.succeeded ?? 0;
     const counts = `${nameOf(object)} counts ${count}`;
     if (count < before) return `${counts} after ${before}`;
-    if (count > (spec.completions ?? 1)) return `${counts} of ${spec.completions}`;
+    if (count > (spec.completions ?? Infinity)) return `${counts} of ${spec.completions}`;
     const real = succeeded.get(uidOf(object))?.size ?? 0;
     return count > real ? `${counts}, and ${real} pods have succeeded` : null;
   };

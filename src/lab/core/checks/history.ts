@@ -18,13 +18,13 @@ export interface Entry {
 /** Some changes are wrong only on a node that the faults have spared. That is known when the run has ended. */
 export type Violation =
   | string
-  | { readonly text: string; readonly node: string; readonly ifNodeIs: 'untouched' | 'unbroken' };
+  | { readonly text: string; readonly node: string; readonly ifNodeIs: 'untouched' | 'unbroken' | 'timed' };
 
 /** Takes each change, and remembers what it needs. */
 export type HistoryCheck = (entry: Entry) => Violation | null;
 
 const followed =
-  /^\/registry\/(?:[\w.]+\/)?(pods|replicasets|deployments|statefulsets|jobs|poddisruptionbudgets|nodes|persistentvolumes|volumeattachments)\/(?:(.+)\/)?([^/]+)$/;
+  /^\/registry\/(?:[\w.]+\/)?(pods|replicasets|deployments|statefulsets|daemonsets|services|endpointslices|persistentvolumeclaims|leases|jobs|poddisruptionbudgets|nodes|persistentvolumes|volumeattachments)\/(?:(.+)\/)?([^/]+)$/;
 /** These faults leave a node that has none of its own a way to report, or stop the controllers that would miss it. */
 const harmless: ReadonlySet<string> = new Set([
   'kill',
@@ -49,7 +49,8 @@ export class History {
   /** Returns null for a change of another object. */
   add({ key, value }: { readonly key: string; readonly value: string | null }, atMs: number): Entry | null {
     const [, resource, namespace, name] = followed.exec(key) ?? [];
-    if (resource === undefined || (namespace && !`${namespace}/${name}`.startsWith(this.#scope))) return null;
+    const scope = resource === 'leases' ? 'kube-node-lease/' : this.#scope;
+    if (resource === undefined || (namespace && !`${namespace}/${name}`.startsWith(scope))) return null;
     const id = `${resource} ${name}`;
     const object = value === null ? null : (JSON.parse(value) as KubeObject);
     const previous = this.#objects.get(id) ?? null;

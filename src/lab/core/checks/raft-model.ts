@@ -22,6 +22,8 @@ export class RaftModel {
   readonly #reigns = new Map<number, Reign>();
   /** The candidate that each replica has chosen, by the replica and the term. */
   readonly #votes = new Map<string, number>();
+  /** The end of the log of each candidate, by the replica and the term. */
+  readonly #candidates = new Map<string, { readonly lastIndex: number; readonly lastTerm: number }>();
   /** The last term in which each replica has voted or acknowledged entries. It must be on its disk. */
   readonly #promised = new Map<number, number>();
   /** Commit indexes up to this one need no further proof. */
@@ -52,25 +54,36 @@ export class RaftModel {
     const { from, to, term } = message;
     if (message.type === 'append' || message.type === 'heartbeat') return this.#lead(message, statusOf);
     if (message.type === 'appendReply' || message.type === 'heartbeatReply') this.#answers += 1;
+    if (message.type === 'vote') this.#candidates.set(`${from} ${term}`, message);
     if ('commit' in message) this.#proven = Math.max(this.#proven, message.commit);
     const isAcknowledgement = message.type === 'appendReply' && message.rejection === null;
     if (!isAcknowledgement && !(message.type === 'voteReply' && message.granted)) return null;
     const promised = this.#promised.get(from) ?? 0;
     if (term < promised) return `supports a replica of term ${term} after one of term ${promised}`;
     this.#promised.set(from, term);
-    if (!isAcknowledgement) return this.#vote(from, to, term);
+    if (message.type !== 'appendReply') return this.#vote(from, to, term) ?? this.#choiceFault(message);
     const matches = this.#reigns.get(term)?.matches;
     matches?.set(from, Math.max(message.index, matches.get(from) ?? 0));
     return null;
   }
 
   /** Returns what a replica has forgotten in a restart, or null. */
-  restarted({ id, term, lastIndex }: StoreStatus): string | null {
+  restarted({ id, term, lastIndex }: StoreStatus, votedFor: number): string | null {
     const promised = this.#promised.get(id) ?? 0;
     if (term < promised) return `is back in term ${term} after a restart, but has answered in term ${promised}`;
+    if ((this.#votes.get(`${id} ${term}`) ?? votedFor) !== votedFor && term === promised)
+      return `has forgotten its vote of term ${term} in a restart`;
     const reign = this.#reigns.get(promised);
-    const held = Math.min(reign?.matches.get(id) ?? 0, reign?.commit ?? 0);
+    // Only a later leader can replace entries that are not committed.
+    const held = Math.min(reign?.matches.get(id) ?? 0, this.#term === promised ? Infinity : (reign?.commit ?? 0));
     return lastIndex < held ? `has ${lastIndex} entries after a restart, but has acknowledged ${held}` : null;
+  }
+
+  /** A leader must have all committed entries (section 3.6.1). */
+  #choiceFault({ to, term, commit, commitTerm }: Extract<Message, { granted: boolean }>): string | null {
+    const { lastIndex = commit, lastTerm = commitTerm } = this.#candidates.get(`${to} ${term}`) ?? {};
+    const lacks = lastTerm < commitTerm || (lastTerm === commitTerm && lastIndex < commit);
+    return lacks ? `votes in term ${term} for a candidate that lacks the committed entry ${commit}` : null;
   }
 
   #vote(voter: number, candidate: number, term: number): string | null {

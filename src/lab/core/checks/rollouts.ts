@@ -53,7 +53,8 @@ function noteDeployment(rollouts: Map<string, Rollout>, deployment: Deployment, 
   const share = (amount: number | string): number =>
     typeof amount === 'number' ? amount : (Number.parseInt(amount, 10) * replicas) / 100;
   rollout.ceiling.add(atMs, replicas + Math.ceil(share(maxSurge)));
-  rollout.floor.add(atMs, replicas - Math.floor(share(maxUnavailable)));
+  // If both round to zero, one pod may be unavailable.
+  rollout.floor.add(atMs, replicas - Math.max(Math.floor(share(maxUnavailable)), share(maxSurge) === 0 ? 1 : 0));
 }
 
 function noteReplicaSet(rollout: Rollout, set: ReplicaSet, isGone: boolean, atMs: number): string | null {

@@ -22,6 +22,7 @@ export class StoreLedger {
   /** What clients have asked to delete, or to write with the value that it has. */
   readonly #keys = new Set<string>();
   #ranges: KeyRange[] = [];
+  #hasForgotten = false;
 
   /** Takes a request. Returns the judge of its reply, which gets null if the request has certainly not arrived. */
   asked(request: StoreRequest, nowMs: number): (reply: StoreReply | null) => string | null {
@@ -48,8 +49,10 @@ export class StoreLedger {
     }
     const lease = previous?.lease ?? 0;
     const earlyMs = (this.#promisedMs.get(lease) ?? 0) - nowMs;
-    if (earlyMs <= 0 || this.#revoked.has(lease) || this.#keys.has(key)) return null;
-    if (this.#ranges.some((range) => containsKey(range, key))) return null;
+    if (this.#keys.has(key) || this.#ranges.some((range) => containsKey(range, key))) return null;
+    const isWatched = previous !== null && !this.#hasForgotten && this.#open.has(writeOf(previous));
+    if (lease === 0 && isWatched) return `deletes ${key}, which has no lease, although nobody has asked for that`;
+    if (earlyMs <= 0 || this.#revoked.has(lease)) return null;
     return `deletes ${key} ${Math.ceil(earlyMs)} ms before the end of its lease`;
   }
 
@@ -91,6 +94,7 @@ export class StoreLedger {
   #forget(): void {
     for (const entries of [this.#open, this.#promisedMs, this.#revoked, this.#keys]) entries.clear();
     this.#ranges = [];
+    this.#hasForgotten = true;
   }
 }
 

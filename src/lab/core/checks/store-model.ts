@@ -80,6 +80,13 @@ export function storeReplyFault(
   return transactionFault(log, request.transaction, reply, known);
 }
 
+/** The revision of a compaction can still be read. Returns what is wrong with a refusal, or null. */
+export function compactionFault(request: StoreRequest, reply: StoreReply, compactRevision: number): string | null {
+  if (request.type !== 'range' || reply.type !== 'failed' || reply.error.code !== 'compacted') return null;
+  const { revision } = request.query;
+  return revision < compactRevision ? null : `refuses to read revision ${revision}, which it has not compacted`;
+}
+
 /** Returns the judge of the items of one watch. `isNew`: it gets all items from the first one on. */
 export function storeWatchJudge(
   log: CommittedLog,

@@ -98,6 +98,8 @@ function deploymentFault(deployment: Deployment, _: readonly Pod[], state: Clust
   const total = sum(({ spec }) => spec.replicas);
   if (!mayWait && (present?.spec.replicas !== replicas || total !== replicas))
     return `has ${present?.spec.replicas ?? 'no'} new replicas and ${total} in all, instead of ${replicas}`;
+  const isComplete = !mayWait && sum(({ status }) => status?.replicas) === replicas;
+  if (isComplete && sets.length - 1 > (deployment.spec.revisionHistoryLimit ?? 10)) return 'keeps old ReplicaSets';
   return countFault(deployment.status, {
     observedGeneration: generationOf(deployment),
     replicas: sum(({ status }) => status?.replicas),
@@ -208,7 +210,7 @@ function hasCondition({ status }: Job, type: string): boolean {
   return isConditionTrue(status?.conditions, type);
 }
 
-function hasFinished(job: Job): boolean {
+export function hasFinished(job: Job): boolean {
   return hasCondition(job, 'Complete') || hasCondition(job, 'Failed');
 }
 

@@ -4,6 +4,7 @@
  */
 
 import { fnv1a } from '../../../base/hash.ts';
+import { type Mark } from '../../../base/marks.ts';
 import { Random } from '../../../base/random.ts';
 import type { FaultName } from '../../../cluster/core/faults/kinds.ts';
 import { memberOf } from '../../../runtime/actor/address.ts';
@@ -71,6 +72,7 @@ export class CoverageRecorder extends Recorder {
   /** The number of members that are killed or paused. */
   #down = 0;
   #messages = 0;
+  #lastMark = 0;
 
   /** `random` chooses the injection points. */
   constructor(random: Random) {
@@ -97,6 +99,13 @@ export class CoverageRecorder extends Recorder {
     if (type === 'killed' || type === 'paused') this.#down += 1;
     if (type === 'restarted' || type === 'resumed') this.#down = Math.max(0, this.#down - 1);
     if (type === 'faultBegan') this.#faults.add(faultLabel(fault as FaultName, targetType(targets[0] ?? 'master-0')));
+  }
+
+  /** Must be called with each mark. Two marks in a row are a coverage point: recoveries that overlap hide bugs. */
+  reached(mark: Mark): void {
+    this.#rare.add(mark);
+    this.#points.add(mix(this.#lastMark, fnv1a(mark)));
+    this.#lastMark = fnv1a(mark);
   }
 
   override sends(message: SentMessage, planned: Disturbance): Disturbance {

@@ -63,3 +63,23 @@ export function drawCluster(size: DrawnCluster['options'], seconds: number, rand
   });
   return { options: { ...options, emulatedVersion }, steps };
 }
+
+/**
+ * Returns the options with other timings and sizes. A short grace lets a node be lost and return within a run, and a
+ * late eviction keeps the pods that show how it has recovered.
+ */
+export function withDrawnTimings(options: Trial['options'], random: Random): Trial['options'] {
+  const timing = {
+    nodeGraceMs: random.pick([2_000, 2_000, 2_000, 4_000]),
+    evictionSeconds: random.pick([0, 1, 2, 300, 300]),
+    roleLeaseSeconds: random.pick([1, 2, 2]),
+    ...(random.chance(chance) && { electionTimeoutMs: random.pick([200, 400]) }),
+    ...(random.chance(chance) && { writeTimeoutMs: 1_000 }),
+  };
+  const store = {
+    ...(random.chance(0.3) && { snapshotEveryEntries: 25, catchUpEntries: random.pick([0, 1, 10]) }),
+    ...(random.chance(0.3) && { segmentBytesMax: 20_000 }),
+    ...(random.chance(0.3) && { leaseCheckpointMs: 700 }),
+  };
+  return { timing, ...options, store: { ...(options['store'] as object | undefined), ...store } };
+}

@@ -1,11 +1,13 @@
 /** What the generators of `fuzz` learn from a run. */
 
+import { type Mark } from '../../../base/marks.ts';
 import type { RecordedRequests } from '../crashes/crash-point.ts';
 import type { TrialGenerator } from '../engine/generator.ts';
 import type { Trial } from '../engine/trial.ts';
 import type { Coverage } from './coverage.ts';
 
 export interface Feedback extends Pick<Coverage, 'messages' | 'injectionPoints' | 'clients' | 'actors'> {
+  readonly rare?: Coverage['rare'];
   /** The number of coverage points that no earlier run had reached. */
   readonly newPoints: number;
   /** A failed run gets no further faults, because they would only hide its failure. */
@@ -18,4 +20,6 @@ export interface FuzzGenerator extends Required<TrialGenerator<Trial, Feedback>>
   next(): Trial;
   /** What the trials should try, so that a report can say what they never did. */
   readonly aims: readonly string[];
+  /** The marks of the components that the trials have. */
+  readonly marks?: readonly Mark[];
 }

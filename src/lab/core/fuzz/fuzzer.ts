@@ -71,11 +71,12 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
 
   /** Returns what the runs so far have left out. */
   gaps(needsFaults = true): FuzzGaps {
-    const { aims } = this.#generator;
+    const { aims, marks = [] } = this.#generator;
     const untested = [...this.#isTested].flatMap(([workload, isTested]) => (isTested ? [] : [workload]));
     return {
       neverTried: aims.filter((aim) => !this.#tried.has(aim)),
-      neverReached: aims.length === 0 ? [] : rareSituations.filter((situation) => !this.rare.has(situation)),
+      neverReached:
+        aims.length === 0 ? [] : [...rareSituations, ...marks].filter((situation) => !this.rare.has(situation)),
       profiles: [...this.#profiles],
       warnings: [...this.#warnings],
       doubts: [

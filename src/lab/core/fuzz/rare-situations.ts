@@ -1,4 +1,6 @@
 /** Situations with a name, so that a report can say which of them no run has reached. */
+
+import { type Mark } from '../../../base/marks.ts';
 import type { InputBody } from '../../../runtime/actor/input.ts';
 import { type Envelope, operation } from '../../../runtime/host/envelope.ts';
 import type { Message } from '../../../store/raft/message.ts';
@@ -12,7 +14,8 @@ export const rareSituations = [
   'a stream that lost an item',
 ] as const;
 
-export type RareSituation = (typeof rareSituations)[number];
+/** Messages show the situations above. Components report marks themselves. */
+export type RareSituation = (typeof rareSituations)[number] | Mark;
 
 /** `raft` is the message between replicas in the envelope, or null. */
 export function rareMessage(envelope: Envelope, raft: Message | null): RareSituation | null {

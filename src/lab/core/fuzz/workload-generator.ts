@@ -5,13 +5,14 @@
  */
 
 import { assert, must } from '../../../base/assert.ts';
+import { type Mark, markNames } from '../../../base/marks.ts';
 import { Random } from '../../../base/random.ts';
 import type { TargetType } from '../../../cluster/core/faults/kinds.ts';
 import type { FaultStep } from '../../../cluster/core/faults/plan.ts';
 import type { Trial } from '../engine/trial.ts';
 import { clusterFaults } from '../engine/trial.ts';
 import type { InjectionPoint } from './coverage.ts';
-import { clusterLabels, drawCluster, hasChosenParts } from './draw-cluster.ts';
+import { clusterLabels, drawCluster, hasChosenParts, withDrawnTimings } from './draw-cluster.ts';
 import type { FaultChoice, TargetNames } from './draw-faults.ts';
 import {
   drawChoice,
@@ -24,6 +25,7 @@ import {
   targetType,
 } from './draw-faults.ts';
 import type { Feedback, FuzzGenerator } from './feedback.ts';
+import { marksIn, Steering } from './steering.ts';
 
 /** A kind of trial, without seed and faults. */
 export interface Setup extends Pick<Trial, 'module' | 'options'> {
@@ -43,6 +45,7 @@ export interface Setup extends Pick<Trial, 'module' | 'options'> {
 /** A run that has ended. */
 interface KnownRun extends Pick<Feedback, 'injectionPoints' | 'newPoints'> {
   readonly trial: Trial;
+  readonly marks: readonly Mark[];
   /** How often a trial was made from this run. */
   draws: number;
 }
@@ -87,9 +90,15 @@ const actorChance = 0.8;
 const ownChoices = faultChoices.filter(({ target }) => target === 'client' || target === 'actor');
 /** The chance that a member has a fault until the others have converged without it. */
 const lastingChance = 0.3;
+/** The chance that the faults of a trial aim at a mark, or begin at one. */
+const markChance = 0.5;
+/** Marks are in the cluster, which is not the suspect in the test of a user. They have one of this many runs. */
+const ownRunsPerMark = 12;
 
 export class WorkloadGenerator implements FuzzGenerator {
   readonly #random: Random;
+  /** All set-ups share it, so that costly ones do not aim at marks that cheap ones reach. */
+  readonly #steering: Steering;
   readonly #corpora: readonly Corpus[];
   readonly #running = new Map<Trial, Corpus>();
   #undrawn = faultChoices;
@@ -101,6 +110,7 @@ export class WorkloadGenerator implements FuzzGenerator {
     const empty = { clients: [], actors: [], begun: 0, ended: 0, messages: 0 };
     this.#corpora = setups.map((setup) => ({ setup, known: [], tried: new Map(), ...empty }));
     this.#random = random;
+    this.#steering = new Steering(random);
   }
 
   get aims(): readonly string[] {
@@ -111,6 +121,13 @@ export class WorkloadGenerator implements FuzzGenerator {
       .map(({ fault, target }) => faultLabel(fault, target));
     const ofClusters = ofSizes.flatMap(([masters, learners]) => sizeLabels({ masters, learners }));
     return [...new Set([...faults, ...ofClusters, ...(ofSizes.length > 0 ? [...clusterLabels, 'upgrade'] : [])])];
+  }
+
+  get marks(): readonly Mark[] {
+    const all = this.#corpora.flatMap(({ setup: { masters, nodes, parts } }) =>
+      marksIn({ master: numbered('master', masters ?? 3), node: numbered('node', nodes), part: parts }),
+    );
+    return [...new Set(all)];
   }
 
   next(): Trial {
@@ -124,18 +141,22 @@ export class WorkloadGenerator implements FuzzGenerator {
     return trial;
   }
 
-  learn(trial: Trial, { messages, newPoints, hasFailed, injectionPoints, clients, actors }: Feedback): void {
+  learn(trial: Trial, { messages, newPoints, hasFailed, injectionPoints, clients, actors, rare = [] }: Feedback): void {
     const corpus = must(this.#running.get(trial), 'a trial was generated, and ends once');
     this.#running.delete(trial);
     corpus.ended += 1;
     corpus.messages += messages;
     if (clients.length > corpus.clients.length) corpus.clients = clients;
     corpus.actors = [...new Set([...corpus.actors, ...actors])];
-    if (!hasFailed && injectionPoints.length > 0) corpus.known.push({ trial, injectionPoints, newPoints, draws: 0 });
+    const marks = markNames.filter((mark) => rare.includes(mark));
+    this.#steering.learn(marks);
+    if (!hasFailed && injectionPoints.length > 0)
+      corpus.known.push({ trial, marks, injectionPoints, newPoints, draws: 0 });
     if (corpus.known.length > knownMax) corpus.known = corpus.known.toSorted(byWorth).slice(0, knownMax / 2);
   }
 
-  #fresh({ setup, begun, clients, actors }: Corpus): Trial {
+  #fresh(corpus: Corpus): Trial {
+    const { setup, begun, clients, actors } = corpus;
     const random = this.#random;
     const { module, isOwn = false, nodes, parts } = setup;
     const seconds = Math.ceil(setup.seconds * 10 * (firstShares[begun - 1] ?? 1)) / 10;
@@ -143,7 +164,8 @@ export class WorkloadGenerator implements FuzzGenerator {
     const size = { masters, learners };
     const drawn = setup.masters === null && begun > firstShares.length ? drawCluster(size, seconds, random) : null;
     const cluster = drawn?.options ?? size;
-    const options = { ...setup.options, ...(setup.masters === null ? cluster : {}), seconds };
+    const sized = { ...setup.options, ...(setup.masters === null ? cluster : {}), seconds };
+    const options = isOwn || begun === 1 ? sized : withDrawnTimings(sized, random);
     const names = {
       master: numbered('master', setup.masters ?? cluster.masters),
       hasChosenParts: setup.hasChosenParts || hasChosenParts(cluster),
@@ -152,14 +174,22 @@ export class WorkloadGenerator implements FuzzGenerator {
       client: clients,
       actor: actors,
     };
+    const draw = (): readonly FaultStep[] =>
+      this.#isSteered(corpus)
+        ? this.#steering.aim(names, seconds)
+        : drawSteps(this.#choose(names, isOwn), names, seconds, random);
     // Many bugs need no failure, and failures would only keep the clients from their work.
-    const faults = begun === 1 ? [oneBehind(seconds)] : drawSteps(this.#choose(names, isOwn), names, seconds, random);
+    const faults = begun === 1 ? [oneBehind(seconds)] : draw();
     const steps = [...(drawn?.steps ?? []), ...faults];
     const trial = { seed: random.integer(1, seedMax), subject: 'workloads', module, options, steps } as const;
     if (isOwn || begun === 1 || !random.chance(lastingChance)) return trial;
     const victim = random.pick(['leader', 'random master', ...names.node.slice(0, 1)]);
     const lasting = drawLasting(victim, seconds, random);
     return { ...trial, options: { ...options, liveness: true }, steps: [...steps, lasting] };
+  }
+
+  #isSteered({ setup, begun }: Corpus): boolean {
+    return setup.isOwn ? begun % ownRunsPerMark === 0 : begun >= firstShares.length && this.#random.chance(markChance);
   }
 
   /** Returns the number of masters, and of the learners among them. The other sizes take turns. */
@@ -187,11 +217,13 @@ export class WorkloadGenerator implements FuzzGenerator {
 
   #continued(corpus: Corpus, known: KnownRun): Trial | null {
     known.draws += 1;
-    const { trial, injectionPoints } = known;
+    const { trial, marks, injectionPoints } = known;
     // A fault before an earlier one at a message would change which message that is.
     const last = Math.max(0, ...(clusterFaults(trial)?.steps ?? []).map(({ message = 0 }) => message));
     const later = injectionPoints.filter(({ number }) => number > last);
     if (later.length === 0 || trial.steps.length >= stepsMax) return null;
+    if (last === 0 && marks.length > 0 && this.#isSteered(corpus))
+      return { ...trial, steps: [...trial.steps, this.#steering.interrupt(marks)] };
     const ofActors = later.filter(({ members }) => members.some((member) => targetType(member) === 'actor'));
     const points = ofActors.length > 0 && this.#random.chance(actorChance) ? ofActors : later;
     // The former steps keep their places in the plan, from which their random choices follow.

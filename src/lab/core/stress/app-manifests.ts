@@ -1,4 +1,4 @@
-/** Draws the objects of the workload `apps`. */
+/** Draws the objects of the workload `apps`. Many fields get boundary values: none, one, or all. */
 
 import type { Random } from '../../../base/random.ts';
 import type { NewObject } from '../../../kubernetes/api/kubernetes-object.ts';
@@ -57,19 +57,37 @@ export function drawApp(kind: AppKind, name: string, around: AppContext, random:
   const { container, pod } = demands ?? drawFeature(name, random);
   const size = random.chance(0.7) ? { resources: { requests: { cpu: smallCpus[1] } } } : {};
   const labels = { app: name, ...(demands === null ? { [modestLabel]: '' } : {}) };
-  const template = { metadata: { labels, annotations }, spec: podSpec({ ...size, ...container }, pod) };
-  const replicas = random.integer(1, 4);
+  const template = {
+    metadata: { labels, annotations },
+    spec: podSpec({ ...size, ...container }, { ...drawPatience(around, random), ...pod }),
+  };
+  const replicas = random.pick([0, 1, 1, 2, 2, 3, 3, 4]);
   const rollingUpdate = random.pick([
     { maxSurge: 1, maxUnavailable: 0 },
     { maxSurge: 0, maxUnavailable: 1 },
     { maxSurge: '25%', maxUnavailable: '25%' },
     { maxSurge: 2, maxUnavailable: 1 },
+    { maxSurge: 0, maxUnavailable: random.pick(['1%', '100%']) },
+    { maxSurge: random.pick(['1%', '100%']), maxUnavailable: 0 },
   ]);
   const own = {
     Deployment: { replicas, strategy: random.chance(0.15) ? { type: 'Recreate' } : { rollingUpdate } },
-    StatefulSet: { replicas, podManagementPolicy: random.pick(['OrderedReady', 'Parallel']), ...drawClaims(random) },
+    StatefulSet: {
+      replicas,
+      podManagementPolicy: random.pick(['OrderedReady', 'Parallel']),
+      ordinals: { start: random.pick([0, 0, 0, 1, 9]) },
+      ...drawClaims(random),
+    },
     // More than one, because the pod of a dead node is unavailable for ever.
-    DaemonSet: { updateStrategy: { rollingUpdate: { maxUnavailable: 2 } } },
+    DaemonSet: {
+      updateStrategy: {
+        rollingUpdate: random.pick([
+          { maxUnavailable: 2 },
+          { maxUnavailable: '100%' },
+          { maxUnavailable: 0, maxSurge: 2 },
+        ]),
+      },
+    },
   }[kind];
   const autoscaler = {
     scaleTargetRef: { apiVersion: 'apps/v1', kind, name },
@@ -77,11 +95,16 @@ export function drawApp(kind: AppKind, name: string, around: AppContext, random:
     maxReplicas: random.integer(2, 4),
     behavior: { scaleDown: { stabilizationWindowSeconds: 1 } },
   };
+  const budget = random.pick([
+    { maxUnavailable: random.pick([0, 1, 1, 1, '1%']) },
+    { minAvailable: random.pick([0, 1, '50%', '100%']) },
+  ]);
+  const revisionHistoryLimit = random.pick([0, 1, 10]);
   const isScaled = kind !== 'DaemonSet' && 'resources' in size && random.chance(0.3);
   return [
-    object(kind, { selector, template, minReadySeconds: random.pick([0, 0, 0, 1]), ...own }),
+    object(kind, { selector, template, revisionHistoryLimit, minReadySeconds: random.pick([0, 0, 0, 1]), ...own }),
     object('Service', serviceSpec(name)),
-    ...(kind === 'DaemonSet' ? [] : [object('PodDisruptionBudget', { maxUnavailable: 1, selector })]),
+    ...(kind === 'DaemonSet' ? [] : [object('PodDisruptionBudget', { ...budget, selector })]),
     ...(isScaled ? [object('HorizontalPodAutoscaler', autoscaler)] : []),
   ];
 }
@@ -109,6 +132,15 @@ export function fillersOf(node: Node, all: readonly Pod[]): readonly NewObject[]
     const spec = podSpec({ resources }, { nodeSelector: { [hostname]: nameOf(node) }, restartPolicy: 'Never' });
     return manifest('Pod', { name: `${fillerPrefix}${excess}-${nameOf(node)}`, annotations }, { spec });
   });
+}
+
+/** Returns how long a pod stays on a node with the taint of the workload, and after its deletion. */
+function drawPatience({ prefix }: AppContext, random: Random): object {
+  const limit = random.pick([{}, { tolerationSeconds: 0 }, { tolerationSeconds: 1 }]);
+  return {
+    ...(random.chance(0.3) && { tolerations: [{ key: prefix, operator: 'Exists', effect: 'NoExecute', ...limit }] }),
+    ...(random.chance(0.1) && { terminationGracePeriodSeconds: 0 }),
+  };
 }
 
 /** Returns something that makes more work for the scheduler and the kubelet, but lets the pod run on any node. */
@@ -175,7 +207,7 @@ function drawCronJob(name: string, random: Random): object {
   return { schedule: '@every 2s', concurrencyPolicy, ...history, jobTemplate: { spec: drawJob(name, random) } };
 }
 
-/** Most Jobs succeed. Some fail each time, and give up after the second pod or restart. Some run until a deadline. */
+/** Most Jobs succeed. Some fail each time, and soon give up. Some run until a deadline. */
 function drawJob(name: string, random: Random): object {
   const fate = random.pick(['succeeds', 'succeeds', 'succeeds', 'fails', 'hangs']);
   const ending = {
@@ -183,12 +215,17 @@ function drawJob(name: string, random: Random): object {
     'threemaster.dev/exit-code': fate === 'fails' ? '3' : '0',
   };
   return {
-    completions: random.integer(1, 5),
-    parallelism: random.integer(1, 3),
-    completionMode: random.pick(['NonIndexed', 'Indexed']),
-    backoffLimit: fate === 'fails' ? 1 : 100,
+    // Without completions, the first pod that succeeds ends the work.
+    ...(random.chance(0.9) && {
+      completions: random.pick([0, 1, 1, 2, 3, 3, 4, 5]),
+      completionMode: random.pick(['NonIndexed', 'Indexed']),
+    }),
+    parallelism: random.pick([0, 1, 1, 2, 2, 2, 3, 3]),
+    backoffLimit: random.pick(fate === 'fails' ? [0, 1, 1] : [0, 100, 100, 100]),
+    suspend: random.chance(0.1),
+    ...(random.chance(0.25) && { podReplacementPolicy: 'Failed' }),
     ...(fate === 'hangs' && { activeDeadlineSeconds: 2 }),
-    ...(random.chance(0.25) && { ttlSecondsAfterFinished: 1 }),
+    ...(random.chance(0.25) && { ttlSecondsAfterFinished: random.integer(0, 1) }),
     template: {
       metadata: { labels: { app: name }, annotations: fate === 'hangs' ? {} : ending },
       spec: podSpec({ image: 'work:0' }, { restartPolicy: random.pick(['Never', 'Never', 'OnFailure']) }),

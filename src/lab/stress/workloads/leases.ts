@@ -3,7 +3,8 @@
  * answer, and must be gone some time after the last renewal.
  */
 
-import { emptyBytes } from '../../../base/bytes.ts';
+import { emptyBytes, utf8 } from '../../../base/bytes.ts';
+import { type Random } from '../../../base/random.ts';
 import { prefixRange } from '../../../store/mvcc/key-range.ts';
 import type { LeaseId } from '../../../store/mvcc/key-value.ts';
 import { putOperation } from '../../../store/mvcc/transaction.ts';
@@ -22,7 +23,7 @@ export class Leases extends Workload {
   readonly #kept = this.invariant('a key exists while its lease is renewed');
   #made = 0;
 
-  async operate(client: number): Promise<Attempt<LeaseId>> {
+  async operate(client: number, random: Random): Promise<Attempt<LeaseId>> {
     const { store } = this.cluster;
     this.#made += 1;
     const name = `${this.prefix}/${client}-${this.#made}`;
@@ -31,6 +32,9 @@ export class Leases extends Workload {
       const lease = await store.grantLease(ttlSeconds);
       const put = (_: unknown, key: number) => putOperation(`${name}/${key}`, emptyBytes, { lease });
       await store.transaction({ compares: [], success: Array.from({ length: keysPerLease }, put), failure: [] });
+      // One key moves from lease to lease, and at times has none. Its former leases must not delete it.
+      const moved = putOperation(`${this.prefix}/moved`, utf8(name), random.chance(0.7) ? { lease } : {});
+      await store.transaction({ compares: [], success: [moved], failure: [] });
       return lease;
     });
     if (granted.type === 'done') await this.#keep(name, granted.value, sentMs);
@@ -39,7 +43,8 @@ export class Leases extends Workload {
 
   override judge(): Promise<void> {
     return this.eventually('a key is gone when its lease has ended', async () => {
-      const [left] = (await this.cluster.store.range(prefixRange(`${this.prefix}/`))).keyValues;
+      const { keyValues } = await this.cluster.store.range(prefixRange(`${this.prefix}/`));
+      const left = keyValues.find(({ key, lease }) => lease !== 0 || !key.endsWith('/moved'));
       return left === undefined ? null : `${left.key} still exists`;
     });
   }

@@ -5,32 +5,43 @@
 
 import { Random } from '../../../base/random.ts';
 import { registryPrefix } from '../../../control-plane/apiserver/objects/storage/storage-prefix.ts';
+import { type OwnerReference } from '../../../kubernetes/api/object-meta.ts';
 import type { Attempt } from '../../attempt.ts';
 import { attempt } from '../../attempt.ts';
 import { Workload } from '../workload.ts';
 
 const lifeMs = 200;
 const successorChance = 0.3;
+/** The chance of an object with a second owner, which stays. */
+const sharedChance = 0.15;
 
 export class Owners extends Workload {
   readonly #kept = this.invariant('an object exists as long as its owner');
   readonly #deletedOwners = this.#deletionsOf('secrets');
   readonly #deletedObjects = this.#deletionsOf('configmaps');
+  #lasting: readonly OwnerReference[] = [];
+
+  override async begin(): Promise<void> {
+    const { uid = '' } = (await this.cluster.api.create(this.own('Secret', this.prefix))).metadata;
+    this.#lasting = [{ apiVersion: 'v1', kind: 'Secret', name: this.prefix, uid }];
+  }
 
   async operate(_client: number, random: Random): Promise<Attempt<string>> {
     const { api } = this.cluster;
     const name = this.nextName();
-    const createOwned = (ownedName: string, uid: string): Promise<unknown> => {
-      const ownerReferences = [{ apiVersion: 'v1', kind: 'Secret', name, uid }];
+    const createOwned = (ownedName: string, uid: string, others: readonly OwnerReference[] = []): Promise<unknown> => {
+      const ownerReferences = [{ apiVersion: 'v1', kind: 'Secret', name, uid, blockOwnerDeletion: true }, ...others];
       return api.create(this.own('ConfigMap', ownedName, {}, { ownerReferences }));
     };
     const made = await this.measure(async () => {
       const { uid = '' } = (await api.create(this.own('Secret', name))).metadata;
       await createOwned(name, uid);
+      if (random.chance(sharedChance)) await createOwned(`${name}-shared`, uid, this.#lasting);
       return uid;
     });
-    if (made.type === 'done') await this.cluster.sleep(lifeMs);
-    const deleted = await attempt(() => api.delete(`secret/${name}`));
+    if (made.type === 'done') await this.cluster.sleep(random.pick([0, lifeMs, lifeMs]));
+    const body = { propagationPolicy: random.pick(['Background', 'Background', 'Foreground']) };
+    const deleted = await attempt(() => api.delete(`secret/${name}`, { body }));
     if (!random.chance(successorChance) || deleted.type !== 'done') return made;
     await attempt(() => api.create(this.own('Secret', name)));
     // A controller with an old cache creates objects for an owner that is gone.
@@ -53,9 +64,10 @@ export class Owners extends Workload {
   #deletionsOf(resource: string): ReadonlyMap<string, number> {
     const folder = `${registryPrefix}${resource}/default/`;
     const deletions = new Map<string, number>();
-    this.follow(`${folder}${this.prefix}-`, ({ type, key, revision }) => {
+    this.follow(`${folder}${this.prefix}-`, ({ key, value, revision }) => {
       const name = key.slice(folder.length);
-      if (type === 'delete' && !deletions.has(name)) deletions.set(name, revision);
+      const isGoing = value === null || value.includes('"deletionTimestamp"');
+      if (isGoing && !deletions.has(name)) deletions.set(name, revision);
     });
     return deletions;
   }

@@ -1,6 +1,6 @@
 /**
- * Reads and watches ranges of the store at single replicas, from old and new revisions, with all options. It sees the
- * writes of the other workloads. A simulation compares each answer and event with the committed log.
+ * Reads and watches ranges of the store at single replicas, with all options, from old and new revisions and those
+ * around a compaction. It sees the writes of the other workloads. A simulation compares each answer with the log.
  */
 
 import { takeUntil, timer } from 'rxjs';
@@ -18,14 +18,17 @@ const revisionsBack = 60;
 
 export class Ranges extends Workload {
   #revision = 1;
+  #compacted = 0;
 
   operate(_client: number, random: Random): Promise<Attempt<void>> {
     const { cluster } = this;
     const replica = storePath(random.pick(cluster.inspection.roster.withPart('store')));
-    const revision = random.pick([0, Math.max(1, this.#revision - random.integer(0, revisionsBack))]) as Revision;
+    const old = [this.#revision - random.integer(0, revisionsBack), this.#compacted + random.integer(-1, 1)];
+    const revision = random.pick([0, this.#revision, ...old.map((each) => Math.max(1, each))]) as Revision;
     const range = random.pick([prefixRange('stress-'), prefixRange(registryPrefix)]);
     const query = rangeQuery(range, { revision, limit: random.integer(1, 8), keysOnly: random.chance(0.2) });
     return this.measure(async () => {
+      this.#compacted = (await cluster.store.request({ type: 'status' }, 'status', { replica })).status.compactRevision;
       const request = { type: 'range', query, serializable: random.chance(0.5) } as const;
       const { keyValues, revision: newest } = await cluster.store.request(request, 'range', { replica });
       this.#revision = newest;

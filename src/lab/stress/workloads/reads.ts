@@ -69,7 +69,7 @@ export class Reads extends Workload {
       { resourceVersion: `${this.#revision}`, resourceVersionMatch: 'NotOlderThan' },
       { resourceVersion: `${old}`, resourceVersionMatch: 'Exact' },
     ]);
-    const limit = random.pick([{}, {}, { limit: `${random.integer(2, 5)}` }]);
+    const limit = random.pick([{}, {}, { limit: `${random.pick([1, 2, 3, notes - 1, notes])}` }]);
     const reader = new Reader(this, selection, random);
     const { items, version } = await reader.list({ ...limit, ...at });
     const versions = new Map(versionsOf(prefixOf(resource), items));

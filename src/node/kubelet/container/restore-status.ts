@@ -4,6 +4,7 @@
  * convertToAPIContainerStatuses, which uses the former status for the same purpose.
  */
 import type { MonotonicMs, WallMs } from '../../../base/brand.ts';
+import { mark } from '../../../base/marks.ts';
 import { parseTimestamp } from '../../../base/time.ts';
 import type { ContainerState, ContainerStatus, PodStatus } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ContainerRecord, Exit } from './container-record.ts';
@@ -31,6 +32,7 @@ function restore(record: ContainerRecord, status: ContainerStatus): void {
   if (exit !== null) {
     record.instance = { state: 'exited', id, exit, sinceMs: 0 as MonotonicMs };
   } else if (status.state?.running !== undefined) {
+    mark('containersRestored');
     const startedAtMs = parseTimestamp(status.state.running.startedAt ?? '') ?? (0 as WallMs);
     record.instance = { state: 'running', id, startedAtMs, sinceMs: 0 as MonotonicMs };
     record.isStarted = status.started ?? false;

@@ -3,6 +3,8 @@
  * pods that are not known at all, such as pods that were deleted by force while the kubelet was down.
  * Models kubernetes pkg/kubelet/kuberuntime/kuberuntime_gc.go and pkg/kubelet/kubelet_pods.go HandlePodCleanups.
  */
+
+import { mark } from '../../../base/marks.ts';
 import type { SandboxStatus } from '../../../kubernetes/protocol/runtime.ts';
 import type { Turn } from '../context/turn.ts';
 
@@ -14,6 +16,7 @@ export function removeOrphans(
 ): void {
   for (const { id: sandboxId, config } of sandboxes) {
     if (pods.has(config.uid)) continue;
+    mark('straySandboxFound');
     turn.call('stopPodSandbox', { sandboxId }, (_answer, later) => removePodData(config.uid, [sandboxId], true, later));
   }
 }

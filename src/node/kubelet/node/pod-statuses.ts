@@ -4,6 +4,8 @@
  * node as not ready when the node seems to be gone. The writing itself is in status/status-flow.ts.
  * Models kubernetes pkg/kubelet/status/status_manager.go SetPodStatus and needsReconcile.
  */
+
+import { mark } from '../../../base/marks.ts';
 import { equalJson } from '../../../kubernetes/api/json/json.ts';
 import { uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { type Condition, findCondition } from '../../../kubernetes/kinds/condition.ts';
@@ -118,7 +120,9 @@ export class PodStatuses {
   }
 
   #rewrite(uid: string, { overwrittenRevision, writtenRevision }: StatusRecord): void {
-    if (overwrittenRevision > writtenRevision) this.#changed.add(uid);
+    if (overwrittenRevision <= writtenRevision) return;
+    mark('podStatusRepaired');
+    this.#changed.add(uid);
   }
 }
 

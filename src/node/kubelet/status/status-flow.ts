@@ -5,6 +5,7 @@
  * Models kubernetes pkg/kubelet/status/status_manager.go.
  */
 
+import { mark } from '../../../base/marks.ts';
 import type { GroupVersionResource } from '../../../kubernetes/api/group-version.ts';
 import { equalJson } from '../../../kubernetes/api/json/json.ts';
 import { nameOf, namespaceOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
@@ -47,6 +48,7 @@ export function* syncPodStatus(
       ? api.call(removalOf(wanted.pod), attemptTimeoutMs)
       : writeStatus(api, wanted);
     if (answer.type === 'unanswered' || (answer.type === 'refused' && isPassing(answer.status.code))) {
+      mark('podStatusRetried');
       yield* sleep(retryMs);
       continue;
     }

@@ -58,6 +58,19 @@ describe('what is wrong is said with its place, what was expected and what came'
     [{ steps: [{ ...kill, chance: 1 }] }, 'steps[0]', expect.stringMatching(/^fields of name, at/) as never, 'chance'],
     [{ steps: [{ ...kill, every: '1s' }] }, 'steps[0].times', 'how often', 'nothing'],
     [{ steps: [{ ...kill, times: 2 }] }, 'steps[0]', 'every, within or when beside times', 'none of them'],
+    [{ steps: [{ addMasters: 1, until: 'nodeLost' }] }, 'steps[0].for', 'the longest duration beside until', 'nothing'],
+    [
+      { steps: [{ ...kill, kill: 'that member' }] },
+      'steps[0].when',
+      "the moment that 'that member' refers to",
+      'nothing',
+    ],
+    [
+      { steps: [{ ...kill, until: 'web is Ready' }] },
+      'steps[0].until',
+      expect.stringContaining('or a state') as never,
+      '"web is Ready"',
+    ],
     [{ steps: [{ ...kill, after: 'x' }] }, 'steps[0].after', 'the name of a step before it', '"x"'],
     [
       { steps: [{ ...kill, when: 'soon' }] },

@@ -4,6 +4,7 @@
  * the whole store is read again.
  */
 
+import { mark } from '../../../../base/marks.ts';
 import { isExpired } from '../../../../kubernetes/api/status-errors.ts';
 import type { WatchItem, WatchRequest } from '../../../../kubernetes/protocol/store.ts';
 import type { Effect } from '../../../../runtime/actor/effect.ts';
@@ -117,6 +118,7 @@ export class StoreFeed {
       case 'compacted':
         // The replica has ended the watch, so the API server need not unsubscribe.
         this.#leave();
+        mark('cacheRebuilt');
         return { type: 'lost' };
     }
   }
@@ -153,6 +155,7 @@ export class StoreFeed {
   /** The watch has ended. Its replica is not used for a while. */
   ended(): void {
     if (this.#followed === null) return;
+    mark('storeWatchBroken');
     this.#environment.replicas.suspect(this.#followed.replica, this.#environment.stamp.monotonicMs);
     this.#followed = null;
   }

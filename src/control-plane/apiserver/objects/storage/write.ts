@@ -6,6 +6,7 @@
 
 import { assert } from '../../../../base/assert.ts';
 import { ownBytes, utf8 } from '../../../../base/bytes.ts';
+import { mark } from '../../../../base/marks.ts';
 import type { AnyObject } from '../../../../kubernetes/api/object-meta.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
 import type { Fence } from '../../../../kubernetes/protocol/apiserver.ts';
@@ -208,6 +209,7 @@ function reasonNotCommitted(write: Write, added: readonly string[], results: rea
 }
 
 function fenceError(fence: Fence): StatusError {
+  mark('writeFenced');
   const message = `the election ${JSON.stringify(fence.key)} was lost: the request is fenced by another holder`;
   return new StatusError(409, 'Conflict', message, {
     causes: [{ reason: fenceLostReason, message, field: fence.key }],

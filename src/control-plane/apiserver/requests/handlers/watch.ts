@@ -6,6 +6,7 @@
 
 import { hasBug } from '../../../../base/bugs.ts';
 import { utf8 } from '../../../../base/bytes.ts';
+import { mark } from '../../../../base/marks.ts';
 import type { WatchOptions } from '../../../../kubernetes/api/request.ts';
 import { pinnedField } from '../../../../kubernetes/api/selectors/field-selector.ts';
 import type { StatusError } from '../../../../kubernetes/api/status.ts';
@@ -120,6 +121,7 @@ function planOf(
   }
   const history = cache.historySince(call.served.stored, since);
   if (history === undefined) {
+    mark('watchExpired');
     const error = expired(`too old resource version: ${since} (${cache.revision})`);
     return { ...plan, frames: [errorFrame(error)], isRefused: true };
   }

@@ -1,0 +1,46 @@
+/** What begins or ends a fault: an event of the cluster, a mark, or a state of an object. */
+import { type Mark, markNames } from '../../../base/marks.ts';
+import { isBeingDeleted, type KubeObject } from '../../../kubernetes/api/object-meta.ts';
+import { isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
+import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
+import { type FaultMoment, faultMoments } from './plan.ts';
+import { readSelector } from './selector.ts';
+
+export interface StateTrigger {
+  readonly type: 'state';
+  readonly text: string;
+  readonly resource: string;
+  readonly where: { readonly namespace: string; readonly name?: string; readonly selector?: string };
+  /** A condition, a phase, or `deleted`. */
+  readonly state: string;
+  readonly isNegated: boolean;
+}
+
+export type Trigger =
+  | { readonly type: 'event'; readonly text: FaultMoment }
+  | { readonly type: 'mark'; readonly text: Mark }
+  | StateTrigger;
+
+const stateForm =
+  /^(?:([\w.-]+)\/(\S+)|any ([\w.-]+)(?: with (.+?))?)(?: in ([a-z0-9-]+))? is (not )?(deleted|[A-Z]\w*)$/;
+
+export const triggerSchema = {
+  anyOf: [{ enum: [...faultMoments, ...markNames] }, { type: 'string', pattern: stateForm.source }],
+};
+
+/** Returns undefined if the text is not a trigger. */
+export function readTrigger(text: string): Trigger | undefined {
+  if (faultMoments.includes(text as FaultMoment)) return { type: 'event', text: text as FaultMoment };
+  if (markNames.includes(text as Mark)) return { type: 'mark', text: text as Mark };
+  const [, named, name, any = '', selector, namespace = 'default', not, state] = stateForm.exec(text) ?? [];
+  if (state === undefined || readSelector(selector ?? '') === undefined) return undefined;
+  const where = { namespace, ...(name && { name }), ...(selector && { selector }) };
+  return { type: 'state', text, resource: named ?? any, where, state, isNegated: not !== undefined };
+}
+
+/** An object that is gone has no other state than `deleted`. */
+export function isInState({ state, isNegated }: StateTrigger, object: KubeObject, isGone: boolean): boolean {
+  if (state === 'deleted') return (isGone || isBeingDeleted(object)) !== isNegated;
+  const { phase, conditions } = (object as Pod).status ?? {};
+  return !isGone && (phase === state || isConditionTrue(conditions, state)) !== isNegated;
+}

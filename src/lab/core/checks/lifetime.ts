@@ -1,0 +1,84 @@
+/**
+ * What has happened around an object since its creation. The cache of a component can lag by any time, so each of these
+ * states may be the one on which it acts.
+ */
+import {
+  controllerOf,
+  generationOf,
+  type KubeObject,
+  namespaceOf,
+  type OwnerReference,
+} from '../../../kubernetes/api/object-meta.ts';
+import { builtInRegistry } from '../../../kubernetes/kinds/registry.ts';
+import { prefixRange } from '../../../store/mvcc/key-range.ts';
+import type { KeyValue } from '../../../store/mvcc/key-value.ts';
+import type { CommittedLog } from './committed-log.ts';
+import { prefixOf, type StoredObjects } from './view.ts';
+
+export class Lifetime<T extends KubeObject = KubeObject> {
+  /** The last state of the object. */
+  readonly object: T;
+  readonly #log: CommittedLog;
+  readonly #objects: StoredObjects;
+  readonly #stored: KeyValue;
+
+  /** The log must begin before the creation of the object. */
+  constructor(log: CommittedLog, objects: StoredObjects, stored: KeyValue) {
+    this.#log = log;
+    this.#objects = objects;
+    this.#stored = stored;
+    this.object = objects.of(stored) as T;
+  }
+
+  /** Returns all known states of any object, such as `nodes/node-0`. Null stands for its absence. */
+  statesOf<Other extends KubeObject>(path: string): readonly (Other | null)[] {
+    return this.#states(`/registry/${path}`, this.#log.base);
+  }
+
+  /** Returns the states of an owner during this life. It has none if its kind is not built in. */
+  owner<Owner extends KubeObject>(
+    { apiVersion, kind, name, uid }: OwnerReference,
+    since: number = this.#stored.createRevision,
+  ): readonly (Owner | null)[] {
+    const [version = '', group = ''] = apiVersion.split('/').toReversed();
+    const info = builtInRegistry().kind({ group, version, kind });
+    if (info === undefined) return [];
+    const key = `${prefixOf(info)}${info.isNamespaced ? `${namespaceOf(this.object)}/` : ''}${name}`;
+    return this.#states<Owner>(key, since).map((state) => (state?.metadata.uid === uid ? state : null));
+  }
+
+  /**
+   * Returns the states of its controller from the generation on that was observed at its creation. Null if they are
+   * unknown, or if it has not always had this controller.
+   */
+  controller<Owner extends KubeObject>(): readonly Owner[] | null {
+    const { key, createRevision } = this.#stored;
+    const reference = controllerOf(this.object);
+    const isLoyal = this.#states(key, createRevision).every(
+      (state) => !state || controllerOf(state)?.uid === reference?.uid,
+    );
+    if (reference === undefined || !isLoyal) return null;
+    const [first] = this.owner<KubeObject & { status?: { observedGeneration?: number } }>(reference);
+    const observed = first?.status?.observedGeneration ?? 1;
+    const known = this.owner<Owner>(reference, this.#log.base).filter((state) => state !== null);
+    const isComplete = known[0] !== undefined && generationOf(known[0]) <= observed;
+    return isComplete ? known.filter((state) => generationOf(state) >= observed) : null;
+  }
+
+  /** Whether more than `limit` objects of its kind have counted at one time, by default in its namespace. */
+  hasExceeded(limit: number, counts: (other: T) => boolean, prefix = this.#stored.key.replace(/[^/]+$/, '')): boolean {
+    const { createRevision } = this.#stored;
+    const weight = (stored: KeyValue | null): number =>
+      Number(stored !== null && counts(this.#objects.of(stored) as T));
+    let count = this.#log.range(prefixRange(prefix), createRevision).filter(weight).length;
+    for (const { type, keyValue, previous } of this.#log.between(createRevision, Infinity, prefix)) {
+      if (count > limit) break;
+      count += weight(type === 'put' ? keyValue : null) - weight(previous);
+    }
+    return count > limit;
+  }
+
+  #states<Other extends KubeObject>(key: string, revision: number): readonly (Other | null)[] {
+    return this.#log.statesSince(key, revision).map((stored) => stored && (this.#objects.of(stored) as Other));
+  }
+}

@@ -1,0 +1,199 @@
+/** What no component may write, however old its cache is: a state that contradicts itself, or takes back a fact. */
+import { equalSemantic } from '../../../kubernetes/api/json/json.ts';
+import {
+  annotationsOf,
+  controllerOf,
+  finalizersOf,
+  generationOf,
+  isBeingDeleted,
+  type KubeObject,
+  nameOf,
+  ownerReferencesOf,
+  uidOf,
+} from '../../../kubernetes/api/object-meta.ts';
+import { findCondition, isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
+import { type EndpointSlice } from '../../../kubernetes/kinds/endpointslice/types.ts';
+import { type Job } from '../../../kubernetes/kinds/job/types.ts';
+import { type Node } from '../../../kubernetes/kinds/node/strategy.ts';
+import { type Pod } from '../../../kubernetes/kinds/pod/types.ts';
+import { type PodDisruptionBudget } from '../../../kubernetes/kinds/poddisruptionbudget/strategy.ts';
+import { type Service } from '../../../kubernetes/kinds/service/types.ts';
+import { type StatefulSet } from '../../../kubernetes/kinds/statefulset/strategy.ts';
+import { hasEnded, isActive, isReady } from './cluster-state.ts';
+import { type Entry, type HistoryCheck, PodCensus, type Violation } from './history.ts';
+import { hasFinished } from './workload-rules.ts';
+
+type Reconciled = KubeObject & { readonly spec?: object; readonly status?: { readonly observedGeneration?: number } };
+
+/** Returns the name of the object with the first text whose condition is true, or null. */
+function firstFault(object: KubeObject, faults: Readonly<Record<string, unknown>>): string | null {
+  const text = Object.keys(faults).find((each) => faults[each]);
+  return text === undefined ? null : `${nameOf(object)} ${text}`;
+}
+
+export function checkMetadata({ resource, object, previous }: Entry): Violation | null {
+  if (object === null || previous === null) return null;
+  const now: Reconciled = object;
+  const before: Reconciled = previous;
+  const observed = now.status?.observedGeneration ?? 0;
+  const isWorkload = /(sets|deployments|jobs)$/.test(resource);
+  return firstFault(now, {
+    'has changed its identity':
+      uidOf(now) !== uidOf(before) || now.metadata.creationTimestamp !== before.metadata.creationTimestamp,
+    'is back from its deletion': isBeingDeleted(before) && !isBeingDeleted(now),
+    'has an earlier generation': generationOf(now) < generationOf(before),
+    'has a new spec in its old generation':
+      isWorkload && generationOf(now) === generationOf(before) && !equalSemantic(now.spec, before.spec),
+    'has observed a future generation': observed > generationOf(now),
+    'has a status of an earlier generation than before':
+      isWorkload && observed < (before.status?.observedGeneration ?? 0),
+    'was taken from its controller':
+      controllerOf(now) &&
+      controllerOf(before) &&
+      resource === 'pods' &&
+      controllerOf(now)?.uid !== controllerOf(before)?.uid,
+  });
+}
+
+export function checkPodStatus({ resource, object }: Entry): Violation | null {
+  if (resource !== 'pods' || object === null) return null;
+  const pod = object as Pod;
+  const { phase, podIP, containerStatuses: main = [], initContainerStatuses: init = [] } = pod.status ?? {};
+  const isSidecar = (name: string): boolean =>
+    pod.spec.initContainers?.find((each) => each.name === name)?.restartPolicy === 'Always';
+  const runs = main.some(({ state }) => state?.running);
+  return firstFault(pod, {
+    'is Ready without ready containers or an address': isReady(pod) && !(podIP && main.every(({ ready }) => ready)),
+    'has a ready container that does not run': main.some(({ ready, state }) => ready && !state?.running),
+    'runs before its init containers have succeeded':
+      runs && init.some(({ name, state }) => !isSidecar(name) && state?.terminated?.exitCode !== 0),
+    'has succeeded, but its containers have not':
+      phase === 'Succeeded' && main.some(({ state }) => state?.terminated?.exitCode !== 0),
+    'has succeeded, although it must be restarted':
+      phase === 'Succeeded' && pod.spec.restartPolicy === 'Always' && !isBeingDeleted(pod),
+  });
+}
+
+/** The containers of the built-in workloads pass their probes. So a new kubelet must find them as they were. */
+export function checkPodMemory({ resource, object, previous }: Entry): Violation | null {
+  if (resource !== 'pods' || object === null || previous === null || isBeingDeleted(object)) return null;
+  const { spec, status: now = {} } = object as Pod;
+  const { status: before = {} } = previous as Pod;
+  const [container] = now.containerStatuses ?? [];
+  const [former] = before.containerStatuses ?? [];
+  const goesOn = container?.state?.running && container.containerID === former?.containerID && !hasEnded(object as Pod);
+  const text = firstFault(object, {
+    'has another start time': before.startTime && now.startTime !== before.startTime,
+    'is Pending again': before.phase === 'Running' && now.phase === 'Pending',
+    'has another address': goesOn && before.podIP && now.podIP !== before.podIP,
+    'has a container that is no longer ready': goesOn && former?.ready && !container.ready && !now.reason,
+    'has run, and is refused for lack of room': before.phase === 'Running' && now.reason?.startsWith('OutOf'),
+  });
+  return text === null ? null : { text, node: spec.nodeName ?? '', ifNodeIs: 'unbroken' };
+}
+
+/** A pod that is deleted before its end counts as failed. */
+export function checkJobEnds(): HistoryCheck {
+  const lost = new Map<string, Set<string>>();
+  return ({ resource, object, previous }) => {
+    const pod = (object ?? previous) as Pod;
+    if (
+      resource === 'pods' &&
+      controllerOf(pod)?.kind === 'Job' &&
+      (object === null || isBeingDeleted(pod) || pod.status?.phase === 'Failed')
+    ) {
+      const owner = controllerOf(pod)?.uid ?? '';
+      lost.set(owner, (lost.get(owner) ?? new Set<string>()).add(uidOf(pod)));
+    }
+    if (resource !== 'jobs' || object === null || previous === null) return null;
+    const { spec, status: { failed = 0, conditions } = {} } = object as Job;
+    const failures = lost.get(uidOf(object))?.size ?? 0;
+    const { reason } = findCondition(conditions, 'FailureTarget') ?? {};
+    return firstFault(object, {
+      'counts more failed pods than it had': failed > failures,
+      'counts fewer failed pods than before': failed < ((previous as Job).status?.failed ?? 0),
+      'runs again after its end': hasFinished(previous as Job) && !hasFinished(object as Job),
+      'is complete and has failed': isConditionTrue(conditions, 'Complete') && reason,
+      'fails by a deadline that it does not have':
+        reason === 'DeadlineExceeded' && spec.activeDeadlineSeconds === undefined,
+      'fails within its backoffLimit':
+        reason === 'BackoffLimitExceeded' &&
+        spec.template.spec?.restartPolicy === 'Never' &&
+        failures <= (spec.backoffLimit ?? 0),
+    });
+  };
+}
+
+/** A controller creates no pod that no generation of its owner has asked for. */
+export function checkCreations(): HistoryCheck {
+  const indexes = new PodCensus();
+  return (entry) => {
+    const { resource, object, previous, history } = entry;
+    if (resource !== 'pods') return null;
+    const pod = (object ?? previous) as Pod;
+    const index = annotationsOf(pod)['batch.kubernetes.io/job-completion-index'];
+    const twins = indexes.take(`${controllerOf(pod)?.uid} ${index}`, pod, entry, index !== undefined && isActive(pod));
+    if (previous !== null) return null;
+    const job = history.ownerOf<Job>(pod, 'jobs');
+    const set = history.ownerOf<StatefulSet>(pod, 'statefulsets');
+    const rank = Number(nameOf(pod).split('-').at(-1)) - (set?.spec.ordinals?.start ?? 0);
+    return firstFault(pod, {
+      'is the second pod of its index': twins > 1,
+      'has an index beyond the completions': Number(index) >= (job?.spec.completions ?? Infinity),
+      'belongs to a Job that was always suspended': job?.spec.suspend && generationOf(job) === 1,
+      'has an ordinal outside of its set':
+        set && (rank < 0 || (generationOf(set) === 1 && rank >= (set.spec.replicas ?? 1))),
+    });
+  };
+}
+
+/** The garbage collector deletes a claim with its owner. */
+export function checkRetention({ resource, object, history }: Entry): Violation | null {
+  if (resource !== 'persistentvolumeclaims' || object === null) return null;
+  const [owner] = ownerReferencesOf(object);
+  const set = history.get<StatefulSet>('statefulsets', owner?.name ?? '');
+  const isRetained = set?.spec.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Retain';
+  return firstFault(object, {
+    'must be retained, but is owned by its StatefulSet': isRetained && uidOf(set) === owner?.uid,
+    'has lost its protection':
+      !isBeingDeleted(object) && !finalizersOf(object).includes('kubernetes.io/pvc-protection'),
+  });
+}
+
+export function checkBudgetStatus({ resource, object }: Entry): Violation | null {
+  if (resource !== 'poddisruptionbudgets' || object === null) return null;
+  const { spec: { minAvailable, maxUnavailable = 0 } = {}, status } = object as PodDisruptionBudget;
+  const { expectedPods = 0, currentHealthy = 0, disruptionsAllowed = 0 } = status ?? {};
+  const podsOf = (amount: number | string): number =>
+    typeof amount === 'number' ? amount : Math.ceil((Number.parseInt(amount, 10) * expectedPods) / 100);
+  const needed = minAvailable === undefined ? expectedPods - podsOf(maxUnavailable) : podsOf(minAvailable);
+  return firstFault(object, {
+    'allows more disruptions than it can afford': disruptionsAllowed > Math.max(0, currentHealthy - needed),
+  });
+}
+
+/** No two Services have one address, and no two nodes one range of addresses. */
+export function checkAddresses(): HistoryCheck {
+  const holders = new Map<string, string>();
+  const addressIn = (object: KubeObject | null): string =>
+    (object as Service | null)?.spec?.clusterIP ?? (object as Node | null)?.spec?.podCIDR ?? 'None';
+  return ({ object, previous }) => {
+    holders.delete(addressIn(previous));
+    const address = addressIn(object);
+    if (object === null || address === 'None') return null;
+    const holder = holders.get(address);
+    holders.set(address, nameOf(object));
+    return holder === undefined ? null : `${holder} and ${nameOf(object)} have ${address}`;
+  };
+}
+
+/** A Service sends requests only to pods that have been ready. */
+export function checkEndpoints(): HistoryCheck {
+  const wereReady = new Set<string | undefined>();
+  return ({ resource, object }) => {
+    if (resource === 'pods' && object !== null && isReady(object as Pod)) wereReady.add(uidOf(object));
+    const endpoints = (resource === 'endpointslices' && (object as EndpointSlice | null)?.endpoints) || [];
+    const early = endpoints.find(({ conditions, targetRef }) => conditions?.ready && !wereReady.has(targetRef?.uid));
+    return early === undefined ? null : `${early.targetRef?.name} is a ready endpoint, but has never been Ready`;
+  };
+}
