@@ -15,6 +15,7 @@ import { benchFailover } from './failover.ts';
 import { benchGrowth } from './growth.ts';
 import { benchHolders } from './holders.ts';
 import { benchHunt, benchHuntRate } from './hunt.ts';
+import { benchHuntCost } from './hunt-cost.ts';
 import { benchIdle } from './idle.ts';
 import { benchLongTurns } from './long-turns.ts';
 import { benchDemoMemory, benchMemory } from './memory.ts';
@@ -71,7 +72,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
 };
 
 /** These take so long that they run only if they are named. */
-const onRequest: typeof benchmarks = { churn: benchChurn };
+const onRequest: typeof benchmarks = { churn: benchChurn, 'hunt-cost': benchHuntCost };
 
 const all = { ...benchmarks, ...onRequest };
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(benchmarks);

@@ -24,6 +24,8 @@ export interface SubjectContext {
 
 export interface SubjectResult {
   readonly verdict: StressVerdict;
+  /** The test has used more than the store. The verdict then counts only if the trial had all layers. */
+  readonly needsAllLayers?: boolean;
   /** What a controller did. Absent for other subjects. */
   readonly controller?: { readonly run: CrashRun; readonly requests: RecordedRequests };
 }

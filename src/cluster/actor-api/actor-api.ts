@@ -80,12 +80,12 @@ export interface WriteGuard {
 
 export class ActorApi {
   readonly #guard: WriteGuard;
-  readonly #connection: ApiConnection;
+  readonly #connection: () => ApiConnection;
   readonly #context: StreamContext;
   readonly #random: StreamContext['random'];
   #kinds: KindRegistry = builtInRegistry();
 
-  constructor(connection: ApiConnection, context: StreamContext, guard: WriteGuard) {
+  constructor(connection: () => ApiConnection, context: StreamContext, guard: WriteGuard) {
     this.#guard = guard;
     this.#connection = connection;
     this.#context = context;
@@ -107,7 +107,7 @@ export class ActorApi {
           ...selectorForNames([name], fieldSelector),
           isOfUser: true,
         } as const;
-        return this.#connection.changes$(this.#connection.informer(selection));
+        return this.#connection().changes$(this.#connection().informer(selection));
       }),
       eachOf((changes) => changes as readonly Change<KubeObject>[] as readonly ObjectChange<T>[]),
     );
@@ -173,7 +173,7 @@ export class ActorApi {
     const fence = this.#guard.fence();
     const subject = { ...rest, fence, resource: info, namespace: info.isNamespaced ? namespace : '' };
     const { run$, now } = this.#context;
-    return run$(() => this.#connection.client.send(subject, () => now().monotonicMs)).pipe(
+    return run$(() => this.#connection().client.send(subject, () => now().monotonicMs)).pipe(
       map((answer) => {
         if (answer.type === 'done') return answer.object as T;
         if (fence !== null && isFenceRefusal(answer.status)) this.#guard.refused(fence);
@@ -215,7 +215,7 @@ export class ActorApi {
 
   #discovered$(): Observable<KindRegistry> {
     const { run$, now } = this.#context;
-    return run$(() => this.#connection.client.sendRequest(discoveryRequest, () => now().monotonicMs)).pipe(
+    return run$(() => this.#connection().client.sendRequest(discoveryRequest, () => now().monotonicMs)).pipe(
       map((answer) => {
         if (answer.type === 'refused') throw statusErrorOf(answer.status);
         return discoveredKinds(answer.object as DiscoveryDocument);

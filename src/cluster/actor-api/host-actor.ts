@@ -1,6 +1,6 @@
 /** Runs an actor that a user wrote: loads its module, gives it a context, and carries out its effects. */
 
-import { from, map, merge, mergeMap, of, take } from 'rxjs';
+import { filter, from, map, merge, mergeMap, of, take } from 'rxjs';
 import { shown } from '../../base/argument-checks.ts';
 import { ApiConnection } from '../../kubernetes/informers/api-connection.ts';
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
@@ -33,12 +33,20 @@ export interface CustomArgs extends ModulesArgs {
 
 const effectTypes: ReadonlySet<unknown> = new Set<CustomEffect['type']>(['log', 'send', 'reply']);
 
+export const noApiServer = 'this cluster has no API server: give a master the part apiserver';
+
 export const hostActor: Actor<CustomArgs, AnyProtocol, { readonly modules: ModulesEvent }> = (inputs$, given) => {
   const context = tracedContext(given);
   const inbox = new Inbox();
   const outbox$ = new Source<Effect>();
   const connection = connect(context);
-  const holds = new ActorLocks(connection, context, inputs$.pipe(ofType('stop')));
+  const connected = (): ApiConnection => {
+    if (connection.hasServers) return connection;
+    // An actor that tries again after each error would otherwise fail in silence.
+    outbox$.feed({ type: 'log', level: 'error', message: noApiServer, fields: {} });
+    throw new Error(noApiServer);
+  };
+  const holds = new ActorLocks(connected, context, inputs$.pipe(ofType('stop')));
   const customContext = contextFor(context, inbox, holds, (effect) => outbox$.feed(outgoing(effect)));
   const refusals$ = inputs$.pipe(mergeMap((input) => inbox.take(input)));
   const effects$ = eventsOf(inputs$, 'modules').pipe(
@@ -58,7 +66,10 @@ export const hostActor: Actor<CustomArgs, AnyProtocol, { readonly modules: Modul
 
 function connect(context: StreamContext<CustomArgs>): ApiConnection {
   const { path } = context.self;
-  const servers$ = context.args$.pipe(map(({ apiServers }) => apiServers));
+  const servers$ = context.args$.pipe(
+    map(({ apiServers }) => apiServers),
+    filter(({ length }) => length > 0),
+  );
   const credentials = { type: 'component', user: `threemaster:actor:${path}`, groups: ['system:masters'] } as const;
   return new ApiConnection({ servers$, credentials, userAgent: `threemaster-actor/${path}` }, context);
 }

@@ -60,7 +60,7 @@ export class ActorLocks {
   readonly upkeep$: Observable<never>;
   /** Emits when the actor has given up all locks and elections, after it was asked to stop. */
   readonly released$: Observable<unknown>;
-  readonly #connection: ApiConnection;
+  readonly #connection: () => ApiConnection;
   readonly #context: StreamContext<StoreArgs>;
   readonly #stop$: Observable<unknown>;
   readonly #store = new StoreRequests();
@@ -71,7 +71,7 @@ export class ActorLocks {
   /** The fences of the elections that `leads$` has won, the last one last. */
   readonly #won = new Set<Fence>();
 
-  constructor(connection: ApiConnection, context: StreamContext<StoreArgs>, stop$: Observable<unknown>) {
+  constructor(connection: () => ApiConnection, context: StreamContext<StoreArgs>, stop$: Observable<unknown>) {
     this.#connection = connection;
     this.#context = context;
     this.#stop$ = stop$;

@@ -427,6 +427,7 @@ export class Faults {
       clocks: all.flatMap(({ clocks = [] }) => clocks),
       disks: all.flatMap(({ disks = [] }) => disks),
       processors: all.flatMap(({ processors = [] }) => processors),
+      lags: all.flatMap(({ lags = [] }) => lags),
       refusals: all.flatMap(({ refusals = [] }) => refusals),
     });
   }

@@ -122,13 +122,10 @@ export class FaultInjector {
         const clocks = targets.flatMap((name) => this.#threadsOf(name)).map((thread) => ({ thread, offsetMs, rate }));
         return { targets, heal: await this.#disturbHosts({ clocks }) };
       }
-      case 'refuseWrites': {
+      case 'refuseWrites':
+      case 'delayWatches': {
         const targets = await this.#choose(action.targets, random);
-        const reply = errorResponse(internalError('a fault plan has refused this write'));
-        const refusals = targets.map((name) => {
-          return { of: apiServerPath(memberOf(name)), chance: action.chance, verbs: writeVerbs, reply };
-        });
-        return { targets, heal: await this.#disturbHosts({ refusals }) };
+        return { targets, heal: await this.#disturbHosts(apiServerFaults(action, targets)) };
       }
       default:
         return this.#change(action, random);
@@ -293,4 +290,15 @@ function linkRules(
     const [from = '', to = ''] = pair.split(' ');
     return { from, to, ...fault };
   });
+}
+
+function apiServerFaults(
+  action: Extract<PlannedAction, { type: 'refuseWrites' | 'delayWatches' }>,
+  targets: readonly string[],
+): Partial<HostFaults> {
+  const servers = targets.map((name) => apiServerPath(memberOf(name)));
+  if (action.type === 'delayWatches')
+    return { lags: servers.map((of) => ({ of, minMs: action.minMs, maxMs: action.maxMs })) };
+  const reply = errorResponse(internalError('a fault plan has refused this write'));
+  return { refusals: servers.map((of) => ({ of, chance: action.chance, verbs: writeVerbs, reply })) };
 }

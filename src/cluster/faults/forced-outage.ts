@@ -14,7 +14,8 @@ export function isOutageForced(
   masters: readonly string[],
   voters: readonly string[] | null,
 ): boolean {
-  if (faults.stopsClients || masters.every((master) => faults.isStopped(apiServerPath(master)))) return true;
+  const areStopped = masters.length > 0 && masters.every((master) => faults.isStopped(apiServerPath(master)));
+  if (faults.stopsClients || areStopped) return true;
   const rules = faults.rules();
   const isLinked = (one: string, other: string): boolean => !isCut(rules, one, other) && !isCut(rules, other, one);
   if (voters === null) return !masters.some((master) => isLinked(storePath(master), etcdMember));

@@ -17,11 +17,20 @@ export function masterProblem(master: MasterOptions, options: CheckedOptions): s
 }
 
 /** Returns the parts that at least one master must have. */
-export function neededParts({ controllers, scheduler }: CheckedOptions): readonly MasterPart[] {
-  const parts: MasterPart[] = ['store', 'apiserver'];
+export function neededParts(options: CheckedOptions): readonly MasterPart[] {
+  const { controllers, scheduler } = options;
+  const parts: MasterPart[] = isStoreOnly(options) ? ['store'] : ['store', 'apiserver'];
   if (controllers.length > 0) parts.push('controllers');
   if (scheduler !== null) parts.push('scheduler');
   return parts;
+}
+
+/** A simulated cluster can do without API servers if none of its parts is their client. */
+function isStoreOnly(options: CheckedOptions): boolean {
+  const { simulatedSeed, controlPlane, nodes, nodeGroups, controllers, scheduler, loadBalancer } = options;
+  const hasClients = nodes + nodeGroups.length + controllers.length > 0 || scheduler !== null || loadBalancer !== null;
+  if (simulatedSeed === null || hasClients || options.serveFaultPlans) return false;
+  return !controlPlane.some((master) => hasPart(master, 'apiserver'));
 }
 
 /** Returns what is wrong with the masters of a new cluster, or null. */

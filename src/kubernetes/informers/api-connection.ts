@@ -83,6 +83,10 @@ export class ApiConnection {
     );
   }
 
+  get hasServers(): boolean {
+    return this.#servers.length > 0;
+  }
+
   /** Returns an empty cache. It is filled while there is a subscription to its changes. */
   informer<T extends KubeObject>(options: InformerOptions<T>): Informer<T> {
     return new Informer<T>(options, this.#context.memo);

@@ -65,7 +65,7 @@ export class ConvergenceCheck {
     const cluster = this.#cluster;
     const { timing, etcd } = cluster.inspection.options;
     const patienceMs = this.#sources.patienceMs + timing.nodeGraceMs + 4 * timing.jobBackoffMs;
-    const debts = new Debts();
+    let debts = new Debts();
     let startMs = cluster.nowMs();
     let fewest = Number.POSITIVE_INFINITY;
     let former = '';
@@ -73,11 +73,12 @@ export class ConvergenceCheck {
     for (let core = coreOf(cluster); !this.#sources.isOver(); core = coreOf(cluster)) {
       const hasCore = core.masters.length > 0;
       if (duringFaults ? core.isWhole || (!hasCore && cluster.nowMs() - firstMs > coreWithinMs) : !hasCore) return [];
-      const found = hasCore ? await this.#look(core) : [];
-      debts.take(found, cluster.nowMs());
-      if (hasCore && found.length === 0) break;
-      // The cluster gets the whole time again after each change of its faults, and while it works off a backlog.
       const shape = JSON.stringify([core.masters, [...core.nodes]]);
+      if (shape !== former) debts = new Debts();
+      const found = hasCore ? await this.#look(core, debts.isBusy) : [];
+      debts.take(found, cluster.nowMs());
+      if (hasCore && debts.areSettled) break;
+      // The cluster gets the whole time again after each change of its faults, and while it works off a backlog.
       if (shape !== former || found.length < fewest) [startMs, fewest, former] = [cluster.nowMs(), found.length, shape];
       const waitedMs = cluster.nowMs() - startMs;
       if (waitedMs >= patienceMs) break;
@@ -94,8 +95,8 @@ export class ConvergenceCheck {
     return findings.filter(({ outcome }) => !duringFaults || outcome === 'violated');
   }
 
-  /** Asks the members only when the objects are in order, because that takes many messages. */
-  async #look(core: Core): Promise<readonly Debt[]> {
+  /** Asks the members only when the objects are in order or will never be, because that takes many messages. */
+  async #look(core: Core, isBusy: boolean): Promise<readonly Debt[]> {
     const { model, startRevision } = this.#sources;
     this.#tested.add('progress');
     const read = await attempt(async () => {
@@ -114,7 +115,7 @@ export class ConvergenceCheck {
     if (isJudged && core.nodes.size > 0) this.#tested.add('pods');
     if (isJudged && this.#cluster.inspection.options.controllers.length > 0)
       this.#tested.add('workloads').add('deletions');
-    if (debts.length > 0) return debts;
+    if (debts.length > 0 && !isBusy) return debts;
     this.#tested.add('leases').add('caches');
     const live = [...core.nodes.keys()].filter((node) => core.nodes.get(node) === 'live');
     const found = await Promise.all([
@@ -122,7 +123,7 @@ export class ConvergenceCheck {
       ...(isJudged && state.facts.components.has('kubelet') ? live : []).map((node) => this.#nodeDebts(node, state)),
       this.#storeDebts(core, keyValues, revision),
     ]);
-    return [...found.flat(), ...this.#informerDebts(new Set([...core.masters, ...live]))];
+    return [...debts, ...found.flat(), ...this.#informerDebts(new Set([...core.masters, ...live]))];
   }
 
   #withPart({ masters }: Core, part: 'store' | 'apiserver'): readonly string[] {

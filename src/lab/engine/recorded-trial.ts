@@ -6,7 +6,7 @@ import { Cluster } from '../../cluster/cluster.ts';
 import { describeEvent } from '../../cluster/reports/event-feed.ts';
 import { RunRecorder } from '../../dashboard/run-recorder.ts';
 import type { RecordedDelays } from '../core/engine/recorded-delays.ts';
-import type { Trial } from '../core/engine/trial.ts';
+import { type Trial, withNeededLayers } from '../core/engine/trial.ts';
 import type { Coverage } from '../core/fuzz/coverage.ts';
 import { CoverageRecorder } from '../core/fuzz/coverage.ts';
 import type { Recording } from '../core/picture/recording.ts';
@@ -44,8 +44,18 @@ export interface TrialRunner {
   run(task: TrialTask): Promise<RecordedTrial>;
 }
 
-export function recordTrial(task: TrialTask): Promise<RecordedTrial> {
-  return task.record === 'messages' ? withCallSites(() => runRecorded(task)) : runRecorded(task);
+/**
+ * Runs a trial again on the whole cluster if its test misses a layer. `makeTest` returns further options for each run,
+ * in place of a module.
+ */
+export async function recordTrial(task: TrialTask, makeTest?: () => object | Promise<object>): Promise<RecordedTrial> {
+  const run = async (trial: Trial): Promise<RecordedTrial> => {
+    const complete = { ...task, trial: { ...trial, options: { ...(await makeTest?.()), ...trial.options } } };
+    return task.record === 'messages' ? withCallSites(() => runRecorded(complete)) : runRecorded(complete);
+  };
+  const result = await run(task.trial);
+  const needed = withNeededLayers(task.trial, result);
+  return needed === task.trial ? result : { ...(await run(needed)), needsAllLayers: true };
 }
 
 async function runRecorded({ trial, record, delays }: TrialTask): Promise<RecordedTrial> {

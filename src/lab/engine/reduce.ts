@@ -4,7 +4,7 @@ import { reduceSteps } from '../core/engine/reducer.ts';
 import type { Trial } from '../core/engine/trial.ts';
 import type { RunViolation } from '../core/engine/violation.ts';
 import { kindOfFailure, violationsOf } from '../core/engine/violation.ts';
-import type { TrialResult } from './run-trial.ts';
+import type { RecordedTrial } from './recorded-trial.ts';
 
 export interface FailedTrial {
   readonly trial: Trial;
@@ -14,6 +14,8 @@ export interface FailedTrial {
 
 /** Each attempt is a run. The rest of the time is better used for other failures. */
 const runsMax = 40;
+/** The budget of all runs together. Messages stand for CPU time, and are the same on every machine. */
+const messagesMax = 150_000;
 
 /** Resolves with the smallest steps that fail, or with the smallest so far when `isOver` returns true. */
 export async function reduce<Step extends object>(
@@ -32,23 +34,26 @@ export async function reduce<Step extends object>(
   return smallest;
 }
 
-/** Resolves with a trial that fails in the same way, but with fewer and shorter faults if possible. */
+/** Resolves with a trial that fails in the same way, but with fewer and shorter faults, within a budget. */
 export async function reduceTrial(
   failed: FailedTrial,
-  run: (trial: Trial) => Promise<TrialResult>,
+  run: (trial: Trial) => Promise<RecordedTrial>,
   signal?: AbortSignal,
 ): Promise<FailedTrial> {
   const kind = kindOfFailure(failed.trial, failed.violation);
   let smallest = failed;
   let runs = 0;
+  let messages = 0;
   const fails = async (steps: Trial['steps']): Promise<boolean> => {
     runs += 1;
     const trial = { ...failed.trial, steps };
-    const { verdict, trace } = await run(trial);
+    const { verdict, trace, coverage } = await run(trial);
+    // A run without a trace was given up after minutes.
+    messages += trace === null ? messagesMax : (coverage?.messages ?? 0);
     const violation = violationsOf(verdict).find((each) => kindOfFailure(trial, each) === kind);
     if (violation !== undefined) smallest = { trial, trace, violation };
     return violation !== undefined;
   };
-  await reduce(failed.trial.steps, fails, () => runs >= runsMax || signal?.aborted === true);
+  await reduce(failed.trial.steps, fails, () => runs >= runsMax || messages >= messagesMax || signal?.aborted === true);
   return smallest;
 }

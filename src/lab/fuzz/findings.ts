@@ -22,6 +22,7 @@ export class Findings {
   readonly #place: FailurePlace;
   readonly #runner: TrialRunner;
   readonly #signal: AbortSignal | undefined;
+  #reduced: Promise<void> = Promise.resolve();
 
   constructor(place: FailurePlace, runner: TrialRunner, signal: AbortSignal | undefined) {
     this.#place = place;
@@ -29,8 +30,13 @@ export class Findings {
     this.#signal = signal;
   }
 
-  /** Takes the result of the run with this number. Resolves when a new failure is reduced. */
-  async add(trial: Trial, { verdict, trace }: TrialResult, run: number): Promise<void> {
+  /** Resolves when all failures so far are reduced. Rejects like a run. */
+  reduced(): Promise<void> {
+    return this.#reduced;
+  }
+
+  /** Takes the result of the run with this number. New failures are reduced one after another, beside the search. */
+  add(trial: Trial, { verdict, trace }: TrialResult, run: number): void {
     const isViolated = verdict.outcome === 'violated';
     const [violation] = isViolated ? violationsOf(verdict) : undecidedOf(verdict);
     if (violation === undefined) return;
@@ -61,13 +67,16 @@ export class Findings {
     // The file exists even if the process ends during the reduction.
     save({ trial, trace, violation });
     if (!isViolated) return;
-    const reduced = await reduceTrial(
-      { trial, trace, violation },
-      (each) => this.#runner.run({ trial: each }),
-      this.#signal,
-    );
-    const isTold = violation.source !== undefined && this.#signal?.aborted !== true;
-    const { log } = isTold ? await this.#runner.run({ trial: reduced.trial, record: 'messages' }) : {};
-    save(reduced, log && storyOf(log, reduced.violation).lines);
+    this.#reduced = this.#reduced.then(async () => save(...(await this.#reduce({ trial, trace, violation }))));
+    // The caller of `reduced` gets the error.
+    this.#reduced.catch(() => {});
+  }
+
+  async #reduce(failed: FailedTrial): Promise<readonly [FailedTrial, story: readonly string[]]> {
+    const runner = this.#runner;
+    const reduced = await reduceTrial(failed, (trial) => runner.run({ trial, record: 'coverage' }), this.#signal);
+    const isTold = failed.violation.source !== undefined && this.#signal?.aborted !== true;
+    const { log } = isTold ? await runner.run({ trial: reduced.trial, record: 'messages' }) : {};
+    return [reduced, log === undefined ? [] : storyOf(log, reduced.violation).lines];
   }
 }

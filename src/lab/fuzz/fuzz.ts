@@ -10,7 +10,7 @@ import type { BugName } from '../../base/bugs.ts';
 import { Random } from '../../base/random.ts';
 import { signal } from '../../cluster/cluster-calls.ts';
 import { prepareOutputFolder } from '../../platform/io/output-file.ts';
-import type { Trial } from '../core/engine/trial.ts';
+import { type Trial, withNeededLayers } from '../core/engine/trial.ts';
 import type { FuzzGenerator } from '../core/fuzz/feedback.ts';
 import { Fuzzer } from '../core/fuzz/fuzzer.ts';
 import type { FuzzProgress, FuzzReport } from '../core/fuzz/report.ts';
@@ -107,16 +107,16 @@ export async function fuzzWith(
     runsMax,
     signal,
     isOver: () => findings.violated.size >= failuresMax,
-    onResult: async (trial, result) => {
+    onResult: (trial, result) => {
       if (fuzzer.points.size > counts.situations) newPointMs = performance.now();
       counts.situations = fuzzer.points.size;
       counts.runs += 1;
       if (result.trace === null) counts.endless += 1;
-      const reducing = findings.add(trial, result, counts.runs);
+      findings.add(withNeededLayers(trial, result), result, counts.runs);
       options.onProgress?.(progress());
-      await reducing;
     },
   });
+  await findings.reduced();
   const gaps = fuzzer.gaps();
   const cutShort = counts.runs < (runs ?? 0) ? [`the search ended after ${counts.runs} of ${runs} runs`] : [];
   const doubts = [...gaps.doubts, ...cutShort];

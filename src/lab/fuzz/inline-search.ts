@@ -35,9 +35,9 @@ export async function searchInline({
 }: InlineSearch): Promise<string | null> {
   const runner: TrialRunner = {
     threads: 1,
-    async run({ trial, ...task }) {
+    async run(task) {
       signal.throwIfAborted();
-      return recordTrial({ ...task, trial: { ...trial, options: { ...(await makeTest()), ...trial.options } } });
+      return recordTrial(task, makeTest);
     },
   };
   const saved = (existsSync(folder) ? readdirSync(folder) : []).filter((file) =>

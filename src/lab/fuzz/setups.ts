@@ -2,15 +2,17 @@
 
 import type { BugName } from '../../base/bugs.ts';
 import type { Random } from '../../base/random.ts';
+import type { FaultName } from '../../cluster/core/faults/kinds.ts';
 import { mastersOf } from '../../cluster/core/options/control-plane.ts';
-import type { Trial } from '../core/engine/trial.ts';
+import type { Layers, Trial } from '../core/engine/trial.ts';
 import { ControllerGenerator } from '../core/fuzz/controller-generator.ts';
 import { hasChosenParts } from '../core/fuzz/draw-cluster.ts';
 import type { FuzzGenerator } from '../core/fuzz/feedback.ts';
 import { type Setup, WorkloadGenerator } from '../core/fuzz/workload-generator.ts';
 import type { CrashOptions } from '../crashes/options.ts';
 import { bareCluster, clusterWithNodes, paced } from '../stress/catalog.ts';
-import type { TestOptions } from '../stress/workloads-subject.ts';
+import { mayLeaveOutLayers } from '../stress/layers.ts';
+import { clusterOptionsOf, type TestOptions } from '../stress/workloads-subject.ts';
 import { importOptions, type ModuleForm } from '../test-module.ts';
 
 /** A test of your own: workloads as for `stress`, or a controller as for `exploreCrashes`. */
@@ -22,8 +24,18 @@ const searched = { faults: null, endsEarly: true };
 /** With so little history, caches and informers that were cut off must list again. */
 const forgetful = { ...clusterWithNodes.store, historyMs: 500 };
 
+/** Controllers, scheduler and kubelets need no replication to be tested. Faults of the API server stand in for it. */
+const oneMaster = { masters: 1, nodes: 3, store: { historyMs: forgetful.historyMs } };
+const ofPods = [
+  { run: 'rollouts', rate: 1 },
+  { run: 'pods', rate: 3 },
+  ...paced(['jobs', 'ordinals', 'placements', 'evictions']),
+] as const;
+const ofReplication: readonly FaultName[] = ['partition', 'duplicate', 'reorder', 'addMasters', 'removeMasters'];
+const ofKubernetes: readonly FaultName[] = ['refuseWrites', 'delayWatches', 'addMasters'];
+
 /** Each group of workloads has only the parts of a cluster that it needs. The most useful come first. */
-const builtIn: readonly TestOptions[] = [
+const builtIn: readonly (TestOptions & Pick<Setup, 'share'>)[] = [
   {
     ...bareCluster,
     threadsPerMaster: 1,
@@ -32,32 +44,20 @@ const builtIn: readonly TestOptions[] = [
     workloads: paced(['registers', 'transfers', 'locks', 'elections', 'leases', 'replicas', 'ranges']),
   },
   { ...bareCluster, workloads: paced(['objects', 'counters', 'pages', 'finalizers', 'races', 'watchers', 'reads']) },
+  // The start and the final checks cost the same for any load, and a dense one has more races.
+  { ...oneMaster, share: 2.5, seconds: 1.5, workloads: [{ run: 'apps', clients: 16, rate: 100 }] },
   // Nodes take seconds to count as dead.
-  { ...clusterWithNodes, nodes: 3, seconds: 8, workloads: paced(['apps', 'reads']) },
+  { ...oneMaster, seconds: 6, workloads: [{ run: 'apps', clients: 4, rate: 12 }] },
   {
     ...bareCluster,
     controllers: ['garbage-collector', 'resourcequota-controller'],
     store: forgetful,
     workloads: paced(['owners', 'quotas', 'reads']),
   },
-  {
-    ...clusterWithNodes,
-    workloads: [
-      { run: 'rollouts', rate: 1 },
-      { run: 'pods', rate: 3 },
-      ...paced(['jobs', 'ordinals', 'placements', 'evictions']),
-    ],
-  },
-  { ...clusterWithNodes, store: forgetful, seconds: 6, workloads: paced(['apps']) },
-  // Without replication, the same CPU time is enough for many more changes of apps.
-  {
-    ...clusterWithNodes,
-    masters: 1,
-    nodes: 3,
-    store: forgetful,
-    seconds: 5,
-    workloads: [{ run: 'apps', clients: 4, rate: 10 }],
-  },
+  { ...oneMaster, nodes: 2, share: 0.5, workloads: ofPods },
+  // Only a whole cluster has former leaders of controllers, and API servers that disagree.
+  { ...clusterWithNodes, share: 0.7, nodes: 3, store: forgetful, seconds: 8, workloads: paced(['apps', 'reads']) },
+  { ...clusterWithNodes, share: 0.3, workloads: ofPods },
   // With little load, the same processor time is enough for many more elections.
   {
     ...bareCluster,
@@ -80,12 +80,13 @@ export async function generatorFor(
 ): Promise<FuzzGenerator> {
   const planted = bugs.length === 0 ? {} : { bugs };
   if (module !== null) return generatorOf(await importTest(module), { module, options: planted }, random);
-  const setups = builtIn.map((options) => {
+  const setups = builtIn.map(({ share = 1, ...options }) => {
     return {
       module,
       options: { ...options, ...planted, ...searched },
       ...sizeOf(options),
-      masters: options.masters === 1 ? 1 : null,
+      share,
+      ...(options.masters === 1 ? { hasApiFaults: true, without: ofReplication } : { masters: null }),
     };
   });
   return new WorkloadGenerator(setups, random);
@@ -100,10 +101,21 @@ export function importTest(module: string): Promise<LabTest> {
 export function generatorOf(test: LabTest, base: Pick<Trial, 'module' | 'options'>, random: Random): FuzzGenerator {
   const { module, options } = base;
   if ('controller' in test) return new ControllerGenerator({ module, options }, random);
-  return new WorkloadGenerator(
-    [{ module, isOwn: true, options: { ...options, ...searched }, ...sizeOf(test) }],
-    random,
-  );
+  const whole = { module, isOwn: true, options: { ...options, ...searched }, ...sizeOf(test) };
+  const isLayered = mayLeaveOutLayers(clusterOptionsOf({ ...test, ...options }), test);
+  return new WorkloadGenerator(isLayered ? layered(whole) : [whole], random);
+}
+
+/** One replica is enough for the faults of clients and actors. Several are needed for elections. */
+function layered(whole: Setup): readonly Setup[] {
+  const on = (layers: Layers): Setup => ({ ...whole, options: { ...whole.options, layers } });
+  const storeOnly = { isStoreOnly: true, nodes: 0, parts: ['store'] };
+  const ofLinks = ['isolate', 'delay', 'drop'] as const;
+  return [
+    on('all'),
+    ...(whole.masters === 1 ? [] : [{ ...on('store'), ...storeOnly, share: 6, without: ofKubernetes }]),
+    { ...on('replica'), ...storeOnly, share: 12, masters: 1, without: [...ofKubernetes, ...ofReplication, ...ofLinks] },
+  ];
 }
 
 function sizeOf(test: TestOptions): Omit<Setup, 'module' | 'options'> {

@@ -15,6 +15,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { pictureOnPage } from '../../dashboard/run-recorder.ts';
 import { FailureFileError } from '../core/engine/failure.ts';
+import { withNeededLayers } from '../core/engine/trial.ts';
 import { hasViolation, type RunViolation, violationsOf } from '../core/engine/violation.ts';
 import { htmlPage } from '../core/page/html.ts';
 import { withoutChecks } from '../core/picture/recording.ts';
@@ -104,13 +105,13 @@ export class Run implements Disposable {
   constructor(
     pool: TrialPool,
     task: TrialTask,
-    { verdict, trace, log }: RecordedTrial,
+    { verdict, trace, log, ...result }: RecordedTrial,
     expected: string | null,
     search: ReplaySearch | null = null,
   ) {
     if (log === undefined || trace === null) throw new FailureFileError(verdict.findings[0]?.details[0] ?? '');
     this.#pool = pool;
-    this.#task = task;
+    this.#task = { ...task, trial: withNeededLayers(task.trial, result) };
     this.#log = log;
     this.verdict = verdict;
     this.trace = trace;

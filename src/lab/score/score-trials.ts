@@ -3,6 +3,7 @@
 import { type BugName } from '../../base/bugs.ts';
 import type { FaultStep } from '../../cluster/core/faults/plan.ts';
 import type { Trial } from '../core/engine/trial.ts';
+import { scoreProfile } from '../core/score/score-report.ts';
 import { bareCluster, clusterWithNodes, paced } from '../stress/catalog.ts';
 import type { TestOptions } from '../stress/workloads-subject.ts';
 
@@ -82,7 +83,7 @@ function runsOf(seed: number): readonly Run[] {
 /** Returns the trials of one seed, for a cluster with a bug or with none. */
 export function scoreTrials(bug: BugName | null, seed: number): readonly Trial[] {
   return runsOf(seed).map(({ steps, ...test }) => {
-    const options = { ...test, ...(bug === null ? {} : { bugs: [bug] }), endsEarly: true };
+    const options = { ...test, profile: scoreProfile, ...(bug === null ? {} : { bugs: [bug] }), endsEarly: true };
     return { seed, subject: 'workloads', module: null, options, steps };
   });
 }

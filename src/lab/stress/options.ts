@@ -9,6 +9,7 @@ import {
   listOf,
   numberFrom,
   object,
+  oneOf,
   pathOrUrl,
   text,
   trueOrFalse,
@@ -17,6 +18,7 @@ import {
 import type { Cluster } from '../../cluster/cluster.ts';
 import { parseFaultPlan } from '../../cluster/core/faults/parse-plan.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { layerNames } from '../core/engine/trial.ts';
 import type { Invariant } from '../core/invariants/operators.ts';
 import type { WorkloadFigures } from '../core/stress/verdict.ts';
 import type { Fields } from '../lab-calls.ts';
@@ -124,7 +126,7 @@ const stressFields: Fields<StressOptions> = {
 export const stressOptions: Check = exactFields({}, stressFields);
 export const testOptions: Check = exactFields(
   {},
-  { ...stressFields, module: pathOrUrl, endsEarly: trueOrFalse, ...clusterFields },
+  { ...stressFields, module: pathOrUrl, endsEarly: trueOrFalse, layers: oneOf(...layerNames), ...clusterFields },
 );
 
 const workloadNames = Object.keys(catalog).join(', ');

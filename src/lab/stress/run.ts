@@ -97,7 +97,8 @@ export class StressRun {
 
   async run(): Promise<StressVerdict> {
     const workloads = this.#workloads;
-    const working = this.#begin().then(() => Promise.race([this.#work(), this.#ended]));
+    const begun = Promise.race([this.#begin(), this.#ended]);
+    const working = begun.then(() => (this.#hasEnded ? undefined : Promise.race([this.#work(), this.#ended])));
     const report = await working.finally(() => this.#close());
     const verdict = verdictOf({
       seed: this.#seed,

@@ -3,11 +3,13 @@
 import { Cluster } from '../../cluster/cluster.ts';
 import { clusterOptions } from '../../cluster/core/options/table.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
-import type { Trial } from '../core/engine/trial.ts';
-import type { SubjectResult, TrialSubject } from '../subject.ts';
+import type { Layers, Trial } from '../core/engine/trial.ts';
+import { bareVerdict } from '../core/stress/verdict.ts';
+import type { SubjectContext, SubjectResult, TrialSubject } from '../subject.ts';
 import type { ModuleForm } from '../test-module.ts';
 import { withModule } from '../test-module.ts';
 import { withTimers } from '../timers/with-timers.ts';
+import { mayLeaveOutLayers, noticingUse, withLayers } from './layers.ts';
 import type { StressOptions } from './options.ts';
 import { checkOptions } from './options.ts';
 import { StressRun } from './run.ts';
@@ -15,6 +17,8 @@ import { StressRun } from './run.ts';
 interface SearchOptions {
   /** The run ends at its first violation, and leaves its objects behind. For `fuzz` and `score`. */
   readonly endsEarly?: boolean;
+  /** The part of the cluster that runs. With this option, the result tells whether the test needs more. For `fuzz`. */
+  readonly layers?: Layers;
 }
 
 export type TestOptions = StressOptions & ClusterOptions & SearchOptions;
@@ -25,14 +29,33 @@ const stressModule: ModuleForm = { needed: ['workloads', 'setup'], example: '{ m
 export async function workloadsSubject(trial: Trial): Promise<TrialSubject> {
   const options = await completeTest(trial.module, trial.options);
   checkOptions(options);
-  return {
-    cluster: clusterOptionsOf(options),
-    run: (cluster, { faults, signal }) => {
-      const run = new StressRun(cluster, options, { placed: faults, endsEarly: options.endsEarly ?? false });
-      signal.addEventListener('abort', () => run.end());
-      return runWorkloads(cluster, options, run);
-    },
-  };
+  const whole = clusterOptionsOf(options);
+  const { layers } = options;
+  if (layers === undefined || !mayLeaveOutLayers(whole, options))
+    return { cluster: whole, run: (cluster, context) => runTest(cluster, options, context) };
+  return { cluster: withLayers(whole, layers), run: (cluster, context) => runInLayers(cluster, options, context) };
+}
+
+function runTest(cluster: Cluster, test: TestOptions, { faults, signal }: SubjectContext): Promise<SubjectResult> {
+  const run = new StressRun(cluster, test, { placed: faults, endsEarly: test.endsEarly ?? false });
+  signal.addEventListener('abort', () => run.end());
+  return runWorkloads(cluster, test, run);
+}
+
+/** Ends the run as soon as the test uses a layer that is missing. */
+async function runInLayers(cluster: Cluster, test: TestOptions, context: SubjectContext): Promise<SubjectResult> {
+  const ended = new AbortController();
+  context.signal.addEventListener('abort', () => ended.abort());
+  let needsAllLayers = false;
+  const spying = noticingUse(test, cluster, () => {
+    needsAllLayers = true;
+    if (test.layers !== 'all') ended.abort();
+  });
+  const result = await runTest(cluster, spying, { ...context, signal: ended.signal }).catch((error: unknown) => {
+    if (!ended.signal.aborted) throw error;
+    return { verdict: bareVerdict([], 0, 0) };
+  });
+  return { ...result, needsAllLayers };
 }
 
 export function runWorkloads(cluster: Cluster, options: StressOptions, run: StressRun): Promise<SubjectResult> {

@@ -6,6 +6,7 @@
 import type { Random } from '../../base/random.ts';
 import { isWithin, memberOf } from '../actor/address.ts';
 import type { Refusal } from './host-faults.ts';
+import { StreamLags } from './stream-lags.ts';
 
 export interface FaultRule {
   /** A member or a path. `*` stands for every member. */
@@ -45,11 +46,13 @@ const dropped: Disturbance = { copies: 0, delayMs: 0, reorder: false };
 /** Decides what happens to each message that leaves a host. */
 export class FaultPlane {
   readonly #random: Random;
+  readonly lags: StreamLags;
   refusals: readonly Refusal[] = [];
   #rules: readonly FaultRule[] = [];
 
   constructor(random: Random) {
     this.#random = random;
+    this.lags = new StreamLags(random);
   }
 
   /** See Random.divert. */

@@ -13,7 +13,16 @@ export interface Refusal {
   readonly reply: unknown;
 }
 
+/** The streams that an actor serves are late, each by a time between two limits. */
+export interface StreamLag {
+  /** The path of the actor. */
+  readonly of: string;
+  readonly minMs: number;
+  readonly maxMs: number;
+}
+
 export interface HostFaults {
+  readonly lags?: readonly StreamLag[];
   readonly refusals?: readonly Refusal[];
   readonly clocks: readonly ClockFault[];
   readonly disks: readonly DiskFault[];

@@ -258,8 +258,9 @@ export class Host implements Kernel {
   }
 
   /** Replaces the faults of clocks, disks and requests. Ignores faults of other threads. */
-  setHostFaults({ clocks, disks, refusals = [] }: HostFaults): void {
+  setHostFaults({ clocks, disks, refusals = [], lags = [] }: HostFaults): void {
     this.#faults.refusals = refusals;
+    this.#faults.lags.faults = lags;
     this.#clock.setFaults(clocks.filter(({ thread }) => thread === this.thread));
     this.#disks.setFaults(disks);
     this.#refreshStamp();

@@ -94,9 +94,11 @@ export class Transport {
 
   /** Packs and sends one envelope. Fault rules refer to `from` and `to`, which are paths or threads. */
   send(peer: string, from: string, to: string, envelope: Envelope, overflow: Overflow, nowMs: MonotonicMs): Offer {
-    const planned = this.#faults.judge(from, to, envelope[0] === operation.tell);
-    const { copies, delayMs, reorder } = this.inspector?.sends(peer, from, to, envelope, planned) ?? planned;
     const behindMs = this.#releaseAtMs.size === 0 ? 0 : (this.#releaseAtMs.get(pairOf(from, to)) ?? 0);
+    const onLink = this.#faults.judge(from, to, envelope[0] === operation.tell);
+    const lagMs = this.#faults.lags.delayMs(from, peer, envelope, nowMs, Math.max(onLink.delayMs, behindMs - nowMs));
+    const planned = lagMs === null ? onLink : { copies: onLink.copies, delayMs: lagMs, reorder: true };
+    const { copies, delayMs, reorder } = this.inspector?.sends(peer, from, to, envelope, planned) ?? planned;
     const isLate = delayMs > 0 || behindMs > nowMs;
     const packing = peer === this.thread ? this.#ownPacking : this.#othersPacking;
     const parcel = copies === 1 && !isLate ? this.#pack(packing, peer, envelope) : packing.packToKeep(envelope);

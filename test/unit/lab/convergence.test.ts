@@ -1,7 +1,7 @@
 /** Tests rules of convergence with small states: each finds what is left undone, and spares what cannot be done. */
 import { expect, test } from 'vitest';
 import { ClusterState } from '../../../src/lab/core/checks/cluster-state.ts';
-import { objectDebts } from '../../../src/lab/core/checks/convergence.ts';
+import { Debts, objectDebts } from '../../../src/lab/core/checks/convergence.ts';
 
 function object(apiVersion: string, kind: string, name: string, spec: object, status: object = {}): object {
   const namespace = ['Pod', 'Job', 'CronJob', 'Service'].includes(kind) ? 'default' : undefined;
@@ -70,4 +70,24 @@ test('a disk must leave a node on which no pod uses it', () => {
   const user = pod('a', { nodeName: 'n1', volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }] });
   expect(debtsOf('attachdetach-controller', volume, attachment, user)).toBe('');
   expect(debtsOf('attachdetach-controller', volume, attachment)).toContain('where no pod uses it');
+});
+
+/** Looks once a second. Returns the number of the look after which the debts are settled, or -1. */
+function settledAt(idsAt: (look: number, isBusy: boolean) => readonly unknown[]): number {
+  const debts = new Debts();
+  return Array.from({ length: 100 }).findIndex((_, look) => {
+    debts.take(
+      idsAt(look, debts.isBusy).map((id) => ({ claim: 'pods', id: String(id), text: '' })),
+      look * 1_000,
+    );
+    return debts.areSettled;
+  });
+}
+
+test('a cluster that always has new work has converged, unless one debt stays', () => {
+  expect(settledAt((look) => (look < 2 ? ['a'] : []))).toBe(2);
+  expect(settledAt((look) => [look, look + 1])).toBe(14);
+  expect(settledAt((look) => [look, 'stuck'])).toBe(-1);
+  expect(settledAt((look) => [look < 5 ? look : 'the end of a chain'])).toBe(-1);
+  expect(settledAt((look, isBusy) => [look, ...(isBusy ? ['a debt of a member'] : [])])).toBe(-1);
 });

@@ -46,7 +46,7 @@ test('equal seeds draw equal tests, whose plans are valid', () => {
   for (const each of tests) expect(() => parseFaultPlan(clusterFaults(each))).not.toThrow();
 });
 
-test('every kind of fault is drawn early, also for actors: [], clients, nodes and parts of masters', () => {
+test('every kind of fault is drawn early, also for clients, nodes and parts of masters', () => {
   const steps = drawn([setupWith(1_000)], 150).flatMap((each) => each.steps);
   expect(faultNames.filter((name) => name !== 'upgrade' && !steps.some((step) => name in step))).toEqual([]);
   for (const target of [{ pause: 'client-0' }, { isolate: 'client-0' }, { kill: 'node-0' }, { kill: 'leader/store' }])

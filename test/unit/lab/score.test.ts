@@ -17,11 +17,12 @@ test('a report is ok if each bug was seen, and nothing without one', () => {
     ['BUG', 'WHAT HAPPENS', 'SEEN BY', 'FIRST SEED'],
     ['stale-api', 'an API server answers from its old cache', 'objects', '2'],
     ['none', 'nobody (3 seeds)'],
+    [expect.stringMatching(/^Profile: fast\./)],
   ]);
   expect(scoreReport([{ ...planted, seen: null }, control], []).ok).toBe(false);
   const failed = scoreReport([planted, { ...control, seen }], [{ seen, file: 'score-2.json' }]);
   expect(failed.ok).toBe(false);
-  expect(failed.text.split('\n').slice(3)).toEqual([
+  expect(failed.text.split('\n').slice(4)).toEqual([
     'VIOLATED  objects: 40 operations are linearizable, without a bug, at seed 2',
     'again: threemaster lab replay score-2.json',
   ]);

@@ -38,6 +38,7 @@ export type PlannedAction =
     }
   | { readonly type: 'clock'; readonly targets: Targets; readonly offsetMs: number; readonly rate: number }
   | { readonly type: 'refuseWrites'; readonly targets: Targets; readonly chance: number }
+  | { readonly type: 'delayWatches'; readonly targets: Targets; readonly minMs: number; readonly maxMs: number }
   | { readonly type: 'upgrade'; readonly targets: Targets; readonly version: string }
   | { readonly type: 'compact' }
   | { readonly type: 'deletePods'; readonly pods: readonly PodChoice[] }

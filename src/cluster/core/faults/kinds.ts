@@ -203,6 +203,18 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
       for: duration,
     }),
   }),
+  delayWatches: kind({
+    help: 'delays the watches that the API servers of the targets serve, but not their answers',
+    subject: forms.target,
+    needs: { ...lasts, by: forms.durations },
+    action: (targets, { by }) => ({ type: 'delayWatches', targets, minMs: by[0], maxMs: by[1] }),
+    weights: { master: 3 },
+    draw: (_target, duration, random) => ({
+      delayWatches: 'every master',
+      by: ['1ms', random.pick(['50ms', '400ms'])],
+      for: duration,
+    }),
+  }),
   compact: kind({
     help: 'discards the history of the store, so that watches which are behind must list again',
     subject: forms.history,

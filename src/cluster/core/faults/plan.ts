@@ -127,6 +127,8 @@ export type FaultAction =
   | ({ readonly driftClock: FaultTarget; readonly rate: number } & Lasting)
   /** Makes the API servers of these masters refuse writes with this probability, with status 500. */
   | ({ readonly refuseWrites: FaultTarget; readonly chance: number } & Lasting)
+  /** Delays the watches of these masters' API servers, but not their answers. Each watch has a delay of its own. */
+  | ({ readonly delayWatches: FaultTarget; readonly by: FaultDuration | readonly FaultDuration[] } & Lasting)
   /** Compacts the store up to its newest revision. Watches that are behind must list again. */
   | { readonly compact: 'history' }
   /** Deletes pods at once, like `kubectl delete --force`. Their controllers replace them. */

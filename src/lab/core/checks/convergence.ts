@@ -56,14 +56,43 @@ export function objectDebts(state: ClusterState, older: ReadonlySet<string>): re
   return rules.flatMap(([claim, group]) => group.flatMap((rule) => debtsOf(claim, rule)));
 }
 
-/** Remembers since when each debt has been there at every look. A cluster that others use always has new ones. */
+/** One change leads to about this many steps in a row, such as from a Deployment to the endpoints of its pods. */
+const roundsMin = 6;
+const busyAfterMs = 3_000;
+
+/**
+ * Remembers since when each debt has been there at every look. A cluster that keeps getting work, from CronJobs or from
+ * other clients, always has new debts. So looks are grouped in rounds: a round ends when all debts of its first look
+ * are paid.
+ */
 export class Debts {
   #open = new Map<string, Debt & { readonly sinceMs: number }>();
+  #firstMs: number | null = null;
+  #roundMs = -Infinity;
+  #rounds = 0;
+  #busyRounds = 0;
+  #isBusy = false;
+
+  /** The cluster has paid its debts round after round, so it may never be without any. */
+  get isBusy(): boolean {
+    return this.#isBusy;
+  }
+
+  /** There is no debt, or a whole round has passed since the cluster counts as busy. */
+  get areSettled(): boolean {
+    return this.#open.size === 0 || this.#busyRounds > 1;
+  }
 
   take(debts: readonly Debt[], nowMs: number): void {
     this.#open = new Map(
       debts.map((debt) => [debt.id, { sinceMs: this.#open.get(debt.id)?.sinceMs ?? nowMs, ...debt }]),
     );
+    this.#firstMs ??= nowMs;
+    if (this.since(this.#roundMs).length > 0) return;
+    this.#roundMs = nowMs;
+    this.#rounds += 1;
+    if (this.#isBusy) this.#busyRounds += 1;
+    this.#isBusy = this.#rounds >= roundsMin && nowMs - this.#firstMs >= busyAfterMs;
   }
 
   since(atMs: number): readonly Debt[] {

@@ -30,6 +30,16 @@ export interface Trial {
   readonly moments?: readonly (readonly [message: number, atMs: number])[];
 }
 
+/** The option `layers` of a trial: the whole cluster of its test, only the store, or only one replica of the store. */
+export const layerNames = ['all', 'store', 'replica'] as const;
+export type Layers = (typeof layerNames)[number];
+
+/** Returns the trial on the whole cluster if its run has shown that it needs one, and else the same trial. */
+export function withNeededLayers(trial: Trial, { needsAllLayers }: { readonly needsAllLayers?: boolean }): Trial {
+  const isEnough = needsAllLayers !== true || trial.options['layers'] === 'all';
+  return isEnough ? trial : { ...trial, options: { ...trial.options, layers: 'all' } };
+}
+
 /** A trial without its subject. */
 export type TrialPlan = Pick<Trial, 'seed' | 'steps' | 'moments'>;
 

@@ -12,6 +12,8 @@ import type { FaultAction, FaultStep } from '../../../cluster/core/faults/plan.t
 export type TargetNames = Readonly<Record<TargetType, readonly string[]>> & {
   /** Not every master has every part. */
   readonly hasChosenParts?: boolean;
+  /** The faults of masters that would have no effect, or would add what the cluster leaves out. */
+  readonly without?: readonly FaultName[];
 };
 
 /** A kind of fault with a type of target. */
@@ -70,7 +72,9 @@ export function targetType(name: string): TargetType {
 
 /** Chooses by weight among the faults that have a target. */
 export function drawChoice(names: TargetNames, random: Random, among = faultChoices): FaultChoice | undefined {
-  const possible = among.filter(({ target }) => names[target].length > 0);
+  const possible = among.filter(
+    ({ fault, target }) => names[target].length > 0 && !(target === 'master' && names.without?.includes(fault)),
+  );
   let rest = random.fraction() * possible.reduce((sum, { weight }) => sum + weight, 0);
   return possible.find(({ weight }) => {
     rest -= weight;

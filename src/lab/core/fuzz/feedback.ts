@@ -12,6 +12,8 @@ export interface Feedback extends Pick<Coverage, 'messages' | 'injectionPoints' 
   readonly newPoints: number;
   /** A failed run gets no further faults, because they would only hide its failure. */
   readonly hasFailed: boolean;
+  /** The test has used more of the cluster than the store. */
+  readonly needsAllLayers?: boolean | undefined;
   /** The requests and watches of a tested controller. Absent for workloads. */
   readonly requests?: RecordedRequests | undefined;
 }

@@ -17,6 +17,7 @@ import { sizeLabels } from './workload-generator.ts';
 /** The result of one run. A run that did not end has no coverage. */
 export interface FuzzResult {
   readonly verdict: StressVerdict;
+  readonly needsAllLayers?: boolean;
   readonly coverage?: Coverage;
   readonly controller?: { readonly run: CrashRun; readonly requests: RecordedRequests };
 }
@@ -51,7 +52,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     return this.#generator.next();
   }
 
-  learn(trial: Trial, { verdict, coverage = endless, controller }: FuzzResult): void {
+  learn(trial: Trial, { verdict, coverage = endless, controller, needsAllLayers }: FuzzResult): void {
     const known = this.points.size;
     for (const point of coverage.points) this.points.add(point);
     for (const situation of coverage.rare) this.rare.add(situation);
@@ -66,7 +67,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     }
     const hasFailed = verdict.outcome === 'violated' || undecidedOf(verdict).length > 0;
     const newPoints = this.points.size - known;
-    this.#generator.learn(trial, { ...coverage, newPoints, hasFailed, requests: controller?.requests });
+    this.#generator.learn(trial, { ...coverage, newPoints, hasFailed, needsAllLayers, requests: controller?.requests });
   }
 
   /** Returns what the runs so far have left out. */

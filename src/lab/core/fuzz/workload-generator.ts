@@ -1,7 +1,7 @@
 /**
- * Generates the trials of `fuzz` for workloads. All set-ups get about the same CPU time, measured in messages, and
- * begin with short runs. Some trials are an earlier run that reached something new, with one more fault. The run is the
- * same up to the new fault, so its messages have known numbers.
+ * Generates the trials of `fuzz` for workloads. Each set-up gets its share of the CPU time, measured in messages, and
+ * begins with short runs. Some trials are an earlier run that reached something new, with one more fault. The run is
+ * the same up to the new fault, so its messages have known numbers.
  */
 
 import { assert, must } from '../../../base/assert.ts';
@@ -12,6 +12,7 @@ import type { FaultStep } from '../../../cluster/core/faults/plan.ts';
 import type { Trial } from '../engine/trial.ts';
 import { clusterFaults } from '../engine/trial.ts';
 import type { InjectionPoint } from './coverage.ts';
+import { drawApiFaults } from './draw-api-faults.ts';
 import { clusterLabels, drawCluster, hasChosenParts, withDrawnTimings } from './draw-cluster.ts';
 import type { FaultChoice, TargetNames } from './draw-faults.ts';
 import {
@@ -28,7 +29,13 @@ import type { Feedback, FuzzGenerator } from './feedback.ts';
 import { marksIn, Steering } from './steering.ts';
 
 /** A kind of trial, without seed and faults. */
-export interface Setup extends Pick<Trial, 'module' | 'options'> {
+export interface Setup extends Pick<Trial, 'module' | 'options'>, Pick<TargetNames, 'without'> {
+  /** Its CPU time in relation to that of the other set-ups. Default: 1. */
+  readonly share?: number;
+  /** Its runs also get refused writes, lagging watches and relists. */
+  readonly hasApiFaults?: boolean;
+  /** It runs no Kubernetes, so it is only used as long as the runs of its test have needed none. */
+  readonly isStoreOnly?: boolean;
   /** True for a test of the user. */
   readonly isOwn?: boolean;
   /** Null if each trial chooses its masters and learners. */
@@ -103,6 +110,8 @@ export class WorkloadGenerator implements FuzzGenerator {
   readonly #running = new Map<Trial, Corpus>();
   #undrawn = faultChoices;
   #otherSizes = 0;
+  /** Undefined until a run has shown it. */
+  #needsAllLayers: boolean | undefined;
 
   /** Earlier set-ups get their first runs sooner. */
   constructor(setups: readonly Setup[], random: Random) {
@@ -131,7 +140,9 @@ export class WorkloadGenerator implements FuzzGenerator {
   }
 
   next(): Trial {
-    const spent = this.#corpora.map(spentBy);
+    const spent = this.#corpora.map((each, index) =>
+      each.setup.isStoreOnly && this.#needsAllLayers !== false ? Infinity : spentBy(each, index),
+    );
     const corpus = this.#corpora[spent.indexOf(Math.min(...spent))] as Corpus;
     corpus.begun += 1;
     const [best] = corpus.known.toSorted(byWorth);
@@ -141,7 +152,9 @@ export class WorkloadGenerator implements FuzzGenerator {
     return trial;
   }
 
-  learn(trial: Trial, { messages, newPoints, hasFailed, injectionPoints, clients, actors, rare = [] }: Feedback): void {
+  learn(trial: Trial, feedback: Feedback): void {
+    const { messages, newPoints, hasFailed, injectionPoints, clients, actors, rare = [] } = feedback;
+    this.#needsAllLayers ||= feedback.needsAllLayers;
     const corpus = must(this.#running.get(trial), 'a trial was generated, and ends once');
     this.#running.delete(trial);
     corpus.ended += 1;
@@ -171,16 +184,15 @@ export class WorkloadGenerator implements FuzzGenerator {
       hasChosenParts: setup.hasChosenParts || hasChosenParts(cluster),
       node: numbered('node', nodes),
       part: parts,
+      without: setup.without ?? [],
       client: clients,
       actor: actors,
     };
     const draw = (): readonly FaultStep[] =>
-      this.#isSteered(corpus)
-        ? this.#steering.aim(names, seconds)
-        : drawSteps(this.#choose(names, isOwn), names, seconds, random);
+      this.#isSteered(corpus) ? this.#steering.aim(names, seconds) : this.#drawFaults(names, isOwn, seconds);
     // Many bugs need no failure, and failures would only keep the clients from their work.
     const faults = begun === 1 ? [oneBehind(seconds)] : draw();
-    const steps = [...(drawn?.steps ?? []), ...faults];
+    const steps = [...(drawn?.steps ?? []), ...faults, ...(setup.hasApiFaults ? drawApiFaults(seconds, random) : [])];
     const trial = { seed: random.integer(1, seedMax), subject: 'workloads', module, options, steps } as const;
     if (isOwn || begun === 1 || !random.chance(lastingChance)) return trial;
     const victim = random.pick(['leader', 'random master', ...names.node.slice(0, 1)]);
@@ -203,7 +215,7 @@ export class WorkloadGenerator implements FuzzGenerator {
    * Chooses the faults of a run. One of them is new, until all have been drawn. The cluster is not the suspect in the
    * test of a user, so half of its runs have faults of its clients, and most runs if it has actors.
    */
-  #choose(names: TargetNames, isOwn: boolean): readonly [FaultChoice, FaultChoice] {
+  #drawFaults(names: TargetNames, isOwn: boolean, seconds: number): readonly FaultStep[] {
     const random = this.#random;
     const any = (): FaultChoice => must(drawChoice(names, random), 'every cluster has a master');
     const first =
@@ -211,8 +223,10 @@ export class WorkloadGenerator implements FuzzGenerator {
         ? drawChoice(names, random, ownChoices)
         : undefined;
     const chosen = [first ?? any(), drawChoice(names, random, this.#undrawn) ?? any()] as const;
-    this.#undrawn = this.#undrawn.filter((choice) => !chosen.includes(choice));
-    return chosen;
+    const steps = drawSteps(chosen, names, seconds, random);
+    const used = chosen.filter(({ fault }) => steps.some((step) => fault in step));
+    this.#undrawn = this.#undrawn.filter((choice) => !used.includes(choice));
+    return steps;
   }
 
   #continued(corpus: Corpus, known: KnownRun): Trial | null {
@@ -246,6 +260,7 @@ export class WorkloadGenerator implements FuzzGenerator {
       client: of('client'),
       actor: of('actor'),
       part: setup.parts,
+      without: setup.without ?? [],
       hasChosenParts: setup.hasChosenParts || hasChosenParts(options),
     };
     const choice = must(
@@ -265,9 +280,9 @@ function numbered(type: string, count: number): readonly string[] {
   return Array.from({ length: count }, (_, index) => `${type}-${index}`);
 }
 
-/** Returns the messages of a set-up so far, with an estimate for the runs that have not ended. */
-function spentBy({ begun, ended, messages }: Corpus, index: number): number {
-  return (ended === 0 ? messagesUsual : messages / ended) * begun + index;
+/** Returns the messages of a set-up so far for each share, with an estimate for the runs that have not ended. */
+function spentBy({ setup: { share = 1 }, begun, ended, messages }: Corpus, index: number): number {
+  return ((ended === 0 ? messagesUsual : messages / ended) * begun) / share + index;
 }
 
 /** Prefers runs that reached something new, and that were used less often. */

@@ -3,8 +3,11 @@
 import { alignedColumns } from '../../../base/aligned-columns.ts';
 import type { BugName } from '../../../base/bugs.ts';
 import { replayAdvice } from '../engine/failure.ts';
-import { countText } from '../texts.ts';
+import { countText, profileNote } from '../texts.ts';
 import { knownBugs } from './known-bugs.ts';
+
+/** The faults of `score` are made for the times of this profile. */
+export const scoreProfile = 'fast';
 
 /** The first violation that a bug has caused. */
 export interface Sighting {
@@ -47,7 +50,12 @@ export function scoreReport(bugs: readonly BugScore[], failures: readonly Contro
   ]);
   const ok = bugs.every(({ bug, seen }) => (bug === null) === (seen === null));
   const table = alignedColumns([['BUG', 'WHAT HAPPENS', 'SEEN BY', 'FIRST SEED'], ...rows]);
-  return { ok, bugs, failures, text: [table, ...failures.flatMap(failureLines)].join('\n') };
+  return {
+    ok,
+    bugs,
+    failures,
+    text: [table, profileNote([scoreProfile]), ...failures.flatMap(failureLines)].join('\n'),
+  };
 }
 
 function failureLines({ seen: { seed, by, claim }, file }: ControlFailure): readonly string[] {

@@ -86,7 +86,9 @@ export class Apps extends Workload {
       await this.eventually('pods that any node can run get ready, and then no more are created', async () => {
         await this.#restore({});
         const pods = await this.#api.list<Pod>('pods', { ...this.#place, selector: modestLabel });
-        const waiting = pods.find((pod) => !isReady(pod) && !isBeingDeleted(pod));
+        // A kubelet rejects a pod if its node got a taint after the scheduler's choice. Such a pod is replaced.
+        const admitted = pods.filter(({ status }) => status?.reason !== 'TaintToleration');
+        const waiting = admitted.find((pod) => !isReady(pod) && !isBeingDeleted(pod));
         if (waiting !== undefined) return `${nameOf(waiting)} is not Ready`;
         return this.cluster.nowMs() - this.#createdMs < restMs ? 'pods are created again and again' : null;
       });

@@ -71,3 +71,23 @@ test('a program that is cut off goes on running, and loses its lock', async () =
   expect(await cluster.store.get('a')).toBeUndefined();
   await expect(lock.put('user', 'ann')).rejects.toMatchObject({ code: 'lockLost' });
 });
+
+test('delayWatches delays events but no answers, and keeps their order past its end', async () => {
+  await using cluster = await Cluster.start({ ...options, masters: 1 });
+  const seen: string[] = [];
+  const watch = cluster.api
+    .watch$('configmaps', { selector: 'own' })
+    .subscribe(({ object }) => seen.push(object.metadata.name));
+  const create = (name: string) => cluster.api.create({ ...configMap, metadata: { name, labels: { own: '' } } });
+  await cluster.sleep(100);
+  const running = cluster.faults.run({ steps: [{ delayWatches: 'master-0', by: '900ms', for: '300ms' }] });
+  await cluster.sleep(100);
+  await create('a');
+  await running;
+  await create('b');
+  await cluster.sleep(300);
+  expect(seen).toEqual([]);
+  await cluster.sleep(500);
+  expect(seen).toEqual(['a', 'b']);
+  watch.unsubscribe();
+});

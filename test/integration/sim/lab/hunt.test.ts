@@ -17,7 +17,7 @@ const module = new URL('seats.mjs', import.meta.url);
 test('a hunt finds the moment of a kill, and its file repeats the failure', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'hunt-'));
   try {
-    const report = await hunt(module, { minutes: 5, runsMax: 100, failuresMax: 1, threads: 1, folder });
+    const report = await hunt(module, { minutes: 5, runsMax: 1_000, failuresMax: 1, threads: 1, folder });
     const [failure] = report.failures;
     expect(failure?.claim).toBe('buy: it throws no error');
     // The kill, and perhaps faults that delay the answer until then.

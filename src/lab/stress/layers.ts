@@ -1,0 +1,119 @@
+/** Runs a test of the user on the store alone, and notices if it uses more of the cluster than that. */
+
+import { noApiServer } from '../../cluster/actor-api/host-actor.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { ClusterOptions } from '../../cluster/options/options.ts';
+import { operation } from '../../runtime/host/envelope.ts';
+import type { SentMessage } from '../../runtime/host/inspector.ts';
+import { containsKey, type KeyRange } from '../../store/mvcc/key-range.ts';
+import type { Layers } from '../core/engine/trial.ts';
+import { isApiServer, isProgram, isSpawned, isStore } from '../core/replay/places.ts';
+import type { StressOptions } from './options.ts';
+import type { OwnWorkload } from './workloads/own.ts';
+
+/** These work in the same way without Kubernetes, and with any number of masters. */
+const storeCalls: ReadonlySet<PropertyKey> = new Set<keyof Cluster>([
+  'store',
+  'acquireLock',
+  'tryLock',
+  'winElection',
+  'leaderOf$',
+  'spawn',
+  'actor',
+  'sleep',
+  'nowMs',
+  'name',
+  'inspection',
+]);
+
+/** A test with any other option is about the cluster that it describes. */
+const storeOptions: ReadonlySet<string> = new Set<keyof ClusterOptions>([
+  'masters',
+  'nodes',
+  'controllers',
+  'scheduler',
+  'threadsPerMaster',
+  'profile',
+  'timing',
+  'store',
+  'name',
+  'seed',
+  'simulated',
+  'log',
+  'progress',
+]);
+
+const objectsPrefix = '/registry/';
+
+/** Returns whether the options of a test allow runs on the store alone. Built-in workloads test the cluster itself. */
+export function mayLeaveOutLayers(cluster: ClusterOptions, { workloads = [], outageMaxMs }: StressOptions): boolean {
+  const areOwn = workloads.every((each) => typeof (typeof each === 'object' ? each.run : each) === 'function');
+  return areOwn && outageMaxMs === undefined && Object.keys(cluster).every((name) => storeOptions.has(name));
+}
+
+export function withLayers(cluster: ClusterOptions, layers: Layers): ClusterOptions {
+  if (layers === 'all') return cluster;
+  const masters = layers === 'store' ? (cluster.masters ?? 1) : 1;
+  const controlPlane = [{ count: masters, parts: ['store'] }] as const;
+  return { ...cluster, masters, controlPlane, nodes: 0, controllers: [], scheduler: false };
+}
+
+/**
+ * Returns the same test, which calls `onUse` whenever it or one of its actors uses Kubernetes or a certain member. That
+ * does not change its run.
+ */
+export function noticingUse(test: StressOptions, cluster: Cluster, onUse: () => void): StressOptions {
+  const { universe, logs$, events$ } = cluster.inspection;
+  universe?.messages.listeners.add((message) => usesKubernetes(message) && onUse());
+  logs$.subscribe(({ message }) => message === noApiServer && onUse());
+  events$.subscribe((event) => event.type === 'actorFailed' && event.fault.error.message === noApiServer && onUse());
+  const spies = new Map<Cluster, Cluster>();
+  const spied = (real: Cluster): Cluster => {
+    const spy = spies.get(real) ?? spyOnCluster(real, onUse);
+    spies.set(real, spy);
+    return spy;
+  };
+  const { setup, check, invariants } = test;
+  return {
+    ...test,
+    ...(setup && { setup: (real) => setup.call(test, spied(real)) }),
+    ...(check && { check: (real) => check(spied(real)) }),
+    ...(invariants && { invariants: (real) => invariants.call(test, spied(real)) }),
+    workloads: test.workloads.map((each) => {
+      const { run, ...options } = typeof each === 'object' ? each : { run: each };
+      if (typeof run !== 'function') return each;
+      const spying: OwnWorkload = (context) => run({ ...context, cluster: spied(context.cluster) });
+      return { ...options, run: Object.defineProperty(spying, 'name', { value: run.name }) };
+    }),
+  };
+}
+
+function spyOnCluster(cluster: Cluster, onUse: () => void): Cluster {
+  const store = new Proxy(cluster.store, { get: (real, name) => spiedMember(real, name, onUse) });
+  return new Proxy(cluster, {
+    get(real, name) {
+      if (typeof name === 'string' && name in real && !storeCalls.has(name)) onUse();
+      return name === 'store' ? store : spiedMember(real, name, onUse);
+    },
+  });
+}
+
+/** The options of a call can name a replica of the store, or the member of an actor. */
+function spiedMember(real: object, name: string | symbol, onUse: () => void): unknown {
+  const value: unknown = Reflect.get(real, name);
+  if (typeof value !== 'function' || name === 'constructor') return value;
+  return (...args: readonly ({ readonly replica?: unknown; readonly member?: unknown } | undefined)[]): unknown => {
+    if (args.some((each) => (each?.replica ?? each?.member) !== undefined)) onUse();
+    return value.apply(real, args);
+  };
+}
+
+/** Finds the requests of actors to API servers, and reads and watches of the keys of objects. */
+function usesKubernetes({ from, to, envelope }: SentMessage): boolean {
+  if (envelope[0] !== operation.ask && envelope[0] !== operation.subscribe) return false;
+  if (isApiServer(to)) return isSpawned(from);
+  if (!isStore(to) || !(isProgram(from) || isSpawned(from))) return false;
+  const { query, options } = (envelope[6].request ?? {}) as Readonly<Record<string, { readonly range?: KeyRange }>>;
+  const range = (query ?? options)?.range;
+  return range !== undefined && (range.start.startsWith(objectsPrefix) || containsKey(range, objectsPrefix));
+}
