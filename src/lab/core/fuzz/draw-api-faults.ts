@@ -27,11 +27,12 @@ function lag(atMs: number, forMs: number, random: Random): readonly FaultStep[] 
   return [{ at: `${atMs}ms`, delayWatches: servers, by: ['1ms', random.pick(['50ms', '400ms'])], for: `${forMs}ms` }];
 }
 
-/** The delayed events are lost with their API server, and the new one has no history. */
-function relist(atMs: number, forMs: number): readonly FaultStep[] {
+/** The delayed events are lost with their API server, and the new one cannot read them from the store. */
+export function relist(atMs: number, forMs: number): readonly FaultStep[] {
   const gapMs = Math.round(forMs * 0.8);
   return [
     { at: `${atMs}ms`, delayWatches: servers, by: `${forMs}ms`, for: `${gapMs}ms` },
+    { at: `${atMs + gapMs - 20}ms`, compact: 'history' },
     { at: `${atMs + gapMs}ms`, kill: `${servers}/apiserver`, for: '20ms' },
   ];
 }
