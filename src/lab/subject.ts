@@ -20,6 +20,8 @@ export interface SubjectContext {
   readonly signal: AbortSignal;
   /** Takes what happens to the subject, for the story of the run. */
   readonly tell: (about: string, text: string) => void;
+  /** Is told when the time for faults begins, and when it is over. */
+  readonly onFaultTime?: ((isOpen: boolean) => void) | undefined;
 }
 
 export interface SubjectResult {

@@ -51,6 +51,7 @@ type Judges = Pick<Exchange, 'judge' | 'judgeLoss'>;
 export class ModelCheck {
   readonly log = new CommittedLog();
   readonly objects = new StoredObjects();
+  readonly deletions = new DeletionAudit(this.log, this.objects);
   /** The error that has ended the check, or null. */
   failure: string | null = null;
   readonly #universe: Universe;
@@ -61,11 +62,10 @@ export class ModelCheck {
   readonly #ledger = new StoreLedger();
   readonly #raft = new RaftModel();
   readonly #states = new ReplicaStates();
-  readonly #deletions = new DeletionAudit(this.log, this.objects);
   readonly #known = new WeakSet<Replica>();
   readonly #replicas = new ReplicaFollower(this.log, (change) => {
     this.#note('the store', this.#ledger.committed(change, this.#universe.nowMs));
-    const unwanted = this.#deletions.committed(change);
+    const unwanted = this.deletions.committed(change);
     if (unwanted !== null) this.#claims.deletions.note(unwanted, { names: storyNames(unwanted) });
     this.#changes$.next(change);
   });
@@ -144,7 +144,7 @@ export class ModelCheck {
       case operation.ask:
       case operation.subscribe: {
         const exchanges = envelope[0] === operation.ask ? this.#asks : this.#streams;
-        if (isStore(to) && !isApiServer(from) && writesObjects(envelope[6])) this.#deletions.seesAllRequests = false;
+        if (isStore(to) && !isApiServer(from) && writesObjects(envelope[6])) this.deletions.seesAllRequests = false;
         const judges = isStore(to)
           ? this.#storeJudges(to, envelope[6], isNew)
           : this.#apiJudges(to, envelope[6], isNew);
@@ -201,7 +201,7 @@ export class ModelCheck {
     const known = this.log.revision;
     const asked = apiRequestIn(server, body);
     if (asked?.type !== 'resource') return null;
-    const settle = this.#deletions.asked(asked);
+    const settle = this.deletions.asked(asked);
     const judgeReply = (response: ApiResponse): string | null => {
       if (response.status < 300 || response.status === 404) settle?.();
       return this.#api.replyFault(asked, response, known);

@@ -80,6 +80,7 @@ async function runRecorded({ trial, record, delays }: TrialTask): Promise<Record
     delays: delays ?? null,
     inspect: (interceptor) => recorder?.around(interceptor) ?? interceptor,
     onCluster,
+    onFaultTime: (isOpen) => coverage?.setFaultTime(isOpen),
     tell: (...event) => log?.tell(...event),
   });
   const [picture] = pictures;

@@ -11,14 +11,14 @@ import { clusterFaults, type Trial } from '../core/engine/trial.ts';
 import { bareVerdict, findingOf } from '../core/stress/verdict.ts';
 import { controllerSubject } from '../crashes/controller-subject.ts';
 import { workloadsSubject } from '../stress/workloads-subject.ts';
-import type { SubjectResult, TrialSubject } from '../subject.ts';
+import type { SubjectContext, SubjectResult, TrialSubject } from '../subject.ts';
 
 export interface TrialResult extends SubjectResult {
   /** The digest of all messages between threads. Null on real threads. */
   readonly trace: string | null;
 }
 
-export interface TrialObserver {
+export interface TrialObserver extends Pick<SubjectContext, 'onFaultTime'> {
   /** The delays of an earlier run, which are used again. Default: those of the seed. */
   readonly delays?: RecordedDelays | null;
   /** Returns an inspector that sees all messages, and passes them to the given one. */
@@ -60,7 +60,12 @@ async function runSubject(subject: TrialSubject, trial: TrialPlan, observer: Tri
     observer.onCluster?.(cluster);
     const flood = firstFlood(cluster, interceptor, seed ?? 0).finally(() => flooded.abort());
     const tell = (about: string, text: string): void => observer.tell?.(cluster.nowMs(), about, text);
-    const running = subject.run(cluster, { faults: clusterFaults(trial), signal: flooded.signal, tell });
+    const running = subject.run(cluster, {
+      faults: clusterFaults(trial),
+      signal: flooded.signal,
+      tell,
+      onFaultTime: observer.onFaultTime,
+    });
     const result = await Promise.race([flood, running]);
     const verdict = { profile: cluster.inspection.options.profile, ...result.verdict };
     return { trace: cluster.traceHash(), ...result, verdict };

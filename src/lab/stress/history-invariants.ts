@@ -3,7 +3,7 @@
  */
 
 import { registryPrefix } from '../../control-plane/apiserver/objects/storage/storage-prefix.ts';
-import { History, unbrokenNodes, untouchedNodes, type Violation } from '../core/checks/history.ts';
+import { History, punctualNodes, unbrokenNodes, untouchedNodes, type Violation } from '../core/checks/history.ts';
 import { type HistoryClaim, historyChecks } from '../core/checks/history-checks.ts';
 import type { WorkloadInvariant } from '../core/stress/workload-invariant.ts';
 import { Workload } from './workload.ts';
@@ -49,6 +49,7 @@ export class HistoryInvariants {
     const spared = {
       untouched: untouchedNodes(isPatient ? nodes : [], faults),
       unbroken: unbrokenNodes(nodes, faults),
+      punctual: punctualNodes(nodes, faults),
       timed: new Set(hasTrueTimes ? nodes : []),
     };
     for (const [invariant, { text, node, ifNodeIs }] of this.#suspected.values())

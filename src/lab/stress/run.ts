@@ -30,6 +30,7 @@ import { WorkloadInvariant } from '../core/stress/workload-invariant.ts';
 import { schedulerOf } from '../invariants/clock.ts';
 import { leaderClaims$ } from '../invariants/streams.ts';
 import { type InvariantWatch, type Violation, watchInvariants } from '../invariants/watch-invariants.ts';
+import { type SubjectContext } from '../subject.ts';
 import { sourceOf } from '../user-lines.ts';
 import { ActorCrashes } from './actor-crashes.ts';
 import { runClient } from './clients.ts';
@@ -48,7 +49,7 @@ const agreement = 'all replicas, answers and watches agree with the committed lo
 type Invariants = Readonly<Record<string, Invariant>>;
 
 /** How a run on a cluster of its own differs. */
-export interface RunConduct {
+export interface RunConduct extends Pick<SubjectContext, 'onFaultTime'> {
   /** Faults in addition to those of the options. */
   readonly placed: FaultPlan | null;
   /** The first violation ends the run, as `end` does. The run leaves its objects behind. */
@@ -142,10 +143,12 @@ export class StressRun {
     this.#subscriptions.add(progress);
     const working = this.#workloads.map((workload, index) => this.#runClients(workload, index, startMs));
     const { faults } = this.#options;
+    this.#conduct.onFaultTime?.(true);
     const failing = attempt(() => runFaults(faults, this.#conduct.placed, cluster, this.#faultsOver.signal));
     await cluster.sleep(this.#durationMs);
     if (this.#hasEnded) return undefined;
     this.#over.abort();
+    this.#conduct.onFaultTime?.(false);
     this.#judgeService();
     if (this.#options.liveness === true) this.#add(...(await this.#convergence(true)));
     this.#faultsOver.abort();
@@ -247,6 +250,8 @@ export class StressRun {
     const run = `stress-${this.#startRevision}`;
     const confirmsReads = options.timing.raft.settings?.readMode !== 'lease';
     if (isSimulated) this.#model = new ModelCheck(universe, this.#modelClaims, confirmsReads);
+    if (options.stages.manifests.length > 0) this.#model?.deletions.customized.add('kubelet');
+    if (options.scheduler?.modules.length) this.#model?.deletions.customized.add('kube-scheduler');
     this.#subscriptions.add(cluster.inspection.events$.subscribe((event) => this.#crashes.take(event)));
     await this.#options.setup?.(cluster);
     const onViolation = (finding: Finding): void => this.#violated(finding);

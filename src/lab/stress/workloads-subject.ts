@@ -36,8 +36,12 @@ export async function workloadsSubject(trial: Trial): Promise<TrialSubject> {
   return { cluster: withLayers(whole, layers), run: (cluster, context) => runInLayers(cluster, options, context) };
 }
 
-function runTest(cluster: Cluster, test: TestOptions, { faults, signal }: SubjectContext): Promise<SubjectResult> {
-  const run = new StressRun(cluster, test, { placed: faults, endsEarly: test.endsEarly ?? false });
+function runTest(
+  cluster: Cluster,
+  test: TestOptions,
+  { faults, signal, onFaultTime }: SubjectContext,
+): Promise<SubjectResult> {
+  const run = new StressRun(cluster, test, { placed: faults, onFaultTime, endsEarly: test.endsEarly ?? false });
   signal.addEventListener('abort', () => run.end());
   return runWorkloads(cluster, test, run);
 }

@@ -4,6 +4,7 @@ import { repositoryText } from '../../../scripts/repository-text.ts';
 import { markNames } from '../../../src/base/marks.ts';
 import { Random } from '../../../src/base/random.ts';
 import { parseFaultPlan } from '../../../src/cluster/core/faults/parse-plan.ts';
+import { markPlans } from '../../../src/lab/core/fuzz/mark-plans.ts';
 import { marksIn, Steering } from '../../../src/lab/core/fuzz/steering.ts';
 
 const part = ['store', 'apiserver', 'controllers', 'scheduler'];
@@ -12,7 +13,8 @@ const names = { master: ['master-0', 'master-1'], node: ['node-0', 'node-1'], pa
 test('each mark has a valid plan, and is in the manual', () => {
   const steering = new Steering(new Random(1));
   for (const mark of markNames) {
-    expect(() => parseFaultPlan({ steps: steering.aim(names, 5) })).not.toThrow();
+    const steps = markPlans[mark]({ at: () => '1s', node: 'node-0', random: new Random(1) });
+    expect(() => parseFaultPlan({ steps: [...steps, steering.interrupt([mark])] })).not.toThrow();
     expect(repositoryText('docs/fault-plans.md')).toContain(`\`${mark}\``);
   }
 });

@@ -22,6 +22,8 @@ const audited = /^\/registry\/(pods|configmaps|secrets|services|persistentvolume
 export class DeletionAudit {
   /** Becomes false when a client goes past the API servers, and writes objects into the store. */
   seesAllRequests = true;
+  /** Components with stages or plugins of the user, which have reasons of their own. */
+  readonly customized = new Set<string>();
   readonly #log: CommittedLog;
   readonly #objects: StoredObjects;
   /** By the key of the object, or by the prefix of a collection. */
@@ -67,7 +69,8 @@ export class DeletionAudit {
     const rules = requests.map(({ component }) =>
       deletionReasons.find((rule) => rule.component === component && ['*', object.kind].includes(rule.kind)),
     );
-    if (rules.some((rule) => rule === undefined || rule.hasReason(life))) return null;
+    if (rules.some((rule) => rule === undefined || this.customized.has(rule.component) || rule.hasReason(life)))
+      return null;
     const [rule] = rules;
     return rule === undefined
       ? ', although nobody has asked for that'

@@ -132,7 +132,11 @@ function isUnwantedDaemon(life: Lifetime<Pod>, sets: readonly DaemonSet[]): bool
       { ...node, spec: { taints: node.spec?.taints?.filter(({ effect }) => effect === 'NoExecute') ?? [] } },
       pod,
     );
-  const hasNewTemplate = new Set(sets.map(generationOf)).size > 1 || sets.some(({ status }) => status?.collisionCount);
+  // A late creation can have the template of an earlier generation.
+  const differs = (set: DaemonSet): boolean =>
+    generationOf(set) > 1 && set.spec.template.spec?.containers[0]?.image !== pod.spec.containers[0]?.image;
+  const hasNewTemplate =
+    new Set(sets.map(generationOf)).size > 1 || sets.some((set) => set.status?.collisionCount || differs(set));
   if (hasEnded(pod) || hasNewTemplate || life.statesOf<Node>(`nodes/${nodeOf(pod)}`).some(repels)) return true;
   const isClaimed = claimedBy(sets);
   return life.hasExceeded(1, (other) => isActive(other) && isClaimed(other) && nodeOf(other) === nodeOf(pod));

@@ -17,7 +17,7 @@ import { boundOnce, ordinalOnce } from '../invariants/built-in.ts';
 import { hasEnded, isActive, isReady, isTracked } from './cluster-state.ts';
 import { type Entry, type HistoryCheck, PodCensus, Recent, type Violation } from './history.ts';
 import { checkGrace, checkTolerations } from './node-checks.ts';
-import { admits, fits } from './pod-rules.ts';
+import { admits, fits, shortSeconds } from './pod-rules.ts';
 import { checkReplicaSets, checkRollouts } from './rollouts.ts';
 import {
   checkAddresses,
@@ -36,7 +36,7 @@ export const historyChecks = {
   'no pod is bound twice': checkBindings,
   'no node gets more pods than it has room for': checkRoom,
   'a pod is bound only to a node that allows it': checkChoices,
-  'a node accepts a pod that fits exactly': () => ofPods(checkAdmission),
+  'a node accepts a pod that fits exactly': checkAdmission,
   'a ReplicaSet with replicas is deleted only with its owner': () => checkCollection,
   'a pod is removed only when its containers have ended': checkRemovals,
   'pods on nodes without faults are not evicted': checkEvictions,
@@ -112,9 +112,17 @@ function checkChoices(): HistoryCheck {
   };
 }
 
-function checkAdmission(pod: Pod): Violation | null {
-  const isRefused = nameOf(pod).startsWith(fillerPrefix) && pod.status?.reason?.startsWith('OutOf');
-  return isRefused ? `${pod.spec.nodeName} has refused ${nameOf(pod)}` : null;
+/** A pod without a grace period keeps its room for a moment when its object is gone. */
+function checkAdmission(): HistoryCheck {
+  const vacatedMs = new Map<string | undefined, number>();
+  return ofPods((pod, { object, atMs }) => {
+    const { nodeName, terminationGracePeriodSeconds } = pod.spec;
+    if (object === null && terminationGracePeriodSeconds === 0) vacatedMs.set(nodeName, atMs);
+    const isRefused = nameOf(pod).startsWith(fillerPrefix) && pod.status?.reason?.startsWith('OutOf');
+    return isRefused && object !== null && atMs - (vacatedMs.get(nodeName) ?? -Infinity) > shortSeconds * 1_000
+      ? `${nodeName} has refused ${nameOf(pod)}`
+      : null;
+  });
 }
 
 /** The owner has gone or is going, and has not left the ReplicaSet as an orphan. */

@@ -18,7 +18,11 @@ export interface Entry {
 /** Some changes are wrong only on a node that the faults have spared. That is known when the run has ended. */
 export type Violation =
   | string
-  | { readonly text: string; readonly node: string; readonly ifNodeIs: 'untouched' | 'unbroken' | 'timed' };
+  | {
+      readonly text: string;
+      readonly node: string;
+      readonly ifNodeIs: 'untouched' | 'unbroken' | 'timed' | 'punctual';
+    };
 
 /** Takes each change, and remembers what it needs. */
 export type HistoryCheck = (entry: Entry) => Violation | null;
@@ -118,4 +122,17 @@ export function untouchedNodes(nodes: readonly string[], faults: FaultReport['fa
   if (faults === null || !faults.every(({ fault }) => harmless.has(fault))) return new Set();
   const touched = new Set(faults.flatMap(({ targets }) => targets.map(memberOf)));
   return new Set(touched.has('program') ? [] : nodes.filter((node) => !touched.has(node)));
+}
+
+/**
+ * Returns the unbroken nodes if no fault can have held back a write of a kubelet. As in Kubernetes, a late status
+ * replaces a newer one.
+ */
+export function punctualNodes(nodes: readonly string[], faults: FaultReport['faults'] | null): ReadonlySet<string> {
+  const holdsNoWrite = ({ fault, targets }: FaultReport['faults'][number]): boolean => {
+    if (['refuseWrites', 'delayWatches', 'compact', 'deletePods'].includes(fault)) return true;
+    const bystanders = fault === 'kill' ? /^node-|\/(controllers|scheduler|apiserver)$/ : /^node-/;
+    return ['kill', 'pause', 'isolate'].includes(fault) && targets.every((target) => bystanders.test(target));
+  };
+  return unbrokenNodes(faults?.every(holdsNoWrite) ? nodes : [], faults);
 }

@@ -5,6 +5,7 @@
 
 import type { Membership, Message } from '../../../store/raft/message.ts';
 import type { StoreStatus } from '../../../store/replica/store-request.ts';
+import { addTo } from '../collections.ts';
 
 /** What is known of the leader of a term. */
 interface Reign {
@@ -22,8 +23,8 @@ export class RaftModel {
   readonly #reigns = new Map<number, Reign>();
   /** The candidate that each replica has chosen, by the replica and the term. */
   readonly #votes = new Map<string, number>();
-  /** The end of the log of each candidate, by the replica and the term. */
-  readonly #candidates = new Map<string, { readonly lastIndex: number; readonly lastTerm: number }>();
+  /** The ends of the logs in the requests for votes, by candidate and term. A restart can change them. */
+  readonly #candidates = new Map<string, { readonly lastIndex: number; readonly lastTerm: number }[]>();
   /** The last term in which each replica has voted or acknowledged entries. It must be on its disk. */
   readonly #promised = new Map<number, number>();
   /** Commit indexes up to this one need no further proof. */
@@ -54,7 +55,7 @@ export class RaftModel {
     const { from, to, term } = message;
     if (message.type === 'append' || message.type === 'heartbeat') return this.#lead(message, statusOf);
     if (message.type === 'appendReply' || message.type === 'heartbeatReply') this.#answers += 1;
-    if (message.type === 'vote') this.#candidates.set(`${from} ${term}`, message);
+    if (message.type === 'vote') addTo(this.#candidates, `${from} ${term}`, message);
     if ('commit' in message) this.#proven = Math.max(this.#proven, message.commit);
     const isAcknowledgement = message.type === 'appendReply' && message.rejection === null;
     if (!isAcknowledgement && !(message.type === 'voteReply' && message.granted)) return null;
@@ -81,8 +82,9 @@ export class RaftModel {
 
   /** A leader must have all committed entries (section 3.6.1). */
   #choiceFault({ to, term, commit, commitTerm }: Extract<Message, { granted: boolean }>): string | null {
-    const { lastIndex = commit, lastTerm = commitTerm } = this.#candidates.get(`${to} ${term}`) ?? {};
-    const lacks = lastTerm < commitTerm || (lastTerm === commitTerm && lastIndex < commit);
+    const lacks = this.#candidates
+      .get(`${to} ${term}`)
+      ?.every(({ lastIndex, lastTerm }) => lastTerm < commitTerm || (lastTerm === commitTerm && lastIndex < commit));
     return lacks ? `votes in term ${term} for a candidate that lacks the committed entry ${commit}` : null;
   }
 

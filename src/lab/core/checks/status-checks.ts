@@ -89,10 +89,10 @@ export function checkPodMemory({ resource, object, previous }: Entry): Violation
     'has a container that is no longer ready': goesOn && former?.ready && !container.ready && !now.reason,
     'has run, and is refused for lack of room': before.phase === 'Running' && now.reason?.startsWith('OutOf'),
   });
-  return text === null ? null : { text, node: spec.nodeName ?? '', ifNodeIs: 'unbroken' };
+  return text === null ? null : { text, node: spec.nodeName ?? '', ifNodeIs: 'punctual' };
 }
 
-/** A pod that is deleted before its end counts as failed. */
+/** A pod that is deleted before its end counts as failed. So do the running pods of a Job that fails. */
 export function checkJobEnds(): HistoryCheck {
   const lost = new Map<string, Set<string>>();
   return ({ resource, object, previous }) => {
@@ -110,7 +110,7 @@ export function checkJobEnds(): HistoryCheck {
     const failures = lost.get(uidOf(object))?.size ?? 0;
     const { reason } = findCondition(conditions, 'FailureTarget') ?? {};
     return firstFault(object, {
-      'counts more failed pods than it had': failed > failures,
+      'counts more failed pods than it had': failed > failures && reason === undefined,
       'counts fewer failed pods than before': failed < ((previous as Job).status?.failed ?? 0),
       'runs again after its end': hasFinished(previous as Job) && !hasFinished(object as Job),
       'is complete and has failed': isConditionTrue(conditions, 'Complete') && reason,

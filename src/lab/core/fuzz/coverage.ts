@@ -25,6 +25,8 @@ export interface Coverage {
   readonly messages: number;
   readonly points: readonly number[];
   readonly rare: readonly RareSituation[];
+  /** The marks that were reached in the time for faults. */
+  readonly marks?: readonly Mark[];
   /** The faults that happened; see `faultLabel`. */
   readonly faults: readonly string[];
   readonly injectionPoints: readonly InjectionPoint[];
@@ -63,6 +65,7 @@ export class CoverageRecorder extends Recorder {
   readonly #random: Random;
   readonly #points = new Set<number>();
   readonly #rare = new Set<RareSituation>();
+  readonly #marks = new Set<Mark>();
   readonly #faults = new Set<string>();
   readonly #clients = new Set<string>();
   readonly #injectionPoints = new Map<string, { seen: number; readonly kept: InjectionPoint[] }>();
@@ -73,6 +76,7 @@ export class CoverageRecorder extends Recorder {
   #down = 0;
   #messages = 0;
   #lastMark = 0;
+  #isFaultTime = true;
 
   /** `random` chooses the injection points. */
   constructor(random: Random) {
@@ -87,6 +91,7 @@ export class CoverageRecorder extends Recorder {
       messages: this.#messages,
       points: [...this.#points],
       rare: [...this.#rare],
+      marks: [...this.#marks],
       faults: [...this.#faults],
       injectionPoints: [...this.#injectionPoints.values()].flatMap(({ kept }) => kept),
       clients: [...this.#clients],
@@ -101,9 +106,16 @@ export class CoverageRecorder extends Recorder {
     if (type === 'faultBegan') this.#faults.add(faultLabel(fault as FaultName, targetType(targets[0] ?? 'master-0')));
   }
 
+  /** A fault at a message or a mark outside of this time would never begin, and its run would only repeat this one. */
+  setFaultTime(isOpen: boolean): void {
+    this.#isFaultTime = isOpen;
+    if (isOpen) for (const earlier of [this.#marks, this.#injectionPoints]) earlier.clear();
+  }
+
   /** Must be called with each mark. Two marks in a row are a coverage point: recoveries that overlap hide bugs. */
   reached(mark: Mark): void {
     this.#rare.add(mark);
+    if (this.#isFaultTime) this.#marks.add(mark);
     this.#points.add(mix(this.#lastMark, fnv1a(mark)));
     this.#lastMark = fnv1a(mark);
   }
@@ -123,7 +135,8 @@ export class CoverageRecorder extends Recorder {
     const receiver = this.#actorAt(to);
     const state = 2 * Math.min(this.#down, 2) + Number(isRecent);
     this.#points.add(mix(mix(mix(mix(fnv1a(kind), sender.hash), receiver.hash), sender.input), state));
-    if (this.isOpen) this.#noteInjectionPoint(message, sender, receiver, `${sender.part} ${kind} ${isRecent}`);
+    if (this.isOpen && this.#isFaultTime)
+      this.#noteInjectionPoint(message, sender, receiver, `${sender.part} ${kind} ${isRecent}`);
     return super.sends(message, planned);
   }
 

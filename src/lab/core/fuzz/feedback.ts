@@ -6,8 +6,7 @@ import type { TrialGenerator } from '../engine/generator.ts';
 import type { Trial } from '../engine/trial.ts';
 import type { Coverage } from './coverage.ts';
 
-export interface Feedback extends Pick<Coverage, 'messages' | 'injectionPoints' | 'clients' | 'actors'> {
-  readonly rare?: Coverage['rare'];
+export interface Feedback extends Pick<Coverage, 'messages' | 'marks' | 'injectionPoints' | 'clients' | 'actors'> {
   /** The number of coverage points that no earlier run had reached. */
   readonly newPoints: number;
   /** A failed run gets no further faults, because they would only hide its failure. */

@@ -13,6 +13,7 @@ const interruptionChance = 0.5;
 /** These come after the grace period of a node, for which a shorter run has no time. */
 const afterGrace: readonly Mark[] = ['nodeLost', 'allNodesLost', 'nodeTainted', 'podEvicted', 'podStatusRepaired'];
 const graceSeconds = 4;
+const slowChance = 0.4;
 const ofSingleReplica: readonly Mark[] = ['logReplayed', 'tornWriteCut', 'snapshotSaved', 'leaseExpired'];
 
 /** Returns the marks of the components that a cluster has. */
@@ -42,7 +43,9 @@ export class Steering {
   aim(names: TargetNames, seconds: number): readonly FaultStep[] {
     const random = this.#random;
     const possible = marksIn(names).filter((each) => seconds >= graceSeconds || !afterGrace.includes(each));
-    const mark = this.#takeRarest(possible, this.#visits);
+    // Few runs are long enough for a lost node, so these prefer it.
+    const slow = possible.filter((each) => afterGrace.includes(each));
+    const mark = this.#takeRarest(slow.length > 0 && random.chance(slowChance) ? slow : possible, this.#visits);
     const firstMs = Math.round(random.fraction() * earlyPart * seconds * 1_000);
     const node = names.node[random.integer(0, Math.max(0, names.node.length - 2))] ?? 'random master';
     const steps = markPlans[mark]({ at: (laterMs = 0) => `${firstMs + laterMs}ms`, node, random });

@@ -5,7 +5,7 @@
  */
 
 import { assert, must } from '../../../base/assert.ts';
-import { type Mark, markNames } from '../../../base/marks.ts';
+import type { Mark } from '../../../base/marks.ts';
 import { Random } from '../../../base/random.ts';
 import type { TargetType } from '../../../cluster/core/faults/kinds.ts';
 import type { FaultStep } from '../../../cluster/core/faults/plan.ts';
@@ -153,7 +153,7 @@ export class WorkloadGenerator implements FuzzGenerator {
   }
 
   learn(trial: Trial, feedback: Feedback): void {
-    const { messages, newPoints, hasFailed, injectionPoints, clients, actors, rare = [] } = feedback;
+    const { messages, newPoints, hasFailed, injectionPoints, clients, actors, marks = [] } = feedback;
     this.#needsAllLayers ||= feedback.needsAllLayers;
     const corpus = must(this.#running.get(trial), 'a trial was generated, and ends once');
     this.#running.delete(trial);
@@ -161,7 +161,6 @@ export class WorkloadGenerator implements FuzzGenerator {
     corpus.messages += messages;
     if (clients.length > corpus.clients.length) corpus.clients = clients;
     corpus.actors = [...new Set([...corpus.actors, ...actors])];
-    const marks = markNames.filter((mark) => rare.includes(mark));
     this.#steering.learn(marks);
     if (!hasFailed && injectionPoints.length > 0)
       corpus.known.push({ trial, marks, injectionPoints, newPoints, draws: 0 });
@@ -201,7 +200,8 @@ export class WorkloadGenerator implements FuzzGenerator {
   }
 
   #isSteered({ setup, begun }: Corpus): boolean {
-    return setup.isOwn ? begun % ownRunsPerMark === 0 : begun >= firstShares.length && this.#random.chance(markChance);
+    if (setup.isOwn) return begun % ownRunsPerMark === 0;
+    return begun === firstShares.length || (begun > firstShares.length && this.#random.chance(markChance));
   }
 
   /** Returns the number of masters, and of the learners among them. The other sizes take turns. */

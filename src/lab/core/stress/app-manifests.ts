@@ -134,6 +134,15 @@ export function fillersOf(node: Node, all: readonly Pod[]): readonly NewObject[]
   });
 }
 
+/** Returns a pod of high priority that needs all CPUs of a node for a moment. */
+export function preemptor(name: string, { prefix, node }: AppContext): NewObject {
+  const spec = podSpec(
+    { resources: { requests: shareOf(node, 'cpu', 1) } },
+    { priorityClassName: prefix, restartPolicy: 'Never' },
+  );
+  return manifest('Pod', { name, annotations: { 'threemaster.dev/run-ms': '100' } }, { spec });
+}
+
 /** Returns how long a pod stays on a node with the taint of the workload, and after its deletion. */
 function drawPatience({ prefix }: AppContext, random: Random): object {
   const limit = random.pick([{}, { tolerationSeconds: 0 }, { tolerationSeconds: 1 }]);

@@ -24,6 +24,7 @@ import {
   fillersOf,
   lateConfigMap,
   modestLabel,
+  preemptor,
   smallCpus,
 } from '../../core/stress/app-manifests.ts';
 import { manifest, podSpec, serviceSpec } from '../../core/stress/manifests.ts';
@@ -133,11 +134,13 @@ export class Apps extends Workload {
     return this.#api.patch(reference, drawChange(kind, random), { ...this.#place, type: 'strategic' });
   }
 
-  /** Changes what pods need or what follows them, or leaves something for a collector. */
+  /** Changes what pods need or what follows them, preempts them, or leaves something for a collector. */
   async #changeAround({ name: app }: App, random: Random): Promise<unknown> {
     const api = this.#api;
     const name = this.nextName();
     const draw = random.fraction();
+    if (random.chance(0.25))
+      return api.create(preemptor(name, { prefix: this.prefix, node: this.#anyNode }), this.#place);
     if (draw < 0.25) return api.apply(manifest('ConfigMap', { name: lateConfigMap }), this.#place);
     if (draw < 0.5)
       return api.create(manifest('Pod', { name }, { spec: podSpec({}, { nodeName: name }) }), this.#place);
