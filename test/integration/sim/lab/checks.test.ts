@@ -10,11 +10,13 @@ import { WatchCache } from '../../../../src/control-plane/apiserver/objects/cach
 import { NodeInfo } from '../../../../src/control-plane/scheduler/node-info.ts';
 import { SchedulingQueue } from '../../../../src/control-plane/scheduler/queue.ts';
 import { Cluster } from '../../../../src/index.ts';
+import { Indexer } from '../../../../src/kubernetes/informers/indexer.ts';
 import { type Change, Informer } from '../../../../src/kubernetes/informers/informer.ts';
 import { convergenceClaims } from '../../../../src/lab/core/checks/convergence.ts';
 import { type StressOptions, stress } from '../../../../src/lab/index.ts';
 import { replaceSimulatedRoles } from '../../../../src/platform/cluster/load-simulated-roles.ts';
 import { Replica } from '../../../../src/store/replica/replica.ts';
+import { StateMachine } from '../../../../src/store/replica/state-machine.ts';
 
 // The tests change the sources of actors, which simulated clusters otherwise take from their bundle.
 beforeAll(() => replaceSimulatedRoles(simulatedRoles));
@@ -178,6 +180,45 @@ test('a scheduler that counts a pod which is gone is found, although no pod of t
     }),
   );
   expect(found[convergenceClaims.pods]).toMatch(/filler-0-node-0 is not bound, although node-0 can run it/);
+});
+
+test('a controller that deletes a pod which it needs is found, although the cluster converges', async () => {
+  const { by } = Indexer.prototype;
+  let isWrong = true;
+  const workloads = once(async (cluster) => {
+    await cluster.apply(deployment('web') as never);
+    await cluster.sleep(100);
+    isWrong = false;
+  });
+  const found = await violations(
+    { masters: 1, nodes: 0, controllers: ['deployment-controller', 'replicaset-controller'], workloads },
+    () =>
+      vi.spyOn(Indexer.prototype, 'by').mockImplementation(function (this: Indexer, index, value) {
+        const objects = by.call(this, index, value);
+        return isWrong && objects[0]?.kind === 'Pod' ? [...objects, ...objects] : objects;
+      }),
+  );
+  expect(found).toEqual({
+    'objects are deleted only for a reason': expect.stringContaining('by replicaset-controller, although'),
+  });
+});
+
+test('a replica that has other sessions after a restart is found, although it has all keys', async () => {
+  const faults = { steps: [{ at: '500ms', kill: 'follower', for: '50ms' }] };
+  const options = {
+    ...bare,
+    masters: 3,
+    store: { snapshotEveryEntries: 10 },
+    faults,
+    workloads: [{ run: 'registers', rate: 100 }] as const,
+  };
+  const { restoreSessions } = StateMachine.prototype;
+  const found = await violations(options, () =>
+    vi.spyOn(StateMachine.prototype, 'restoreSessions').mockImplementation(function (this: StateMachine, sessions) {
+      restoreSessions.call(this, [...sessions, { replica: 9, session: 1, lastNumber: 1 } as never]);
+    }),
+  );
+  expect(found[agreement]).toMatch(/has hash \S+ after entry/);
 });
 
 test('controllers that stop working are found', async () => {
