@@ -6,7 +6,7 @@ import { StoreRequestError } from '../../cluster/api/store-client.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { neededParts } from '../../cluster/options/master-options.ts';
 import { storePath } from '../../cluster/topology/names.ts';
-import { type KubeObject, uidOf } from '../../kubernetes/api/object-meta.ts';
+import { type KubeObject, nameOf, uidOf } from '../../kubernetes/api/object-meta.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
 import { builtInRegistry, type ResourceInfo } from '../../kubernetes/kinds/registry.ts';
 import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
@@ -18,9 +18,12 @@ import { ClusterState } from '../core/checks/cluster-state.ts';
 import { canJudgeObjects, convergenceClaims, type Debt, Debts, objectDebts } from '../core/checks/convergence.ts';
 import { type Core, findCore } from '../core/checks/core.ts';
 import { containerFaults } from '../core/checks/pod-rules.ts';
-import { prefixOf, StoredObjects, versionsFault, versionsOf, viewOf } from '../core/checks/view.ts';
-import { type Finding, unknownFinding } from '../core/stress/verdict.ts';
+import { keyOf, prefixOf, StoredObjects, versionsFault, versionsOf, viewOf } from '../core/checks/view.ts';
+import { groupBy } from '../core/collections.ts';
+import { lastSegment, namesInText } from '../core/stress/names.ts';
+import { type Finding, type Stuck, unknownFinding } from '../core/stress/verdict.ts';
 import { WorkloadInvariant } from '../core/stress/workload-invariant.ts';
+import { explainDebt } from './explain-debt.ts';
 import type { ModelCheck } from './model-check.ts';
 import { readAt } from './stored-state.ts';
 
@@ -40,6 +43,10 @@ const pauseMinMs = 100;
 const pauseShare = 0.25;
 /** Short faults may still be there when the clients end. */
 const coreWithinMs = 5_000;
+/** After this time without progress, informers are compared, too, because a wrong cache can be the cause. */
+const suspiciousMs = 15_000;
+/** The number of debts of each claim about which the cluster is asked. */
+const explainedMax = 3;
 const answerWithinMs = 2_000;
 /** Only the leader can answer that this lease does not exist. */
 const absentLease = Number.MAX_SAFE_INTEGER as LeaseId;
@@ -63,7 +70,7 @@ export class ConvergenceCheck {
   /** `duringFaults`: tests only a cluster that has faults and a core, and returns only violations. */
   async findings(duringFaults: boolean): Promise<readonly Finding[]> {
     const cluster = this.#cluster;
-    const { timing, etcd } = cluster.inspection.options;
+    const { timing } = cluster.inspection.options;
     const patienceMs = this.#sources.patienceMs + timing.nodeGraceMs + 4 * timing.jobBackoffMs;
     let debts = new Debts();
     let startMs = cluster.nowMs();
@@ -75,7 +82,7 @@ export class ConvergenceCheck {
       if (duringFaults ? core.isWhole || (!hasCore && cluster.nowMs() - firstMs > coreWithinMs) : !hasCore) return [];
       const shape = JSON.stringify([core.masters, [...core.nodes]]);
       if (shape !== former) debts = new Debts();
-      const found = hasCore ? await this.#look(core, debts.isBusy) : [];
+      const found = hasCore ? await this.#look(core, debts.isBusy, cluster.nowMs() - startMs > suspiciousMs) : [];
       debts.take(found, cluster.nowMs());
       if (hasCore && debts.areSettled) break;
       // The cluster gets the whole time again after each change of its faults, and while it works off a backlog.
@@ -85,18 +92,45 @@ export class ConvergenceCheck {
       await cluster.sleep(Math.max(pauseMinMs, waitedMs * pauseShare));
     }
     const lasting = this.#sources.isOver() ? [] : debts.since(cluster.nowMs() - patienceMs / 2);
-    const findings = Object.entries(convergenceClaims).flatMap(([name, text]) => {
-      const claim = new WorkloadInvariant('cluster', text, () => cluster.nowMs());
-      const own = lasting.filter((debt) => debt.claim === name);
-      if (etcd !== null && name === 'progress' && own[0]) return [unknownFinding('cluster', text, own[0].text)];
-      for (const debt of own) claim.note(duringFaults ? `${debt.text}, while faults of a minority last` : debt.text);
-      return own.length > 0 || this.#tested.has(name as Debt['claim']) ? [claim.finding()] : [];
-    });
+    const findings = await this.#judge(lasting, duringFaults);
     return findings.filter(({ outcome }) => !duringFaults || outcome === 'violated');
   }
 
+  /** Explains the object that a workload has waited for in vain. Null if its violation names no stored object. */
+  async explain(violation: string): Promise<Stuck | null> {
+    const { model } = this.#sources;
+    const names = namesInText(violation).map(lastSegment);
+    const stored = model?.log.range(prefixRange('/registry/'), model.log.revision) ?? [];
+    const named = stored.find(({ key }) => lastSegment(key) === names[0]);
+    if (named === undefined) return null;
+    const object = this.#objects.of(named);
+    // The names of dependents begin with that of their owner.
+    const debts = await this.#look(coreOf(this.#cluster), false, false);
+    const own = debts.find(({ key = '' }) => `${lastSegment(key)}-`.startsWith(`${nameOf(object)}-`));
+    const stuck = await explainDebt(this.#cluster, own ?? { key: named.key, object, text: violation }, []);
+    return own === undefined ? stuck : { ...stuck, notes: [`${own.text}.`, ...stuck.notes] };
+  }
+
+  async #judge(lasting: readonly Debt[], duringFaults: boolean): Promise<readonly Finding[]> {
+    const cluster = this.#cluster;
+    const { etcd } = cluster.inspection.options;
+    const atMs = cluster.nowMs();
+    const explained = new Map<Debt, { readonly stuck: Stuck }>();
+    for (const own of groupBy(lasting, ({ claim }) => claim).values())
+      for (const debt of own.slice(0, explainedMax))
+        explained.set(debt, { stuck: await explainDebt(cluster, debt, lasting) });
+    return Object.entries(convergenceClaims).flatMap(([name, text]) => {
+      const claim = new WorkloadInvariant('cluster', text, () => atMs);
+      const own = lasting.filter((debt) => debt.claim === name);
+      if (etcd !== null && name === 'progress' && own[0]) return [unknownFinding('cluster', text, own[0].text)];
+      for (const debt of own)
+        claim.note(duringFaults ? `${debt.text}, while faults of a minority last` : debt.text, explained.get(debt));
+      return own.length > 0 || this.#tested.has(name as Debt['claim']) ? [claim.finding()] : [];
+    });
+  }
+
   /** Asks the members only when the objects are in order or will never be, because that takes many messages. */
-  async #look(core: Core, isBusy: boolean): Promise<readonly Debt[]> {
+  async #look(core: Core, isBusy: boolean, isSuspicious: boolean): Promise<readonly Debt[]> {
     const { model, startRevision } = this.#sources;
     this.#tested.add('progress');
     const read = await attempt(async () => {
@@ -111,19 +145,24 @@ export class ConvergenceCheck {
       .filter((each) => each.createRevision <= startRevision)
       .map((each) => uidOf(this.#objects.of(each)));
     const isJudged = canJudgeObjects(state) && !(await this.#isFull());
-    const debts = isJudged ? objectDebts(state, new Set(older)) : [];
+    const keys = new Map(stored.map((each) => [this.#objects.of(each), each.key]));
+    const debts = (isJudged ? objectDebts(state, new Set(older)) : []).map((each) => ({
+      key: each.object && keys.get(each.object),
+      ...each,
+    }));
     if (isJudged && core.nodes.size > 0) this.#tested.add('pods');
     if (isJudged && this.#cluster.inspection.options.controllers.length > 0)
       this.#tested.add('workloads').add('deletions');
-    if (debts.length > 0 && !isBusy) return debts;
-    this.#tested.add('leases').add('caches');
     const live = [...core.nodes.keys()].filter((node) => core.nodes.get(node) === 'live');
+    const members = new Set([...core.masters, ...live]);
+    if (debts.length > 0 && !isBusy) return [...debts, ...(isSuspicious ? this.#informerDebts(members) : [])];
+    this.#tested.add('leases').add('caches');
     const found = await Promise.all([
       ...this.#withPart(core, 'apiserver').map((master) => this.#masterDebts(master, stored)),
       ...(isJudged && state.facts.components.has('kubelet') ? live : []).map((node) => this.#nodeDebts(node, state)),
       this.#storeDebts(core, keyValues, revision),
     ]);
-    return [...debts, ...found.flat(), ...this.#informerDebts(new Set([...core.masters, ...live]))];
+    return [...debts, ...found.flat(), ...this.#informerDebts(members)];
   }
 
   #withPart({ masters }: Core, part: 'store' | 'apiserver'): readonly string[] {
@@ -189,7 +228,10 @@ export class ConvergenceCheck {
       type === 'delete' && previous ? [this.#objects.of(previous) as Pod] : [],
     );
     const faults = containerFaults(node, outcome.reply.containers, state, deleted);
-    return Array.from(faults, ([id, text]) => ({ claim: 'pods', id, text }));
+    return Array.from(faults, ([id, text]) => {
+      const object = state.withUid(id) ?? deleted.find((pod) => uidOf(pod) === id);
+      return { claim: 'pods', id, text, object, key: object && keyOf('/registry/pods/', object), component: 'kubelet' };
+    });
   }
 
   /** Each replica commits a write that changes nothing, passes on a renewal, and has the same keys and leases. */
@@ -232,7 +274,7 @@ export class ConvergenceCheck {
       const text = `${cached === null ? 'the subscriber of ' : ''}an informer of ${path} ${cached ?? known}`;
       return known === null && cached === null
         ? []
-        : [{ claim: 'caches', id: `${path} ${view.prefix}`, text } as const];
+        : [{ claim: 'caches', id: `${path} ${view.prefix}`, text, key: keyIn(text), actor: path } as const];
     });
   }
 
@@ -263,5 +305,9 @@ function coreOf(cluster: Cluster): Core {
 }
 
 function debt(claim: Debt['claim'], id: string, detail: string): Debt {
-  return { claim, id, text: `${id}: ${detail}` };
+  return { claim, id, key: keyIn(detail), text: `${id}: ${detail}` };
+}
+
+function keyIn(text: string): string | undefined {
+  return /\/registry\/[^\s,]+/.exec(text)?.[0];
 }

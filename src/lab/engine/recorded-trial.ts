@@ -6,9 +6,10 @@ import { Cluster } from '../../cluster/cluster.ts';
 import { describeEvent } from '../../cluster/reports/event-feed.ts';
 import { RunRecorder } from '../../dashboard/run-recorder.ts';
 import type { RecordedDelays } from '../core/engine/recorded-delays.ts';
-import { type Trial, withNeededLayers } from '../core/engine/trial.ts';
+import { clusterFaults, type Trial, withNeededLayers } from '../core/engine/trial.ts';
 import type { Coverage } from '../core/fuzz/coverage.ts';
 import { CoverageRecorder } from '../core/fuzz/coverage.ts';
+import { planText } from '../core/fuzz/report.ts';
 import type { Recording } from '../core/picture/recording.ts';
 import { MessageLog } from '../core/replay/message-log.ts';
 import { isSpawned } from '../core/replay/places.ts';
@@ -83,6 +84,8 @@ async function runRecorded({ trial, record, delays }: TrialTask): Promise<Record
     onFaultTime: (isOpen) => coverage?.setFaultTime(isOpen),
     tell: (...event) => log?.tell(...event),
   });
+  const faults = clusterFaults(trial);
+  const plan = faults === null ? undefined : planText(faults);
   const [picture] = pictures;
   const drawn =
     picture === undefined ? null : { recording: picture.recorder.recording(), recordedFromMs: picture.fromMs };
@@ -92,7 +95,7 @@ async function runRecorded({ trial, record, delays }: TrialTask): Promise<Record
     verdict: JSON.parse(JSON.stringify(result.verdict)) as StressVerdict,
     ...(log === null || drawn === null
       ? {}
-      : { log: { messages: log.messages, events: log.events, delays: log.delays, ...drawn } }),
+      : { log: { messages: log.messages, events: log.events, delays: log.delays, plan, ...drawn } }),
     ...(coverage === null ? {} : { coverage: coverage.coverage([...actors]) }),
   };
 }

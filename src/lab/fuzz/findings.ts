@@ -75,8 +75,11 @@ export class Findings {
   async #reduce(failed: FailedTrial): Promise<readonly [FailedTrial, story: readonly string[]]> {
     const runner = this.#runner;
     const reduced = await reduceTrial(failed, (trial) => runner.run({ trial, record: 'coverage' }), this.#signal);
-    const isTold = failed.violation.source !== undefined && this.#signal?.aborted !== true;
+    const { source, stuck } = reduced.violation;
+    const isTold = (source ?? stuck) !== undefined && this.#signal?.aborted !== true;
     const { log } = isTold ? await runner.run({ trial: reduced.trial, record: 'messages' }) : {};
-    return [reduced, log === undefined ? [] : storyOf(log, reduced.violation).lines];
+    if (log === undefined) return [reduced, []];
+    const { lines } = storyOf(log, reduced.violation);
+    return [reduced, stuck === undefined ? lines : [reduced.violation.text, ...lines]];
   }
 }

@@ -150,7 +150,7 @@ export class StressRun {
     this.#over.abort();
     this.#conduct.onFaultTime?.(false);
     this.#judgeService();
-    if (this.#options.liveness === true) this.#add(...(await this.#convergence(true)));
+    if (this.#options.liveness === true) this.#add(...(await this.#convergence().findings(true)));
     this.#faultsOver.abort();
     const report = await this.#finish(working, failing);
     progress.unsubscribe();
@@ -160,7 +160,7 @@ export class StressRun {
       if (!this.#hasEnded) this.#add(...(await workload.findings()));
     }
     await this.#check();
-    this.#add(...(await this.#convergence(false)));
+    this.#add(...(await this.#convergence().findings(false)));
     this.#add(...this.#crashes.findings());
     for (const claim of Object.values(this.#modelClaims)) {
       claim.doubt = this.#model?.failure ?? null;
@@ -184,15 +184,14 @@ export class StressRun {
   }
 
   /** After a long outage, controllers wait about as long again before their next attempt. */
-  #convergence(duringFaults: boolean): Promise<readonly Finding[]> {
-    const check = new ConvergenceCheck({
+  #convergence(): ConvergenceCheck {
+    return new ConvergenceCheck({
       cluster: this.#cluster,
       model: this.#model?.failure === null ? this.#model : null,
       startRevision: this.#startRevision,
       patienceMs: patienceMs + this.#durationMs,
       isOver: () => this.#hasEnded,
     });
-    return check.findings(duringFaults);
   }
 
   async #runClients(workload: Workload, index: number, startMs: number): Promise<void> {
@@ -255,10 +254,12 @@ export class StressRun {
     this.#subscriptions.add(cluster.inspection.events$.subscribe((event) => this.#crashes.take(event)));
     await this.#options.setup?.(cluster);
     const onViolation = (finding: Finding): void => this.#violated(finding);
-    const hasConverged = async () => (await this.#convergence(false)).every(({ outcome }) => outcome === 'holds');
+    const hasConverged = async () =>
+      (await this.#convergence().findings(false)).every(({ outcome }) => outcome === 'holds');
+    const explain = (violation: string) => this.#convergence().explain(violation);
     const shared = { cluster, seed: this.#seed, history, model: this.#model, signal: this.#over.signal, onViolation };
     for (const [index, { make, name, clients }] of this.#checked.entries())
-      this.#workloads.push(make({ name, clients, prefix: `${run}-${index}`, hasConverged, ...shared }));
+      this.#workloads.push(make({ name, clients, prefix: `${run}-${index}`, hasConverged, explain, ...shared }));
     for (const workload of this.#workloads) {
       // A feed that began late could miss a deleted object.
       await workload.catchUp();

@@ -15,7 +15,7 @@ import type { LongestGap } from '../core/stress/longest-gap.ts';
 import type { Kind } from '../core/stress/manifests.ts';
 import { manifest } from '../core/stress/manifests.ts';
 import { Meter, type OutcomeKind } from '../core/stress/meter.ts';
-import type { Finding } from '../core/stress/verdict.ts';
+import type { Finding, Stuck } from '../core/stress/verdict.ts';
 import { unknownFinding } from '../core/stress/verdict.ts';
 import { WorkloadInvariant } from '../core/stress/workload-invariant.ts';
 import { feedsCaughtUp, type KeyChange, keyChangeOf, keys$ } from '../invariants/feed.ts';
@@ -33,6 +33,8 @@ export interface WorkloadContext
   readonly history: HistoryOptions;
   /** Null on real threads. */
   readonly model: ModelCheck | null;
+  /** Resolves with what is known of the object that a violation names, or with null. */
+  readonly explain: (violation: string) => Promise<Stuck | null>;
   readonly onViolation: (finding: Finding) => void;
 }
 
@@ -123,7 +125,11 @@ export abstract class Workload {
       if (found === null) invariant.doubt = 'the cluster does not answer';
       return found?.value ?? null;
     };
-    invariant.conclude(await this.settle(look, withinMs));
+    const fault = await this.settle(look, withinMs);
+    const hasWaited = fault !== null && withinMs > 0 && !this.subscriptions.closed;
+    const stuck = hasWaited ? await this.#context.explain(fault) : null;
+    if (stuck === null) invariant.conclude(fault);
+    else invariant.note(fault, { stuck });
   }
 
   /** Waits until there is no fault, by default for up to a minute. Resolves with the last fault, or null. */

@@ -22,6 +22,12 @@ export interface Debt {
   /** Is the same as long as the same thing is missing. */
   readonly id: string;
   readonly text: string;
+  /** The object that waits, and its key in the store. */
+  readonly object?: KubeObject | undefined;
+  readonly key?: string | undefined;
+  /** Who owes the next step: a component as rules name it, or the path of an actor. */
+  readonly component?: string;
+  readonly actor?: string;
 }
 
 const rules: readonly (readonly [Debt['claim'], readonly Rule[]])[] = [
@@ -51,7 +57,9 @@ export function objectDebts(state: ClusterState, older: ReadonlySet<string>): re
     (state.facts.components.has(component) ? state.all(kind) : []).flatMap((object) => {
       const fault = isSpared(object) ? null : check(object as never, state);
       const id = `${component} ${uidOf(object)} ${generationOf(object)}`;
-      return fault === null ? [] : [{ claim, id, text: `${object.kind} ${objectKey(object)} ${fault}` }];
+      return fault === null
+        ? []
+        : [{ claim, id, object, component, text: `${object.kind} ${objectKey(object)} ${fault}` }];
     });
   return rules.flatMap(([claim, group]) => group.flatMap((rule) => debtsOf(claim, rule)));
 }

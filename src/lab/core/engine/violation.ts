@@ -2,7 +2,7 @@
 
 import { namesInText } from '../stress/names.ts';
 import type { SourceLine } from '../stress/source-line.ts';
-import type { Finding, StressVerdict } from '../stress/verdict.ts';
+import type { Finding, StressVerdict, Stuck } from '../stress/verdict.ts';
 import type { Trial } from './trial.ts';
 
 export interface RunViolation {
@@ -17,6 +17,8 @@ export interface RunViolation {
   readonly message?: number;
   /** The line of the user that has thrown the error, or has made the claim. */
   readonly source?: SourceLine | undefined;
+  /** Absent unless the violation is that something has not happened. */
+  readonly stuck?: Stuck;
 }
 
 /** Returns the violations in order. Those that were only found at the end come last. */

@@ -22,7 +22,7 @@ export interface FuzzFailure {
   readonly error: string;
   /** The line of the user that has thrown the error, or has made the claim. */
   readonly source?: SourceLine | undefined;
-  /** The messages that led to it, one line each. Empty if it has no `source`. */
+  /** The messages that led to it, one line each. Empty unless it has a `source`, or something is stuck. */
   readonly story: readonly string[];
   /** The name of the test of Vitest that tries the file. Absent for a test in a module. */
   readonly inline?: string;
@@ -109,7 +109,7 @@ export function progressText({ seconds, threads, runs, situations, quietSeconds 
 
 function violationText(found: Found): string {
   const { placed, wrong, error, source } = found;
-  const plan = placed === null ? 'It needs no fault' : `Smallest plan: ${placed.steps.map(stepText).join(', then ')}`;
+  const plan = placed === null ? 'It needs no fault' : `Smallest plan: ${planText(placed)}`;
   if (source === undefined) return foundText('VIOLATED', found, wrong === undefined ? plan : `In the end: ${wrong}`);
   return [error, ...excerptOf(source), foundText('VIOLATED', found, wrong === undefined ? plan : '')].join('\n');
 }
@@ -118,6 +118,10 @@ function foundText(head: string, { claim, runs, story, file, inline }: Found, ca
   const advice =
     inline === undefined ? replayAdvice(file) : `Saved as ${file}, which this test tries first from now on.`;
   return [`${head}  ${claim} (${countText(runs, 'run')}). ${cause}`.trimEnd(), ...story, advice].join('\n');
+}
+
+export function planText({ steps }: FaultPlan): string {
+  return steps.map(stepText).join(', then ');
 }
 
 /** Returns a step as words, such as `kill master-0 for 100ms after message 4709`. */

@@ -16,7 +16,7 @@ export function seconds(ms: number): string {
 }
 
 /** Returns what a message does, such as `put seat/91 = customer-398`. Parts about the subject are shown first. */
-export function messageText(message: RunMessage, subject: Subject | null): string {
+export function messageText(message: RunMessage, subject: Pick<Subject, 'has'> | null): string {
   const { type, parts, answers, watch, repeats } = message;
   const known = parts.filter((part) => subject?.has(part));
   const shown = (known.length > 0 ? known : parts).slice(0, partsShown);
@@ -44,7 +44,7 @@ export function briefText(message: RunMessage, subject: Subject, others: readonl
   return `${placeOf(message.from)} > ${placeOf(message.to)}: ${content}`;
 }
 
-export function rowOf(each: RunMessage | RunEvent, subject: Subject): Row {
+export function rowOf(each: RunMessage | RunEvent, subject: Pick<Subject, 'has'>): Row {
   const time = seconds(each.atMs);
   if (!('number' in each)) return ['', time, each.about.split(', ').map(placeOf).join(', '), '', each.text];
   const text = `${messageText(each, subject)}${each.line === undefined ? '' : `  [${each.line}]`}`;

@@ -78,7 +78,7 @@ export class MessageLog extends Recorder {
     const decided = super.sends(message, planned);
     const { number, atMs, thread, peer, to, envelope } = message;
     const question = this.#questionOf(message);
-    const { type, parts, leadsTerm } = describe(message, question?.body ?? null);
+    const { type, parts, reason, leadsTerm } = describe(message, question?.body ?? null);
     if (question !== null && hadNoEffect(envelope)) this.#forgetAttempt(question);
     const repeats = parts[0]?.type === 'write' ? this.#addAttempt(message) : undefined;
     const client = this.clientOf(message);
@@ -104,6 +104,7 @@ export class MessageLog extends Recorder {
       ...(fault === null ? {} : { fault }),
       ...(lateMs === 0 ? {} : { lateMs }),
       ...(repeats === undefined ? {} : { repeats }),
+      ...(reason === undefined ? {} : { reason }),
       ...(line === undefined ? {} : { line }),
     });
     if (envelope[0] === operation.ask || envelope[0] === operation.subscribe)

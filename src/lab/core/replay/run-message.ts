@@ -27,6 +27,8 @@ export interface RunMessage {
   readonly lateMs?: number;
   /** The earlier attempt with an unknown result that a client library repeats with this write. Absent for others. */
   readonly repeats?: number;
+  /** The words with which an API server has refused a request. Absent for others, and for Secrets. */
+  readonly reason?: string;
   /** The line of the user that has sent it, such as `worker.ts:12`. Absent for others. */
   readonly line?: string;
 }
@@ -98,6 +100,8 @@ export interface RunEvent {
 export interface RunRecord {
   readonly messages: readonly RunMessage[];
   readonly events: readonly RunEvent[];
+  /** The faults that a search has chosen, in words. Absent if there are none. */
+  readonly plan?: string | undefined;
 }
 
 /** Puts events between the messages. */
@@ -107,7 +111,7 @@ export function inOrder(messages: readonly RunMessage[], events: readonly RunEve
 }
 
 /** What a message is, in a few words. */
-export interface Description extends Pick<RunMessage, 'type' | 'parts'> {
+export interface Description extends Pick<RunMessage, 'type' | 'parts' | 'reason'> {
   /** The term of a message with which a leader leads. Absent for others. */
   readonly leadsTerm?: number;
 }

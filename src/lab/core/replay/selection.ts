@@ -1,6 +1,7 @@
 /** Chooses the few messages of a run that explain a violation. */
 
 import { groupBy } from '../collections.ts';
+import type { Stuck } from '../stress/verdict.ts';
 import { isInner, isProgram, isSpawned, isStore, placeOf } from './places.ts';
 import { earlyEnds, overdueLeases } from './remarks/leases.ts';
 import { keptObjects } from './remarks/owners.ts';
@@ -8,8 +9,9 @@ import { lastRace } from './remarks/races.ts';
 import { type Evidence, type Remark, said, whileAsked } from './remarks/remark.ts';
 import { secondVotes, unconfirmedWrites } from './remarks/replicas.ts';
 import { brokenFences, circumstances, namedWrite, oldAnswers, overwrites } from './remarks/requests.ts';
+import { lostWithSender, stuckRemarks } from './remarks/stuck.ts';
 import { missedChanges, wrongEvents } from './remarks/watches.ts';
-import type { RunMessage, RunRecord } from './run-message.ts';
+import type { Part, RunMessage, RunRecord } from './run-message.ts';
 import type { Subject } from './subject.ts';
 
 export interface Selection {
@@ -57,16 +59,39 @@ export const rules: readonly ((evidence: Evidence) => readonly Remark[])[] = [
   keptObjects,
 ];
 
-export function select(record: RunRecord, subject: Subject, ending: Ending): Selection {
+/** A broken promise only counts if it is about the stuck object itself. */
+export function selectStuck(
+  { messages, events }: RunRecord,
+  stuck: Stuck,
+  matters: (part: Part) => boolean,
+): Selection {
+  const broken = rules.flatMap((rule) => rule({ messages, matters: ({ name }) => name === stuck.object }).slice(-1));
+  const remarks = [...stuckRemarks(messages, stuck, matters), ...broken];
+  const needed = remarks
+    .flatMap(({ about, cites }) => [about, ...cites])
+    .flatMap((number) => messages[number - 1] ?? []);
+  const end = messages.length;
+  const chosen = completed(needed, messages, end);
+  return { messages: chosen, remarks: [...remarks, ...lostWithSender(chosen, events)], end, leftOut: 0 };
+}
+
+/** `isOfUser`: the claim is one of the user, so the watches of the cluster's own parts say nothing about it. */
+export function select(record: RunRecord, subject: Subject, ending: Ending, isOfUser = false): Selection {
   const { messages } = record;
   const evidence: Evidence = { messages, matters: (part) => subject.isVague || subject.has(part) };
   const { remarks: found, end } = remarksOf(evidence, ending);
   const explained = [...found, ...failures(record, subject, end)];
   // Clients race all the time. That is only a cause if the cluster has kept its promises.
   const isOfCluster = explained.some(({ text }) => text !== namedWrite);
-  const remarks = isOfCluster ? explained : [...explained, ...lastRace(evidence, record.events, end)];
+  // Neither is a race on any key the cause of a violation that names none, unless the user has made the claim.
+  const remarks =
+    isOfCluster || (subject.isVague && !isOfUser)
+      ? explained
+      : [...explained, ...lastRace(evidence, record.events, end)];
   const needed = new Set(remarks.flatMap((remark) => neededFor(remark, messages, subject)));
-  const about = messages.slice(0, end).filter((message) => subject.concerns(message) && isTelling(message));
+  const isAside = ({ watch, to }: RunMessage): boolean =>
+    isOfUser && watch !== undefined && !isProgram(to) && !isSpawned(to);
+  const about = messages.slice(0, end).filter((each) => subject.concerns(each) && isTelling(each) && !isAside(each));
   const others = withoutRepetitions(withoutGossip(about), subject).filter((message) => !needed.has(message));
   const outer = [...needed].filter((message) => !isInner(message));
   const actors = remarks.length === 0 ? null : new Set(outer.flatMap(({ from, to }) => [from, to]));

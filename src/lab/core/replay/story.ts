@@ -1,13 +1,17 @@
 /** Tells what happened to some keys or objects: the messages about them, and the faults and elections between. */
 
 import type { RunViolation } from '../engine/violation.ts';
+import { namesInText } from '../stress/names.ts';
 import { excerptOf } from '../stress/source-line.ts';
+import type { Stuck } from '../stress/verdict.ts';
 import { shortened } from '../texts.ts';
+import { writtenNamesIn } from './focus.ts';
 import { aligned, remarkRow, rowOf, seconds } from './lines.ts';
 import type { FoundMoment } from './moment.ts';
 import { controllerPath, isProgram, isSpawned, memberOf, placeOf } from './places.ts';
+import { concerning } from './remarks/stuck.ts';
 import { inOrder, type Part, type RunEvent, type RunMessage, type RunRecord } from './run-message.ts';
-import { type Selection, select } from './selection.ts';
+import { type Selection, select, selectStuck } from './selection.ts';
 import { Subject } from './subject.ts';
 
 export interface Story extends Pick<Selection, 'messages' | 'remarks'> {
@@ -31,21 +35,43 @@ const leading = /^leads the store/;
 
 /** Returns the messages that led to a violation, with a line for each. */
 export function storyOf(record: RunRecord, violation: RunViolation): Story {
-  const { claim, text, atMs, names } = violation;
-  const subject = new Subject(names, record.messages);
-  const [, revision] = /\brevision (\d+)/.exec(text) ?? [];
-  const later = atMs === null ? -1 : record.messages.findIndex((message) => message.atMs >= atMs);
-  const number = violation.message ?? answerToChange(record, text) ?? (later === -1 ? null : later);
-  const isOfWrite = revision !== undefined && violation.message === undefined;
-  const ending = { number, revision: isOfWrite ? Number(revision) : null };
-  const head = `VIOLATED  ${claim}, ${atMs === null ? 'found at the end' : `at ${seconds(atMs)}`}`;
+  const { claim, text, atMs, names, stuck } = violation;
+  const time = atMs === null ? 'found at the end' : `at ${seconds(atMs)}`;
   // The messages show the content of a record better.
-  const detail = text.includes('{"') && names.length > 0 ? names.join(', ') : shortened(text, detailMax);
-  return tell(record, select(record, subject, ending), subject, [
-    `${head}: ${detail}`,
-    ...excerptOf(violation.source),
-    legend,
-  ]);
+  const detail =
+    text.includes('{"') && names.length > 0 ? names.join(', ') : shortened(text, stuck ? Infinity : detailMax);
+  const faults = record.plan === undefined ? [] : [`Faults: ${record.plan}`];
+  const head = [`VIOLATED  ${claim}, ${time}: ${detail}`, ...excerptOf(violation.source), ...faults, legend];
+  const later = atMs === null ? -1 : record.messages.findIndex((message) => message.atMs >= atMs);
+  if (stuck?.object !== undefined) {
+    const subject = { has: concerning(stuck, text) };
+    const messages = later === -1 ? record.messages : record.messages.slice(0, later);
+    const selection = selectStuck({ ...record, messages }, stuck, subject.has);
+    return tell(record, selection, subject, head, conclusionOf(stuck));
+  }
+  const subject = subjectOf(violation, record.messages);
+  const [, revision] = /\brevision (\d+)/.exec(text) ?? [];
+  const number = violation.message ?? answerToChange(record, text) ?? (later === -1 ? null : later);
+  const isOfWrite = revision !== undefined && violation.message === undefined && stuck === undefined;
+  const ending = { number, revision: isOfWrite ? Number(revision) : null };
+  return tell(record, select(record, subject, ending, violation.source !== undefined), subject, head);
+}
+
+/** The error of a user names objects in its own words. They say more than that the controller was involved. */
+function subjectOf({ names, text, source }: RunViolation, messages: readonly RunMessage[]): Subject {
+  const isInWords =
+    source !== undefined && names.every((name) => name === controllerPath || namesInText(text).includes(name));
+  const written = isInWords ? writtenNamesIn(text, messages) : [];
+  return new Subject(
+    written.length === 0 ? names : [...written, ...names.filter((name) => name !== controllerPath)],
+    messages,
+  );
+}
+
+function conclusionOf({ debtor, notes }: Stuck): readonly string[] {
+  const owed =
+    debtor === undefined ? 'The checks cannot tell who owes the next step.' : `${placeOf(debtor)} owes the next step.`;
+  return [owed, ...notes];
 }
 
 /** A check can see the change of a key long after it has happened. Returns the answer to its write, or undefined. */
@@ -71,7 +97,13 @@ export function storyAbout(record: RunRecord, name: string, end = record.message
   return tell(record, { messages: about.slice(-listedMax), remarks: [], end, leftOut }, subject, [head]);
 }
 
-function tell(record: RunRecord, selection: Selection, subject: Subject, head: readonly string[]): Story {
+function tell(
+  record: RunRecord,
+  selection: Selection,
+  subject: Pick<Subject, 'has'>,
+  head: readonly string[],
+  foot: readonly string[] = [],
+): Story {
   const { messages, remarks, leftOut } = selection;
   const note = leftOut > 0 ? [`(${leftOut} earlier messages are left out)`] : [];
   const events = eventsOf(record, selection);
@@ -79,7 +111,7 @@ function tell(record: RunRecord, selection: Selection, subject: Subject, head: r
     const own = remarks.filter(({ about }) => 'number' in each && about === each.number);
     return [rowOf('number' in each ? each : withUnanswered(each, messages, record), subject), ...own.map(remarkRow)];
   });
-  const lines = [...note, ...aligned(rows)];
+  const lines = [...note, ...aligned(rows), ...foot];
   return { messages, events, remarks, lines, text: [...head, ...lines].join('\n') };
 }
 

@@ -25,8 +25,18 @@ function namesOfObject(object: unknown): readonly string[] {
 
 /** Returns the words of a text that can be keys, objects or values, such as `stress-42-0-counter` or `seat/7`. */
 export function namesInText(text: string): readonly string[] {
-  const words = text.match(/\w[\w./-]*\w/g) ?? [];
-  return [...new Set(words.filter((word) => /[/-]/.test(word) && /\d/.test(word)))].slice(0, namesMax);
+  return wordsIn(text)
+    .filter((word) => /[/-]/.test(word) && /\d/.test(word))
+    .slice(0, namesMax);
+}
+
+export function wordsIn(text: string): readonly string[] {
+  return [...new Set(text.match(/\w[\w./-]*\w/g))];
+}
+
+/** Returns `web` for `pods/default/web`. */
+export function lastSegment(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1);
 }
 
 /** Returns a short value as a name, or null. */

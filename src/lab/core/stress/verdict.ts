@@ -31,6 +31,17 @@ export interface Sight {
   readonly message?: number;
   /** The line of the user that has thrown the error, or has made the claim. */
   readonly source?: SourceLine | undefined;
+  /** Absent unless the violation is that something has not happened. */
+  readonly stuck?: Stuck;
+}
+
+export interface Stuck {
+  /** Such as `pods/default/web`. Absent if a member is stuck, and no object. */
+  readonly object?: string | undefined;
+  /** The path of the actor that owes the next step. Absent if that is not known. */
+  readonly debtor?: string | undefined;
+  /** Sentences on what else the cluster shows, such as the cause that `why` gives. */
+  readonly notes: readonly string[];
 }
 
 export interface WorkloadFigures extends MeterReading {

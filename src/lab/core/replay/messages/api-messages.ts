@@ -18,10 +18,12 @@ export interface Document {
   readonly spec?: { readonly replicas?: number };
   readonly items?: readonly Document[];
   readonly reason?: string;
+  readonly message?: string;
   readonly type?: string;
   readonly object?: Document;
 }
 
+const reasonMax = 300;
 const actions: Readonly<Record<string, Action>> = { ADDED: 'created', MODIFIED: 'changed', DELETED: 'deleted' };
 
 export function ofApiRequest(request: ApiRequest): Description {
@@ -51,7 +53,11 @@ export function ofApiResponse({ status, bytes }: ApiResponse, request: ApiReques
     const name = pathOf(request, {});
     return described('answer', [{ type: 'read', revision: 0, name, related: [], text: `${name} does not exist` }]);
   }
-  if (status >= 400) return described(`refusal (${status} ${object.reason ?? 'error'})`);
+  if (status >= 400) {
+    const { reason = 'error', message } = object;
+    const isTold = typeof message === 'string' && request.resource !== 'secrets';
+    return { ...described(`refusal (${status} ${reason})`), ...(isTold && { reason: shortened(message, reasonMax) }) };
+  }
   return described('answer', isWrite(request) ? [partOfWrite(request, object)] : partsOfRead(request, object));
 }
 

@@ -1,0 +1,38 @@
+/** Asks a cluster what the story of an unpaid debt needs: the actor that owes it, and what `why` says. */
+
+import type { Cluster } from '../../cluster/cluster.ts';
+import { controllersPath, schedulerPath } from '../../cluster/topology/names.ts';
+import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
+import { attempt } from '../attempt.ts';
+import { kindOf } from '../core/checks/cluster-state.ts';
+import type { Debt } from '../core/checks/convergence.ts';
+import type { Stuck } from '../core/stress/verdict.ts';
+
+/** `others` are the lasting debts. Those of the same actor's informers can be the cause. */
+export async function explainDebt(
+  cluster: Cluster,
+  debt: Omit<Debt, 'claim' | 'id'>,
+  others: readonly Debt[],
+): Promise<Stuck> {
+  const { key, object } = debt;
+  const debtor = debt.actor ?? (await actorOf(cluster, debt));
+  const caches = others.filter(({ actor, text }) => actor !== undefined && actor === debtor && text !== debt.text);
+  const notes = caches.slice(0, 2).map(({ text }) => `Its cache is wrong: ${text}.`);
+  if (object !== undefined) {
+    const { name, namespace = 'default' } = object.metadata;
+    const kind = kindOf(object).split('/').toReversed().join('.').toLowerCase();
+    const why = await attempt(() => cluster.why(`${kind}/${name}`, { namespace }));
+    if (why.type === 'done' && why.value.cause !== null) notes.push(`why: ${why.value.text.split('\n', 1)[0]}`);
+  }
+  return { object: key?.replace('/registry/', ''), debtor, notes };
+}
+
+/** Of the controllers and schedulers, only those of the leading master owe anything. */
+async function actorOf(cluster: Cluster, { component, object }: Partial<Debt>): Promise<string | undefined> {
+  if (component === undefined || object === undefined) return undefined;
+  if (component === 'kubelet')
+    return `${object.kind === 'Node' ? object.metadata.name : (object as Pod).spec.nodeName}/kubelet`;
+  const { controllers, scheduler } = await cluster.inspection.status.holders();
+  if (component === 'scheduler') return scheduler === null ? undefined : schedulerPath(scheduler);
+  return controllers === null ? undefined : `${controllersPath(controllers)}/${component}`;
+}

@@ -1,0 +1,114 @@
+/** The story of something that did not happen names the part that a test has broken, and no other one. */
+import assert from 'node:assert/strict';
+import { afterEach, beforeAll, expect, test, vi } from 'vitest';
+import { simulatedRoles } from '../../../../actors/entries/simulation.ts';
+import { SchedulingQueue } from '../../../../src/control-plane/scheduler/queue.ts';
+import { Scheduler } from '../../../../src/control-plane/scheduler/scheduler.ts';
+import type { Cluster } from '../../../../src/index.ts';
+import { Indexer } from '../../../../src/kubernetes/informers/indexer.ts';
+import { WorkQueue } from '../../../../src/kubernetes/informers/work-queue.ts';
+import { violationsOf } from '../../../../src/lab/core/engine/violation.ts';
+import { relist } from '../../../../src/lab/core/fuzz/draw-api-faults.ts';
+import { storyOf } from '../../../../src/lab/core/replay/story.ts';
+import { recordTrial } from '../../../../src/lab/engine/recorded-trial.ts';
+import { Kubelet } from '../../../../src/node/kubelet/kubelet.ts';
+import { replaceSimulatedRoles } from '../../../../src/platform/cluster/load-simulated-roles.ts';
+
+beforeAll(() => replaceSimulatedRoles(simulatedRoles));
+
+afterEach(() => vi.restoreAllMocks());
+
+const controllers = ['replicaset-controller', 'serviceaccount-controller', 'node-controller'];
+const spec = { containers: [{ name: 'main', image: 'web' }] };
+const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' }, spec };
+const labels = { app: 'web' };
+const replicaSet = {
+  apiVersion: 'apps/v1',
+  kind: 'ReplicaSet',
+  metadata: { name: 'web' },
+  spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
+};
+/** The components hear of a write at 100 ms only when their own writes are refused. */
+const refusals = [
+  { delayWatches: 'master-0', by: '300ms', for: '200ms' },
+  { at: '200ms', refuseWrites: 'master-0', chance: 1, for: '700ms' },
+];
+
+async function story(
+  work: (cluster: Cluster) => Promise<unknown>,
+  steps: readonly object[] = [],
+  more = {},
+): Promise<string> {
+  const run = ({ cluster }) => cluster.sleep(100).then(() => work(cluster));
+  const options = { controllers, seconds: 1, workloads: [{ run, rate: 0.01 }], endsEarly: true, ...more };
+  const trial = { seed: 1, subject: 'workloads', module: null, options, steps } as const;
+  const { verdict, log } = await recordTrial({ trial, record: 'messages' });
+  const { text } = storyOf(log, violationsOf(verdict)[0]);
+  console.log(text);
+  expect(text.split('\n').length).toBeLessThan(30);
+  return text;
+}
+
+test('a scheduler that forgets a refused binding', async () => {
+  vi.spyOn(Scheduler.prototype, 'bindFailed').mockReturnValue();
+  const text = await story(({ api }) => api.create(pod), refusals);
+  expect(text).toMatch(/^Faults: delayWatches .* then refuseWrites/m);
+  expect(text).toMatch(/client-0 .* create pods\/default\/web[^]*the last write of pods\/default\/web/);
+  expect(text).toMatch(/create binding of .*\n.*refusal \(500.*\n.*of master-0\/scheduler about it was refused/);
+  expect(text).toContain('master-0/scheduler owes the next step');
+  expect(text).not.toMatch(/kubelet|-controller/);
+});
+
+test('a scheduler that overlooks the change of a node', async () => {
+  vi.spyOn(SchedulingQueue.prototype, 'happened').mockReturnValue();
+  const text = await story(async (cluster) => {
+    await cluster.api.create({ ...pod, spec: { ...spec, nodeSelector: labels } });
+    await cluster.sleep(300);
+    await cluster.api.patch('node/node-0', { metadata: { labels } });
+  });
+  expect(text).toMatch(
+    /No other followed[^]* 0\.4\d+ s .*> master-0\/scheduler .*MODIFIED nodes\/node-0[^]*why: .*didn't match/,
+  );
+});
+
+test('a controller that does not try again', async () => {
+  vi.spyOn(WorkQueue.prototype, 'addAfterFailure').mockReturnValue();
+  const text = await story(({ api }) => api.create(replicaSet), refusals);
+  expect(text).toMatch(/replicaset-controller about it was refused[^]*replicaset-controller owes/);
+});
+
+test('a controller whose cache keeps a pod after a relist', async () => {
+  const text = await story(
+    async (cluster) => {
+      await cluster.api.create(replicaSet);
+      await cluster.sleep(400);
+      vi.spyOn(Indexer.prototype, 'keys').mockReturnValue([].values());
+      const [{ metadata }] = await cluster.api.list('pods');
+      await cluster.api.delete(`pod/${metadata.name}`, { body: { gracePeriodSeconds: 0 } });
+    },
+    relist(400, 400),
+  );
+  expect(text).toMatch(
+    /replicaset-controller owes the next step.\nIts cache is wrong: .*pods\/default\/web-\w+, which/,
+  );
+});
+
+test('a kubelet that writes no status, while a workload waits for its Deployment', async () => {
+  const setup = () => vi.spyOn(Kubelet.prototype, 'desired').mockReturnValue(null);
+  const options = {
+    setup,
+    controllers: [...controllers, 'deployment-controller'],
+    workloads: [{ run: 'rollouts', clients: 1 }],
+  };
+  const text = await story(async () => {}, [], options);
+  expect(text).toMatch(/create binding of[^]*node-0\/kubelet is sent that revision[^]*node-0\/kubelet owes/);
+});
+
+test('the story of a failed check is about the object that it names', async () => {
+  const work = async ({ api }: Cluster) => {
+    for (const name of ['menu', 'prices']) await api.create({ apiVersion: 'v1', kind: 'Secret', metadata: { name } });
+  };
+  const text = await story(work, [], { settleMs: 0, check: () => assert.fail('secret/menu is left') });
+  expect(text).toContain('create secrets/default/menu');
+  expect(text).not.toContain('prices');
+});
