@@ -235,8 +235,9 @@ test('it changes nothing of a claim but its size and conditions', () => {
 
 test("a late write of one of the cluster's own kubelets does not change the phase of an ended pod", () => {
   const own = { credentials: { ...credentials, type: 'component', groups: ['system:masters'] } } as const;
+  const conditions = [{ type: 'Ready', status: 'False', observedGeneration: 1 }];
   const report = (phase: string, who = {}): string =>
-    harness.patch(`${pods}/mine/status`, 'merge', { status: { phase } }, who).body.status.phase;
+    harness.patch(`${pods}/mine/status`, 'merge', { status: { phase, conditions } }, who).body.status.phase;
   expect([report('Succeeded', own), report('Failed', own), report('Running', own)]).toEqual(Array(3).fill('Succeeded'));
   expect(report('Running')).toBe('Running');
 });

@@ -3,6 +3,7 @@
  * rule, add a line here.
  */
 
+import { cloneJson } from '../../../kubernetes/api/json/json.ts';
 import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
 import type { Ingress } from '../../../kubernetes/kinds/ingress/types.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
@@ -120,7 +121,8 @@ export function keepFinalStatus(
   if (stored.info.group !== '' || stored.info.resource !== 'pods' || call === undefined) return;
   const [phase, former] = [next, old].map((pod) => (pod as Pod).status?.phase);
   const hasEnded = isTerminalPhase(former);
-  if (hasEnded && phase !== former && isSystemComponent(call.request)) Object.assign(next, { status: old.status });
+  if (hasEnded && phase !== former && isSystemComponent(call.request))
+    Object.assign(next, { status: cloneJson(old.status) });
 }
 
 /** Judges a changed object after its validation. Throws StatusError Forbidden. Not for changes of the status. */
