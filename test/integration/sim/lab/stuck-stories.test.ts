@@ -2,9 +2,11 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { simulatedRoles } from '../../../../actors/entries/simulation.ts';
+import { errorResponse } from '../../../../src/control-plane/apiserver/objects/calls/answer.ts';
 import { SchedulingQueue } from '../../../../src/control-plane/scheduler/queue.ts';
 import { Scheduler } from '../../../../src/control-plane/scheduler/scheduler.ts';
 import type { Cluster } from '../../../../src/index.ts';
+import { internalError } from '../../../../src/kubernetes/api/status-errors.ts';
 import { Indexer } from '../../../../src/kubernetes/informers/indexer.ts';
 import { WorkQueue } from '../../../../src/kubernetes/informers/work-queue.ts';
 import { violationsOf } from '../../../../src/lab/core/engine/violation.ts';
@@ -13,6 +15,7 @@ import { storyOf } from '../../../../src/lab/core/replay/story.ts';
 import { recordTrial } from '../../../../src/lab/engine/recorded-trial.ts';
 import { Kubelet } from '../../../../src/node/kubelet/kubelet.ts';
 import { replaceSimulatedRoles } from '../../../../src/platform/cluster/load-simulated-roles.ts';
+import { FaultPlane } from '../../../../src/runtime/host/faults.ts';
 
 beforeAll(() => replaceSimulatedRoles(simulatedRoles));
 
@@ -44,7 +47,6 @@ async function story(
   const trial = { seed: 1, subject: 'workloads', module: null, options, steps } as const;
   const { verdict, log } = await recordTrial({ trial, record: 'messages' });
   const { text } = storyOf(log, violationsOf(verdict)[0]);
-  console.log(text);
   expect(text.split('\n').length).toBeLessThan(30);
   return text;
 }
@@ -69,6 +71,14 @@ test('a scheduler that overlooks the change of a node', async () => {
   expect(text).toMatch(
     /No other followed[^]* 0\.4\d+ s .*> master-0\/scheduler .*MODIFIED nodes\/node-0[^]*why: .*didn't match/,
   );
+});
+
+test('a scheduler whose bindings are refused for ever is shown to keep trying', async () => {
+  const reply = errorResponse(internalError('broken'));
+  vi.spyOn(FaultPlane.prototype, 'refusalOf').mockImplementation((_, request) =>
+    request?.subresource === 'binding' ? { reply } : undefined,
+  );
+  expect(await story(({ api }) => api.create(pod))).toMatch(/\d+ times in a row \(.*broken\). It keeps trying/);
 });
 
 test('a controller that does not try again', async () => {

@@ -151,10 +151,15 @@ function lastRequest(
     own.findLastIndex((each) => each.type !== request.type || answerTo(each, messages)?.type !== answer?.type);
   const repeated = alike > 1 && fate !== 'succeeded' ? `, ${countText(alike, 'time')} in a row` : '';
   const reason = answer?.reason === undefined ? '' : ` (${answer.reason})`;
-  const silence = durationText((messages.at(-1)?.atMs ?? 0) - request.atMs);
+  const silenceMs = (messages.at(-1)?.atMs ?? 0) - request.atMs;
+  // A back-off doubles each pause.
+  const isTrying = repeated !== '' && silenceMs < 3 * (request.atMs - (own.at(-2)?.atMs ?? 0));
+  const since = isTrying
+    ? 'It keeps trying, so the cause can be elsewhere'
+    : `No other followed in ${durationText(silenceMs)}`;
   // A read can follow a write, to find out what has become of it.
   const write = own.findLast(({ parts }) => parts[0]?.type === 'write') ?? request;
-  const text = `The last request of ${who} about it ${fate}${repeated}${reason}. No other followed in ${silence}.`;
+  const text = `The last request of ${who} about it ${fate}${repeated}${reason}. ${since}.`;
   return [{ about, cites: [(answerTo(write, messages) ?? write).number], text }];
 }
 
