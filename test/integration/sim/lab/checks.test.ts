@@ -152,6 +152,7 @@ test('an autoscaler that does not scale, and a kubelet that does not resize, are
   expect(found).toEqual({
     [convergenceClaims.workloads]: expect.stringMatching(/default\/web keeps 1 pods that use \S+ times their target/),
     [convergenceClaims.pods]: expect.stringContaining('is not resized'),
+    [convergenceClaims.caches]: expect.stringContaining('the subscriber of an informer'),
   });
 });
 
