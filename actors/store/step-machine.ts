@@ -31,6 +31,7 @@ import { Replica } from '../../src/store/replica/replica.ts';
 import type { ReplicaEffect } from '../../src/store/replica/replica-effect.ts';
 import { Retention } from '../../src/store/replica/retention.ts';
 import { watermarkFile } from '../../src/store/replica/segment-lengths.ts';
+import { SnapshotParts } from '../../src/store/replica/snapshot-parts.ts';
 import type { RequestHandle } from '../../src/store/replica/store-request.ts';
 import { type Cut, Replay, type ReplayStep } from './replay.ts';
 import { leaderlessTimer, WatchStreams } from './watch-streams.ts';
@@ -79,13 +80,11 @@ interface Running {
   lastDiskId: number | null;
   /** Maps each disk command to the persist that it completes. */
   readonly persists: Map<number, number>;
-  saving: { readonly file: string; readonly chunks: Uint8Array[]; diskId: number } | null;
+  saving: { readonly parts: SnapshotParts; diskId: number } | null;
 }
 
 /** The maximum number of inputs that wait until the log has been read. */
 const earlyInputsMax = 10_000;
-/** The number of snapshot chunks in one tick. It is limited, so that heartbeats continue while a snapshot is saved. */
-const snapshotChunksPerTick = 64;
 /** The replay logs its progress after this number of bytes. */
 const tellReadingBytes = 16 * 1024 * 1024;
 /** The interval at which the length of the log is recorded while the log grows. */
@@ -352,6 +351,8 @@ function compact({ replica, retention }: Running, nowMs: MonotonicMs): void {
 function diskDone(running: Running, event: Exclude<DiskEvent, { type: 'space' }>): readonly Effect[] {
   const { id } = event;
   if (running.saving?.diskId === id) {
+    running.saving.diskId = 0;
+    if (event.type === 'done' && !running.saving.parts.isComplete) return [];
     running.saving = null;
     running.replica.snapshotSaved(event.type === 'done');
     return [];
@@ -421,7 +422,7 @@ function carryOut(
       effects.push(...running.watches.ready(effect.watcher, stamp.monotonicMs));
       return;
     case 'saveSnapshot':
-      running.saving = { file: effect.file, chunks: [], diskId: 0 };
+      running.saving = { parts: new SnapshotParts(effect.file, effect.mayNotFit), diskId: 0 };
       return;
     case 'deleteFiles':
       for (const file of effect.files) effects.push(disk(running, { type: 'delete', id: 0, file }));
@@ -464,16 +465,10 @@ function disk(running: Running, command: DiskCommand): Effect {
 function saveMore(running: Running): readonly Effect[] {
   const { saving } = running;
   if (saving === null || saving.diskId !== 0) return [];
-  for (let count = 0; count < snapshotChunksPerTick; count += 1) {
-    const chunk = running.replica.readSnapshot();
-    if (chunk !== null) {
-      saving.chunks.push(chunk);
-      continue;
-    }
-    saving.diskId = running.nextDiskId;
-    return [disk(running, { type: 'replace', id: 0, file: saving.file, chunks: saving.chunks, isOptional: true })];
-  }
-  return [];
+  const part = saving.parts.next(() => running.replica.readSnapshot());
+  if (part === null) return [];
+  saving.diskId = running.nextDiskId;
+  return [disk(running, { type: 'replace', id: 0, isOptional: true, ...part })];
 }
 
 /**

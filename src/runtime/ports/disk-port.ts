@@ -48,6 +48,11 @@ export type DiskCommand =
        * without an effect.
        */
       readonly isOptional: boolean;
+      /**
+       * For an optional file that is written in parts, each after the one before is done. The file changes with its
+       * last part. One file at a time can be written in this way.
+       */
+      readonly part?: { readonly offset: number; readonly isLast: boolean };
     }
   /** Deletes a file. Ignores missing files. */
   | { readonly type: 'delete'; readonly id: number; readonly file: string };

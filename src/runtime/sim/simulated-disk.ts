@@ -7,7 +7,7 @@
  */
 
 import { assert, must, unreachable } from '../../base/assert.ts';
-import { concatBytes } from '../../base/bytes.ts';
+import { concatBytes, lengthOfParts } from '../../base/bytes.ts';
 import type { Random } from '../../base/random.ts';
 import type { Port } from '../actor/port.ts';
 import type { DiskCommand, DiskEvent } from '../ports/disk-port.ts';
@@ -44,6 +44,8 @@ export class SimulatedDisk {
   readonly #files = new Map<string, SimulatedFile>();
   /** The files that were deleted since the last sync, in order. */
   #deleted: { readonly name: string; readonly file: SimulatedFile }[] = [];
+  /** The parts of a file whose last part has not come yet. */
+  #draft: Uint8Array[] = [];
   readonly #random: Random;
   readonly #schedule: Schedule;
   /** Changes when the actor ends, so that its running command does not complete any more. */
@@ -186,8 +188,7 @@ export class SimulatedDisk {
         return command.sync ? this.#sync(command.file, id) : { type: 'done', id };
       case 'replace':
         if (this.#faults.isFull || this.#random.chance(this.#faults.syncFailure)) return failed(id);
-        this.put(command.file, command.chunks);
-        this.#deleted = [];
+        this.#replace(command);
         return { type: 'done', id };
       case 'renew':
         // If the bytes before are not durable, they stay so.
@@ -206,6 +207,17 @@ export class SimulatedDisk {
       default:
         return unreachable(command);
     }
+  }
+
+  #replace({ file, chunks, part }: Extract<DiskCommand, { type: 'replace' }>): void {
+    if (part !== undefined) {
+      if (part.offset === 0) this.#draft = [];
+      assert(lengthOfParts(this.#draft) === part.offset, 'the parts of a file have no gaps', { file });
+      this.#draft.push(...chunks);
+      if (!part.isLast) return;
+    }
+    this.put(file, part === undefined ? chunks : this.#draft.splice(0));
+    this.#deleted = [];
   }
 
   #sync(name: string, id: number): DiskEvent {

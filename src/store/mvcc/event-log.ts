@@ -7,12 +7,12 @@
  * follows from its number.
  */
 import { assert } from '../../base/assert.ts';
-import type { Event } from './event.ts';
 import type { Revision } from './key-value.ts';
+import { type StoredVersion } from './stored-version.ts';
 
 export class EventLog {
   /** Slot i holds the events of revision #firstRevision + i - #head. Slots before #head were dropped. */
-  #batches: (readonly Event[])[] = [];
+  #batches: (readonly StoredVersion[])[] = [];
   #head = 0;
   #firstRevision: Revision;
 
@@ -31,14 +31,14 @@ export class EventLog {
     return (this.#firstRevision + this.#batches.length - this.#head) as Revision;
   }
 
-  append(revision: Revision, events: readonly Event[]): void {
+  append(revision: Revision, events: readonly StoredVersion[]): void {
     assert(revision === this.nextRevision, 'event log is dense', { revision, next: this.nextRevision });
     assert(events.length > 0, 'a revision has events', { revision });
     this.#batches.push(events);
   }
 
   /** Returns the events of `revision` in the order of the transaction. The log must contain the revision. */
-  at(revision: Revision): readonly Event[] {
+  at(revision: Revision): readonly StoredVersion[] {
     const events = this.#batches[this.#head + revision - this.#firstRevision];
     assert(events !== undefined && revision >= this.#firstRevision, 'revision is in the event log', {
       revision,

@@ -3,8 +3,9 @@
  * and compaction without a scan, and a keyspace from a snapshot has the same hash as one that applied the log.
  */
 import { crc32c, fnv1a, mixNumber } from '../../base/hash.ts';
-import type { Event } from './event.ts';
 import type { KeyValue } from './key-value.ts';
+import { isTombstone } from './key-value.ts';
+import { type StoredVersion } from './stored-version.ts';
 
 export class HistoryHash {
   #sum = 0;
@@ -18,19 +19,19 @@ export class HistoryHash {
   }
 
   /** Adds a version from below the floor. */
-  addBase(keyValue: KeyValue): void {
-    this.#sum = (this.#sum + checksum(keyValue)) | 0;
+  addBase({ checksum }: StoredVersion): void {
+    this.#sum = (this.#sum + checksum) | 0;
   }
 
-  /** Adds the events of the next revision. */
-  addRevision(events: readonly Event[]): void {
+  /** Adds the versions of the next revision. */
+  addRevision(versions: readonly StoredVersion[]): void {
     let expiring = this.#tombstones;
     this.#tombstones = 0;
-    for (const { type, keyValue, previous } of events) {
-      const added = checksum(keyValue);
+    for (const version of versions) {
+      const { checksum: added, previous } = version;
       this.#sum = (this.#sum + added) | 0;
-      if (type === 'delete') this.#tombstones = (this.#tombstones + added) | 0;
-      if (previous !== null) expiring = (expiring + checksum(previous)) | 0;
+      if (isTombstone(version)) this.#tombstones = (this.#tombstones + added) | 0;
+      if (previous !== null) expiring = (expiring + previous.checksum) | 0;
     }
     this.#expiring.push(expiring);
   }
@@ -43,7 +44,7 @@ export class HistoryHash {
   }
 }
 
-function checksum({ key, value, createRevision, modRevision, version, lease }: KeyValue): number {
+export function checksumOf({ key, value, createRevision, modRevision, version, lease }: KeyValue): number {
   const content = crc32c(value, fnv1a(key));
-  return mixNumber(mixNumber(mixNumber(mixNumber(content, createRevision), modRevision), version), lease);
+  return mixNumber(mixNumber(mixNumber(mixNumber(content, createRevision), modRevision), version), lease) | 0;
 }

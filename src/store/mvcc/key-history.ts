@@ -12,18 +12,19 @@
  *   compact(6) drops the tombstone.
  */
 import { assert } from '../../base/assert.ts';
-import { isTombstone, type KeyValue, type Revision } from './key-value.ts';
+import { isTombstone, type Revision } from './key-value.ts';
+import { type StoredVersion } from './stored-version.ts';
 
-export type KeyHistory = KeyValue[];
+export type KeyHistory = StoredVersion[];
 
 /** Returns the current version of the key, or null if the key is deleted. */
-export function liveVersion(history: KeyHistory): KeyValue | null {
+export function liveVersion(history: KeyHistory): StoredVersion | null {
   const last = history[history.length - 1];
   return last === undefined || isTombstone(last) ? null : last;
 }
 
 /** Returns the version of the key at `revision`, or null if the key did not exist then. */
-export function versionAt(history: KeyHistory, revision: Revision): KeyValue | null {
+export function versionAt(history: KeyHistory, revision: Revision): StoredVersion | null {
   const index = firstAfter(history, revision) - 1;
   const found = history[index];
   return found === undefined || isTombstone(found) ? null : found;
@@ -35,7 +36,7 @@ export function nextChange(history: KeyHistory, revision: Revision): Revision | 
 }
 
 /** Adds the newest version. */
-export function appendVersion(history: KeyHistory, keyValue: KeyValue): void {
+export function appendVersion(history: KeyHistory, keyValue: StoredVersion): void {
   const last = history[history.length - 1];
   assert(last === undefined || last.modRevision < keyValue.modRevision, 'a key changes once per revision', {
     key: keyValue.key,
@@ -55,11 +56,11 @@ export function appendVersion(history: KeyHistory, keyValue: KeyValue): void {
  */
 function firstAfter(history: KeyHistory, revision: Revision): number {
   let high = history.length;
-  if (high === 0 || (history[high - 1] as KeyValue).modRevision <= revision) return high;
+  if (high === 0 || (history[high - 1] as StoredVersion).modRevision <= revision) return high;
   let low = 0;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if ((history[middle] as KeyValue).modRevision <= revision) low = middle + 1;
+    if ((history[middle] as StoredVersion).modRevision <= revision) low = middle + 1;
     else high = middle;
   }
   return low;

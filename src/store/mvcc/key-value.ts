@@ -2,8 +2,7 @@
  * One version of one key. Follows etcd mvccpb.KeyValue.
  *
  * Keys are binary strings with one character per byte, so that JavaScript sorts them by their bytes. An ASCII key is
- * written as it is. A KeyValue never changes after its creation. So ranges, events and the history share it, and values
- * are not copied.
+ * written as it is. A KeyValue never changes after its creation.
  */
 import type { Brand } from '../../base/brand.ts';
 import { emptyBytes } from '../../base/bytes.ts';
@@ -38,7 +37,7 @@ const overheadBytes = 256;
  * Returns the bytes by which a version counts against the quota. This decides which entries of a log are refused, so
  * another rule needs another format of entries.
  */
-export function costBytes(keyValue: KeyValue): number {
+export function costBytes(keyValue: { readonly key: string; readonly value: { readonly length: number } }): number {
   return keyValue.key.length + keyValue.value.length + overheadBytes;
 }
 
@@ -54,6 +53,6 @@ export function tombstone(key: string, revision: Revision): KeyValue {
   };
 }
 
-export function isTombstone(keyValue: KeyValue): boolean {
+export function isTombstone(keyValue: Pick<KeyValue, 'version'>): boolean {
   return keyValue.version === 0;
 }

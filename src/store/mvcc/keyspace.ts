@@ -10,10 +10,12 @@
  * Follows etcd server/storage/mvcc (kvstore.go, index.go).
  */
 import { assert, must } from '../../base/assert.ts';
+import { DeltaEncoder } from '../../base/delta-encoding.ts';
 import { OrderedMap } from '../../base/ordered-map.ts';
+import { RingBuffer } from '../../base/ring-buffer.ts';
 import type { Event } from './event.ts';
 import { EventLog } from './event-log.ts';
-import { HistoryHash } from './history-hash.ts';
+import { checksumOf, HistoryHash } from './history-hash.ts';
 import { appendVersion, type KeyHistory, liveVersion, nextChange, versionAt } from './key-history.ts';
 import type { KeyRange } from './key-range.ts';
 import {
@@ -26,8 +28,16 @@ import {
   type Revision,
   tombstone,
 } from './key-value.ts';
+import { eventOf, keyValueOf, type StoredVersion } from './stored-version.ts';
+
+/** The number of revisions whose events are kept unpacked, for watchers that keep up. */
+const recentRevisions = 64;
+/** Keys with the same beginning, such as `/registry/pods/`, often have similar values. */
+const groupCharacters = 15;
 
 export class Keyspace {
+  readonly #encoder = new DeltaEncoder();
+  readonly #recent = new RingBuffer<readonly Event[]>(recentRevisions);
   readonly #index = new OrderedMap<KeyHistory>();
   readonly #hash = new HistoryHash();
   #events: EventLog;
@@ -36,6 +46,7 @@ export class Keyspace {
   /** The revision up to which versions were freed. It is below #floor only while the history is pinned. */
   #pruned: Revision;
   #open: Event[] = [];
+  #openVersions: StoredVersion[] = [];
   #bytes = 0;
   #pins = 0;
   #liveKeys = 0;
@@ -84,7 +95,8 @@ export class Keyspace {
   /** Returns the current version of `key` or null. Includes the writes of an uncommitted transaction. */
   latest(key: string): KeyValue | null {
     const history = this.#index.get(key);
-    return history === undefined ? null : liveVersion(history);
+    const found = history === undefined ? null : liveVersion(history);
+    return found === null ? null : keyValueOf(found);
   }
 
   /** Returns the revision of the first change of `key` at or after `revision`, or null. */
@@ -98,6 +110,11 @@ export class Keyspace {
    * current versions, including the writes of an uncommitted transaction. `revision` must not be below the floor.
    */
   scan(range: KeyRange, revision: Revision | null, visit: (keyValue: KeyValue) => boolean): void {
+    this.scanStored(range, revision, (stored) => visit(keyValueOf(stored)));
+  }
+
+  /** Like `scan`, for a caller that does not need all values. */
+  scanStored(range: KeyRange, revision: Revision | null, visit: (stored: StoredVersion) => boolean): void {
     if (revision === null) {
       this.#index.scan(range.start, range.end, (history) => {
         const found = liveVersion(history);
@@ -115,17 +132,19 @@ export class Keyspace {
   /** Returns the events of a committed revision, in order. The revision must not be below `firstEventRevision`. */
   eventsAt(revision: Revision): readonly Event[] {
     assert(revision <= this.#revision, 'events of a committed revision', { revision, current: this.#revision });
-    return this.#events.at(revision);
+    const versions = this.#events.at(revision);
+    const recent = this.#recent.at(this.#recent.length - 1 - (this.#revision - revision));
+    return recent ?? versions.map((version) => eventOf(version));
   }
 
-  /** Like `eventsAt`, but also works below the current floor if the caller has pinned the history. */
-  heldEventsAt(revision: Revision): readonly Event[] {
+  /** Returns the versions of a revision. Also works below the current floor if the caller has pinned the history. */
+  heldVersionsAt(revision: Revision): readonly KeyValue[] {
     assert(this.#pins > 0, 'the caller holds a pin');
-    return this.#events.at(revision);
+    return this.#events.at(revision).map((version) => keyValueOf(version));
   }
 
-  /** Like `scan` at a revision, but also works below the current floor if the caller has pinned the history. */
-  scanHeld(range: KeyRange, revision: Revision, visit: (keyValue: KeyValue) => boolean): void {
+  /** Like `scanStored` at a revision, but also works below the current floor if the caller has pinned the history. */
+  scanHeld(range: KeyRange, revision: Revision, visit: (stored: StoredVersion) => boolean): void {
     assert(this.#pins > 0, 'the caller holds a pin');
     this.#index.scan(range.start, range.end, (history) => {
       const found = versionAt(history, revision);
@@ -133,10 +152,10 @@ export class Keyspace {
     });
   }
 
-  /** Writes a version for the next commit and returns its event. The keyspace keeps `value`. */
+  /** Writes a version for the next commit and returns its event. `value` must not change any more. */
   put(key: string, value: Uint8Array, lease: LeaseId): Event {
-    const history = this.#historyOf(key);
-    const last = history[history.length - 1];
+    const history = this.#index.get(key);
+    const last = history?.at(-1);
     const previous = last === undefined || isTombstone(last) ? null : last;
     const revision = (this.#revision + 1) as Revision;
     const keyValue: KeyValue = {
@@ -147,7 +166,7 @@ export class Keyspace {
       version: previous === null ? 1 : previous.version + 1,
       lease,
     };
-    return this.#record({ type: 'put', keyValue, previous }, history);
+    return this.#record(keyValue, history);
   }
 
   /** Writes a deletion for the next commit and returns its event, or null if the key does not exist. */
@@ -156,7 +175,7 @@ export class Keyspace {
     const previous = history === undefined ? null : liveVersion(history);
     if (history === undefined || previous === null) return null;
     const keyValue = tombstone(previous.key, (this.#revision + 1) as Revision);
-    return this.#record({ type: 'delete', keyValue, previous }, history);
+    return this.#record(keyValue, history);
   }
 
   /**
@@ -169,8 +188,12 @@ export class Keyspace {
     this.#revision = (this.#revision + 1) as Revision;
     // This also holds during the restore of a snapshot, whose first revision is the floor.
     assert(this.#floor <= this.#revision, 'the floor is not above the revision', { floor: this.#floor });
-    this.#events.append(this.#revision, events);
-    this.#hash.addRevision(events);
+    // The copy has no room for further items.
+    this.#events.append(this.#revision, this.#openVersions.slice());
+    this.#hash.addRevision(this.#openVersions);
+    if (this.#recent.isFull()) this.#recent.shift();
+    this.#recent.push(events);
+    this.#openVersions = [];
     this.#open = [];
     return events;
   }
@@ -208,39 +231,47 @@ export class Keyspace {
   loadBase(keyValue: KeyValue): void {
     assert(keyValue.modRevision < Math.max(this.#floor, 1), 'base lies below the floor', { floor: this.#floor });
     assert(!isTombstone(keyValue), 'base holds no tombstone');
-    appendVersion(this.#historyOf(keyValue.key), keyValue);
-    this.#liveKeys += 1;
-    this.#bytes += costBytes(keyValue);
-    this.#hash.addBase(keyValue);
+    this.#hash.addBase(this.#store(keyValue, this.#index.get(keyValue.key)));
   }
 
   /** Restores the events of the next revision. Only for the restore of a snapshot. */
   loadRevision(versions: readonly KeyValue[]): void {
     for (const keyValue of versions) {
       assert(keyValue.modRevision === this.#revision + 1, 'loaded revision is the next');
-      const history = this.#historyOf(keyValue.key);
-      this.#record(
-        { type: isTombstone(keyValue) ? 'delete' : 'put', keyValue, previous: liveVersion(history) },
-        history,
-      );
+      this.#record(keyValue, this.#index.get(keyValue.key));
     }
     this.commit();
   }
 
-  #historyOf(key: string): KeyHistory {
-    const found = this.#index.get(key);
-    if (found !== undefined) return found;
-    const created: KeyHistory = [];
-    this.#index.set(key, created);
-    return created;
+  /** Adds the newest version of a key. `history` is undefined for a new key. */
+  #store(keyValue: KeyValue, history: KeyHistory | undefined): StoredVersion {
+    const { key, createRevision, modRevision, version, lease } = keyValue;
+    const previous = history === undefined ? null : liveVersion(history);
+    const value = isTombstone(keyValue)
+      ? keyValue.value
+      : this.#encoder.pack(key.slice(0, groupCharacters), keyValue.value);
+    const stored = {
+      key,
+      value,
+      createRevision,
+      modRevision,
+      version,
+      lease,
+      checksum: checksumOf(keyValue),
+      previous,
+    };
+    if (history === undefined) this.#index.set(key, [stored]);
+    else appendVersion(history, stored);
+    this.#bytes += costBytes(stored);
+    this.#liveKeys += Number(!isTombstone(stored)) - Number(previous !== null);
+    assert(this.#liveKeys >= 0, 'a deleted key was live');
+    return stored;
   }
 
-  #record(event: Event, history: KeyHistory): Event {
-    appendVersion(history, event.keyValue);
-    this.#bytes += costBytes(event.keyValue);
-    if (event.previous === null && event.type === 'put') this.#liveKeys += 1;
-    if (event.previous !== null && event.type === 'delete') this.#liveKeys -= 1;
-    assert(this.#liveKeys >= 0, 'a deleted key was live');
+  #record(keyValue: KeyValue, history: KeyHistory | undefined): Event {
+    const stored = this.#store(keyValue, history);
+    const event = eventOf(stored, keyValue);
+    this.#openVersions.push(stored);
     this.#open.push(event);
     return event;
   }
@@ -258,6 +289,10 @@ export class Keyspace {
       assert(removed === keyValue, 'versions are freed oldest first', { key: keyValue.key });
       if (history.length === 0) this.#index.delete(keyValue.key);
     });
+    for (let at: number = this.#events.firstRevision; at < this.firstEventRevision; at += 1) {
+      for (const version of this.#events.at(at as Revision)) version.previous = null;
+    }
+    this.#recent.clear();
     this.#events.dropBefore(this.firstEventRevision);
     this.#pruned = this.#floor;
   }
@@ -267,11 +302,11 @@ export class Keyspace {
    * the oldest first. These are versions that an event at or below the new floor replaced, and tombstones below the new
    * floor. A tombstone at the floor is kept, because a watch can start there (etcd issue 19179).
    */
-  #forEachUnreachable(oldFloor: Revision, newFloor: Revision, visit: (keyValue: KeyValue) => void): void {
+  #forEachUnreachable(oldFloor: Revision, newFloor: Revision, visit: (stored: StoredVersion) => void): void {
     for (let at = Math.max(oldFloor, firstRevision + 1); at <= newFloor; at += 1) {
-      for (const event of this.#events.at(at as Revision)) {
-        if (at > oldFloor && event.previous !== null) visit(event.previous);
-        if (at < newFloor && event.type === 'delete') visit(event.keyValue);
+      for (const version of this.#events.at(at as Revision)) {
+        if (at > oldFloor && version.previous !== null) visit(version.previous);
+        if (at < newFloor && isTombstone(version)) visit(version);
       }
     }
   }

@@ -13,6 +13,7 @@ import { everyKey, isSingleKey } from './key-range.ts';
 import { type KeyValue, type LeaseId, noLease, noRevision, type Revision } from './key-value.ts';
 import { Keyspace } from './keyspace.ts';
 import { LeaseTable } from './lease-table.ts';
+import { keyValueOf } from './stored-version.ts';
 import type {
   Operation,
   OperationResult,
@@ -128,19 +129,13 @@ export class Mvcc implements PlanContext {
   #read(query: RangeQuery): RangeResult {
     const keyValues: KeyValue[] = [];
     let count = 0;
-    const visit = (keyValue: KeyValue): boolean => {
+    this.#keyspace.scanStored(query.range, query.revision === 0 ? null : query.revision, (stored) => {
       count += 1;
       if (!query.countOnly && (query.limit === 0 || count <= query.limit)) {
-        keyValues.push(query.keysOnly ? { ...keyValue, value: emptyBytes } : keyValue);
+        keyValues.push(query.keysOnly ? keyValueOf(stored, emptyBytes) : keyValueOf(stored));
       }
       return true;
-    };
-    if (query.revision === 0 && isSingleKey(query.range)) {
-      const found = this.#keyspace.latest(query.range.start);
-      if (found !== null) visit(found);
-    } else {
-      this.#keyspace.scan(query.range, query.revision === 0 ? null : query.revision, visit);
-    }
+    });
     return { keyValues, count, more: !query.countOnly && keyValues.length < count };
   }
 

@@ -5,11 +5,12 @@
  */
 import { assert } from '../../base/assert.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';
-import type { KeyValue, Revision } from './key-value.ts';
+import type { Revision } from './key-value.ts';
 import type { Keyspace } from './keyspace.ts';
 import type { LeaseTable } from './lease-table.ts';
 import { snapshotChunkBytesMax } from './limits.ts';
 import { type SnapshotRecord, snapshotFormatVersion, writeRecord } from './snapshot-record.ts';
+import { keyValueOf, type StoredVersion } from './stored-version.ts';
 
 export class SnapshotExport {
   readonly revision: Revision;
@@ -70,7 +71,7 @@ export class SnapshotExport {
       return;
     }
     if (this.#nextRevision <= this.revision) {
-      const versions = this.#keyspace.heldEventsAt(this.#nextRevision).map((event) => event.keyValue);
+      const versions = this.#keyspace.heldVersionsAt(this.#nextRevision);
       this.#append({ type: 'revision', versions });
       this.#nextRevision = (this.#nextRevision + 1) as Revision;
       return;
@@ -82,9 +83,9 @@ export class SnapshotExport {
   /** Writes base versions until a chunk is full, and remembers the next key. */
   #writeBase(): void {
     let last: string | null = null;
-    const visit = (keyValue: KeyValue): boolean => {
-      last = keyValue.key;
-      if (keyValue.modRevision < this.#floor) this.#append({ type: 'base', keyValue });
+    const visit = (stored: StoredVersion): boolean => {
+      last = stored.key;
+      if (stored.modRevision < this.#floor) this.#append({ type: 'base', keyValue: keyValueOf(stored) });
       return this.#writer.length - this.#taken < snapshotChunkBytesMax;
     };
     this.#keyspace.scanHeld({ start: this.#nextKey, end: null }, this.#floor, visit);

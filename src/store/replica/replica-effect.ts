@@ -26,7 +26,7 @@ export type ReplicaEffect =
    * Read the chunks of `Replica.readSnapshot()` until null, without haste. Write them to `file` under another name,
    * sync, rename, and call `Replica.snapshotSaved`. Only one snapshot is saved at a time.
    */
-  | { readonly type: 'saveSnapshot'; readonly file: string; readonly index: LogIndex }
+  | { readonly type: 'saveSnapshot'; readonly mayNotFit: boolean; readonly file: string; readonly index: LogIndex }
   /** Delete the files one by one in this order, and sync the directory after each. */
   | { readonly type: 'deleteFiles'; readonly files: readonly string[] }
   | { readonly type: 'leadership'; readonly role: Role; readonly term: Term; readonly leader: ReplicaId }

@@ -30,6 +30,9 @@ import { StateExport } from './state-snapshot.ts';
 /** The number of replicas that a cluster can have. */
 const staggeredReplicas = 7;
 
+/** The log in memory is trimmed this often while it grows by the size of the tail that it keeps. */
+const trimsPerTail = 4;
+
 export type Leadership = NonNullable<Ready['leadership']>;
 
 /** Is called in the order of events. */
@@ -64,6 +67,8 @@ export class ReplicatedLog {
   /** After a failed snapshot: when the next one can be tried, the length of the pause, and the size of the state. */
   #retry = { atMs: Number.NEGATIVE_INFINITY, afterMs: 0, stateBytes: 0 };
   #isOpen = false;
+  /** The size of the entries that were applied since the log in memory was last trimmed. */
+  #untrimmedBytes = 0;
   diskSpace: DiskSpace = 'enough';
 
   constructor(
@@ -135,13 +140,19 @@ export class ReplicatedLog {
   advance(): void {
     while (!this.isBlocked && this.raft.hasReady()) this.#handle(this.raft.ready());
     this.#received = null;
+    if (this.#untrimmedBytes * trimsPerTail > this.#catchUp.bytes) this.#trim();
     const { bytes } = this.#machine.mvcc.keyspace;
     if (this.#saving !== null || this.#mustPause(bytes)) return;
     if (!this.#plan.isSnapshotDue(this.#applied.index, bytes, this.diskSpace)) return;
     this.#saving = this.#export();
     this.#plan.beginSnapshot(bytes, this.diskSpace);
     const { metadata } = this.#saving;
-    this.#emit({ type: 'saveSnapshot', file: snapshotFile(metadata), index: metadata.index });
+    this.#emit({
+      type: 'saveSnapshot',
+      file: snapshotFile(metadata),
+      index: metadata.index,
+      mayNotFit: this.diskSpace !== 'enough',
+    });
   }
 
   persisted(number: number): void {
@@ -256,6 +267,19 @@ export class ReplicatedLog {
     this.raft.compact(mark.index, mark.membership, this.raft.tailStart(mark.index, this.#catchUp));
   }
 
+  /**
+   * Drops applied entries from memory between two snapshots, which are rare if the state is large. This needs no file,
+   * because a follower that is too far behind gets the present state. A leader keeps what a follower still lacks.
+   */
+  #trim(): void {
+    const { index } = this.#applied;
+    const { stableIndex, progress } = this.raft.status();
+    if (index > stableIndex) return;
+    const dropTo = Math.min(this.raft.tailStart(index, this.#catchUp), ...progress.map(({ match }) => match));
+    this.raft.compact(index, this.#membership, dropTo as LogIndex);
+    this.#untrimmedBytes = 0;
+  }
+
   #deleteObsolete(mark: SnapshotMetadata): void {
     const files = this.#plan.takeObsolete(mark);
     if (files.length > 0) this.#emit({ type: 'deleteFiles', files });
@@ -272,6 +296,7 @@ export class ReplicatedLog {
     });
     assert(entry.term >= this.#applied.term, 'terms ascend in the log', { index: entry.index, term: entry.term });
     this.#applied = { index: entry.index, term: entry.term };
+    this.#untrimmedBytes += entry.data.length;
     if (entry.type === 'membership') {
       this.#setMembership(this.raft.applyMembership(entry));
       mark('membershipApplied');

@@ -86,7 +86,7 @@ function readOperation(reader: ByteReader, depth: number): Operation {
   switch (type) {
     case 'put': {
       const key = reader.binaryString();
-      const value = reader.ownedBytes();
+      const value = reader.bytes();
       const lease = reader.varint() as LeaseId;
       const bits = readFlags(reader, 3);
       return {

@@ -187,3 +187,17 @@ test('the end of a file is written again in place, and a torn one is cut off', a
   expect(events).toEqual([1, 2].map((id) => ({ type: 'done', id })));
   expect(await readFile(join(folder, 'log'), 'utf8')).toBe('whole');
 });
+
+test('a file in parts appears with its last part, and never with a gap', async () => {
+  const write = async (text: string, offset: number, isLast: boolean) => {
+    const part = { offset, isLast };
+    const [event] = await carryOut(true, [
+      { type: 'replace', id: 1, file: 'state', chunks: [utf8(text)], isOptional: true, part },
+    ]);
+    return event?.type;
+  };
+  expect([await write('given up', 0, false), await write('ab', 0, false)]).toEqual(['done', 'done']);
+  expect(await readdir(folder)).not.toContain('state');
+  expect([await write('cd', 2, true), await write('ef', 4, true)]).toEqual(['done', 'failed']);
+  expect(await readFile(join(folder, 'state'), 'utf8')).toBe('abcd');
+});

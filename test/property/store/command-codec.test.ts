@@ -6,6 +6,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { KeyRange } from '../../../src/store/mvcc/key-range.ts';
 import type { LeaseId, Revision } from '../../../src/store/mvcc/key-value.ts';
+import { Keyspace } from '../../../src/store/mvcc/keyspace.ts';
 import type { Compare, Operation, Transaction } from '../../../src/store/mvcc/transaction.ts';
 import type { ReplicaId } from '../../../src/store/raft/message.ts';
 import type { Command, CommandBatch, ProposalNumber, Session } from '../../../src/store/replica/command.ts';
@@ -98,7 +99,7 @@ test('whatever decodes from damaged bytes encodes to exactly those bytes: there 
   );
 });
 
-test('what is decoded does not hold on to the entry', () => {
+test('a stored value does not hold on to the entry', () => {
   const value = new Uint8Array([1, 2, 3]);
   const put = { type: 'put', key: 'k', value, lease: 0, ignoreValue: false, ignoreLease: false, previous: false };
   const entry = encodeBatch({
@@ -108,8 +109,10 @@ test('what is decoded does not hold on to the entry', () => {
     commands: [{ type: 'transaction', transaction: { compares: [], success: [put as Operation], failure: [] } }],
   });
   const decoded = decodeBatch(entry);
-  entry.fill(0);
   const [first] = decoded?.commands ?? [];
   const operation = first?.type === 'transaction' ? first.transaction.success[0] : undefined;
-  expect(operation?.type === 'put' ? [...operation.value] : null).toEqual([1, 2, 3]);
+  const keyspace = new Keyspace();
+  keyspace.put('k', operation.value, 0);
+  entry.fill(0);
+  expect([...keyspace.latest('k').value]).toEqual([1, 2, 3]);
 });

@@ -42,6 +42,8 @@ const fullRetryMs = 250;
 const renewalBytes = 1024 * 1024;
 const readBytesMax = 2 ** 30;
 
+/** All files in parts have the same draft, so that one that was given up does not stay. */
+const draftOfParts = `parts${draftSuffix}`;
 const brokenError = new Error('an earlier write failed');
 
 /** Opens the folder in the actor's arguments. Throws if it cannot be created. */
@@ -208,6 +210,7 @@ class FileDisk {
       const event = await this.#carryOut(command);
       if (!this.#isClosed) this.#emit(event);
     } catch (error) {
+      if (command.part !== undefined) await rm(join(this.#folder, draftOfParts), { force: true }).catch(() => {});
       if (!this.#isClosed) this.#emit(failed(id, error));
     }
   }
@@ -220,7 +223,7 @@ class FileDisk {
       case 'read':
         return { type: 'read', id, bytes: await readIfPresent(join(this.#folder, command.file)) };
       case 'replace':
-        await this.#replace(command.file, command.chunks);
+        await this.#replace(command);
         return { type: 'done', id };
       case 'renew':
         await renewBytes(join(this.#folder, command.file), command.from);
@@ -248,17 +251,20 @@ class FileDisk {
     return names.filter((name) => !name.endsWith(draftSuffix) && name !== reserveFile).sort();
   }
 
-  async #replace(file: string, chunks: readonly Uint8Array[]): Promise<void> {
+  async #replace({ file, chunks, part }: Replace): Promise<void> {
     this.#forget(file);
-    const draft = join(this.#folder, file + draftSuffix);
+    const { offset = 0, isLast = true } = part ?? {};
+    const draft = join(this.#folder, part === undefined ? file + draftSuffix : draftOfParts);
     try {
-      const handle = await open(draft, 'w', 0o600);
+      const handle = await open(draft, offset === 0 ? 'w' : 'a', 0o600);
       try {
+        if (offset > 0 && (await handle.stat()).size !== offset) throw new Error(`earlier parts of ${file} are lost`);
         for (const chunk of chunks) await handle.writeFile(chunk);
         if (this.#isDurable) await handle.sync();
       } finally {
         await handle.close();
       }
+      if (!isLast) return;
       await replaceFile(draft, join(this.#folder, file));
     } catch (error) {
       // The incomplete file may occupy all remaining space.
