@@ -8,6 +8,7 @@ import { utf8 } from '../../../base/bytes.ts';
 import { sha256 } from '../../../base/sha256.ts';
 import { parseTimestamp, timestampMicros } from '../../../base/time.ts';
 import { everyField } from '../../../kubernetes/api/selectors/field-selector.ts';
+import { leases } from '../../../kubernetes/client/lease-write.ts';
 import type { Lease } from '../../../kubernetes/kinds/lease/strategy.ts';
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { Flow } from '../../../runtime/actor/flow.ts';
@@ -18,7 +19,6 @@ import type { ObjectEnvironment } from '../objects/environment.ts';
 import { newUid } from '../objects/identity.ts';
 import { ensure, type Original } from '../objects/storage/ensure.ts';
 
-const leases = { group: 'coordination.k8s.io', version: 'v1', resource: 'leases' };
 const namespace = 'kube-system';
 const component = 'kube-apiserver';
 const identityLabel = 'apiserver.kubernetes.io/identity';

@@ -21,7 +21,7 @@ import { ServedShapes } from '../objects/catalog/served-shapes.ts';
 import type { ApiServerSettings } from '../objects/settings.ts';
 import { EventLease } from '../objects/storage/event-lease.ts';
 import { ReplicaChoice } from '../objects/storage/replica-choice.ts';
-import { RoundRobin } from '../objects/storage/round-robin.ts';
+import { ReplicaRoundRobin } from '../objects/storage/round-robin.ts';
 import { kubernetesPrefix, storagePrefix } from '../objects/storage/storage-prefix.ts';
 import { StoreContact } from '../objects/storage/store-contact.ts';
 import { WriteHistory } from '../objects/storage/write-history.ts';
@@ -53,7 +53,7 @@ export function makeEnvironment(settings: ApiServerSettings, random: Random, sta
     replicas,
     roundRobin: hasShortcut(settings, 'preferredReplica')
       ? null
-      : new RoundRobin(replicas, () => environment.stamp.monotonicMs),
+      : new ReplicaRoundRobin(replicas, () => environment.stamp.monotonicMs, settings.writeTimeoutMs),
     contact: new StoreContact(() => environment.peers.length > 0),
     rights: new RbacAuthorizer(cache, catalog),
     policies: new Policies(cache, catalog),

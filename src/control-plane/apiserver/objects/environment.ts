@@ -16,7 +16,7 @@ import type { ServedShapes } from './catalog/served-shapes.ts';
 import type { ApiServerSettings } from './settings.ts';
 import type { EventLease } from './storage/event-lease.ts';
 import type { ReplicaChoice } from './storage/replica-choice.ts';
-import type { RoundRobin } from './storage/round-robin.ts';
+import type { ReplicaRoundRobin } from './storage/round-robin.ts';
 import type { StoreContact } from './storage/store-contact.ts';
 import type { WriteHistory } from './storage/write-history.ts';
 import type { WriteQueue } from './storage/write-queue.ts';
@@ -35,7 +35,7 @@ export interface ObjectEnvironment {
   readonly barrier: ReadBarrier;
   readonly replicas: ReplicaChoice;
   /** Null if requests go to the replica that `replicas` has chosen. */
-  readonly roundRobin: RoundRobin | null;
+  readonly roundRobin: ReplicaRoundRobin | null;
   readonly contact: StoreContact;
   readonly eventLease: EventLease;
   readonly writeTurns: WriteQueue;

@@ -8,20 +8,20 @@ import type { StoreRef } from '../../../../kubernetes/protocol/store.ts';
 import { type AskOutcome, ask, askAll, type Flow } from '../../../../runtime/actor/flow.ts';
 import { question } from '../../../../runtime/actor/messages.ts';
 import type { StoreReply, StoreRequest } from '../../../../store/replica/store-request.ts';
-import { keepaliveMs, storeProbeMs } from '../limits.ts';
+import { keepaliveMs, storeProbeMs, storeWriteTimeoutMs } from '../limits.ts';
 import type { ReplicaChoice } from './replica-choice.ts';
 
-/** Longer than a replica without a leader takes to refuse a read, which then goes to the next one. */
-const resendMs = 8_000;
-
-export class RoundRobin {
+export class ReplicaRoundRobin {
   readonly #replicas: ReplicaChoice;
   readonly #nowMs: () => MonotonicMs;
   /** When the connection ends, for each replica that owes an answer. */
   readonly #closesAtMs = new Map<StoreRef, number>();
+  /** Longer than a replica without a leader takes to refuse a read, which then goes to the next one. */
+  readonly #resendMs: number;
   #turn = 0;
 
-  constructor(replicas: ReplicaChoice, nowMs: () => MonotonicMs) {
+  constructor(replicas: ReplicaChoice, nowMs: () => MonotonicMs, writeTimeoutMs: number = storeWriteTimeoutMs) {
+    this.#resendMs = writeTimeoutMs + storeProbeMs;
     this.#replicas = replicas;
     this.#nowMs = nowMs;
   }
@@ -38,7 +38,7 @@ export class RoundRobin {
       const openMs = this.#openForMs(replica);
       this.#closesAtMs.set(replica, this.#nowMs() + openMs);
       const writeMs = openMs > 0 ? openMs : keepaliveMs;
-      const outcome = yield* ask(replica, 'request', request, isRead ? resendMs : writeMs);
+      const outcome = yield* ask(replica, 'request', request, isRead ? this.#resendMs : writeMs);
       if (outcome.type === 'reply') this.#closesAtMs.delete(replica);
       else if (outcome.failure.code !== 'deadlineExceeded') this.#closesAtMs.set(replica, this.#nowMs());
       else if (isRead && this.#openForMs(replica) > 0) continue;
