@@ -32,6 +32,7 @@ import { openStream } from '../requests/open-stream.ts';
 import type { Relays } from '../requests/sessions/relays.ts';
 import { StartWarnings } from '../requests/start-warnings.ts';
 import type { WatchHub } from '../requests/watches/watch-hub.ts';
+import { PriorityLevels } from './priority-levels.ts';
 
 const watchTimeoutPrefix = 'watch-timeout:';
 
@@ -53,6 +54,7 @@ export class Requests {
   readonly #hub: WatchHub;
   readonly #relays: Relays;
   readonly #extensions = new ExtensionStreams();
+  readonly #levels = new PriorityLevels();
   readonly #paths: NonResourcePaths;
   readonly #warnings: StartWarnings;
   readonly #readTimeoutMs: number;
@@ -79,7 +81,8 @@ export class Requests {
     const limitMs = Math.min(timeoutMs, Math.max(requestTimeoutMs, isRead(api) ? this.#readTimeoutMs : 0));
     const sinceMs = this.#environment.stamp.monotonicMs;
     this.#environment.requestMetrics.began(api);
-    const { id, effects } = this.#runner.start(flow, limitMs, (end) => this.#answered(request, api, sinceMs, end));
+    const admitted = this.#levels.admit(api, flow, sinceMs, limitMs);
+    const { id, effects } = this.#runner.start(admitted, limitMs, (end) => this.#answered(request, api, sinceMs, end));
     if (id !== 0) this.#calls.set(request, { flow: id, sinceMs, isInternal: isInternal(api) });
     return effects;
   }
@@ -159,11 +162,12 @@ export class Requests {
     return this.#hub.end(Number(key.slice(watchTimeoutPrefix.length)));
   }
 
-  /** Resumes the changes whose turns have come. */
+  /** Resumes the requests whose turns have come. */
   passTurns(): readonly Effect[] {
     const effects: Effect[] = [];
     for (;;) {
-      const signals = this.#environment.writeTurns.takeSignals();
+      const { writeTurns, stamp } = this.#environment;
+      const signals = [...writeTurns.takeSignals(), ...this.#levels.takeSignals(stamp.monotonicMs)];
       if (signals.length === 0) return effects;
       for (const signal of signals) effects.push(...this.#runner.signal(signal));
     }

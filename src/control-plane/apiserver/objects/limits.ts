@@ -201,3 +201,10 @@ export const recallTimeoutMs = 1_000;
 
 /** The number of times that the causes of causes are looked up. */
 export const recallRoundsMax = 30;
+
+/** The requests of nodes that are handled at once, and the number that can wait at each of these levels. */
+export const levelSeats = { leases: 64, others: 48, events: 24 } as const;
+export const levelQueueMax = 10_000;
+
+/** The share of its time limit for which a request may wait. The rest must be enough to handle it. */
+export const queuedShareMax = 0.7;

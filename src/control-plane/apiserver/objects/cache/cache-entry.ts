@@ -4,7 +4,8 @@
  * it.
  */
 
-import { newBytes } from '../../../../base/bytes.ts';
+import { ownBytes } from '../../../../base/bytes.ts';
+import { type DeltaEncoder, type PackedBytes, unpack } from '../../../../base/delta-encoding.ts';
 import { freezeJson } from '../../../../kubernetes/api/json/json.ts';
 import { type AnyObject, labelsOf, ownerReferencesOf, type StringMap } from '../../../../kubernetes/api/object-meta.ts';
 import { readObject } from '../../../../kubernetes/api/object-tree.ts';
@@ -29,8 +30,7 @@ export class CacheEntry {
   readonly name: string;
   readonly createRevision: number;
   readonly revision: number;
-  /** JSON in the stored version. Must not be changed. */
-  readonly bytes: Uint8Array;
+  readonly #packed: PackedBytes;
   #facts: EntryFacts | undefined;
   /**
    * A weak reference: a new version is used several times within a moment, then rarely. Parsed objects would take most
@@ -38,18 +38,31 @@ export class CacheEntry {
    */
   #object: WeakRef<AnyObject> | undefined;
 
-  constructor(owner: KeyOwner, keyValue: KeyValue) {
+  /** `encoder` is for an entry that stays in memory. */
+  constructor(owner: KeyOwner, keyValue: KeyValue, encoder?: DeltaEncoder) {
     this.stored = owner.stored;
     this.namespace = owner.namespace;
     this.name = owner.name;
     this.key = keyValue.key;
     this.createRevision = keyValue.createRevision;
     this.revision = keyValue.modRevision;
-    this.bytes = withResourceVersion(keyValue.value, keyValue.modRevision, newBytes);
+    const bytes = withResourceVersion(keyValue.value, keyValue.modRevision);
+    // The conversions of a custom object are remembered by the identity of its bytes.
+    if (owner.stored.custom !== null) this.#packed = ownBytes(bytes);
+    else this.#packed = encoder?.pack(owner.stored.prefix, bytes) ?? bytes;
+  }
+
+  /** JSON in the stored version. Must not be changed, and may be transient. */
+  get bytes(): Uint8Array {
+    return unpack(this.#packed);
+  }
+
+  get byteLength(): number {
+    return this.#packed.length;
   }
 
   get facts(): EntryFacts {
-    this.#facts ??= readFacts(this.stored, this.object);
+    this.#facts ??= readFacts(this.stored, this.#object?.deref() ?? this.decode());
     return this.#facts;
   }
 
@@ -81,7 +94,7 @@ export class CacheEntry {
     return { ...object, metadata: { ...object.metadata } };
   }
 
-  /** Forgets the fields for selectors, because the definition of the kind has changed. */
+  /** Forgets the fields for selectors, because the definition of the kind has changed or the version is outdated. */
   forgetFacts(): void {
     this.#facts = undefined;
     this.#object = undefined;

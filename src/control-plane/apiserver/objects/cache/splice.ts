@@ -5,7 +5,7 @@
  *   stored   {"kind":"Pod","apiVersion":"v1","metadata":{"name":"web",…
  *   spliced  {"kind":"Pod","apiVersion":"v1","metadata":{"resourceVersion":"42","name":"web",…
  *
- * metadata always has a name, so a comma always follows. Results are transient bytes, unless the caller allocates them.
+ * metadata always has a name, so a comma always follows. Results are transient bytes.
  */
 
 import { assert } from '../../../../base/assert.ts';
@@ -27,11 +27,11 @@ const closeBracket = 0x5d;
 const searchBytesMax = 512;
 
 /** Returns a copy of `bytes` with `revision` as resourceVersion. Replaces an existing resourceVersion. */
-export function withResourceVersion(bytes: Uint8Array, revision: number, allocate = transientBytes): Uint8Array {
+export function withResourceVersion(bytes: Uint8Array, revision: number): Uint8Array {
   const at = metadataStart(bytes);
   const version = versionField(revision);
   const rest = behindVersion(bytes, at);
-  const result = allocate(at + version.length + bytes.length - rest);
+  const result = transientBytes(at + version.length + bytes.length - rest);
   result.set(bytes.subarray(0, at), 0);
   for (let index = 0; index < version.length; index += 1) result[at + index] = version.charCodeAt(index);
   result.set(bytes.subarray(rest), at + version.length);

@@ -9,6 +9,7 @@
 
 import { assert } from '../../../../base/assert.ts';
 import { ownBytes } from '../../../../base/bytes.ts';
+import { DeltaEncoder } from '../../../../base/delta-encoding.ts';
 import { OrderedMap } from '../../../../base/ordered-map.ts';
 import { RingBuffer } from '../../../../base/ring-buffer.ts';
 import { atOnce, type Sliced } from '../../../../base/slices.ts';
@@ -22,6 +23,7 @@ import { allocationPrefix } from '../storage/allocation.ts';
 import { registryPrefix } from '../storage/storage-prefix.ts';
 import { namespacePrefix, type StoredResource, storageKey } from '../storage/stored-resource.ts';
 import { CacheEntry } from './cache-entry.ts';
+import { FieldIndex, pinnedValueOf } from './field-index.ts';
 import { isUnfiltered, type Selection, selects } from './selection.ts';
 
 /** A change of one object. */
@@ -40,6 +42,8 @@ interface Remembered {
 
 interface ResourceState {
   readonly entries: OrderedMap<CacheEntry>;
+  /** Null until a selection needs it. */
+  byField: FieldIndex<CacheEvent> | null;
   readonly history: RingBuffer<Remembered>;
   /** The size of the objects in the history. */
   historyBytes: number;
@@ -54,6 +58,7 @@ const copiesPerDecoding = 8;
 
 export class WatchCache {
   readonly #catalog: Catalog;
+  readonly #encoder = new DeltaEncoder();
   readonly #resources = new Map<StoredResource, ResourceState>();
   /** The keys of the addresses that are in use; see allocation.ts. */
   readonly #allocations = new Set<string>();
@@ -106,7 +111,9 @@ export class WatchCache {
       const owner = this.#catalog.ownerOf(keyValue.key);
       if (owner === undefined) this.#keepForeign({ type: 'put', keyValue });
       else if (owner.stored !== definitions) {
-        this.#state(owner.stored).entries.set(keyValue.key, new CacheEntry(owner, keyValue));
+        const state = this.#state(owner.stored);
+        state.byField = null;
+        state.entries.set(keyValue.key, new CacheEntry(owner, keyValue, this.#encoder));
       }
       yield keyValue.value.length / copiesPerDecoding;
     }
@@ -122,7 +129,7 @@ export class WatchCache {
       const owner = this.#catalog.ownerOf(keyValue.key);
       if (owner === undefined) continue;
       present.add(owner.name);
-      const entry = new CacheEntry(owner, keyValue);
+      const entry = new CacheEntry(owner, keyValue, this.#encoder);
       this.#state(definitions).entries.set(keyValue.key, entry);
       this.#define(owner.name, entry, this.#floor);
       yield keyValue.value.length;
@@ -174,14 +181,14 @@ export class WatchCache {
       const owner = this.#catalog.ownerOf(keyValue.key);
       if (owner === undefined) continue;
       this.#unclaimed.delete(keyValue.key);
-      state.entries.set(keyValue.key, new CacheEntry(owner, keyValue));
+      state.entries.set(keyValue.key, new CacheEntry(owner, keyValue, this.#encoder));
     }
   }
 
   #release(stored: StoredResource): void {
     this.scanAll(stored, ({ key, createRevision, revision, bytes }) => {
       const revisions = { createRevision: createRevision as Revision, modRevision: revision as Revision };
-      this.#unclaimed.set(key, { key, value: bytes, ...revisions, version: 1, lease: noLease });
+      this.#unclaimed.set(key, { key, value: ownBytes(bytes), ...revisions, version: 1, lease: noLease });
       return true;
     });
     this.#resources.delete(stored);
@@ -217,7 +224,7 @@ export class WatchCache {
       const owner = this.#catalog.ownerOf(key);
       if (owner !== undefined) {
         const state = this.#state(owner.stored);
-        const entry = event.type === 'put' ? new CacheEntry(owner, event.keyValue) : null;
+        const entry = event.type === 'put' ? new CacheEntry(owner, event.keyValue, this.#encoder) : null;
         const previous = (entry === null ? state.entries.delete(key) : state.entries.set(key, entry)) ?? null;
         if (entry === null && previous === null) continue;
         assert(previous === null || previous.revision < modRevision, 'an object only gets newer', { key, modRevision });
@@ -261,6 +268,13 @@ export class WatchCache {
       if (only !== undefined && (from === null || only.key >= from) && selects(selection, only)) visit(only);
       return;
     }
+    const pinned = pinnedValueOf(stored, selection) ?? '';
+    if (pinned !== '') {
+      for (const entry of this.#fieldIndex(stored).entriesWith(pinned)) {
+        if (entry.key >= (from ?? '') && selects(selection, entry) && !visit(entry)) return;
+      }
+      return;
+    }
     const range = prefixRange(namespacePrefix(stored, selection.namespace));
     const isPlain = isUnfiltered(selection) && selection.name === '';
     entries.scan(from !== null && from > range.start ? from : range.start, range.end, (entry) =>
@@ -295,11 +309,16 @@ export class WatchCache {
 
   /**
    * Returns the changes of a resource after `revision`, in ascending order; undefined if the history does not go back
-   * that far.
+   * that far. Changes that cannot concern `selection` may be left out.
    */
-  historySince(stored: StoredResource, revision: number): readonly CacheEvent[] | undefined {
+  historySince(stored: StoredResource, revision: number, selection?: Selection): readonly CacheEvent[] | undefined {
     const state = this.#state(stored);
     if (revision < state.historyFloor) return undefined;
+    const pinned = (selection && pinnedValueOf(stored, selection)) ?? '';
+    if (pinned !== '')
+      return this.#fieldIndex(stored)
+        .eventsWith(pinned)
+        .filter((event) => event.revision > revision);
     const events: CacheEvent[] = [];
     for (let index = state.history.length - 1; index >= 0; index -= 1) {
       const { event } = state.history.at(index) as Remembered;
@@ -309,11 +328,21 @@ export class WatchCache {
     return events.reverse();
   }
 
+  #fieldIndex(stored: StoredResource): FieldIndex<CacheEvent> {
+    const state = this.#state(stored);
+    state.byField ??= new FieldIndex(
+      this.entriesOf(stored),
+      Array.from(state.history, ({ event }) => event),
+    );
+    return state.byField;
+  }
+
   #state(stored: StoredResource): ResourceState {
     const known = this.#resources.get(stored);
     if (known !== undefined) return known;
     const state: ResourceState = {
       entries: new OrderedMap(),
+      byField: null,
       history: new RingBuffer(historyEventsMax),
       historyBytes: 0,
       historyFloor: this.#floor,
@@ -329,10 +358,12 @@ function remember(state: ResourceState, event: CacheEvent, nowMs: number): void 
   assert(event.revision >= state.changedAt, 'the history is in the order of the revisions');
   while (history.length >= historyEventsMin && !isKept(state, nowMs)) {
     const oldest = history.shift() as Remembered;
+    state.byField?.forgetOldestEvent();
     state.historyBytes -= sizeOf(oldest.event);
     state.historyFloor = oldest.event.revision;
   }
   history.push({ event, atMs: nowMs });
+  state.byField?.apply(event);
   state.historyBytes += sizeOf(event);
   state.changedAt = event.revision;
 }
@@ -345,5 +376,5 @@ function isKept({ history, historyBytes }: ResourceState, nowMs: number): boolea
 
 /** Returns the size of an event. The event of a deletion keeps the last state of the object. */
 function sizeOf({ entry, previous }: CacheEvent): number {
-  return (entry ?? previous)?.bytes.length ?? 0;
+  return (entry ?? previous)?.byteLength ?? 0;
 }

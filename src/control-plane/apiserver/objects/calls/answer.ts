@@ -20,10 +20,12 @@ export interface WatchPlan {
   readonly form: Form;
   readonly selection: Selection;
   /** The initial frames of the stream. */
-  readonly frames: readonly Uint8Array[];
+  readonly frames: readonly Frame[];
   /** The changes up to this revision are in `frames`, or the client did not ask for them. */
   readonly revision: number;
   readonly wantsBookmarks: boolean;
+  /** By which factor bookmarks are less frequent than usual. */
+  readonly bookmarkFactor: number;
   /** The fields of a bookmark: those that every object of the kind has, with their zero values. */
   readonly blank: JsonObject;
   readonly warnings: readonly string[];
@@ -108,3 +110,6 @@ export function failureOf(end: Exclude<FlowEnd<never>, { readonly type: 'returne
   if (end.type === 'threw') return end.error;
   return timeout('request did not complete within requested timeout - context deadline exceeded');
 }
+
+/** An event of a watch, or a function that renders it when it is about to be sent. */
+export type Frame = Uint8Array | (() => Uint8Array);

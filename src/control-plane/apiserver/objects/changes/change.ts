@@ -242,10 +242,11 @@ function withoutResourceVersion(object: AnyObject): AnyObject {
  * the same bytes, so the trees are compared only if the sums of the bytes are equal.
  */
 function isSame({ object, bytes: stored }: Encoded, entry: CacheEntry): boolean {
-  if (lengthWithVersion(stored, entry.revision) !== entry.bytes.length) return false;
+  if (lengthWithVersion(stored, entry.revision) !== entry.byteLength) return false;
   const bytes = withResourceVersion(stored, entry.revision);
-  if (equalBytes(bytes, entry.bytes)) return true;
-  if (sumOf(bytes) !== sumOf(entry.bytes)) return false;
+  const { bytes: present } = entry;
+  if (equalBytes(bytes, present)) return true;
+  if (sumOf(bytes) !== sumOf(present)) return false;
   return equalJson(object, withoutResourceVersion(entry.object));
 }
 

@@ -21,6 +21,7 @@ import { parseResourceVersion } from '../../objects/cache/revision-text.ts';
 import { candidatesOf, type Selection, selects } from '../../objects/cache/selection.ts';
 import type { CacheEvent } from '../../objects/cache/watch-cache.ts';
 import type { Answer, WatchPlan } from '../../objects/calls/answer.ts';
+import { type Frame } from '../../objects/calls/answer.ts';
 import { type Call, callForm, callSelection } from '../../objects/calls/call.ts';
 import { bookmarkFrame, eventFrame, type Form, formOfLaterEvents, rendered } from '../../objects/calls/form.ts';
 import { followRetryMs, storeLostMs } from '../../objects/limits.ts';
@@ -108,6 +109,7 @@ function planOf(
     selection,
     revision: Math.max(cache.revision, since ?? 0),
     wantsBookmarks: options.allowWatchBookmarks,
+    bookmarkFactor: isInternal(call.request) ? Number(call.request.parameters['bookmarkFactor'] ?? 1) : 1,
     blank: isInternal(call.request) ? {} : environment.shapes.empty(call.served.info),
     warnings: [...(call.warnings ?? [])],
     timeoutSeconds: options.timeoutSeconds,
@@ -119,7 +121,7 @@ function planOf(
     const frames = stateFrames(environment, plan, isTold);
     return { ...plan, form: frames.length > Number(isTold) ? formOfLaterEvents(form) : form, frames };
   }
-  const history = cache.historySince(call.served.stored, since);
+  const history = cache.historySince(call.served.stored, since, selection);
   if (history === undefined) {
     mark('watchExpired');
     const error = expired(`too old resource version: ${since} (${cache.revision})`);
@@ -164,11 +166,14 @@ function stateFrames(
   environment: RequestEnvironment,
   { form, blank, selection, revision }: Pick<WatchPlan, 'form' | 'blank' | 'selection' | 'revision'>,
   endsWithBookmark: boolean,
-): readonly Uint8Array[] {
-  const frames: Uint8Array[] = [];
+): readonly Frame[] {
+  const frames: Frame[] = [];
   const later = formOfLaterEvents(form);
   environment.cache.scan(form.served.stored, selection, null, (entry: CacheEntry) => {
-    frames.push(watchFrame('ADDED', rendered(environment, frames.length === 0 ? form : later, entry.bytes)));
+    const own = frames.length === 0 ? form : later;
+    const render = (): Uint8Array => watchFrame('ADDED', rendered(environment, own, entry.bytes));
+    // The form of a custom object depends on its definition and its webhook at this moment.
+    frames.push(own.served.custom === null && own.output !== 'table' ? render : render());
     return true;
   });
   if (endsWithBookmark) frames.push(bookmarkFrame({ form, blank }, revision, true));

@@ -9,7 +9,6 @@
  */
 
 import { assert, must } from '../../../../base/assert.ts';
-import { pinnedField } from '../../../../kubernetes/api/selectors/field-selector.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
 import type { WatchEventType } from '../../../../kubernetes/http/watch-frame.ts';
 import type { Effect } from '../../../../runtime/actor/effect.ts';
@@ -17,7 +16,7 @@ import type { StreamEndReason } from '../../../../runtime/actor/failure.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import type { FlowEnd, FlowRunner } from '../../../../runtime/actor/flow-runner.ts';
 import type { StreamId } from '../../../../runtime/actor/input.ts';
-import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
+import { indexedValueOf, pinnedValueOf } from '../../objects/cache/field-index.ts';
 import type { Selection } from '../../objects/cache/selection.ts';
 import type { CacheEvent } from '../../objects/cache/watch-cache.ts';
 import type { WatchPlan } from '../../objects/calls/answer.ts';
@@ -30,9 +29,6 @@ import { errorFrame, eventTypeFor, selectedFrame } from '../handlers/watch.ts';
 import type { OpenRequest } from '../metrics/request-metrics.ts';
 import { SharedChunks } from './shared-chunks.ts';
 import { Watcher } from './watcher.ts';
-
-/** Resources that are often watched by the value of one field, with the name of this field. */
-const indexedFields: ReadonlyMap<string, string> = new Map([['/pods', 'spec.nodeName']]);
 
 type Index = Map<string, Set<Watcher>>;
 
@@ -47,6 +43,7 @@ export class WatchHub {
   readonly #held = new Set<Watcher>();
   /** The frames of the event that is being dispatched, by type and form. Watchers share them. */
   readonly #frames = new Map<string, Uint8Array>();
+  #bookmarkRounds = 0;
 
   constructor(environment: RequestEnvironment, runner: FlowRunner) {
     this.#environment = environment;
@@ -106,14 +103,19 @@ export class WatchHub {
       this.#offer(index.get(namespacePlace(namespace)), event);
       this.#offer(index.get(namePlace(namespace, name)), event);
       if (namespace !== '') this.#offer(index.get(namePlace('', name)), event);
-      this.#offerByField(index, stored, event);
+      this.#offerByField(index, event);
       this.#frames.clear();
+      event.previous?.forgetFacts();
     }
   }
 
   /** Sends a bookmark with the cache's revision to idle watchers. */
   bookmark(revision: number): void {
-    for (const watcher of this.#watchers.values()) if (watcher.bookmark(revision)) this.#touched.add(watcher);
+    this.#bookmarkRounds += 1;
+    for (const watcher of this.#watchers.values()) {
+      const isDue = (watcher.stream + this.#bookmarkRounds) % watcher.plan.bookmarkFactor === 0;
+      if (isDue && watcher.bookmark(revision)) this.#touched.add(watcher);
+    }
   }
 
   /** Sends waiting frames, as far as clients have credit. Must be called once in each turn. */
@@ -121,17 +123,19 @@ export class WatchHub {
     const effects: Effect[] = this.#held.size === 0 ? [] : this.#convertHeld();
     if (this.#touched.size === 0) return effects;
     const chunks = new SharedChunks();
-    const flushed: (readonly Effect[])[] = [];
+    let flushed: (readonly Effect[])[] = [];
     for (const watcher of this.#touched) {
       const { effects: sent, isOver } = watcher.flush(chunks);
       flushed.push(sent);
       if (isOver) this.detach(watcher.stream);
+      else if (!watcher.isPaced) this.#touched.delete(watcher);
     }
-    this.#touched.clear();
+    // The timer only causes another turn.
+    if (this.#touched.size > 0) effects.push({ type: 'timer', key: 'flush', afterMs: 0 });
     // The first effects of all watchers come first, then the second ones. So equal items follow each other.
-    const most = Math.max(...flushed.map(({ length }) => length));
-    for (let index = 0; index < most; index += 1) {
-      for (const { [index]: effect } of flushed) if (effect !== undefined) effects.push(effect);
+    for (let index = 0; flushed.length > 0; index += 1) {
+      flushed = flushed.filter(({ length }) => length > index);
+      for (const sent of flushed) effects.push(sent[index] as Effect);
     }
     return effects;
   }
@@ -208,11 +212,9 @@ export class WatchHub {
     return index;
   }
 
-  #offerByField(index: Index, stored: StoredResource, event: CacheEvent): void {
-    const field = indexedFieldOf(stored);
-    if (field === undefined) return;
-    const now = valueOf(event.entry, field);
-    const before = valueOf(event.previous, field);
+  #offerByField(index: Index, event: CacheEvent): void {
+    const now = indexedValueOf(event.entry);
+    const before = indexedValueOf(event.previous);
     if (now !== undefined) this.#offer(index.get(fieldPlace(now)), event);
     if (before !== undefined && before !== now) this.#offer(index.get(fieldPlace(before)), event);
   }
@@ -253,18 +255,9 @@ export class WatchHub {
 /** Returns the key of a watch in the index: the most specific one that its selection allows. */
 function placeOf(stored: StoredResource, selection: Selection): string {
   if (selection.name !== '') return namePlace(selection.namespace, selection.name);
-  const field = indexedFieldOf(stored);
-  const pinned = field === undefined ? undefined : pinnedField(selection.fields, field);
+  const pinned = pinnedValueOf(stored, selection);
   if (pinned !== undefined) return fieldPlace(pinned);
   return selection.namespace === '' ? 'all' : namespacePlace(selection.namespace);
-}
-
-function indexedFieldOf({ info }: StoredResource): string | undefined {
-  return indexedFields.get(`${info.group}/${info.resource}`);
-}
-
-function valueOf(entry: CacheEntry | null, field: string): string | undefined {
-  return entry === null ? undefined : (entry.facts.fields[field] ?? '');
 }
 
 function namespacePlace(namespace: string): string {

@@ -8,7 +8,7 @@ import type { ApiStreamItem } from '../../../../kubernetes/protocol/apiserver.ts
 import type { Effect } from '../../../../runtime/actor/effect.ts';
 import type { StreamId } from '../../../../runtime/actor/input.ts';
 import type { CacheEvent } from '../../objects/cache/watch-cache.ts';
-import { jsonContentType, type WatchPlan } from '../../objects/calls/answer.ts';
+import { type Frame, jsonContentType, type WatchPlan } from '../../objects/calls/answer.ts';
 import { bookmarkFrame, type Form, formOfLaterEvents } from '../../objects/calls/form.ts';
 import { chunkBytesMax, watchQueueBytesMax, watchQueueEventsMax } from '../../objects/limits.ts';
 import type { OpenRequest } from '../metrics/request-metrics.ts';
@@ -16,6 +16,8 @@ import { SharedChunks } from './shared-chunks.ts';
 
 /** The maximum number of sent frames in the queue; see `#forgetSent`. */
 const sentFramesMax = 256;
+/** The chunks of the initial state in one turn. A new leader of the controllers lists everything many times at once. */
+const initialChunksMax = 2;
 
 export class Watcher {
   readonly stream: StreamId;
@@ -27,7 +29,7 @@ export class Watcher {
   #credit: number;
   #isHeadSent = false;
   /** The first `#sent` frames have been sent, the others wait. */
-  #queue: Uint8Array[];
+  #queue: Frame[];
   #sent = 0;
   /** The number of frames in the queue that belong to the initial state. */
   #initial: number;
@@ -77,6 +79,11 @@ export class Watcher {
     this.#held = [];
   }
 
+  /** True if the rest of the initial state waits for the next turn, and not for the client. */
+  get isPaced(): boolean {
+    return this.#credit > 0 && this.#sent < this.#initial;
+  }
+
   get form(): Form {
     return this.#form;
   }
@@ -97,6 +104,7 @@ export class Watcher {
     this.#queue.push(frame);
     this.#liveBytes += frame.length;
     this.#revision = revision;
+    if (this.isPaced) return;
     const live = this.#queue.length - Math.max(this.#sent, this.#initial);
     if (live > watchQueueEventsMax || this.#liveBytes > watchQueueBytesMax) this.#hasOverflowed = true;
   }
@@ -123,7 +131,8 @@ export class Watcher {
       const { warnings } = this.plan;
       this.#emit(effects, { type: 'head', status: 200, contentType: jsonContentType, headers: {}, warnings });
     }
-    while (this.#credit > 0 && this.#sent < this.#queue.length) {
+    for (let count = 0; this.#credit > 0 && this.#sent < this.#queue.length; count += 1) {
+      if (count >= initialChunksMax && this.isPaced) break;
       this.#emit(effects, chunks.of(this.#nextFrames()));
     }
     this.#forgetSent();
@@ -149,7 +158,8 @@ export class Watcher {
     const parts: Uint8Array[] = [];
     let bytes = 0;
     while (this.#sent < this.#queue.length) {
-      const frame = this.#queue[this.#sent] as Uint8Array;
+      const queued = this.#queue[this.#sent] as Frame;
+      const frame = typeof queued === 'function' ? queued() : queued;
       if (parts.length > 0 && bytes + frame.length > chunkBytesMax) break;
       if (this.#sent >= this.#initial) this.#liveBytes -= frame.length;
       parts.push(frame);
