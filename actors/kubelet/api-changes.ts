@@ -2,18 +2,22 @@
  * Passes changes from the API to a kubelet. It watches its pods and its Node from the start, and other objects as long
  * as its pods refer to them.
  */
-import { filter, map, merge, type Observable, Subject, share, switchMap, take, tap } from 'rxjs';
+import { filter, map, type Observable, tap } from 'rxjs';
 import { nameOf } from '../../src/kubernetes/api/object-meta.ts';
 import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import type { Informer } from '../../src/kubernetes/informers/informer.ts';
+import { silently } from '../../src/kubernetes/informers/operators.ts';
+import { TaskGroup } from '../../src/kubernetes/informers/task-group.ts';
 import type { Node } from '../../src/kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
 import type { RuntimeClass } from '../../src/kubernetes/kinds/runtimeclass/strategy.ts';
+import { type KubeletWork } from '../../src/node/kubelet/context/kubelet-work.ts';
+import { keyOfNeed } from '../../src/node/kubelet/context/object-cache.ts';
 import type { Kubelet } from '../../src/node/kubelet/kubelet.ts';
 import type { NodeSituation } from '../../src/node/kubelet/node/node-flows.ts';
 import { isTakenForDead } from '../../src/node/kubelet/node/node-object.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
-import { type NeedChange, watchObjects$ } from './object-watches.ts';
+import { watchObject$ } from './object-watches.ts';
 import type { StagePlayer } from './stage-player.ts';
 
 export interface ApiChangesParts {
@@ -30,7 +34,8 @@ export class ApiChanges {
   readonly #context: StreamContext;
   readonly #pods: Informer<Pod>;
   readonly #nodes: Informer<Node>;
-  readonly #takenForDead$ = new Subject<void>();
+  readonly #watches = new TaskGroup();
+  #hasBegun = false;
 
   constructor(parts: ApiChangesParts, context: StreamContext) {
     const { api, node } = parts;
@@ -41,26 +46,28 @@ export class ApiChanges {
     this.#nodes = api.informer({ resource: { ...core, resource: 'nodes' }, fieldSelector: `metadata.name=${name}` });
   }
 
-  /** Emits when the control plane considers the node dead. */
-  get takenForDead$(): Observable<void> {
-    return this.#takenForDead$;
+  /** Passes all changes to the kubelet. Calls `onTakenForDead` when the control plane considers the node dead. */
+  learnt$(onTakenForDead: () => void): Observable<never> {
+    return silently(this.#podChanges$(), this.#nodeChanges$(onTakenForDead), this.#watches.running$);
+  }
+
+  /** Starts and ends the watches of the objects that pods refer to. */
+  update({ opened, closed }: KubeletWork): void {
+    const { api, kubelet } = this.#parts;
+    for (const need of [...closed, ...opened]) this.#watches.end(keyOfNeed(need));
+    for (const need of opened)
+      this.#watches.start(keyOfNeed(need), () => watchObject$(need, kubelet, api, this.#context));
+    if (kubelet.wantsHandlers) this.#watches.start('handlers', () => this.#handlers$());
   }
 
   /**
-   * Passes all changes to the kubelet, and never completes. `synced$` emits after the kubelet has received new
-   * information.
+   * The kubelet admits pods by the taints and labels of its node. The Node object may be missing, because the kubelet
+   * creates it.
    */
-  learnt$(needChanges$: Observable<NeedChange>, synced$: Observable<unknown>): Observable<unknown> {
-    const { api, kubelet } = this.#parts;
-    const own$ = merge(this.#podChanges$(), this.#nodeChanges$()).pipe(share());
-    // The kubelet admits pods by the taints and labels of its node. The Node object may be missing, because the kubelet
-    // creates it.
-    const begun$ = own$.pipe(
-      filter(() => this.#pods.hasSynced && this.#nodes.hasSynced),
-      take(1),
-      tap(() => kubelet.begin(this.#context.now())),
-    );
-    return merge(begun$, own$, watchObjects$(needChanges$, kubelet, api, this.#context), this.#handlers$(synced$));
+  #beginIfSynced(): void {
+    if (this.#hasBegun || !this.#pods.hasSynced || !this.#nodes.hasSynced) return;
+    this.#hasBegun = true;
+    this.#parts.kubelet.begin(this.#context.now());
   }
 
   #podChanges$(): Observable<unknown> {
@@ -73,11 +80,12 @@ export class ApiChanges {
           else if (change.type === 'deleted') kubelet.podDeleted(change.object, now());
           else kubelet.podSet(change.object, now());
         }
+        this.#beginIfSynced();
       }),
     );
   }
 
-  #nodeChanges$(): Observable<unknown> {
+  #nodeChanges$(onTakenForDead: () => void): Observable<unknown> {
     const { api, kubelet, node } = this.#parts;
     return api.changes$(this.#nodes).pipe(
       tap((changes) => {
@@ -85,22 +93,20 @@ export class ApiChanges {
           node.node = type === 'deleted' ? null : object;
           if (type === 'deleted') continue;
           kubelet.nodeSet(object, this.#context.now());
-          if (isTakenForDead(object)) this.#takenForDead$.next();
+          if (isTakenForDead(object)) onTakenForDead();
         }
+        this.#beginIfSynced();
       }),
     );
   }
 
-  /** Passes on the handlers of RuntimeClasses, as soon as a pod names a RuntimeClass. */
-  #handlers$(synced$: Observable<unknown>): Observable<unknown> {
+  /** Passes on the handlers of RuntimeClasses. */
+  #handlers$(): Observable<unknown> {
     const { api, kubelet } = this.#parts;
     const { now } = this.#context;
     const resource = { group: 'node.k8s.io', version: 'v1', resource: 'runtimeclasses' };
     const classes = api.informer<RuntimeClass>({ resource });
-    return synced$.pipe(
-      filter(() => kubelet.wantsHandlers),
-      take(1),
-      switchMap(() => api.changes$(classes)),
+    return api.changes$(classes).pipe(
       filter(() => classes.hasSynced),
       map(() => new Map(Array.from(classes.indexer.values(), (each) => [nameOf(each), each.handler] as const))),
       tap((handlers) => kubelet.handlersKnown(handlers, now())),

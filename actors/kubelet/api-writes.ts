@@ -1,5 +1,5 @@
 /** Writes the changes of a kubelet's pods to the API. Each write is repeated until an API server answers. */
-import { EMPTY, exhaustMap, filter, finalize, mergeMap, type Observable, of, tap } from 'rxjs';
+import { EMPTY, finalize, mergeMap, type Observable, of, tap } from 'rxjs';
 import type { ApiServerClient } from '../../src/kubernetes/client/api-client.ts';
 import type { NumberedTokenRequest } from '../../src/node/kubelet/context/kubelet-work.ts';
 import type { Kubelet } from '../../src/node/kubelet/kubelet.ts';
@@ -15,6 +15,8 @@ export class ApiWrites {
   readonly #kubelet: Kubelet;
   readonly #retryMs: number;
   readonly #context: StreamContext;
+  /** The uids of pods whose status is being written, and `mirrors`. */
+  readonly #underWay = new Set<string>();
 
   constructor(api: ApiServerClient, kubelet: Kubelet, { apiRetryMs }: KubeletLimits, context: StreamContext) {
     this.#api = api;
@@ -24,25 +26,19 @@ export class ApiWrites {
   }
 
   /**
-   * Writes the status of each pod whose uid arrives. Deletes the pod's object when all its containers have ended after
+   * Writes the status of a pod. Deletes the pod's object when all its containers have ended after
    * its deletion.
    */
-  statuses$(uids$: Observable<string>): Observable<Effect> {
-    const underWay = new Set<string>();
-    return uids$.pipe(
-      // If a pod changes while its status is being written, the running flow also writes the change.
-      filter((uid) => !underWay.has(uid)),
-      mergeMap((uid) => {
-        underWay.add(uid);
-        return this.#status$(uid).pipe(finalize(() => underWay.delete(uid)));
-      }),
-    );
+  status$(uid: string): Observable<Effect> {
+    return this.#unlessUnderWay$(uid, () => this.#status$(uid));
   }
 
-  /** Creates and removes mirror pods, which represent static pods in the API. Checks them when `causes$` emits. */
-  mirrors$(causes$: Observable<unknown>): Observable<void> {
+  /** Creates and removes mirror pods, which represent static pods in the API. */
+  mirrors$(): Observable<void> {
     const steps = (): ReturnType<Kubelet['mirrorSteps']> => this.#kubelet.mirrorSteps();
-    return causes$.pipe(exhaustMap(() => this.#context.run$(() => keepMirrors(this.#api, steps, this.#retryMs))));
+    return this.#unlessUnderWay$('mirrors', () =>
+      this.#context.run$(() => keepMirrors(this.#api, steps, this.#retryMs)),
+    );
   }
 
   /** Requests a token for a pod's service account, and passes it to the pod. */
@@ -51,6 +47,13 @@ export class ApiWrites {
     return run$(() => requestToken(this.#api, request, this.#retryMs)).pipe(
       tap((answer) => this.#kubelet.answered(id, answer, now())),
     );
+  }
+
+  /** A running flow also writes the changes that have happened since its start. */
+  #unlessUnderWay$<T>(key: string, write$: () => Observable<T>): Observable<T> {
+    if (this.#underWay.has(key)) return EMPTY;
+    this.#underWay.add(key);
+    return write$().pipe(finalize(() => this.#underWay.delete(key)));
   }
 
   #status$(uid: string): Observable<Effect> {

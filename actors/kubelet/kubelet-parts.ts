@@ -41,7 +41,7 @@ export function makeParts(context: StreamContext<KubeletArgs>): KubeletParts {
   const { pods: staticPods, complaints } = staticPodsOf(description.staticPods ?? [], name);
   const names = args.resolver === undefined ? {} : { resolver: args.resolver };
   const kubelet = new Kubelet({ nodeName: name, hostIp: address, limits, allocatable, labels, staticPods, ...names });
-  const api = connect(context);
+  const api = connect(context, limits);
   const runtime = new RuntimeConnection(args.runtime, kubelet, limits.runtimeRetryMs, context);
   const events = new PodEvents(name, api.client, limits, context);
   const stages = new StagePlayer({ api: api.client, limits, events, addresses: () => kubelet.addresses }, context);
@@ -77,7 +77,7 @@ export function makeParts(context: StreamContext<KubeletArgs>): KubeletParts {
 /**
  * Returns the connection to the API servers. Kubelets prefer different API servers, so that the load is distributed.
  */
-function connect(context: StreamContext<KubeletArgs>): ApiConnection {
+function connect(context: StreamContext<KubeletArgs>, { leaseRenewMs }: KubeletLimits): ApiConnection {
   const { args, args$, random } = context;
   const preferred = random.integer(0, args.apiServers.length - 1);
   const servers$ = args$.pipe(
@@ -88,5 +88,7 @@ function connect(context: StreamContext<KubeletArgs>): ApiConnection {
   );
   const user = `system:node:${args.node.name}`;
   const credentials = { type: 'component', user, groups: ['system:nodes', 'system:masters'] } as const;
-  return new ApiConnection({ servers$, credentials, userAgent: 'kubelet/v1.36.0' }, context);
+  // A node needs no more bookmarks than it sends heartbeats.
+  const bookmarkFactor = Math.ceil(leaseRenewMs / kubeletLimits.leaseRenewMs);
+  return new ApiConnection({ servers$, credentials, userAgent: 'kubelet/v1.36.0', bookmarkFactor }, context);
 }

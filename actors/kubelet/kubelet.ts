@@ -11,97 +11,85 @@
  * node-registration.ts maintains the Node object and its Lease. stage-player.ts runs the stages of pods without
  * containers.
  */
-import { filter, ignoreElements, map, merge, mergeMap, type Observable, share, tap } from 'rxjs';
+import { EMPTY, filter, ignoreElements, merge, mergeMap, type Observable, tap } from 'rxjs';
 import { Alarm } from '../../src/kubernetes/informers/alarm.ts';
-import { eachOf } from '../../src/kubernetes/informers/operators.ts';
+import { onDemand, silently } from '../../src/kubernetes/informers/operators.ts';
 import type { KubeletArgs } from '../../src/kubernetes/protocol/args/kubelet.ts';
 import type { KubeletProtocol } from '../../src/kubernetes/protocol/kubelet.ts';
 import type { KubeletWork } from '../../src/node/kubelet/context/kubelet-work.ts';
 import type { Actor } from '../../src/runtime/actor/actor.ts';
+import { type StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
 import { stopsAtOnce, tells } from '../../src/runtime/actor/inputs.ts';
 import { answers, publishes } from '../../src/runtime/actor/serving.ts';
 import { type KubeletParts, makeParts } from './kubelet-parts.ts';
-import { keepNode$ } from './node-registration.ts';
-import type { NeedChange } from './object-watches.ts';
+import { NodeRegistration } from './node-registration.ts';
 
 export const kubeletActor: Actor<KubeletArgs, KubeletProtocol> = (inputs$, context) => {
   const parts = makeParts(context);
   const { api, kubelet, runtime, apiChanges, stages, events, complaints } = parts;
   const { now, turnEnds$, scheduler } = context;
   const alarm = new Alarm(scheduler);
-  /**
-   * Emits at the end of each turn with new information for the kubelet, so that the results of all inputs are handled
-   * together. A heartbeat contains no new information.
-   */
-  const synced$ = turnEnds$.pipe(
+  const registration = new NodeRegistration(parts, context);
+  // The results of all inputs of a turn are handled together. A heartbeat contains no new information.
+  const work$ = turnEnds$.pipe(
     filter(() => kubelet.hasLearnt),
-    share(),
+    mergeMap(() => {
+      alarm.set(kubelet.nextAtMs());
+      const work = kubelet.takeWork();
+      registration.update(work);
+      apiChanges.update(work);
+      return isAny(work) ? carryOut$(work, parts) : EMPTY;
+    }),
   );
-  const work$ = synced$.pipe(
-    tap(() => alarm.set(kubelet.nextAtMs())),
-    map(() => kubelet.takeWork()),
-    filter(isAny),
-    share(),
-  );
-
   const wakes$ = alarm.rings$.pipe(tap(() => kubelet.wake(now())));
-  const shutDowns$ = tells(inputs$, 'shutDown').pipe(tap((plan) => kubelet.shutDown(plan, now())));
-  const apiChanges$ = apiChanges.learnt$(work$.pipe(eachOf(needChangesOf)), synced$);
-  const learnt$ = merge(apiChanges$, runtime.changes$, wakes$, shutDowns$);
-
-  const pulls$ = work$.pipe(filter(({ hasPulled }) => hasPulled));
-  const kept$ = keepNode$({ ...parts, synced$, pulls$, takenForDead$: apiChanges.takenForDead$ }, context);
-  const silent$ = merge(learnt$, kept$, stages.plays$, events.writes$).pipe(ignoreElements());
+  const learnt$ = silently(
+    apiChanges.learnt$(() => registration.reportStatus()),
+    runtime.changes$,
+    wakes$,
+  );
+  const asked$ = inputs$.pipe(onDemand(isRequest, (all$) => served$(all$, parts, context)));
   return merge(
-    api.upkeep$,
+    silently(api.upkeep$, learnt$, registration.kept$, stages.plays$, events.writes$),
     complaints,
-    silent$,
-    carriedOut$(work$, parts),
-    served$(inputs$, parts),
+    work$,
+    asked$,
     stopsAtOnce(inputs$),
   );
 };
 
+function isRequest({ type }: Input<KubeletProtocol>): boolean {
+  return type === 'ask' || type === 'tell' || type === 'subscribed';
+}
+
 /** Returns whether there is work. Most turns lead to none. */
 function isAny(work: KubeletWork): boolean {
-  const { calls, tokens, opened, closed, events, changed, wantsList, hasPulled, wantsMirrors } = work;
-  const count = calls.length + tokens.length + opened.length + closed.length + events.length + changed.size;
-  return count > 0 || wantsList || hasPulled || wantsMirrors;
+  const { calls, tokens, events, changed, wantsList, wantsMirrors } = work;
+  const count = calls.length + tokens.length + events.length + changed.size;
+  return count > 0 || wantsList || wantsMirrors;
 }
 
 /** Performs the work that the kubelet has decided. */
-function carriedOut$(work$: Observable<KubeletWork>, { runtime, writes, events }: KubeletParts): Observable<Effect> {
-  const calls$ = work$.pipe(
-    eachOf(({ calls }) => calls),
-    mergeMap((call) => runtime.call$(call)),
-  );
-  const tokens$ = work$.pipe(
-    eachOf(({ tokens }) => tokens),
-    mergeMap((request) => writes.token$(request)),
-  );
-  const changedPods$ = work$.pipe(eachOf(({ changed }) => changed));
-  const mirrors$ = writes.mirrors$(work$.pipe(filter(({ wantsMirrors }) => wantsMirrors)));
-  const records$ = work$.pipe(
-    tap(({ wantsList, events: occurrences }) => {
-      if (wantsList) runtime.list();
-      for (const { pod, event } of occurrences) events.record(pod, event);
-    }),
-  );
-  return merge(merge(calls$, tokens$, mirrors$, records$).pipe(ignoreElements()), writes.statuses$(changedPods$));
-}
-
-function needChangesOf({ opened, closed }: KubeletWork): readonly NeedChange[] {
-  return [...closed.map((need) => ({ need, isWanted: false })), ...opened.map((need) => ({ need, isWanted: true }))];
+function carryOut$(work: KubeletWork, { runtime, writes, events }: KubeletParts): Observable<Effect> {
+  const tasks = [
+    ...work.calls.map((call) => runtime.call$(call)),
+    ...work.tokens.map((request) => writes.token$(request)),
+    ...(work.wantsMirrors ? [writes.mirrors$()] : []),
+  ];
+  if (work.wantsList) runtime.list();
+  for (const { pod, event } of work.events) events.record(pod, event);
+  return merge(...tasks.map(ignoreElements()), ...Array.from(work.changed, (uid) => writes.status$(uid)));
 }
 
 /** Answers the requests of the API servers. */
 function served$(
   inputs$: Observable<Input<KubeletProtocol>>,
-  { relays, answers: node }: KubeletParts,
+  { kubelet, relays, answers: node }: KubeletParts,
+  { now }: StreamContext,
 ): Observable<Effect> {
   return merge(
+    silently(tells(inputs$, 'shutDown').pipe(tap((plan) => kubelet.shutDown(plan, now())))),
     publishes(inputs$, 'logs', (subscription) => relays.logs$(subscription)),
     publishes(inputs$, 'session', (subscription) => relays.session$(subscription)),
     answers(inputs$, 'sendInput', (input) => relays.input$(input)),

@@ -2,30 +2,11 @@
  * Maintains the Node object and its Lease. The node registers itself and renews its Lease at short intervals. It writes
  * its status at long intervals, and also when the status has changed.
  */
-import {
-  auditTime,
-  concat,
-  defer,
-  distinctUntilChanged,
-  EMPTY,
-  exhaustMap,
-  filter,
-  ignoreElements,
-  map,
-  merge,
-  type Observable,
-  of,
-  race,
-  repeat,
-  skip,
-  switchMap,
-  take,
-  takeWhile,
-  tap,
-  timer,
-} from 'rxjs';
+import { exhaustMap, filter, type Observable, tap, timer } from 'rxjs';
 import { untilBeat } from '../../src/base/beats.ts';
-import { AutoResetEvent } from '../../src/kubernetes/informers/auto-reset-event.ts';
+import { silently } from '../../src/kubernetes/informers/operators.ts';
+import { TaskGroup } from '../../src/kubernetes/informers/task-group.ts';
+import { type KubeletWork } from '../../src/node/kubelet/context/kubelet-work.ts';
 import type { Kubelet } from '../../src/node/kubelet/kubelet.ts';
 import {
   findImages,
@@ -37,81 +18,117 @@ import {
 import { memoryByPod, summarize } from '../../src/node/kubelet/node/usage-flow.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import { beats$ } from '../../src/runtime/actor/beats.ts';
+import { type Flow, sleep } from '../../src/runtime/actor/flow.ts';
 import type { RuntimeConnection } from './runtime-connection.ts';
 
 export interface NodeRegistrationParts {
   readonly node: NodeSituation;
   readonly kubelet: Kubelet;
   readonly runtime: RuntimeConnection;
-  /** Emits when the state of the kubelet may have changed. */
-  readonly synced$: Observable<unknown>;
-  /** Emits when an image was pulled. */
-  readonly pulls$: Observable<unknown>;
-  /** Emits when the control plane considers this node dead. */
-  readonly takenForDead$: Observable<unknown>;
 }
 
-export function keepNode$(parts: NodeRegistrationParts, context: StreamContext): Observable<never> {
-  const { node, kubelet, runtime, synced$, pulls$, takenForDead$ } = parts;
-  const { limits } = node;
-  const { run$, scheduler, now } = context;
-  const statusIsDue = new AutoResetEvent();
+export class NodeRegistration {
+  readonly #parts: NodeRegistrationParts;
+  readonly #context: StreamContext;
+  readonly #tasks = new TaskGroup();
+  #isRegistered = false;
+  #isStatusDue = false;
+  #conditions: string | undefined;
 
-  const heartbeats$ = run$(() => renewLease(node)).pipe(
-    switchMap((pauseMs) => timer(untilBeat(pauseMs, now().monotonicMs), scheduler)),
-    repeat(),
-  );
+  constructor(parts: NodeRegistrationParts, context: StreamContext) {
+    this.#parts = parts;
+    this.#context = context;
+  }
 
-  /** Completes when the Node object has been deleted. The node then registers again. */
-  const statuses$ = statusIsDue.next$.pipe(
-    switchMap(() => run$(() => refreshStatus(node))),
-    repeat(),
-    takeWhile((isKnown) => isKnown),
-  );
-  /**
-   * Waits for the runtime. If a node registers without it, the node is tainted, and several writes are necessary until
-   * it is Ready.
-   */
-  const runtimeIsKnown$ = defer(() =>
-    runtime.health.isReachable ? of(true) : race(runtime.reachabilityChanges$, timer(limits.apiRetryMs, scheduler)),
-  ).pipe(take(1), ignoreElements());
-  const registered$ = concat(
-    runtimeIsKnown$,
-    run$(() => registerNode(node)),
-    statuses$,
-  ).pipe(repeat());
+  get kept$(): Observable<never> {
+    const { node, runtime } = this.#parts;
+    const { run$, scheduler } = this.#context;
+    const { apiRetryMs, nodeStatusMs } = node.limits;
+    const reachability$ = runtime.reachabilityChanges$.pipe(
+      tap(() => {
+        this.reportStatus();
+        this.#checkImagesLater();
+      }),
+    );
+    // The node waits a moment for its runtime. If it registers without it, it is tainted, and several writes are
+    // necessary until it is Ready.
+    const patience$ = timer(apiRetryMs, scheduler).pipe(
+      tap(() => {
+        if (!runtime.health.isReachable) this.reportStatus();
+      }),
+    );
+    const refreshes$ = beats$(nodeStatusMs, scheduler, this.#firstPeriodMs(nodeStatusMs)).pipe(
+      tap(() => this.reportStatus()),
+    );
+    return silently(
+      this.#tasks.running$,
+      run$(() => this.#heartbeats()),
+      reachability$,
+      patience$,
+      refreshes$,
+    );
+  }
 
-  /**
-   * Emits some time after a pull if there are new images. So pods that start together lead to one write, and pods with
-   * known images lead to none.
-   */
-  const imageChanges$ = merge(pulls$, runtime.reachabilityChanges$).pipe(
-    auditTime(limits.nodeImagesMs, scheduler),
-    switchMap(() => run$(() => findImages(node))),
-    filter((areNew) => areNew),
-  );
-  const conditionChanges$ = synced$.pipe(
-    map(() => `${kubelet.isShuttingDown} ${kubelet.hasMemoryPressure} ${kubelet.volumesInUse().join()}`),
-    distinctUntilChanged(),
-    skip(1),
-  );
-  const statusCauses$ = merge(
-    beats$(limits.nodeStatusMs, scheduler),
-    runtime.reachabilityChanges$,
-    conditionChanges$,
-    imageChanges$,
-    takenForDead$,
-  ).pipe(tap(() => statusIsDue.set()));
+  /** Must be called when the state of the kubelet may have changed. */
+  update({ hasPulled }: KubeletWork): void {
+    const { kubelet } = this.#parts;
+    const conditions = `${kubelet.isShuttingDown} ${kubelet.hasMemoryPressure} ${kubelet.volumesInUse().join()}`;
+    if (conditions !== (this.#conditions ?? conditions)) this.reportStatus();
+    this.#conditions = conditions;
+    if (hasPulled) this.#checkImagesLater();
+    if (kubelet.podCount > 0 || kubelet.hasMemoryPressure) this.#tasks.start('memory', () => this.#memory$());
+    else this.#tasks.end('memory');
+  }
 
-  /** Measures the memory while there are pods. If the memory cannot be measured, there is never memory pressure. */
-  const memory$ = synced$.pipe(
-    map(() => kubelet.podCount > 0 || kubelet.hasMemoryPressure),
-    distinctUntilChanged(),
-    switchMap((isUsed) => (isUsed ? beats$(limits.memoryIntervalMs, scheduler) : EMPTY)),
-    exhaustMap(() => run$(() => summarize(runtime.path, (uid) => kubelet.find('', '', uid)?.pod))),
-    tap((summary) => {
-      if (summary.type === 'measured') kubelet.memoryMeasured(memoryByPod(summary), now());
-    }),
-  );
-  return merge(registered$, heartbeats$, statusCauses$, memory$).pipe(ignoreElements());
+  /** Writes the status, after a write that is under way. */
+  reportStatus(): void {
+    this.#isStatusDue = true;
+    this.#tasks.start('status', () => this.#context.run$(() => this.#writeStatus()));
+  }
+
+  /** Registers the node at first, and again if its Node object has been deleted. */
+  *#writeStatus(): Flow<void> {
+    while (this.#isStatusDue) {
+      this.#isStatusDue = false;
+      if (!this.#isRegistered || !(yield* refreshStatus(this.#parts.node))) yield* registerNode(this.#parts.node);
+      this.#isRegistered = true;
+    }
+  }
+
+  *#heartbeats(): Flow<never> {
+    const { node } = this.#parts;
+    for (let pauseMs = this.#firstPeriodMs(yield* renewLease(node)); ; pauseMs = yield* renewLease(node)) {
+      yield* sleep(untilBeat(pauseMs, this.#context.now().monotonicMs));
+    }
+  }
+
+  #firstPeriodMs(periodMs: number): number {
+    return this.#parts.node.limits.isStaggered === true ? periodMs * (0.5 + this.#context.random.fraction()) : periodMs;
+  }
+
+  /** Pods that start together lead to one write, and pods with known images lead to none. */
+  #checkImagesLater(): void {
+    const { node } = this.#parts;
+    const { run$, scheduler } = this.#context;
+    const check = (): void => {
+      const found$ = run$(() => findImages(node)).pipe(filter((areNew) => areNew));
+      this.#tasks.end('images');
+      this.#tasks.start('images', () => found$.pipe(tap(() => this.reportStatus())));
+    };
+    this.#tasks.start('image delay', () =>
+      timer(this.#firstPeriodMs(node.limits.nodeImagesMs), scheduler).pipe(tap(check)),
+    );
+  }
+
+  /** If the memory cannot be measured, there is never memory pressure. */
+  #memory$(): Observable<unknown> {
+    const { node, kubelet, runtime } = this.#parts;
+    const { run$, scheduler, now } = this.#context;
+    return beats$(node.limits.memoryIntervalMs, scheduler).pipe(
+      exhaustMap(() => run$(() => summarize(runtime.path, (uid) => kubelet.find('', '', uid)?.pod))),
+      tap((summary) => {
+        if (summary.type === 'measured') kubelet.memoryMeasured(memoryByPod(summary), now());
+      }),
+    );
+  }
 }

@@ -2,11 +2,11 @@
  * Records the events of a node's pods for users. They are written one after another, so that many events at once do not
  * delay the updates of statuses.
  */
-import { type Observable, repeat, switchMap } from 'rxjs';
+import { type Observable } from 'rxjs';
 import { RingBuffer } from '../../src/base/ring-buffer.ts';
 import type { ApiServerClient } from '../../src/kubernetes/client/api-client.ts';
 import { recordEvents } from '../../src/kubernetes/client/event-flow.ts';
-import { AutoResetEvent } from '../../src/kubernetes/informers/auto-reset-event.ts';
+import { TaskGroup } from '../../src/kubernetes/informers/task-group.ts';
 import { EventRecorder, type EventWrite } from '../../src/kubernetes/kinds/event/event-recorder.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
 import type { PodEvent } from '../../src/node/kubelet/context/turn.ts';
@@ -19,7 +19,7 @@ export class PodEvents {
   readonly #context: StreamContext;
   readonly #recorder: EventRecorder;
   readonly #pending = new RingBuffer<EventWrite>(pendingEventsMax);
-  readonly #hasPending = new AutoResetEvent();
+  readonly #tasks = new TaskGroup();
 
   constructor(nodeName: string, api: ApiServerClient, { apiRetryMs }: KubeletLimits, context: StreamContext) {
     this.#api = api;
@@ -36,15 +36,12 @@ export class PodEvents {
     if (write === null) return;
     if (this.#pending.isFull()) this.#pending.shift();
     this.#pending.push(write);
-    this.#hasPending.set();
+    const next = (): EventWrite | undefined => this.#pending.shift();
+    this.#tasks.start('write', () => this.#context.run$(() => recordEvents(this.#api, next, this.#retryMs)));
   }
 
   /** Writes the recorded events. Never completes. */
-  get writes$(): Observable<void> {
-    const next = (): EventWrite | undefined => this.#pending.shift();
-    return this.#hasPending.next$.pipe(
-      switchMap(() => this.#context.run$(() => recordEvents(this.#api, next, this.#retryMs))),
-      repeat(),
-    );
+  get writes$(): Observable<never> {
+    return this.#tasks.running$;
   }
 }

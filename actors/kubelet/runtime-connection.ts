@@ -10,7 +10,6 @@ import {
   distinctUntilChanged,
   EMPTY,
   map,
-  merge,
   type Observable,
   repeat,
   skip,
@@ -20,7 +19,7 @@ import {
   timer,
 } from 'rxjs';
 import { AutoResetEvent } from '../../src/kubernetes/informers/auto-reset-event.ts';
-import { ifUnanswered, retryAfter } from '../../src/kubernetes/informers/operators.ts';
+import { ifUnanswered, retryAfter, silently } from '../../src/kubernetes/informers/operators.ts';
 import { type RuntimeRef, runtimeCallTimeoutMs } from '../../src/kubernetes/protocol/runtime.ts';
 import type { NumberedCall } from '../../src/node/kubelet/context/kubelet-work.ts';
 import type { Kubelet } from '../../src/node/kubelet/kubelet.ts';
@@ -109,6 +108,6 @@ export class RuntimeConnection {
       repeat(),
     );
     this.list();
-    return merge(concat(changes$, ended$), named$, listed$).pipe(retryAfter(this.#retryMs, scheduler));
+    return silently(concat(changes$, ended$), named$, listed$).pipe(retryAfter(this.#retryMs, scheduler));
   }
 }

@@ -49,6 +49,19 @@ import type { Connect, RoutesOf, ServiceWatch } from './service-watch.ts';
 
 const noRoutes: RouteChanges<ServiceEndpoint> = { isWhole: true, set: [], removed: [] };
 
+/** Returns the messages by which those who may have work for a new proxy learn of it. */
+export function greetings({ args, self }: StreamContext<ProxyArgs>): readonly Effect[] {
+  const node = memberOf(self.path);
+  const toMachine = args.hasAddresses ? [tell(machineProxyPath, 'proxyStarts', { path: proxyOf(node) })] : [];
+  return [...toMachine, tell(runtimeOf(node), 'proxyStarts', null)];
+}
+
+export function isWork(input: ProxyInput): boolean {
+  return (
+    input.type === 'ask' || (input.type === 'tell' && (input.body.type !== 'nodePorts' || input.body.message.exist))
+  );
+}
+
 export function nodeProxy(
   inputs$: Observable<ProxyInput>,
   watch: ServiceWatch,
@@ -88,8 +101,7 @@ export function nodeProxy(
     api,
     context,
   );
-  const starts = tell(machineProxyPath, 'proxyStarts', { path: proxyOf(memberOf(context.self.path)) });
-  return merge(of(starts), nodePorts$, served$);
+  return merge(nodePorts$, served$);
 }
 
 function programs$(
@@ -99,7 +111,6 @@ function programs$(
   { args: place, self }: StreamContext<ProxyArgs>,
 ): Observable<Effect> {
   const runtime = runtimeOf(memberOf(self.path));
-  const begins = tell(runtime, 'proxyStarts', null);
   const changes$ = watch
     .routes$((state) => podRoutes(state, place))
     .pipe(map((changes) => plainChanges(changes, place)));
@@ -110,11 +121,10 @@ function programs$(
       return index === 0 ? merge(of(change), changes$) : of(change);
     }),
   );
-  const routes$ = tells(inputs$, 'programStarts').pipe(
+  return tells(inputs$, 'programStarts').pipe(
     switchMap(() => told$),
     map((changes) => tell(runtime, 'setRoutes', changes)),
   );
-  return merge(of(begins), routes$);
 }
 
 function asked$(

@@ -3,19 +3,31 @@
  * Programs in pods connect to the endpoint directly. For other programs, a port listens and passes bytes on.
  */
 
-import { merge, ReplaySubject, switchMap } from 'rxjs';
+import { merge, type Observable, ReplaySubject, switchMap } from 'rxjs';
 import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
-import { whenServing$ } from '../../src/kubernetes/informers/operators.ts';
+import { onDemand, whenServing$ } from '../../src/kubernetes/informers/operators.ts';
 import type { ProxyArgs, ProxyEvents } from '../../src/kubernetes/protocol/args/proxy.ts';
+import { type ProxyInput } from '../../src/kubernetes/protocol/args/proxy.ts';
 import type { ProxyProtocol } from '../../src/kubernetes/protocol/proxy.ts';
 import type { Actor } from '../../src/runtime/actor/actor.ts';
+import { type StreamContext } from '../../src/runtime/actor/actor.ts';
+import { type Effect } from '../../src/runtime/actor/effect.ts';
 import { stopsAtOnce } from '../../src/runtime/actor/inputs.ts';
 import { connectToApi } from './connect-to-api.ts';
 import { machineProxy } from './machine-proxy.ts';
-import { nodeProxy } from './node-proxy.ts';
+import { greetings, isWork, nodeProxy } from './node-proxy.ts';
 import { ServiceWatch } from './service-watch.ts';
 
 export const proxyActor: Actor<ProxyArgs, ProxyProtocol, ProxyEvents> = (inputs$, context) => {
+  if (context.args.nodeName === '') return merge(serve(inputs$, context), stopsAtOnce(inputs$));
+  const served$ = inputs$.pipe(onDemand(isWork, (all$) => serve(all$, context)));
+  return merge(greetings(context), served$, stopsAtOnce(inputs$));
+};
+
+function serve(
+  inputs$: Observable<ProxyInput>,
+  context: StreamContext<ProxyArgs>,
+): Observable<Effect | readonly Effect[]> {
   const connection$ = new ReplaySubject<ApiConnection>(1);
   let connection: ApiConnection | undefined;
   const api = (): ApiConnection => {
@@ -27,5 +39,5 @@ export const proxyActor: Actor<ProxyArgs, ProxyProtocol, ProxyEvents> = (inputs$
   const proxy$ = (nodeName === '' ? machineProxy : nodeProxy)(inputs$, watch, api, context);
   const begun$ = balancer === undefined ? proxy$ : whenServing$(balancer, context).pipe(switchMap(() => proxy$));
   const upkeep$ = connection$.pipe(switchMap((each) => each.upkeep$));
-  return merge(upkeep$, begun$, stopsAtOnce(inputs$));
-};
+  return merge(upkeep$, begun$);
+}

@@ -76,9 +76,7 @@ export class Random {
 
   /** Returns `length` random characters of `alphabet`. */
   text(length: number, alphabet: string): string {
-    let result = '';
-    for (let index = 0; index < length; index += 1) result += alphabet[this.integer(0, alphabet.length - 1)] as string;
-    return result;
+    return Array.from({ length }, () => alphabet[this.integer(0, alphabet.length - 1)]).join('');
   }
 
   /** Returns an independent generator. Its seed comes from this one. */

@@ -4,14 +4,13 @@ import { assert } from './assert.ts';
 /** Holds up to `capacity` items. Its memory doubles when it is full, up to that limit. `shift` takes constant time. */
 export class RingBuffer<T> {
   readonly capacity: number;
-  #slots: (T | undefined)[];
+  #slots: (T | undefined)[] = [];
   #head = 0;
   #length = 0;
 
   constructor(capacity: number) {
     assert(Number.isSafeInteger(capacity) && capacity > 0, 'ring buffer capacity', { capacity });
     this.capacity = capacity;
-    this.#slots = Array.from({ length: Math.min(capacity, 16) });
   }
 
   get length(): number {
@@ -48,7 +47,7 @@ export class RingBuffer<T> {
   }
 
   clear(): void {
-    this.#slots = Array.from({ length: Math.min(this.capacity, 16) });
+    this.#slots = [];
     this.#head = 0;
     this.#length = 0;
   }
@@ -58,7 +57,9 @@ export class RingBuffer<T> {
   }
 
   #grow(): void {
-    const slots: (T | undefined)[] = Array.from({ length: Math.min(this.capacity, this.#slots.length * 2) });
+    const slots: (T | undefined)[] = Array.from({
+      length: Math.min(this.capacity, Math.max(4, this.#slots.length * 2)),
+    });
     for (let index = 0; index < this.#length; index += 1) slots[index] = this.at(index);
     this.#slots = slots;
     this.#head = 0;

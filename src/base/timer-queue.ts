@@ -6,7 +6,8 @@ import type { MonotonicMs } from './brand.ts';
 interface Entry<T> {
   readonly atMs: MonotonicMs;
   readonly order: number;
-  readonly item: T;
+  /** Dropped when the entry is cancelled, because it can hold much memory. */
+  item: T | undefined;
   cancelled: boolean;
 }
 
@@ -40,6 +41,7 @@ export class TimerQueue<T> {
     return () => {
       if (entry.cancelled) return;
       entry.cancelled = true;
+      entry.item = undefined;
       this.#live -= 1;
       if (this.#heap.length > 2 * this.#live + cancelledKept) this.#dropAllCancelled();
     };

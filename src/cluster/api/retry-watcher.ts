@@ -116,8 +116,7 @@ class Watching {
   constructor(watch: RetryWatcher, subscriber: Subscriber<WatchedEvent>) {
     this.#watch = watch;
     this.#subscriber = subscriber;
-    // Only this watch reads its events, so there is nothing to remember.
-    this.#informer = new Informer({ ...watch.selection, resource: watch.info }, new Memo(0));
+    this.#informer = new Informer({ ...watch.selection, resource: watch.info }, new Memo());
     this.#servers = new FailoverList(watch.running());
   }
 

@@ -1,56 +1,26 @@
 /**
  * An actor's connection to the API servers: a client for its requests, and the watches that keep its informers up to
  * date. It knows all servers. The preferred one, on the same master, comes first.
- *
- * If a watch ends normally, the next one goes to the preferred server. If a watch fails, the next one goes to the next
- * server. If all servers have failed in a row, there is a growing pause before the next attempt. Each watch continues
- * after the last revision that its informer has received, so no change is lost.
  */
 
-import {
-  catchError,
-  defer,
-  ignoreElements,
-  map,
-  merge,
-  Observable,
-  of,
-  repeat,
-  Subject,
-  switchMap,
-  tap,
-  timer,
-} from 'rxjs';
-import { FailoverList } from '../../base/failover-list.ts';
-import type { Random } from '../../base/random.ts';
+import { defer, ignoreElements, merge, Observable, switchMap, tap } from 'rxjs';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
-import { StreamEndedError } from '../../runtime/actor/failure.ts';
-import { subscription } from '../../runtime/actor/messages.ts';
+import { type Watched } from '../../runtime/actor/interactions.ts';
 import type { KubeObject } from '../api/object-meta.ts';
 import { type ApiIdentity, ApiServerClient } from '../client/api-client.ts';
 import type { ApiServerRef } from '../protocol/apiserver.ts';
 import { exposeInformer } from './exposed-informer.ts';
 import { type Change, Informer, type InformerOptions } from './informer.ts';
-import { reconnectMaxMs, reconnectMinMs, watchCreditItems, watchOpenTimeoutMs, watchSilenceMs } from './limits.ts';
-import { failAfterSilence } from './operators.ts';
-import { watchRequest } from './watch-event.ts';
-import { WatchReader } from './watch-reader.ts';
+import { watchSilenceMs } from './limits.ts';
+import { Reflector, type ReflectorSources } from './reflector.ts';
 
 export interface ApiConnectionOptions extends Omit<ApiIdentity, 'servers'> {
   /** Emits the paths of the API servers immediately, and again when they change. The preferred server comes first. */
   readonly servers$: Observable<readonly ApiServerRef[]>;
   /** If a watch delivers nothing for this time, it counts as dead. */
   readonly silenceMs?: number;
-}
-
-/** The end of a watch. `isOrderly`: the server works and can be used again. */
-class WatchEnded extends Error {
-  readonly isOrderly: boolean;
-
-  constructor(isOrderly: boolean) {
-    super('the watch is over');
-    this.isOrderly = isOrderly;
-  }
+  /** By which factor bookmarks are less frequent than usual. */
+  readonly bookmarkFactor?: number;
 }
 
 export class ApiConnection {
@@ -60,25 +30,34 @@ export class ApiConnection {
    * it into its effects before everything that uses the connection, so that its errors are faults of the actor.
    */
   readonly upkeep$: Observable<never>;
-  readonly #options: ApiConnectionOptions;
-  readonly #context: StreamContext;
-  readonly #random: Random;
-  readonly #replaced$ = new Subject<void>();
+  readonly #sources: ReflectorSources;
+  readonly #reflectors = new Set<Pick<Reflector<KubeObject>, 'replaceServers' | 'checkServer'>>();
+  readonly #unresponsive = new Set<string>();
   #servers: readonly ApiServerRef[] = [];
 
   constructor(options: ApiConnectionOptions, context: StreamContext) {
-    const { servers$, credentials, userAgent } = options;
-    this.#options = options;
-    this.#context = context;
-    this.#random = context.random.fork('informers');
+    const {
+      servers$,
+      credentials,
+      userAgent,
+      bookmarkFactor = 1,
+      silenceMs = watchSilenceMs * bookmarkFactor,
+    } = options;
+    const random = context.random.fork('informers');
+    this.#sources = {
+      context,
+      random,
+      silenceMs,
+      bookmarkFactor,
+      credentials,
+      userAgent,
+      unresponsive: this.#unresponsive,
+    };
     this.client = new ApiServerClient({ servers: [], credentials, userAgent });
     this.upkeep$ = servers$.pipe(
       tap((servers) => this.#replaceServers(servers)),
       switchMap((servers) => merge(...servers.map((path) => context.watch$(path)))),
-      // The client leaves a server that hangs or is gone, before a request to this server exceeds its time limit.
-      tap(({ path, status }) => {
-        if (status !== 'running') this.client.leave(path);
-      }),
+      tap((watched) => this.#observe(watched)),
       ignoreElements(),
     );
   }
@@ -89,7 +68,7 @@ export class ApiConnection {
 
   /** Returns an empty cache. It is filled while there is a subscription to its changes. */
   informer<T extends KubeObject>(options: InformerOptions<T>): Informer<T> {
-    return new Informer<T>(options, this.#context.memo);
+    return new Informer<T>(options, this.#sources.context.memo);
   }
 
   /**
@@ -97,88 +76,32 @@ export class ApiConnection {
    * has failed.
    */
   changes$<T extends KubeObject>(informer: Informer<T>): Observable<readonly Change<T>[]> {
-    return defer(() => {
-      const servers = new FailoverList(this.#servers);
+    const changes$ = new Observable<readonly Change<T>[]>((subscriber) => {
+      const reflector = new Reflector(informer, subscriber, this.#sources);
+      this.#reflectors.add(reflector);
       // The preferred server may be cut off, and requests have already found this out.
-      servers.select(this.client.server);
-      const watch$ = defer(() => {
-        servers.replace(this.#servers);
-        return this.#watch$(informer, servers.current);
-      });
-      const changes$ = watch$.pipe(
-        catchError((error: unknown) => {
-          if (error instanceof WatchEnded && error.isOrderly) servers.select(servers.preferred);
-          else if (error instanceof WatchEnded || error instanceof StreamEndedError) servers.next();
-          else throw error;
-          return of([]);
-        }),
-        repeat({ delay: () => timer(this.#pauseMs(informer.fruitlessWatches), this.#context.scheduler) }),
-      );
-      const { exposed } = this.#context;
-      return exposed === undefined ? changes$ : changes$.pipe(exposeInformer(informer, exposed));
+      reflector.start(this.#servers, this.client.server);
+      return () => {
+        this.#reflectors.delete(reflector);
+        reflector.stop();
+      };
     });
+    const { exposed } = this.#sources.context;
+    return exposed === undefined ? changes$ : defer(() => changes$.pipe(exposeInformer(informer, exposed)));
   }
 
   /** Replaces the list of servers. Requests and watches stay at their server if the new list contains it. */
   #replaceServers(servers: readonly ApiServerRef[]): void {
     this.client.replaceServers(servers);
     this.#servers = servers;
-    this.#replaced$.next();
+    for (const reflector of this.#reflectors) reflector.replaceServers(servers);
   }
 
-  /**
-   * Returns one watch as a single Observable, because an actor has dozens of watches and each of their messages passes
-   * through here. It ends with the error WatchEnded.
-   */
-  #watch$<T extends KubeObject>(informer: Informer<T>, server: ApiServerRef): Observable<readonly Change<T>[]> {
-    const { stream$, watch$, scheduler } = this.#context;
-    // Five to ten minutes, as in client-go. This spreads the ends of watches, and each new watch can go back to the
-    // preferred server.
-    const start = informer.begin(this.#random.integer(300, 600));
-    const request = watchRequest(informer.selection, start, this.#options);
-    const nextMs = this.#options.silenceMs ?? watchSilenceMs;
-    const reader = new WatchReader(informer);
-    const patience = { firstMs: watchOpenTimeoutMs, nextMs, scheduler };
-    const read$ = stream$(subscription(server, 'open', request, watchCreditItems)).pipe(
-      failAfterSilence(patience, () => new WatchEnded(false)),
-      map((item) => reader.read(item)),
-    );
-    return new Observable((subscriber) => {
-      const end = (isOrderly: boolean): void => subscriber.error(new WatchEnded(isOrderly));
-      const error = (cause: unknown): void => subscriber.error(cause);
-      subscriber.add(
-        watch$(server).subscribe({
-          next: ({ status }) => {
-            if (status === 'unresponsive') end(false);
-          },
-          error,
-        }),
-      );
-      subscriber.add(
-        this.#replaced$.subscribe({
-          next: () => {
-            if (!this.#servers.includes(server)) end(true);
-          },
-          error,
-        }),
-      );
-      subscriber.add(
-        read$.subscribe({
-          next: ({ changes, outcome }) => {
-            if (changes !== null) subscriber.next(changes);
-            if (outcome !== 'reading') end(outcome === 'relist');
-          },
-          error,
-          complete: () => end(true),
-        }),
-      );
-    });
-  }
-
-  #pauseMs(fruitlessWatches: number): number {
-    const rounds = Math.floor(Math.max(0, fruitlessWatches - 1) / this.#servers.length);
-    if (rounds === 0) return 0;
-    const fullMs = Math.min(reconnectMaxMs, reconnectMinMs * 2 ** Math.min(rounds - 1, 20));
-    return fullMs * (0.5 + 0.5 * this.#random.fraction());
+  /** Leaves a server that hangs or is gone, before a request to this server exceeds its time limit. */
+  #observe({ path, status }: Watched): void {
+    if (status !== 'running') this.client.leave(path);
+    if (status === 'unresponsive') this.#unresponsive.add(path);
+    else this.#unresponsive.delete(path);
+    for (const reflector of this.#reflectors) reflector.checkServer();
   }
 }

@@ -2,19 +2,23 @@
  * Tells one waiting consumer that there is work. If the event is set while there is no consumer, it stays set. If it is
  * set several times, it counts once.
  */
-import { BehaviorSubject, filter, type Observable, take, tap } from 'rxjs';
+import { Observable, type Subscriber } from 'rxjs';
 
 export class AutoResetEvent {
-  readonly #isSet$ = new BehaviorSubject(false);
+  #isSet = false;
+  #consumer: Subscriber<void> | undefined;
 
   /** Emits when the event is set, resets the event, and completes. */
-  readonly next$: Observable<unknown> = this.#isSet$.pipe(
-    filter((isSet) => isSet),
-    take(1),
-    tap(() => this.#isSet$.next(false)),
-  );
+  readonly next$: Observable<unknown> = new Observable<void>((subscriber) => {
+    this.#consumer = subscriber;
+    if (this.#isSet) this.set();
+  });
 
   set(): void {
-    this.#isSet$.next(true);
+    const consumer = this.#consumer;
+    this.#consumer = undefined;
+    this.#isSet = consumer?.closed ?? true;
+    consumer?.next();
+    consumer?.complete();
   }
 }

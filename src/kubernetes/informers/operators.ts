@@ -2,12 +2,16 @@
 
 import {
   catchError,
+  connect,
+  exhaustMap,
+  filter,
   type MonoTypeOperatorFunction,
   Observable,
   type OperatorFunction,
   retry,
   type SchedulerLike,
   Subscription,
+  startWith,
   throwError,
   timer,
 } from 'rxjs';
@@ -34,6 +38,29 @@ export function eachOf<T, Member>(list: (value: T) => Iterable<Member>): Operato
         error: (error: unknown) => subscriber.error(error),
         complete: () => subscriber.complete(),
       }),
+    );
+}
+
+/**
+ * Runs streams for their side effects. Passes on their errors, and never completes. It needs a third of the memory of
+ * `merge` and `ignoreElements`, which counts in the actors that each of thousands of nodes has.
+ */
+export function silently(...sources: readonly Observable<unknown>[]): Observable<never> {
+  return new Observable((subscriber) => {
+    const observer = { error: (error: unknown): void => subscriber.error(error) };
+    for (const source$ of sources) subscriber.add(source$.subscribe(observer));
+  });
+}
+
+/** Builds streams when the first input arrives that needs them. They receive that input and all later ones. */
+export function onDemand<In, Out>(
+  isNeeded: (input: In) => boolean,
+  build: (inputs$: Observable<In>) => Observable<Out>,
+): OperatorFunction<In, Out> {
+  return (inputs$) =>
+    inputs$.pipe(
+      filter(isNeeded),
+      exhaustMap((first) => inputs$.pipe(startWith(first), connect(build))),
     );
 }
 

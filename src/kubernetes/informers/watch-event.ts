@@ -1,10 +1,13 @@
 /** The events of a watch, one on each line, and the request for a watch that begins with a list. */
 
 import { utf8Text } from '../../base/bytes.ts';
+import { crc32c } from '../../base/hash.ts';
 import type { Memo } from '../../runtime/actor/memo.ts';
 import type { GroupVersionResource } from '../api/group-version.ts';
 import { freezeJson } from '../api/json/json.ts';
 import { readForPrograms } from '../api/json/json-for-programs.ts';
+import { mayHoldLongNumber } from '../api/json/json-text.ts';
+import { freezeSharing } from '../api/json/structural-sharing.ts';
 import type { KubeObject } from '../api/object-meta.ts';
 import type { OutputForm } from '../api/request.ts';
 import type { Status } from '../api/status.ts';
@@ -18,31 +21,51 @@ export type WatchEvent<T extends KubeObject> =
   | { readonly type: 'ERROR'; readonly object: Status };
 
 const lineFeed = 0x0a;
+/** Objects of a kind are often alike if their lengths differ only in these bits. */
+const similarLengthBits = 8;
+/**
+ * The beginning of an event from our API servers, which insert the resourceVersion as the first field of the metadata.
+ */
+const eventHead = /^(\{"type":"(\w+)","object":)\{(?:"\w+":"[^"\\]*",)*"metadata":\{"resourceVersion":"(\d+)"/;
 
 /** The annotation of the bookmark that ends the initial events of a streaming list. */
 export const initialEventsEnd = 'k8s.io/initial-events-end';
 
 /**
  * Parses a chunk of complete lines. The objects are frozen, because caches share them. Through `memo`, all readers of
- * the same chunk or the same line also share them.
+ * the same chunk or the same version of an object also share them.
  */
 export function parseWatchEvents<T extends KubeObject>(chunk: Uint8Array, memo: Memo): readonly WatchEvent<T>[] {
   return memo.ofBytes(chunk, (bytes) =>
-    Object.freeze(linesOf(bytes).map((line) => memo.get(line, parseLine))),
+    Object.freeze(linesOf(bytes).map((line) => parseLine(line, memo))),
   ) as readonly WatchEvent<T>[];
 }
 
-function linesOf(chunk: Uint8Array): readonly string[] {
-  // In most cases the chunk is one line, which need not be split.
-  const last = chunk.length - 1;
-  if (last > 0 && chunk.indexOf(lineFeed) === last) return [utf8Text(chunk.subarray(0, last))];
-  return utf8Text(chunk)
-    .split('\n')
-    .filter((line) => line !== '');
+function linesOf(chunk: Uint8Array): readonly Uint8Array[] {
+  const lines: Uint8Array[] = [];
+  for (let start = 0; start < chunk.length; ) {
+    const found = chunk.indexOf(lineFeed, start);
+    const end = found < 0 ? chunk.length : found;
+    if (end > start) lines.push(chunk.subarray(start, end));
+    start = end + 1;
+  }
+  return lines;
 }
 
-function parseLine(line: string): WatchEvent<KubeObject> {
-  return freezeJson(readForPrograms(line) as WatchEvent<KubeObject>);
+function parseLine(line: Uint8Array, memo: Memo): WatchEvent<KubeObject> {
+  const text = utf8Text(line);
+  const [, opening, type, revision] = eventHead.exec(text) ?? [];
+  if (opening === undefined) return freezeJson(readForPrograms(text) as WatchEvent<KubeObject>);
+  // The checksum only has to tell apart the few objects of one revision, and their forms.
+  const key = [revision, line.length - opening.length, crc32c(line.subarray(opening.length))].join();
+  return Object.freeze({ type, object: memo.get(key, () => parseObject(text, memo)) }) as WatchEvent<KubeObject>;
+}
+
+function parseObject(line: string, memo: Memo): KubeObject {
+  // Equal numbers may stand for different exact values.
+  if (mayHoldLongNumber(line)) return freezeJson((readForPrograms(line) as { object: KubeObject }).object);
+  const { object } = JSON.parse(line) as { object: KubeObject };
+  return memo.afterLast(`${object.kind} ${line.length >> similarLengthBits}`, (last) => freezeSharing(object, last));
 }
 
 export function isInitialEventsEnd(bookmark: KubeObject): boolean {
@@ -84,7 +107,7 @@ const outputs = { object: 'lean', metadata: 'leanMetadata', whole: 'object' } as
 export function watchRequest(
   selection: WatchSelection,
   start: WatchStart,
-  sender: { readonly credentials: Credentials; readonly userAgent: string },
+  sender: { readonly credentials: Credentials; readonly userAgent: string; readonly bookmarkFactor?: number },
 ): ResourceRequest {
   const parameters: Record<string, string> = {
     watch: 'true',
@@ -95,6 +118,7 @@ export function watchRequest(
     parameters['sendInitialEvents'] = 'true';
     parameters['resourceVersionMatch'] = 'NotOlderThan';
   }
+  if ((sender.bookmarkFactor ?? 1) > 1) parameters['bookmarkFactor'] = String(sender.bookmarkFactor);
   if (start.revision > 0) parameters['resourceVersion'] = String(start.revision);
   if (selection.labelSelector !== undefined) parameters['labelSelector'] = selection.labelSelector;
   if (selection.fieldSelector !== undefined) parameters['fieldSelector'] = selection.fieldSelector;

@@ -18,6 +18,8 @@ export interface KubeletLimits {
   /** How often the Lease is renewed, and for how long it is valid. */
   readonly leaseRenewMs: number;
   readonly leaseDurationSeconds: number;
+  /** The first period of each task has a random length, so that many nodes do not all write at once. */
+  readonly isStaggered?: boolean;
   /** How often the Node's status is written when nothing has changed. */
   readonly nodeStatusMs: number;
   /**

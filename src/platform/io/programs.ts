@@ -29,8 +29,11 @@ type Command<Type extends ProgramsCommand['type']> = Extract<ProgramsCommand, { 
 
 export function openPrograms(emit: Emit, _self: Address, args: ProgramsArgs | null): Port<ProgramsCommand> {
   const { programs } = args ?? {};
-  const port = new Programs(emit, programs ?? { images: {}, folder: '', volumesFolder: '' });
-  return { handle: (command) => port.handle(command), close: () => port.close() };
+  // Most nodes of a large cluster never run a real program.
+  let port: Programs | undefined;
+  const opened = (): Programs =>
+    (port ??= new Programs(emit, programs ?? { images: {}, folder: '', volumesFolder: '' }));
+  return { handle: (command) => opened().handle(command), close: () => port?.close() };
 }
 
 class Programs {

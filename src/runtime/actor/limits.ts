@@ -36,6 +36,3 @@ export const livenessTimeoutMs = 2_000;
 
 /** How long an actor may take to end after it was asked to stop. Then it is ended by force. */
 export const stopGraceMs = 2_000;
-
-/** Length of the texts whose parsed results a thread caches, for each of two generations. */
-export const memoCharactersMax = 1_048_576;

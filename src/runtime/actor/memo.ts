@@ -1,44 +1,52 @@
 /**
- * A cache for results of pure functions of texts, shared by the actors of one thread. Many controllers watch the same
+ * A cache for results of pure functions, shared by the actors of one thread. Many controllers watch the same
  * pods, and without the cache each of them would parse each event.
  *
- * A result is deeply frozen and depends only on its text. So actors still share nothing that can change. See
+ * A result is deeply frozen and depends only on its key. So actors still share nothing that can change. See
  * docs/adr/0014-one-parse-per-thread.md.
  *
  * Several actors can also receive views of the same bytes. `ofBytes` finds the result for such a view without reading
  * the bytes again. It is kept as long as their batch.
  *
- * The cache of texts has two generations. A used text moves to the young generation. When that is full, it becomes the
- * old one, and the texts of the former old one are dropped.
+ * Other results are kept as long as an actor holds them. So controllers that list the same pods at different times have
+ * one copy of each.
  */
 import { assert } from '../../base/assert.ts';
-import { memoCharactersMax } from './limits.ts';
 
 interface ViewResult {
   readonly length: number;
   readonly value: object;
 }
 
+/** The number of keys below which those of dropped results stay. */
+const sweptKeysMin = 1_024;
+
+const groupsMax = 64;
+
 export class Memo {
-  readonly #charactersMax: number;
-  #young = new Map<string, unknown>();
-  #old: ReadonlyMap<string, unknown> = new Map();
-  #characters = 0;
+  readonly #byKey = new Map<string, WeakRef<object>>();
+  readonly #lastOfGroup = new Map<string, object>();
+  #sweepAt = sweptKeysMin;
   /** The results for the views of each batch, by the position of the view. */
   readonly #byBatch = new WeakMap<ArrayBufferLike, Map<number, ViewResult>>();
 
-  /** `charactersMax` limits the length of all texts in one generation. */
-  constructor(charactersMax = memoCharactersMax) {
-    this.#charactersMax = charactersMax;
+  /** Returns the result of `make`. All users of a key must make equal results, which are frozen. */
+  get<T extends object>(key: string, make: (key: string) => T): T {
+    const known = this.#byKey.get(key)?.deref();
+    if (known !== undefined) return known as T;
+    const value = make(key);
+    assert(Object.isFrozen(value), 'what actors share is frozen');
+    if (this.#byKey.size >= this.#sweepAt) this.#sweep();
+    this.#byKey.set(key, new WeakRef(value));
+    return value;
   }
 
-  /** Returns the result of `make` for `text`. All users of a memo must pass the same function, with frozen results. */
-  get<T extends object>(text: string, make: (text: string) => T): T {
-    const young = this.#young.get(text);
-    if (young !== undefined) return young as T;
-    const value = (this.#old.get(text) as T | undefined) ?? make(text);
+  /** Returns the result of `make`, which may reuse equal parts of the last result of the same group. */
+  afterLast<T extends object>(group: string, make: (last: object | undefined) => T): T {
+    const value = make(this.#lastOfGroup.get(group));
     assert(Object.isFrozen(value), 'what actors share is frozen');
-    this.#remember(text, value);
+    if (this.#lastOfGroup.size >= groupsMax) this.#lastOfGroup.clear();
+    this.#lastOfGroup.set(group, value);
     return value;
   }
 
@@ -58,13 +66,8 @@ export class Memo {
     return value;
   }
 
-  #remember(text: string, value: object): void {
-    if (this.#characters + text.length > this.#charactersMax) {
-      this.#old = this.#young;
-      this.#young = new Map();
-      this.#characters = 0;
-    }
-    this.#young.set(text, value);
-    this.#characters += text.length;
+  #sweep(): void {
+    for (const [key, result] of this.#byKey) if (result.deref() === undefined) this.#byKey.delete(key);
+    this.#sweepAt = sweptKeysMin + 2 * this.#byKey.size;
   }
 }

@@ -3,24 +3,12 @@ import { expect, test } from 'vitest';
 import { InvariantError } from '../../../src/base/assert.ts';
 import { Memo } from '../../../src/runtime/actor/memo.ts';
 
-test('equal texts have one result, and what is used stays while the rest is forgotten', () => {
-  const memo = new Memo(4);
-  let made = 0;
-  const make = (text: string): object => {
-    made += 1;
-    return Object.freeze({ text });
-  };
-  const first = memo.get('aa', make);
-  expect(memo.get('aa', make)).toBe(first);
-  memo.get('bb', make);
-  // The generation is full: a and b are old now. What is asked for again is young again.
-  memo.get('cc', make);
-  expect(memo.get('aa', make)).toBe(first);
-  expect(made).toBe(3);
-  memo.get('dd', make);
-  expect(memo.get('aa', make)).toBe(first);
-  memo.get('bb', make);
-  expect(made).toBe(5);
+test('equal keys have one result as long as it is held, however many others follow', () => {
+  const memo = new Memo();
+  const make = (key: string): object => Object.freeze({ key });
+  const first = memo.get('first', make);
+  for (let index = 0; index < 5_000; index += 1) expect(memo.get(`${index}`, make)).not.toBe(first);
+  expect(memo.get('first', make)).toBe(first);
 });
 
 test('views of the same bytes have one result', () => {

@@ -20,7 +20,7 @@ const rememberedMax = 4_096;
 const combined = '(combined from similar events): ';
 
 interface Similar {
-  readonly messages: Set<string>;
+  messages: readonly string[];
   lastMs: WallMs;
 }
 
@@ -49,12 +49,13 @@ export class EventCorrelator {
     const kind = [...identityOf(object), type, reason].join('\n');
     const known = this.#similar.get(kind);
     const isOver = ({ lastMs }: Similar): boolean => nowMs - lastMs > similarMs;
-    const similar = known === undefined || isOver(known) ? { messages: new Set<string>(), lastMs: nowMs } : known;
+    const similar: Similar = known === undefined || isOver(known) ? { messages: [], lastMs: nowMs } : known;
     similar.lastMs = nowMs;
     remember(this.#similar, kind, similar, isOver);
-    if (similar.messages.size >= similarMax - 1 && !similar.messages.has(message))
-      return { key: kind, message: combined + message };
-    similar.messages.add(message);
+    if (!similar.messages.includes(message)) {
+      if (similar.messages.length >= similarMax - 1) return { key: kind, message: combined + message };
+      similar.messages = similar.messages.concat(message);
+    }
     return { key: [kind, fieldPath, message].join('\n'), message };
   }
 
@@ -73,7 +74,7 @@ export class EventCorrelator {
 }
 
 function identityOf(object: KubeObject): readonly string[] {
-  return [object.kind ?? '', namespaceOf(object), nameOf(object), uidOf(object)];
+  return uidOf(object) === '' ? [object.kind ?? '', namespaceOf(object), nameOf(object)] : [uidOf(object)];
 }
 
 function regainedBy({ countedMs }: Budget, nowMs: WallMs): number {

@@ -51,7 +51,7 @@ const leaseNamespace = 'kube-node-lease';
 /** Renews the node's Lease once. Returns how many milliseconds later it is due again. */
 export function* renewLease(situation: NodeSituation): Flow<number> {
   const { api, limits } = situation;
-  const attemptMs = Math.min(limits.leaseRenewMs, (limits.leaseDurationSeconds * 1000) / 4);
+  const attemptMs = Math.min(limits.leaseRenewMs, (limits.leaseDurationSeconds * 1000) / 4, attemptTimeoutMs(limits));
   const answer = yield* writeLease(api, leaseOf(situation), attemptMs);
   return answer.type === 'done' ? limits.leaseRenewMs : limits.apiRetryMs;
 }

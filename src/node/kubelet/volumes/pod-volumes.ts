@@ -6,7 +6,7 @@
  */
 
 import { assert } from '../../../base/assert.ts';
-import { equalBytes } from '../../../base/bytes.ts';
+import { RunningHash } from '../../../base/hash.ts';
 import { uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { containersOf } from '../../../kubernetes/kinds/pod/references.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
@@ -19,8 +19,8 @@ import { PodTokens } from './pod-tokens.ts';
 import { volumeContentOf } from './volume-content.ts';
 
 interface VolumeState {
-  /** The content that the runtime has; null until the volume is set up. */
-  content: VolumeContent | null;
+  /** A digest of the content that the runtime has; null until the volume is set up. */
+  content: string | null;
   /**
    * The call to the runtime that is under way; compared by identity, so that a late answer to an earlier call is
    * ignored.
@@ -131,7 +131,7 @@ export class PodVolumes {
     if (isDetached && state.content === null) {
       const text = unmountedError(volume.name, 'failed to process volumes=[]: timed out waiting for the condition');
       this.#reportError(state, text, this.#facts.limits.attachPatienceMs, turn);
-    } else if (state.content !== null && isSame(state.content, verdict.content)) clearError(state);
+    } else if (state.content !== null && state.content === digestOf(verdict.content)) clearError(state);
     else this.#passToRuntime(pod, volume.name, verdict, state, turn);
     return undefined;
   }
@@ -160,7 +160,7 @@ export class PodVolumes {
       if (state.operation !== operation) return;
       state.operation = null;
       if (answer.type === 'done') {
-        state.content = content;
+        state.content = digestOf(content);
         clearError(state);
         return;
       }
@@ -213,12 +213,13 @@ function unmountedError(name: string, rest: string): string {
   return `Unable to attach or mount volumes: unmounted volumes=[${name}], unattached volumes=[], ${rest}`;
 }
 
-function isSame(left: VolumeContent, right: VolumeContent): boolean {
+function digestOf(content: VolumeContent): string {
   // Only the files of ConfigMaps and the like are ever replaced. Other volumes have the data that containers wrote.
-  if (left.type !== 'files' || right.type !== 'files') return left.type === right.type;
-  if (left.files.length !== right.files.length) return false;
-  return left.files.every((file, index) => {
-    const other = right.files[index];
-    return other?.path === file.path && other.mode === file.mode && equalBytes(other.bytes, file.bytes);
-  });
+  if (content.type !== 'files') return content.type;
+  const hash = new RunningHash();
+  for (const { path, mode, bytes } of content.files) {
+    hash.addText(`${mode} ${bytes.length} ${path}\n`);
+    hash.addBytes(bytes);
+  }
+  return hash.digest();
 }
