@@ -27,7 +27,13 @@ interface Dynamic {
   readonly ended$: Subject<void>;
 }
 
+/** Counts the objects that the caches have listed. */
+interface Reads {
+  objects: number;
+}
+
 export class ControllerCaches {
+  readonly reads: Reads = { objects: 0 };
   /** The caches by the names that the controller uses. */
   readonly byName: Record<string, Cache> = {};
   readonly #controller: AnyController;
@@ -121,7 +127,7 @@ export class ControllerCaches {
     if (neededBy === undefined) this.#listing.add(informer);
     else this.#unneeded.set(name, { informer, neededBy });
     this.#byResource.set(resourceKey(watched.resource), informer);
-    this.byName[name] = new InformerCache(informer);
+    this.byName[name] = new InformerCache(informer, this.reads);
     return informer;
   }
 
@@ -133,8 +139,10 @@ export class ControllerCaches {
 /** The part of an informer that reconcilers can use. */
 class InformerCache implements Cache {
   readonly #informer: Informer;
+  readonly #reads: Reads;
 
-  constructor(informer: Informer) {
+  constructor(informer: Informer, reads: Reads) {
+    this.#reads = reads;
     this.#informer = informer;
   }
 
@@ -147,10 +155,13 @@ class InformerCache implements Cache {
   }
 
   by(index: string, value: string): readonly KubeObject[] {
-    return this.#informer.indexer.by(index, value);
+    const found = this.#informer.indexer.by(index, value);
+    this.#reads.objects += found.length;
+    return found;
   }
 
   values(): Iterable<KubeObject> {
+    this.#reads.objects += this.size;
     return this.#informer.indexer.values();
   }
 }

@@ -27,7 +27,7 @@ export const controllerActor: Actor<ControllerArgs> = (inputs$, context) => {
   const userAgent = `threemaster-controllers/${controller.name}`;
   const api = new ApiConnection({ servers$, credentials: controllersCredentials, userAgent }, context);
   const caches = new ControllerCaches(controller, api);
-  const queue = new KeyQueue(caches, context);
+  const queue = new KeyQueue(caches, context, controller.workers);
   const reconciler = new Reconciler({ controller, caches, queue, client: api.client }, context);
 
   const changes$ = caches.changes$.pipe(

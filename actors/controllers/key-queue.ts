@@ -4,6 +4,7 @@
  */
 import { ignoreElements, merge, type Observable, Subject, tap } from 'rxjs';
 import type { MonotonicMs } from '../../src/base/brand.ts';
+import { pacedObjectsMin, paceMsPerObject, usualWorkers } from '../../src/control-plane/controllers/limits.ts';
 import { Triggers } from '../../src/control-plane/controllers/triggers.ts';
 import { Alarm } from '../../src/kubernetes/informers/alarm.ts';
 import { WorkQueue } from '../../src/kubernetes/informers/work-queue.ts';
@@ -11,12 +12,6 @@ import type { WriteCause } from '../../src/kubernetes/protocol/apiserver.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { ControllerCaches } from './caches.ts';
 import { type Requirement, RevisionBarrier } from './revision-barrier.ts';
-
-/**
- * The number of keys that one controller processes at the same time. This is the default of most Kubernetes
- * controllers.
- */
-const workersMax = 5;
 
 /** A key that has to be reconciled again after some time. */
 export interface Again {
@@ -32,9 +27,13 @@ export class KeyQueue {
   readonly #triggers = new Triggers();
   readonly #alarm: Alarm;
   readonly #dueKeys$ = new Subject<string>();
+  readonly #workers: number;
+  /** The time before which a key with much to read is not due again. */
+  readonly #pacedUntil = new Map<string, number>();
   #isLooking = false;
 
-  constructor(caches: ControllerCaches, { random, scheduler, now }: StreamContext) {
+  constructor(caches: ControllerCaches, { random, scheduler, now }: StreamContext, workers: number = usualWorkers) {
+    this.#workers = workers;
     this.#caches = caches;
     this.#now = now;
     this.#queue = new WorkQueue(random.fork('queue'));
@@ -61,6 +60,12 @@ export class KeyQueue {
   /** Returns the changes for which a due key is reconciled. */
   causeOf(key: string): WriteCause {
     return this.#triggers.take(key);
+  }
+
+  /** Notes how many objects the present reconcile of a key has read. */
+  pace(key: string, objects: number): void {
+    if (objects < pacedObjectsMin) this.#pacedUntil.delete(key);
+    else this.#pacedUntil.set(key, this.#now().monotonicMs + objects * paceMsPerObject);
   }
 
   /** Checks for due keys. Must be called when the caches have changed. */
@@ -109,10 +114,12 @@ export class KeyQueue {
     const nowMs = this.#now().monotonicMs;
     this.#queue.advance(nowMs);
     for (const key of this.#barrier.released(nowMs)) this.#queue.add(key);
-    while (this.#queue.processing < workersMax) {
+    while (this.#queue.processing < this.#workers) {
       const key = this.#queue.take();
       if (key === undefined) break;
-      if (this.#barrier.mustWait(key, nowMs)) this.#queue.done(key);
+      const earlyMs = Math.floor((this.#pacedUntil.get(key) ?? nowMs) - nowMs);
+      if (earlyMs > 0) this.#queue.addAfter(key, earlyMs, nowMs);
+      if (earlyMs > 0 || this.#barrier.mustWait(key, nowMs)) this.#queue.done(key);
       else yield key;
     }
     this.#alarm.set(earliest(this.#queue.nextAtMs(), this.#barrier.nextAtMs()));

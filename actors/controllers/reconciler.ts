@@ -66,7 +66,9 @@ export class Reconciler {
     const { controller, caches, queue } = this.#parts;
     const { now, random } = this.#context;
     const because = queue.causeOf(key);
+    caches.reads.objects = 0;
     const observed = controller.observe(key, caches.byName);
+    queue.pace(key, observed === null ? 0 : caches.reads.objects);
     if (observed === null) {
       this.#failures.delete(key);
       queue.succeeded(key, []);

@@ -1,9 +1,28 @@
 /**
- * The first two numbers of the addresses of pods: 10.244.0.0/14. Clusters with real programs on Linux use another
- * network, whose addresses the machine has.
+ * The first two numbers of the first addresses of pods. Clusters with real programs on Linux use another network, whose
+ * addresses the machine has.
  */
 export const defaultPodNetwork = '10.244';
 
+/** Each network has the ranges of 256 nodes. */
+const networkCount = 20;
+/** Data directories have ranges in this number of networks from the first one upwards. */
+const upperNetworks = 4;
+/** In 127.0.0.0/8, lower networks have the addresses of nodes. */
+const lowestNetwork = 64;
+
+/** Returns all networks of a cluster's pods in the order of their use: for `10.244`, up to 247 and then from 228. */
+export function podNetworksOf(network: string): readonly string[] {
+  const [first = 0, second = 0] = network.split('.').map(Number);
+  const lowest = Math.min(second, Math.max(lowestNetwork, second + upperNetworks - networkCount));
+  return Array.from(
+    { length: networkCount },
+    (_, index) => `${first}.${lowest + ((second - lowest + index) % networkCount)}`,
+  );
+}
+
+const defaultNetworks: ReadonlySet<string> = new Set(podNetworksOf(defaultPodNetwork));
+
 export function isInDefaultPodNetwork(address: string): boolean {
-  return /^10\.24[4-7]\.\d+\.\d+$/.test(address);
+  return defaultNetworks.has(/^(\d+\.\d+)\.\d+\.\d+$/.exec(address)?.[1] ?? '');
 }

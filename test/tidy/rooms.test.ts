@@ -1,4 +1,6 @@
-/** Checks the layers of the repository: imports follow rooms.json, and cores use no clock, randomness or global state. */
+/**
+ * Checks the layers of the repository: imports follow rooms.json, and cores use no clock, randomness or global state.
+ */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { code, fileRule, matches, rule, type TextFile } from './rule.ts';
@@ -187,6 +189,8 @@ fileRule('only rooms with node use the globals of Node.js', {
 
 /** The global variables that there are. No result depends on them, unless they are filled once at the start. */
 const knownGlobals = new Set([
+  'src/base/delta-encoding.ts output',
+  'src/control-plane/scheduler/node-info.ts amountsByList',
   'src/base/bugs.ts present',
   'src/base/marks.ts listener',
   'src/control-plane/apiserver/background/bootstrap/bootstrap.ts flows',

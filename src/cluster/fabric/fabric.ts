@@ -90,7 +90,7 @@ export interface Fabric {
    * Resolves with a report about a thread, or with null if it has ended or does not answer because it is paused or
    * blocked.
    */
-  inspect(thread: string): Promise<HostReport | null>;
+  inspect(thread: string, extraMs?: number): Promise<HostReport | null>;
   wallMs(): WallMs;
   /** Returns the time for deadlines. It stops while the whole cluster is paused. */
   monotonicMs(): number;

@@ -8,6 +8,7 @@ import { memberOf } from '../../runtime/actor/address.ts';
 import type { ActorSpec } from '../../runtime/host/cell.ts';
 import {
   type ActorPlan,
+  actorsOf,
   joined,
   linksBetween,
   type MemberList,
@@ -85,8 +86,8 @@ export class Launcher {
   /** Returns false if a connection to an actor would be refused. One that is paused or cut off still accepts it. */
   isListening(path: string): boolean {
     if (this.isActorKilled(path)) return false;
-    for (const { name, actors } of this.#threads.values())
-      if (actors.some((actor) => actor.path === path)) return this.#up.has(name);
+    for (const design of this.#threads.values())
+      if (actorsOf(design, memberOf(path)).some((actor) => actor.path === path)) return this.#up.has(design.name);
     return false;
   }
 

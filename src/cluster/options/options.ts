@@ -18,6 +18,7 @@ import { type CniOptions, checkCniOptions } from './cni-options.ts';
 import type { OperatingSystem } from './environment.ts';
 import { needed } from './environment.ts';
 import { type CheckedEtcd, checkEtcdOptions, type EtcdOptions } from './etcd-options.ts';
+import { forNodeCount } from './large-clusters.ts';
 import { checkMachines, type MachineProfile } from './machines.ts';
 import { controlPlaneProblem } from './master-options.ts';
 import { checkNodeGroups, type NodeGroupOptions } from './node-group-options.ts';
@@ -292,7 +293,7 @@ export function checkOptions(options: ClusterOptions, os: OperatingSystem | null
     threadsPerMaster: masterThreadsOf({ ...given, masters }, processors),
     nodesPerThread: all.nodesPerThread ?? usualNodesPerThread(nodes, given, processors),
     startsAtOnce: startsAtOnceFor(nodes, processors),
-    timing: refuse(withRaftSettings(refuse(timingOf(all.profile, all.timing)), given)),
+    timing: refuse(withRaftSettings(sizedTiming(all.profile, all.timing, all.nodes, given), given)),
     machine: 0,
     controllers: refuse(chooseControllers(all.controllers ?? defaultControllers)),
     scheduler: scheduler === false ? null : refuse(checkSchedulerOptions(scheduler)),
@@ -356,4 +357,11 @@ function fileUrl(place: string, os: OperatingSystem | null): string {
 
 function withRegistryDefaults({ port = 0, users = {} }: RegistryOptions): Required<RegistryOptions> {
   return { port, users };
+}
+
+function sizedTiming(profile: ProfileName, timing: TimingOptions, nodes: number, given: ClusterOptions): TimingProfile {
+  const usual = refuse(timingOf(profile, timing));
+  // The controllers of another process would not know a grace period that follows from the nodes of this one.
+  const isShared = given.etcd !== undefined && timing.nodeGraceMs === undefined;
+  return isShared ? usual : forNodeCount(usual, profile, timing, nodes);
 }

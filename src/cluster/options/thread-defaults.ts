@@ -13,7 +13,7 @@ const ownThreadsMax = 4;
 const simulatedThreadsMax = 32;
 const sharedThreadsMax = 4;
 /** The heap of one thread holds this many nodes with their pods. */
-const sharingNodesMax = 1_000;
+const sharingNodesMax = 2_500;
 const fewProcessors = 2;
 
 /** Returns the number of threads of a master. Throws ClusterOptionsError if the options contradict each other. */

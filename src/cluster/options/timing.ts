@@ -31,7 +31,8 @@ export interface TimingOptions {
   readonly roleLeaseSeconds?: number;
   /**
    * A node without a heartbeat for this time counts as not ready. At least two heartbeats: 2,000 with the profile
-   * `fast`, or 20,000 with `kubernetes`.
+   * `fast`, or 20,000 with `kubernetes`. The default grows with the number of nodes, and so does the time between
+   * heartbeats.
    */
   readonly nodeGraceMs?: number;
   /** How long pods stay on a node that is not ready, unless their tolerations say otherwise. */
@@ -57,6 +58,8 @@ export interface TimingProfile extends Required<ShortcutSettings> {
   /** The same for a node that has not sent a heartbeat yet. */
   readonly nodeStartupGraceMs: number;
   readonly nodeMonitorMs: number;
+  /** In a large cluster: by which factor the periodic work of nodes is less frequent than in the profile. */
+  readonly heartbeatFactor?: number;
   /** The default of `tolerationSeconds` for the taints not-ready and unreachable. */
   readonly evictionSeconds: number;
   /** The delay before a job replaces its first failed pod. */

@@ -15,7 +15,6 @@ import { areMajority, furthestAmong, hasCaughtUp, leaderAmong } from '../../stor
 import type { StoreStatus } from '../../store/replica/store-request.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import { type StoreClient, textOf } from '../api/store-client.ts';
-import { hasCondition } from '../api/waits.ts';
 import type {
   ClusterStatus,
   LogPositions,
@@ -28,14 +27,17 @@ import type { Bridge } from '../fabric/bridge.ts';
 import { withinTime } from '../fabric/deadline.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 import type { Faults } from '../fabric/faults.ts';
+import { timingNotes } from '../options/large-clusters.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import { usesOwnReplica } from '../topology/masters.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import { apiServerPath, electionKeys, replicaIdOf, storePath } from '../topology/names.ts';
 import type { ThreadDesign, Topology } from '../topology/topology.ts';
+import { actorsOf } from '../topology/topology.ts';
 import { balancerDelayMs, unusedByBalancer } from './balancer.ts';
 import { reportDivergence } from './divergence.ts';
 import { machinesOf, machineTrouble } from './machines.ts';
+import { missingNodes, type NodeTroubles, nodeTrouble, troubleOf } from './node-readiness.ts';
 
 export interface StoreMemberStatus extends StoreStatus {
   /** Member name: `master-1`. */
@@ -76,18 +78,18 @@ interface Observation {
   /** Paths of API servers that are ready. */
   readonly servers: () => Promise<ReadonlySet<string>>;
   readonly holders: () => Promise<Readonly<Record<keyof typeof electionKeys, string | null>>>;
-  /**
-   * The reason why each node is not Ready, or null if the node is Ready. Null instead of the map if no API server
-   * answers.
-   */
-  readonly nodes: () => Promise<ReadonlyMap<string, string | null> | null>;
+  readonly nodes: () => Promise<NodeTroubles>;
 }
+
+type ActorReports = ReadonlyMap<string, HostReport['actors'][number]>;
 
 /** A member counts as slow if requests wait this long on average. */
 const slowMs = 20;
 /** A part that does not answer within this time counts as not ready. */
 const answerTimeoutMs = 1_000;
 const storeAnswerTimeoutMs = 300;
+/** Additional time for each answer, because the threads of a large cluster take longer turns. */
+const answerTimeoutMsPerNode = 1;
 /** The limits for an election, and for the whole cluster to become ready. */
 const leaderTimeoutMs = 10_000;
 /** The same limit after a store has read part of a large log, because it still has to build its state from the log. */
@@ -97,13 +99,16 @@ const readyTimeoutMs = 30_000;
 const readyTimeoutMsPerMegabyte = 200;
 const readyTimeoutMsPerNode = 100;
 const pollMs = 5;
+const pollMsPerNode = 0.5;
 const noLeader = 'the store has no leader';
 
 export class StatusReader {
   readonly #sources: StatusSources;
+  readonly #extraMs: number;
 
   constructor(sources: StatusSources) {
     this.#sources = sources;
+    this.#extraMs = answerTimeoutMsPerNode * sources.options.nodes;
   }
 
   /** Returns a reader that looks only at masters, because thousands of nodes take long to read. */
@@ -116,7 +121,7 @@ export class StatusReader {
     const { replicas, faults, store } = this.#sources;
     const running = replicas().filter((master) => faults.isRunning(storePath(master)));
     const statuses = running.map(async (name) => {
-      const options = { replica: storePath(name), timeoutMs: storeAnswerTimeoutMs };
+      const options = { replica: storePath(name), timeoutMs: storeAnswerTimeoutMs + this.#extraMs };
       const reply = await store.request({ type: 'status' }, 'status', options).catch(() => null);
       return reply === null ? [] : [{ ...reply.status, name }];
     });
@@ -204,7 +209,7 @@ export class StatusReader {
       if (fabric.monotonicMs() >= Math.max(beganMs, progressAtMs()) + timeoutMs)
         throw new Error(`not ready within ${timeoutMs} ms: ${missing}`);
       // A large cluster needs its time for the start, so it is asked less often.
-      await fabric.sleep(Math.max(pollMs, fabric.monotonicMs() - lookedAtMs));
+      await fabric.sleep(Math.max(pollMs, pollMsPerNode * nodes().length, fabric.monotonicMs() - lookedAtMs));
     }
   }
 
@@ -249,7 +254,7 @@ export class StatusReader {
   }
 
   async status(): Promise<ClusterStatus> {
-    const { topology, masters, nodes, faults, etcd } = this.#sources;
+    const { topology, masters, nodes, faults, etcd, options } = this.#sources;
     const shown = new Set([...masters(), ...nodes()]);
     const designs = [...topology().threads.values()].filter(({ actors }) =>
       actors.some(({ path }) => shown.has(memberOf(path))),
@@ -270,10 +275,13 @@ export class StatusReader {
     const missing =
       divergence?.trouble ?? storeTrouble(stores) ?? (await this.#missingOf(look)) ?? machineTrouble(machines);
     const links = disturbedLinks(faults.rules(), [...masters(), ...nodes()]);
+    const actors = new Map(
+      [...reports.values()].flatMap((each) => each?.actors ?? []).map((each) => [each.path, each]),
+    );
     const memberStatus = (name: string, trouble: string | null): MemberStatus => {
       const own = designs.flatMap((design) => ownPart(design, name));
       const threads = own.map(({ name: thread }) => this.#threadStatus(thread, reports.get(thread) ?? null));
-      const parts = own.flatMap((design) => this.#partStatuses(design, reports.get(design.name) ?? null));
+      const parts = own.flatMap((design) => this.#partStatuses(design, reports.get(design.name) ?? null, actors));
       const areRunning = parts.every(({ state }) => state === 'running');
       const { cutOffFrom = [], disturbedWith = [] } = links.get(name) ?? {};
       const log = logOf(stores, name);
@@ -300,7 +308,11 @@ export class StatusReader {
       term: furthest?.term ?? 0,
       commitIndex: furthest?.commit ?? 0,
       revision: furthest?.revision ?? 0,
-      notes: [...(divergence === null ? [] : [divergence.advice]), ...(await this.#majorityNotes(stores))],
+      notes: [
+        ...(divergence === null ? [] : [divergence.advice]),
+        ...(await this.#majorityNotes(stores)),
+        ...timingNotes(options.profile, options.timing),
+      ],
       masters: masters().map((name) => {
         if (divergence?.masters.includes(name)) return memberStatus(name, 'its data differ');
         const isFull = stores.some((store) => store.name === name && store.isFull);
@@ -315,14 +327,14 @@ export class StatusReader {
   /** Resolves with the machines of the cluster; null if it has only this one, or if no API server answers. */
   async #machines(): Promise<readonly MachineStatus[] | null> {
     if (!this.#sources.hasMachines) return null;
-    const nodes = await this.#within<KubernetesObject[] | null>(this.#sources.api.list('nodes'), null);
+    const nodes = await this.#listNodes();
     return nodes === null ? null : machinesOf(nodes);
   }
 
   #look({ needsStore = false } = {}): Observation {
-    const { store, api } = this.#sources;
+    const { store } = this.#sources;
     const holderOf = async (key: string): Promise<string | null> => {
-      const held = await store.get(key, { timeoutMs: answerTimeoutMs }).catch(() => undefined);
+      const held = await store.get(key, { timeoutMs: answerTimeoutMs + this.#extraMs }).catch(() => undefined);
       return held === undefined ? null : textOf(held);
     };
     return {
@@ -343,7 +355,7 @@ export class StatusReader {
       }),
       nodes: once(async () => {
         if (this.#sources.nodes().length === 0) return new Map();
-        const nodes = await this.#within<KubernetesObject[] | null>(api.list('nodes'), null);
+        const nodes = await this.#listNodes();
         return nodes === null ? null : new Map(nodes.map((node) => [node.metadata.name ?? '', troubleOf(node)]));
       }),
     };
@@ -369,8 +381,10 @@ export class StatusReader {
     for (const [role, holder] of Object.entries(await look.holders()))
       if (holder === null && roles.has(role)) return `no master leads the ${role}`;
     const troubles = await look.nodes();
-    const absent = nodes().find((name) => faults.isRunning(name) && nodeTrouble(troubles, name) !== null);
-    return absent === undefined ? null : `${absent} is not Ready`;
+    return missingNodes(
+      nodes().filter((name) => faults.isRunning(name)),
+      troubles,
+    );
   }
 
   /** Resolves with why no etcd answers, as the end of a sentence. The text is empty if the reason is not known. */
@@ -397,7 +411,9 @@ export class StatusReader {
 
   async #isReady(path: ApiServerRef, needsStore = false): Promise<boolean> {
     const { bridge, fabric } = this.#sources;
-    const outcome = await fabric.drive(bridge.ask(path, { type: 'readiness', request: null }, answerTimeoutMs));
+    const outcome = await fabric.drive(
+      bridge.ask(path, { type: 'readiness', request: null }, answerTimeoutMs + this.#extraMs),
+    );
     if (outcome.type !== 'reply' || !outcome.reply.isReady) return false;
     // Nobody waits for an API server to find the store while the user disturbs the network.
     return !needsStore || outcome.reply.hasStore || this.#sources.faults.rules().length > 0;
@@ -405,7 +421,9 @@ export class StatusReader {
 
   async #inspect(designs: readonly ThreadDesign[]): Promise<ReadonlyMap<string, HostReport | null>> {
     const { fabric } = this.#sources;
-    return new Map(await Promise.all(designs.map(async ({ name }) => [name, await fabric.inspect(name)] as const)));
+    return new Map(
+      await Promise.all(designs.map(async ({ name }) => [name, await fabric.inspect(name, this.#extraMs)] as const)),
+    );
   }
 
   #threadStatus(name: string, report: HostReport | null): ThreadStatus {
@@ -415,21 +433,22 @@ export class StatusReader {
     return { name, state: fabric.threads().includes(name) ? 'silent' : 'down' };
   }
 
-  #partStatuses(design: ThreadDesign, report: HostReport | null): PartStatus[] {
+  #partStatuses(design: ThreadDesign, report: HostReport | null, actors: ActorReports): PartStatus[] {
     const { state } = this.#threadStatus(design.name, report);
     return design.actors.map(({ path }) => {
       if (report === null) return { path, state, incarnation: 0, waiting: 0 };
-      const actor = report.actors.find((each) => each.path === path);
+      const actor = actors.get(path);
       if (actor === undefined) return { path, state: 'down', incarnation: 0, waiting: 0 };
       const { status, incarnation, waiting } = actor;
       return { path, state: status === 'running' ? 'running' : 'paused', incarnation, waiting };
     });
   }
 
-  /** Resolves with the result of `promise`, or with `fallback` if it fails or takes too long. */
-  #within<T>(promise: Promise<T>, fallback: T): Promise<T> {
-    const answered = promise.catch(() => fallback);
-    return withinTime(this.#sources.fabric, answered, answerTimeoutMs, fallback);
+  /** Resolves with null if the request fails or takes too long. */
+  #listNodes(): Promise<KubernetesObject[] | null> {
+    const { api, fabric } = this.#sources;
+    const answered = api.list('nodes').catch(() => null);
+    return withinTime(fabric, answered, answerTimeoutMs + this.#extraMs, null);
   }
 }
 
@@ -451,20 +470,6 @@ function isCutOff(others: readonly string[], leader: string | undefined): boolea
   return others.some((other) => other === '*' || memberOf(other) === leader);
 }
 
-function nodeTrouble(troubles: ReadonlyMap<string, string | null> | null, name: string): string | null {
-  if (troubles === null) return 'no API server answers';
-  const trouble = troubles.get(name);
-  return trouble === undefined ? 'it has no Node object' : trouble;
-}
-
-/** Returns the reason why a node is not Ready, from its conditions, or null if it is Ready. */
-function troubleOf(node: KubernetesObject): string | null {
-  if (hasCondition(node, 'Ready')) return null;
-  const conditions: readonly { type: string; reason?: string; message?: string }[] = node.status?.conditions ?? [];
-  const { reason = 'NotReady', message = '' } = conditions.find(({ type }) => type === 'Ready') ?? {};
-  return message === '' ? reason : `${reason}: ${message}`;
-}
-
 /** Returns a function that calls `ask` once, and always returns that promise. */
 function once<Answer>(ask: () => Promise<Answer>): () => Promise<Answer> {
   let asked: Promise<Answer> | undefined;
@@ -482,6 +487,6 @@ function waitOf(designs: readonly ThreadDesign[], reports: ReadonlyMap<string, H
 
 /** Returns the thread with only the actors of one member, or nothing if the thread has none of them. */
 function ownPart(design: ThreadDesign, member: string): readonly ThreadDesign[] {
-  const actors = design.actors.filter(({ path }) => memberOf(path) === member);
+  const actors = actorsOf(design, member);
   return actors.length === 0 ? [] : [{ ...design, actors }];
 }

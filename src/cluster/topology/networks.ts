@@ -4,12 +4,14 @@
  * The id of the cluster selects the ranges, so that two clusters on one machine rarely share one.
  *
  *   127.1 to 127.62       nodes
- *   127.64 to 127.194     pods; a cluster with many nodes also uses the next three networks
+ *   127.64 to 127.194     pods; a cluster with many nodes also uses the networks around its own
  *   127.196 to 127.251    Services, the last 4,096 addresses of each for load balancers
  *
  * On other systems, and in simulation, the addresses are those of an ordinary Kubernetes cluster, and the machine does
  * not have them.
  */
+
+import { podNetworksOf } from '../../base/pod-network.ts';
 import { defaultServiceNetwork } from '../../base/service-network.ts';
 
 /** The first two numbers of the addresses of nodes, pods and Services. */
@@ -24,8 +26,6 @@ export interface Networks {
 
 const nodeNetworks = { min: 1, count: 62 };
 const podNetworks = { min: 64, count: 128 };
-/** The number of networks that the pods of one cluster can use. */
-const podNetworksMax = 4;
 const serviceNetworks = { min: 196, count: 56 };
 
 /** Chooses the networks of a cluster. `hasLoopback`: the machine has all of 127.0.0.0/8, and programs are real. */
@@ -48,8 +48,6 @@ export function nodeAddress({ nodes }: Networks, index: number): string {
 }
 
 /** Returns the beginnings of the addresses at which other machines reach nodes and pods, such as `127.70.`. */
-export function distantNetworks({ nodes, pods = '' }: Networks): readonly string[] {
-  const [first = '', second = ''] = pods.split('.');
-  const ofPods = Array.from({ length: podNetworksMax }, (_, index) => `${first}.${Number(second) + index}.`);
-  return [`${nodes}.`, ...ofPods];
+export function distantNetworks({ nodes, pods }: Networks): readonly string[] {
+  return [nodes, ...(pods === undefined ? [] : podNetworksOf(pods))].map((network) => `${network}.`);
 }

@@ -6,9 +6,9 @@ import type { KubeletArgs, NodeRuntimeArgs } from '../../kubernetes/protocol/arg
 import { kubeletOf } from '../../kubernetes/protocol/kubelet.ts';
 import { proxyOf } from '../../kubernetes/protocol/proxy.ts';
 import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
-import { fastKubeletLimits, kubeletLimits } from '../../node/kubelet/limits.ts';
 import { defaultNodeCapacity, type NodeDescription } from '../../node/kubelet/node/node-object.ts';
 import type { ResolverSettings } from '../../node/names/resolver-file.ts';
+import { kubeletLimitsOf } from '../options/large-clusters.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import { type BlueprintOptions, dataPath, networksOfCluster } from './blueprint.ts';
 import { nodesFolder, volumesFolder } from './data-folder.ts';
@@ -57,7 +57,7 @@ export function designNode(blueprint: BlueprintOptions, index: number, group = '
     apiServers: roster.withPart('apiserver').map(apiServerPath),
     runtime: runtimeOf(name),
     resolver: { cluster: [nameServerAddress(networks.services)], machine: machineResolver ?? nobody },
-    limits: options.profile === 'fast' ? fastKubeletLimits : kubeletLimits,
+    limits: kubeletLimitsOf(options.profile, options.timing),
     ...(options.stages.manifests.length === 0
       ? {}
       : { stages: { manifests: options.stages.manifests, isDefault: runtime === 'simulated' } }),

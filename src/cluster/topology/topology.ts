@@ -131,11 +131,28 @@ export function findTarget(topology: Topology, name: string): MemberTarget | und
   const [member = '', part = ''] = name.split('/');
   const parts = new Set((threadParts[part] ?? []).map((actor) => `${member}/${actor}`));
   const isMeant = (path: string): boolean => path === name || memberOf(path) === name || parts.has(path);
-  const thread = designs.find((design) => design.name === name || design.actors.some(({ path }) => isMeant(path)));
+  const thread = designs.find(
+    (design) => design.name === name || actorsOf(design, member).some(({ path }) => isMeant(path)),
+  );
   if (thread === undefined) return undefined;
-  const paths = thread.actors.map(({ path }) => path).filter(isMeant);
+  const paths = actorsOf(thread, member)
+    .map(({ path }) => path)
+    .filter(isMeant);
   if (thread.name === name || paths.length === thread.actors.length) return { type: 'threads', threads: [thread] };
   return { type: 'actors', thread, paths };
+}
+
+const actorsByMember = new WeakMap<ThreadDesign, ReadonlyMap<string, readonly ActorPlan[]>>();
+
+/** Returns the actors of one member on a thread, which can have thousands of members. */
+export function actorsOf(design: ThreadDesign, member: string): readonly ActorPlan[] {
+  if (!actorsByMember.has(design)) {
+    const index = new Map<string, readonly ActorPlan[]>();
+    for (const actor of design.actors)
+      index.set(memberOf(actor.path), [...(index.get(memberOf(actor.path)) ?? []), actor]);
+    actorsByMember.set(design, index);
+  }
+  return actorsByMember.get(design)?.get(member) ?? [];
 }
 
 /** Returns the names of all members. */

@@ -110,6 +110,8 @@ export interface ReconcileContext<Memory = unknown> {
 export interface Controller<K extends Kinds, Observed, Memory = null> {
   /** Names the controller in logs, events and actor paths. */
   readonly name: string;
+  /** The number of keys that are reconciled at the same time, if it is not the usual one. */
+  readonly workers?: number;
   readonly watches: { readonly [Name in keyof K]: Watched };
   /** Caches that may be missing for a while. */
   readonly dynamic?: DynamicWatches;

@@ -73,3 +73,14 @@ export const scaleRetryMs = 5_000;
 
 /** The number of revisions that a write of a controller names as its cause. */
 export const causeRevisionsMax = 6;
+
+/** Keys that a controller reconciles at the same time, and nodes that get their ranges at once; the upstream values. */
+export const usualWorkers = 5;
+export const nodeWorkers = 30;
+
+/**
+ * After a reconcile that read at least `pacedObjectsMin` objects, the next one of its key begins `paceMsPerObject`
+ * later for each. Otherwise each change of one pod would cost a look at all pods of its owner.
+ */
+export const pacedObjectsMin = 300;
+export const paceMsPerObject = 0.2;

@@ -115,7 +115,8 @@ export class SchedulingCycle {
       if (scorer === null) continue;
       const scores = nodes.map((node) => scorer.score(node));
       scorer.normalize?.(scores, nodes);
-      for (const [index, score] of scores.entries()) {
+      for (let index = 0; index < scores.length; index += 1) {
+        const score = scores[index] as number;
         if (!(score >= 0 && score <= scoreMax)) return invalidScore(plugin.name, score);
         totals[index] = (totals[index] as number) + weight * score;
       }

@@ -30,7 +30,7 @@ export class NodeInfo {
     this.name = nameOf(node);
     this.#node = node;
     this.#labels = labelsOf(node);
-    this.#allocatable = amountsOf(node.status?.allocatable);
+    this.#allocatable = allocatableOf(node);
     this.#images = imagesOf(node);
   }
 
@@ -82,7 +82,7 @@ export class NodeInfo {
     assert(nameOf(node) === this.name, 'a node keeps its name', { name: this.name });
     this.#node = node;
     this.#labels = labelsOf(node);
-    this.#allocatable = amountsOf(node.status?.allocatable);
+    this.#allocatable = allocatableOf(node);
     this.#images = imagesOf(node);
   }
 
@@ -122,4 +122,14 @@ function imagesOf(node: Node): ReadonlyMap<string, number> {
       names.map((name) => [normalizeImageName(name), sizeBytes] as const),
     ),
   );
+}
+
+/** Nodes of one size have the same list, so a cycle finds their amounts in the processor's cache. */
+const amountsByList = new WeakMap<object, Amounts>();
+
+function allocatableOf({ status }: Node): Amounts {
+  const list = status?.allocatable ?? {};
+  const amounts = amountsByList.get(list) ?? amountsOf(list);
+  amountsByList.set(list, amounts);
+  return amounts;
 }

@@ -48,6 +48,18 @@ const youngGenerationMb = 24;
 const fewNodesYoungGenerationMb = 6;
 const fewNodes = 4;
 
+/**
+ * The heap of a thread with many nodes has room for all their pods. With the default limit, thousands of nodes would
+ * have too little, and V8 would let the garbage of a hundred grow to three times what is alive.
+ */
+const nodesBaseHeapMb = 768;
+const nodeHeapMb = 4;
+const manyNodes = 64;
+
+function nodesHeapMb({ entry, members }: ThreadPlan): number | undefined {
+  return entry === 'node' && members >= manyNodes ? nodesBaseHeapMb + nodeHeapMb * members : undefined;
+}
+
 export class WorkerFabric implements Fabric {
   readonly environment = nodeEnvironment;
   readonly #options: WorkerFabricOptions;
@@ -77,7 +89,7 @@ export class WorkerFabric implements Fabric {
   }
 
   async startThread(plan: ThreadPlan): Promise<void> {
-    const { name, entry, members, memoryLimitMb } = plan;
+    const { name, entry, members, memoryLimitMb = nodesHeapMb(plan) } = plan;
     const { bugs } = this.#options;
     const clock = this.#clocks.take();
     const worker = new WorkerThread({
@@ -196,10 +208,10 @@ export class WorkerFabric implements Fabric {
     await this.#callAll((control) => control.observe(enabled));
   }
 
-  async inspect(thread: string): Promise<HostReport | null> {
+  async inspect(thread: string, extraMs = 0): Promise<HostReport | null> {
     const worker = this.#workers.get(thread);
     if (worker === undefined || worker.isPaused) return null;
-    const silence = delay(inspectTimeoutMs, null, { ref: false });
+    const silence = delay(inspectTimeoutMs + extraMs, null, { ref: false });
     return Promise.race([worker.call((control) => control.inspect()).catch(() => null), silence]);
   }
 

@@ -23,7 +23,7 @@ test('no thread has more nodes than its heap has room for, however few processor
   for (const nodes of [33, 1_000, 1_001, 5_000]) {
     const { nodesPerThread } = checkOptions({ nodes });
     expect(nodesPerThread).toBeGreaterThan(1);
-    expect(nodesPerThread).toBeLessThanOrEqual(1_000);
+    expect(nodesPerThread).toBeLessThanOrEqual(2_500);
   }
 });
 

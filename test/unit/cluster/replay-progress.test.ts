@@ -35,7 +35,12 @@ test('the time for a first leader counts from when a store last got further', as
     if (nowMs <= 100_000 && nowMs % 5_000 === 0) progressAtMs = nowMs;
   };
   const fabric = { monotonicMs: () => nowMs, sleep } as unknown as Fabric;
-  const sources = { fabric, replicas: () => [], progressAtMs: () => progressAtMs } as unknown as StatusSources;
+  const sources = {
+    fabric,
+    options: { nodes: 0 },
+    replicas: () => [],
+    progressAtMs: () => progressAtMs,
+  } as unknown as StatusSources;
   await expect(new StatusReader(sources).untilLeader()).rejects.toThrow('no leader within 60000 ms');
   expect(nowMs).toBe(160_000);
 });

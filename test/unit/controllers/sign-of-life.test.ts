@@ -22,7 +22,7 @@ function node(name: string, ready = 'True'): Node {
 }
 
 function signs(nodes: readonly Node[], renewals: Readonly<Record<string, string>> = {}): Signs {
-  const cache = new Indexer<Node>();
+  const cache = new Indexer<Node>({ range: () => [] });
   for (const one of nodes) cache.set(one);
   return { nodes: cache, leaseOf: (name) => ({ spec: { renewTime: renewals[name] ?? '' } }) as Lease };
 }

@@ -9,9 +9,11 @@ import type { Lease } from '../../../kubernetes/kinds/lease/strategy.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { type CacheChange, type Caches, type Controller, sidesOf } from '../controller.ts';
+import { nodeWorkers } from '../limits.ts';
 import { leaseResource, nodeResource, podResource } from '../resources.ts';
 import { leaseNamespace } from './live-lease-read.ts';
 import { NodeMemory } from './memory.ts';
+import { rangeIndex } from './pod-range.ts';
 import { type NodeObserved, type NodeTiming, nodeReads, reconcileNode } from './reconcile.ts';
 import { noExecuteTaints } from './taints.ts';
 
@@ -24,11 +26,14 @@ export interface NodeKinds {
 const byNode: IndexFunction<Pod> = ({ spec }) =>
   spec.nodeName === undefined || spec.nodeName === '' ? [] : [spec.nodeName];
 
+const byRange: IndexFunction<Node> = ({ spec }) => (spec.podCIDR === undefined ? [] : [spec.podCIDR]);
+
 export function nodeLifecycleController(timing: NodeTiming): Controller<NodeKinds, NodeObserved, NodeMemory> {
   return {
     name: 'node-controller',
+    workers: nodeWorkers,
     watches: {
-      nodes: { resource: nodeResource, output: 'object', indexes: {} },
+      nodes: { resource: nodeResource, output: 'object', indexes: { [rangeIndex]: byRange } },
       leases: { resource: leaseResource, output: 'object', indexes: {}, namespace: leaseNamespace },
       pods: { resource: podResource, output: 'object', indexes: { node: byNode } },
     },

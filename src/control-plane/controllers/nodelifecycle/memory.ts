@@ -20,6 +20,9 @@ export class NodeMemory {
   readonly #intolerant = new Map<string, Map<string, MonotonicMs>>();
   /** Assigned ranges by node. The caches may not show them yet. */
   readonly #ranges = new Map<string, string>();
+  readonly #holders = new Map<string, string>();
+  /** The number of the range at which the next search begins. */
+  nextRange = 0;
 
   /** Notes the present sign of life of a node and returns how long it has not changed. */
   silenceMs(node: string, text: string, nowMs: MonotonicMs): number {
@@ -75,16 +78,15 @@ export class NodeMemory {
     return this.#ranges.get(node);
   }
 
+  /** Returns the node that was last assigned a range. */
+  holderOf(range: string): string | undefined {
+    return this.#holders.get(range);
+  }
+
   noteRange(node: string, range: string): void {
+    this.#ranges.delete(this.#holders.get(range) ?? '');
+    this.#holders.delete(this.#ranges.get(node) ?? '');
     this.#ranges.set(node, range);
-  }
-
-  /** Returns the nodes that have been assigned a range, with the range. */
-  ranges(): IterableIterator<[string, string]> {
-    return this.#ranges.entries();
-  }
-
-  forgetRange(node: string): void {
-    this.#ranges.delete(node);
+    this.#holders.set(range, node);
   }
 }

@@ -1,16 +1,18 @@
 /**
- * Assigns each node a /24 for its pods: the lowest free one of the pod network, which is a /14.
+ * Assigns each node a /24 for its pods: the next free one after the last that was assigned.
  * Models kubernetes pkg/controller/nodeipam.
  */
 
-import { assert } from '../../../base/assert.ts';
-import { defaultPodNetwork } from '../../../base/pod-network.ts';
+import { defaultPodNetwork, podNetworksOf } from '../../../base/pod-network.ts';
 import { nameOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import type { Cache } from '../controller.ts';
 import type { NodeMemory } from './memory.ts';
 
-const rangesMax = 1024;
+const rangesPerNetwork = 256;
+
+/** The index of nodes by their range. */
+export const rangeIndex = 'range';
 
 /**
  * Returns the range for a node without one, and remembers it; null when none is free. `network` is the first two parts
@@ -22,20 +24,15 @@ export function allocateRange(
   memory: NodeMemory,
   network: string = defaultPodNetwork,
 ): string | null {
-  const [first = '', second = ''] = network.split('.');
   const known = memory.rangeOf(nameOf(node));
-  if (known !== undefined) return known;
-  const taken = new Set<string>();
-  for (const { spec } of nodes.values()) if (spec.podCIDR !== undefined) taken.add(spec.podCIDR);
-  for (const [name, range] of memory.ranges()) {
-    if (nodes.get(name) === undefined) memory.forgetRange(name);
-    else taken.add(range);
-  }
-  for (let index = 0; index < rangesMax; index += 1) {
-    const block = Number(second) + (index >> 8);
-    assert(block <= 255, 'the pod network is a /14', { network });
-    const range = `${first}.${block}.${index & 0xff}.0/24`;
-    if (taken.has(range)) continue;
+  if (known !== undefined && nodes.by(rangeIndex, known).length === 0) return known;
+  const networks = podNetworksOf(network);
+  const count = networks.length * rangesPerNetwork;
+  for (let tried = 0; tried < count; tried += 1) {
+    const index = memory.nextRange;
+    memory.nextRange = (index + 1) % count;
+    const range = `${networks[Math.floor(index / rangesPerNetwork)]}.${index % rangesPerNetwork}.0/24`;
+    if (nodes.by(rangeIndex, range).length > 0 || nodes.get(memory.holderOf(range) ?? '') !== undefined) continue;
     memory.noteRange(nameOf(node), range);
     return range;
   }

@@ -125,7 +125,8 @@ function softSpread(pod: PodInfo, constraint: Constraint, scored: readonly NodeI
   const domains = new Map<string, number>();
   if (topologyKey === hostnameLabel) return { constraint, perNode, domains, weight: Math.log(scored.length + 2) };
   for (const { labels } of scored) domains.set(labelOf(labels, topologyKey) ?? '', 0);
-  for (const [name, count] of perNode) {
+  const isUnused = scored.every(({ labels }) => labelOf(labels, topologyKey) === undefined);
+  for (const [name, count] of isUnused ? [] : perNode) {
     const node = snapshot.node(name);
     const domain = labelOf(node?.labels ?? {}, topologyKey) ?? '';
     const known = domains.get(domain);
