@@ -224,8 +224,8 @@ export class WorkloadGenerator implements FuzzGenerator {
         : undefined;
     const chosen = [first ?? any(), drawChoice(names, random, this.#undrawn) ?? any()] as const;
     const steps = drawSteps(chosen, names, seconds, random);
-    const used = chosen.filter(({ fault }) => steps.some((step) => fault in step));
-    this.#undrawn = this.#undrawn.filter((choice) => !used.includes(choice));
+    const used = new Set(chosen.filter(({ fault }) => steps.some((step) => fault in step)));
+    this.#undrawn = this.#undrawn.filter((choice) => !used.has(choice));
     return steps;
   }
 
