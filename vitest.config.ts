@@ -10,7 +10,7 @@ function testsIn(...folders: readonly string[]): string[] {
 const simulated = testsIn('integration/sim', 'integration/property');
 
 const onThreads = {
-  globalSetup: ['test/etcd-for-all.ts'],
+  globalSetup: ['test/etcd-for-all.ts', 'test/fixture-networks.ts'],
   setupFiles: ['test/on-etcd.ts'],
   // These tests run in real time, so they wait until the others have left the CPUs.
   sequence: { groupOrder: 1 },

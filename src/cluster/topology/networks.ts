@@ -1,7 +1,7 @@
 /**
  * The addresses of a cluster. On Linux, a machine has all addresses in 127.0.0.0/8, and other machines cannot reach
  * them. Real programs can listen there, so pods, nodes and Services of a real cluster have addresses in this network.
- * The id of the cluster selects the ranges, so that two clusters on one machine rarely share one.
+ * The id of the cluster selects the ranges, and a new cluster gets an id whose ranges no running one has.
  *
  *   127.1 to 127.62       nodes
  *   127.64 to 127.194     pods; a cluster with many nodes also uses the networks around its own

@@ -20,7 +20,7 @@
  * first start was interrupted before that, no write was acknowledged, and the next start begins again. After the
  * founding, a log must never be missing, because a replica without its log could vote twice.
  */
-import { randomBytes, randomUUID } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { chmod, mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { must } from '../../base/assert.ts';
@@ -42,6 +42,7 @@ import { isNoSpace } from '../io/disk/no-space.ts';
 import { removeTree } from '../system/files.ts';
 import { servedMembership, writeBootstrapLogs } from './bootstrap.ts';
 import { readKept, writeKept } from './kept-file.ts';
+import { claimNetworks, type NetworkClaim } from './network-claim.ts';
 import { lockFolder } from './process-lock.ts';
 import { watermarkPath } from './replica-files.ts';
 import { makeTemporaryFolder, removeTemporaryFolder } from './temporary-folders.ts';
@@ -110,9 +111,10 @@ const ownFolders: ReadonlySet<string> = new Set([
 /** Makes a folder that is removed when the cluster stops. */
 export async function temporaryFolder(name: string, etcd: DataElsewhere | null = null): Promise<DataFolder> {
   const path = await makeTemporaryFolder(name);
+  const { clusterId, release } = await claimNetworks(etcd?.owner?.clusterId);
   return {
     path,
-    clusterId: etcd?.owner?.clusterId ?? randomUUID(),
+    clusterId,
     roster: null,
     isExisting: false,
     starts: (etcd?.owner?.starts ?? 0) + 1,
@@ -121,7 +123,7 @@ export async function temporaryFolder(name: string, etcd: DataElsewhere | null =
     saveRoster: async () => {},
     eraseReplica: (master) => removeTree(join(path, master)),
     // Another process may be removing the files of a killed node at the same time.
-    cleanUp: () => removeTemporaryFolder(path),
+    cleanUp: () => removeTemporaryFolder(path).finally(release),
   };
 }
 
@@ -129,9 +131,11 @@ export async function temporaryFolder(name: string, etcd: DataElsewhere | null =
  * Opens a data directory. Throws ClusterOptionsError if another process uses it, or if it has logs but no cluster.json.
  */
 export async function persistentFolder(path: string, options: FolderOptions = {}): Promise<DataFolder> {
-  const { etcd = null, newId = randomUUID(), checkLogs } = options;
+  const { etcd = null, newId, checkLogs } = options;
   await mkdir(path, { recursive: true, mode: 0o700 });
   const lock = await mustLock(path);
+  let networks: NetworkClaim | undefined;
+  const cleanUp = (): Promise<void> => lock.release().finally(networks?.release);
   try {
     await rm(join(path, reserveName), { force: true });
     const written = await readCluster(path);
@@ -153,7 +157,8 @@ export async function persistentFolder(path: string, options: FolderOptions = {}
     await removeTree(join(path, nodesFolder));
     if (!isExisting)
       for (const name of await readdir(path)) if (replicaFile.test(name)) await removeTree(join(path, name));
-    const clusterId = (isExisting ? null : etcd?.owner?.clusterId) ?? known?.clusterId ?? newId;
+    networks = await claimNetworks((isExisting ? null : etcd?.owner?.clusterId) ?? known?.clusterId ?? newId);
+    const { clusterId } = networks;
     const store = etcd === null ? {} : ({ store: 'etcd' } as const);
     const starts = isExisting ? (known.starts ?? 1) + 1 : 1;
     const save = (masters: ClusterFile['masters']): Promise<void> =>
@@ -177,10 +182,10 @@ export async function persistentFolder(path: string, options: FolderOptions = {}
       eraseReplica: async (master) => {
         for (const file of [join(path, master), watermarkPath(path, master)]) await removeTree(file);
       },
-      cleanUp: () => lock.release(),
+      cleanUp,
     };
   } catch (error) {
-    await lock.release();
+    await cleanUp();
     if (isNoSpace(error)) throw new ClusterOptionsError(fullMessage(path));
     throw error;
   }
