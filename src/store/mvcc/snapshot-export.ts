@@ -50,7 +50,7 @@ export class SnapshotExport {
     }
     const chunk = this.#writer.view(this.#taken).slice(0, snapshotChunkBytesMax);
     this.#taken += chunk.length;
-    this.#compactWriter();
+    if (this.#writer.length - this.#taken < snapshotChunkBytesMax) this.#compactWriter();
     return chunk;
   }
 
