@@ -1,5 +1,5 @@
 /**
- * Measures what `fuzz` gets done in a fixed CPU time, with one thread. HUNT_BASE names the folder of another built
+ * Measures what `fuzz` gets done in a fixed CPU time, with one thread. BENCH_BASE names the folder of another built
  * release, which is then measured in the same way. HUNT_SECONDS sets the CPU time of each search. Compiling the code
  * and reducing a failure are part of that time.
  */
@@ -24,7 +24,7 @@ interface Work {
 }
 
 export async function benchHuntCost(): Promise<Figure[]> {
-  const base = process.env['HUNT_BASE'];
+  const base = process.env['BENCH_BASE'];
   const rates = await ratesOf(resolve());
   const former = base === undefined ? [] : await ratesOf(resolve(base));
   return rates.map((value, index) => {

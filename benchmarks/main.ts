@@ -23,6 +23,7 @@ import { benchMessages } from './messages.ts';
 import { benchNames } from './names.ts';
 import { benchPods, benchPodsAgain } from './pods.ts';
 import { benchPrograms } from './programs.ts';
+import { benchScale } from './scale.ts';
 import { benchScheduler } from './scheduler.ts';
 import { benchSchedulerCluster } from './scheduler-cluster.ts';
 import { benchServices } from './services.ts';
@@ -72,7 +73,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
 };
 
 /** These take so long that they run only if they are named. */
-const onRequest: typeof benchmarks = { churn: benchChurn, 'hunt-cost': benchHuntCost };
+const onRequest: typeof benchmarks = { scale: benchScale, churn: benchChurn, 'hunt-cost': benchHuntCost };
 
 const all = { ...benchmarks, ...onRequest };
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(benchmarks);

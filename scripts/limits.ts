@@ -61,6 +61,9 @@ export function limitsPage(): string {
   return `# Limits
 
 ${markdownTable(['limit', 'value', 'beyond it'], limits)}
+The data are in memory. Large or dissimilar objects take a little more than twice their size in each master, so a full store with three masters needs
+about 15 GB. [Large clusters](large-clusters.md) tells what many nodes need.
+
 A forwarded connection needs two file descriptors (\`ulimit -n\`). The files \`limits.ts\` in the sources have the internal bounds.
 `;
 }

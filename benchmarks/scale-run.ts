@@ -1,0 +1,134 @@
+/** One cluster of the benchmark `scale`: `scale-run.ts FOLDER SCENARIO`. Prints each figure as a line of JSON. */
+import { randomBytes } from 'node:crypto';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { catchError, EMPTY, firstValueFrom, from, interval, mergeMap, startWith } from 'rxjs';
+import { processorMsOf } from './statistics.ts';
+
+export interface ScaleScenario {
+  readonly nodes: number;
+  readonly profile?: 'kubernetes';
+  /** The cluster rests for this time, and is then measured for as long. */
+  readonly idleSeconds?: number;
+  /** The sizes of a Deployment, one after another. */
+  readonly pods?: readonly number[];
+  readonly configMaps?: number;
+  readonly failsOver?: boolean;
+}
+
+const startMsMax = 60_000;
+const podMsMax = 40;
+const writesAtOnce = 50;
+
+const [root = '', given = ''] = process.argv.slice(2);
+const { idleSeconds, pods = [], configMaps, failsOver, ...options } = JSON.parse(given) as ScaleScenario;
+const { Cluster }: typeof import('../src/index.ts') = await import(pathToFileURL(join(root, 'dist/index.js')).href);
+
+function report(name: string, value: number, unit: string): void {
+  process.stdout.write(`${JSON.stringify({ name, value, unit })}\n`);
+}
+
+function stopwatch(): () => number {
+  const startMs = performance.now();
+  return () => (performance.now() - startMs) / 1_000;
+}
+
+/** Returns the number of events that masters have sent in watches of pods. Informers list by a watch. */
+async function podsSentBy(masters: readonly string[]): Promise<number> {
+  const credentials = { type: 'component', user: 'benchmark', groups: ['system:masters'] } as const;
+  const request = { type: 'nonResource', path: '/metrics', parameters: {}, accept: '', credentials } as const;
+  let sent = 0;
+  for (const master of masters) {
+    const page = Buffer.from((await cluster.apiOf(master).send(request)).bytes).toString();
+    sent += Number(/^apiserver_watch_events_total\{.*"(?:pods|Pod)".*\} (\d+)$/m.exec(page)?.[1]);
+  }
+  return sent;
+}
+
+async function idle(seconds: number): Promise<void> {
+  await cluster.sleep(seconds * 1_000);
+  report('idle, processor', (await processorMsOf(() => cluster.sleep(seconds * 1_000))) / seconds / 10, '% of a core');
+  report('idle, memory', process.memoryUsage.rss() / 1e6, 'MB');
+}
+
+/** Their data are random, so they have nothing in common. */
+async function createConfigMaps(count: number): Promise<void> {
+  const create = (): Promise<unknown> => {
+    const data = { payload: randomBytes(512).toString('hex') };
+    return cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'object-' }, data });
+  };
+  for (let done = 0; done < count; done += writesAtOnce)
+    await Promise.all(Array.from({ length: Math.min(count, writesAtOnce) }, create));
+}
+
+async function scaleTo(replicas: number, former: number): Promise<void> {
+  const labels = { app: 'web' };
+  const template = { metadata: { labels }, spec: { containers: [{ name: 'web', image: 'web' }] } };
+  const spec = { replicas, selector: { matchLabels: labels }, template };
+  const [seconds, bytes, added] = [stopwatch(), process.memoryUsage.rss(), replicas - former];
+  const processorMs = await processorMsOf(async () => {
+    await cluster.apply({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web' }, spec });
+    const timeoutMs = 30_000 + added * podMsMax;
+    await cluster.waitFor('deployment/web', ({ status }) => status?.readyReplicas === replicas, { timeoutMs });
+  });
+  const title = `pods ${former} to ${replicas}`;
+  report(`${title}, started`, added / seconds(), '/s');
+  report(`${title}, processor time of each`, processorMs / added, 'ms');
+  report(`${title}, memory of each`, (process.memoryUsage.rss() - bytes) / added / 1_000, 'KB');
+  report(`${title}, memory afterwards`, process.memoryUsage.rss() / 1e6, 'MB');
+}
+
+/** Kills the master that leads the scheduler, and looks at the cluster when the grace period of its nodes is over. */
+async function failOver(): Promise<void> {
+  const uids = async (): Promise<unknown[]> => (await cluster.api.list('pods')).map(({ metadata }) => metadata.uid);
+  const before = await uids();
+  const { leaders } = await cluster.status();
+  report(
+    'failover, roles of the killed master',
+    Object.values(leaders).filter((name) => name === leaders.scheduler).length,
+    'of 3',
+  );
+  const survivors = cluster.masters().filter((name) => name !== leaders.scheduler);
+  const sentBefore = await podsSentBy(survivors);
+  const seconds = stopwatch();
+  await cluster.kill(leaders.scheduler ?? '');
+  // A write that is lost with the leader takes seconds to fail, so the next one does not wait for it.
+  const writes = interval(100).pipe(
+    startWith(0),
+    mergeMap(() => from(createConfigMaps(1)).pipe(catchError(() => EMPTY))),
+  );
+  await firstValueFrom(writes);
+  report('failover, next write', seconds(), 's');
+  const spec = { containers: [{ name: 'web', image: 'web' }] };
+  await cluster.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'next' }, spec });
+  await cluster.waitFor('pod/next', (pod) => pod.spec?.nodeName !== undefined, { timeoutMs: 120_000 });
+  report('failover, next scheduled pod', seconds(), 's');
+  report('failover, lists of all pods until then', ((await podsSentBy(survivors)) - sentBefore) / before.length, '');
+  const { nodeGraceMs, nodeMonitorMs } = cluster.inspection.options.timing;
+  await cluster.sleep(nodeGraceMs + nodeMonitorMs);
+  const after = new Set(await uids());
+  const events = await cluster.api.list('events');
+  report(
+    'failover, nodes that became NotReady',
+    events.filter((event) => event['reason'] === 'NodeNotReady').length,
+    '',
+  );
+  report('failover, replaced pods', before.filter((uid) => !after.has(uid)).length, '');
+}
+
+const startSeconds = stopwatch();
+const giveUp = setTimeout(() => process.exit(1), startMsMax);
+const cluster = await Cluster.start({ masters: 3, ...options });
+clearTimeout(giveUp);
+report('start', startSeconds(), 's');
+if (idleSeconds !== undefined) await idle(idleSeconds);
+if (configMaps !== undefined) {
+  await createConfigMaps(configMaps);
+  const bytes = process.memoryUsage.rss();
+  await createConfigMaps(configMaps);
+  report('memory of one more ConfigMap of 1.2 KB', (process.memoryUsage.rss() - bytes) / configMaps / 1_000, 'KB');
+}
+for (const [index, replicas] of pods.entries()) await scaleTo(replicas, pods[index - 1] ?? 0);
+if (failsOver === true) await failOver();
+await cluster.stop();
+process.exit(0);

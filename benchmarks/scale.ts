@@ -1,0 +1,47 @@
+/**
+ * Measures clusters with three masters and many nodes, each in its own process. BENCH_BASE names the folder of another
+ * built release, which is measured after each cluster in the same way.
+ */
+import { spawnSync } from 'node:child_process';
+import { resolve } from 'node:path';
+import type { ScaleScenario } from './scale-run.ts';
+import type { Figure } from './statistics.ts';
+
+const scenarios: readonly ScaleScenario[] = [
+  { nodes: 1, configMaps: 10_000 },
+  { nodes: 100, pods: [1_000, 4_000] },
+  { nodes: 500, idleSeconds: 10, pods: [1_000] },
+  { nodes: 1_000, idleSeconds: 10, pods: [1_000, 3_000] },
+  { nodes: 5_000, profile: 'kubernetes', idleSeconds: 25 },
+  { nodes: 5_000, pods: [10_000], failsOver: true },
+];
+
+export async function benchScale(): Promise<Figure[]> {
+  const base = process.env['BENCH_BASE'];
+  return scenarios.flatMap((scenario) => {
+    const figures = measure('.', scenario);
+    const former = base === undefined ? null : measure(base, scenario);
+    return figures.map((figure) => {
+      const other = former?.find(({ name }) => name === figure.name)?.value.toFixed(1) ?? 'not reached';
+      return {
+        ...figure,
+        name: `${scenario.nodes} nodes, ${scenario.profile ?? 'fast'}: ${figure.name}`,
+        ...(former && { note: `base: ${other}` }),
+      };
+    });
+  });
+}
+
+/** Returns the figures up to the step that failed, if one did. */
+function measure(root: string, scenario: ScaleScenario): Figure[] {
+  const args = ['scripts/run.mjs', 'benchmarks/scale-run.ts', resolve(root), JSON.stringify(scenario)];
+  const { stdout, status } = spawnSync(process.execPath, args, {
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  const figures = stdout
+    .split('\n')
+    .filter((line) => line !== '')
+    .map((line) => JSON.parse(line) as Figure);
+  return status === 0 ? figures : [...figures, { name: 'the next step failed', value: Number.NaN, unit: '' }];
+}
