@@ -61,6 +61,10 @@ for (const name of ['src', 'actors', 'scripts', 'test', 'package.json', 'tsconfi
   cpSync(name, join(copy, name), { recursive: true });
 symlinkSync(resolve('node_modules'), join(copy, 'node_modules'));
 
+// A failure of the unchanged code would count for every mutant.
+const control = options.cpuSeconds === 0 ? 'missed' : huntOnce();
+if (!control.startsWith('missed')) throw new Error(`the search fails without a mutation: ${control}`);
+
 const outcomes: string[] = [];
 for (const mutant of sample(options)) {
   const { area, file, line, operator, before } = mutant;

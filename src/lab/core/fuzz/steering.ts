@@ -11,16 +11,22 @@ const earlyPart = 0.3;
 /** Such a run has a second fault, in the middle of the recovery. */
 const interruptionChance = 0.5;
 /** These come after the grace period of a node, for which a shorter run has no time. */
-const afterGrace: readonly Mark[] = ['nodeLost', 'allNodesLost', 'nodeTainted', 'podEvicted', 'podStatusRepaired'];
+const afterGrace: ReadonlySet<Mark> = new Set([
+  'nodeLost',
+  'allNodesLost',
+  'nodeTainted',
+  'podEvicted',
+  'podStatusRepaired',
+]);
 const graceSeconds = 4;
 const slowChance = 0.4;
 const ofSingleReplica: readonly Mark[] = ['logReplayed', 'tornWriteCut', 'snapshotSaved', 'leaseExpired'];
 
 /** Returns the marks of the components that a cluster has. */
 export function marksIn({ master, part, node }: Pick<TargetNames, 'master' | 'part' | 'node'>): readonly Mark[] {
-  const components = [...part, ...(node.length > 0 && part.includes('controllers') ? ['nodes'] : [])];
+  const components = new Set([...part, ...(node.length > 0 && part.includes('controllers') ? ['nodes'] : [])]);
   return Object.entries({ ...marksByComponent, ...(master.length === 1 && { store: ofSingleReplica }) }).flatMap(
-    ([component, marks]) => (components.includes(component) ? marks : []),
+    ([component, marks]) => (components.has(component) ? marks : []),
   );
 }
 
@@ -42,9 +48,9 @@ export class Steering {
   /** Returns the faults of a run that aims at a mark with the fewest visits. */
   aim(names: TargetNames, seconds: number): readonly FaultStep[] {
     const random = this.#random;
-    const possible = marksIn(names).filter((each) => seconds >= graceSeconds || !afterGrace.includes(each));
+    const possible = marksIn(names).filter((each) => seconds >= graceSeconds || !afterGrace.has(each));
     // Few runs are long enough for a lost node, so these prefer it.
-    const slow = possible.filter((each) => afterGrace.includes(each));
+    const slow = possible.filter((each) => afterGrace.has(each));
     const mark = this.#takeRarest(slow.length > 0 && random.chance(slowChance) ? slow : possible, this.#visits);
     const firstMs = Math.round(random.fraction() * earlyPart * seconds * 1_000);
     const node = names.node[random.integer(0, Math.max(0, names.node.length - 2))] ?? 'random master';
