@@ -4,7 +4,7 @@ import type { Mark } from '../../../base/marks.ts';
 import type { Random } from '../../../base/random.ts';
 import type { FaultStep, FaultTrigger } from '../../../cluster/core/faults/plan.ts';
 
-export interface PlanContext {
+interface PlanContext {
   /** Returns the time of the first fault, or a later one. */
   readonly at: (laterMs?: number) => string;
   /** A node that is not the last one, if there are several. */
