@@ -18,6 +18,8 @@ export interface ScaleScenario {
 
 const startMsMax = 60_000;
 const podMsMax = 40;
+/** The time in which the other controllers finish their lists. */
+const listsMs = 15_000;
 const writesAtOnce = 50;
 
 const [root = '', given = ''] = process.argv.slice(2);
@@ -103,9 +105,10 @@ async function failOver(): Promise<void> {
   await cluster.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'next' }, spec });
   await cluster.waitFor('pod/next', (pod) => pod.spec?.nodeName !== undefined, { timeoutMs: 120_000 });
   report('failover, next scheduled pod', seconds(), 's');
-  report('failover, lists of all pods until then', ((await podsSentBy(survivors)) - sentBefore) / before.length, '');
+  await cluster.sleep(listsMs);
+  report('failover, lists of all pods', ((await podsSentBy(survivors)) - sentBefore) / before.length, '');
   const { nodeGraceMs, nodeMonitorMs } = cluster.inspection.options.timing;
-  await cluster.sleep(nodeGraceMs + nodeMonitorMs);
+  await cluster.sleep(Math.max(0, nodeGraceMs + nodeMonitorMs - listsMs));
   const after = new Set(await uids());
   const events = await cluster.api.list('events');
   report(
