@@ -10,7 +10,6 @@ import {
   type OperatorFunction,
   retry,
   type SchedulerLike,
-  Subscription,
   startWith,
   throwError,
   timer,
@@ -85,54 +84,6 @@ export function retryAfter<T>(pauseMs: number, scheduler: SchedulerLike): MonoTy
       return isOthers ? timer(pauseMs, scheduler) : throwError(() => error);
     },
   });
-}
-
-/**
- * The time limits of `failAfterSilence`. This operator is like the `timeout` of RxJS, but has one timer for all values
- * instead of one for each, because watches deliver thousands of values a second.
- */
-export interface Patience {
-  /** The time limit for the first value, and for each following one. */
-  readonly firstMs: number;
-  readonly nextMs: number;
-  readonly scheduler: SchedulerLike;
-}
-
-/** Fails with the result of `error` if no value arrives within the time limit. */
-export function failAfterSilence<T>(
-  { firstMs, nextMs, scheduler }: Patience,
-  error: () => Error,
-): MonoTypeOperatorFunction<T> {
-  return (source$) =>
-    new Observable((subscriber) => {
-      let heardAtMs = scheduler.now();
-      let patienceMs = firstMs;
-      let check = Subscription.EMPTY;
-      const checkAfter = (delayMs: number): void => {
-        check.unsubscribe();
-        check = scheduler.schedule(() => {
-          const leftMs = heardAtMs + patienceMs - scheduler.now();
-          if (leftMs > 0) checkAfter(leftMs);
-          else subscriber.error(error());
-        }, delayMs);
-      };
-      checkAfter(firstMs);
-      subscriber.add(() => check.unsubscribe());
-      subscriber.add(
-        source$.subscribe({
-          next: (value) => {
-            heardAtMs = scheduler.now();
-            if (patienceMs === firstMs) {
-              patienceMs = nextMs;
-              checkAfter(nextMs);
-            }
-            subscriber.next(value);
-          },
-          error: (reason: unknown) => subscriber.error(reason),
-          complete: () => subscriber.complete(),
-        }),
-      );
-    });
 }
 
 const readyTimeoutMs = 30_000;
