@@ -11,7 +11,7 @@ test('a seed of the store scenario gives the same run twice', async () => {
   const lines: string[] = [];
   const second = await storeScenario.run(3, (line) => lines.push(line));
   expect(second).toEqual(first);
-  expect(lines.length).toBeGreaterThan(5);
+  expect(lines.at(-1)).toMatch(/^OK after .* seed 3\n/);
 });
 
 test('a seed of the cluster scenario gives the same run twice, user code included', async () => {
