@@ -180,7 +180,8 @@ export class Apps extends Workload {
     this.#changedNodes.add(node);
     const labels = { [this.prefix]: random.pick(['yes', 'yes', null]) };
     if (draw < 0.35) return api.patch(`node/${node}`, { metadata: { labels } });
-    if (draw < 0.6) return this.#taint(node, random.pick([['NoSchedule'], ['NoExecute'], []]));
+    // With NoExecute alone, pods that tolerate it for a time would be scheduled there and evicted without an end.
+    if (draw < 0.6) return this.#taint(node, random.pick([['NoSchedule'], ['NoSchedule', 'NoExecute'], []]));
     await api.patch(`node/${node}`, { spec: { unschedulable: true } });
     for (let round = 0; round < evictAttemptsMax; round += 1) {
       const pods = (await api.list<Pod>('pods', this.#place)).filter(({ spec }) => spec.nodeName === node);
