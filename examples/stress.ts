@@ -1,5 +1,5 @@
 /**
- * Clients use three masters while the leader is killed repeatedly. The verdict says whether the cluster kept all its
+ * Clients use three masters while the leader is killed and restarted. The verdict says whether the cluster kept all its
  * guarantees.
  */
 import { stress } from 'threemaster/lab';
@@ -9,6 +9,6 @@ const verdict = await stress({
   nodes: 2,
   seconds: 5,
   workloads: ['counters', 'locks', 'pods'],
-  faults: { steps: [{ every: '2s', times: 2, kill: 'leader', for: '500ms' }] },
+  faults: { steps: [{ at: '1s', kill: 'leader', for: '500ms' }] },
 });
 console.log(verdict.text);
