@@ -67,7 +67,9 @@ async function scaleTo(replicas: number, former: number): Promise<void> {
   const labels = { app: 'web' };
   const template = { metadata: { labels }, spec: { containers: [{ name: 'web', image: 'web' }] } };
   const spec = { replicas, selector: { matchLabels: labels }, template };
-  const [seconds, bytes, added] = [stopwatch(), process.memoryUsage.rss(), replicas - former];
+  const seconds = stopwatch();
+  const bytes = process.memoryUsage.rss();
+  const added = replicas - former;
   const processorMs = await processorMsOf(async () => {
     await cluster.apply({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web' }, spec });
     const timeoutMs = 30_000 + added * podMsMax;

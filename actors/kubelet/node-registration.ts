@@ -97,8 +97,10 @@ export class NodeRegistration {
 
   *#heartbeats(): Flow<never> {
     const { node } = this.#parts;
-    for (let pauseMs = this.#firstPeriodMs(yield* renewLease(node)); ; pauseMs = yield* renewLease(node)) {
+    let pauseMs = this.#firstPeriodMs(yield* renewLease(node));
+    for (;;) {
       yield* sleep(untilBeat(pauseMs, this.#context.now().monotonicMs));
+      pauseMs = yield* renewLease(node);
     }
   }
 
