@@ -34,6 +34,8 @@ const valueBytesMin = 192;
 const valueBytesMax = 16 * 1024;
 /** Values whose lengths differ only in these bits have the same base. */
 const lengthBits = 4;
+/** A small cluster has little to save, and would start later. */
+const firstWholeBytes = 2 * 1024 * 1024;
 const basesMax = 512;
 const blockBytes = 8;
 const hashBits = 10;
@@ -46,10 +48,18 @@ const output = new Uint8Array(valueBytesMax);
 
 export class DeltaEncoder {
   readonly #bases = new Map<string, Base>();
+  #wholeBytesLeft: number;
+
+  /** The first values stay whole, up to `wholeBytes` together. */
+  constructor(wholeBytes: number = firstWholeBytes) {
+    this.#wholeBytesLeft = wholeBytes;
+  }
 
   /** Returns a copy of a value, in the form in which to keep it. Values of a `group` are often alike. */
   pack(group: string, value: Uint8Array): PackedBytes {
-    if (value.length < valueBytesMin || value.length > valueBytesMax) return ownBytes(value);
+    this.#wholeBytesLeft = Math.max(0, this.#wholeBytesLeft - value.length);
+    if (this.#wholeBytesLeft > 0 || value.length < valueBytesMin || value.length > valueBytesMax)
+      return ownBytes(value);
     const key = `${value.length >> lengthBits}${group}`;
     const base = this.#bases.get(key);
     const delta = base === undefined ? null : encode(base, value);

@@ -7,7 +7,7 @@ import { Random } from '../../../src/base/random.ts';
 test.each([1, 3, 255])('edited values with bytes up to %i come back, also after their source has changed', (most) => {
   const random = new Random(most);
   const bytesOf = (length) => Array.from({ length }, () => random.integer(0, most));
-  const encoder = new DeltaEncoder();
+  const encoder = new DeltaEncoder(0);
   const kept = [0, 191, 192, 700, 4_000, 16_370, 16_384].flatMap((length) => {
     const original = bytesOf(length);
     return Array.from({ length: 30 }, (_, edits) => {
@@ -28,7 +28,7 @@ test.each([1, 3, 255])('edited values with bytes up to %i come back, also after 
 
 test('a value that differs in a name takes a few bytes, although all later bytes have moved', () => {
   const rest = new Random(1).text(2_000, 'abcdefghijklmnopqrstuvwxyz');
-  const encoder = new DeltaEncoder();
+  const encoder = new DeltaEncoder(0);
   encoder.pack('pods', utf8(`web-9 ${rest}`));
   expect(encoder.pack('pods', utf8(`web-10 ${rest}`)).instructions.length).toBeLessThan(20);
 });
