@@ -13,6 +13,12 @@ const nowMs = 0 as MonotonicMs;
 
 test('the best node stays the best in whatever order nodes are listed', () => {
   const room = fc.record({ cpu: fc.integer({ min: 1, max: 64 }), memory: fc.integer({ min: 1, max: 64 }) });
+  // The balance of the first node is exactly 85, which a rounding error turns into 84.
+  const closeScores = [
+    { cpu: 2, memory: 5 },
+    { cpu: 1, memory: 1 },
+    { cpu: 2, memory: 11 },
+  ];
   fc.assert(
     fc.property(fc.array(room, { minLength: 2, maxLength: 8 }), fc.integer(), (rooms, seed) => {
       const named = rooms.map(({ cpu, memory }, index) => node(`n${index}`, { cpu: `${cpu}`, memory: `${memory}Gi` }));
@@ -29,6 +35,7 @@ test('the best node stays the best in whatever order nodes are listed', () => {
       const best = Math.max(...rooms.map(({ cpu, memory }) => scoreOf(cpu, memory)));
       expect(chosen[0]).toBe(best);
     }),
+    { examples: [[closeScores, 0]] },
   );
 });
 

@@ -18,24 +18,28 @@ export function nodeResourcesBalancedAllocationWith(args: NodeResourcesBalancedA
     name: 'NodeResourcesBalancedAllocation',
     scorer(pod) {
       if (!names.some((name) => pod.requests.has(name))) return null;
-      return { score: (node) => Math.floor((1 - deviation(node, pod, names)) * scoreMax) };
+      return { score: (node) => Math.floor((1 - deviation(usedShares(node, pod, names))) * scoreMax) };
     },
   };
 }
 
-/** Returns the standard deviation of the used shares. For two resources it is half of their difference. */
-function deviation(node: NodeInfo, pod: PodInfo, names: readonly string[]): number {
-  let count = 0;
-  let sum = 0;
-  let squares = 0;
+function usedShares(node: NodeInfo, pod: PodInfo, names: readonly string[]): readonly number[] {
+  const shares: number[] = [];
   for (const name of names) {
     const capacity = node.allocatable.get(name) ?? 0;
     const added = pod.requests.get(name) ?? 0;
     if (capacity === 0 || (added === 0 && name.includes('/'))) continue;
-    const share = Math.min(1, ((node.requested.get(name) ?? 0) + added) / capacity);
-    count += 1;
-    sum += share;
-    squares += share * share;
+    shares.push(Math.min(1, ((node.requested.get(name) ?? 0) + added) / capacity));
   }
-  return count < 2 ? 0 : Math.sqrt(Math.max(0, squares / count - (sum / count) ** 2));
+  return shares;
+}
+
+/**
+ * Returns the standard deviation. Scores are rounded down, so a formula with other rounding errors gives other scores.
+ */
+function deviation(shares: readonly number[]): number {
+  const [first = 0, second = first] = shares;
+  if (shares.length <= 2) return Math.abs(first - second) / 2;
+  const mean = shares.reduce((sum, share) => sum + share) / shares.length;
+  return Math.sqrt(shares.reduce((sum, share) => sum + (share - mean) ** 2, 0) / shares.length);
 }
