@@ -37,7 +37,7 @@ export default defineConfig({
     reporters: ['default'],
     coverage: { include: pureFolders.map((folder) => `src/${folder}/**/*.ts`), reporter: ['text-summary', 'html'] },
     globalSetup: ['test/build-workers.ts'],
-    setupFiles: ['test/equal-bytes.ts'],
+    setupFiles: ['test/equal-bytes.ts', 'test/seed-properties.ts'],
     // Files share a process: nothing is imported twice, and compiled code stays hot.
     isolate: false,
     testTimeout: 120_000,

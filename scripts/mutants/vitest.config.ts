@@ -4,7 +4,7 @@ import { defineConfig } from 'vitest/config';
 export default defineConfig({
   test: {
     include: ['test/{unit,script,paper,property}/**/*.test.ts'],
-    setupFiles: ['test/equal-bytes.ts', 'scripts/mutants/probe.ts'],
+    setupFiles: ['test/equal-bytes.ts', 'test/seed-properties.ts', 'scripts/mutants/probe.ts'],
     pool: 'threads',
     maxWorkers: 1,
     isolate: false,
