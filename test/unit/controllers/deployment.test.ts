@@ -229,7 +229,12 @@ test('replica sets beyond the history limit go when the update is complete, the 
     setOf(owner, 'a', 0, { image: 'web:a', annotations: revision(1) }),
     setOf(owner, 'c', 1, { annotations: revision(3) }),
   ];
-  expect(sizes(reconcile(owner, sets))).toEqual(['delete replicasets a']);
+  const plan = reconcile(owner, sets);
+  expect(sizes(plan)).toEqual(['delete replicasets a']);
+  // A deletion that arrives after a rollback to this replica set must fail.
+  expect(plan.groups.flat().find(({ verb }) => verb === 'delete')?.body).toMatchObject({
+    preconditions: { resourceVersion: '1' },
+  });
 });
 
 test('an update without progress has failed at its deadline', () => {
