@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { catchError, EMPTY, firstValueFrom, from, interval, mergeMap, startWith } from 'rxjs';
+import { handOver } from '../src/lab/hand-over.ts';
 import { processorMsOf } from './statistics.ts';
 
 export interface ScaleScenario {
@@ -20,6 +21,7 @@ const startMsMax = 60_000;
 const podMsMax = 40;
 /** The time in which the other controllers finish their lists. */
 const listsMs = 15_000;
+const handOverMs = 1_000;
 const writesAtOnce = 50;
 
 const [root = '', given = ''] = process.argv.slice(2);
@@ -82,10 +84,12 @@ async function scaleTo(replicas: number, former: number): Promise<void> {
   report(`${title}, memory afterwards`, process.memoryUsage.rss() / 1e6, 'MB');
 }
 
-/** Kills the master that leads the scheduler, and looks at the cluster when the grace period of its nodes is over. */
+/** Kills the leader of the scheduler and the store, and looks at the cluster when the nodes' grace period is over. */
 async function failOver(): Promise<void> {
   const uids = async (): Promise<unknown[]> => (await cluster.api.list('pods')).map(({ metadata }) => metadata.uid);
   const before = await uids();
+  const { scheduler } = (await cluster.status()).leaders;
+  while (!(await handOver(cluster, scheduler ?? ''))) await cluster.sleep(handOverMs);
   const { leaders } = await cluster.status();
   report(
     'failover, roles of the killed master',
