@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { catchError, EMPTY, firstValueFrom, from, interval, mergeMap, startWith } from 'rxjs';
+import { poll } from '../src/lab/attempt.ts';
 import { handOver } from '../src/lab/hand-over.ts';
 import { processorMsOf } from './statistics.ts';
 
@@ -21,7 +22,7 @@ const startMsMax = 60_000;
 const podMsMax = 40;
 /** The time in which the other controllers finish their lists. */
 const listsMs = 15_000;
-const handOverMs = 1_000;
+const handOverMs = 30_000;
 const writesAtOnce = 50;
 
 const [root = '', given = ''] = process.argv.slice(2);
@@ -89,7 +90,8 @@ async function failOver(): Promise<void> {
   const uids = async (): Promise<unknown[]> => (await cluster.api.list('pods')).map(({ metadata }) => metadata.uid);
   const before = await uids();
   const { scheduler } = (await cluster.status()).leaders;
-  while (!(await handOver(cluster, scheduler ?? ''))) await cluster.sleep(handOverMs);
+  if (!(await poll(cluster, () => handOver(cluster, scheduler ?? ''), Boolean, handOverMs)))
+    throw new Error(`${scheduler} has not become the leader of the store`);
   const { leaders } = await cluster.status();
   report(
     'failover, roles of the killed master',
