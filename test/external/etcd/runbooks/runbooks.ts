@@ -36,7 +36,9 @@ async function newPeerUrl(): Promise<string> {
 async function changeMembers(admin: Administrator): Promise<void> {
   const url = await newPeerUrl();
   const learner = await admin.add('add a learner', 3, url, ' --learner');
-  await admin.step('repeat the addition', `member add m3 --learner --peer-urls=${url}`, settling);
+  // etcd derives an id from the URLs and the time in seconds, so it has another error until that second is over.
+  const sameSecond = { passing: new RegExp(`member ID already exist|${settling.passing.source}`) };
+  await admin.step('repeat the addition', `member add m3 --learner --peer-urls=${url}`, sameSecond);
   await admin.step('add without a port', 'member add m4 --peer-urls=http://127.0.0.1');
   await admin.members('list with a learner');
   await admin.until('get shop/a --consistency=s', /2$/, 3);
