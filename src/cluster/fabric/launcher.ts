@@ -108,14 +108,27 @@ export class Launcher {
     this.#incarnations.set(path, Math.max(incarnation, this.#incarnations.get(path) ?? 0));
   }
 
-  /** Starts all threads at once, links them, then starts their actors. Rejects at the first error. */
-  async start(): Promise<void> {
+  /**
+   * Starts all threads at once, links them, then starts their actors. Those of the members `heldBack` count as killed
+   * until `startMembers`. Rejects at the first error.
+   */
+  async start(heldBack: readonly string[] = []): Promise<void> {
     const { fabric } = this.#options;
     const designs = [...this.#threads.values()];
+    for (const design of designs) for (const path of pathsOf(design, heldBack)) this.leaveDown(path);
     await Promise.all(designs.map((design) => fabric.startThread(planOf(design))));
     for (const { name } of designs) this.#up.add(name);
     await Promise.all(this.#links.map(([left, right]) => this.#link(left, right)));
     await Promise.all(designs.map((design) => fabric.startActors(design.name, this.#specs(design, 'first'))));
+  }
+
+  /** Starts the actors of members that were held back. */
+  async startMembers(members: readonly string[]): Promise<void> {
+    const starts = [...this.#threads.values()].flatMap((design) => {
+      const paths = pathsOf(design, members);
+      return paths.length === 0 ? [] : [this.startActorsAgain(design.name, paths)];
+    });
+    await Promise.all(starts);
   }
 
   /**
@@ -157,8 +170,7 @@ export class Launcher {
       );
       for (const { path } of design.actors)
         if (this.#actorsDown.get(path) === 'suspended') this.#actorsDown.delete(path);
-      const specs = this.#specs(design, start).filter(({ path }) => !this.#actorsDown.has(path));
-      await fabric.startActors(name, specs);
+      await fabric.startActors(name, this.#specs(design, start));
     } catch (error) {
       this.#up.delete(name);
       throw error;
@@ -170,8 +182,9 @@ export class Launcher {
     const design = must(this.#threads.get(thread), `no thread ${thread}`);
     this.forgetDown(paths);
     if (this.#up.has(thread)) {
-      const specs = this.#specs(design, 'again').filter(({ path }) => paths.includes(path));
-      return this.#options.fabric.startActors(thread, specs);
+      const meant = new Set(paths);
+      const actors = design.actors.filter(({ path }) => meant.has(path));
+      return this.#options.fabric.startActors(thread, this.#specs({ actors }, 'again'));
     }
     if (this.#downOnPurpose.has(thread)) {
       for (const { path } of design.actors) if (!paths.includes(path)) this.#actorsDown.set(path, 'killed');
@@ -360,8 +373,10 @@ export class Launcher {
     return [...new Set([...actors.map(({ path }) => path), ...mayHold])];
   }
 
-  #specs(design: ThreadDesign, start: 'first' | 'again'): ActorSpec[] {
-    return design.actors.map(({ path, role, args, supervision }) => ({
+  /** Leaves out the actors that are to stay down. */
+  #specs({ actors }: Pick<ThreadDesign, 'actors'>, start: 'first' | 'again'): ActorSpec[] {
+    const due = actors.filter(({ path }) => !this.#actorsDown.has(path));
+    return due.map(({ path, role, args, supervision }) => ({
       path,
       role,
       args: args(start),
@@ -373,4 +388,8 @@ export class Launcher {
 
 function planOf({ name, entry, actors }: ThreadDesign): ThreadPlan {
   return { name, entry, members: new Set(actors.map(({ path }) => memberOf(path))).size };
+}
+
+function pathsOf(design: ThreadDesign, members: readonly string[]): readonly string[] {
+  return members.flatMap((member) => actorsOf(design, member).map(({ path }) => path));
 }

@@ -15,6 +15,7 @@ import { firstMemberList, MemberList, type MemberListRecord } from '../topology/
 import { bridgePath, firstOfMachine, ownThread } from '../topology/names.ts';
 import type { Backend } from './backend.ts';
 import { composeCluster } from './compose-cluster.ts';
+import { laterNodes, startLaterNodes } from './node-waves.ts';
 import type { MachineServices, Platform } from './platform.ts';
 import type { RunningCluster } from './running-cluster.ts';
 import { simulatedBackend } from './simulated-backend.ts';
@@ -95,8 +96,10 @@ async function launch(cluster: RunningCluster, backend: Backend): Promise<void> 
   const { folder } = backend;
   await fabric.startActors(ownThread, [{ path: bridgePath, role: 'bridge', args: null, incarnation: 1 }]);
   await cluster.refusals.failIfUnstartable(async () => {
-    await fabric.drive(launcher.start());
+    const nodes = cluster.nodes.names();
+    await fabric.drive(launcher.start(laterNodes(nodes)));
     await backend.serve?.(cluster);
+    await startLaterNodes(cluster, nodes);
     await cluster.status.untilReady(options.progress);
   });
   for (const text of cluster.refusals.advice()) options.progress(text);
