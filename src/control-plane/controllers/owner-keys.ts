@@ -43,3 +43,14 @@ export function ownerKeys<T extends KubeObject>(
   }
   return [...keys];
 }
+
+/**
+ * Returns the keys of the owners that may have waited for the name of a deleted object, whoever owned it. They name
+ * their dependents `OWNER-SUFFIX`.
+ */
+export function freedNameKeys<T extends KubeObject>(change: ObjectChange, owners: Cache<T>): readonly string[] {
+  if (change.object !== null || change.old === null) return [];
+  const key = objectKey(change.old);
+  const prefixes = Array.from(key.matchAll(/-/g), ({ index }) => key.slice(0, index));
+  return prefixes.filter((prefix) => owners.get(prefix) !== undefined);
+}

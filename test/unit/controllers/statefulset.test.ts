@@ -350,3 +350,17 @@ test('revisions that nobody uses go beyond the limit', () => {
   );
   expect(changes(held)).toEqual([]);
 });
+
+test.each([
+  ['an orphan', pod('web-1'), ['default/web']],
+  [
+    'a pod of an earlier set',
+    pod('web-1', { owner: { ...statefulSet(), metadata: { name: 'web', uid: 'old' } } }),
+    ['default/web'],
+  ],
+  ['a pod of its own', pod('web-1', { owner: statefulSet() }), ['default/web']],
+  ['a pod with another name', pod('website-1'), []],
+])('the deletion of %s wakes the set that may need its name', (_name, old, want) => {
+  const known = caches(statefulSetController, { statefulSets: [statefulSet()] });
+  expect(statefulSetController.keys({ cache: 'pods', old, object: null }, known)).toEqual(want);
+});

@@ -397,3 +397,9 @@ describe('cloud', () => {
     }
   });
 });
+
+test('the deletion of a claim without an owner wakes the pod whose ephemeral volume has its name', () => {
+  const known = caches(ephemeral, { pods: [pod('db-0'), pod('db-1')] });
+  const change = { cache: 'claims', old: claim('db-0-scratch-data'), object: null } as const;
+  expect(ephemeral.keys(change, known)).toEqual(['default/db-0']);
+});

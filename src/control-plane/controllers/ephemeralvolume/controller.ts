@@ -12,6 +12,7 @@ import {
 import type { PersistentVolumeClaim } from '../../../kubernetes/kinds/persistentvolumeclaim/types.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { type Controller, type ReconcileContext, sidesOf } from '../controller.ts';
+import { freedNameKeys } from '../owner-keys.ts';
 import { create, type EventRecord, type Plan, plan } from '../plan.ts';
 import { withClaimsOnly } from '../pod-claims.ts';
 import { persistentVolumeClaimResource, podResource } from '../resources.ts';
@@ -34,12 +35,10 @@ export const ephemeralVolumeController: Controller<EphemeralKinds, EphemeralObse
     claims: { resource: persistentVolumeClaimResource, output: 'metadata', indexes: {} },
   },
   remember: () => null,
-  keys(change) {
+  keys(change, { pods }) {
     if (change.cache === 'pods') return sidesOf(change).slice(0, 1).filter(hasEphemeral).map(objectKey);
     // A deleted claim may have to be created again.
-    if (change.object !== null) return [];
-    const owners = (change.old?.metadata.ownerReferences ?? []).filter(({ kind }) => kind === 'Pod');
-    return owners.map(({ name }) => `${change.old?.metadata.namespace ?? ''}/${name}`);
+    return freedNameKeys(change, pods);
   },
   observe(key, { pods, claims }) {
     const pod = pods.get(key);

@@ -1,6 +1,6 @@
 /**
  * Finds the StatefulSets that a change concerns: the StatefulSet itself, the owner of a pod or revision, and those that
- * may wait until a deleted claim is gone.
+ * may wait until a deleted pod or claim is gone.
  */
 
 import { namespaceOf, objectKey } from '../../../kubernetes/api/object-meta.ts';
@@ -10,7 +10,7 @@ import type { PersistentVolumeClaim } from '../../../kubernetes/kinds/persistent
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { StatefulSet } from '../../../kubernetes/kinds/statefulset/strategy.ts';
 import { type CacheChange, type Caches, sidesOf } from '../controller.ts';
-import { namespaceIndex, ownerKeys } from '../owner-keys.ts';
+import { freedNameKeys, namespaceIndex, ownerKeys } from '../owner-keys.ts';
 
 export interface StatefulSetKinds {
   readonly statefulSets: StatefulSet;
@@ -24,7 +24,10 @@ export function statefulSetKeys(
   caches: Caches<StatefulSetKinds>,
 ): readonly string[] {
   if (change.cache === 'statefulSets') return sidesOf(change).slice(0, 1).map(objectKey);
-  if (change.cache !== 'claims') return ownerKeys(change, 'StatefulSet', caches.statefulSets, selectorOf);
+  if (change.cache !== 'claims') {
+    const owners = ownerKeys(change, 'StatefulSet', caches.statefulSets, selectorOf);
+    return [...new Set([...owners, ...freedNameKeys(change, caches.statefulSets)])];
+  }
   if (change.object !== null || change.old === null) return [];
   return caches.statefulSets
     .by(namespaceIndex, namespaceOf(change.old))
