@@ -19,6 +19,9 @@ export class NodeInfo {
   readonly name: string;
   #node: Node;
   #labels: StringMap;
+  // A cycle reads these of hundreds of nodes, whose objects are spread over the heap.
+  #taints: readonly Taint[];
+  #isCordoned: boolean;
   #allocatable: Amounts;
   #images: ReadonlyMap<string, number>;
   readonly #pods = new Map<string, PodInfo>();
@@ -30,6 +33,8 @@ export class NodeInfo {
     this.name = nameOf(node);
     this.#node = node;
     this.#labels = labelsOf(node);
+    this.#taints = node.spec?.taints ?? noTaints;
+    this.#isCordoned = node.spec?.unschedulable === true;
     this.#allocatable = allocatableOf(node);
     this.#images = imagesOf(node);
   }
@@ -43,7 +48,11 @@ export class NodeInfo {
   }
 
   get taints(): readonly Taint[] {
-    return this.#node.spec?.taints ?? noTaints;
+    return this.#taints;
+  }
+
+  get isCordoned(): boolean {
+    return this.#isCordoned;
   }
 
   /** The size in bytes of each image on the node, under each of its names. */
@@ -82,6 +91,8 @@ export class NodeInfo {
     assert(nameOf(node) === this.name, 'a node keeps its name', { name: this.name });
     this.#node = node;
     this.#labels = labelsOf(node);
+    this.#taints = node.spec?.taints ?? noTaints;
+    this.#isCordoned = node.spec?.unschedulable === true;
     this.#allocatable = allocatableOf(node);
     this.#images = imagesOf(node);
   }

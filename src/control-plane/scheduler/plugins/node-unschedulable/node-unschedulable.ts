@@ -15,9 +15,9 @@ export const nodeUnschedulable: FilterPlugin = {
   name: 'NodeUnschedulable',
   events: ['nodeAdded', 'nodeTaintsChanged'],
   mayHelp: (_pod, event) =>
-    (event.type !== 'nodeAdded' && event.type !== 'nodeTaintsChanged') || event.node.node.spec?.unschedulable !== true,
+    (event.type !== 'nodeAdded' && event.type !== 'nodeTaintsChanged') || !event.node.isCordoned,
   prepare({ pod }) {
     if ((pod.spec.tolerations ?? []).some((toleration) => tolerates(toleration, cordonTaint))) return skip;
-    return judging(({ node }) => (node.spec?.unschedulable === true ? cordoned : success));
+    return judging(({ isCordoned }) => (isCordoned ? cordoned : success));
   },
 };

@@ -112,7 +112,9 @@ function scorerOf(
 ): Scorer {
   const isIgnored = ({ labels }: NodeInfo): boolean => mustHaveAll && !hasTopology(labels, constraints);
   const scored = nodes.filter((node) => !isIgnored(node));
-  const spreads = constraints.map((constraint) => softSpread(pod, constraint, scored, snapshot));
+  const spreads = constraints
+    .filter(({ topologyKey }) => scored.some(({ labels }) => labelOf(labels, topologyKey) !== undefined))
+    .map((constraint) => softSpread(pod, constraint, scored, snapshot));
   return {
     score: (node) => (isIgnored(node) ? -1 : Math.round(crowding(node, spreads))),
     normalize: normalizeCrowding,
@@ -125,8 +127,7 @@ function softSpread(pod: PodInfo, constraint: Constraint, scored: readonly NodeI
   const domains = new Map<string, number>();
   if (topologyKey === hostnameLabel) return { constraint, perNode, domains, weight: Math.log(scored.length + 2) };
   for (const { labels } of scored) domains.set(labelOf(labels, topologyKey) ?? '', 0);
-  const isUnused = scored.every(({ labels }) => labelOf(labels, topologyKey) === undefined);
-  for (const [name, count] of isUnused ? [] : perNode) {
+  for (const [name, count] of perNode) {
     const node = snapshot.node(name);
     const domain = labelOf(node?.labels ?? {}, topologyKey) ?? '';
     const known = domains.get(domain);
