@@ -94,9 +94,14 @@ export class Keyspace {
 
   /** Returns the current version of `key` or null. Includes the writes of an uncommitted transaction. */
   latest(key: string): KeyValue | null {
-    const history = this.#index.get(key);
-    const found = history === undefined ? null : liveVersion(history);
+    const found = this.latestStored(key);
     return found === null ? null : keyValueOf(found);
+  }
+
+  /** Like `latest`, for a caller that may not need the value. */
+  latestStored(key: string): StoredVersion | null {
+    const history = this.#index.get(key);
+    return history === undefined ? null : liveVersion(history);
   }
 
   /** Returns the revision of the first change of `key` at or after `revision`, or null. */

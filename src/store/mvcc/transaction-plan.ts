@@ -5,12 +5,13 @@
  */
 import { hasBug } from '../../base/bugs.ts';
 import { compareBytes } from '../../base/bytes.ts';
+import { unpack } from '../../base/delta-encoding.ts';
 import type { MvccFailure } from './failure.ts';
 import { isSingleKey, type KeyRange } from './key-range.ts';
-import type { KeyValue } from './key-value.ts';
 import { noLease, type Revision } from './key-value.ts';
 import type { Keyspace } from './keyspace.ts';
 import type { LeaseTable } from './lease-table.ts';
+import type { StoredVersion } from './stored-version.ts';
 import type { Compare, CompareOperator, Operation, Transaction } from './transaction.ts';
 
 /** The chosen branch. `nested` has the plans of the nested transactions, in order. */
@@ -86,28 +87,28 @@ function checkOperation(context: PlanContext, operation: Operation): MvccFailure
 }
 
 function holds(keyspace: Keyspace, compare: Compare): boolean {
-  if (isSingleKey(compare.range)) return holdsFor(compare, keyspace.latest(compare.range.start));
+  if (isSingleKey(compare.range)) return holdsFor(compare, keyspace.latestStored(compare.range.start));
   return holdsForRange(keyspace, compare, compare.range);
 }
 
 function holdsForRange(keyspace: Keyspace, compare: Compare, range: KeyRange): boolean {
   let found = false;
   let result = true;
-  keyspace.scan(range, null, (keyValue) => {
+  keyspace.scanStored(range, null, (stored) => {
     found = true;
-    result = holdsFor(compare, keyValue);
+    result = holdsFor(compare, stored);
     return result;
   });
   return found ? result : holdsFor(compare, null);
 }
 
-function holdsFor(compare: Compare, keyValue: KeyValue | null): boolean {
+function holdsFor(compare: Compare, stored: StoredVersion | null): boolean {
   if (compare.type === 'value') {
-    return keyValue !== null && holdsOrder(compare.operator, compareBytes(keyValue.value, compare.operand));
+    return stored !== null && holdsOrder(compare.operator, compareBytes(unpack(stored.value), compare.operand));
   }
-  BUG: if (hasBug('no-fence') && compare.type === 'createRevision' && compare.operator === '=' && keyValue === null)
+  BUG: if (hasBug('no-fence') && compare.type === 'createRevision' && compare.operator === '=' && stored === null)
     return true;
-  const actual = keyValue === null ? 0 : keyValue[compare.type];
+  const actual = stored === null ? 0 : stored[compare.type];
   return holdsOrder(compare.operator, actual - compare.operand);
 }
 
