@@ -2,8 +2,14 @@
  * Starts the nodes of a large cluster in waves, as fast as the masters register them. If thousands asked at the same
  * moment, their requests would time out and be repeated, and a slow machine would do several times the work.
  */
-import { hasCondition } from '../api/waits.ts';
-import type { RunningCluster } from './running-cluster.ts';
+import type { Fabric } from '../fabric/fabric.ts';
+
+export interface WaveParts {
+  readonly clock: Pick<Fabric, 'monotonicMs' | 'sleep'>;
+  readonly isReady: (node: string) => Promise<boolean>;
+  readonly start: (nodes: readonly string[]) => Promise<void>;
+  readonly progress: (text: string) => void;
+}
 
 const nodesPerWave = 250;
 /** The waves that register at the same time. With one, the masters would idle between two waves. */
@@ -17,22 +23,21 @@ export function laterNodes(nodes: readonly string[]): readonly string[] {
   return nodes.slice(wavesAtOnce * nodesPerWave);
 }
 
-/** Starts the `laterNodes`. Nodes of an earlier run are still Ready, so they start before their grace period is over. */
-export async function startLaterNodes(cluster: RunningCluster, nodes: readonly string[]): Promise<void> {
-  const { launcher, fabric } = cluster.parts;
+/** Starts the `laterNodes`. Nodes of an earlier run are still Ready, so nobody waits for them. */
+export async function startLaterNodes(nodes: readonly string[], parts: WaveParts): Promise<void> {
   const waiting = [...laterNodes(nodes)];
   for (let last = nodesPerWave - 1; waiting.length > 0; last += nodesPerWave) {
-    const isInTime = await becomesReady(cluster, nodes[last] as string);
-    await fabric.drive(launcher.startMembers(waiting.splice(0, isInTime ? nodesPerWave : waiting.length)));
+    parts.progress(`starting nodes: ${nodes.length - waiting.length} of ${nodes.length}`);
+    const isInTime = await becomesReady(nodes[last] as string, parts);
+    await parts.start(waiting.splice(0, isInTime ? nodesPerWave : waiting.length));
   }
 }
 
-async function becomesReady({ api, parts: { fabric } }: RunningCluster, name: string): Promise<boolean> {
-  const endMs = fabric.monotonicMs() + waveMsMax;
-  while (fabric.monotonicMs() < endMs) {
-    const node = await api.get(`node/${name}`).catch(() => null);
-    if (node !== null && hasCondition(node, 'Ready')) return true;
-    await fabric.sleep(pollMs);
+async function becomesReady(node: string, { clock, isReady }: WaveParts): Promise<boolean> {
+  const endMs = clock.monotonicMs() + waveMsMax;
+  while (!(await isReady(node))) {
+    if (clock.monotonicMs() >= endMs) return false;
+    await clock.sleep(pollMs);
   }
-  return false;
+  return true;
 }

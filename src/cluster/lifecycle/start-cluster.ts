@@ -4,6 +4,7 @@
  */
 import { Random } from '../../base/random.ts';
 import type { Inspector } from '../../runtime/host/inspector.ts';
+import { hasCondition } from '../api/waits.ts';
 import { hasPart, type MasterOptions, masterParts } from '../core/options/control-plane.ts';
 import { Bridge } from '../fabric/bridge.ts';
 import type { FabricEvents } from '../fabric/fabric.ts';
@@ -99,7 +100,16 @@ async function launch(cluster: RunningCluster, backend: Backend): Promise<void> 
     const nodes = cluster.nodes.names();
     await fabric.drive(launcher.start(laterNodes(nodes)));
     await backend.serve?.(cluster);
-    await startLaterNodes(cluster, nodes);
+    await startLaterNodes(nodes, {
+      clock: fabric,
+      isReady: (name) =>
+        cluster.api.get(`node/${name}`).then(
+          (node) => hasCondition(node, 'Ready'),
+          () => false,
+        ),
+      start: (wave) => fabric.drive(launcher.startMembers(wave)),
+      progress: options.progress,
+    });
     await cluster.status.untilReady(options.progress);
   });
   for (const text of cluster.refusals.advice()) options.progress(text);

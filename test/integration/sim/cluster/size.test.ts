@@ -54,6 +54,20 @@ test.each([40, 400])(
   },
 );
 
+test('nodes that start in a later wave become Ready, and can be killed and restarted like the others', async () => {
+  const texts: string[] = [];
+  await using cluster = await Cluster.start({
+    nodes: 510,
+    simulated: { seed: 1 },
+    progress: (text) => texts.push(text),
+  });
+  expect(texts).toContain('starting nodes: 500 of 510');
+  expect(await cluster.api.list('nodes')).toHaveLength(510);
+  await cluster.kill('node-509');
+  await cluster.restart('node-509');
+  expect((await cluster.status()).nodes.filter(({ ready }) => ready)).toHaveLength(510);
+});
+
 test('a store with snapshots in several parts comes back whole, and a follower that was away catches up', async () => {
   const store = { snapshotEveryBytes: 6e6, catchUpBytes: 1e6 };
   await using cluster = await Cluster.start({ masters: 3, nodes: 0, store, simulated: { seed: 1 } });
