@@ -10,6 +10,7 @@ import { freePort } from '../../free-port.ts';
 import { findPackaged } from '../../installed.ts';
 
 const environment = { ...process.env, ETCDCTL_API: '3' };
+const healthChecksMax = 10;
 
 /** Whether this machine has the programs `etcd` and `etcdctl`. */
 export const hasEtcd = [findPackaged('etcd', 'etcd-server'), findPackaged('etcdctl', 'etcd-client')].every(Boolean);
@@ -79,8 +80,20 @@ export class EtcdServers implements AsyncDisposable {
       }
     }
     for (let index = 0; index < count; index += 1) servers.run(index);
-    await servers.ctl('endpoint', 'health');
+    await servers.#untilHealthy();
     return servers;
+  }
+
+  /** On a busy machine, the members can need longer to start than one check waits. */
+  async #untilHealthy(): Promise<void> {
+    for (let checksLeft = healthChecksMax - 1; ; checksLeft -= 1) {
+      try {
+        await this.ctl('endpoint', 'health', '--command-timeout=5s');
+        return;
+      } catch (error) {
+        if (checksLeft === 0) throw error;
+      }
+    }
   }
 
   /** Starts a member without TLS after `member add`, which prints `initial`. Its name is `m` and its index. */
