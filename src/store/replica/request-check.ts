@@ -60,7 +60,8 @@ function checkTransaction(transaction: Transaction): StoreError | null {
   const tally = { bytes: 0 };
   const error = checkBranches(transaction, 0, tally);
   if (error !== null) return error;
-  if (tally.bytes > requestBytesMax) return definiteError('requestTooLarge', `${tally.bytes} bytes`);
+  if (tally.bytes > requestBytesMax)
+    return definiteError('requestTooLarge', `the write has ${tally.bytes} bytes, and the limit is ${requestBytesMax}`);
   const duplicate = findDuplicateKey(transaction);
   return duplicate === null ? null : errorOf({ type: 'duplicateKey', key: duplicate });
 }
