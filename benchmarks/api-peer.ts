@@ -1,7 +1,8 @@
 /**
  * Compares 1 and 3 masters with as many kube-apiservers and members of etcd, in turns and with the same load generator.
  * All servers sync their disks. Clusters are started by the command and asked through their balancer.
- * KUBEBUILDER_ASSETS names the folder with the programs `etcd` and `kube-apiserver`. `npm run bench -- api-peer`.
+ * KUBEBUILDER_ASSETS names the folder with the programs `etcd` and `kube-apiserver`. BENCH_BASE names the folder of
+ * another built release, which takes turns, too. `npm run bench -- api-peer`.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -22,19 +23,24 @@ const connections = [1, 16, 64];
 export async function benchApiPeer(): Promise<Figure[]> {
   const assets = realAssets();
   if (assets === null) return [];
-  const pairs = [1, 3].map((masters) => ({ masters, results: [] as Throughput[], peerResults: [] as Throughput[] }));
+  const base = process.env['BENCH_BASE'];
+  const none = (): Throughput[] => [];
+  const sizes = [1, 3].map((masters) => ({ masters, results: none(), peerResults: none(), baseResults: none() }));
   for (let round = 0; round < rounds; round += 1) {
-    for (const { masters, results, peerResults } of pairs) {
+    for (const { masters, results, peerResults, baseResults } of sizes) {
       peerResults.push(...(await measure((folder) => startKubeApiservers(assets, folder, masters))));
       results.push(...(await measure((folder) => startByCommand(masters, 0, ['--data-dir', folder]))));
+      if (base === undefined) continue;
+      baseResults.push(...(await measure((folder) => startByCommand(masters, 0, ['--data-dir', folder], base))));
     }
   }
-  return pairs.flatMap(({ masters, results, peerResults }) =>
+  return sizes.flatMap(({ masters, results, peerResults, baseResults }) =>
     operations.flatMap((op) =>
       connections.map((count) => {
         const own = rateOf(results, op, count);
         const real = rateOf(peerResults, op, count);
-        const note = `${Math.round(own)}/s and ${Math.round(real)}/s`;
+        const former = base === undefined ? '' : `; base: ${Math.round(rateOf(baseResults, op, count))}/s`;
+        const note = `${Math.round(own)}/s and ${Math.round(real)}/s${former}`;
         return {
           name: `${masters} of each, ${op}, ${count} connections`,
           value: own / real,

@@ -20,11 +20,11 @@ interface Kubeconfig {
 const run = promisify(execFile);
 
 /** Returns the command with a home folder of its own. */
-async function newHome() {
+async function newHome(root = '.') {
   const home = await mkdtemp(join(tmpdir(), 'threemaster-bench-'));
   const env = { ...process.env, THREEMASTER_HOME: home };
   const command = (line: string, more: readonly string[] = []) =>
-    run(process.execPath, ['dist/command.js', ...line.split(' '), ...more], { env });
+    run(process.execPath, [join(root, 'dist/command.js'), ...line.split(' '), ...more], { env });
   const remove = async (): Promise<void> => {
     await command('standby off');
     await command('delete');
@@ -52,12 +52,14 @@ export async function commandStartMs(way: {
   return startMs;
 }
 
+/** `root` is the folder of a built release. */
 export async function startByCommand(
   masters: number,
   nodes: number,
   flags: readonly string[] = [],
+  root = '.',
 ): Promise<CommandCluster> {
-  const { command, remove } = await newHome();
+  const { command, remove } = await newHome(root);
   const { stdout } = await command(`start --masters ${masters} --nodes ${nodes} --detach --output json`, flags);
   const { url, pid, kubeconfig } = JSON.parse(stdout) as { url: string; pid: number; kubeconfig: string };
   const [{ user }] = (parse(await readFile(kubeconfig, 'utf8')) as Kubeconfig).users;

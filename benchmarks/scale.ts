@@ -18,10 +18,10 @@ const scenarios: readonly ScaleScenario[] = [
 
 export async function benchScale(): Promise<Figure[]> {
   const base = process.env['BENCH_BASE'];
-  return scenarios.flatMap((scenario) => {
-    const figures = measure('.', scenario);
+  const figures = scenarios.flatMap((scenario) => {
+    const own = measure('.', scenario);
     const former = base === undefined ? null : measure(base, scenario);
-    return figures.map((figure) => {
+    return own.map((figure) => {
       const other = former?.find(({ name }) => name === figure.name)?.value.toFixed(1) ?? 'not reached';
       return {
         ...figure,
@@ -30,6 +30,25 @@ export async function benchScale(): Promise<Figure[]> {
       };
     });
   });
+  return [...figures, ...growthOf(figures)];
+}
+
+/** Returns the cost of ten times the nodes with ten times the pods. */
+function growthOf(figures: readonly Figure[]): Figure[] {
+  const at = (name: string): number => figures.find((figure) => figure.name === name)?.value ?? Number.NaN;
+  const ratio = (name: string): number =>
+    at(`5000 nodes, fast: pods 0 to 10000, ${name}`) / at(`500 nodes, fast: pods 0 to 1000, ${name}`);
+  const ratios = {
+    start: at('5000 nodes, fast: start') / at('500 nodes, fast: start'),
+    'processor time of all pods': 10 * ratio('processor time of each'),
+    'time until all pods run': 10 / ratio('started'),
+    'memory with all pods': ratio('memory afterwards'),
+  };
+  return Object.entries(ratios).map(([name, value]) => ({
+    name: `5000 against 500 nodes: ${name}`,
+    value,
+    unit: 'times',
+  }));
 }
 
 /** Returns the figures up to the step that failed, if one did. */

@@ -1,7 +1,8 @@
 /**
  * Measures the time from `Cluster.start` until the cluster is ready, its processor time, and the time to stop it, for
  * the first and the second cluster of a process. The second one runs on the threads of the first. Each round has its
- * own process. `npm run bench -- startup`. `startup-command` measures the whole command, with and without standby.
+ * own process. BENCH_BASE names the folder of another built release, which takes turns with this one.
+ * `npm run bench -- startup`. `startup-command` measures the whole command, with and without standby.
  */
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -31,8 +32,8 @@ for (let round = 0; round < 2; round += 1) {
 process.stdout.write(JSON.stringify(starts));
 `;
 
-function startsOf(masters: number, nodes: number): readonly Start[] {
-  const file = join('dist', 'measure-startup.mjs');
+function startsOf(root: string, masters: number, nodes: number): readonly Start[] {
+  const file = join(root, 'dist', 'measure-startup.mjs');
   writeFileSync(file, program);
   return JSON.parse(execFileSync(process.execPath, [file, String(masters), String(nodes)], { encoding: 'utf8' }));
 }
@@ -42,13 +43,18 @@ export async function benchStartup(rounds = 10): Promise<Figure[]> {
     [1, 1],
     [3, 3],
   ] as const;
+  const base = process.env['BENCH_BASE'];
+  const roots = base === undefined ? ['.'] : ['.', base];
   return sizes.flatMap(([masters, nodes]) => {
-    const runs = Array.from({ length: rounds }, () => startsOf(masters, nodes));
+    const runs = Array.from({ length: rounds }, () => roots.map((root) => startsOf(root, masters, nodes)));
     return ['first', 'second'].flatMap((order, index) => {
+      const medianAt = (root: number, field: keyof Start): number =>
+        median(runs.map((starts) => starts[root]?.[index]?.[field] ?? Number.NaN));
       const figure = (name: string, field: keyof Start): Figure => ({
         name: `${name}, ${masters} + ${nodes}, ${order} in a process`,
-        value: median(runs.map((starts) => starts[index]?.[field] ?? Number.NaN)),
+        value: medianAt(0, field),
         unit: 'ms',
+        ...(base === undefined ? {} : { note: `base: ${Math.round(medianAt(1, field))}` }),
       });
       return [
         figure('start to ready', 'startMs'),
