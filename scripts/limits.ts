@@ -31,6 +31,7 @@ const limits = [
   ['operations of a JSON patch', count(api.jsonPatchOperationsMax), 'status 413'],
   ['time of a request, except a watch', seconds(api.requestTimeoutMs), 'status 504'],
   ['events that wait for a slow watcher', count(api.watchQueueEventsMax), 'its watch ends'],
+  ['size of these events', size(api.watchQueueBytesMax), 'its watch ends'],
   ['age of an Event', seconds(api.eventTtlSeconds * 1_000), 'it is deleted'],
   ['answer of a webhook', size(webhookAnswerBytesMax), 'the call fails'],
   ['connections to an address of a Service', count(forwarding.connectionsMax), 'further ones are closed'],
@@ -62,9 +63,9 @@ export function limitsPage(): string {
 
 ${markdownTable(['limit', 'value', 'beyond it'], limits)}
 The data are in memory. Large or dissimilar objects take a little more than twice their size in each master, so a full store with three masters needs
-about 15 GB. [Large clusters](large-clusters.md) tells what many nodes need.
+about 14 GB, and 17 GB while a master restarts. [Large clusters](large-clusters.md) tells what many nodes need.
 
-A forwarded connection needs two file descriptors (\`ulimit -n\`). The files \`limits.ts\` in the sources have the internal bounds.
+A forwarded connection needs two file descriptors, so that limit needs a \`ulimit -n\` above 33,000. The files \`limits.ts\` in the sources have the internal bounds.
 `;
 }
 
