@@ -3,8 +3,7 @@
  * its whole slab in memory, as a view keeps its batch.
  */
 
-/** A larger slab more often has one part that lives long, and then only a collection of the whole heap frees it. */
-const slabBytes = 16 * 1024;
+const slabBytes = 64 * 1024;
 /** The start of each part is aligned, so that it can hold 64-bit numbers. */
 const alignment = 8;
 
@@ -14,7 +13,7 @@ export class ByteSlab {
 
   /** Returns an unused array of this length. */
   take(length: number): Uint8Array {
-    if (length >= slabBytes / 2) return new Uint8Array(length);
+    if (length >= slabBytes / 4) return new Uint8Array(length);
     if (this.#used + length > this.#slab.length) {
       this.#slab = new Uint8Array(slabBytes);
       this.#used = 0;

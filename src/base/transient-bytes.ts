@@ -12,12 +12,6 @@ export function transientBytes(length: number): Uint8Array {
   return slab.take(length);
 }
 
-export function transientCopy(bytes: Uint8Array): Uint8Array {
-  const copy = slab.take(bytes.length);
-  copy.set(bytes);
-  return copy;
-}
-
 export function transientUtf8(text: string): Uint8Array {
   return utf8In(text, transientBytes);
 }

@@ -2,9 +2,8 @@
  * The encoding of messages between threads: msgpack without record structures. The reader of a batch needs no state
  * from earlier batches, which would be lost with the link.
  */
-import { Packr, RESET_BUFFER_MODE, Unpackr } from 'msgpackr';
+import { Packr, Unpackr } from 'msgpackr';
 import { must } from '../../base/assert.ts';
-import { transientCopy } from '../../base/transient-bytes.ts';
 import { type Envelope, operation, type RepeatedItem } from './envelope.ts';
 
 const packer = new Packr({ useRecords: false });
@@ -25,12 +24,12 @@ interface Received {
 
 /** Encodes one envelope. The result may share a larger buffer, so copy it before a transfer. */
 export function encodeEnvelope(envelope: Envelope | RepeatedItem): Uint8Array {
-  return transientCopy(packBriefly(envelope));
+  return packer.pack(envelope);
 }
 
 /** Returns the number of bytes of an encoded value. */
 export function encodedLength(value: unknown): number {
-  return packBriefly(value).length;
+  return packer.pack(value).length;
 }
 
 /** Decodes a batch of envelopes. Byte arrays in the result are views of `batch`. Throws on malformed input. */
@@ -68,13 +67,5 @@ function withBodies(batch: Uint8Array, received: readonly Received[]): OwnedEnve
  * objects.
  */
 export function throughCodec<T>(value: T): T {
-  return unpacker.unpack(transientCopy(packBriefly(value))) as T;
-}
-
-/**
- * Returns bytes that the next call overwrites. Otherwise the packer would use up one buffer after another, each as large
- * as the largest message so far, and V8 answers every 64 MB of them with a collection of the whole heap.
- */
-function packBriefly(value: unknown): Uint8Array {
-  return packer.pack(value, RESET_BUFFER_MODE);
+  return unpacker.unpack(packer.pack(value)) as T;
 }
