@@ -23,6 +23,9 @@ export interface EntryFacts {
   readonly deletionTimestamp: string | undefined;
 }
 
+/** A large cluster makes thousands of these from a few templates. Others stay whole, because each read decodes a delta. */
+const numerousResources: ReadonlySet<string> = new Set(['pods', 'events', 'nodes', 'leases']);
+
 export class CacheEntry {
   readonly stored: StoredResource;
   readonly key: string;
@@ -47,9 +50,11 @@ export class CacheEntry {
     this.createRevision = keyValue.createRevision;
     this.revision = keyValue.modRevision;
     const bytes = withResourceVersion(keyValue.value, keyValue.modRevision);
+    const { custom, info, prefix } = owner.stored;
     // The conversions of a custom object are remembered by the identity of its bytes.
-    if (owner.stored.custom !== null) this.#packed = ownBytes(bytes);
-    else this.#packed = encoder?.pack(owner.stored.prefix, bytes) ?? bytes;
+    if (custom !== null) this.#packed = ownBytes(bytes);
+    else if (encoder === undefined) this.#packed = bytes;
+    else this.#packed = numerousResources.has(info.resource) ? encoder.pack(prefix, bytes) : ownBytes(bytes);
   }
 
   /** JSON in the stored version. Must not be changed, and may be transient. */
