@@ -8,6 +8,7 @@ import { assert, must, unreachable } from '../../../base/assert.ts';
 import type { MonotonicMs, WallMs } from '../../../base/brand.ts';
 import { emptyBytes, utf8 } from '../../../base/bytes.ts';
 import { TimerQueue } from '../../../base/timer-queue.ts';
+import { freezeSharing } from '../../../kubernetes/api/json/structural-sharing.ts';
 import type {
   ContainerConfig,
   ContainerUsage,
@@ -66,6 +67,9 @@ export class SimulatedRuntime {
   /** Requests to stop a container, by its id. They get their responses when it has ended. */
   readonly #stopping = new Map<string, number[]>();
   readonly #due = new TimerQueue<Due>();
+  /** The next configurations share their equal parts with these, such as the variables of Services. */
+  #lastSandbox: SandboxConfig | undefined;
+  #lastContainer: ContainerConfig | undefined;
   #nowMs = 0 as MonotonicMs;
   #wallMs = 0 as WallMs;
   #answers: RuntimeAnswer[] = [];
@@ -261,7 +265,8 @@ export class SimulatedRuntime {
       return;
     }
     const id = this.#containers.newId();
-    this.#sandboxes.set(id, { id, config, state: 'ready', createdAtMs: this.#wallMs });
+    this.#lastSandbox = freezeSharing(config, this.#lastSandbox);
+    this.#sandboxes.set(id, { id, config: this.#lastSandbox, state: 'ready', createdAtMs: this.#wallMs });
     this.#answer(request, { type: 'done', sandboxId: id });
   }
 
@@ -322,7 +327,8 @@ export class SimulatedRuntime {
       this.#wallMs,
     );
     const id = this.#containers.newId();
-    const container = new SimulatedContainer(id, sandboxId, sandbox.config.uid, config, profile, this.#wallMs);
+    this.#lastContainer = freezeSharing(config, this.#lastContainer);
+    const container = new SimulatedContainer(id, sandboxId, uid, this.#lastContainer, profile, this.#wallMs);
     this.#containers.add(container);
     const { remark } = profile;
     return this.#answer(request, { type: 'done', containerId: id, ...(remark === '' ? {} : { remark }) });

@@ -2,7 +2,7 @@
  * The volumes of simulated pods. Their files are in memory, and are created when a session first needs them. Persistent
  * volumes and paths of the node remain after the pod is deleted, until the runtime restarts.
  */
-import { ownBytes } from '../../../base/bytes.ts';
+import { equalBytes, ownBytes } from '../../../base/bytes.ts';
 import type { VolumeContent } from '../../../kubernetes/protocol/runtime.ts';
 import { nodeMemoryBytesMax } from '../../../programs/shell/limits.ts';
 import { addFolder, type MemoryFolder, MemoryStore, memoryFolder } from '../../../programs/shell/memory-tree.ts';
@@ -24,12 +24,15 @@ export class SimulatedVolumes {
   readonly #pods = new Map<string, Map<string, Volume>>();
   /** The folders of persistent volumes and of paths of the node. */
   readonly #lasting = new Map<string, MemoryFolder>();
+  /** The files of the last volume with any. Most pods of a node have the same certificate and namespace. */
+  #lastFiles: Files = [];
 
   /** Creates a volume or changes its content. */
   set(podUid: string, name: string, given: VolumeContent, nowMs: number): void {
     const volumes = this.#pods.get(podUid) ?? new Map<string, Volume>();
     this.#pods.set(podUid, volumes);
-    const content = kept(given);
+    const content = kept(given, this.#lastFiles);
+    if (content.type === 'files' && content.files.length > 0) this.#lastFiles = content.files;
     const known = volumes.get(name);
     if (known?.content.type !== content.type) {
       if (known !== undefined) release(known);
@@ -84,10 +87,15 @@ export class SimulatedVolumes {
   }
 }
 
-/** Copies the bytes out of the message, which is only valid during this step. */
-function kept(content: VolumeContent): VolumeContent {
+/** Copies the bytes out of the message, which is only valid during this step, unless `similar` has the same file. */
+function kept(content: VolumeContent, similar: Files): VolumeContent {
   if (content.type !== 'files') return content;
-  return { type: 'files', files: content.files.map((file) => ({ ...file, bytes: ownBytes(file.bytes) })) };
+  const files = content.files.map(({ path, bytes, mode }, index) => {
+    const other = similar[index];
+    const isSame = other?.path === path && other.mode === mode && equalBytes(other.bytes, bytes);
+    return isSame ? other : { path, bytes: ownBytes(bytes), mode };
+  });
+  return { type: 'files', files };
 }
 
 function release({ content, root }: Volume): void {
