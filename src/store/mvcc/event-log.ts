@@ -11,8 +11,11 @@ import type { Revision } from './key-value.ts';
 import { type StoredVersion } from './stored-version.ts';
 
 export class EventLog {
-  /** Slot i holds the events of revision #firstRevision + i - #head. Slots before #head were dropped. */
-  #batches: (readonly StoredVersion[])[] = [];
+  /**
+   * Slot i holds the events of revision #firstRevision + i - #head. Slots before #head were dropped. Most revisions
+   * have one event, which is kept without an array to save memory.
+   */
+  #batches: (StoredVersion | readonly StoredVersion[])[] = [];
   #head = 0;
   #firstRevision: Revision;
 
@@ -34,7 +37,7 @@ export class EventLog {
   append(revision: Revision, events: readonly StoredVersion[]): void {
     assert(revision === this.nextRevision, 'event log is dense', { revision, next: this.nextRevision });
     assert(events.length > 0, 'a revision has events', { revision });
-    this.#batches.push(events);
+    this.#batches.push(events.length === 1 ? (events[0] as StoredVersion) : events);
   }
 
   /** Returns the events of `revision` in the order of the transaction. The log must contain the revision. */
@@ -45,7 +48,7 @@ export class EventLog {
       first: this.#firstRevision,
       next: this.nextRevision,
     });
-    return events;
+    return 'key' in events ? [events] : events;
   }
 
   /** Drops the revisions below `revision`. The cost depends on their number, not on the length of the log. */

@@ -35,8 +35,7 @@ export interface CacheEvent {
   readonly previous: CacheEntry | null;
 }
 
-interface Remembered {
-  readonly event: CacheEvent;
+interface Remembered extends CacheEvent {
   readonly atMs: number;
 }
 
@@ -228,8 +227,8 @@ export class WatchCache {
         const previous = (entry === null ? state.entries.delete(key) : state.entries.set(key, entry)) ?? null;
         if (entry === null && previous === null) continue;
         assert(previous === null || previous.revision < modRevision, 'an object only gets newer', { key, modRevision });
-        const change = { revision: modRevision, entry, previous };
-        remember(state, change, nowMs);
+        const change = { revision: modRevision, entry, previous, atMs: nowMs };
+        remember(state, change);
         changes.push(change);
         if (owner.stored === this.#catalog.definitions) this.#define(owner.name, entry, change.revision);
       } else this.#keepForeign(event);
@@ -321,7 +320,7 @@ export class WatchCache {
         .filter((event) => event.revision > revision);
     const events: CacheEvent[] = [];
     for (let index = state.history.length - 1; index >= 0; index -= 1) {
-      const { event } = state.history.at(index) as Remembered;
+      const event = state.history.at(index) as Remembered;
       if (event.revision <= revision) break;
       events.push(event);
     }
@@ -330,10 +329,7 @@ export class WatchCache {
 
   #fieldIndex(stored: StoredResource): FieldIndex<CacheEvent> {
     const state = this.#state(stored);
-    state.byField ??= new FieldIndex(
-      this.entriesOf(stored),
-      Array.from(state.history, ({ event }) => event),
-    );
+    state.byField ??= new FieldIndex(this.entriesOf(stored), [...state.history]);
     return state.byField;
   }
 
@@ -353,16 +349,16 @@ export class WatchCache {
   }
 }
 
-function remember(state: ResourceState, event: CacheEvent, nowMs: number): void {
+function remember(state: ResourceState, event: Remembered): void {
   const { history } = state;
   assert(event.revision >= state.changedAt, 'the history is in the order of the revisions');
-  while (history.length >= historyEventsMin && !isKept(state, nowMs)) {
+  while (history.length >= historyEventsMin && !isKept(state, event.atMs)) {
     const oldest = history.shift() as Remembered;
     state.byField?.forgetOldestEvent();
-    state.historyBytes -= sizeOf(oldest.event);
-    state.historyFloor = oldest.event.revision;
+    state.historyBytes -= sizeOf(oldest);
+    state.historyFloor = oldest.revision;
   }
-  history.push({ event, atMs: nowMs });
+  history.push(event);
   state.byField?.apply(event);
   state.historyBytes += sizeOf(event);
   state.changedAt = event.revision;
