@@ -23,7 +23,7 @@ export interface EntryFacts {
   readonly deletionTimestamp: string | undefined;
 }
 
-/** A large cluster makes thousands of these from a few templates. Others stay whole, because each read decodes a delta. */
+/** A large cluster makes thousands of these from a few templates. Others stay whole, because a delta slows reads. */
 const numerousResources: ReadonlySet<string> = new Set(['pods', 'events', 'nodes', 'leases']);
 
 export class CacheEntry {
